@@ -30,7 +30,7 @@ class Node:
             self.process.stdin.close()
         with open(self.log, "ab") as log:
             # The pipe closes when this program ends, and the node stops.
-            self.process = subprocess.Popen(self.command, stdin=subprocess.PIPE, stdout=log, stderr=subprocess.STDOUT, start_new_session=True)
+            self.process = subprocess.Popen(self.command, stdin=subprocess.PIPE, stdout=log, stderr=subprocess.STDOUT, process_group=0)
         self.is_expected_to_run = True
 
     async def end(self, number):
