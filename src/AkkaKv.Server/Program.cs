@@ -2,5 +2,6 @@ using AkkaKv.Arguments;
 using AkkaKv.Server.Launch;
 
 SocketThreads.Prefer();
+SocketThreads.AvoidBufferPools();
 return await Entry.RunAsync(
     args, (settings, log) => new StandaloneNodeHost(settings, log), Console.Out, new LossyWriter(Console.Error));
