@@ -4,7 +4,7 @@ namespace AkkaKv.Node.Events;
 /// Limits how often lines of one kind are logged, and counts those left out. A client, a peer or a job that fails again and again
 /// must not fill the disk that holds the log. Any thread may call it.
 /// </summary>
-/// <param name="linesMax">Lines of one kind in a minute.</param>
+/// <param name="linesMax">Lines of one kind within any minute.</param>
 /// <param name="kindsMax">The kinds that are counted separately. All further ones count as one kind, which limits the memory.</param>
 internal sealed class RepetitionLimiter(int linesMax, int kindsMax, TimeProvider clock)
 {
@@ -24,15 +24,13 @@ internal sealed class RepetitionLimiter(int linesMax, int kindsMax, TimeProvider
             long now = clock.GetTimestamp();
             Kind kind = KindOf(name, now);
             leftOut = 0;
-            if (clock.GetElapsedTime(kind.Since, now) >= Window)
-                (kind.Since, kind.Lines) = (now, 0);
-            if (kind.Lines >= linesMax)
+            if (RecentLinesOf(kind, now) >= linesMax)
             {
                 kind.LeftOut++;
                 return false;
             }
 
-            kind.Lines++;
+            kind.LoggedAt.Enqueue(now);
             (leftOut, kind.LeftOut) = (kind.LeftOut, 0);
             return true;
         }
@@ -50,23 +48,28 @@ internal sealed class RepetitionLimiter(int linesMax, int kindsMax, TimeProvider
             RemovePast(now);
         if (_kinds.Count >= kindsMax && name != Others)
             return KindOf(Others, now);
-        return _kinds[name] = new Kind { Since = now };
+        return _kinds[name] = new Kind();
     }
 
     private void RemovePast(long now)
     {
         foreach ((string name, Kind kind) in _kinds)
         {
-            if (clock.GetElapsedTime(kind.Since, now) >= Window)
+            if (RecentLinesOf(kind, now) == 0)
                 _kinds.Remove(name);
         }
     }
 
+    private int RecentLinesOf(Kind kind, long now)
+    {
+        while (kind.LoggedAt.TryPeek(out long oldest) && clock.GetElapsedTime(oldest, now) >= Window)
+            kind.LoggedAt.Dequeue();
+        return kind.LoggedAt.Count;
+    }
+
     private sealed class Kind
     {
-        public long Since { get; set; }
-
-        public int Lines { get; set; }
+        public Queue<long> LoggedAt { get; } = new();
 
         public long LeftOut { get; set; }
     }

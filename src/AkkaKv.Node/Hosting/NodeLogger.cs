@@ -27,13 +27,11 @@ internal sealed class NodeLogger : ActorBase, IRequiresMessageQueue<ILoggerMessa
     private const int KindsMax = 256;
     private const int TextCharsMax = 500;
 
-    private static readonly TimeSpan RepetitionPause = TimeSpan.FromMinutes(1);
-
     private readonly Action<NodeEvent> _log = Context.System.Settings.Setup.Get<NodeLogSetup>() is { HasValue: true } setup
         ? setup.Value.Log
         : static _ => { };
 
-    private readonly Dictionary<string, (DateTime Until, int Repeats)> _recent = new(StringComparer.Ordinal);
+    private readonly RepetitionLimiter _repetitions = new(linesMax: 1, KindsMax, TimeProvider.System);
 
     protected override bool Receive(object message)
     {
@@ -50,33 +48,20 @@ internal sealed class NodeLogger : ActorBase, IRequiresMessageQueue<ILoggerMessa
         if (happened.LogLevel() < LogLevel.WarningLevel)
             return;
         string text = happened.Message.ToString() ?? "";
-        if (IsAssociation(happened.LogSource, text) || IsExpected(text) || IsRepetition(happened, text, out int repeats))
+        if (IsAssociation(happened.LogSource, text) || IsExpected(text)
+            || !_repetitions.TryPass(KindOf(happened.LogSource, text), out long leftOut))
             return;
         bool isError = happened.LogLevel() == LogLevel.ErrorLevel;
         string cause = happened.Cause is { } exception ? $" {exception.GetType().Name}: {exception.Message}" : "";
         _log(new NodeEvent(
             isError ? NodeEventId.AkkaError : NodeEventId.AkkaWarning,
             isError ? NodeEventLevel.Error : NodeEventLevel.Warning,
-            $"Akka.NET, {happened.LogSource}: {Shortened(text)}{cause}{(repeats > 0 ? $" ({repeats} like it in the last minute.)" : "")}"));
+            RepetitionLimiter.WithCount($"Akka.NET, {happened.LogSource}: {Shortened(text)}{cause}", leftOut)));
     }
 
-    // The key is the source and the beginning of the text, because Akka repeats some messages every second with a list that differs.
-    private bool IsRepetition(LogEvent happened, string text, out int repeats)
-    {
-        string kind = happened.LogSource + text[..Math.Min(text.Length, KindChars)];
-        bool isKnown = _recent.TryGetValue(kind, out (DateTime Until, int Repeats) recent);
-        repeats = recent.Repeats;
-        if (isKnown && happened.Timestamp < recent.Until)
-        {
-            _recent[kind] = (recent.Until, recent.Repeats + 1);
-            return true;
-        }
-
-        if (_recent.Count >= KindsMax)
-            _recent.Clear();
-        _recent[kind] = (happened.Timestamp + RepetitionPause, 0);
-        return false;
-    }
+    // Akka repeats some messages every second with a list that differs, and others for the number of each shard or connection.
+    private static string KindOf(string source, string text) =>
+        string.Concat(source.Where(char.IsLetter).Concat(text.Where(static each => !char.IsAsciiDigit(each)).Take(KindChars)));
 
     private static string Shortened(string text) => text.Length <= TextCharsMax ? text : text[..TextCharsMax] + "…";
 

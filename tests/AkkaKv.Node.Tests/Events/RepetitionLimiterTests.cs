@@ -21,6 +21,17 @@ public sealed class RepetitionLimiterTests
     }
 
     [Fact]
+    public void The_limit_holds_within_any_minute()
+    {
+        var limiter = new RepetitionLimiter(linesMax: 10, kindsMax: 10, _clock);
+        limiter.TryPass("a", out _).ShouldBeTrue();
+        _clock.Advance(TimeSpan.FromSeconds(59));
+        Enumerable.Range(0, 20).Count(_ => limiter.TryPass("a", out long _)).ShouldBe(9);
+        _clock.Advance(TimeSpan.FromSeconds(2));
+        Enumerable.Range(0, 20).Count(_ => limiter.TryPass("a", out long _)).ShouldBe(1);
+    }
+
+    [Fact]
     public void Beyond_the_number_of_kinds_all_others_share_one()
     {
         var limiter = new RepetitionLimiter(linesMax: 1, kindsMax: 10, _clock);
