@@ -66,7 +66,12 @@ public sealed class LostDirectoryTests(ITestOutputHelper output)
             $"{Names.Count} keys of {ValueBytes} B: {missing} B of records missing; {movedKeys} objects, {moved} B moved "
             + $"({(double)moved / missing:0.000} x the bytes, {(double)movedKeys / Names.Count:0.000} x the keys) in " +
                 $"{took.TotalSeconds:0.0} s");
-        movedKeys.ShouldBeInRange(Names.Count, Names.Count * 11 / 10, "each object is moved once, with few exceptions");
+
+        // An object counts when its merge is acknowledged. An exchange that is given up before has moved its objects without counting them.
+        long failed = await CountedAsync(cluster, "exchanges_failed");
+        output.WriteLine($"{failed} exchanges were given up; {await CountedAsync(cluster, "hints_delivered")} hints were delivered");
+        movedKeys.ShouldBeInRange(
+            Names.Count - (failed * KeysOfEachPartition), Names.Count * 11 / 10, "each object is moved once, with few exceptions");
     }
 
     private static async Task<long> CountedAsync(ProcessCluster cluster, string name)
