@@ -117,7 +117,7 @@ internal sealed class ScratchStore : IDisposable
             Time = TimeProvider.System,
             DrawId = static () => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))),
         };
-        var store = LogStore.OpenInline(new Storage.Disk.PosixDisk(_directory), options, 1, static _ => 0);
+        var store = LogStore.OpenInline(new Storage.Disk.LocalDisk(_directory), options, 1, static _ => 0);
         return (store, store.OpenPort(0, _completed.Enqueue));
     }
 }

@@ -68,6 +68,9 @@ public enum KvErrorCode
 
     /// <summary>The disks of the key's owners are nearly full. Reads and deletes still work.</summary>
     InsufficientStorage,
+
+    /// <summary>The node has no such checkpoint, or it cannot make one.</summary>
+    NoCheckpoint,
 }
 
 /// <summary>Whether a failed request may have had an effect.</summary>

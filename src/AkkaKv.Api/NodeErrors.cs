@@ -22,6 +22,19 @@ public static class NodeErrors
     public static KvError AtLimit(string limit) => new(
         KvErrorCode.Busy, $"This node has reached its limit of {limit}. Retry in a moment, or ask another node.", Retryable: true);
 
+    /// <summary>A checkpoint or one of its files is unknown.</summary>
+    public static KvError NoCheckpoint(string node) => new(
+        KvErrorCode.NoCheckpoint,
+        $"{node} has no such checkpoint or file. A checkpoint ends when the node restarts, or when it is idle. Start the backup again.");
+
+    /// <summary>The node's store has no files.</summary>
+    public static KvError NoFiles(string node) => new(
+        KvErrorCode.NoCheckpoint, $"{node} keeps its data in memory, so it has no files to back up. Use 'akkakv export'.");
+
+    /// <summary>The disk failed to read a file of a checkpoint.</summary>
+    public static KvError FileUnreadable(string node, string file, string reason) => new(
+        KvErrorCode.DataCorrupt, $"{node} cannot read {file}: {reason}. Run 'akkakv repair --node {node}', and check its disk.");
+
     /// <summary>The node does not serve requests yet, or no longer.</summary>
     /// <param name="node">Its name.</param>
     /// <param name="reason">Why, as a sentence.</param>

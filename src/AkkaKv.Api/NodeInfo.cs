@@ -98,4 +98,7 @@ public sealed record NodeHealth(string Node, bool Ready, IReadOnlyList<string> R
     /// them. The node is ready all the same, because it serves reads and deletes, and forwards writes.
     /// </summary>
     public const string InsufficientStorage = "insufficientStorage";
+
+    /// <summary>The name of the figure in <see cref="Store"/> with the folder of a damaged log that the node has set aside.</summary>
+    public const string DamagedLog = "damagedLog";
 }

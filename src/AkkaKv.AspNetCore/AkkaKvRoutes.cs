@@ -11,6 +11,9 @@ internal static class AkkaKvRoutes
     /// <summary>Concurrent operators' requests. Most of them wait for the same report, which the node makes only once.</summary>
     private const int OperatorRequestsMax = 64;
 
+    /// <summary>Concurrent requests of backups and exports. Each may hold some MiB.</summary>
+    private const int BackupRequestsMax = 4;
+
     /// <summary>Adds the routes.</summary>
     /// <param name="routes">Where to add them.</param>
     /// <param name="node">The node; read at the first request, because the actor system may start later than the routes.</param>
@@ -28,6 +31,9 @@ internal static class AkkaKvRoutes
         new JoinRoute(node).Map(operators);
         mapMore(operators);
         new RouteGate(static () => OperatorRequestsMax, OperatorLimit, Count, isForClients: false).Guard(operators);
+        RouteGroupBuilder backups = routes.MapGroup("");
+        new BackupRoutes(node).Map(backups);
+        new RouteGate(static () => BackupRequestsMax, BackupLimit, Count, isForClients: false).Guard(backups);
         RouteGroupBuilder ids = routes.MapGroup("");
         new IdRoutes(node).Map(ids);
         new RouteGate(() => node.Value.Limits.RequestsInFlightMax, ClientLimit, Count, isForClients: true).Guard(ids);
@@ -36,6 +42,8 @@ internal static class AkkaKvRoutes
     }
 
     private static string OperatorLimit() => $"{OperatorRequestsMax} operators' requests in flight";
+
+    private static string BackupLimit() => $"{BackupRequestsMax} requests of backups and exports in flight";
 
     private static string ClientLimit() => "requests in flight (Limits:RequestsInFlightMax, Limits:ConnectionsMax)";
 }

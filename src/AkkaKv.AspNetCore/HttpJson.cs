@@ -41,6 +41,8 @@ internal sealed record WelcomeBody(string Product, string Version, IReadOnlyList
 [JsonSerializable(typeof(CommitOrder))]
 [JsonSerializable(typeof(AbortOrder))]
 [JsonSerializable(typeof(JoinOrder))]
+[JsonSerializable(typeof(KeysBody))]
+[JsonSerializable(typeof(CheckpointInfo))]
 [JsonSerializable(typeof(RingInfo))]
 [JsonSerializable(typeof(NodeHealth))]
 [JsonSerializable(typeof(AliveBody))]

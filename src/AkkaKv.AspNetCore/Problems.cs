@@ -183,6 +183,7 @@ internal static class Problems
         KvErrorCode.ValueTooLarge or KvErrorCode.ObjectTooLarge => 413,
         KvErrorCode.Busy => 429,
         KvErrorCode.InsufficientStorage => 507,
+        KvErrorCode.NoCheckpoint => 404,
         KvErrorCode.NotEnoughReplicas or KvErrorCode.QuorumNotReached or KvErrorCode.StoreReadOnly or KvErrorCode.NotReady
             or KvErrorCode.IdsUnavailable => 503,
         _ => 500,
@@ -210,6 +211,7 @@ internal static class Problems
         KvErrorCode.ChangeRefused => "The change was refused",
         KvErrorCode.ObjectTooLarge => "The key's values are too large to read",
         KvErrorCode.NoPlan => "There is nothing to commit",
+        KvErrorCode.NoCheckpoint => "There is no such checkpoint",
         _ => "The stored data is damaged",
     };
 }

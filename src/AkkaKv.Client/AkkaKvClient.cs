@@ -14,7 +14,7 @@ namespace AkkaKv.Client;
 /// sent is repeated only if it cannot take effect twice (see <see cref="AkkaKvClientOptions.RetryIndeterminate"/>).
 /// Refused requests and unreachable clusters do not throw: the result has the error.
 /// </remarks>
-public sealed class AkkaKvClient : IKeyValueStore, IDisposable
+public sealed class AkkaKvClient : IKeyValueStore, IKeyScanner, IDisposable
 {
     private static readonly HttpStatusCode[] ReadAnswers = [HttpStatusCode.OK, HttpStatusCode.MultipleChoices, HttpStatusCode.NotFound];
     private static readonly HttpStatusCode[] WriteAnswers = [HttpStatusCode.NoContent, HttpStatusCode.OK, HttpStatusCode.Created];
@@ -146,6 +146,23 @@ public sealed class AkkaKvClient : IKeyValueStore, IDisposable
             Context = context?.ToString(),
         };
         return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken), KvReader.Put);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<KvResult<KeyPage>> ScanAsync(
+        string? bucket = null, ulong cursor = 0, CancellationToken cancellationToken = default)
+    {
+        string target = $"/cluster/keys?cursor={cursor:x16}" + (bucket is null ? "" : "&bucket=" + Uri.EscapeDataString(bucket));
+        var shape = new CallShape(HttpMethod.Get, target, IsRead: true, [HttpStatusCode.OK], _options.AttemptTimeout);
+        return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken), ClusterReader.Keys);
+    }
+
+    /// <summary>The checkpoints of one node: each call is sent once, to this node only.</summary>
+    /// <param name="endpoint">The node's URL; need not be one of the client's endpoints.</param>
+    public ICheckpoints CheckpointsOf(Uri endpoint)
+    {
+        ArgumentNullException.ThrowIfNull(endpoint);
+        return new CheckpointsOverHttp(_sender, endpoint, _options.Deadline);
     }
 
     /// <summary>Health, report, ring and repair of one node, with a timeout for each call.</summary>

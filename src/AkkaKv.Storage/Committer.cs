@@ -32,6 +32,9 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
 
     public int DotsPerBlock => options.DotsPerBlock;
 
+    /// <summary>The largest counter that may be in use. Safe to read from any thread.</summary>
+    public ulong DotsReserved => Volatile.Read(ref _dotsReserved);
+
     public long Records { get; private set; }
 
     public long Batches { get; private set; }
@@ -72,6 +75,8 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         {
             _mustSync |= batch.MustSync;
             Append(batch.Operations);
+            if (batch.SealsSegment)
+                engine.Seal();
         }
 
         engine.Write();
@@ -190,7 +195,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         BinaryPrimitives.WriteUInt64LittleEndian(number, last);
         if (!engine.TryAppend(RecordType.DotsReserved, default, number, out _))
             return false;
-        _dotsReserved = last;
+        Volatile.Write(ref _dotsReserved, last);
         NoteWritten();
         _mustSync = true;
         return true;

@@ -20,12 +20,16 @@ internal sealed class CompactionReport(StoreOptions options)
     /// <summary>Compaction ended until the store is reopened.</summary>
     public bool IsStopped { get; private set; }
 
-    public void Rest() => Say("waits: too little of the log is superseded");
+    public void Rest(bool hasDamage) => Say(hasDamage
+        ? "waits until the other owners have replaced the damaged records, and the disk has space to replace their files"
+        : options.Compacts ? "waits: too little of the log is superseded" : "waits: it is turned off until the disk is nearly full");
 
     public void Begin(IReadOnlyList<LogFile> run) =>
         Begin($"replaces segments {run[0].Name.First} to {run[^1].Name.Last}", run.Sum(file => file.Bytes));
 
     public void BeginIndex(LogFile file) => Begin($"writes the index of {file.Name}", file.Bytes);
+
+    public void BeginCheck(LogFile file) => Begin($"verifies {file.Name}", file.Bytes);
 
     private void Begin(string run, long bytes)
     {

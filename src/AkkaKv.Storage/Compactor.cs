@@ -27,8 +27,6 @@ internal sealed class Compactor
     private readonly CompactionReport _report;
     private readonly Action<StoreCompletion>?[] _loops;
     private readonly MissingIndexes _indexes;
-    private readonly HashSet<uint> _damaged = [];
-    private readonly HashSet<string> _reportedDamage = new(StringComparer.Ordinal);
     private IEnumerator<CompactionStep> _steps;
     private RunRewrite? _rewrite;
     private Manifest _manifest;
@@ -46,17 +44,25 @@ internal sealed class Compactor
     {
         (_log, _options, _queue, _committer, _space, _manifest) = (log, options, queue, committer, space, log.Manifest);
         _scope = new CompactionScope(
-            log.Disk, log.Identity.StoreId, log.Engine.Segments, log.Facts, loopOfHash, options.SegmentBytes, options.CompactionPieceBytes);
+            log.Disk, log.Identity.StoreId, log.Engine.Segments, log.Facts, loopOfHash, options.SegmentBytes, options.CompactionPieceBytes)
+        {
+            Floor = () => log.Engine.Floor,
+        };
         _pace = new CompactionPace(options.Time, options.SegmentBytes / 64);
         _report = new CompactionReport(options);
-        _indexes = new MissingIndexes(
-            _scope, () => space.HasSpaceForIndex, _report.BeginIndex, (file, offset) => ReportDamage(file, offset));
+        Damaged = new DamagedFiles(log.Identity.Directory, log.Engine.Segments, options.FoundDamage);
+        Scrubber = new Scrubber(_scope, options, log.Indexes.Length, Damaged, _report);
+        _indexes = new MissingIndexes(_scope, () => space.HasSpaceForIndex, _report.BeginIndex, Damaged.Add);
         _loops = new Action<StoreCompletion>?[log.Indexes.Length];
         _sealed = log.Engine.ActiveSegment - 1;
         _steps = Run().GetEnumerator();
     }
 
     public CompactionStatus Status => _report.Status;
+
+    public DamagedFiles Damaged { get; }
+
+    public Scrubber Scrubber { get; }
 
     /// <summary>See <see cref="RunRewrite.TemporaryBytes"/>. Safe to read from any thread.</summary>
     public long TemporaryBytes => _rewrite?.TemporaryBytes ?? 0;
@@ -128,6 +134,14 @@ internal sealed class Compactor
         while (true)
         {
             _pace.Observe(Figures(), isCompacting: false);
+            // Read before the loops are asked for damaged keys: only then do their answers cover these segments.
+            uint complete = _sealed;
+            foreach (CompactionStep step in Scrubber.RemoveDamage((file, check) => ReplaceDamaged(file, check, complete)))
+            {
+                looked = -1;
+                yield return step;
+            }
+
             // Without writes since a thorough look, another one finds nothing, unless the disk has become full.
             if (_sealed > 0 && (IsShort || looked != _log.Engine.BytesWritten))
             {
@@ -135,7 +149,7 @@ internal sealed class Compactor
                 uint last = TakeNotice();
                 var use = new IReadOnlyDictionary<uint, long>[_loops.Length];
                 yield return new CompactionStep(OnLoops: (loop, index) => use[loop] = index.Files.Copy());
-                IReadOnlyList<LogFile> run = Choose(use, last);
+                IReadOnlyList<LogFile> run = _options.Compacts || IsShort || _isCramped ? Choose(use, last) : [];
                 // The files that are replaced next need no index any more.
                 foreach (CompactionStep step in _indexes.Write(_scope.Segments.Files.TakeWhile(file => file.Name.Last <= last).Except(run)))
                     yield return step;
@@ -144,13 +158,21 @@ internal sealed class Compactor
                 if (run.Count > 0)
                 {
                     looked = -1;
-                    foreach (CompactionStep step in Rewrite(run))
+                    foreach (CompactionStep step in Rewrite(run, salvage: null))
                         yield return step;
                     continue;
                 }
             }
 
-            _report.Rest();
+            if (Scrubber.IsScrubDue)
+            {
+                _isUrgent = false;
+                foreach (CompactionStep step in Scrubber.VerifyNextFile())
+                    yield return step;
+                continue;
+            }
+
+            _report.Rest(hasDamage: Damaged.Files.Count > 0);
             _isResting = true;
             yield return default;
             _isResting = false;
@@ -163,10 +185,11 @@ internal sealed class Compactor
         _log.Facts.AddTo(live);
         foreach ((uint file, long bytes) in use.SelectMany(loop => loop))
             live[file] = live.GetValueOrDefault(file) + bytes;
+        IReadOnlyList<LogFile> damaged = Damaged.Files;
         FileNeed[] files =
         [
             .. _scope.Segments.Files.TakeWhile(file => file.Name.Last <= last)
-                .Select(file => new FileNeed(file, _damaged.Contains(file.Name.Id) ? TooMuch(file) : live.GetValueOrDefault(file.Name.Id))),
+                .Select(file => new FileNeed(file, damaged.Contains(file) ? TooMuch(file) : live.GetValueOrDefault(file.Name.Id))),
         ];
         _isUrgent = files.Sum(file => file.File.Bytes) > (2 * files.Sum(file => file.LiveBytes)) + _options.SegmentBytes;
         double gainMin = IsShort ? RunChoice.GainWhileFull : _pace.IsIdle ? RunChoice.GainWhileIdle : RunChoice.GainWhileBusy;
@@ -175,10 +198,20 @@ internal sealed class Compactor
         return RunChoice.Of(files, _options.SegmentBytes, gainMin, filesMax, copyBytesMax);
     }
 
-    // A damaged file stays. So much live data keeps it out of every run, while the files before and after it are compacted.
+    // So much live data keeps a damaged file out of every run, while the files before and after it are compacted.
     private long TooMuch(LogFile file) => Math.Max(file.Bytes, _options.SegmentBytes) + 1;
 
-    private IEnumerable<CompactionStep> Rewrite(IReadOnlyList<LogFile> run)
+    // On a full disk the reserved space is for the compactions that free more.
+    private IEnumerable<CompactionStep> ReplaceDamaged(LogFile file, FileCheck check, uint complete)
+    {
+        if (IsShort || _isCramped)
+            return [];
+        if (file.Name.Last <= complete)
+            return Rewrite([file], new Salvage(check, _log.Session, _committer.DotsReserved));
+        return file.Name.Last > _sealed ? [new CompactionStep(SealsSegment: true)] : [];
+    }
+
+    private IEnumerable<CompactionStep> Rewrite(IReadOnlyList<LogFile> run, Salvage? salvage)
     {
         if (_manifest.FormatVersion < Manifest.CompactedVersion)
         {
@@ -188,33 +221,25 @@ internal sealed class Compactor
         }
 
         _report.Begin(run);
-        _rewrite = new RunRewrite(_scope, run);
+        _rewrite = new RunRewrite(_scope, run, salvage);
         foreach (CompactionStep step in _rewrite.Steps())
             yield return step;
         if (_rewrite.Damage is { } damage)
-            NoteDamage(damage.File, damage.Offset);
+            NoteDamage(damage);
         else
             _report.End(_rewrite.Replaced, _rewrite.Result!, _log.Engine.LogBytes);
+        foreach (LogFile replaced in _rewrite.Replaced)
+            Damaged.Remove(replaced);
         _rewrite = null;
     }
 
-    // The file is left as it is. Its damaged record is replaced from other nodes when a request reads it.
-    private void NoteDamage(LogFile file, uint offset)
+    private void NoteDamage(LogPosition at)
     {
-        string place = ReportDamage(file, offset);
-        _damaged.Add(file.Name.Id);
+        Damaged.Add(at, key: null);
         if (_rewrite!.IsPublishing)
-            Stopped($"{place} is damaged", isFault: true);
+            Stopped($"{Damaged.PlaceOf(at)} is damaged", isFault: true);
         else
             CompactedFile.DeleteUnfinished(_log.Disk);
-    }
-
-    private string ReportDamage(LogFile file, uint offset)
-    {
-        string place = $"{Path.Combine(_log.Identity.Directory, file.Name.ToString())}, offset {offset}";
-        if (_reportedDamage.Add(place))
-            _options.FoundDamage?.Invoke(place);
-        return place;
     }
 
     private TimeSpan? Begin(in CompactionStep step)
@@ -222,16 +247,23 @@ internal sealed class Compactor
         if (step.OnLoops is { } work)
         {
             _awaited = _loops.Length;
-            for (int loop = 0; loop < _loops.Length; loop++)
-                Ask(loop, work);
+            foreach (int loop in Enumerable.Range(0, _loops.Length))
+                Ask(loop, (index, _) => work(loop, index));
             return null;
         }
 
-        if (step.SyncsLog)
+        if (step.Notices is { } notices)
+        {
+            _awaited = 1;
+            Ask(loop: 0, (_, send) => Notify(notices, send));
+            return null;
+        }
+
+        if (step.SyncsLog || step.SealsSegment)
         {
             _awaited = 1;
             // A failed sync makes the store read-only, which the next step finds.
-            _queue.Enqueue(new StoreCompletion(loop: -1, _ => NoteAnswer()) { MustSync = true });
+            _queue.Enqueue(new StoreCompletion(loop: -1, _ => NoteAnswer()) { MustSync = true, SealsSegment = step.SealsSegment });
             return null;
         }
 
@@ -242,14 +274,21 @@ internal sealed class Compactor
         return _isUrgent ? TimeSpan.Zero : _pace.PauseAfter(step.Bytes);
     }
 
-    private void Ask(int loop, Action<int, LoopIndex> work)
+    // The store knows no partitions. The gateway finds the actor of each key.
+    private void Notify(IReadOnlyList<StoreRecordDamaged> notices, Action<Address, Message> send)
+    {
+        foreach (StoreRecordDamaged notice in notices)
+            send(new Address(new NodeId(_options.Node), ActorRole.Gateway, 0), notice);
+    }
+
+    private void Ask(int loop, Action<LoopIndex, Action<Address, Message>> work)
     {
         Action<StoreCompletion> completed = _loops[loop]!;
         completed(new StoreCompletion(loop, completed)
         {
-            Work = index =>
+            Work = (index, send) =>
             {
-                work(loop, index);
+                work(index, send);
                 NoteAnswer();
             },
         });

@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Storage.Backup;
 using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Storage;
@@ -26,6 +27,14 @@ public interface INodeStore : IDisposable
     /// </summary>
     /// <returns>False when the fact does not exist; the value is then empty.</returns>
     bool TryReadFact(string name, out ReadOnlyMemory<byte> value);
+
+    /// <summary>Verifies every record in the background, after a scrub that is running. Safe to call from any thread.</summary>
+    void StartScrub();
+
+    /// <summary>Requests a checkpoint with every write that was acknowledged so far. Safe to call from any thread.</summary>
+    /// <param name="made">Called on the writer's thread after its next sync, unless the store is closed. Must be quick.</param>
+    /// <returns>False when the store has no files.</returns>
+    bool TryBeginCheckpoint(Action<StoreCheckpoint> made);
 }
 
 /// <summary>A loop's access to the store. Called only on the loop's thread; reads take no lock.</summary>
@@ -106,6 +115,9 @@ public sealed record StoreStatus(
     /// <summary>Null for a store without a log.</summary>
     public CompactionStatus? Compaction { get; init; }
 
+    /// <summary>Null for a store without a log.</summary>
+    public ScrubStatus? Scrub { get; init; }
+
     /// <summary>Null for a store without a disk.</summary>
     public DiskSpaceStatus? Disk { get; init; }
 }
@@ -124,3 +136,8 @@ public sealed record DiskSpaceStatus(long FreeBytes, string? Shortage);
 /// <param name="BytesFreed">Bytes of the files that it replaced, without those that it wrote.</param>
 /// <param name="Fault">Why the last compaction failed; null when it did not.</param>
 public sealed record CompactionStatus(string State, long Runs, long BytesCopied, long BytesFreed, string? Fault);
+
+/// <summary>The state of the search for damage.</summary>
+/// <param name="Scrubs">How often all files were verified since the store was opened.</param>
+/// <param name="DamagedFiles">Files with damage that are not replaced yet. The next opening may refuse them.</param>
+public sealed record ScrubStatus(long Scrubs, int DamagedFiles);

@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Storage.Compaction;
 using AkkaKv.Storage.Index;
 using AkkaKv.Storage.Log;
 
@@ -6,12 +7,8 @@ namespace AkkaKv.Storage;
 
 /// <summary>The objects of one loop, in the log.</summary>
 internal sealed class LogBackend(
-    LoopIndex index, OpenedLog log, CommitQueue queue, Committer committer, DiskSpace space, Action<string>? foundDamage) : IStoreBackend
+    LoopIndex index, OpenedLog log, CommitQueue queue, Committer committer, DiskSpace space, DamagedFiles damaged) : IStoreBackend
 {
-    // A failing disk may damage thousands of records. The first ones are enough to find it.
-    private const int ReportsMax = 16;
-
-    private readonly HashSet<LogPosition> _reported = [];
     private readonly uint _seed = RecordFormat.StoreSeed(log.Identity.StoreId);
 
     public bool IsReadOnly => committer.Fault is not null;
@@ -35,7 +32,7 @@ internal sealed class LogBackend(
             || record.Type != RecordTypes.PutIn(read.Space)
             || !record.Key.SequenceEqual(key))
         {
-            Report(read.Key, at);
+            damaged.Add(at, read.Key);
             return new StoreReadResponse(read.Ticket, StoreOutcome.Corrupt, default);
         }
 
@@ -73,13 +70,6 @@ internal sealed class LogBackend(
             bytes = [];
             return false;
         }
-    }
-
-    private void Report(StoreKey key, LogPosition at)
-    {
-        if (_reported.Count < ReportsMax && _reported.Add(at))
-            foundDamage?.Invoke(
-                $"{Path.Combine(log.Identity.Directory, log.Engine.Segments.NameOf(at))}, offset {at.Offset}, key hash {key.Hash:x16}");
     }
 
     // A record that cannot be read and one that does not match have the same outcome.

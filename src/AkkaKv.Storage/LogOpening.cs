@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Storage.Backup;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Identity;
 using AkkaKv.Storage.Index;
@@ -48,6 +49,8 @@ internal sealed class LogOpening
         var segments = new SegmentTable();
         try
         {
+            if (_disk.List().Contains(StoreCheckpoint.MarkerName, StringComparer.Ordinal))
+                throw StoreErrors.Backup(_disk.Directory);
             held = _disk.Lock();
             return Open(held, segments);
         }
@@ -89,7 +92,7 @@ internal sealed class LogOpening
                 ? BinaryPrimitives.ReadUInt64LittleEndian(voter.Span)
                 : manifest.StoreId,
         };
-        return new OpenedLog(held, _disk, manifest, engine, identity, _indexes, _facts, _dotsInUse, tail.CutBytes);
+        return new OpenedLog(held, _disk, manifest, engine, identity, session, _indexes, _facts, _dotsInUse, tail.CutBytes);
     }
 
     // A full disk may have no space even for the manifest. An index is the one file that the store can do without.
@@ -237,6 +240,7 @@ internal sealed record OpenedLog(
     Manifest Manifest,
     LogEngine Engine,
     StoreIdentity Identity,
+    SessionRecord Session,
     LoopIndex[] Indexes,
     FactTable Facts,
     ulong DotsInUse,

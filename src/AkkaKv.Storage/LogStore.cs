@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Storage.Backup;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Index;
 
@@ -69,6 +70,7 @@ public sealed class LogStore : INodeStore
         PrepareFault: _log.Engine.PrepareFault)
     {
         Compaction = _compactor.Status,
+        Scrub = _compactor.Scrubber.Status,
         Disk = _space.Status,
     };
 
@@ -84,10 +86,10 @@ public sealed class LogStore : INodeStore
     /// <exception cref="StoreOpenException">The directory cannot be opened; see that type.</exception>
     public static LogStore Open(string directory, StoreOptions options, int loops, Func<ulong, int> loopOfHash)
     {
-        PosixDisk disk;
+        LocalDisk disk;
         try
         {
-            disk = new PosixDisk(directory);
+            disk = new LocalDisk(directory);
         }
         catch (IOException failure)
         {
@@ -115,7 +117,7 @@ public sealed class LogStore : INodeStore
         Invariant.Require(loop >= 0 && loop < _ports.Length, "the loop is one of the store's", loop);
         Invariant.Require(_ports[loop] is null, "each loop opens its port once", loop);
         LoopIndex index = _log.Indexes[loop];
-        var backend = new LogBackend(index, _log, _queue, _committer, _space, _options.FoundDamage);
+        var backend = new LogBackend(index, _log, _queue, _committer, _space, _compactor.Damaged);
         _ports[loop] = new StorePort(loop, completed, index, _queue, _loopOfHash, backend, _log.Facts);
         _compactor.AddLoop(loop, completed);
         if (_writer is not null && _compactor.HasAllLoops)
@@ -125,6 +127,16 @@ public sealed class LogStore : INodeStore
 
     /// <inheritdoc/>
     public bool TryReadFact(string name, out ReadOnlyMemory<byte> value) => _log.Facts.TryRead(name, out value);
+
+    /// <inheritdoc/>
+    public void StartScrub() => _compactor.Scrubber.Request();
+
+    /// <inheritdoc/>
+    public bool TryBeginCheckpoint(Action<StoreCheckpoint> made)
+    {
+        _queue.Enqueue(new StoreCompletion(loop: -1, _ => made(new(_log.Disk, _log.Manifest, _log.Engine))) { MustSync = true });
+        return true;
+    }
 
     /// <summary>Takes all waiting batches and writes their records.</summary>
     /// <returns>False when no batch was waiting. When true, call <see cref="FinishWritten"/> next.</returns>

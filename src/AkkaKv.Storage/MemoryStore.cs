@@ -67,6 +67,14 @@ public sealed class MemoryStore : INodeStore
     /// <inheritdoc/>
     public bool TryReadFact(string name, out ReadOnlyMemory<byte> value) => _facts.TryRead(name, out value);
 
+    /// <summary>Does nothing: there is no disk.</summary>
+    public void StartScrub()
+    {
+    }
+
+    /// <inheritdoc/>
+    public bool TryBeginCheckpoint(Action<Backup.StoreCheckpoint> made) => false;
+
     public void Dispose()
     {
     }

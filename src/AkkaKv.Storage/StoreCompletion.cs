@@ -24,11 +24,14 @@ public sealed class StoreCompletion
 
     internal Action<StoreCompletion> Completed { get; }
 
-    /// <summary>What the loop has to do instead of completing a batch; null for a batch.</summary>
-    internal Action<LoopIndex>? Work { get; init; }
+    /// <summary>What the loop does with its index and its way to send messages, instead of completing a batch; null for a batch.</summary>
+    internal Action<LoopIndex, Action<Address, Message>>? Work { get; init; }
 
     /// <summary>The log must be synced with this batch, whatever the durability level.</summary>
     internal bool MustSync { get; init; }
+
+    /// <summary>The active segment must be sealed after this batch.</summary>
+    internal bool SealsSegment { get; init; }
 
     internal StoreOutcome Outcome { get; set; }
 

@@ -49,11 +49,20 @@ public sealed record StoreOptions
     /// </summary>
     public long DotsPerReservation { get; init; } = 1L << 20;
 
+    /// <summary>False keeps superseded records until the disk is nearly full, which shows what the compaction costs.</summary>
+    public bool Compacts { get; init; } = true;
+
     /// <summary>The bytes that a compaction reads, writes and syncs at once: no commit waits for more of its work.</summary>
     public int CompactionPieceBytes { get; init; } = 256 << 10;
 
     /// <summary>The time between two looks for superseded records when nothing else starts one.</summary>
     public TimeSpan CompactionInterval { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>The time from the opening to the first scrub. A node that has just started needs its disk for hints and repairs.</summary>
+    public TimeSpan ScrubDelay { get; init; } = TimeSpan.FromHours(1);
+
+    /// <summary>The time from the end of one scrub to the start of the next.</summary>
+    public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromDays(7);
 
     /// <summary>The largest size of all files together, in bytes; 0 for all that the disk has.</summary>
     public long BytesMax { get; init; }
@@ -81,10 +90,7 @@ public sealed record StoreOptions
     /// <summary>Called on the writer's thread when the store accepts these writes again.</summary>
     public Action<string>? HasSpaceAgain { get; init; }
 
-    /// <summary>
-    /// Called with its place, once for each record that a read finds damaged, on the loop's thread, and for each damaged file that a
-    /// compaction finds, on its thread. Must be quick.
-    /// </summary>
+    /// <summary>Called once with each damaged place, on a loop's thread or the compaction's. Must be quick.</summary>
     public Action<string>? FoundDamage { get; init; }
 
     /// <summary>Called with what compaction has freed, on its thread, at most once a minute.</summary>
@@ -106,6 +112,7 @@ public sealed record StoreOptions
         Require(SyncInterval > TimeSpan.Zero, "SyncInterval must be positive", SyncInterval);
         Require(CompactionPieceBytes > 0, "CompactionPieceBytes must be positive", CompactionPieceBytes);
         Require(CompactionInterval > TimeSpan.Zero, "CompactionInterval must be positive", CompactionInterval);
+        Require(ScrubInterval > TimeSpan.Zero, "ScrubInterval must be positive", ScrubInterval);
         Require(SpaceInterval > TimeSpan.Zero, "SpaceInterval must be positive", SpaceInterval);
         bool hasSpace = BytesMax == 0 || BytesMax >= SegmentsMin * SegmentBytes;
         Require(hasSpace, $"BytesMax must be 0 or at least {SegmentsMin} times SegmentBytes", BytesMax);

@@ -74,7 +74,7 @@ internal sealed class StorePort(
         Invariant.Require(completion.Loop == loop, "a completion returns to its own loop", completion.Loop);
         if (completion.Work is { } work)
         {
-            work(index);
+            work(index, send);
             return;
         }
 

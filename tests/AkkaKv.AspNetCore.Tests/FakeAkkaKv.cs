@@ -45,6 +45,17 @@ internal sealed class FakeAkkaKv : IAkkaKvNode
     /// <summary>Requests that were refused before they reached the node.</summary>
     public int ShedRequests => shed;
 
+    public ValueTask<KvResult<KeyPage>> ScanAsync(string? bucket, ulong cursor, CancellationToken cancellationToken) =>
+        new(new KeyPage([.. values.Keys.Where(key => bucket is null || key.Bucket == bucket)], cursor + 1, IsComplete: true, []));
+
+    public ValueTask<KvResult<CheckpointInfo>> OpenCheckpointAsync(CancellationToken cancellationToken) => new(NodeErrors.NoFiles("node-1"));
+
+    public ValueTask<KvResult<byte[]>> ReadCheckpointAsync(string id, string file, long offset, CancellationToken cancellationToken) =>
+        new(NodeErrors.NoCheckpoint("node-1"));
+
+    public ValueTask<KvResult<CheckpointInfo>> CloseCheckpointAsync(string id, CancellationToken cancellationToken) =>
+        new(NodeErrors.NoCheckpoint("node-1"));
+
     public void CountShedRequest() => Interlocked.Increment(ref shed);
 
     /// <summary>The size of an object that one replica still holds although it was replaced.</summary>

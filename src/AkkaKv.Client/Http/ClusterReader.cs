@@ -15,6 +15,19 @@ internal static class ClusterReader
             document.RootElement.ValueKind == JsonValueKind.Array ? document.RootElement : document.RootElement.GetProperty("members"));
     }
 
+    // Every property but the cursor is required: any other JSON must not look like the end of a scan.
+    public static KeyPage Keys(Received received)
+    {
+        using var document = JsonDocument.Parse(received.Body);
+        var root = document.RootElement;
+        return new KeyPage(
+            [.. root.GetProperty("keys").EnumerateArray()
+                .Select(key => new EntryKey(key.GetProperty("bucket").ToString(), key.GetProperty("keyBase64").GetBytesFromBase64()))],
+            root.TryGetProperty("nextCursor", out var next) ? ulong.Parse(next.ToString(), NumberStyles.AllowHexSpecifier, null) : null,
+            root.GetProperty("isComplete").GetBoolean(),
+            [.. root.GetProperty("missingOwners").EnumerateArray().Select(owner => owner.ToString())]);
+    }
+
     public static RingInfo Ring(Received received)
     {
         using var document = JsonDocument.Parse(received.Body);

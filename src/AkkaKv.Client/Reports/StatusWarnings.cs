@@ -34,6 +34,10 @@ internal static class StatusWarnings
 
         if (answer.Health?.Store.GetValueOrDefault(NodeHealth.InsufficientStorage) is { } shortage)
             warnings.Add(shortage);
+        if (answer.Health?.Store.GetValueOrDefault(NodeHealth.DamagedLog) is { } folder)
+            warnings.Add($"it has set a damaged log aside. Run 'akkakv repair --node {answer.Health.Node}', then delete {folder}.");
+        if (answer.Health?.Store.GetValueOrDefault("damagedFiles") is not (null or "0"))
+            warnings.Add("files of its log are damaged. It replaces them by itself; do not restart it before.");
         if (answer.Report is { } report)
             AddReport(warnings, report);
         return warnings;

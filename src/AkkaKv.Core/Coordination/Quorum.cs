@@ -41,13 +41,18 @@ public static class QuorumRules
         out Quorum quorum,
         out KvError? error)
     {
+        quorum = Of(request, bucket, cluster, defaultTimeout);
+        error = CheckCounts(request, quorum, members) ?? CheckTimeout(quorum.Timeout);
+        return error is null;
+    }
+
+    /// <summary>The quorum of <see cref="TryResolve"/>, without its checks.</summary>
+    public static Quorum Of(RequestOptions request, BucketDefaults bucket, QuorumDefaults cluster, TimeSpan defaultTimeout)
+    {
         int n = request.N ?? bucket.N ?? cluster.N;
         int r = request.R ?? Math.Min(bucket.R ?? cluster.R, n);
         int w = request.W ?? Math.Min(bucket.W ?? cluster.W, n);
-        TimeSpan timeout = request.Timeout ?? defaultTimeout;
-        quorum = new Quorum(n, r, w, request.Mode == QuorumMode.Strict, timeout);
-        error = CheckCounts(request, quorum, members) ?? CheckTimeout(timeout);
-        return error is null;
+        return new Quorum(n, r, w, request.Mode == QuorumMode.Strict, request.Timeout ?? defaultTimeout);
     }
 
     private static KvError? CheckCounts(RequestOptions request, Quorum quorum, int members)

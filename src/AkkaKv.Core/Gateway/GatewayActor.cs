@@ -44,10 +44,12 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             case GatewayGetRequest get: OnGet(context, get); break;
             case GatewayPutRequest put: OnPut(context, put); break;
             case GatewayDeleteRequest delete: OnDelete(context, delete); break;
+            case GatewayScanRequest scan: OnScan(context, scan); break;
             case GatewayForwardedPutRequest forwarded: OnForwardedPut(context, forwarded); break;
             case GatewayOfferRequest offer: OnOffer(context, offer); break;
             case WriteHandBack back: OnHandBack(context, back); break;
             case DiskWasFull full: _full.Note(full.Node, context.Now); break;
+            case StoreRecordDamaged damaged: OnDamaged(context, damaged); break;
             case RequestEnded ended: OnEnded(context, ended); break;
             case ForegroundDue: _foreground.OnDue(context); break;
             case GatewayMembersRequest members: OnMembers(context, members); break;
@@ -73,6 +75,24 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             Begin(context, new ReadCoordinator(
                 PlanOf(context, key!, quorum, get.ReplyTo),
                 new ReadPolicy(_readsLate, options.ReadsAskAllOneIn, get.Options.ObjectBytesMax, get.Options.WithoutValues)));
+    }
+
+    private void OnScan(IActorContext context, GatewayScanRequest scan)
+    {
+        KvError? invalid = scan.Bucket is null ? null : RequestChecks.CheckBucket(scan.Bucket);
+        if ((invalid ?? NotReady() ?? NotMember() ?? Shed(context)) is { } refusal)
+        {
+            context.Send(scan.ReplyTo, new ScanResponse(refusal));
+            return;
+        }
+
+        // The order of the buckets has no effect: a page must satisfy all quorums.
+        IEnumerable<BucketDefaults> buckets = scan.Bucket is null
+            ? options.Buckets.Select(static bucket => bucket.Value).Append(NoBucket)
+            : [options.Buckets.GetValueOrDefault(scan.Bucket) ?? NoBucket];
+        Quorum[] quorums = [.. buckets.Select(bucket => QuorumRules.Of(RequestOptions.Default, bucket, options.Quorum, options.Timeout))];
+        var plan = new ScanPlan(scan.Bucket ?? "", scan.Cursor, quorums, Ring, _reachability!.Reachable, scan.ReplyTo, context.Self);
+        Begin(context, new ScanCoordinator(plan));
     }
 
     private void OnPut(IActorContext context, GatewayPutRequest put)
@@ -174,6 +194,13 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             Forward(context, plan, back.Write);
         else
             Route(context, plan, back.Write);
+    }
+
+    private void OnDamaged(IActorContext context, StoreRecordDamaged damaged)
+    {
+        ActorRole role = damaged.Space == StoreSpace.Hints ? ActorRole.Hints : ActorRole.Replica;
+        if (_adoption.Ring is { } ring)
+            context.Send(new Address(context.Self.Node, role, (ulong)ring.PartitionOf(damaged.Key)), damaged);
     }
 
     private void OnOffer(IActorContext context, GatewayOfferRequest offer)

@@ -14,6 +14,10 @@ public sealed record GatewayPutRequest(EntryKey Key, PutRequest Put, RequestOpti
 /// <summary>A client's delete, from a facade of this node. Answered by <see cref="PutResponse"/>.</summary>
 public sealed record GatewayDeleteRequest(EntryKey Key, CausalContext? Context, RequestOptions Options, Address ReplyTo) : Message;
 
+/// <summary>A page of a client's scan, from a facade of this node. Answered by <see cref="ScanResponse"/>.</summary>
+/// <param name="Bucket">Null for all buckets.</param>
+public sealed record GatewayScanRequest(string? Bucket, ulong Cursor, Address ReplyTo) : Message;
+
 /// <summary>
 /// Asks an owner whether it can coordinate a write, before the write is sent. A node that hangs does not respond, so another
 /// one can be asked without executing the write twice. Answered by <see cref="GatewayOfferResponse"/>.

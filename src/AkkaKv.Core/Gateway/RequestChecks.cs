@@ -29,7 +29,8 @@ internal static class RequestChecks
         return put.ExpiresAt is { } expiresAt && expiresAt <= now ? RequestErrors.Expired(expiresAt, now) : null;
     }
 
-    private static KvError? CheckBucket(string bucket)
+    /// <summary>The error in a bucket's name, or null.</summary>
+    public static KvError? CheckBucket(string bucket)
     {
         if (bucket.Length is 0 or > EntryKey.BucketCharsMax)
             return RequestErrors.BucketLength(bucket.Length);

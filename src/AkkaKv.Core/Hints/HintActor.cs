@@ -54,6 +54,7 @@ public sealed class HintActor : Actor
             case StoreScanResponse done: _rebuild.OnScanDone(context, done); break;
             case ReachabilityChanged changed: _replay.OnReachability(context, changed.Snapshot); break;
             case RingChanged changed: OnRing(context, changed.Ring); break;
+            case StoreRecordDamaged damaged: _table.Change(context, new HintLookup(damaged.Key, static (_, _, _) => { })); break;
             case ReplicaHealResponse done: _table.OnHealed(context, done); break;
             case ReplicaMergeResponse done: _replay.OnMergeDone(context, done); break;
             case HintWake wake: _replay.OnWake(context, wake); break;

@@ -61,6 +61,10 @@ public sealed class StoreKey : IEquatable<StoreKey>
         return true;
     }
 
+    /// <summary>Orders keys by hash, then by their bytes: the same order on every node.</summary>
+    public static int CompareByHash(StoreKey left, StoreKey right) =>
+        left.Hash != right.Hash ? left.Hash.CompareTo(right.Hash) : left.Bytes.Span.SequenceCompareTo(right.Bytes.Span);
+
     public bool Equals(StoreKey? other) =>
         other is not null && Hash == other.Hash && Bytes.Span.SequenceEqual(other.Bytes.Span);
 

@@ -97,3 +97,9 @@ public sealed record StoreReserveDotsRequest(Address ReplyTo) : Message;
 /// <param name="First">The first counter of the block; greater than every counter handed out before.</param>
 /// <param name="Count">The number of counters; 0 when the outcome is not <see cref="StoreOutcome.Done"/>.</param>
 public sealed record StoreReserveDotsResponse(StoreOutcome Outcome, ulong WriterId, ulong First, int Count) : Message;
+
+/// <summary>
+/// The store has found the newest record of a key damaged. It sends this to the first gateway, which passes it to the actor of the key, and
+/// repeats it until the record is replaced.
+/// </summary>
+public sealed record StoreRecordDamaged(StoreKey Key, StoreSpace Space) : Message;

@@ -21,6 +21,7 @@ public sealed class ReplicaActor : Actor
     private readonly DotAllocator _dots = new();
     private readonly ReplicaClearing _clearing;
     private readonly ReplicaWrites _writes;
+    private readonly ReplicaScans _scans;
     private readonly Dictionary<ulong, ReplicaReadRequest> _reads = [];
 
     public ReplicaActor(ReplicaOptions options, TreeShape shape)
@@ -29,6 +30,7 @@ public sealed class ReplicaActor : Actor
         _tree = new PartitionTree(options.Tree, shape, (context, key, isInTree) => _writes!.Heal(context, key, isInTree));
         _clearing = new ReplicaClearing(options.ClearingKeysMax);
         _writes = new ReplicaWrites(options, _bound, _tree, _dots, _clearing);
+        _scans = new ReplicaScans(shape.Partitions);
     }
 
     public override void Receive(IActorContext context, Message message)
@@ -38,6 +40,7 @@ public sealed class ReplicaActor : Actor
             case ReplicaReadRequest read: OnRead(context, read); break;
             case ReplicaPutRequest put: OnPut(context, put); break;
             case ReplicaMergeRequest merge: OnMerge(context, merge); break;
+            case ReplicaScanRequest scan: OnScan(context, scan); break;
             case RingChanged changed: OnRing(context, changed.Ring); break;
             case ReplicaForgetRequest forget: OnForget(context, forget); break;
             case ReplicaClearBeginRequest begin: OnClearBegin(context, begin); break;
@@ -48,9 +51,11 @@ public sealed class ReplicaActor : Actor
             case StoreReserveDotsResponse reserved: _writes.OnDotsReserved(context, reserved); break;
             case FactReadResponse done: _dots.OnRead(context, done); break;
             case FactWriteResponse done: _dots.OnWritten(context, done); break;
+            case StoreRecordDamaged damaged: _writes.Verify(context, damaged.Key); break;
             case ReplicaHealResponse done: _writes.OnHealed(context, done); break;
             case HealDue: _writes.OnHealDue(context); break;
             case TreeNodesRequest or TreeKeysRequest or TreeKeysEnd or TreeDiscard: _tree.Receive(context, message); break;
+            case StoreScanResponse done when _scans.Asked(done): _scans.OnScanned(context, done); break;
             case StoreScanResponse or TreeSlice: _tree.Receive(context, message); break;
             default: throw new InvariantException($"A replica has no use for {message.GetType().Name}");
         }
@@ -97,6 +102,12 @@ public sealed class ReplicaActor : Actor
             _writes.Merge(context, merge);
         else
             context.Send(merge.ReplyTo, new ReplicaMergeResponse(merge.Ticket, ReplicaOutcome.Busy));
+    }
+
+    private void OnScan(IActorContext context, ReplicaScanRequest scan)
+    {
+        if (!_fence.Refuses(context, scan))
+            _scans.Begin(context, scan, _writes.TakeTicket());
     }
 
     // A step of a clearing has its own bound. Counted with the requests, it would be refused each time while keys that stay

@@ -58,6 +58,12 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     {
         if (_damaged.Add(context, key) && !isInTree)
             _tree.Forget();
+        Verify(context, key);
+    }
+
+    /// <summary>Reads the key's record, and heals it if it is damaged.</summary>
+    public void Verify(IActorContext context, StoreKey key)
+    {
         if (!_damaged.IsResting(key))
             _records.Change(context, key, ReplicaChange.Heal.Instance);
     }

@@ -43,6 +43,14 @@ internal sealed class RingFence
         return true;
     }
 
+    public bool Refuses(IActorContext context, ReplicaScanRequest scan)
+    {
+        if (Takes(scan.Epoch))
+            return false;
+        context.Send(scan.ReplyTo, ReplicaScanResponse.Refused(scan.Ticket, Refusal));
+        return true;
+    }
+
     // Without a ring it is unknown whether the request's ring is older.
     private ReplicaOutcome Refusal => _hasRing ? ReplicaOutcome.OlderRing : ReplicaOutcome.Busy;
 

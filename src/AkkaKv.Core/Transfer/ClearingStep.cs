@@ -67,7 +67,7 @@ internal sealed class ClearingStep(ClearStepRequest step, PartitionRange range, 
     private void Take(StoreScanResponse done)
     {
         List<StoreKey> part = [.. done.Keys];
-        part.Sort(PartitionRange.Compare);
+        part.Sort(StoreKey.CompareByHash);
         foreach (StoreKey key in part)
         {
             if (_keys.Count >= step.KeysMax && range.CursorOf(key) != range.CursorOf(_keys[^1]))

@@ -17,8 +17,4 @@ internal readonly record struct PartitionRange(ulong First, ulong Last)
     public ulong HashAt(long cursor) => First + ((ulong)cursor << 1);
 
     public long CursorOf(StoreKey key) => (long)((key.Hash - First) >> 1);
-
-    /// <summary>Orders keys by hash, then by their bytes: the same order on every node.</summary>
-    public static int Compare(StoreKey left, StoreKey right) =>
-        left.Hash != right.Hash ? left.Hash.CompareTo(right.Hash) : left.Bytes.Span.SequenceCompareTo(right.Bytes.Span);
 }

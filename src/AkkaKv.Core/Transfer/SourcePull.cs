@@ -30,7 +30,7 @@ internal sealed class SourcePull(TransferPullRequest pull, PartitionRange range,
     public bool OnScanned(IActorContext context, StoreScanResponse done)
     {
         List<StoreKey> keys = [.. done.Keys];
-        keys.Sort(PartitionRange.Compare);
+        keys.Sort(StoreKey.CompareByHash);
         foreach (StoreKey key in keys)
             _part.Enqueue(key);
         _scanCursor = done.NextCursor;

@@ -55,6 +55,12 @@ public enum NodeEventId
     /// <summary>The progress of opening the store, when that takes long.</summary>
     StoreOpening = 1020,
 
+    /// <summary>The log is too damaged to open, and is set aside.</summary>
+    LogDamaged = 1021,
+
+    /// <summary>The node runs on an operating system on which it was not tested.</summary>
+    UntestedSystem = 1022,
+
     /// <summary>A peer is connected in both directions.</summary>
     PeerConnected = 1101,
 

@@ -73,6 +73,9 @@ public sealed class AkkaKvExtension : IExtension
         if (options.Settings.Node.Join.Count > 0)
             throw new AkkaKvConfigurationException(["Node:Join is for AkkaKv's server; in an actor system a node joins with "
                 + "Akka:Join. Set that to true and leave Node:Join out."]);
+        if (options.Settings.Store.RepairDamaged)
+            throw new AkkaKvConfigurationException(["Store:RepairDamaged is for AkkaKv's server. In an actor system, move a damaged data "
+                + "directory away and start the node with Akka:Join."]);
         options = WithPersistence(options);
         Action<NodeEvent> log = options.Log ?? Write;
         _api.Configure(options.Settings.Node.Name!, SettingsPlan.LimitsOf(options.Settings), SettingsPlan.FactsOf(options.Settings));

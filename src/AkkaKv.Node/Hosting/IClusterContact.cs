@@ -13,4 +13,10 @@ public interface IClusterContact
 
     /// <summary>The id of a node's cluster; null without a response, empty when the cluster is not founded.</summary>
     Task<string?> ClusterIdOfAsync(Uri node, CancellationToken cancellation);
+
+    /// <summary>The ring as a node sees it; null without a response.</summary>
+    Task<RingInfo?> RingOfAsync(Uri node, CancellationToken cancellation);
+
+    /// <summary>The health of a node; null unless it is ready.</summary>
+    Task<NodeHealth?> HealthOfAsync(Uri node, CancellationToken cancellation);
 }

@@ -25,6 +25,8 @@ public static class NodeOpening
         NodeSettings settings, INodePersistence? persistence, Action<NodeEvent> log, bool isInProgram, NodeAdmission admit)
     {
         RequirePackage(settings, persistence);
+        if (!OperatingSystem.IsLinux())
+            log(new NodeEvent(NodeEventId.UntestedSystem, NodeEventLevel.Warning, "Use Linux in production: no other system is tested."));
         NodePlan plan = SettingsPlan.Of(settings, log) with { KeepsHintsElsewhere = persistence is not null };
 
         // Opening takes seconds when there are many keys, so it runs on a thread of its own.
@@ -71,9 +73,10 @@ public static class NodeOpening
         Action<string> waits,
         CancellationToken cancellation)
     {
+        var repair = new DamageRepair(settings, cluster);
         try
         {
-            return await OpenAsync(settings, persistence, WithProgress(log, waits), isInProgram: false, AdmitAsync);
+            return await OpenOrRepairAsync(settings.Store.RepairDamaged);
         }
         catch (StoreOpenException refused)
         {
@@ -84,11 +87,32 @@ public static class NodeOpening
             throw new NodeRefusedException(NodeRefusal.Configuration, refused.Message, refused);
         }
 
+        async Task<KvNode> OpenOrRepairAsync(bool mayRepair)
+        {
+            try
+            {
+                return await OpenAsync(settings, persistence, WithProgress(log, waits), isInProgram: false, AdmitAsync);
+            }
+            catch (StoreOpenException refused) when (mayRepair && refused.Damage is { } damage)
+            {
+                Warn($"The log cannot be opened: {damage}.");
+                await repair.WaitForOthersAsync(waits + Say, cancellation);
+                Warn($"The damaged log is now in {DamagedLog.SetAside(settings.Node.DataDirectory)}, and the other members refill the "
+                    + $"node. Run 'akkakv repair --node {settings.Node.Name}', then delete that folder.");
+                return await OpenOrRepairAsync(mayRepair: false);
+            }
+        }
+
         Task<(ClusterConfiguration? Configuration, bool IsJoining)> AdmitAsync(NodeStore store)
         {
             waits("");
-            return new StandaloneAdmission(settings, store, cluster, TimeProvider.System, Say, waits).DecideAsync(cancellation);
+            // The members in the settings may be older than the configuration that went with the damaged log.
+            bool mustAsk = store is { Configuration: null, HoldsData: false } && DamagedLog.FolderIn(store.Identity.Directory) is not null;
+            NodeSettings start = mustAsk ? settings with { Node = settings.Node with { Join = repair.Contacts } } : settings;
+            return new StandaloneAdmission(start, store, cluster, TimeProvider.System, Say, waits).DecideAsync(cancellation);
         }
+
+        void Warn(string text) => log(new NodeEvent(NodeEventId.LogDamaged, NodeEventLevel.Warning, text));
 
         void Say(string text) => log(new NodeEvent(NodeEventId.Admission, NodeEventLevel.Information, text));
     }

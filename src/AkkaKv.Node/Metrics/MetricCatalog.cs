@@ -58,6 +58,7 @@ internal static class MetricCatalog
         new("segments", "store_segments", "Files of the log."),
         new("logBytes", "store_log_bytes", "Bytes of the log, superseded records included until they are compacted."),
         new("freeBytes", "store_free_bytes", "Bytes by which the files of the store can grow."),
+        new("damagedFiles", "store_damaged_files", "Files of the log with damage that are not replaced yet."),
         new("isFull", "store_full", "1 while the node refuses writes that need disk space, else 0."),
     ];
 
@@ -66,6 +67,7 @@ internal static class MetricCatalog
     [
         new("commits", "store_commits", "Groups of records that were written together."),
         new("syncs", "store_syncs", "Syncs of the disk."),
+        new("scrubs", "store_scrubs", "Finished verifications of every record."),
         new("compactions", "store_compactions", "Files of the log that were replaced by one without superseded records."),
         new("compactionBytesCopied", "store_compaction_bytes_copied", "Bytes of live records that the compaction copied."),
         new("compactionBytesFreed", "store_compaction_bytes_freed", "Bytes of disk space that the compaction freed."),

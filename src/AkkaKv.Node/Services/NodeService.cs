@@ -32,6 +32,7 @@ public abstract class NodeService : IAkkaKvNode
     private readonly SharedCall<NodeReport> _reports;
     private readonly SharedCall<NodeHealth> _health;
     private readonly GatewayCalls _gateway;
+    private readonly CheckpointService _checkpoints;
     private long _shedRequests;
 
     /// <param name="plan">The plan of the node after its store was opened.</param>
@@ -49,6 +50,7 @@ public abstract class NodeService : IAkkaKvNode
         _topology = new TopologyService(runtime, _self, clock, isThere: actors.Any(actor => actor.Role == ActorRole.Topology));
         _reports = new SharedCall<NodeReport>(() => MakeReportAsync(startsRepair: false), SharedCallPause, clock);
         _gateway = new GatewayCalls(runtime, _self);
+        _checkpoints = new CheckpointService(_store, clock);
         var health = new HealthService(runtime, plan, _store, _gateway, _topology);
         _health = new SharedCall<NodeHealth>(health.MakeAsync, pause: TimeSpan.Zero, clock);
     }
@@ -172,6 +174,8 @@ public abstract class NodeService : IAkkaKvNode
             if ((await MakeReportAsync(startsRepair: true)).Repair is not { } repair)
                 return NodeErrors.RepairTimeout();
             bool isJoined = before is { FinishedAt: null } && before.StartedAt == repair.StartedAt;
+            if (!isJoined)
+                _store.StartScrub();
             return new RepairStatus(RepairStatus.StateOf(repair, isComplete: true), repair, isJoined);
         }
         finally
@@ -216,6 +220,27 @@ public abstract class NodeService : IAkkaKvNode
     /// <inheritdoc/>
     public async ValueTask<KvResult<NodeHealth>> HealthAsync(CancellationToken cancellationToken = default) =>
         await _health.GetAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask<KvResult<KeyPage>> ScanAsync(
+        string? bucket = null, ulong cursor = 0, CancellationToken cancellationToken = default)
+    {
+        var done = await _gateway.AskAsync<ScanResponse>(replyTo => new GatewayScanRequest(bucket, cursor, replyTo), cancellationToken);
+        return done is null ? Busy() : done.Result;
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<KvResult<CheckpointInfo>> OpenCheckpointAsync(CancellationToken cancellationToken = default) =>
+        Stopped.IsCompleted ? new(Busy()) : _checkpoints.OpenCheckpointAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<KvResult<byte[]>> ReadCheckpointAsync(
+        string id, string file, long offset, CancellationToken cancellationToken = default) =>
+        _checkpoints.ReadCheckpointAsync(id, file, offset, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<KvResult<CheckpointInfo>> CloseCheckpointAsync(string id, CancellationToken cancellationToken = default) =>
+        _checkpoints.CloseCheckpointAsync(id, cancellationToken);
 
     /// <inheritdoc/>
     public void CountShedRequest() => Interlocked.Increment(ref _shedRequests);

@@ -110,6 +110,18 @@ internal sealed class StartingNodeService : IAkkaKvNode
         (isStopping ? null : inner)?.HealthAsync(cancellationToken)
         ?? new(new NodeHealth(node, Ready: false, [Reason], new Dictionary<string, string>(StringComparer.Ordinal)));
 
+    public ValueTask<KvResult<KeyPage>> ScanAsync(string? bucket, ulong cursor, CancellationToken cancellationToken) =>
+        inner?.ScanAsync(bucket, cursor, cancellationToken) ?? new(NotReady());
+
+    public ValueTask<KvResult<CheckpointInfo>> OpenCheckpointAsync(CancellationToken cancellationToken) =>
+        inner?.OpenCheckpointAsync(cancellationToken) ?? new(NotReady());
+
+    public ValueTask<KvResult<byte[]>> ReadCheckpointAsync(string id, string file, long offset, CancellationToken cancellationToken) =>
+        inner?.ReadCheckpointAsync(id, file, offset, cancellationToken) ?? new(NotReady());
+
+    public ValueTask<KvResult<CheckpointInfo>> CloseCheckpointAsync(string id, CancellationToken cancellationToken) =>
+        inner?.CloseCheckpointAsync(id, cancellationToken) ?? new(NotReady());
+
     private string Reason => waiting() is { Length: > 0 } why ? why : reason;
 
     private KvError NotReady() => NodeErrors.NotServing(node, Reason);

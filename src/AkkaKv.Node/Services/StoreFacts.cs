@@ -44,6 +44,14 @@ internal static class StoreFacts
                 facts["compactionFault"] = failure;
         }
 
+        if (status.Scrub is { } scrub)
+        {
+            facts["scrubs"] = Number(scrub.Scrubs);
+            facts["damagedFiles"] = Number(scrub.DamagedFiles);
+            if (DamagedLog.FolderIn(identity.Directory) is { } folder)
+                facts[NodeHealth.DamagedLog] = folder;
+        }
+
         if (status.CutBytes > 0)
             facts["cutBytes"] = Number(status.CutBytes);
         if (status.PrepareFault is { } fault)

@@ -14,5 +14,11 @@ internal static class DiskSettings
         new("Store:BytesMax", "0", SettingRule.Whole(0, 1L << 50),
             "The disk space that the node may use, where others use the same disk; at least eight times Store:SegmentBytes. 0 means "
                 + "all of it."),
+        new("Store:Compaction", "true", SettingRule.OneOf("true", "false"),
+            "false lets the log grow until the disk is nearly full. Use it to measure what the compaction costs."),
+        new("Store:ScrubIntervalHours", "168", SettingRule.Whole(1, 8760),
+            "How often the node verifies every record on its disk. The first scrub begins an hour after the start."),
+        new("Store:RepairDamaged", "false", SettingRule.OneOf("true", "false"),
+            "If the log is too damaged to open, set it aside and refill the node from the other members, once all of them are ready."),
     ];
 }

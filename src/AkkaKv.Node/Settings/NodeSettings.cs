@@ -134,6 +134,15 @@ public sealed record StoreSettings
 
     /// <summary>The largest size of the node's log; 0 for all that the disk has.</summary>
     public required long BytesMax { get; init; }
+
+    /// <summary>False lets the log grow until the disk is nearly full.</summary>
+    public required bool Compaction { get; init; }
+
+    /// <summary>The time between two verifications of every record.</summary>
+    public required long ScrubIntervalHours { get; init; }
+
+    /// <summary>A log that is too damaged to open is set aside, and the other members refill the node.</summary>
+    public required bool RepairDamaged { get; init; }
 }
 
 /// <summary>The limits of a node.</summary>

@@ -132,6 +132,9 @@ internal sealed class OptionsBuilder
         SyncIntervalMillis = Number("Store:SyncIntervalMillis"),
         SegmentBytes = Number("Store:SegmentBytes"),
         BytesMax = Long("Store:BytesMax"),
+        Compaction = bool.Parse(values["Store:Compaction"].Text),
+        ScrubIntervalHours = Long("Store:ScrubIntervalHours"),
+        RepairDamaged = bool.Parse(values["Store:RepairDamaged"].Text),
     };
 
     private LimitsOptions Limits() => new()

@@ -45,13 +45,15 @@ internal static class SettingsPlan
             BecameReadOnly = reason =>
                 log(new NodeEvent(NodeEventId.StoreReadOnly, NodeEventLevel.Error, $"The store takes no more writes: {reason}")),
             BytesMax = settings.Store.BytesMax,
+            Compacts = settings.Store.Compaction,
+            ScrubInterval = TimeSpan.FromHours(settings.Store.ScrubIntervalHours),
             BecameFull = reason => log(new NodeEvent(NodeEventId.InsufficientStorage, NodeEventLevel.Warning, reason)),
             HasSpaceAgain = text => log(new NodeEvent(NodeEventId.StorageAvailable, NodeEventLevel.Information, text)),
             FoundDamage = place => log(new NodeEvent(
                 NodeEventId.RecordDamaged,
                 NodeEventLevel.Warning,
-                $"A record is damaged: {place}. Requests use the other owners, and their copy replaces it. The next start may "
-                    + "refuse this directory: replace it before. When this repeats, replace the disk.")),
+                $"A record is damaged: {place}. Requests use the other owners, and their copy replaces it. Then the node "
+                    + "replaces the file. If this repeats, replace the disk.")),
             Compacted = text => log(new NodeEvent(NodeEventId.Compacted, NodeEventLevel.Information, text)),
             CompactionFailed = text => log(new NodeEvent(NodeEventId.CompactionFailed, NodeEventLevel.Warning, text)),
         };

@@ -35,14 +35,14 @@ public sealed record HintLocation(string Kind, string Owner, int Partitions)
     /// <summary>Writes the file. It is durable when this returns.</summary>
     public void WriteTo(string directory) =>
         WholeFile.Replace(
-            new PosixDisk(directory),
+            new LocalDisk(directory),
             FileName,
             Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{Kind}\n{Owner}\n{Partitions}\n")));
 
     /// <summary>Deletes the file: from now on the hints are in the log.</summary>
     public static void RemoveFrom(string directory)
     {
-        var disk = new PosixDisk(directory);
+        var disk = new LocalDisk(directory);
         disk.Delete(FileName);
         disk.SyncDirectory();
     }

@@ -1,6 +1,7 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
 using AkkaKv.Storage;
+using AkkaKv.Storage.Backup;
 
 namespace AkkaKv.Persistence.Sql.Hints;
 
@@ -14,6 +15,10 @@ internal sealed class NodeStoreWithSqlHints(INodeStore store, SqlHintStore hints
     public IStorePort OpenPort(int loop, Action<StoreCompletion> completed) => new Port(store.OpenPort(loop, completed), hints);
 
     public bool TryReadFact(string name, out ReadOnlyMemory<byte> value) => store.TryReadFact(name, out value);
+
+    public void StartScrub() => store.StartScrub();
+
+    public bool TryBeginCheckpoint(Action<StoreCheckpoint> made) => store.TryBeginCheckpoint(made);
 
     public void Dispose() => store.Dispose();
 

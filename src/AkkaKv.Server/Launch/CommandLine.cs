@@ -92,6 +92,7 @@ public sealed class CommandLine
         Read(_command.Host, RemovedSettings.Host);
         Read(_command.Bootstrap, "Node:Bootstrap");
         Read(_command.LeaveOnStop, "Node:LeaveOnStop");
+        Read(_command.RepairDamaged, "Store:RepairDamaged");
         string[] members = Value(_command.Member, null) ?? [];
         for (int i = 0; i < members.Length; i++)
             ReadMember(members[i], i);

@@ -1,5 +1,6 @@
 using System.Net.Http.Headers;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using AkkaKv.Api;
 using AkkaKv.AspNetCore;
 using AkkaKv.Node.Hosting;
@@ -35,12 +36,23 @@ internal sealed class JoinClient(HttpClient http) : IClusterContact
     }
 
     /// <inheritdoc/>
-    public async Task<string?> ClusterIdOfAsync(Uri node, CancellationToken cancellation)
+    public async Task<string?> ClusterIdOfAsync(Uri node, CancellationToken cancellation) =>
+        (await GetAsync(new Uri(node, "/cluster/changes"), PlainJson.Bodies.ChangesBody, cancellation))?.ClusterId;
+
+    /// <inheritdoc/>
+    public Task<RingInfo?> RingOfAsync(Uri node, CancellationToken cancellation) =>
+        GetAsync(new Uri(node, "/cluster/ring"), PlainJson.Bodies.RingInfo, cancellation);
+
+    /// <inheritdoc/>
+    public Task<NodeHealth?> HealthOfAsync(Uri node, CancellationToken cancellation) =>
+        GetAsync(new Uri(node, "/ready"), PlainJson.Bodies.NodeHealth, cancellation);
+
+    private async Task<T?> GetAsync<T>(Uri url, JsonTypeInfo<T> type, CancellationToken cancellation)
+        where T : class
     {
         try
         {
-            byte[] bytes = await http.GetByteArrayAsync(new Uri(node, "/cluster/changes"), cancellation);
-            return JsonSerializer.Deserialize(bytes, PlainJson.Bodies.ChangesBody)?.ClusterId;
+            return JsonSerializer.Deserialize(await http.GetByteArrayAsync(url, cancellation), type);
         }
         catch (Exception failure) when (failure is JsonException || IsOfTheNetwork(failure, cancellation))
         {

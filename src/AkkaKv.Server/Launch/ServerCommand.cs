@@ -64,6 +64,9 @@ internal sealed class ServerCommand
     public Option<bool> LeaveOnStop { get; } =
         CheckedOption.Flag("--leave-on-stop", "With --node: on SIGTERM leave the cluster permanently, then end.");
 
+    public Option<bool> RepairDamaged { get; } =
+        CheckedOption.Flag("--repair-damaged", "If a node's log is too damaged to open, set it aside and refill the node from the others.");
+
     public Option<string?> Config { get; } =
         CheckedOption.Text("--config", "FILE", "The configuration file. Default: appsettings.json, if it exists.");
 
@@ -79,6 +82,7 @@ internal sealed class ServerCommand
 
     private Option[] All() =>
     [
-        Nodes, HttpPort, PeerPort, Restart, Node, Member, Data, Bootstrap, Join, LeaveOnStop, Config, ExitWithParent, Set, Host,
+        Nodes, HttpPort, PeerPort, Restart, Node, Member, Data, Bootstrap, Join, LeaveOnStop, RepairDamaged, Config, ExitWithParent,
+        Set, Host,
     ];
 }

@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
@@ -24,6 +23,9 @@ internal sealed class HealedCluster(
     /// <summary>The promise about damaged records.</summary>
     public const string DamagedRecordsHeal = "a damaged record is replaced by what the other owners hold";
 
+    /// <summary>The promise about damaged files.</summary>
+    public const string DamageIsRemoved = "a damaged file is replaced once its keys are healed";
+
     private const long Second = TimeSpan.TicksPerSecond;
     private const long RepairTicksMax = 120 * Second;
     private const int TriesMax = 5;
@@ -46,8 +48,7 @@ internal sealed class HealedCluster(
             world.RunUntil(() => reachability.AllBelieve(world.Members), world.Now + (10 * Second)),
                 "10 s after healing somebody was still believed unreachable");
         Require(world.RunUntil(IsQuiet, world.Now + (30 * Second)), "requests were still under way 30 s after healing");
-        if (world.Shape.RepairsItself)
-            HealRecords();
+        HealRecords();
         if (world.Shape.RepairsItself)
             WaitUntil(ReplicasAgree, "after healing all replicas of every key agree", "replicas still differed, without any read,");
         if (world.Shape.RepairsItself)
@@ -80,22 +81,16 @@ internal sealed class HealedCluster(
                 Ask(key, OperationKind.Put, Final.Reads[key.Index].Context is null ? null : Final.Reads[key.Index]);
         }
 
+        if (world is { Violation: null, Shape.StoresAreItsOwn: true })
+            new ScanInspection(world).Run();
         return world.Violation is null;
     }
 
-    // The operator learns of the damage and starts a repair, which also finds the records that no request has read since.
+    // Scrubs find the damaged records that no request reads.
     private void HealRecords()
     {
-        foreach (SimNode node in world.Deployed)
-        {
-            if (node is { IsRotten: true, Life: { } life })
-                life.Post(
-                    new Address(node.Id, ActorRole.AntiEntropy, 0),
-                    new RepairStartRequest(new Address(node.Id, ActorRole.Request, 0)),
-                    0);
-        }
-
         WaitUntil(() => world.Damaged.FirstLeft() is null, DamagedRecordsHeal, "a damaged record was not replaced");
+        WaitUntil(() => !world.Deployed.Any(DamagedRecords.HasRemovableDamage), DamageIsRemoved, "a damaged file was not replaced");
     }
 
     private void Settle()

@@ -130,6 +130,7 @@ public sealed class SimulationRun
 
     private bool WorkUnderFaults()
     {
+        new BackupDrill(_world).Start();
         _faults.Start(_schedule);
         foreach (ClientSession session in _sessions)
             session.StartBusy();

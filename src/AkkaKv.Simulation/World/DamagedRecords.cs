@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Storage.Inspection;
 
 namespace AkkaKv.Simulation.World;
 
@@ -38,6 +39,18 @@ internal sealed class DamagedRecords(SimWorld world)
         record.Disk == record.Node.Disks && record.Node.IsUp && record.Space == StoreSpace.Objects
         && world.Ring.Owns(record.Node.Id, world.Ring.PartitionOf(record.Key))
         && !IsWhole(record.Node, record.Space, record.Key));
+
+    /// <summary>Whether a running node has damage on its disk although all its keys can be read.</summary>
+    public static bool HasRemovableDamage(SimNode node)
+    {
+        if (node is not { IsRotten: true, Life.Store: { } store }
+            || Enum.GetValues<StoreSpace>().Any(space => store.KeysOf(space).Exists(key => !IsWhole(node, space, key))))
+            return false;
+        using StoppedStore copy = StoppedStore.Open(node.Disk.Copy());
+        bool hasDamage = false;
+        copy.Use(_ => hasDamage = true);
+        return hasDamage;
+    }
 
     private static bool IsWhole(SimNode node, StoreSpace space, StoreKey key) =>
         node.Life!.Store.Look(key, space).Outcome != StoreOutcome.Corrupt;

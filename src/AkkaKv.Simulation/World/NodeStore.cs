@@ -2,6 +2,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Simulation.Disk;
 using AkkaKv.Simulation.Seeds;
 using AkkaKv.Storage;
+using AkkaKv.Storage.Backup;
 
 namespace AkkaKv.Simulation.World;
 
@@ -84,6 +85,17 @@ internal sealed class NodeStore
         }
 
         return keys;
+    }
+
+    /// <param name="made">Receives the checkpoint, and the objects that the store serves then, unless the disk has failed.</param>
+    public void BeginCheckpoint(Action<StoreCheckpoint, IReadOnlyList<(StoreKey Key, ReadOnlyMemory<byte> Object)>> made)
+    {
+        _staged |= _store!.TryBeginCheckpoint(checkpoint =>
+        {
+            if (_store.Status.Writable)
+                made(checkpoint, [.. KeysOf(StoreSpace.Objects).Select(key => (key, Look(key).Object))]);
+        });
+        EndTurn(0);
     }
 
     public void EndTurn(int loop)

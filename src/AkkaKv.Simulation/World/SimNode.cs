@@ -59,8 +59,8 @@ internal sealed class SimNode(int index, NodeClock clock)
     public int Disks { get; set; } = 1;
 
     /// <summary>
-    /// Its disk has damaged data. The process heals the records that it can read no longer. If it ends, the store opens again only when an
-    /// index makes reading the damaged file unnecessary; otherwise the operator replaces the disk.
+    /// Its disk has damaged data. The process heals the records that it can read no longer. If it ends before it has replaced the file, the
+    /// store opens again only when the file has an index; otherwise the operator replaces the disk.
     /// </summary>
     public bool IsRotten { get; set; }
 

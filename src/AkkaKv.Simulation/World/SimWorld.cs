@@ -287,6 +287,8 @@ internal sealed class SimWorld
             SpaceInterval = TimeSpan.FromMilliseconds(100),
             CompactionInterval = TimeSpan.FromMilliseconds(100),
             CompactionPieceBytes = (int)Shape.SegmentBytes / 4,
+            ScrubDelay = TimeSpan.FromSeconds(2),
+            ScrubInterval = TimeSpan.FromSeconds(5),
             RenewWriter = node.RenewsActor,
         });
     }

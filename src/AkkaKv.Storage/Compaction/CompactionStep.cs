@@ -1,3 +1,4 @@
+using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Index;
 
 namespace AkkaKv.Storage.Compaction;
@@ -8,7 +9,14 @@ namespace AkkaKv.Storage.Compaction;
 /// </param>
 /// <param name="SyncsLog">Everything that was written to the log must be durable.</param>
 /// <param name="Bytes">The bytes read and written since the last step. A pause in proportion keeps the disk free for commits.</param>
-internal readonly record struct CompactionStep(Action<int, LoopIndex>? OnLoops = null, bool SyncsLog = false, long Bytes = 0);
+/// <param name="SealsSegment">The writer must continue in the next segment, if the disk has space for it.</param>
+/// <param name="Notices">Messages for the node's actors.</param>
+internal readonly record struct CompactionStep(
+    Action<int, LoopIndex>? OnLoops = null,
+    bool SyncsLog = false,
+    long Bytes = 0,
+    bool SealsSegment = false,
+    IReadOnlyList<StoreRecordDamaged>? Notices = null);
 
 /// <summary>What a compaction works on.</summary>
 /// <param name="PieceBytes">The bytes that are read, written and synced at once.</param>
@@ -19,4 +27,13 @@ internal sealed record CompactionScope(
     FactTable Facts,
     Func<ulong, int> LoopOfHash,
     long SegmentBytes,
-    int PieceBytes);
+    int PieceBytes)
+{
+    /// <summary>Returns the position before which the log is durable.</summary>
+    public required Func<Log.LogPosition> Floor { get; init; }
+}
+
+/// <summary>The damage of a file that is replaced, and the store's own state, which the damaged records may have held.</summary>
+/// <param name="Session">The session of this process.</param>
+/// <param name="DotsReserved">The largest counter that may be in use.</param>
+internal sealed record Salvage(FileCheck Check, Log.SessionRecord Session, ulong DotsReserved);

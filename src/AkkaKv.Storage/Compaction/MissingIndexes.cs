@@ -5,7 +5,7 @@ namespace AkkaKv.Storage.Compaction;
 /// <summary>Writes the indexes that sealed and compacted files do not have yet.</summary>
 /// <param name="hasSpace">Whether the disk has space for another index, beside what the log and its compaction need.</param>
 internal sealed class MissingIndexes(
-    CompactionScope scope, Func<bool> hasSpace, Action<LogFile> began, Action<LogFile, uint> foundDamage)
+    CompactionScope scope, Func<bool> hasSpace, Action<LogFile> began, Action<LogFile> foundDamage)
 {
     // Files that are damaged or were written by an older release.
     private readonly HashSet<uint> _impossible = [];
@@ -61,8 +61,8 @@ internal sealed class MissingIndexes(
             return false;
         }
 
-        if (writer.DamagedAt is { } offset)
-            foundDamage(file, offset);
+        if (writer.DamagedAt is not null)
+            foundDamage(file);
         if (file.IndexBytes == 0)
             _impossible.Add(file.Name.Id);
         return false;

@@ -68,6 +68,42 @@ internal sealed class NeededRecords(CompactionScope scope, bool isOldest, Compac
         }
     }
 
+    /// <summary>Marks the puts of an older file whose keys were removed since. Runs on the loop of these keys.</summary>
+    public void MarkRemoved(RecordReader piece, int loop, LoopIndex index)
+    {
+        foreach (ref FoundRecord record in piece.Records)
+        {
+            if (record.Type is RecordType.Put or RecordType.HintPut && scope.LoopOfHash(record.Hash) == loop)
+                record.IsNeeded = !index.Of(SpaceOf(record.Type)!.Value).TryFind(piece.KeyOf(record), record.Hash, out _, out _);
+        }
+    }
+
+    /// <summary>Removes the marked keys and absent facts of an older file again: a damaged record may have been their removal.</summary>
+    public void RepeatRemovals(RecordReader piece)
+    {
+        foreach (ref readonly FoundRecord record in piece.Records)
+        {
+            ReadOnlySpan<byte> key = piece.KeyOf(record);
+            bool isFact = record.Type == RecordType.Fact;
+            bool isRemoved = isFact
+                ? IsFactNeeded(Encoding.ASCII.GetString(key), record with { ObjectBytes = 0 })
+                : record.IsNeeded && IsFirstRemoval(key, record);
+            if (!isRemoved)
+                continue;
+            target.Append(isFact ? RecordType.Fact : RecordTypes.RemovedIn(SpaceOf(record.Type)!.Value), key, default);
+            RemovalBytes += RecordFormat.SizeOf(key.Length, 0);
+        }
+    }
+
+    /// <summary>Takes the facts, the session and the dots that damaged records may have held from memory.</summary>
+    public void Restore(Salvage salvage)
+    {
+        foreach ((string name, ReadOnlyMemory<byte> value) in scope.Facts.At(salvage.Check.IsDamaged))
+            target.Append(RecordType.Fact, Encoding.ASCII.GetBytes(name), value.Span);
+        _session = salvage.Session.ToBytes();
+        _dotsReserved = salvage.DotsReserved;
+    }
+
     /// <summary>Copies what is needed once for the whole run.</summary>
     public void CopyRest()
     {

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Log;
@@ -20,10 +19,16 @@ internal record struct FoundRecord(RecordType Type, LogPosition At, int Start, i
 /// </summary>
 internal sealed class RecordReader(LogFile file, uint storeSeed, int pieceBytes)
 {
+    // The unit in which the system fails to read a file.
+    private const int PageBytes = 4096;
+
     private readonly List<FoundRecord> _records = [];
     private byte[] _buffer = new byte[pieceBytes];
     private uint _offset = SegmentHeader.Bytes;
     private bool _isAtEnd;
+
+    /// <summary>The offset at which the records end, unless a seal comes first.</summary>
+    public long End { get; init; } = file.Bytes;
 
     /// <summary>The records of the piece, in the order of the log.</summary>
     public Span<FoundRecord> Records => CollectionsMarshal.AsSpan(_records);
@@ -53,15 +58,70 @@ internal sealed class RecordReader(LogFile file, uint storeSeed, int pieceBytes)
         return _records.Count > 0;
     }
 
+    /// <summary>Whether the file still has the header and the length with which it was opened.</summary>
+    public bool HasValidHeader()
+    {
+        Span<byte> header = stackalloc byte[SegmentHeader.Bytes];
+        return header[..Read(0, header)].SequenceEqual(file.Header.ToBytes()) && file.Content.Length == file.Bytes;
+    }
+
+    /// <summary>The offset of the first valid record after a damaged one; <see cref="End"/> when there is none.</summary>
+    public uint FindRecordAfter(uint damaged)
+    {
+        var window = new byte[16 * PageBytes];
+        uint offset = damaged + RecordFormat.Alignment;
+        for (int read; (read = Read(offset, window)) >= RecordFormat.EmptyRecordBytes;)
+        {
+            for (uint first = offset; offset - first + RecordFormat.EmptyRecordBytes <= read; offset += RecordFormat.Alignment)
+            {
+                if (IsRecord(window.AsSpan((int)(offset - first)), new LogPosition(file.Name.Id, offset)))
+                    return offset;
+            }
+        }
+
+        return (uint)End;
+    }
+
+    /// <summary>Continues after damage.</summary>
+    public void ContinueAt(uint offset) => (_offset, DamagedAt) = (offset, null);
+
+    private bool IsRecord(ReadOnlySpan<byte> header, LogPosition at)
+    {
+        if (!RecordFormat.TryMeasure(header, at, out int size) || at.Offset + size > End)
+            return false;
+        if (size > _buffer.Length)
+            _buffer = new byte[size];
+        return RecordFormat.TryRead(_buffer.AsSpan(0, Read(at.Offset, _buffer.AsSpan(0, size))), storeSeed, at, out _);
+    }
+
+    // A page that cannot be read is filled with ones, which are invalid as a header and as padding: only its own records count as damaged.
+    private int Read(long offset, Span<byte> buffer)
+    {
+        buffer = buffer[..(int)Math.Clamp(End - offset, 0, buffer.Length)];
+        try
+        {
+            return file.Content.ReadAt(offset, buffer);
+        }
+        catch (IOException)
+        {
+            long middle = (offset + (buffer.Length / 2)) / PageBytes * PageBytes;
+            int half = (int)((middle > offset ? middle : middle + PageBytes) - offset);
+            if (half < buffer.Length)
+                return Read(offset, buffer[..half]) + Read(offset + half, buffer[half..]);
+            buffer.Fill(byte.MaxValue);
+            return buffer.Length;
+        }
+    }
+
     private void ReadPiece()
     {
-        int read = file.Content.ReadAt(_offset, _buffer.AsSpan(0, (int)Math.Min(_buffer.Length, file.Bytes - _offset)));
+        int read = Read(_offset, _buffer);
         int start = 0;
         while (!_isAtEnd && TryRead(start, read, out int bytes))
             start += bytes;
         Bytes = start;
         _offset += (uint)start;
-        _isAtEnd |= _offset == file.Bytes;
+        _isAtEnd |= _offset == End;
         if (start == 0 && !_isAtEnd && !TryEnlarge(read))
             DamagedAt = _offset;
     }
@@ -81,13 +141,8 @@ internal sealed class RecordReader(LogFile file, uint storeSeed, int pieceBytes)
     // A record may be longer than a piece.
     private bool TryEnlarge(int read)
     {
-        if (read < RecordFormat.HeaderBytes)
-            return false;
-        uint objectBytes = BinaryPrimitives.ReadUInt32LittleEndian(_buffer.AsSpan(4));
-        if (objectBytes > RecordFormat.ObjectBytesMax)
-            return false;
-        int size = RecordFormat.SizeOf(BinaryPrimitives.ReadUInt16LittleEndian(_buffer.AsSpan(8)), (int)objectBytes);
-        if (size <= _buffer.Length || _offset + size > file.Bytes)
+        bool hasHeader = RecordFormat.TryMeasure(_buffer.AsSpan(0, read), new LogPosition(file.Name.Id, _offset), out int size);
+        if (!hasHeader || size <= _buffer.Length || _offset + size > End)
             return false;
         _buffer = new byte[size];
         return true;

@@ -14,7 +14,8 @@ namespace AkkaKv.Storage.Compaction;
 /// 4. Point the indexes at the copies. Reads use the old files until then.
 /// 5. Delete the old files.
 /// </remarks>
-internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> run)
+/// <param name="salvage">The damage to leave out of a run of one file; null when no damage is known.</param>
+internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> run, Salvage? salvage)
 {
     private readonly uint _seed = RecordFormat.StoreSeed(scope.StoreId);
 
@@ -30,38 +31,30 @@ internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> r
     /// <summary>The files that were replaced.</summary>
     public IReadOnlyList<LogFile> Replaced { get; private set; } = [];
 
-    /// <summary>A file with an invalid record and the record's offset. Nothing was changed, unless it is <see cref="Result"/>.</summary>
-    public (LogFile File, uint Offset)? Damage { get; private set; }
+    /// <summary>The position of an unexpected invalid record. Nothing was changed, unless it is in <see cref="Result"/>.</summary>
+    public LogPosition? Damage { get; private set; }
 
     public IEnumerable<CompactionStep> Steps()
     {
         uint number = 1 + scope.Segments.Files.Max(file => file.Name.IsCompacted ? file.Name.CompactedNumber : 0);
         using var target = new CompactedFile(scope.Disk, scope.StoreId, number);
         var needed = new NeededRecords(scope, run[0].Name.First == 1, target);
+        IEnumerable<LogFile> older = salvage is null ? [] : scope.Segments.Files.TakeWhile(file => file != run[0]);
+        foreach (CompactionStep step in older.SelectMany(file => Copy(file, target, needed.MarkRemoved, needed.RepeatRemovals)))
+            yield return step;
         uint last = 0;
         // Kept removals may fill the file before the run ends.
         foreach (LogFile file in run.TakeWhile(file => last == 0 || target.Bytes < scope.SegmentBytes))
         {
-            var piece = new RecordReader(file, _seed, scope.PieceBytes);
-            while (piece.Next())
-            {
-                yield return new CompactionStep(OnLoops: (loop, index) => needed.Mark(piece, loop, index));
-                needed.Copy(piece);
-                long before = target.Bytes;
-                target.Write();
-                TemporaryBytes = target.Bytes;
-                yield return new CompactionStep(Bytes: piece.Bytes + target.Bytes - before);
-            }
-
-            if (piece.DamagedAt is { } offset)
-            {
-                Damage = (file, offset);
-                yield break;
-            }
-
+            foreach (CompactionStep step in Copy(file, target, needed.Mark, needed.Copy))
+                yield return step;
             last = file.Name.Last;
         }
 
+        if (Damage is not null)
+            yield break;
+        if (salvage is not null)
+            needed.Restore(salvage);
         needed.CopyRest();
         LogFile complete = target.Complete(run[0].Name.First, last, needed.RemovalBytes);
         yield return new CompactionStep(SyncsLog: true);
@@ -88,6 +81,41 @@ internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> r
         }
     }
 
+    private IEnumerable<CompactionStep> Copy(
+        LogFile file, CompactedFile target, Action<RecordReader, int, LoopIndex> mark, Action<RecordReader> copy)
+    {
+        var piece = new RecordReader(file, _seed, scope.PieceBytes);
+        while (Damage is null && Next(piece, file))
+        {
+            yield return new CompactionStep(OnLoops: (loop, index) => mark(piece, loop, index));
+            copy(piece);
+            long before = target.Bytes;
+            target.Write();
+            TemporaryBytes = target.Bytes;
+            yield return new CompactionStep(Bytes: piece.Bytes + target.Bytes - before);
+        }
+    }
+
+    // Skips the damage that is known to hold no key's newest record, and stops at any other.
+    private bool Next(RecordReader piece, LogFile file)
+    {
+        while (!piece.Next())
+        {
+            if (piece.DamagedAt is not { } offset)
+                return false;
+            var at = new LogPosition(file.Name.Id, offset);
+            if (salvage?.Check.RangeOf(at) is not { } known)
+            {
+                Damage = at;
+                return false;
+            }
+
+            piece.ContinueAt(known.End);
+        }
+
+        return true;
+    }
+
     private IEnumerable<CompactionStep> MoveIndexes(LogFile complete)
     {
         HashSet<uint> from = [.. Replaced.Select(file => file.Name.Id)];
@@ -100,7 +128,7 @@ internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> r
         }
 
         if (piece.DamagedAt is { } offset)
-            Damage = (complete, offset);
+            Damage = new LogPosition(complete.Name.Id, offset);
     }
 
     private void MoveFacts(RecordReader piece, HashSet<uint> from)

@@ -5,7 +5,7 @@ namespace AkkaKv.Storage.Disk;
 
 /// <summary>A directory of real files. The constructor creates it and its parents when they do not exist.</summary>
 /// <exception cref="IOException">The directory cannot be created.</exception>
-public sealed class PosixDisk : IStoreDisk
+public sealed class LocalDisk : IStoreDisk
 {
     internal const string LockName = "lock";
     private const int HolderBytes = 16;
@@ -13,7 +13,7 @@ public sealed class PosixDisk : IStoreDisk
     private readonly SpareDescriptors _spares = new();
     private readonly DriveInfo _drive;
 
-    public PosixDisk(string directory)
+    public LocalDisk(string directory)
     {
         Directory = Path.GetFullPath(directory);
         Guard(() =>
@@ -24,7 +24,7 @@ public sealed class PosixDisk : IStoreDisk
             // Without this sync a power failure could remove the new directory together with its synced files. Only the
             // last path component is synced.
             if (Path.GetDirectoryName(Directory) is { } parent)
-                Libc.SyncDirectory(parent);
+                SystemCalls.Current.SyncDirectory(parent);
         });
         _drive = new DriveInfo(Directory);
     }
@@ -32,9 +32,9 @@ public sealed class PosixDisk : IStoreDisk
     /// <inheritdoc/>
     public string Directory { get; }
 
-    /// <summary>Opens or creates a file; replaced by tests.</summary>
+    /// <summary>Opens or creates a file; replaced by tests. Windows renames and deletes an open file only with FileShare.Delete.</summary>
     internal Func<string, FileMode, SafeFileHandle> OpenHandle { get; init; } =
-        static (path, mode) => File.OpenHandle(path, mode, FileAccess.ReadWrite, FileShare.ReadWrite);
+        static (path, mode) => File.OpenHandle(path, mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
 
     /// <inheritdoc/>
     /// <remarks>Asked after each commit. It needs no descriptor, so no spare one.</remarks>
@@ -43,11 +43,10 @@ public sealed class PosixDisk : IStoreDisk
     /// <inheritdoc/>
     public IDisposable Lock()
     {
-        SafeFileHandle file = Libc.OpenOrCreate(PathOf(LockName));
+        SafeFileHandle file = Translated(() => SystemCalls.Current.TryLock(PathOf(LockName), FileAccess.ReadWrite))
+            ?? throw InUse(Directory);
         try
         {
-            if (!Libc.TryLock(file))
-                throw InUse(Directory, file);
             WriteHolder(file);
             return file;
         }
@@ -81,7 +80,11 @@ public sealed class PosixDisk : IStoreDisk
     public void Rename(string from, string to) => Guard(() => File.Move(PathOf(from), PathOf(to), overwrite: true));
 
     /// <inheritdoc/>
-    public void SyncDirectory() => Guard(() => Libc.SyncDirectory(Directory));
+    public void SyncDirectory() => Guard(() => SystemCalls.Current.SyncDirectory(Directory));
+
+    /// <summary>Adds a hard link to a file of another directory.</summary>
+    /// <returns>False when that is not possible, for example on a file system without hard links.</returns>
+    public bool TryLink(string existingPath, string name) => SystemCalls.Current.TryLink(existingPath, PathOf(name));
 
     // The process id only explains the lock to others. A node must be able to start on a full disk.
     private static void WriteHolder(SafeFileHandle file)
@@ -96,8 +99,9 @@ public sealed class PosixDisk : IStoreDisk
     }
 
     /// <summary>The error for a directory whose lock another process holds.</summary>
-    internal static StoreOpenException InUse(string directory, SafeFileHandle file)
+    internal static StoreOpenException InUse(string directory)
     {
+        using SafeFileHandle file = SystemCalls.Current.OpenToRead(Path.Combine(directory, LockName));
         var holder = new byte[HolderBytes];
         int read = RandomAccess.Read(file, holder, 0);
         string process = Encoding.ASCII.GetString(holder, 0, read).Trim();
@@ -106,10 +110,10 @@ public sealed class PosixDisk : IStoreDisk
             "Stop that process, or give this node its own directory.");
     }
 
-    private PosixFile OpenFile(string name, FileMode mode)
+    private LocalFile OpenFile(string name, FileMode mode)
     {
         string path = PathOf(name);
-        return new PosixFile(path, Guard(() => OpenHandle(path, mode)));
+        return new LocalFile(path, Guard(() => OpenHandle(path, mode)));
     }
 
     private string PathOf(string name) => Path.Combine(Directory, name);
@@ -140,8 +144,8 @@ public sealed class PosixDisk : IStoreDisk
     }
 }
 
-/// <summary>A real file, read with pread and written with pwrite.</summary>
-internal sealed class PosixFile(string path, SafeFileHandle handle) : IStoreFile
+/// <summary>A real file. Each read and write names its offset, so threads share no position.</summary>
+internal sealed class LocalFile(string path, SafeFileHandle handle) : IStoreFile
 {
     /// <inheritdoc/>
     public long Length => RandomAccess.GetLength(handle);
@@ -179,7 +183,7 @@ internal sealed class PosixFile(string path, SafeFileHandle handle) : IStoreFile
     }
 
     /// <inheritdoc/>
-    public void Sync() => Libc.SyncData(handle, path);
+    public void Sync() => SystemCalls.Current.SyncData(handle, path);
 
     public void Dispose() => handle.Dispose();
 

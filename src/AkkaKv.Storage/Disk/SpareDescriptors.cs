@@ -14,8 +14,8 @@ internal sealed class SpareDescriptors
 
     private const string Nothing = "/dev/null";
 
-    /// <summary>Each lasts for one segment of the log, or for any number of short uses.</summary>
-    private const int Count = 4;
+    /// <summary>Each lasts for one segment of the log, or for any number of short uses. Windows has no such limit.</summary>
+    private static readonly int Count = OperatingSystem.IsWindows() ? 0 : 4;
 
     private readonly Lock _gate = new();
     private readonly Stack<SafeFileHandle> _spares = new();

@@ -50,7 +50,7 @@ internal sealed record Manifest(ulong StoreId, ulong WriterId, long CreatedUnixM
                 $"'{Cluster}'. Give this node its own directory, or correct the names in its settings.");
     }
 
-    private byte[] ToBytes()
+    public byte[] ToBytes()
     {
         byte[] node = Encoding.UTF8.GetBytes(Node);
         byte[] cluster = Encoding.UTF8.GetBytes(Cluster);

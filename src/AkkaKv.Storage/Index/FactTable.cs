@@ -44,6 +44,12 @@ internal sealed class FactTable
     public IReadOnlyList<string> NamesOf(string prefix) =>
         [.. _facts.Keys.Where(name => name.StartsWith(prefix, StringComparison.Ordinal)).Order(StringComparer.Ordinal)];
 
+    /// <summary>The facts whose newest records are at certain positions, in ordinal order.</summary>
+    public IEnumerable<(string Name, ReadOnlyMemory<byte> Value)> At(Func<LogPosition, bool> isWanted) => _facts
+        .Where(fact => isWanted(fact.Value.At))
+        .OrderBy(fact => fact.Key, StringComparer.Ordinal)
+        .Select(fact => (fact.Key, fact.Value.Value));
+
     /// <summary>Sets a fact's durable value; an empty value removes the fact.</summary>
     public void Apply(string name, ReadOnlyMemory<byte> value, LogPosition at, int recordBytes)
     {

@@ -30,6 +30,9 @@ internal sealed class IndexEntries
 
     public long Bytes => (_chunks.Count * (long)EntriesPerChunk * Marshal.SizeOf<IndexEntry>()) + _arena.Bytes;
 
+    /// <summary>The number of entries, free ones included. A free entry has no key.</summary>
+    public int Count => _used;
+
     public ref IndexEntry this[int number] => ref _chunks[number / EntriesPerChunk][number % EntriesPerChunk];
 
     public ReadOnlySpan<byte> KeyOf(in IndexEntry entry) => _arena.Get(entry.KeyUnit, entry.KeyBytes);

@@ -135,6 +135,21 @@ internal sealed class KeyIndex
         return next;
     }
 
+    /// <summary>Visits the keys and positions of some entries. A key keeps the number of its entry until it is removed.</summary>
+    /// <returns>Whether further entries follow.</returns>
+    public bool Visit(int first, int count, Action<ReadOnlySpan<byte>, LogPosition> visit)
+    {
+        int end = (int)Math.Min(_entries.Count, (long)first + count);
+        for (int number = first; number < end; number++)
+        {
+            ref IndexEntry entry = ref _entries[number];
+            if (entry.KeyBytes > 0)
+                visit(_entries.KeyOf(entry), LogPosition.Unpack(entry.Place));
+        }
+
+        return end < _entries.Count;
+    }
+
     private void Tell(KeyBucket bucket, ulong from, ulong lastHash, List<StoreKey> found)
     {
         foreach (int value in bucket.Slots)

@@ -1,6 +1,5 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Disk;
-using Microsoft.Win32.SafeHandles;
 
 namespace AkkaKv.Storage.Inspection;
 
@@ -15,21 +14,17 @@ internal sealed class ReadOnlyDisk(string directory) : IStoreDisk
     /// <summary>Keeps nodes from starting in the directory. Several inspections may hold it at once.</summary>
     public IDisposable Lock()
     {
-        string path = PathOf(PosixDisk.LockName);
+        string path = PathOf(LocalDisk.LockName);
         // A node creates the file before it does anything else. A copy of a directory may lack it.
         if (!File.Exists(path))
             return new MemoryStream();
-        SafeFileHandle file = Libc.OpenToRead(path);
-        if (Libc.TryLockShared(file))
-            return file;
-        using (file)
-            throw PosixDisk.InUse(Directory, file);
+        return SystemCalls.Current.TryLock(path, FileAccess.Read) ?? throw LocalDisk.InUse(Directory);
     }
 
     public IReadOnlyList<string> List() =>
     [
         .. System.IO.Directory.EnumerateFiles(Directory).Select(static path => Path.GetFileName(path))
-            .Where(static name => name != PosixDisk.LockName).Order(StringComparer.Ordinal),
+            .Where(static name => name != LocalDisk.LockName).Order(StringComparer.Ordinal),
     ];
 
     public IStoreFile Open(string name)
@@ -37,7 +32,7 @@ internal sealed class ReadOnlyDisk(string directory) : IStoreDisk
         string path = PathOf(name);
         try
         {
-            return new PosixFile(path, File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
+            return new LocalFile(path, File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
         }
         catch (UnauthorizedAccessException denied)
         {
@@ -53,7 +48,7 @@ internal sealed class ReadOnlyDisk(string directory) : IStoreDisk
 
     public void SyncDirectory() => throw Refused(Directory);
 
-    public string PathOf(string name) => Path.Combine(Directory, name);
+    private string PathOf(string name) => Path.Combine(Directory, name);
 
     private static InvariantException Refused(string name) => new($"an inspection changes nothing; it tried to change {name}");
 }

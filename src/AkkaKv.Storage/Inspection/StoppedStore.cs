@@ -3,6 +3,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Compaction;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Identity;
+using AkkaKv.Storage.Index;
 using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Storage.Inspection;
@@ -13,7 +14,7 @@ namespace AkkaKv.Storage.Inspection;
 /// </summary>
 public sealed class StoppedStore : IDisposable
 {
-    private readonly ReadOnlyDisk _disk;
+    private readonly IStoreDisk _disk;
     private readonly IDisposable _held;
     private readonly List<StoreDamage> _damage = [];
     private readonly IReadOnlyList<LogFileName> _files;
@@ -21,13 +22,17 @@ public sealed class StoppedStore : IDisposable
     private readonly LogPosition _synced;
     private byte[] _image = [];
 
-    private StoppedStore(ReadOnlyDisk disk, IDisposable held)
+    private StoppedStore(IStoreDisk disk, IDisposable held)
     {
         (_disk, _held) = (disk, held);
         _files = FindFiles();
         _storeId = ReadStoreId();
         _synced = SyncedMark.Read(disk, _storeId);
+        if (_files.Count > 0 && _synced.Segment > _files[^1].Last)
+            _damage.Add(new StoreDamage(PathOf(LogFileName.Segment(_synced.Segment).ToString()), 0, "the file is missing"));
     }
+
+    internal ulong StoreId => _storeId;
 
     /// <exception cref="StoreOpenException">The directory is in use, has a newer format, or holds no store.</exception>
     /// <exception cref="IOException">The directory cannot be read.</exception>
@@ -36,6 +41,12 @@ public sealed class StoppedStore : IDisposable
         var disk = new ReadOnlyDisk(directory);
         if (!Directory.Exists(disk.Directory) || !disk.List().Any(IsOfStore))
             throw new StoreOpenException($"{disk.Directory} holds no store. Give the data directory of a node.");
+        return Open(disk);
+    }
+
+    /// <inheritdoc cref="Open(string)"/>
+    public static StoppedStore Open(IStoreDisk disk)
+    {
         IDisposable held = disk.Lock();
         try
         {
@@ -106,6 +117,21 @@ public sealed class StoppedStore : IDisposable
 
     public void Dispose() => _held.Dispose();
 
+    /// <summary>The position of each key's newest record.</summary>
+    /// <exception cref="StoreOpenException">The log is damaged, so some of them are unknown.</exception>
+    internal LoopIndex ReadIndex()
+    {
+        var live = new LiveRecords();
+        _damage.ForEach(Refuse);
+        foreach (LogFileName name in _files)
+            live.Apply(ScanAndReport(name, Refuse));
+        return live.Index;
+
+        static void Refuse(StoreDamage damage) => throw new StoreOpenException(damage.ToString()) { Damage = damage };
+    }
+
+    private string PathOf(string name) => Path.Combine(_disk.Directory, name);
+
     private static bool IsOfStore(string name) => name == Manifest.FileName || LogFileName.TryParse(name, out _);
 
     private static StoredRecord Describe(LogFileName name, FileScan file, in FoundRecord record)
@@ -157,7 +183,7 @@ public sealed class StoppedStore : IDisposable
         {
             if (_disk.List().Contains(Manifest.FileName, StringComparer.Ordinal))
                 return Manifest.Load(_disk).StoreId;
-            _damage.Add(new StoreDamage(_disk.PathOf(Manifest.FileName), 0, "the manifest is missing"));
+            _damage.Add(new StoreDamage(PathOf(Manifest.FileName), 0, "the manifest is missing"));
         }
         catch (StoreOpenException failure) when (failure.Damage is { } damage)
         {
@@ -195,7 +221,7 @@ public sealed class StoppedStore : IDisposable
         var scan = new FileScan(
             image,
             name,
-            _disk.PathOf(name.ToString()),
+            PathOf(name.ToString()),
             RecordFormat.StoreSeed(_storeId),
             !name.IsCompacted && !HasLaterRecords(name),
             _synced);
@@ -231,7 +257,7 @@ public sealed class StoppedStore : IDisposable
         ReadOnlyMemory<byte> content = Read(index);
         if (!IndexHeader.IsValid(content.Span, data))
             damage.Add(new StoreDamage(
-                _disk.PathOf(index), 0, "the index is damaged or belongs to another file; the next start reads the data file instead"));
+                PathOf(index), 0, "the index is damaged or belongs to another file; the next start reads the data file instead"));
         return content.Length;
     }
 

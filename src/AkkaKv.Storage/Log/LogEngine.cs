@@ -28,6 +28,7 @@ internal sealed class LogEngine : IDisposable
     private uint _written;
     private long _prepareCredit;
     private uint _digest;
+    private ulong _floor;
 
     public LogEngine(IStoreDisk disk, long segmentBytes, SegmentTable segments, LogTail tail)
     {
@@ -53,8 +54,12 @@ internal sealed class LogEngine : IDisposable
     /// <summary>The number of the segment to which records are appended. Read by the writer's thread.</summary>
     public uint ActiveSegment => _header.Number;
 
-    /// <summary>Everything before this position is durable.</summary>
-    public LogPosition Floor { get; private set; }
+    /// <summary>Everything before this position is durable. Safe to read from any thread.</summary>
+    public LogPosition Floor
+    {
+        get => LogPosition.Unpack(Volatile.Read(ref _floor));
+        private set => Volatile.Write(ref _floor, value.Packed);
+    }
 
     /// <summary>The position of the next record, unless that record needs the next segment.</summary>
     public LogPosition Tail => new(_header.Number, _written + (uint)_buffered);
@@ -108,6 +113,9 @@ internal sealed class LogEngine : IDisposable
         at = fits ? Encode(type, key, value, size) : default;
         return fits;
     }
+
+    /// <summary>Continues in the next segment before the active one is full, unless the disk has no space for it.</summary>
+    public void Seal() => TryRoll(recordBytes: 0);
 
     /// <summary>Writes the buffer to the file without syncing it.</summary>
     public void Write()

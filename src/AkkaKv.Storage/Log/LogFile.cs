@@ -5,6 +5,9 @@ namespace AkkaKv.Storage.Log;
 /// <summary>An open file of the log.</summary>
 internal sealed class LogFile(SegmentHeader header, IStoreFile content)
 {
+    // The log, and each checkpoint with this file.
+    private int _holders = 1;
+
     public SegmentHeader Header { get; } = header;
 
     public IStoreFile Content { get; } = content;
@@ -18,4 +21,30 @@ internal sealed class LogFile(SegmentHeader header, IStoreFile content)
     public long IndexBytes { get; set; }
 
     public long BytesWithIndex => Bytes + IndexBytes;
+
+    /// <exception cref="StoreOpenException">The file's header is not that of this name and store.</exception>
+    public static LogFile Open(IStoreDisk disk, LogFileName name, ulong storeId)
+    {
+        IStoreFile file = disk.Open(name.ToString());
+        try
+        {
+            Span<byte> header = stackalloc byte[SegmentHeader.Bytes];
+            return new LogFile(SegmentHeader.Read(header[..file.ReadAt(0, header)], file.Length, disk, name, storeId), file);
+        }
+        catch
+        {
+            file.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Keeps the file open until one more <see cref="Release"/>.</summary>
+    public void Hold() => Interlocked.Increment(ref _holders);
+
+    /// <summary>The last holder closes the file.</summary>
+    public void Release()
+    {
+        if (Interlocked.Decrement(ref _holders) == 0)
+            Content.Dispose();
+    }
 }

@@ -61,7 +61,7 @@ internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable s
         for (int i = 0; i < layout.Files.Count; i++)
         {
             progress(i, layout.Files.Count);
-            LogFile file = Open(layout.Files[i]);
+            LogFile file = LogFile.Open(disk, layout.Files[i], storeId);
             segments.Add(file);
             if (_indexes.TryReplay(file, sink, out LogPosition floor))
             {
@@ -113,14 +113,6 @@ internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable s
         disk.SyncDirectory();
         foreach (LogFileName name in layout.Replaced)
             disk.Delete(name.ToString());
-    }
-
-    private LogFile Open(LogFileName name)
-    {
-        IStoreFile file = disk.Open(name.ToString());
-        Span<byte> header = stackalloc byte[SegmentHeader.Bytes];
-        int read = file.ReadAt(0, header);
-        return new LogFile(SegmentHeader.Read(header[..read], file.Length, disk, name, storeId), file);
     }
 
     private void Load(LogFile file)

@@ -79,21 +79,27 @@ internal static class RecordFormat
     public static bool TryRead(ReadOnlySpan<byte> bytes, uint storeSeed, LogPosition at, out RecordView record)
     {
         record = default;
+        if (!TryMeasure(bytes, at, out int size) || size > bytes.Length
+            || BinaryPrimitives.ReadUInt32LittleEndian(bytes) != Checksum(bytes[..size], storeSeed, at))
+            return false;
+        ReadOnlySpan<byte> key = bytes.Slice(HeaderBytes, BinaryPrimitives.ReadUInt16LittleEndian(bytes[8..]));
+        ReadOnlySpan<byte> value = bytes.Slice(HeaderBytes + key.Length, BinaryPrimitives.ReadInt32LittleEndian(bytes[4..]));
+        record = new RecordView((RecordType)bytes[10], FloorOf(bytes), key, value, size);
+        return true;
+    }
+
+    /// <summary>Reads the length of a record from its header, without verifying the checksum.</summary>
+    /// <returns>False when no record can start with these bytes.</returns>
+    public static bool TryMeasure(ReadOnlySpan<byte> bytes, LogPosition at, out int size)
+    {
+        size = 0;
         if (bytes.Length < EmptyRecordBytes || bytes[10] is 0 or > LastType || bytes[11] != 0)
             return false;
         uint objectBytes = BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..]);
-        LogPosition floor = LogPosition.Unpack(BinaryPrimitives.ReadUInt64LittleEndian(bytes[12..]));
+        LogPosition floor = FloorOf(bytes);
         if (objectBytes > ObjectBytesMax || floor > at || floor.Segment == 0)
             return false;
-        int keyBytes = BinaryPrimitives.ReadUInt16LittleEndian(bytes[8..]);
-        int size = SizeOf(keyBytes, (int)objectBytes);
-        if (size > bytes.Length)
-            return false;
-        bytes = bytes[..size];
-        if (BinaryPrimitives.ReadUInt32LittleEndian(bytes) != Checksum(bytes, storeSeed, at))
-            return false;
-        record = new RecordView(
-            (RecordType)bytes[10], floor, bytes.Slice(HeaderBytes, keyBytes), bytes.Slice(HeaderBytes + keyBytes, (int)objectBytes), size);
+        size = SizeOf(BinaryPrimitives.ReadUInt16LittleEndian(bytes[8..]), (int)objectBytes);
         return true;
     }
 
@@ -102,6 +108,9 @@ internal static class RecordFormat
     /// record have different digests.
     /// </summary>
     public static uint Digest(uint before, ReadOnlySpan<byte> record) => Crc32C.Continue(before, record[..sizeof(uint)]);
+
+    private static LogPosition FloorOf(ReadOnlySpan<byte> record) =>
+        LogPosition.Unpack(BinaryPrimitives.ReadUInt64LittleEndian(record[12..]));
 
     private static uint Checksum(ReadOnlySpan<byte> record, uint storeSeed, LogPosition at) =>
         ~Crc32C.Continue(Crc32C.Continue(storeSeed, at.Packed), record[4..]);

@@ -42,11 +42,21 @@ internal sealed class SegmentTable : IDisposable
         }
     }
 
-    /// <summary>Closes a replaced file.</summary>
+    /// <summary>The files of the log, which stay open until the caller has released each.</summary>
+    public IReadOnlyList<LogFile> Hold()
+    {
+        lock (_gate)
+        {
+            Array.ForEach(_files, static file => file.Hold());
+            return _files;
+        }
+    }
+
+    /// <summary>Closes a replaced file, unless a checkpoint holds it.</summary>
     public void Remove(LogFile replaced)
     {
         _byId.TryRemove(replaced.Name.Id, out _);
-        replaced.Content.Dispose();
+        replaced.Release();
     }
 
     /// <summary>The name of the file that a position refers to.</summary>

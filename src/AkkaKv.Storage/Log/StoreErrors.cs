@@ -6,11 +6,15 @@ namespace AkkaKv.Storage.Log;
 internal static class StoreErrors
 {
     public static StoreOpenException Corrupt(string path, long offset, string finding) => new(
-        $"{path} is corrupt at offset {offset}: {finding}. Nothing was changed. Restore the node's data directory from a backup, " +
-        "or move it away and start the node empty: it then takes a new identity and is refilled by the other replicas.")
+        $"{path} is corrupt at offset {offset}: {finding}. Nothing was changed. Start the server with --repair-damaged, or move the " +
+        "data directory away and start the node empty: it then takes a new identity and is refilled by the other replicas.")
     {
         Damage = new StoreDamage(path, offset, finding),
     };
+
+    public static StoreOpenException Backup(string directory) => new(
+        $"{directory} is part of a backup. A node that started in it would lose writes, because it lacks the versions made since. " +
+        "Start the node with an empty directory. To get the values of the backup, run 'akkakv restore'.");
 
     public static StoreOpenException NewerFormat(string path, uint found, uint supported) => new(
         $"{path} has format version {found}; this program reads versions up to {supported}. " +

@@ -37,8 +37,8 @@ internal sealed class SyncedMark(IStoreDisk disk, ulong storeId) : IDisposable
         return isValid ? LogPosition.Unpack(BinaryPrimitives.ReadUInt64LittleEndian(bytes[16..])) : default;
     }
 
-    /// <param name="floor">Everything before it is durable.</param>
-    public void Write(LogPosition floor)
+    /// <summary>The content of the file.</summary>
+    public static byte[] BytesOf(ulong storeId, LogPosition floor)
     {
         Span<byte> bytes = stackalloc byte[Bytes];
         bytes.Clear();
@@ -46,10 +46,16 @@ internal sealed class SyncedMark(IStoreDisk disk, ulong storeId) : IDisposable
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[8..], storeId);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[16..], floor.Packed);
         BinaryPrimitives.WriteUInt32LittleEndian(bytes[ChecksumOffset..], Crc32C.Of(bytes[..ChecksumOffset]));
+        return bytes.ToArray();
+    }
+
+    /// <param name="floor">Everything before it is durable.</param>
+    public void Write(LogPosition floor)
+    {
         try
         {
             _file ??= disk.List().Contains(FileName, StringComparer.Ordinal) ? disk.Open(FileName) : disk.Create(FileName);
-            _file.WriteAt(0, bytes);
+            _file.WriteAt(0, BytesOf(storeId, floor));
         }
         catch (IOException)
         {

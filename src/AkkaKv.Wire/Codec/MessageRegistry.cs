@@ -27,6 +27,7 @@ internal static class MessageRegistry
             .. AgreementMessages.All,
             .. TopologyMessages.All,
             .. IdMessages.All,
+            .. ScanMessages.All,
         ];
         ByType = All.ToDictionary(registration => registration.Type).ToFrozenDictionary();
         ByCase = new MessageRegistration?[1 + All.Max(registration => (int)registration.Case)];

@@ -115,6 +115,6 @@ internal static class ReplicaMessages
     public static ReplicaMergeResponse FromProto(V1.ReplicaMergeResponse done) => new(done.Ticket, OutcomeOf(done.Outcome));
 
     // One of a newer release must not cost the connection: whatever it says, it is not done, and may be there.
-    private static ReplicaOutcome OutcomeOf(uint outcome) =>
+    public static ReplicaOutcome OutcomeOf(uint outcome) =>
         outcome <= (uint)OutcomeMax ? (ReplicaOutcome)outcome : ReplicaOutcome.StoreFailed;
 }

@@ -20,7 +20,7 @@ internal sealed class StoreDirectory : IDisposable
         {
             Node = "node-1", Cluster = "test", Time = TimeProvider.System, DrawId = () => ++id, SegmentBytes = 4096,
         };
-        _store = LogStore.OpenInline(new PosixDisk(Path), options, 1, static _ => 0);
+        _store = LogStore.OpenInline(new LocalDisk(Path), options, 1, static _ => 0);
         _port = _store.OpenPort(0, _completions.Enqueue);
     }
 

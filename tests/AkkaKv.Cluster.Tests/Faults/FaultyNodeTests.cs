@@ -39,22 +39,22 @@ public sealed class FaultyNodeTests(ITestOutputHelper output)
         await SendGarbageAsync(faulty);
         await Wait.UntilAsync("the garbage is logged", () => faulty.Text.Contains(" 1105 ", StringComparison.Ordinal));
         (await faulty.Http.PutAsync(PathOf("after", "?w=3"), "garbage")).Status.ShouldBe(204);
+
+        await Wait.UntilAsync("the damaged file is replaced", async () => await Settling.FactAsync(faulty, "damagedFiles") == 0);
+        await faulty.KillAsync();
+        await faulty.RestartAsync();
+        (await Settling.FactAsync(faulty, "keys")).ShouldBe(Keys.Length + 1);
     });
 
-    // Changes one bit of the value in the file, as a disk may. The process reads the same pages.
     private static void Damage(NodeProcess node, string value)
     {
         byte[] wanted = Encoding.UTF8.GetBytes(value);
         foreach (string path in Directory.GetFiles(node.DataDirectory, "*.log", SearchOption.AllDirectories))
         {
-            using var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
-            var bytes = new byte[file.Length];
-            file.ReadExactly(bytes);
-            int at = bytes.AsSpan().IndexOf(wanted);
+            int at = File.ReadAllBytes(path).AsSpan().IndexOf(wanted);
             if (at < 0)
                 continue;
-            file.Position = at;
-            file.WriteByte((byte)(bytes[at] ^ 1));
+            FileDamage.Flip(path, at);
             return;
         }
 

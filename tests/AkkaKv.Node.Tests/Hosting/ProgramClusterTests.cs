@@ -155,7 +155,7 @@ public sealed class ProgramClusterTests : IAsyncLifetime
         _programs.Remove(node);
         await node.DisposeAsync();
 
-        using IDisposable held = new PosixDisk(Path.Combine(_directory, "node-1")).Lock();
+        using IDisposable held = new LocalDisk(Path.Combine(_directory, "node-1")).Lock();
     }
 
     [Fact]

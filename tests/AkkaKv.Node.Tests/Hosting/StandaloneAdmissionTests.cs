@@ -129,5 +129,9 @@ public sealed class StandaloneAdmissionTests : IDisposable
         }
 
         public Task<string?> ClusterIdOfAsync(Uri node, CancellationToken cancellation) => Task.FromResult<string?>(null);
+
+        public Task<RingInfo?> RingOfAsync(Uri node, CancellationToken cancellation) => Task.FromResult<RingInfo?>(null);
+
+        public Task<NodeHealth?> HealthOfAsync(Uri node, CancellationToken cancellation) => Task.FromResult<NodeHealth?>(null);
     }
 }

@@ -26,6 +26,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
     private const string Expiry = "a value is returned until it expires and not after, and all replicas hold the same expiry";
 
     private const string OwnWrites = "with overlapping strict quorums a session reads its own writes";
+    private const string Dots = "a dot names exactly one value";
     private const string Deleted = "a deleted key stays deleted";
     private const string QuietClient = "one client doing read-modify-write without faults never sees two siblings";
     private const string OneLine = "no two nodes ever hold different configurations of one epoch, and each follows the one before";
@@ -66,6 +67,10 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         new("forwards a write without asking, and again without a response", QuietClient, new WorldSeams { ActorPlans = PassingOnUnasked }),
         OfRead("repairs no replica", Agreement, () => new SkipsRepair()),
         OfActor("heals no damaged record", HealedCluster.DamagedRecordsHeal, ActorRole.Replica, () => new HealsNothing()),
+        new("never scrubs", HealedCluster.DamageIsRemoved, new WorldSeams { Store = options => options with { ScrubDelay = TimeSpan.MaxValue } }),
+        OfActor("leaves a key out of a scan", ScanInspection.Promise, ActorRole.Replica, () => new ListsOneKeyLess()),
+        new("empties a replaced file that a backup still reads", BackupDrill.Promise, new WorldSeams { Disk = disk => new EmptiesDeletedFiles(disk) }),
+        new("keeps the writer id of a restored directory", Dots, new WorldSeams { Store = options => options with { RenewWriter = false } }),
         OfActor("does not update its Merkle tree", Agreement, ActorRole.Replica, () => new LeavesTreeAsItWas()),
         OfActor("compares no replicas", Agreement, ActorRole.AntiEntropy, () => new ComparesNothing()),
         OfActor("compares replicas and moves nothing", Agreement, ActorRole.AntiEntropy, () => new MovesNothing()),
@@ -90,7 +95,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
             Changes = Occurrence.Always,
         },
         OfActor("never raises its heartbeat", Silence, ActorRole.Membership, () => new NeverRaisesHeartbeat()),
-        new("keeps its identity after a wipe", "a dot names exactly one value", new WorldSeams
+        new("keeps its identity after a wipe", Dots, new WorldSeams
         {
             Store = options => options with { DrawId = () => StableHash.Of(Encoding.ASCII.GetBytes(options.Node)) },
         }),

@@ -19,7 +19,7 @@ internal abstract class MutantDisk(IStoreDisk inner) : IStoreDisk
 
     public IStoreFile Open(string name) => Change(Inner.Open(name));
 
-    public void Delete(string name) => Inner.Delete(name);
+    public virtual void Delete(string name) => Inner.Delete(name);
 
     public virtual void Rename(string from, string to) => Inner.Rename(from, to);
 

@@ -96,7 +96,7 @@ public class CompactionFaultTests
     }
 
     [Fact]
-    public void A_damaged_file_is_reported_and_not_compacted()
+    public void Damage_that_a_compaction_finds_is_reported_and_removed()
     {
         var damage = new List<string>();
         FakeDisk disk = Garbage(out Dictionary<string, byte[]?> expected);
@@ -104,21 +104,9 @@ public class CompactionFaultTests
         driver.Disk.Flip("segment-0000000002.log", 200);
         driver.Compact();
         damage.ShouldHaveSingleItem().ShouldContain("segment-0000000002.log, offset");
-        driver.Disk.List().ShouldContain("segment-0000000002.log");
+        driver.Disk.List().ShouldNotContain("segment-0000000002.log");
         Check(driver, expected, "with a damaged file");
         driver.Store.Status.Compaction!.State.ShouldStartWith("waits");
-    }
-
-    [Fact]
-    public void Files_after_a_damaged_one_are_compacted()
-    {
-        FakeDisk disk = Garbage(out Dictionary<string, byte[]?> expected);
-        var driver = new StoreDriver(disk.Restart(Survival.All));
-        driver.Disk.Flip("segment-0000000001.log", 200);
-        driver.Compact();
-        driver.Disk.List().ShouldContain("segment-0000000001.log");
-        driver.Disk.List().ShouldNotContain("segment-0000000003.log");
-        Check(driver, expected, "after a damaged file");
     }
 
     [Fact]

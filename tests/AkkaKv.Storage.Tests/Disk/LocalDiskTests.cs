@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace AkkaKv.Storage.Tests.Disk;
 
-public sealed class PosixDiskTests : IDisposable
+public sealed class LocalDiskTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
 
@@ -14,15 +14,15 @@ public sealed class PosixDiskTests : IDisposable
     public void A_failed_sync_throws_with_the_system_error()
     {
         using var nobodys = new SafeFileHandle(999_999, ownsHandle: false);
-        IOException bad = Should.Throw<IOException>(() => Libc.SyncData(nobodys, "/some/file"));
+        IOException bad = Should.Throw<IOException>(() => SystemCalls.Current.SyncData(nobodys, "/some/file"));
         bad.Message.ShouldContain("fdatasync of /some/file");
         bad.Message.ShouldContain("errno 9");
 
         // A device that cannot be synced, through the class that the store uses.
-        using var file = new PosixFile("/dev/full", File.OpenHandle("/dev/full", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite));
+        using var file = new LocalFile("/dev/full", File.OpenHandle("/dev/full", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite));
         Should.Throw<IOException>(file.Sync).Message.ShouldContain("errno 22");
         Should.Throw<DiskFullException>(() => file.WriteAt(0, new byte[10])).Message.ShouldContain("No space left");
-        Should.Throw<IOException>(() => Libc.SyncDirectory("/no/such/directory")).Message.ShouldContain("errno 2");
+        Should.Throw<IOException>(() => SystemCalls.Current.SyncDirectory("/no/such/directory")).Message.ShouldContain("errno 2");
     }
 
     [Fact]
@@ -32,16 +32,16 @@ public sealed class PosixDiskTests : IDisposable
         // committer's guard and ended the process from the writer's thread.
         string path = Path.Combine(_directory.Path, "file");
         File.WriteAllText(path, "content");
-        using var readOnly = new PosixFile(path, File.OpenHandle(path, FileMode.Open, FileAccess.Read));
+        using var readOnly = new LocalFile(path, File.OpenHandle(path, FileMode.Open, FileAccess.Read));
         Should.Throw<IOException>(() => readOnly.WriteAt(0, new byte[10]));
-        using var writeOnly = new PosixFile(path, File.OpenHandle(path, FileMode.Open, FileAccess.Write));
+        using var writeOnly = new LocalFile(path, File.OpenHandle(path, FileMode.Open, FileAccess.Write));
         Should.Throw<IOException>(() => writeOnly.ReadAt(0, new byte[10]));
     }
 
     [Fact]
     public void Files_fulfil_the_disk_contract()
     {
-        var disk = new PosixDisk(Path.Combine(_directory.Path, "made", "with-parents"));
+        var disk = new LocalDisk(Path.Combine(_directory.Path, "made", "with-parents"));
         using (IStoreFile file = disk.Create("b.new"))
         {
             file.WriteAt(10, [1, 2, 3]);
@@ -67,7 +67,7 @@ public sealed class PosixDiskTests : IDisposable
     {
         const int ProcessTableFull = 24;
         int attempts = 0;
-        var disk = new PosixDisk(_directory.Path)
+        var disk = new LocalDisk(_directory.Path)
         {
             // Every second attempt finds the descriptor that the disk has given back after the first.
             OpenHandle = (path, mode) => ++attempts % 2 == 1
@@ -101,22 +101,19 @@ public sealed class PosixDiskTests : IDisposable
     {
         // This device rejects all bytes, as a full disk does.
         File.CreateSymbolicLink(Path.Combine(_directory.Path, "lock"), "/dev/full");
-        using (new PosixDisk(_directory.Path).Lock())
-        {
-            using SafeFileHandle other = Libc.OpenOrCreate("/dev/full");
-            Libc.TryLock(other).ShouldBeFalse();
-        }
+        using (new LocalDisk(_directory.Path).Lock())
+            SystemCalls.Current.TryLock("/dev/full", FileAccess.ReadWrite).ShouldBeNull();
 
-        using SafeFileHandle again = Libc.OpenOrCreate("/dev/full");
-        Libc.TryLock(again).ShouldBeTrue();
+        using SafeFileHandle? again = SystemCalls.Current.TryLock("/dev/full", FileAccess.ReadWrite);
+        again.ShouldNotBeNull();
     }
 
     [Fact]
     public void The_free_space_is_that_of_the_directory()
     {
-        var disk = new PosixDisk(Path.Combine(_directory.Path, "new"));
+        var disk = new LocalDisk(Path.Combine(_directory.Path, "new"));
         disk.FreeBytes.ShouldBeGreaterThan(0);
-        new PosixDisk("/proc").FreeBytes.ShouldBe(0);
+        new LocalDisk("/proc").FreeBytes.ShouldBe(0);
     }
 
     [Fact]

@@ -48,6 +48,9 @@ public sealed class FakeDisk : IStoreDisk
 
     public bool FailWrites { get; set; }
 
+    /// <summary>The files whose reads fail.</summary>
+    public ISet<IStoreFile> Unreadable { get; } = new HashSet<IStoreFile>();
+
     public bool FailCreates { get; set; }
 
     public bool FailFreeBytes { get; set; }
@@ -109,7 +112,7 @@ public sealed class FakeDisk : IStoreDisk
     public IStoreFile Open(string name)
     {
         lock (_gate)
-            return _names[name];
+            return _names.GetValueOrDefault(name) ?? throw new FileNotFoundException(name);
     }
 
     public void Delete(string name)
@@ -142,7 +145,8 @@ public sealed class FakeDisk : IStoreDisk
     public void Flip(string name, int offset)
     {
         _names[name].Current[offset] ^= 0x10;
-        _names[name].Durable[offset] ^= 0x10;
+        if (offset < _names[name].Durable.Length)
+            _names[name].Durable[offset] ^= 0x10;
     }
 
     /// <summary>An independent, unlocked copy as another process would find it.</summary>
@@ -212,6 +216,8 @@ public sealed class FakeDisk : IStoreDisk
         {
             lock (disk._gate)
             {
+                if (disk.Unreadable.Contains(this))
+                    throw new IOException("injected: read failed");
                 int count = (int)Math.Clamp(Current.Length - offset, 0, buffer.Length);
                 Current.AsSpan((int)offset, count).CopyTo(buffer);
                 return count;

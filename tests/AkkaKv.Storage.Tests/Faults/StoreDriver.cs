@@ -41,6 +41,9 @@ public sealed class StoreDriver : IDisposable
 
     public IList<StoreReserveDotsResponse> Dots { get; } = [];
 
+    /// <summary>The keys that the store has asked the node to heal.</summary>
+    public ISet<(string Key, StoreSpace Space)> Damaged { get; } = new HashSet<(string, StoreSpace)>();
+
     public static StoreOptions Options(ulong seed = 1) => new()
     {
         Node = "node-1",
@@ -244,6 +247,9 @@ public sealed class StoreDriver : IDisposable
                 break;
             case FactWriteResponse fact:
                 FactAnswers.Add(fact.Ticket, fact.IsDone);
+                break;
+            case StoreRecordDamaged damaged:
+                Damaged.Add((Encoding.ASCII.GetString(damaged.Key.Name.Span), damaged.Space));
                 break;
             case StoreReserveDotsResponse dots:
                 Dots.Add(dots);

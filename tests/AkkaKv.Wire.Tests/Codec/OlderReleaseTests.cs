@@ -11,6 +11,7 @@ namespace AkkaKv.Wire.Tests.Codec;
 public sealed class OlderReleaseTests(ITestOutputHelper output)
 {
     private static readonly string[] Kinds = [.. Frozen1.Envelope.Descriptor.Oneofs[0].Fields.Select(field => field.Name)];
+    private static readonly string[] KindsOfVersion3 = ["replica_scan_request", "replica_scan_response"];
 
     [Fact]
     public void Every_kind_of_version_1_is_known_as_one_and_no_other_is()
@@ -24,7 +25,7 @@ public sealed class OlderReleaseTests(ITestOutputHelper output)
             Message message = generator.OfKind(kind);
             string name = NameOf(Encoded(message));
             bool isOld = Kinds.Contains(name);
-            WireCodec.Instance.VersionOf(message).ShouldBe(isOld ? 1 : 2, message.GetType().Name);
+            WireCodec.Instance.VersionOf(message).ShouldBe(isOld ? 1 : KindsOfVersion3.Contains(name) ? 3 : 2, message.GetType().Name);
             if (isOld)
                 known.Add(name);
         }

@@ -1,0 +1,29 @@
+namespace AkkaKv.Api;
+
+/// <summary>Consistent copies of one node's store, for backups. The node serves requests meanwhile.</summary>
+public interface ICheckpoints
+{
+    /// <summary>Opens a checkpoint with every write that the node has acknowledged.</summary>
+    /// <remarks>Its files keep their disk space until it is closed, or until two minutes pass without a read.</remarks>
+    ValueTask<KvResult<CheckpointInfo>> OpenCheckpointAsync(CancellationToken cancellationToken = default);
+
+    /// <summary>Reads up to 1 MiB of a file from a byte offset.</summary>
+    /// <returns>No bytes when only zeros follow; <see cref="KvErrorCode.NoCheckpoint"/> for an unknown checkpoint or file.</returns>
+    ValueTask<KvResult<byte[]>> ReadCheckpointAsync(string id, string file, long offset, CancellationToken cancellationToken = default);
+
+    /// <summary>Closes a checkpoint and returns its description.</summary>
+    ValueTask<KvResult<CheckpointInfo>> CloseCheckpointAsync(string id, CancellationToken cancellationToken = default);
+}
+
+/// <summary>An open checkpoint.</summary>
+/// <param name="Id">Its name in later calls.</param>
+/// <param name="Node">The name of the node.</param>
+/// <param name="Keys">The number of the node's keys at about that time, including deleted ones that are not reaped yet.</param>
+/// <param name="Files">The files that make up the store.</param>
+public sealed record CheckpointInfo(string Id, string Node, long Keys, IReadOnlyList<CheckpointFile> Files);
+
+/// <summary>A file of a checkpoint.</summary>
+/// <param name="Name">Its name, without a directory.</param>
+/// <param name="Bytes">Its length.</param>
+/// <param name="Tag">Files with the same name and tag have the same content. Null when the content may still change.</param>
+public sealed record CheckpointFile(string Name, long Bytes, string? Tag = null);

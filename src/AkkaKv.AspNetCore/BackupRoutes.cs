@@ -1,0 +1,84 @@
+using System.Globalization;
+using AkkaKv.Api;
+
+namespace AkkaKv.AspNetCore;
+
+/// <summary>The routes of exports and backups: the keys of the cluster, and the checkpoints of this node.</summary>
+internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
+{
+    private const string Checkpoints = "/cluster/checkpoints";
+
+    /// <summary>Adds the routes.</summary>
+    public void Map(IEndpointRouteBuilder routes)
+    {
+        routes.MapMethods("/cluster/keys", [HttpMethods.Get], KeysAsync);
+        routes.MapPlain(Checkpoints, [HttpMethods.Post], OpenAsync);
+        routes.MapPlain(Checkpoints + "/{id}", [HttpMethods.Delete], CloseAsync);
+        routes.MapPlain(Checkpoints + "/{id}/{file}/{offset:long:min(0)}", [HttpMethods.Get], ReadAsync);
+    }
+
+    private async Task KeysAsync(HttpContext context)
+    {
+        IQueryCollection query = context.Request.Query;
+        if (ProblemOf(query, out ulong cursor) is { } problem)
+        {
+            await ProblemWriter.WriteAsync(context, problem);
+            return;
+        }
+
+        KvResult<KeyPage> page = await node.Value.ScanAsync(query["bucket"], cursor, context.RequestAborted);
+        await ReplyAsync(context, page, found => JsonReply.WriteAsync(context, 200, KeysBody.Of(found), PlainJson.Bodies.KeysBody));
+    }
+
+    // The values of a repeated parameter are joined by commas, which are invalid in a cursor and in a bucket.
+    private static ProblemDocument? ProblemOf(IQueryCollection query, out ulong cursor)
+    {
+        cursor = 0;
+        if (query.Keys.FirstOrDefault(static name => name is not ("bucket" or "cursor")) is { } unknown)
+            return Problems.UnknownQuery(unknown, "bucket, cursor", null);
+        string? text = query["cursor"];
+        return text is null || (text.Length == 16 && ulong.TryParse(text, NumberStyles.AllowHexSpecifier, null, out cursor))
+            ? null
+            : Problems.InvalidQuery("cursor", text, "the nextCursor of the last page", null);
+    }
+
+    private async Task OpenAsync(HttpContext context)
+    {
+        if (RequestBodies.IsAnnounced(context.Request))
+            await ProblemWriter.WriteAsync(context, Problems.UnexpectedBody());
+        else
+            await ReplyAsync(context, await node.Value.OpenCheckpointAsync(context.RequestAborted));
+    }
+
+    private async Task CloseAsync(HttpContext context) =>
+        await ReplyAsync(context, await node.Value.CloseCheckpointAsync(Part(context, "id"), context.RequestAborted));
+
+    private async Task ReadAsync(HttpContext context)
+    {
+        long offset = long.Parse(Part(context, "offset"), CultureInfo.InvariantCulture);
+        var read = await node.Value.ReadCheckpointAsync(Part(context, "id"), Part(context, "file"), offset, context.RequestAborted);
+        await ReplyAsync(context, read, bytes => Results.Bytes(bytes).ExecuteAsync(context));
+    }
+
+    private static string Part(HttpContext context, string name) => (string)context.Request.RouteValues[name]!;
+
+    private static Task ReplyAsync(HttpContext context, KvResult<CheckpointInfo> result) =>
+        ReplyAsync(context, result, info => JsonReply.WriteAsync(context, 200, info, PlainJson.Bodies.CheckpointInfo));
+
+    private static Task ReplyAsync<T>(HttpContext context, KvResult<T> result, Func<T, Task> write)
+        where T : class =>
+        result.TryGetValue(out T? value, out KvError? error) ? write(value) : ProblemWriter.WriteAsync(context, Problems.Of(error));
+}
+
+/// <summary>A page of a scan. The cursor is hexadecimal text, because JSON numbers lose digits beyond 53 bits.</summary>
+internal sealed record KeysBody(IReadOnlyList<KeyBody> Keys, string? NextCursor, bool IsComplete, IReadOnlyList<string> MissingOwners)
+{
+    public static KeysBody Of(KeyPage page) => new(
+        [.. page.Keys.Select(static key => new KeyBody(key.Bucket, key.Name))],
+        page.NextCursor?.ToString("x16", CultureInfo.InvariantCulture),
+        page.IsComplete,
+        page.MissingOwners);
+}
+
+/// <summary>A key in a page of a scan.</summary>
+internal sealed record KeyBody(string Bucket, ReadOnlyMemory<byte> KeyBase64);

@@ -1,0 +1,37 @@
+using System.CommandLine;
+using AkkaKv.Cli.Shell;
+
+namespace AkkaKv.Cli.Backup;
+
+/// <summary><c>akkakv backup</c>: creates, verifies and lists backups.</summary>
+internal sealed class BackupCommand(Terminal terminal, ConnectionFlags connection)
+{
+    private readonly Argument<string> _backup = BackupArgument();
+    private readonly Argument<string> _directory = new("DIR") { Description = "The directory of the backups." };
+
+    public static Argument<string> BackupArgument() => new("DIR") { Description = "A backup, or a directory of backups for its newest." };
+
+    public Command Build()
+    {
+        var verify = new Command("verify", "Verifies every file and checksum of a backup. Damage gives exit code 10.") { _backup };
+        verify.SetAction((parse, cancellation) => Task.FromResult(Verify(parse, cancellation)));
+        var list = new Command("list", "Lists the backups in a directory, oldest first.") { _directory };
+        list.SetAction(parse => PrinterOf(parse).PrintList(BackupFolder.In(parse.GetRequiredValue(_directory))));
+        return new Command("backup", "Creates, verifies and lists backups of the cluster.")
+        {
+            new BackupCreateCommand(terminal, connection).Build(), verify, list,
+        };
+    }
+
+    private int Verify(ParseResult parse, CancellationToken cancellation)
+    {
+        BackupFolder backup = BackupFolder.Find(parse.GetRequiredValue(_backup));
+        BackupPrinter printer = PrinterOf(parse);
+        if (!printer.Verify(backup, "Make a new backup with --full. 'akkakv restore --without NODE' uses the other nodes", cancellation))
+            return ExitCode.StoreDamaged;
+        printer.PrintVerified(backup);
+        return ExitCode.Ok;
+    }
+
+    private BackupPrinter PrinterOf(ParseResult parse) => new(terminal, connection.IsJson(parse));
+}

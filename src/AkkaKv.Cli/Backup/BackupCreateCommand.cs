@@ -1,0 +1,97 @@
+using System.CommandLine;
+using System.Globalization;
+using AkkaKv.Api;
+using AkkaKv.Cli.Export;
+using AkkaKv.Cli.Shell;
+using AkkaKv.Client;
+using AkkaKv.Storage.Disk;
+
+namespace AkkaKv.Cli.Backup;
+
+/// <summary><c>akkakv backup create</c>: copies every node of a running cluster, and verifies the copies.</summary>
+internal sealed class BackupCreateCommand(Terminal terminal, ConnectionFlags connection)
+{
+    private readonly Option<string> _to = new("--to") { Description = "The directory of the backups.", HelpName = "DIR", Required = true };
+    private readonly Option<bool> _full = new("--full") { Description = "Copy every file, and share none with the previous backup." };
+    private readonly WithoutOption _without = new();
+
+    public Command Build()
+    {
+        var command = new Command("create", "Copies every node of a running cluster, and verifies the copies.") { _to, _full, _without };
+        command.SetAction(RunAsync);
+        return command;
+    }
+
+    private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
+    {
+        using AkkaKvClient client = connection.Connect(parse);
+        DateTimeOffset startedAt = terminal.Time.GetUtcNow();
+        (ClusterStatus cluster, long ringEpoch) = await SettledClusterAsync(client, cancellation);
+        IReadOnlyList<string> without = _without.Read(parse, [.. cluster.Members.Select(static member => member.Name)]);
+        var progress = new ProgressLine(terminal);
+        NodeDownload[] nodes =
+        [
+            .. cluster.Members.Where(member => !without.Contains(member.Name))
+                .Select(member => new NodeDownload(member.Name, client.CheckpointsOf(UrlOf(member)), progress)),
+        ];
+        try
+        {
+            await Task.WhenAll(nodes.Select(node => node.OpenAsync(cancellation)));
+            if ((await SettledClusterAsync(client, cancellation)).RingEpoch != ringEpoch)
+                throw MembersChange();
+            var manifest = new BackupManifest(
+                BackupFolder.Format, startedAt, cluster.ClusterId, [.. nodes.Select(static node => node.Checkpoint!)], without);
+            return await WriteAsync(parse, manifest, nodes, cancellation);
+        }
+        finally
+        {
+            await Task.WhenAll(nodes.Select(static node => node.DisposeAsync().AsTask()));
+        }
+    }
+
+    private async Task<int> WriteAsync(ParseResult parse, BackupManifest manifest, NodeDownload[] nodes, CancellationToken cancellation)
+    {
+        string directory = new LocalDisk(parse.GetRequiredValue(_to)).Directory;
+        BackupFolder? previous = parse.GetValue(_full)
+            ? null
+            : BackupFolder.In(directory).LastOrDefault(before => before.Manifest.ClusterId == manifest.ClusterId);
+        string folder = Path.Combine(directory, manifest.StartedAt.ToString("yyyyMMdd'T'HHmmss.fff'Z'", CultureInfo.InvariantCulture));
+        if (Path.Exists(folder))
+            throw new UsageException($"{folder} exists. Start the backup again");
+        var backup = new BackupFolder(new LocalDisk(folder).Directory, manifest);
+        var printer = new BackupPrinter(terminal, connection.IsJson(parse));
+        bool isComplete = false;
+        try
+        {
+            await Task.WhenAll(nodes.Select(node => node.CopyAsync(backup, previous, cancellation)));
+            if (!printer.Verify(backup, "No backup was made. Run 'akkakv repair', then back up with --full", cancellation))
+                return ExitCode.StoreDamaged;
+            backup.Save();
+            isComplete = true;
+        }
+        finally
+        {
+            if (!isComplete)
+                Directory.Delete(folder, recursive: true);
+        }
+
+        printer.PrintCreated(backup, nodes.Sum(static node => node.BytesCopied), nodes.Sum(static node => node.BytesLinked));
+        return ExitCode.Ok;
+    }
+
+    // While partitions move, a key may reach one node after its checkpoint and leave another before its checkpoint.
+    private static async Task<(ClusterStatus Cluster, long RingEpoch)> SettledClusterAsync(
+        AkkaKvClient client, CancellationToken cancellation)
+    {
+        long ringEpoch = (await client.Diagnostics.RingAsync(cancellation)).Value.Epoch;
+        ClusterStatus cluster = (await client.Admin.StatusAsync(cancellation)).Value;
+        return cluster.Phase == TopologyPhase.Settled ? (cluster, ringEpoch) : throw MembersChange();
+    }
+
+    private static AkkaKvException MembersChange() => new(new KvError(
+        KvErrorCode.NotReady, "The members are changing, so no backup was made. Retry when 'akkakv cluster status' shows no change."));
+
+    private static Uri UrlOf(ClusterMember member) => member.Http.Length > 0
+        ? ConnectionFlags.ParseUrl(member.Http)
+        : throw new UsageException($"{member.Name} has no URL. Give it one with 'akkakv cluster move', or use 'akkakv export'");
+}

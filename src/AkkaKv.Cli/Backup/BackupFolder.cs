@@ -1,0 +1,89 @@
+using System.Text.Json;
+using AkkaKv.Api;
+using AkkaKv.Cli.Shell;
+using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Inspection;
+
+namespace AkkaKv.Cli.Backup;
+
+/// <summary>The file <c>backup.json</c>. It is written last: a folder without it is not a backup.</summary>
+/// <param name="StartedAt">The backup has every write that was acknowledged before this time.</param>
+/// <param name="Without">The members that the operator left out.</param>
+internal sealed record BackupManifest(
+    int Format, DateTimeOffset StartedAt, string ClusterId, IReadOnlyList<CheckpointInfo> Nodes, IReadOnlyList<string> Without);
+
+/// <summary>One backup: its manifest, and a folder with the files of each node.</summary>
+internal sealed record BackupFolder(string Folder, BackupManifest Manifest)
+{
+    public const int Format = 1;
+
+    private const string ManifestName = "backup.json";
+
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Strict)
+    {
+        PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
+        WriteIndented = true,
+    };
+
+    /// <summary>The backups in a directory, oldest first.</summary>
+    /// <exception cref="UsageException">One of them has an invalid manifest.</exception>
+    public static IReadOnlyList<BackupFolder> In(string directory) =>
+        [.. Directory.GetDirectories(directory).Where(IsBackup).Select(Read).OrderBy(static backup => backup.Manifest.StartedAt)];
+
+    /// <summary>The backup at a path, or the newest one in it.</summary>
+    /// <exception cref="UsageException">There is none.</exception>
+    public static BackupFolder Find(string path)
+    {
+        if (IsBackup(path))
+            return Read(path);
+        return Directory.Exists(path) && In(path) is [.., var newest]
+            ? newest
+            : throw new UsageException(
+                $"{path} holds no complete backup. Give the directory of 'akkakv backup create --to', or a backup in it");
+    }
+
+    /// <summary>The path of a file or folder whose name comes from a node or a manifest.</summary>
+    /// <exception cref="UsageException">The name would lead out of the directory.</exception>
+    public static string Below(string directory, string name) => name is not ("" or "." or "..") && Path.GetFileName(name) == name
+        ? Path.Combine(directory, name)
+        : throw new UsageException($"'{name}' cannot be the name of a node or a file in a backup");
+
+    public string FolderOf(CheckpointInfo node) => Below(Folder, node.Node);
+
+    public void Save() => WholeFile.Replace(new LocalDisk(Folder), ManifestName, JsonSerializer.SerializeToUtf8Bytes(Manifest, Json));
+
+    /// <summary>The files of a node that are missing or have another length.</summary>
+    public IReadOnlyList<StoreDamage> MissingFilesOf(CheckpointInfo node) =>
+    [
+        .. node.Files.Select(file => (file.Bytes, Found: new FileInfo(Below(FolderOf(node), file.Name))))
+            .Where(static file => !file.Found.Exists || file.Found.Length != file.Bytes)
+            .Select(static file => new StoreDamage(file.Found.FullName, 0, $"the file is missing, or does not have {file.Bytes} bytes")),
+    ];
+
+    /// <summary>Verifies that the files of a node are there, and every checksum in them.</summary>
+    public IReadOnlyList<StoreDamage> DamageOf(CheckpointInfo node)
+    {
+        if (MissingFilesOf(node) is { Count: > 0 } missing)
+            return missing;
+        using StoppedStore store = Store.StoreCommand.Open(FolderOf(node));
+        return store.Check().Damage;
+    }
+
+    private static bool IsBackup(string folder) => File.Exists(Path.Combine(folder, ManifestName));
+
+    private static BackupFolder Read(string folder)
+    {
+        string path = Path.Combine(folder, ManifestName);
+        try
+        {
+            if (JsonSerializer.Deserialize<BackupManifest>(File.ReadAllBytes(path), Json) is { Format: Format, Nodes.Count: > 0 } manifest)
+                return new BackupFolder(folder, manifest);
+        }
+        catch (JsonException)
+        {
+            // Reported below.
+        }
+
+        throw new UsageException($"{path} is damaged, or a newer release wrote it. Use that release, or move this backup away");
+    }
+}

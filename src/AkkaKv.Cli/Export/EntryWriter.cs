@@ -1,0 +1,148 @@
+using System.CommandLine;
+using AkkaKv.Api;
+using AkkaKv.Cli.Shell;
+using AkkaKv.Client;
+using AkkaKv.Client.Reports;
+
+namespace AkkaKv.Cli.Export;
+
+/// <summary>A key and the concurrent values that it is to have.</summary>
+internal sealed record KeyValues(EntryKey Key, IReadOnlyList<PutRequest> Values);
+
+/// <summary>
+/// Gives keys the values of an export or a backup, by ordinary writes that replace what the keys hold. Repeating it does no harm.
+/// </summary>
+internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, ProgressLine progress)
+{
+    private const int WritesAtOnce = 32;
+    private const int BatchKeysMax = 1024;
+    private const int BatchBytesMax = 4 << 20;
+    private const int AttemptsMax = 5;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    private long _written;
+    private long _expired;
+
+    /// <summary>The keys that were written.</summary>
+    public long Written => Interlocked.Read(ref _written);
+
+    /// <summary>The keys that were left out because all their values have expired.</summary>
+    public long Expired => Interlocked.Read(ref _expired);
+
+    public static Option<ulong> SkipOption() => new("--skip")
+    {
+        Description = "Leave out the first N keys, to continue after an interruption.",
+        HelpName = "N",
+    };
+
+    /// <summary>Writes the entries after the first <paramref name="skip"/>. After a failure it says how to continue.</summary>
+    /// <exception cref="AkkaKvException">A key could not be written.</exception>
+    public async Task WriteAsync(IEnumerable<KeyValues> entries, ulong skip, CancellationToken cancellation)
+    {
+        ulong read = 0;
+        ulong done = skip;
+        try
+        {
+            foreach (IReadOnlyCollection<KeyValues> batch in Batches(entries.Where(_ => ++read > skip)))
+            {
+                await Parallel.ForEachAsync(batch, AtOnce(cancellation), WriteAsync);
+                done += (ulong)batch.Count;
+                progress.Update($"wrote {Shown.Count(Written)} keys");
+            }
+        }
+        catch when (done > 0)
+        {
+            await terminal.Error.WriteLineAsync($"akkakv: the first {done} keys are done. Repeat the command with --skip {done}");
+            throw;
+        }
+
+        if (read < skip)
+            throw new UsageException($"--skip must be at most the number of keys, {read}; found {skip}");
+    }
+
+    /// <summary>Deletes keys.</summary>
+    /// <returns>The number of those that had a value.</returns>
+    public async Task<long> DeleteAsync(IEnumerable<EntryKey> keys, CancellationToken cancellation)
+    {
+        long deleted = 0;
+        await Parallel.ForEachAsync(keys, AtOnce(cancellation), async (key, stop) =>
+        {
+            bool hadValue = false;
+            await ReplaceAsync(key, DeleteOneAsync, stop);
+            Interlocked.Add(ref deleted, hadValue ? 1 : 0);
+
+            async Task<KvError?> DeleteOneAsync(EntrySummary present)
+            {
+                hadValue |= present.Found;
+                return hadValue ? (await client.DeleteAsync(key, present.Context, null, stop)).Error : null;
+            }
+        });
+        return deleted;
+    }
+
+    /// <summary>Whether a value will still be visible when its write arrives.</summary>
+    public bool IsLive(PutRequest value) => value.ExpiresAt is not { } end || end > terminal.Time.GetUtcNow() + Pause;
+
+    private static ParallelOptions AtOnce(CancellationToken cancellation) =>
+        new() { MaxDegreeOfParallelism = WritesAtOnce, CancellationToken = cancellation };
+
+    // A repeated key begins the next batch, so its last entry wins.
+    private static IEnumerable<IReadOnlyCollection<KeyValues>> Batches(IEnumerable<KeyValues> entries)
+    {
+        var batch = new Dictionary<EntryKey, KeyValues>();
+        long bytes = 0;
+        foreach (KeyValues entry in entries)
+        {
+            if (batch.Count == BatchKeysMax || bytes >= BatchBytesMax || batch.ContainsKey(entry.Key))
+            {
+                yield return batch.Values;
+                (batch, bytes) = ([], 0);
+            }
+
+            batch.Add(entry.Key, entry);
+            bytes += entry.Values.Sum(static value => (long)value.Value.Length);
+        }
+
+        yield return batch.Values;
+    }
+
+    private async ValueTask WriteAsync(KeyValues entry, CancellationToken cancellation)
+    {
+        if (!entry.Values.Any(IsLive))
+        {
+            Interlocked.Increment(ref _expired);
+            return;
+        }
+
+        await ReplaceAsync(entry.Key, present => PutAllAsync(entry, present.Context, cancellation), cancellation);
+        Interlocked.Increment(ref _written);
+    }
+
+    // All values have the same context, so they replace the present ones and not each other.
+    private async Task<KvError?> PutAllAsync(KeyValues entry, CausalContext? context, CancellationToken cancellation)
+    {
+        foreach (PutRequest value in entry.Values.Where(IsLive))
+        {
+            PutRequest put = value with { Context = context, LastWriteWins = false };
+            if ((await client.PutAsync(entry.Key, put, null, cancellation)).Error is { } error)
+                return error;
+        }
+
+        return null;
+    }
+
+    // Each attempt reads the context again, which then covers what the attempt before has written.
+    private async Task ReplaceAsync(EntryKey key, Func<EntrySummary, Task<KvError?>> write, CancellationToken cancellation)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            KvResult<EntrySummary> present = await client.HeadAsync(key, null, cancellation);
+            if ((present.Error ?? await write(present.Value)) is not { } error)
+                return;
+            if (attempt == AttemptsMax || error is { Retryable: false, Outcome: not KvOutcome.Indeterminate })
+                throw new AkkaKvException(error with { Detail = $"{key}: {error.Detail}" });
+            await progress.WaitAsync($"retrying {key}: {error.Detail}", Pause, cancellation);
+        }
+    }
+}

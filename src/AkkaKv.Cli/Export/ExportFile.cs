@@ -1,0 +1,83 @@
+using System.Text.Json;
+using AkkaKv.Cli.Shell;
+using AkkaKv.Storage.Disk;
+
+namespace AkkaKv.Cli.Export;
+
+/// <summary>How far an export is: all keys before the cursor are in the first bytes of its file.</summary>
+internal sealed record ExportPosition(string? Bucket, ulong Cursor, long Keys, long Bytes);
+
+/// <summary>The file of an export. It gets its name only when it is complete, so that a part is never taken for the whole.</summary>
+internal sealed class ExportFile : IDisposable
+{
+    private const string PartialExtension = ".partial";
+    private const string PositionExtension = ".position";
+
+    private readonly LocalDisk _disk;
+    private readonly string _name;
+    private readonly FileStream _output;
+
+    /// <exception cref="UsageException">The file exists, or its parts do not fit the options.</exception>
+    public ExportFile(string path, string? bucket, bool resumes)
+    {
+        string partial = path + PartialExtension;
+        if (Path.Exists(path))
+            throw new UsageException($"{path} exists. Delete it, or choose another file");
+        if (File.Exists(partial) != resumes)
+        {
+            throw new UsageException(resumes
+                ? $"there is no {partial} to continue. Leave --resume out"
+                : $"{partial} is an interrupted export. Continue it with --resume, or delete it");
+        }
+
+        (_disk, _name) = (new LocalDisk(Path.GetDirectoryName(Path.GetFullPath(path))!), Path.GetFileName(path));
+        if (!resumes)
+            _disk.Delete(_name + PositionExtension);
+        Start = ReadPosition(path + PositionExtension) ?? new ExportPosition(bucket, 0, 0, 0);
+        if (Start.Bucket != bucket || (resumes && new FileInfo(partial).Length < Start.Bytes))
+            throw new UsageException($"{partial} was begun with another --bucket, or was shortened since. Delete it, and start again");
+        _output = new FileStream(partial, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite, bufferSize: 1 << 16);
+        _output.SetLength(Start.Bytes);
+        _output.Position = Start.Bytes;
+    }
+
+    public ExportPosition Start { get; }
+
+    public Stream Output => _output;
+
+    /// <summary>Makes the lines durable and records where to continue; without a cursor, completes the file.</summary>
+    public void Save(ulong? cursor, long keys)
+    {
+        _output.Flush();
+        // The sync of a stream hides errors.
+        using (IStoreFile file = _disk.Open(_name + PartialExtension))
+            file.Sync();
+        if (cursor is { } next)
+        {
+            ExportPosition position = Start with { Cursor = next, Keys = keys, Bytes = _output.Position };
+            WholeFile.Replace(_disk, _name + PositionExtension, JsonSerializer.SerializeToUtf8Bytes(position));
+            return;
+        }
+
+        _output.Dispose();
+        _disk.Rename(_name + PartialExtension, _name);
+        _disk.Delete(_name + PositionExtension);
+        _disk.SyncDirectory();
+    }
+
+    public void Dispose() => _output.Dispose();
+
+    private static ExportPosition? ReadPosition(string path)
+    {
+        try
+        {
+            return File.Exists(path)
+                ? JsonSerializer.Deserialize<ExportPosition>(File.ReadAllBytes(path), JsonSerializerOptions.Strict)
+                : null;
+        }
+        catch (JsonException)
+        {
+            throw new UsageException($"{path} is damaged. Delete it, and the export starts from the beginning");
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using AkkaKv.Api;
+using AkkaKv.Api.Spelling;
+
+namespace AkkaKv.Cli.Export;
+
+/// <summary>One line of an export. A key or value is text if its bytes are UTF-8, and base64 otherwise.</summary>
+internal sealed record ExportedEntry
+{
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Strict)
+    {
+        PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    };
+
+    public required string Bucket { get; init; }
+
+    public string? Key { get; init; }
+
+    public byte[]? KeyBase64 { get; init; }
+
+    public string? Context { get; init; }
+
+    public required IReadOnlyList<ExportedSibling> Siblings { get; init; }
+
+    /// <summary>Writes the line of a key.</summary>
+    public static void Write(Stream output, EntryKey key, EntrySnapshot entry)
+    {
+        (string? text, byte[]? bytes) = TextOrBytes(key.Name.Span);
+        var line = new ExportedEntry
+        {
+            Bucket = key.Bucket,
+            Key = text,
+            KeyBase64 = bytes,
+            Context = entry.Context?.ToString(),
+            Siblings = [.. entry.Siblings.Select(SiblingOf)],
+        };
+        output.Write(JsonSerializer.SerializeToUtf8Bytes(line, Json));
+        output.WriteByte((byte)'\n');
+    }
+
+    /// <exception cref="JsonException">The line is not an exported entry.</exception>
+    public static KeyValues Read(ReadOnlySpan<byte> line)
+    {
+        ExportedEntry? entry = JsonSerializer.Deserialize<ExportedEntry>(line, Json);
+        if (entry is not { Siblings.Count: > 0 } || entry.Siblings.Any(static sibling => sibling is null))
+            throw new JsonException("It must be an object with at least one object in \"siblings\".");
+        return new KeyValues(
+            new EntryKey(entry.Bucket, BytesOf("key", entry.Key, entry.KeyBase64)),
+            [.. entry.Siblings.Select(static one =>
+                new PutRequest(BytesOf("value", one.Value, one.ValueBase64), one.ContentType, ExpiresAt: one.ExpiresAt))]);
+    }
+
+    private static ExportedSibling SiblingOf(Sibling sibling)
+    {
+        (string? text, byte[]? bytes) = TextOrBytes(sibling.Value.Span);
+        return new ExportedSibling(text, bytes, sibling.ContentType, sibling.WrittenAt, sibling.ExpiresAt);
+    }
+
+    // JSON takes six bytes for a control character, and a value of zeros is not text.
+    private static (string? Text, byte[]? Bytes) TextOrBytes(ReadOnlySpan<byte> bytes) =>
+        !bytes.ContainsAnyInRange((byte)0, (byte)8) && StrictText.TryDecode(bytes, out string? text)
+            ? (text, null)
+            : (null, bytes.ToArray());
+
+    private static byte[] BytesOf(string name, string? text, byte[]? bytes) => (text is null) == (bytes is null)
+        ? throw new JsonException($"It must have either \"{name}\" or \"{name}Base64\".")
+        : bytes ?? StrictText.Encode(text!);
+}
+
+/// <summary>One of the concurrent values in a line of an export.</summary>
+internal sealed record ExportedSibling(
+    string? Value = null,
+    byte[]? ValueBase64 = null,
+    string? ContentType = null,
+    DateTimeOffset? WrittenAt = null,
+    DateTimeOffset? ExpiresAt = null);

@@ -1,0 +1,39 @@
+using System.Runtime.CompilerServices;
+using AkkaKv.Api;
+
+namespace AkkaKv.Cli.Export;
+
+/// <summary>A scan of the cluster that misses no key.</summary>
+internal static class KeyPages
+{
+    // Together long enough for a node to restart, or to learn a new ring.
+    private const int AttemptsMax = 10;
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    /// <summary>The complete pages from a cursor to the end.</summary>
+    /// <exception cref="AkkaKvException">A page failed, or stayed incomplete.</exception>
+    public static async IAsyncEnumerable<KeyPage> ReadAsync(
+        IKeyScanner cluster, string? bucket, ulong first, ProgressLine progress, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        int attempts = 0;
+        for (ulong? cursor = first; cursor is not null;)
+        {
+            KeyPage page = (await cluster.ScanAsync(bucket, cursor.Value, cancellation)).Value;
+            if (page.IsComplete)
+            {
+                (cursor, attempts) = (page.NextCursor, 0);
+                yield return page;
+                continue;
+            }
+
+            string owners = string.Join(", ", page.MissingOwners);
+            if (++attempts == AttemptsMax)
+            {
+                string detail = $"Keys may be missing, because {owners} did not list theirs. Start these nodes, or upgrade them.";
+                throw new AkkaKvException(new KvError(KvErrorCode.QuorumNotReached, detail, Retryable: true));
+            }
+
+            await progress.WaitAsync($"waiting for {owners} to list keys", Pause, cancellation);
+        }
+    }
+}

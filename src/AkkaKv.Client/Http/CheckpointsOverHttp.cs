@@ -1,0 +1,48 @@
+using System.Net;
+using System.Text.Json;
+using AkkaKv.Api;
+using AkkaKv.Client.Sending;
+
+namespace AkkaKv.Client.Http;
+
+/// <summary>The checkpoints of one node over HTTP. Each call is sent once.</summary>
+internal sealed class CheckpointsOverHttp(RequestSender sender, Uri endpoint, TimeSpan attemptTimeout) : ICheckpoints
+{
+    private static readonly HttpStatusCode[] Ok = [HttpStatusCode.OK];
+
+    public async ValueTask<KvResult<CheckpointInfo>> OpenCheckpointAsync(CancellationToken cancellationToken = default) =>
+        AnswerReader.Read(await SendAsync(HttpMethod.Post, "", cancellationToken), InfoOf);
+
+    public async ValueTask<KvResult<byte[]>> ReadCheckpointAsync(
+        string id, string file, long offset, CancellationToken cancellationToken = default)
+    {
+        string part = FormattableString.Invariant($"/{Uri.EscapeDataString(id)}/{Uri.EscapeDataString(file)}/{offset}");
+        return AnswerReader.Read(await SendAsync(HttpMethod.Get, part, cancellationToken), static received => received.Body.ToArray());
+    }
+
+    public async ValueTask<KvResult<CheckpointInfo>> CloseCheckpointAsync(string id, CancellationToken cancellationToken = default) =>
+        AnswerReader.Read(await SendAsync(HttpMethod.Delete, "/" + Uri.EscapeDataString(id), cancellationToken), InfoOf);
+
+    private static CheckpointInfo InfoOf(Received received)
+    {
+        using var document = JsonDocument.Parse(received.Body);
+        JsonElement root = document.RootElement;
+        return new CheckpointInfo(
+            root.GetProperty("id").ToString(),
+            root.GetProperty("node").ToString(),
+            root.GetProperty("keys").GetInt64(),
+            [.. root.GetProperty("files").EnumerateArray().Select(FileOf)]);
+    }
+
+    private static CheckpointFile FileOf(JsonElement file) => new(
+        file.GetProperty("name").ToString(),
+        file.GetProperty("bytes").GetInt64(),
+        file.TryGetProperty("tag", out JsonElement tag) ? tag.GetString() : null);
+
+    // None of these calls changes data, so none has an unknown outcome.
+    private Task<Attempt> SendAsync(HttpMethod method, string part, CancellationToken cancellationToken)
+    {
+        var shape = new CallShape(method, "/cluster/checkpoints" + part, IsRead: true, Ok, attemptTimeout);
+        return sender.OnceAsync(endpoint, shape, sender.NewDeadline(), cancellationToken);
+    }
+}

@@ -1,0 +1,69 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Simulation.Disk;
+using AkkaKv.Simulation.World;
+using AkkaKv.Storage.Backup;
+using AkkaKv.Storage.Inspection;
+
+namespace AkkaKv.Simulation.Running;
+
+/// <summary>
+/// Backs up the nodes in turn, under all faults. A checkpoint is copied only after a while, so writes and compactions come between. The
+/// copy must hold the objects that the store served when it made the checkpoint.
+/// </summary>
+internal sealed class BackupDrill(SimWorld world)
+{
+    /// <summary>The promise about backups.</summary>
+    public const string Promise = "a backup is undamaged and has every write that its node acknowledged before it";
+
+    private const int Backups = 4;
+    private const int PauseTicksMax = 2 * (int)TimeSpan.TicksPerSecond;
+
+    private readonly RandomSource _random = world.Streams.Of("backups");
+
+    public void Start()
+    {
+        for (int backup = 0; backup < Backups; backup++)
+        {
+            SimNode node = world.Nodes[_random.Next(world.Shape.Machines)];
+            world.After((backup * (long)PauseTicksMax) + _random.Next(PauseTicksMax), () => node.Life?.When(() => Begin(node.Life)));
+        }
+    }
+
+    private void Begin(NodeLifecycle life) => life.Store.BeginCheckpoint((checkpoint, served) =>
+        world.After(_random.Next(PauseTicksMax), () => life.When(() =>
+        {
+            using (checkpoint)
+            {
+                if (!life.Node.IsRotten)
+                    Compare(life.Node, CopyOf(checkpoint), served);
+            }
+        })));
+
+    private SimDisk CopyOf(StoreCheckpoint checkpoint)
+    {
+        var disk = new SimDisk("/backup", _random);
+        foreach ((string name, long bytes, _) in checkpoint.Files())
+        {
+            var content = new byte[bytes];
+            checkpoint.Read(name, 0, content.Length)!.CopyTo(content, 0);
+            disk.Create(name).WriteAt(0, content);
+        }
+
+        return disk;
+    }
+
+    private void Compare(SimNode node, SimDisk copy, IReadOnlyList<(StoreKey Key, ReadOnlyMemory<byte> Object)> served)
+    {
+        using StoppedStore store = StoppedStore.Open(copy);
+        var missing = served.ToList();
+        foreach (StoredRecord record in store.Records(damage => world.Fail(Promise, $"the backup of {node.Id} is damaged: {damage}")))
+        {
+            if (record.Type == "put")
+                missing.RemoveAll(one =>
+                    one.Key.Name.Span.SequenceEqual(record.Key.Span) && one.Object.Span.SequenceEqual(record.Object.Span));
+        }
+
+        if (missing.Count > 0)
+            world.Fail(Promise, $"the backup of {node.Id} lacks the object of {missing[0].Key}");
+    }
+}

@@ -1,0 +1,54 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Versions;
+using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Inspection;
+
+namespace AkkaKv.Storage.Backup;
+
+/// <summary>The copies of all nodes of a cluster, read as one store: a key's values are the merge of all its replicas and hints.</summary>
+public sealed class ClusterCopy : IDisposable
+{
+    private readonly List<StoreCopy> _nodes = [];
+
+    private IEnumerable<(StoreCopy Node, StoreSpace Space)> Sources =>
+        _nodes.SelectMany(static node => new[] { (node, StoreSpace.Objects), (node, StoreSpace.Hints) });
+
+    /// <summary>Adds the copy of a node, and verifies every checksum in it. The directory is not changed.</summary>
+    /// <exception cref="StoreOpenException">The copy is damaged, or has a newer format.</exception>
+    /// <exception cref="IOException">The copy cannot be read.</exception>
+    public void Add(string directory) => Add(new ReadOnlyDisk(directory));
+
+    /// <inheritdoc cref="Add(string)"/>
+    public void Add(IStoreDisk disk) => _nodes.Add(new StoreCopy(disk));
+
+    /// <summary>Every key once, including deleted ones. The same copies give the same order.</summary>
+    public IEnumerable<(string Bucket, ReadOnlyMemory<byte> Name)> Keys() => Sources.SelectMany((source, earlier) =>
+        source.Node.Keys(source.Space)
+            .Where(key => !Sources.Take(earlier).Any(other => other.Node.Has(key, other.Space)))
+            .Select(static key => (key.Bucket, key.Name)));
+
+    /// <summary>The concurrent values of a key, including expired ones; none when it is deleted or absent.</summary>
+    /// <exception cref="IOException">A record cannot be read.</exception>
+    public IReadOnlyList<CopiedValue> ValuesOf(string bucket, ReadOnlySpan<byte> name)
+    {
+        StoreKey key = StoreKey.Of(bucket, name);
+        SiblingSet merged = Sources.Aggregate(SiblingSet.Empty, (set, source) => set.Merge(source.Node.Read(key, source.Space)));
+        var values = new List<CopiedValue>();
+        foreach (VersionedValue value in merged.Values)
+        {
+            ValueContent content = value.Content;
+            DateTimeOffset? expiry = content.ExpiresAtMillis == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(content.ExpiresAtMillis);
+            if (!content.IsTombstone)
+                values.Add(new CopiedValue(content.Payload, content.ContentType, expiry));
+        }
+
+        return values;
+    }
+
+    public void Dispose() => _nodes.ForEach(static node => node.Dispose());
+}
+
+/// <summary>A value in a backup.</summary>
+/// <param name="ContentType">Null when the writer named none.</param>
+/// <param name="ExpiresAt">Null for never.</param>
+public sealed record CopiedValue(ReadOnlyMemory<byte> Value, string? ContentType, DateTimeOffset? ExpiresAt);

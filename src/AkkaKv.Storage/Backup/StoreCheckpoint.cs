@@ -1,0 +1,82 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Identity;
+using AkkaKv.Storage.Log;
+
+namespace AkkaKv.Storage.Backup;
+
+/// <summary>The files of a running store as they were at one moment. Any thread may read them until the checkpoint is disposed.</summary>
+/// <remarks>
+/// Nothing is copied. The log never changes before its floor, and a file that the compaction deletes stays readable while it is open.
+/// </remarks>
+public sealed class StoreCheckpoint : IDisposable
+{
+    /// <summary>The file that marks a directory as a copy, in which no node may start: it lacks the dots and votes made since.</summary>
+    internal const string MarkerName = "backup";
+
+    private readonly IStoreDisk _disk;
+    private readonly IReadOnlyList<LogFile> _log;
+    private readonly LogPosition _floor;
+    private readonly (string Name, byte[] Content)[] _small;
+    private int _isDisposed;
+
+    /// <summary>Call it on the writer's thread after a sync: then the floor is in the last file and covers all writes.</summary>
+    internal StoreCheckpoint(IStoreDisk disk, Manifest manifest, LogEngine engine)
+    {
+        (_disk, _log, _floor) = (disk, engine.Segments.Hold(), engine.Floor);
+        _small =
+        [
+            (MarkerName, "This directory is part of a backup. Restore it with 'akkakv restore'.\n"u8.ToArray()),
+            (Manifest.FileName, (manifest with { FormatVersion = Manifest.CompactedVersion }).ToBytes()),
+            (SyncedMark.FileName, SyncedMark.BytesOf(manifest.StoreId, _floor)),
+        ];
+    }
+
+    /// <summary>The names and lengths of the files. Files with the same name and a tag that is not null have the same content.</summary>
+    public IEnumerable<(string Name, long Bytes, string? Tag)> Files() => _small
+        .Select(static file => (file.Name, (long)file.Content.Length, (string?)null))
+        .Concat(_log.Select(file => (file.Name.ToString(), file.Bytes, TagOf(file))));
+
+    /// <summary>Reads a part of a file.</summary>
+    /// <returns>No bytes when only zeros follow; null when there is no such file.</returns>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public byte[]? Read(string name, long offset, int bytesMax)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(offset);
+        if (Array.Find(_small, small => small.Name == name).Content is { } content)
+            return [.. content.Skip((int)Math.Min(offset, content.Length)).Take(bytesMax)];
+        if (!LogFileName.TryParse(name, out LogFileName wanted) || _log.FirstOrDefault(held => held.Name == wanted) is not { } file)
+            return null;
+        long end = file.Name.Id == _floor.Segment ? _floor.Offset : file.Bytes;
+        var bytes = new byte[Math.Clamp(end - offset, 0, bytesMax)];
+        file.Content.ReadAt(offset, bytes);
+        return bytes;
+    }
+
+    public void Dispose()
+    {
+        if (Interlocked.Exchange(ref _isDisposed, 1) == 1)
+            return;
+        foreach (LogFile file in _log)
+            file.Release();
+    }
+
+    // The header of an index has the store's id and a digest of the file's records. The last segment may be sealed by now, but the
+    // checkpoint has only a part of it.
+    private string? TagOf(LogFile file)
+    {
+        if (file.IndexBytes == 0 || file.Name.Id == _floor.Segment)
+            return null;
+        try
+        {
+            var header = new byte[IndexHeader.Bytes];
+            using IStoreFile index = _disk.Open(IndexHeader.FileNameOf(file.Name));
+            return index.ReadAt(0, header) == header.Length ? $"{StableHash.Of(header):x16}" : null;
+        }
+        catch (IOException)
+        {
+            // The index is not complete yet, or a compaction has deleted it.
+            return null;
+        }
+    }
+}

@@ -1,0 +1,62 @@
+using AkkaKv.Core.Hints;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Versions;
+using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Index;
+using AkkaKv.Storage.Inspection;
+using AkkaKv.Storage.Log;
+
+namespace AkkaKv.Storage.Backup;
+
+/// <summary>The objects and hints in a copy of one node's store. It needs as much memory as the node's index.</summary>
+internal sealed class StoreCopy : IDisposable
+{
+    private readonly SegmentTable _files = new();
+    private readonly LoopIndex _index;
+    private readonly uint _seed;
+    private readonly string _directory;
+
+    /// <exception cref="StoreOpenException">The copy is damaged, or has a newer format.</exception>
+    public StoreCopy(IStoreDisk disk)
+    {
+        using StoppedStore store = StoppedStore.Open(disk);
+        (_index, _seed, _directory) = (store.ReadIndex(), RecordFormat.StoreSeed(store.StoreId), disk.Directory);
+        foreach (LogFileName name in LogLayout.Of(disk).Files)
+            _files.Add(LogFile.Open(disk, name, store.StoreId));
+    }
+
+    public bool Has(StoreKey key, StoreSpace space) => _index.Of(space).TryFind(key.Bytes.Span, key.Hash, out _, out _);
+
+    public IEnumerable<StoreKey> Keys(StoreSpace space)
+    {
+        for (long cursor = 0; cursor >= 0;)
+        {
+            var part = new List<StoreKey>();
+            cursor = _index.Of(space).Scan(0, ulong.MaxValue, cursor, part);
+            foreach (StoreKey key in part)
+                yield return key;
+        }
+    }
+
+    /// <summary>The object of a key; empty when there is none.</summary>
+    /// <exception cref="IOException">The record cannot be read.</exception>
+    public SiblingSet Read(StoreKey key, StoreSpace space)
+    {
+        if (!_index.Of(space).TryFind(key.Bytes.Span, key.Hash, out LogPosition at, out int recordBytes))
+            return SiblingSet.Empty;
+        var bytes = new byte[recordBytes];
+        if (_files.TryRead(at, bytes) && RecordFormat.TryRead(bytes, _seed, at, out RecordView record))
+        {
+            ReadOnlyMemory<byte> content = bytes.AsMemory(RecordFormat.HeaderBytes + record.Key.Length, record.Object.Length);
+            if (space == StoreSpace.Objects && SiblingSetCodec.TryDecode(content, out SiblingSet set))
+                return set;
+            if (space == StoreSpace.Hints && HintCodec.TryDecode(content, out HintRecord hint))
+                return hint.Set;
+        }
+
+        throw new IOException(
+            $"The record at offset {at.Offset} of {Path.Combine(_directory, _files.NameOf(at))} is damaged, or a newer release wrote it.");
+    }
+
+    public void Dispose() => _files.Dispose();
+}

@@ -1,0 +1,52 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Storage.Index;
+using AkkaKv.Storage.Log;
+
+namespace AkkaKv.Storage.Compaction;
+
+/// <summary>Finds the keys whose newest records are damaged. It searches the indexes: the key in such a record may be wrong.</summary>
+internal sealed class DamagedKeys(FileCheck check, int loops)
+{
+    // A loop needs less than a millisecond for so many.
+    private const int EntriesPerStep = 32 * 1024;
+
+    // Replicas heal a few keys at a time. The next search finds the others.
+    private const int KeysPerLoopMax = 1024;
+
+    private readonly List<DamagedKey>[] _found = [.. Enumerable.Range(0, loops).Select(static _ => new List<DamagedKey>())];
+    private readonly long[] _counts = new long[loops];
+    private volatile bool _hasMore;
+
+    /// <summary>The number of all damaged keys.</summary>
+    public long Count => _counts.Sum();
+
+    /// <summary>The first damaged keys of each loop.</summary>
+    public IEnumerable<DamagedKey> Found => _found.SelectMany(static keys => keys);
+
+    public IEnumerable<CompactionStep> Steps()
+    {
+        for (int first = 0; first == 0 || _hasMore; first += EntriesPerStep)
+        {
+            _hasMore = false;
+            yield return new CompactionStep(OnLoops: (loop, index) =>
+            {
+                Search(loop, index, StoreSpace.Objects, first);
+                Search(loop, index, StoreSpace.Hints, first);
+            });
+        }
+    }
+
+    private void Search(int loop, LoopIndex index, StoreSpace space, int first)
+    {
+        bool hasMore = index.Of(space).Visit(first, EntriesPerStep, (key, at) =>
+        {
+            if (check.IsDamaged(at) && ++_counts[loop] <= KeysPerLoopMax && StoreKey.TryRead(key.ToArray(), out StoreKey? read))
+                _found[loop].Add(new DamagedKey(read!, space, at));
+        });
+        if (hasMore)
+            _hasMore = true;
+    }
+}
+
+/// <summary>A key whose newest record is damaged.</summary>
+internal readonly record struct DamagedKey(StoreKey Key, StoreSpace Space, LogPosition At);

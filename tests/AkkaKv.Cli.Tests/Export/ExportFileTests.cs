@@ -1,0 +1,69 @@
+using System.Text;
+using System.Text.Json;
+using AkkaKv.Api;
+using AkkaKv.Cli.Export;
+using AkkaKv.Cli.Shell;
+using AkkaKv.Cli.Tests.Shell;
+
+namespace AkkaKv.Cli.Tests.Export;
+
+public sealed class ExportFileTests : IDisposable
+{
+    private readonly ScratchDirectory _scratch = new();
+
+    public void Dispose() => _scratch.Dispose();
+
+    [Fact]
+    public void An_interrupted_export_continues_after_its_last_complete_page()
+    {
+        string path = _scratch.Write("other", "x"u8.ToArray()) + ".jsonl";
+        using (var file = new ExportFile(path, "carts", resumes: false))
+        {
+            file.Output.Write("first\n"u8);
+            file.Save(cursor: 7, keys: 1);
+            file.Output.Write("half of the next page"u8);
+        }
+
+        File.Exists(path).ShouldBeFalse();
+        Should.Throw<UsageException>(() => new ExportFile(path, "carts", resumes: false)).Message.ShouldContain("--resume");
+        Should.Throw<UsageException>(() => new ExportFile(path, null, resumes: true)).Message.ShouldContain("another --bucket");
+        using (var file = new ExportFile(path, "carts", resumes: true))
+        {
+            file.Start.ShouldBe(new ExportPosition("carts", Cursor: 7, Keys: 1, Bytes: 6));
+            file.Output.Write("second\n"u8);
+            file.Save(cursor: null, keys: 2);
+        }
+
+        File.ReadAllText(path).ShouldBe("first\nsecond\n");
+        Should.Throw<UsageException>(() => new ExportFile(path, "carts", resumes: false)).Message.ShouldContain("exists");
+    }
+
+    [Fact]
+    public void A_line_carries_any_bytes()
+    {
+        byte[][] values = [[], [0xff, 0], Encoding.UTF8.GetBytes("\uFEFFgrüße\r\n\"😀")];
+        var key = new EntryKey("b", new byte[] { 0xc3 });
+        using var line = new MemoryStream();
+        ExportedEntry.Write(line, key, new EntrySnapshot([.. values.Select(value => new Sibling("t", value, null, null, null))], null, null));
+
+        line.ToArray().Count(each => each == '\n').ShouldBe(1);
+        KeyValues read = ExportedEntry.Read(line.ToArray());
+        read.Key.ShouldBe(key);
+        read.Values.Select(value => value.Value.ToArray()).ShouldBe(values);
+    }
+
+    [Theory]
+    [InlineData("null")]
+    [InlineData("""{"bucket":"b","key":"k","siblings":[]}""")]
+    [InlineData("""{"bucket":"b","key":"k","siblings":[null]}""")]
+    [InlineData("""{"bucket":"b","key":"k","siblings":[{}]}""")]
+    [InlineData("""{"bucket":null,"key":"k","siblings":[{"value":"v"}]}""")]
+    [InlineData("""{"bucket":"b","key":"k","siblings":[{"value":"v","ttl":5}]}""")]
+    [InlineData("""{"bucket":"b","key":"k","key":"l","siblings":[{"value":"v"}]}""")]
+    [InlineData("""{"bucket":"b","key":"k","keyBase64":"AA==","siblings":[{"value":"v"}]}""")]
+    [InlineData("""{"bucket":"b","key":"\ud800","siblings":[{"value":"v"}]}""")]
+    [InlineData("""{"bucket":"b","key":"k","siblings":[{"value":"v"}]} more""")]
+    [InlineData("""{"bucket":"b","key":"k","siblings":[{"value":"v""")]
+    public void A_line_that_is_not_understood_is_refused(string line) =>
+        Should.Throw<JsonException>(() => ExportedEntry.Read(Encoding.UTF8.GetBytes(line)));
+}

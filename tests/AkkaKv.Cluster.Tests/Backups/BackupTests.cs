@@ -1,0 +1,133 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using AkkaKv.Cluster.Tests.Faults;
+using AkkaKv.Cluster.Tests.Http;
+using AkkaKv.Cluster.Tests.Processes;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Cluster.Tests.Backups;
+
+/// <summary>Backups and exports by the command line, from real nodes and into them.</summary>
+public sealed class BackupTests(ITestOutputHelper output) : IDisposable
+{
+    private const int Damaged = 10;
+
+    private static readonly ClusterShape Small = new() { Settings = ["--Store:SegmentBytes=1048576", "--Limits:ValueBytesMax=65536"] };
+
+    private readonly TempDirectory _work = new();
+    private readonly ConcurrentQueue<string> _acknowledged = new();
+
+    public void Dispose() => _work.Dispose();
+
+    [Fact]
+    public async Task A_backup_under_load_restores_every_earlier_write_to_three_nodes_and_to_five()
+    {
+        string[] before = [];
+        await ProcessCluster.RunAsync(output, Small with { Nodes = 4 }, async cluster =>
+        {
+            await WriteSpecialKeysAsync(cluster);
+            using var stop = new CancellationTokenSource();
+            Task load = Task.WhenAll(cluster.Nodes.Select(node => WriteAsync(node, stop.Token)));
+            await Wait.UntilAsync("logs are compacted", async () => await Settling.FactAsync(cluster.Nodes[0], "compactions") > 1);
+            await RunAsync(cluster, "backup create --to backups");
+            before = [.. _acknowledged];
+            string second = await RunAsync(cluster, "backup create --to backups");
+            await stop.CancelAsync();
+            await load;
+            second.ShouldMatch("; [1-9][0-9,]+ are shared with the previous backup");
+        });
+
+        // The second backup does not depend on the first.
+        Directory.Delete(Directory.GetDirectories(_work.Of("backups")).Min()!, recursive: true);
+        foreach (int nodes in new[] { 3, 5 })
+        {
+            await ProcessCluster.RunAsync(output, Small with { Nodes = nodes }, async cluster =>
+            {
+                await RunAsync(cluster, "restore backups");
+                await CheckSpecialKeysAsync(cluster);
+                foreach (string key in before)
+                    (await cluster.Nodes[^1].Http.GetAsync("/kv/load/" + key)).Texts.ShouldBe([key]);
+                output.WriteLine($"{before.Length} acknowledged writes are on {nodes} nodes");
+            });
+        }
+    }
+
+    [Fact]
+    public Task A_backup_and_an_export_undo_later_writes_in_the_same_cluster() => ProcessCluster.RunAsync(output, Small, async cluster =>
+    {
+        KvHttp http = cluster.Nodes[0].Http;
+        await WriteSpecialKeysAsync(cluster);
+        await RunAsync(cluster, "backup create --to backups");
+        (await RunAsync(cluster, "backup list backups")).ShouldContain("3 of 3");
+        await cluster.Nodes[2].KillAsync();
+        (await RunAsync(cluster, "export all.jsonl")).ShouldContain("exported 22 keys");
+
+        await SpoilAsync(http);
+        (await RunAsync(cluster, "import all.jsonl")).ShouldContain("imported 22 keys");
+        await CheckSpecialKeysAsync(cluster);
+
+        await SpoilAsync(http);
+        (await http.PutAsync("/kv/special/deleted", "again")).Status.ShouldBe(204);
+        string file = Path.Combine(Directory.GetDirectories(_work.Of("backups")).Single(), "node-1", "segment-0000000001.log");
+        FileDamage.Flip(file, offset: 100);
+        (await RunAsync(cluster, "backup verify backups", Damaged)).ShouldContain("segment-0000000001.log");
+        (await RunAsync(cluster, "restore backups", Damaged)).ShouldContain("--without node-1");
+        (await RunAsync(cluster, "restore backups --without node-1 --delete-others")).ShouldContain("1 others were deleted");
+        await CheckSpecialKeysAsync(cluster);
+    });
+
+    private static async Task SpoilAsync(KvHttp http)
+    {
+        (await http.PutAsync("/kv/special/siblings?lww=true", "by mistake")).Status.ShouldBe(204);
+        (await http.DeleteAsync("/kv/special/%FF", null)).Status.ShouldBe(204);
+    }
+
+    private static async Task WriteSpecialKeysAsync(ProcessCluster cluster)
+    {
+        KvHttp http = cluster.Nodes[0].Http;
+        await Wait.UntilAsync("the cluster is founded", async () =>
+            (await http.GetAsync("/cluster/changes")).Json.GetProperty("clusterId").GetString() != "");
+        // They fill a segment that is never compacted.
+        for (int number = 0; number < 10 * (cluster.Nodes.Count - 1); number++)
+            (await http.PutAsync($"/kv/large/{number}", new string('x', 60_000))).Status.ShouldBe(204);
+        (await http.PutAsync("/kv/special/siblings", "milk")).Status.ShouldBe(204);
+        (await http.PutAsync("/kv/special/siblings?ttl=1h", "bread")).Status.ShouldBe(204);
+        (await http.PutAsync("/kv/special/%FF", [0, 0xff], "image/x-test", null)).Status.ShouldBe(204);
+        (await http.DeleteAsync("/kv/special/deleted", (await http.PutAsync("/kv/special/deleted", "gone")).Context)).Status.ShouldBe(204);
+    }
+
+    private static async Task CheckSpecialKeysAsync(ProcessCluster cluster)
+    {
+        KvHttp http = cluster.Nodes[1].Http;
+        KvAnswer siblings = await http.GetAsync("/kv/special/siblings");
+        siblings.Texts.ShouldBe(["bread", "milk"]);
+        siblings.Json.GetProperty("siblings").EnumerateArray()
+            .Count(one => one.TryGetProperty("expiresAt", out JsonElement end) && end.ValueKind == JsonValueKind.String).ShouldBe(1);
+        KvAnswer binary = await http.GetAsync("/kv/special/%FF");
+        binary.Body.ShouldBe([0, 0xff]);
+        binary.ContentType.ShouldBe("image/x-test");
+        (await http.GetAsync("/kv/special/deleted")).Status.ShouldBe(404);
+    }
+
+    // New keys, and garbage that keeps the compaction busy.
+    private async Task WriteAsync(NodeProcess node, CancellationToken stop)
+    {
+        for (int number = 0; !stop.IsCancellationRequested; number++)
+        {
+            string key = $"{node.Name}-{number}";
+            if ((await node.Http.PutAsync("/kv/load/" + key, key)).Status == 204)
+                _acknowledged.Enqueue(key);
+            await node.Http.PutAsync($"/kv/garbage/{node.Name}?lww=true", new string('g', 30_000));
+        }
+    }
+
+    private async Task<string> RunAsync(ProcessCluster cluster, string arguments, int expected = 0)
+    {
+        (int code, string text) = await ChildProcess.RunAsync(
+            [Programs.Dotnet, "exec", Programs.CommandLineTool, .. arguments.Split(' '), "--endpoint", cluster.Nodes[0].Url.ToString()],
+            _work.Path);
+        output.WriteLine($"$ akkakv {arguments}\n{text}");
+        code.ShouldBe(expected, text);
+        return text;
+    }
+}

@@ -1,0 +1,82 @@
+using AkkaKv.Storage.Backup;
+using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Log;
+using AkkaKv.Storage.Tests.Faults;
+
+namespace AkkaKv.Storage.Tests.Backup;
+
+public class StoreCheckpointTests
+{
+    private readonly MixedLog _log = new();
+
+    [Theory]
+    [InlineData(Durability.Always)]
+    [InlineData(Durability.None)]
+    public void A_checkpoint_has_what_was_acknowledged_before_it_although_its_files_are_compacted(Durability durability)
+    {
+        var driver = new StoreDriver(_log.Disk, StoreDriver.Options() with { Durability = durability });
+        driver.Write("last", [1]);
+        using StoreCheckpoint checkpoint = Checkpoint(driver);
+        for (int round = 0; round < 10; round++)
+        {
+            foreach (string key in driver.Keys(0).Concat(driver.Keys(1)))
+                driver.Write(key, new byte[100]);
+        }
+
+        driver.Compact();
+        driver.Disk.List().ShouldNotContain("segment-0000000004.log");
+
+        FakeDisk copy = CopyOf(checkpoint);
+        copy.Delete(StoreCheckpoint.MarkerName);
+        using var opened = new StoreDriver(copy);
+        _log.Check(opened, "in the copy");
+        opened.Value("last").ShouldBe([1]);
+    }
+
+    [Fact]
+    public void No_node_starts_in_a_backup()
+    {
+        using StoreCheckpoint checkpoint = Checkpoint(new StoreDriver(_log.Disk));
+        StoreOpenException refused = Should.Throw<StoreOpenException>(() => new StoreDriver(CopyOf(checkpoint)));
+        refused.Message.ShouldContain("akkakv restore");
+        refused.Damage.ShouldBeNull("a backup must not be set aside");
+    }
+
+    [Fact]
+    public void Only_files_that_are_complete_in_a_checkpoint_have_a_tag()
+    {
+        var driver = new StoreDriver(_log.Disk);
+        using StoreCheckpoint first = Checkpoint(driver);
+        for (int key = 0; driver.Store.Status.Segments < 5; key++)
+            driver.Write($"later-{key}", new byte[300]);
+        driver.Compact();
+        using StoreCheckpoint second = Checkpoint(driver);
+
+        var tagged = first.Files().Where(file => file.Tag is not null).ToList();
+        tagged.Select(file => file.Tag).Distinct().Count().ShouldBe(3);
+        tagged.ShouldBeSubsetOf(second.Files());
+        first.Read("segment-0000000005.log", 0, 100).ShouldBeNull();
+        first.Read("../manifest", 0, 100).ShouldBeNull();
+    }
+
+    private static StoreCheckpoint Checkpoint(StoreDriver driver)
+    {
+        StoreCheckpoint? checkpoint = null;
+        driver.Store.TryBeginCheckpoint(made => checkpoint = made).ShouldBeTrue();
+        driver.Commit();
+        return checkpoint.ShouldNotBeNull();
+    }
+
+    private static FakeDisk CopyOf(StoreCheckpoint checkpoint)
+    {
+        var disk = new FakeDisk();
+        foreach ((string name, long bytes, _) in checkpoint.Files())
+        {
+            byte[] content = checkpoint.Read(name, 0, int.MaxValue)!;
+            Array.Resize(ref content, (int)bytes);
+            WholeFile.Replace(disk, name, content);
+        }
+
+        return disk;
+    }
+}
