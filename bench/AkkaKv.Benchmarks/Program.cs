@@ -2,23 +2,14 @@ using System.Globalization;
 using AkkaKv.Benchmarks;
 using BenchmarkDotNet.Running;
 
-if (args is ["ids-rate"])
+switch (args)
 {
-    IdRate.Run();
-    return;
-}
-
-if (args is ["store-space"])
-{
-    StoreSpace.Run();
-    return;
-}
-
-if (args is ["store-opening", ..])
-{
-    int[] numbers = [.. args.Skip(1).Select(static number => int.Parse(number, CultureInfo.InvariantCulture))];
-    StoreOpening.Run(keys: numbers.Length > 0 ? numbers[0] : 5_000_000, objectBytes: numbers.Length > 1 ? numbers[1] : 100);
-    return;
+    case ["ids-rate"]: IdRate.Run(); return;
+    case ["store-space"]: StoreSpace.Run(); return;
+    case ["store-opening", ..]: StoreOpening.Run(keys: Number(1, 5_000_000), objectBytes: Number(2, 100)); return;
+    case ["store-engines", ..]: new StoreComparison(keys: Number(1, 500_000), valueBytes: Number(2, 1024)).Run(Number(3, 3)); return;
+    case [StoreMemory.Command]: StoreMemory.Run(); return;
+    case [StoreMemory.Command, string directory]: StoreMemory.PrintRow(directory); return;
 }
 
 // Short jobs by default: the whole suite takes minutes and shows changes. `-- --filter '*' --job medium` gives reliable
@@ -26,3 +17,5 @@ if (args is ["store-opening", ..])
 string[] filtered = args.Length > 0 ? args : ["--filter", "*"];
 string[] chosen = filtered.Contains("--job") || filtered.Contains("--list") ? filtered : [.. filtered, "--job", "short"];
 BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly).Run(chosen);
+
+int Number(int place, int usual) => place < args.Length ? int.Parse(args[place], CultureInfo.InvariantCulture) : usual;

@@ -16,27 +16,17 @@ internal static class StoreOpening
     private const int Rounds = 5;
     private const string Indexes = "*.index";
 
-    public static void Run(int keys, int objectBytes)
+    public static void Run(int keys, int objectBytes) => BenchDirectory.Use(directory =>
     {
-        string directory = Directory.CreateTempSubdirectory("akkakv-bench-").FullName;
-        string aside = Directory.CreateTempSubdirectory("akkakv-bench-").FullName;
-        try
-        {
-            Fill(directory, keys, objectBytes);
-            Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture,
-                $"{keys:N0} keys of {objectBytes} bytes: {BytesOf(directory, "*.log") / 1e6:0} MB of log, " +
-                    $"{BytesOf(directory, Indexes) / 1e6:0} MB of indexes, {Environment.ProcessorCount} event loops"));
-            Measure(directory, aside, keys);
-        }
-        finally
-        {
-            Directory.Delete(directory, recursive: true);
-            Directory.Delete(aside, recursive: true);
-        }
-    }
+        Fill(directory, keys, objectBytes);
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"{keys:N0} keys of {objectBytes} bytes: {BytesOf(directory, "*.log") / 1e6:0} MB of log, " +
+                $"{BytesOf(directory, Indexes) / 1e6:0} MB of indexes, {Environment.ProcessorCount} event loops"));
+        BenchDirectory.Use(aside => Measure(directory, aside, keys));
+    });
 
-    private static void Fill(string directory, int keys, int objectBytes)
+    public static void Fill(string directory, int keys, int objectBytes)
     {
         using var store = new RunningStore(directory, Durability.None);
         byte[] value = Samples.Bytes(objectBytes);

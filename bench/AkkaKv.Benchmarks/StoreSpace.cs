@@ -41,18 +41,7 @@ internal static class StoreSpace
         });
     }
 
-    private static void Measure(string name, Action<RunningStore> churn)
-    {
-        string directory = Directory.CreateTempSubdirectory("akkakv-bench-").FullName;
-        try
-        {
-            Measure(name, directory, churn);
-        }
-        finally
-        {
-            Directory.Delete(directory, recursive: true);
-        }
-    }
+    private static void Measure(string name, Action<RunningStore> churn) => BenchDirectory.Use(path => Measure(name, path, churn));
 
     private static void Measure(string name, string directory, Action<RunningStore> churn)
     {
@@ -112,6 +101,14 @@ internal sealed class RunningStore : IDisposable
 
     public void Remove(IEnumerable<int> keys) => Commit(keys.Select(key => new StoreRemoveRequest(Samples.Key(key), 0, default)));
 
+    /// <summary>The length of a key's value.</summary>
+    public int Read(int key)
+    {
+        int bytes = 0;
+        _port.Submit(new StoreReadRequest(Samples.Key(key), 0, default), (_, read) => bytes = ((StoreReadResponse)read).Object.Length);
+        return bytes;
+    }
+
     public long FileBytes() => new DirectoryInfo(_directory).EnumerateFiles().Sum(static file => file.Exists ? file.Length : 0);
 
     /// <summary>Serves the compaction until it has found nothing to do for two intervals.</summary>
@@ -150,5 +147,9 @@ internal sealed class RunningStore : IDisposable
         _sampledAt = Stopwatch.GetTimestamp();
     }
 
-    private void Receive(Address to, Message message) => _answers++;
+    private void Receive(Address to, Message message)
+    {
+        Invariant.Require(message is StoreWriteResponse { Outcome: StoreOutcome.Done }, "every measured write succeeds", message);
+        _answers++;
+    }
 }

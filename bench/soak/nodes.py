@@ -2,6 +2,7 @@
 
 import asyncio
 import itertools
+import json
 import os
 import random
 import signal
@@ -10,6 +11,7 @@ import time
 import urllib.error
 import urllib.request
 
+CHECKOUT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 READY_SECONDS = 120
 STOP_SECONDS = 60
 
@@ -18,10 +20,11 @@ class Node:
     def __init__(self, number, root, data, port):
         self.name = f"node-{number + 1}"
         self.port = port + number
+        self.directory = f"{data}/{self.name}"
         self.log = f"{data}/{self.name}.log"
         members = [f"--member=name=node-{at + 1},endpoint=127.0.0.1:{port + 100 + at},http=http://127.0.0.1:{port + at}" for at in range(3)]
         program = f"{root}/src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll"
-        self.command = ["dotnet", program, "--node", self.name, "--data", f"{data}/{self.name}", "--exit-with-parent", *members]
+        self.command = ["dotnet", program, "--node", self.name, "--data", self.directory, "--exit-with-parent", *members]
         self.process = None
         self.is_expected_to_run = False
 
@@ -39,10 +42,14 @@ class Node:
         self.process.send_signal(number)
         return await asyncio.to_thread(self.process.wait, STOP_SECONDS)
 
+    def store_facts(self):
+        """Raises an error unless the node is ready."""
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://127.0.0.1:{self.port}/ready", timeout=5) as answer:
+            return json.load(answer)["store"]
+
     def is_ready(self):
         try:
-            with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://127.0.0.1:{self.port}/ready", timeout=5) as answer:
-                return answer.status == 200
+            return bool(self.store_facts())
         except (OSError, urllib.error.URLError):
             return False
 

@@ -127,8 +127,7 @@ def main():
     parser.add_argument("--active", type=int, default=200, help="connections that read and write")
     parser.add_argument("--rate", type=float, default=1000, help="requests a second of all active connections, at most")
     parser.add_argument("--fault-every", type=float, default=30, help="seconds between two faults")
-    parser.add_argument("--root", default=os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))),
-                        help="the checkout with the built server; default: this one")
+    parser.add_argument("--root", default=node_processes.CHECKOUT, help="the checkout with the built server; default: this one")
     parser.add_argument("--data", help="keep the data and logs here; default: a temporary directory, which a sound run removes")
     parser.add_argument("--self-test", action="store_true")
     options = parser.parse_args()

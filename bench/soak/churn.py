@@ -1,0 +1,115 @@
+#!/usr/bin/env python3
+"""Overwrites a million keys of 1 KiB on three nodes for 30 minutes, and kills a node every 30 s: first with compaction, then without.
+
+    dotnet build src/AkkaKv.Server -c Release && dotnet build src/AkkaKv.Cli -c Release
+    python3 bench/soak/churn.py --page artifacts/churn.md
+
+Half of the requests are reads. The page has space, throughput, latencies and restart times as a table and as plots. It needs about 20 GB
+of disk. Exit code 1: a goal was missed. Standard library only.
+"""
+
+import argparse
+import asyncio
+import json
+import os
+import signal
+import sys
+import tempfile
+import time
+
+import churn_page
+import nodes as node_processes
+
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "compare"))
+import compare  # noqa: E402
+
+SLICE_SECONDS = 30
+
+# Compaction comes first: after a time without it, it would have a backlog that normal operation never has.
+PHASES = [("uniform", True), ("zipf", True), ("zipf", False), ("uniform", False)]
+
+
+async def bench(options, nodes, seconds, *arguments):
+    process = await asyncio.create_subprocess_exec(
+        "dotnet", f"{options.root}/src/AkkaKv.Cli/bin/Release/net10.0/akkakv.dll", "bench", "-o", "json", "--value-size", "1024",
+        "--keys", str(options.keys), "--warmup", "500ms", "--duration", f"{round(1000 * seconds)}ms", *arguments,
+        *(f"--endpoint=http://127.0.0.1:{node.port}" for node in nodes), stdout=asyncio.subprocess.PIPE, stderr=asyncio.subprocess.PIPE)
+    report, errors = await process.communicate()
+    if not report:
+        raise SystemExit(f"akkakv bench measured nothing: {errors.decode()}")
+    return json.loads(report)
+
+
+async def restart(node, delay=0):
+    """Returns the seconds from the start of the process until it is ready."""
+    await asyncio.sleep(delay)
+    await node.end(signal.SIGKILL)
+    began = time.monotonic()
+    node.start()
+    await node.wait_ready()
+    return time.monotonic() - began
+
+
+def bytes_in(directory):
+    while True:
+        try:
+            return sum(entry.stat().st_size for entry in os.scandir(directory))
+        except FileNotFoundError:
+            continue  # A compaction has deleted a file meanwhile.
+
+
+async def measure_slice(options, nodes, number, distribution):
+    """The first half has the kill and the restart. They would hide the cost of the compaction, so the second half is measured apart."""
+    def half(seed):
+        return bench(options, nodes, SLICE_SECONDS / 2 - 1, "--no-preload", "--distribution", distribution, "--seed", str(seed))
+
+    restarting, restart_seconds = await asyncio.gather(half(2 * number), restart(nodes[number % 3], delay=1.5))
+    before = [node.store_facts() for node in nodes]
+    steady = await half(2 * number + 1)
+    after = [node.store_facts() for node in nodes]
+    counted = {name: sum(int(new[name]) - int(old[name]) for old, new in zip(before, after)) for name in churn_page.COUNTERS}
+    return {"restarting": restarting, "steady": steady, "restartSeconds": restart_seconds, **counted,
+            "liveBytes": max(int(facts["liveBytes"]) for facts in after), "fileBytes": max(bytes_in(node.directory) for node in nodes)}
+
+
+async def churn(options, nodes):
+    for node in nodes:
+        node.start()
+    for node in nodes:
+        await node.wait_ready()
+    print(f"Writing {options.keys:,} keys.", flush=True)
+    if (await bench(options, nodes, 1, "--connections", "256"))["misses"]:
+        raise SystemExit("Some keys were not written, so the run would show nothing.")
+    slices = []
+    for distribution, compacts in PHASES:
+        for node in nodes:
+            if not compacts and "--Store:Compaction=false" not in node.command:
+                node.command.append("--Store:Compaction=false")
+                await restart(node)
+        for _ in range(max(1, round(60 * options.minutes / SLICE_SECONDS / len(PHASES)))):
+            slices.append({"distribution": distribution, "compacts": compacts, **await measure_slice(options, nodes, len(slices), distribution)})
+            print(churn_page.row(slices[-1:]), flush=True)
+    return slices
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--minutes", type=float, default=30)
+    parser.add_argument("--keys", type=int, default=1_000_000)
+    parser.add_argument("--page", default="artifacts/churn.md", help="the page to write; its plots get the same name with .svg")
+    parser.add_argument("--root", default=node_processes.CHECKOUT, help="the checkout with the built programs; default: this one")
+    options = parser.parse_args()
+    os.makedirs(os.path.dirname(os.path.abspath(options.page)), exist_ok=True)
+    with tempfile.TemporaryDirectory(prefix="akkakv-churn-") as data:
+        port = compare.free_ports(320)
+        nodes = [node_processes.Node(number, options.root, data, port) for number in range(3)]
+        try:
+            slices = asyncio.run(churn(options, nodes))
+        finally:
+            node_processes.stop_all(nodes)
+    print(churn_page.write(options, slices))
+    return 0 if all(is_met for is_met, _ in churn_page.goals(slices)) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
