@@ -40,7 +40,11 @@ public sealed record PutRequest(
     string? ContentType = null,
     CausalContext? Context = null,
     DateTimeOffset? ExpiresAt = null,
-    bool? LastWriteWins = null);
+    bool? LastWriteWins = null)
+{
+    /// <summary>The largest number of characters of a content type.</summary>
+    public const int ContentTypeCharsMax = 255;
+}
 
 /// <summary>The limits of a cluster on keys, values and siblings, and of a node on concurrent requests.</summary>
 /// <param name="KeyBytesMax">The largest key.</param>

@@ -94,6 +94,8 @@ public sealed class AkkaKvClient : IKeyValueStore, IKeyScanner, IDisposable
     {
         Require(key);
         ArgumentNullException.ThrowIfNull(put);
+        if (RefusalOf(put) is { } refusal)
+            return refusal;
         var shape = PutShape(key, put, options, _options.RetryIndeterminate);
         return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken), KvReader.Put);
     }
@@ -112,6 +114,8 @@ public sealed class AkkaKvClient : IKeyValueStore, IKeyScanner, IDisposable
     {
         Require(key);
         ArgumentNullException.ThrowIfNull(put);
+        if (RefusalOf(put) is { } refusal)
+            return refusal;
         var deadline = _sender.NewDeadline();
         KvError? unknown = null;
         for (int round = 1; ; round++)
@@ -181,6 +185,11 @@ public sealed class AkkaKvClient : IKeyValueStore, IKeyScanner, IDisposable
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(key.Bucket, nameof(key));
     }
+
+    // The content type becomes a header, so a line break in it would add another header before the node could check it.
+    private static KvError? RefusalOf(PutRequest put) => put.ContentType is { } type && type.AsSpan().ContainsAnyExceptInRange(' ', '~')
+        ? RequestErrors.ContentType(type.Length, PutRequest.ContentTypeCharsMax)
+        : null;
 
     private CallShape ReadShape(HttpMethod method, EntryKey key, RequestOptions? options) => new(
         method, RequestPath.Of(key, "", options ?? RequestOptions.Default), IsRead: true, ReadAnswers, AttemptTimeout(options));

@@ -15,6 +15,8 @@ namespace AkkaKv.Storage;
 /// </summary>
 internal sealed class Committer(LogEngine engine, StoreOptions options, ulong dotsInUse, DiskSpace space)
 {
+    private static readonly TimeSpan SlowCommit = TimeSpan.FromMilliseconds(50);
+
     private ulong _nextDot = dotsInUse + 1;
     private ulong _dotsReserved = dotsInUse;
     private bool _mustSync;
@@ -40,6 +42,8 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     public long Batches { get; private set; }
 
     public long Commits { get; private set; }
+
+    public long SlowCommits { get; private set; }
 
     /// <summary>The time that all commits took, in timestamps of <see cref="StoreOptions.Time"/>. Safe to read from any thread.</summary>
     public long CommitTicks => Volatile.Read(ref _commitTicks);
@@ -98,6 +102,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         _lastCommit = options.Time.GetTimestamp();
         Volatile.Write(ref _commitTicks, _commitTicks + _lastCommit - _writing);
         Commits++;
+        SlowCommits += options.Time.GetElapsedTime(_writing, _lastCommit) > SlowCommit ? 1 : 0;
         Guard("preparing", () =>
         {
             engine.Prepare(idle: false);

@@ -145,7 +145,7 @@ internal sealed class Compactor
             // Without writes since a thorough look, another one finds nothing, unless the disk has become full.
             if (_sealed > 0 && (IsShort || looked != _log.Engine.BytesWritten))
             {
-                looked = _pace.IsIdle ? _log.Engine.BytesWritten : -1;
+                looked = _pace.IsIdle && !_scope.Segments.Files.Any(static file => file.IsHeld) ? _log.Engine.BytesWritten : -1;
                 uint last = TakeNotice();
                 var use = new IReadOnlyDictionary<uint, long>[_loops.Length];
                 yield return new CompactionStep(OnLoops: (loop, index) => use[loop] = index.Files.Copy());
@@ -185,11 +185,12 @@ internal sealed class Compactor
         _log.Facts.AddTo(live);
         foreach ((uint file, long bytes) in use.SelectMany(loop => loop))
             live[file] = live.GetValueOrDefault(file) + bytes;
-        IReadOnlyList<LogFile> damaged = Damaged.Files;
+        // The copy of a file that a checkpoint holds would take space and free none.
+        HashSet<LogFile> staying = [.. Damaged.Files, .. _scope.Segments.Files.Where(static file => file.IsHeld)];
         FileNeed[] files =
         [
             .. _scope.Segments.Files.TakeWhile(file => file.Name.Last <= last)
-                .Select(file => new FileNeed(file, damaged.Contains(file) ? TooMuch(file) : live.GetValueOrDefault(file.Name.Id))),
+                .Select(file => new FileNeed(file, staying.Contains(file) ? TooMuch(file) : live.GetValueOrDefault(file.Name.Id))),
         ];
         _isUrgent = files.Sum(file => file.File.Bytes) > (2 * files.Sum(file => file.LiveBytes)) + _options.SegmentBytes;
         double gainMin = IsShort ? RunChoice.GainWhileFull : _pace.IsIdle ? RunChoice.GainWhileIdle : RunChoice.GainWhileBusy;
@@ -198,7 +199,7 @@ internal sealed class Compactor
         return RunChoice.Of(files, _options.SegmentBytes, gainMin, filesMax, copyBytesMax);
     }
 
-    // So much live data keeps a damaged file out of every run, while the files before and after it are compacted.
+    // So much live data keeps a file out of every run, while the files before and after it are compacted.
     private long TooMuch(LogFile file) => Math.Max(file.Bytes, _options.SegmentBytes) + 1;
 
     // On a full disk the reserved space is for the compactions that free more.
@@ -223,7 +224,12 @@ internal sealed class Compactor
         _report.Begin(run);
         _rewrite = new RunRewrite(_scope, run, salvage);
         foreach (CompactionStep step in _rewrite.Steps())
+        {
+            if (salvage is not null && IsShort && _rewrite.Result is null)
+                throw new DiskFullException("the disk became nearly full while a damaged file was replaced");
             yield return step;
+        }
+
         if (_rewrite.Damage is { } damage)
             NoteDamage(damage);
         else

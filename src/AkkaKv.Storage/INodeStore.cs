@@ -112,6 +112,9 @@ public sealed record StoreStatus(
 {
     public bool Writable => ReadOnlyBecause is null;
 
+    /// <summary>Commits whose write and sync took more than 50 ms.</summary>
+    public long SlowCommits { get; init; }
+
     /// <summary>Null for a store without a log.</summary>
     public CompactionStatus? Compaction { get; init; }
 

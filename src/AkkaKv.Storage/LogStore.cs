@@ -69,6 +69,7 @@ public sealed class LogStore : INodeStore
         CutBytes: _log.CutBytes,
         PrepareFault: _log.Engine.PrepareFault)
     {
+        SlowCommits = _committer.SlowCommits,
         Compaction = _compactor.Status,
         Scrub = _compactor.Scrubber.Status,
         Disk = _space.Status,

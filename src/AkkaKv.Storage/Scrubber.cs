@@ -63,16 +63,18 @@ internal sealed class Scrubber(CompactionScope scope, StoreOptions options, int 
             yield break;
         long keysBefore = _damagedKeys;
         _damagedKeys = 0;
-        foreach (CompactionStep step in damaged.Files.SelectMany(file => RemoveDamage(file, replace)))
+        // Only the oldest file is replaced: its replacement reads all older ones, and compactions wait meanwhile.
+        IReadOnlyList<LogFile> files = damaged.Files;
+        foreach (CompactionStep step in files.SelectMany(file => Examine(file, file == files[0] ? replace : static (_, _) => [])))
             yield return step;
         _triedAt = options.Time.GetTimestamp();
-        if (damaged.Files.Count == 0)
+        if (damaged.Files.Count < Math.Max(1, files.Count))
             _retryIntervals = 0;
         else
             _retryIntervals = _damagedKeys != keysBefore ? 1 : Math.Clamp(2 * _retryIntervals, 1, RetryIntervalsMax);
     }
 
-    private IEnumerable<CompactionStep> RemoveDamage(LogFile file, Func<LogFile, FileCheck, IEnumerable<CompactionStep>> replace)
+    private IEnumerable<CompactionStep> Examine(LogFile file, Func<LogFile, FileCheck, IEnumerable<CompactionStep>> replace)
     {
         var check = new FileCheck(scope, file);
         var keys = new DamagedKeys(check, loops);
@@ -93,9 +95,8 @@ internal sealed class Scrubber(CompactionScope scope, StoreOptions options, int 
         {
             yield return new CompactionStep(Notices: [.. keys.Found.Select(found => new StoreRecordDamaged(found.Key, found.Space))]);
         }
-        else if (damaged.Files[0] == file)
+        else
         {
-            // Only the oldest: the replacement reads all older files.
             foreach (CompactionStep step in replace(file, check))
                 yield return step;
         }

@@ -59,6 +59,10 @@ public class ScrubTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void A_bad_sector_at_the_opening_counts_as_damage() =>
+        HealsOrRefuses(disk => disk.Unreadable.Add(disk.Open(Sealed)), "unreadable").ShouldBeFalse();
+
+    [Fact]
     public void The_power_may_fail_in_every_call_of_a_repair()
     {
         int calls = 0;

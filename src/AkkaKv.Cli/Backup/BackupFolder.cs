@@ -31,15 +31,18 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest)
         [.. Directory.GetDirectories(directory).Where(IsBackup).Select(Read).OrderBy(static backup => backup.Manifest.StartedAt)];
 
     /// <summary>The backup at a path, or the newest one in it.</summary>
-    /// <exception cref="UsageException">There is none.</exception>
+    /// <exception cref="UsageException">There is none, or they are of several clusters.</exception>
     public static BackupFolder Find(string path)
     {
         if (IsBackup(path))
             return Read(path);
-        return Directory.Exists(path) && In(path) is [.., var newest]
-            ? newest
-            : throw new UsageException(
-                $"{path} holds no complete backup. Give the directory of 'akkakv backup create --to', or a backup in it");
+        IReadOnlyList<BackupFolder> backups = Directory.Exists(path) ? In(path) : [];
+        return backups.DistinctBy(static backup => backup.Manifest.ClusterId).Count() switch
+        {
+            0 => throw new UsageException($"{path} holds no complete backup. Give a backup, or the directory of the backups"),
+            1 => backups[^1],
+            _ => throw new UsageException($"{path} holds backups of several clusters. Give one of those that 'akkakv backup list' shows"),
+        };
     }
 
     /// <summary>The path of a file or folder whose name comes from a node or a manifest.</summary>
@@ -76,7 +79,8 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest)
         string path = Path.Combine(folder, ManifestName);
         try
         {
-            if (JsonSerializer.Deserialize<BackupManifest>(File.ReadAllBytes(path), Json) is { Format: Format, Nodes.Count: > 0 } manifest)
+            if (JsonSerializer.Deserialize<BackupManifest>(File.ReadAllBytes(path), Json) is { Format: Format, Nodes.Count: > 0 } manifest
+                && manifest.Nodes.All(static node => node is not null && node.Files.All(static file => file is not null)))
                 return new BackupFolder(folder, manifest);
         }
         catch (JsonException)

@@ -34,6 +34,7 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
         BackupFolder backup = BackupFolder.Find(parse.GetRequiredValue(_backup));
         IReadOnlyList<string> without = _without.Read(parse, [.. backup.Manifest.Nodes.Select(static node => node.Node)]);
         var progress = new ProgressLine(terminal);
+        Check(parse, backup, [.. backup.Manifest.Without.Union(without)], progress);
         using var copy = new ClusterCopy();
         foreach (CheckpointInfo node in backup.Manifest.Nodes.Where(node => !without.Contains(node.Node)))
         {
@@ -46,11 +47,22 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
             }
         }
 
-        await WriteAsync(parse, copy, progress, cancellation);
-        return ExitCode.Ok;
+        return await WriteAsync(parse, copy, progress, cancellation);
     }
 
-    private async Task WriteAsync(ParseResult parse, ClusterCopy copy, ProgressLine progress, CancellationToken cancellation)
+    private void Check(ParseResult parse, BackupFolder backup, IReadOnlyList<string> leftOut, ProgressLine progress)
+    {
+        // A backup that was made since the interruption has its keys in another order.
+        if (parse.GetValue(_skip) > 0 && backup.Folder != parse.GetValue(_backup))
+            throw new UsageException($"with --skip, give the backup that the interrupted restore read, for example {backup.Folder}");
+        string nodes = string.Join(", ", leftOut);
+        if (leftOut.Count > 1 && parse.GetValue(_deleteOthers))
+            throw new UsageException($"without {nodes} the backup may lack keys, which --delete-others would delete. Leave that out");
+        if (leftOut.Count > 0)
+            progress.Announce($"writes that only {nodes} had are not restored");
+    }
+
+    private async Task<int> WriteAsync(ParseResult parse, ClusterCopy copy, ProgressLine progress, CancellationToken cancellation)
     {
         string? bucket = parse.GetValue(_bucket);
         IEnumerable<KeyValues> entries = copy.Keys().Where(key => bucket is null || key.Bucket == bucket)
@@ -71,10 +83,10 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
         }
 
         if (connection.IsJson(parse))
-            JsonText.Print(terminal, new { writer.Written, writer.Expired, deleted });
+            JsonText.Print(terminal, new { writer.Written, writer.Failed, writer.Expired, deleted });
         else
-            await terminal.OutText.WriteLineAsync($"restored {Shown.Count(writer.Written)} keys; "
-                + $"{Shown.Count(writer.Expired)} had expired; {Shown.Count(deleted)} others were deleted");
+            await terminal.OutText.WriteLineAsync($"restored {writer.Summary}; {Shown.Count(deleted)} others were deleted");
+        return writer.Exit;
     }
 
     /// <returns>Why the node's copy cannot be used; null when it was added.</returns>

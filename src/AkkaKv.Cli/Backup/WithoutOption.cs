@@ -9,7 +9,7 @@ internal sealed class WithoutOption : Option<string[]>
     public WithoutOption()
         : base("--without")
     {
-        Description = "Leave out a node that is down or damaged; repeatable. No write is missed while fewer than W nodes are left out.";
+        Description = "Leave out a node that is down or damaged; repeatable. Writes that only these nodes have are missed.";
         HelpName = "NODE";
     }
 

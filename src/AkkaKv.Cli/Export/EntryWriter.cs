@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Api;
+using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client;
 using AkkaKv.Client.Reports;
@@ -21,7 +22,9 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
+    private readonly OwnerReads _reads = new(client);
     private long _written;
+    private long _failed;
     private long _expired;
 
     /// <summary>The keys that were written.</summary>
@@ -30,6 +33,14 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
     /// <summary>The keys that were left out because all their values have expired.</summary>
     public long Expired => Interlocked.Read(ref _expired);
 
+    /// <summary>The keys that the cluster refused, for example for the size of a value. Each was named on standard error.</summary>
+    public long Failed => Interlocked.Read(ref _failed);
+
+    /// <summary>The figures for people.</summary>
+    public string Summary => $"{Shown.Count(Written)} keys; {Shown.Count(Failed)} failed; {Shown.Count(Expired)} had expired";
+
+    public int Exit => Failed == 0 ? ExitCode.Ok : ExitCode.LoadIncomplete;
+
     public static Option<ulong> SkipOption() => new("--skip")
     {
         Description = "Leave out the first N keys, to continue after an interruption.",
@@ -37,7 +48,7 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
     };
 
     /// <summary>Writes the entries after the first <paramref name="skip"/>. After a failure it says how to continue.</summary>
-    /// <exception cref="AkkaKvException">A key could not be written.</exception>
+    /// <exception cref="AkkaKvException">The cluster stayed unavailable.</exception>
     public async Task WriteAsync(IEnumerable<KeyValues> entries, ulong skip, CancellationToken cancellation)
     {
         ulong read = 0;
@@ -46,6 +57,7 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
         {
             foreach (IReadOnlyCollection<KeyValues> batch in Batches(entries.Where(_ => ++read > skip)))
             {
+                await _reads.RefreshAsync(cancellation);
                 await Parallel.ForEachAsync(batch, AtOnce(cancellation), WriteAsync);
                 done += (ulong)batch.Count;
                 progress.Update($"wrote {Shown.Count(Written)} keys");
@@ -69,8 +81,8 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
         await Parallel.ForEachAsync(keys, AtOnce(cancellation), async (key, stop) =>
         {
             bool hadValue = false;
-            await ReplaceAsync(key, DeleteOneAsync, stop);
-            Interlocked.Add(ref deleted, hadValue ? 1 : 0);
+            if (await TryReplaceAsync(key, DeleteOneAsync, stop) && hadValue)
+                Interlocked.Increment(ref deleted);
 
             async Task<KvError?> DeleteOneAsync(EntrySummary present)
             {
@@ -115,8 +127,8 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
             return;
         }
 
-        await ReplaceAsync(entry.Key, present => PutAllAsync(entry, present.Context, cancellation), cancellation);
-        Interlocked.Increment(ref _written);
+        if (await TryReplaceAsync(entry.Key, present => PutAllAsync(entry, present.Context, cancellation), cancellation))
+            Interlocked.Increment(ref _written);
     }
 
     // All values have the same context, so they replace the present ones and not each other.
@@ -133,14 +145,21 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
     }
 
     // Each attempt reads the context again, which then covers what the attempt before has written.
-    private async Task ReplaceAsync(EntryKey key, Func<EntrySummary, Task<KvError?>> write, CancellationToken cancellation)
+    private async Task<bool> TryReplaceAsync(EntryKey key, Func<EntrySummary, Task<KvError?>> write, CancellationToken cancellation)
     {
         for (int attempt = 1; ; attempt++)
         {
-            KvResult<EntrySummary> present = await client.HeadAsync(key, null, cancellation);
+            KvResult<EntrySummary> present = await _reads.HeadAsync(key, cancellation);
             if ((present.Error ?? await write(present.Value)) is not { } error)
-                return;
-            if (attempt == AttemptsMax || error is { Retryable: false, Outcome: not KvOutcome.Indeterminate })
+                return true;
+            if (ErrorPrinter.CodeOf(error) == ExitCode.Refused || error.Code == KvErrorCode.DataCorrupt)
+            {
+                progress.Announce($"akkakv: {key} lacks some or all of its values: {error.Detail}");
+                Interlocked.Increment(ref _failed);
+                return false;
+            }
+
+            if (attempt == AttemptsMax)
                 throw new AkkaKvException(error with { Detail = $"{key}: {error.Detail}" });
             await progress.WaitAsync($"retrying {key}: {error.Detail}", Pause, cancellation);
         }

@@ -12,12 +12,11 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
 {
     private const int ReadsAtOnce = 16;
 
-    // A fallback knows only its hints, so it must not count as a reply.
-    private static readonly RequestOptions FromOwners = new(Mode: QuorumMode.Strict);
-
     private readonly Argument<string> _file = new("FILE") { Description = "The file to create; - for standard output." };
     private readonly Option<string?> _bucket = new("--bucket", "-b") { Description = "Only this bucket. Default: all.", HelpName = "NAME" };
     private readonly Option<bool> _resume = new("--resume") { Description = "Continue an interrupted export to the same file." };
+    private long _keys;
+    private long _failed;
 
     public Command Build()
     {
@@ -35,10 +34,10 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
         // An invalid bucket or an unreachable cluster leaves no file behind.
         _ = (await client.ScanAsync(bucket, ulong.MaxValue, cancellation)).Value;
         using ExportFile? file = path == "-" ? null : new ExportFile(path, bucket, parse.GetValue(_resume));
-        long keys;
+        (_keys, _failed) = (file?.Start.Keys ?? 0, file?.Start.Failed ?? 0);
         try
         {
-            keys = await ExportAsync(client, bucket, file, cancellation);
+            await ExportAsync(client, bucket, file, cancellation);
         }
         catch when (file is not null)
         {
@@ -47,39 +46,48 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
         }
 
         if (file is not null && connection.IsJson(parse))
-            JsonText.Print(terminal, new { keys });
+            JsonText.Print(terminal, new { keys = _keys, failed = _failed });
         else
-            await (file is null ? terminal.Error : terminal.OutText).WriteLineAsync($"exported {Shown.Count(keys)} keys");
-        return ExitCode.Ok;
+            await (file is null ? terminal.Error : terminal.OutText).WriteLineAsync(Summary());
+        return _failed == 0 ? ExitCode.Ok : ExitCode.LoadIncomplete;
     }
 
-    private async Task<long> ExportAsync(AkkaKvClient client, string? bucket, ExportFile? file, CancellationToken cancellation)
+    private string Summary() => $"exported {Shown.Count(_keys)} keys; {Shown.Count(_failed)} failed";
+
+    private async Task ExportAsync(AkkaKvClient client, string? bucket, ExportFile? file, CancellationToken cancellation)
     {
         var progress = new ProgressLine(terminal);
-        long keys = file?.Start.Keys ?? 0;
+        var reads = new OwnerReads(client);
         await foreach (KeyPage page in KeyPages.ReadAsync(client, bucket, file?.Start.Cursor ?? 0, progress, cancellation))
         {
             string share = Shown.Percent((double)(page.NextCursor ?? ulong.MaxValue) / ulong.MaxValue);
-            foreach (EntryKey[] part in page.Keys.Chunk(ReadsAtOnce))
+            progress.Update($"{share}: {Summary()}");
+            if (page is { Keys.Count: 0, NextCursor: not null })
+                continue;
+            await reads.RefreshAsync(cancellation);
+            foreach (EntryKey[] keys in page.Keys.Chunk(ReadsAtOnce))
             {
-                keys += await WriteAsync(client, part, file?.Output ?? terminal.Out, cancellation);
-                progress.Update($"exported {Shown.Count(keys)} keys, {share}");
+                foreach (var (key, read) in keys.Zip(await Task.WhenAll(keys.Select(key => reads.GetAsync(key, cancellation)))))
+                    Write(file?.Output ?? terminal.Out, key, read);
+                progress.Update($"{share}: {Summary()}");
             }
 
-            progress.Update($"exported {Shown.Count(keys)} keys, {share}");
-            if (page.Keys.Count > 0 || page.NextCursor is null)
-                file?.Save(page.NextCursor, keys);
+            file?.Save(page.NextCursor, _keys, _failed);
         }
-
-        return keys;
     }
 
-    private static async Task<int> WriteAsync(AkkaKvClient client, EntryKey[] keys, Stream output, CancellationToken cancellation)
+    // A record that no other owner can heal must not keep the other keys from being saved.
+    private void Write(Stream output, EntryKey key, KvResult<EntrySnapshot> read)
     {
-        var read = await Task.WhenAll(keys.Select(async key => (key, entry: (await client.GetAsync(key, FromOwners, cancellation)).Value)));
-        var found = Array.FindAll(read, static one => one.entry.Found);
-        foreach ((EntryKey key, EntrySnapshot entry) in found)
-            ExportedEntry.Write(output, key, entry);
-        return found.Length;
+        if (read.Error is { Code: KvErrorCode.DataCorrupt } error)
+        {
+            terminal.Error.WriteLine($"akkakv: {key} is left out: {error.Detail}");
+            _failed++;
+        }
+        else if (read.Value.Found)
+        {
+            ExportedEntry.Write(output, key, read.Value);
+            _keys++;
+        }
     }
 }

@@ -5,7 +5,7 @@ using AkkaKv.Storage.Disk;
 namespace AkkaKv.Cli.Export;
 
 /// <summary>How far an export is: all keys before the cursor are in the first bytes of its file.</summary>
-internal sealed record ExportPosition(string? Bucket, ulong Cursor, long Keys, long Bytes);
+internal sealed record ExportPosition(string? Bucket, ulong Cursor, long Keys, long Failed, long Bytes);
 
 /// <summary>The file of an export. It gets its name only when it is complete, so that a part is never taken for the whole.</summary>
 internal sealed class ExportFile : IDisposable
@@ -33,8 +33,8 @@ internal sealed class ExportFile : IDisposable
         (_disk, _name) = (new LocalDisk(Path.GetDirectoryName(Path.GetFullPath(path))!), Path.GetFileName(path));
         if (!resumes)
             _disk.Delete(_name + PositionExtension);
-        Start = ReadPosition(path + PositionExtension) ?? new ExportPosition(bucket, 0, 0, 0);
-        if (Start.Bucket != bucket || (resumes && new FileInfo(partial).Length < Start.Bytes))
+        Start = ReadPosition(path + PositionExtension) ?? new ExportPosition(bucket, 0, 0, 0, 0);
+        if (Start.Bucket != bucket || Start.Bytes < 0 || (resumes && new FileInfo(partial).Length < Start.Bytes))
             throw new UsageException($"{partial} was begun with another --bucket, or was shortened since. Delete it, and start again");
         _output = new FileStream(partial, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite, bufferSize: 1 << 16);
         _output.SetLength(Start.Bytes);
@@ -46,7 +46,7 @@ internal sealed class ExportFile : IDisposable
     public Stream Output => _output;
 
     /// <summary>Makes the lines durable and records where to continue; without a cursor, completes the file.</summary>
-    public void Save(ulong? cursor, long keys)
+    public void Save(ulong? cursor, long keys, long failed)
     {
         _output.Flush();
         // The sync of a stream hides errors.
@@ -54,7 +54,7 @@ internal sealed class ExportFile : IDisposable
             file.Sync();
         if (cursor is { } next)
         {
-            ExportPosition position = Start with { Cursor = next, Keys = keys, Bytes = _output.Position };
+            ExportPosition position = Start with { Cursor = next, Keys = keys, Failed = failed, Bytes = _output.Position };
             WholeFile.Replace(_disk, _name + PositionExtension, JsonSerializer.SerializeToUtf8Bytes(position));
             return;
         }

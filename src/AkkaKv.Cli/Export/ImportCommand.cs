@@ -4,7 +4,6 @@ using AkkaKv.Cli.Load;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client;
-using AkkaKv.Client.Reports;
 
 namespace AkkaKv.Cli.Export;
 
@@ -32,11 +31,10 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
         var writer = new EntryWriter(client, terminal, new ProgressLine(terminal));
         await writer.WriteAsync(Read(new ByteSource(file ?? terminal.In)), parse.GetValue(_skip), cancellation);
         if (connection.IsJson(parse))
-            JsonText.Print(terminal, new { writer.Written, writer.Expired });
+            JsonText.Print(terminal, new { writer.Written, writer.Failed, writer.Expired });
         else
-            await terminal.OutText.WriteLineAsync(
-                $"imported {Shown.Count(writer.Written)} keys; {Shown.Count(writer.Expired)} had expired");
-        return ExitCode.Ok;
+            await terminal.OutText.WriteLineAsync($"imported {writer.Summary}");
+        return writer.Exit;
     }
 
     private static IEnumerable<KeyValues> Read(ByteSource source)

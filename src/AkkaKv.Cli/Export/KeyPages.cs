@@ -16,17 +16,20 @@ internal static class KeyPages
         IKeyScanner cluster, string? bucket, ulong first, ProgressLine progress, [EnumeratorCancellation] CancellationToken cancellation)
     {
         int attempts = 0;
+        var reported = new HashSet<string>(StringComparer.Ordinal);
         for (ulong? cursor = first; cursor is not null;)
         {
             KeyPage page = (await cluster.ScanAsync(bucket, cursor.Value, cancellation)).Value;
+            string owners = string.Join(", ", page.MissingOwners);
             if (page.IsComplete)
             {
+                foreach (string owner in page.MissingOwners.Where(reported.Add))
+                    progress.Announce($"{owner} lists no keys: it is down, slow or of an older release. The other owners are enough");
                 (cursor, attempts) = (page.NextCursor, 0);
                 yield return page;
                 continue;
             }
 
-            string owners = string.Join(", ", page.MissingOwners);
             if (++attempts == AttemptsMax)
             {
                 string detail = $"Keys may be missing, because {owners} did not list theirs. Start these nodes, or upgrade them.";

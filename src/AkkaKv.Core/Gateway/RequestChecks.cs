@@ -6,8 +6,6 @@ namespace AkkaKv.Core.Gateway;
 /// <summary>Checks the limits of a request (the design's section "Bounds") before anything is sent.</summary>
 internal static class RequestChecks
 {
-    private const int ContentTypeCharsMax = 255;
-
     /// <returns>False, with the error, when the bucket or the name is invalid.</returns>
     public static bool TryKey(EntryKey entry, KvLimits limits, out StoreKey? key, out KvError? error)
     {
@@ -25,7 +23,7 @@ internal static class RequestChecks
         if (put.Value.Length > limits.ValueBytesMax)
             return RequestErrors.ValueTooLarge(put.Value.Length, limits.ValueBytesMax);
         if (put.ContentType is { } contentType && !IsVisibleAscii(contentType))
-            return RequestErrors.ContentType(contentType.Length, ContentTypeCharsMax);
+            return RequestErrors.ContentType(contentType.Length, PutRequest.ContentTypeCharsMax);
         return put.ExpiresAt is { } expiresAt && expiresAt <= now ? RequestErrors.Expired(expiresAt, now) : null;
     }
 
@@ -48,7 +46,7 @@ internal static class RequestChecks
 
     private static bool IsVisibleAscii(string text)
     {
-        if (text.Length is 0 or > ContentTypeCharsMax)
+        if (text.Length is 0 or > PutRequest.ContentTypeCharsMax)
             return false;
         foreach (char c in text)
         {

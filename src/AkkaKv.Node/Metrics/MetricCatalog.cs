@@ -66,6 +66,7 @@ internal static class MetricCatalog
     public static IReadOnlyList<MetricText> StoreCounters { get; } =
     [
         new("commits", "store_commits", "Groups of records that were written together."),
+        new("slowCommits", "store_slow_commits", "Commits whose write and sync took more than 50 ms."),
         new("syncs", "store_syncs", "Syncs of the disk."),
         new("scrubs", "store_scrubs", "Finished verifications of every record."),
         new("compactions", "store_compactions", "Files of the log that were replaced by one without superseded records."),

@@ -24,6 +24,7 @@ internal static class StoreFacts
             ["logBytes"] = Number(status.LogBytes),
             ["records"] = Number(status.Records),
             ["commits"] = Number(status.Commits),
+            ["slowCommits"] = Number(status.SlowCommits),
             ["syncs"] = Number(status.Syncs),
         };
         if (status.Disk is { } disk)

@@ -22,6 +22,9 @@ internal sealed class LogFile(SegmentHeader header, IStoreFile content)
 
     public long BytesWithIndex => Bytes + IndexBytes;
 
+    /// <summary>Whether a checkpoint holds the file.</summary>
+    public bool IsHeld => Volatile.Read(ref _holders) > 1;
+
     /// <exception cref="StoreOpenException">The file's header is not that of this name and store.</exception>
     public static LogFile Open(IStoreDisk disk, LogFileName name, ulong storeId)
     {

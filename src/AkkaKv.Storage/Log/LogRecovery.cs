@@ -45,6 +45,10 @@ internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable s
 {
     private const int PieceBytes = 1 << 20;
 
+    // The errors of a bad sector: EIO and ERROR_CRC.
+    private const int InputOutputError = 5;
+    private const int WindowsChecksumError = unchecked((int)0x80070017);
+
     private readonly uint _seed = RecordFormat.StoreSeed(storeId);
     private readonly IndexReader _indexes = new(disk, storeId);
 
@@ -61,15 +65,12 @@ internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable s
         for (int i = 0; i < layout.Files.Count; i++)
         {
             progress(i, layout.Files.Count);
-            LogFile file = LogFile.Open(disk, layout.Files[i], storeId);
-            segments.Add(file);
-            if (_indexes.TryReplay(file, sink, out LogPosition floor))
+            if (ReplayOrLoad(layout.Files[i], out LogFile file) is { } floor)
             {
                 (_floor, before) = (floor, file);
                 continue;
             }
 
-            Load(file);
             (LogPosition end, bool isSealed) = Walk(file);
             if (file.Name.IsCompacted)
                 RequireWhole(file, end);
@@ -113,6 +114,24 @@ internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable s
         disk.SyncDirectory();
         foreach (LogFileName name in layout.Replaced)
             disk.Delete(name.ToString());
+    }
+
+    /// <returns>The floor when the file was replayed from its index; null when its content was loaded instead.</returns>
+    private LogPosition? ReplayOrLoad(LogFileName name, out LogFile file)
+    {
+        try
+        {
+            file = LogFile.Open(disk, name, storeId);
+            segments.Add(file);
+            if (_indexes.TryReplay(file, sink, out LogPosition floor))
+                return floor;
+            Load(file);
+            return null;
+        }
+        catch (IOException failure) when (failure.HResult is InputOutputError or WindowsChecksumError)
+        {
+            throw StoreErrors.Corrupt(PathOf(name), 0, $"the disk cannot read the file ({failure.Message})");
+        }
     }
 
     private void Load(LogFile file)

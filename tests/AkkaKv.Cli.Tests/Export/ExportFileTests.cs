@@ -20,7 +20,7 @@ public sealed class ExportFileTests : IDisposable
         using (var file = new ExportFile(path, "carts", resumes: false))
         {
             file.Output.Write("first\n"u8);
-            file.Save(cursor: 7, keys: 1);
+            file.Save(cursor: 7, keys: 1, failed: 3);
             file.Output.Write("half of the next page"u8);
         }
 
@@ -29,9 +29,9 @@ public sealed class ExportFileTests : IDisposable
         Should.Throw<UsageException>(() => new ExportFile(path, null, resumes: true)).Message.ShouldContain("another --bucket");
         using (var file = new ExportFile(path, "carts", resumes: true))
         {
-            file.Start.ShouldBe(new ExportPosition("carts", Cursor: 7, Keys: 1, Bytes: 6));
+            file.Start.ShouldBe(new ExportPosition("carts", Cursor: 7, Keys: 1, Failed: 3, Bytes: 6));
             file.Output.Write("second\n"u8);
-            file.Save(cursor: null, keys: 2);
+            file.Save(cursor: null, keys: 2, failed: 3);
         }
 
         File.ReadAllText(path).ShouldBe("first\nsecond\n");

@@ -10,6 +10,8 @@ namespace AkkaKv.Cluster.Tests.Backups;
 /// <summary>Backups and exports by the command line, from real nodes and into them.</summary>
 public sealed class BackupTests(ITestOutputHelper output) : IDisposable
 {
+    private const int Usage = 2;
+    private const int Incomplete = 7;
     private const int Damaged = 10;
 
     private static readonly ClusterShape Small = new() { Settings = ["--Store:SegmentBytes=1048576", "--Limits:ValueBytesMax=65536"] };
@@ -63,7 +65,8 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         (await RunAsync(cluster, "export all.jsonl")).ShouldContain("exported 22 keys");
 
         await SpoilAsync(http);
-        (await RunAsync(cluster, "import all.jsonl")).ShouldContain("imported 22 keys");
+        await File.AppendAllTextAsync(_work.Of("all.jsonl"), """{"bucket":"b","key":"k","siblings":[{"value":"","contentType":"a\r\nX: y"}]}""");
+        (await RunAsync(cluster, "import all.jsonl", Incomplete)).ShouldContain("imported 22 keys; 1 failed");
         await CheckSpecialKeysAsync(cluster);
 
         await SpoilAsync(http);
@@ -72,6 +75,8 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         FileDamage.Flip(file, offset: 100);
         (await RunAsync(cluster, "backup verify backups", Damaged)).ShouldContain("segment-0000000001.log");
         (await RunAsync(cluster, "restore backups", Damaged)).ShouldContain("--without node-1");
+        (await RunAsync(cluster, "restore backups --skip 1", Usage)).ShouldContain("give the backup that the interrupted restore read");
+        (await RunAsync(cluster, "restore backups --without node-1 --without node-2 --delete-others", Usage)).ShouldContain("may lack keys");
         (await RunAsync(cluster, "restore backups --without node-1 --delete-others")).ShouldContain("1 others were deleted");
         await CheckSpecialKeysAsync(cluster);
     });

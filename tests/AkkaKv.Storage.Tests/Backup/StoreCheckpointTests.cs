@@ -12,7 +12,7 @@ public class StoreCheckpointTests
     [Theory]
     [InlineData(Durability.Always)]
     [InlineData(Durability.None)]
-    public void A_checkpoint_has_what_was_acknowledged_before_it_although_its_files_are_compacted(Durability durability)
+    public void A_checkpoint_has_what_was_acknowledged_before_it_and_keeps_its_files_until_it_is_closed(Durability durability)
     {
         var driver = new StoreDriver(_log.Disk, StoreDriver.Options() with { Durability = durability });
         driver.Write("last", [1]);
@@ -24,13 +24,17 @@ public class StoreCheckpointTests
         }
 
         driver.Compact();
-        driver.Disk.List().ShouldNotContain("segment-0000000004.log");
+        driver.Disk.List().ShouldContain("segment-0000000004.log");
 
         FakeDisk copy = CopyOf(checkpoint);
         copy.Delete(StoreCheckpoint.MarkerName);
         using var opened = new StoreDriver(copy);
         _log.Check(opened, "in the copy");
         opened.Value("last").ShouldBe([1]);
+
+        checkpoint.Dispose();
+        driver.Compact();
+        driver.Disk.List().ShouldNotContain("segment-0000000004.log");
     }
 
     [Fact]

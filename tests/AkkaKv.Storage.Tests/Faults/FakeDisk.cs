@@ -217,7 +217,7 @@ public sealed class FakeDisk : IStoreDisk
             lock (disk._gate)
             {
                 if (disk.Unreadable.Contains(this))
-                    throw new IOException("injected: read failed");
+                    throw new IOException("injected: read failed", hresult: 5);
                 int count = (int)Math.Clamp(Current.Length - offset, 0, buffer.Length);
                 Current.AsSpan((int)offset, count).CopyTo(buffer);
                 return count;
