@@ -16,9 +16,9 @@ public sealed class ReplayTests
     // These hashes must be equal on every machine. A change of the protocol, the wire format or the simulator may
     // change them: replay the seeds and record the new hashes here. Any other change must not.
     [Theory]
-    [InlineData(1, "80f68c5436d5e5cc")]
-    [InlineData(2, "cbf4b39a128e61d2")]
-    [InlineData(3, "03cab13f9a7b2929")]
+    [InlineData(1, "d4cff60d6684e6cf")]
+    [InlineData(2, "5f9761a7f8d27498")]
+    [InlineData(3, "06307603a25c79fa")]
     public void A_seed_has_the_recorded_trace(ulong seed, string hash) =>
         SimulationRun.Of(new SimulationOptions(seed)).TraceHash.ToString("x16").ShouldBe(hash);
 

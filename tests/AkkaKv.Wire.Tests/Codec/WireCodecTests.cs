@@ -48,7 +48,7 @@ public sealed class WireCodecTests(ITestOutputHelper output)
         typeof(CompareStartRequest), typeof(CompareResponse), typeof(ReplicaClearBeginRequest), typeof(ReplicaClearBeginResponse), typeof(ReplicaClearEnd), typeof(ReapingAllowed),
         typeof(ClearStepRequest), typeof(ClearStepResponse), typeof(TreeDiscard), typeof(ReplicaHealResponse),
         typeof(ForegroundLatency), typeof(RepairStartRequest), typeof(RepairStatusRequest), typeof(RepairStatusResponse), typeof(AntiEntropyStatusRequest), typeof(AntiEntropyStatusResponse),
-        typeof(ExchangeDelayed),
+        typeof(ExchangeDelayed), typeof(StoreRecordDamaged), typeof(GatewayScanRequest), typeof(ScanResponse),
     ];
 
     [Fact]
