@@ -78,6 +78,7 @@ internal sealed class LogOpening
             Save(manifest, segments);
         }
 
+        OriginFile.Renew(_disk);
         var engine = new LogEngine(_disk, _options.SegmentBytes, segments, tail);
         var session = new SessionRecord(manifest.WriterId, _options.Time.GetUtcNow().ToUnixTimeMilliseconds(), _options.Durability);
         engine.Append(RecordType.Opened, default, session.ToBytes());
@@ -207,6 +208,8 @@ internal sealed class LogOpening
     {
         if (_options.RenewWriter)
             return "the settings requested a new identity";
+        if (OriginFile.IsCopied(_disk))
+            return "the data directory is a copy, and may lack newer writes. Run 'akkakv repair'";
         if (_lastSession is { Durability: not Durability.Always } session && !_closedCleanly)
             return $"the last process ran with durability {session.Durability} and did not close the store: " +
                 "acknowledged writes may be lost";

@@ -27,6 +27,9 @@ public interface IStoreDisk
     /// <summary>Opens an existing file for reading and writing.</summary>
     IStoreFile Open(string name);
 
+    /// <summary>An id of a file that stays when it is renamed, and that no copy has; null without the file or such ids.</summary>
+    string? FileIdOf(string name) => null;
+
     /// <summary>Removes a file.</summary>
     void Delete(string name);
 

@@ -74,6 +74,9 @@ public sealed class LocalDisk : IStoreDisk
     public IStoreFile Open(string name) => OpenFile(name, FileMode.Open);
 
     /// <inheritdoc/>
+    public string? FileIdOf(string name) => SystemCalls.Current.FileIdOf(PathOf(name));
+
+    /// <inheritdoc/>
     public void Delete(string name) => Guard(() => File.Delete(PathOf(name)));
 
     /// <inheritdoc/>

@@ -25,6 +25,9 @@ internal abstract class SystemCalls
     /// <returns>False when that is not possible, for example on a file system without hard links.</returns>
     public abstract bool TryLink(string existing, string path);
 
+    /// <inheritdoc cref="IStoreDisk.FileIdOf"/>
+    public virtual string? FileIdOf(string path) => null;
+
     /// <param name="code">The error as <see cref="Exception.HResult"/> has it on this system.</param>
     protected static IOException Failure(string text, int code) =>
         DiskFullException.IsMeantBy(code) ? new DiskFullException(text) : new IOException(text, code);

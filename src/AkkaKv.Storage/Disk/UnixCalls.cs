@@ -23,6 +23,7 @@ internal sealed partial class UnixCalls : SystemCalls
     private const int FullSync = 51;
 
     private static readonly int OpenCloseOnExec = OperatingSystem.IsMacOS() ? 0x1000000 : 0x80000;
+    private static readonly bool HasStatx = NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), nameof(statx), out _);
 
     public override void SyncData(SafeFileHandle file, string path) => Sync(file, path, nameof(fdatasync), fdatasync);
 
@@ -49,6 +50,20 @@ internal sealed partial class UnixCalls : SystemCalls
     }
 
     public override bool TryLink(string existing, string path) => link(existing, path) == 0;
+
+    // The number of an inode is used again after a deletion, so the id has its time of birth too, where the file system keeps it.
+    public override string? FileIdOf(string path)
+    {
+        const int WorkingDirectory = -100;
+        const uint Inode = 0x100;
+        const uint Birth = 0x800;
+        // struct statx has the same layout on all processors: the mask at 0, the inode at 32, the time of birth at 80.
+        Span<byte> status = stackalloc byte[256];
+        if (!HasStatx || statx(WorkingDirectory, path, 0, Inode | Birth, status) != 0)
+            return null;
+        bool hasBirth = (BitConverter.ToUInt32(status) & Birth) != 0;
+        return Convert.ToHexString(status.Slice(32, 8)) + (hasBirth ? Convert.ToHexString(status.Slice(80, 12)) : "");
+    }
 
     private static void Sync(SafeFileHandle file, string path, string linuxName, Func<SafeFileHandle, int> linuxCall)
     {
@@ -95,4 +110,8 @@ internal sealed partial class UnixCalls : SystemCalls
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int link(string existing, string path);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int statx(int directory, string path, int flags, uint mask, Span<byte> status);
 }

@@ -6,16 +6,18 @@ namespace AkkaKv.Cluster.Tests.Losses;
 
 /// <summary>
 /// An old copy of a data directory lacks the dots that the node has issued since, and would issue them again. docs/operations.md says to
-/// start such a node with an empty directory and --join, and to repair it.
+/// start such a node with an empty directory and --join. A node that is started in the copy all the same takes a new writer id.
 /// </summary>
 public sealed class OldCopyTests(ITestOutputHelper output)
 {
     private const int Keys = 100;
 
-    private static readonly string[] Values = ["after the copy", "before the copy", "with the empty directory"];
+    private static readonly string[] Values = ["after the copy", "before the copy", "with the new identity"];
 
-    [Fact]
-    public Task A_node_with_an_old_copy_of_its_directory_starts_empty_and_loses_no_acknowledged_write() =>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public Task A_node_with_an_old_copy_of_its_directory_loses_no_acknowledged_write(bool startsEmpty) =>
         ProcessCluster.RunAsync(output, new ClusterShape(), async cluster =>
     {
         NodeProcess node = cluster.Nodes[0];
@@ -32,14 +34,19 @@ public sealed class OldCopyTests(ITestOutputHelper output)
         Directory.Delete(node.DataDirectory, recursive: true);
         Directory.Move(copy, node.DataDirectory);
 
-        // The copy is back. What follows are the steps of the documentation.
-        Directory.Move(node.DataDirectory, cluster.Work.Of("unused"));
-        IEnumerable<string> settings = node.Arguments.Skip(2 * cluster.Nodes.Count);
-        node.Arguments = ["--member", node.Member, "--join", cluster.Nodes[1].Url.ToString(), .. settings];
+        if (startsEmpty)
+        {
+            Directory.Move(node.DataDirectory, cluster.Work.Of("unused"));
+            IEnumerable<string> settings = node.Arguments.Skip(2 * cluster.Nodes.Count);
+            node.Arguments = ["--member", node.Member, "--join", cluster.Nodes[1].Url.ToString(), .. settings];
+        }
+
         await node.RestartAsync();
         await cluster.WaitWholeAsync();
-        await RepairAsync(node);
         await PutAllAsync(node, Values[2]);
+        await RepairAsync(node);
+        if (!startsEmpty)
+            await node.Life.WaitForTextAsync("the data directory is a copy");
 
         foreach (NodeProcess reader in cluster.Nodes)
         {
