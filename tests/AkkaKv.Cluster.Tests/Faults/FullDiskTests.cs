@@ -66,9 +66,11 @@ public sealed class FullDiskTests(ITestOutputHelper output)
             output.WriteLine($"{stored.Count} values of 64 KiB stored; then: {put}");
             stored.Count.ShouldBeGreaterThan(16);
 
-            // The first refusal may come after one owner has stored the value. From then on the nodes know that there is no space.
+            // The first refusal may come after one owner has stored the value. And a compaction may free the unused ends of segments,
+            // so that the nodes accept writes again: these fill that space too.
+            int more = stored.Count;
             await Wait.UntilAsync("writes are refused before they begin", async () =>
-                (put = await http.PutAsync(PathOf(stored.Count), "more")) is { Status: 507, Outcome: "not-attempted" });
+                (put = await http.PutAsync(PathOf(++more), ValueOf(more))) is { Status: 507, Outcome: "not-attempted" });
             put.Problem.ShouldBe("insufficient-storage");
             (await http.GetAsync(PathOf(0))).Texts.ShouldBe([stored[0]]);
 
