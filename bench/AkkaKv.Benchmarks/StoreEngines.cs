@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using AkkaKv.Storage.Log;
 using LightningDB;
 using RocksDbSharp;
@@ -64,6 +65,10 @@ internal sealed class LightningEngine : IStoreEngine
 {
     private readonly LightningEnvironment _environment;
     private readonly LightningDatabase _database;
+
+    // The package's own library needs glibc 2.38. Older systems have one in their package liblmdb0.
+    static LightningEngine() => NativeLibrary.SetDllImportResolver(
+        typeof(LightningEnvironment).Assembly, static (_, _, _) => NativeLibrary.TryLoad("liblmdb.so.0", out nint library) ? library : 0);
 
     public LightningEngine(string directory)
     {

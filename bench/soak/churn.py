@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """Overwrites a million keys of 1 KiB on three nodes for 30 minutes, and kills a node every 30 s: first with compaction, then without.
 
-    dotnet build src/AkkaKv.Server -c Release && dotnet build src/AkkaKv.Cli -c Release
     python3 bench/soak/churn.py --page artifacts/churn.md
 
 Half of the requests are reads. The page has space, throughput, latencies and restart times as a table and as plots. It needs about 20 GB
@@ -13,6 +12,7 @@ import asyncio
 import json
 import os
 import signal
+import subprocess
 import sys
 import tempfile
 import time
@@ -23,15 +23,23 @@ import nodes as node_processes
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "compare"))
 import compare  # noqa: E402
 
+PROGRAMS = f"{node_processes.CHECKOUT}/artifacts/churn"
 SLICE_SECONDS = 30
 
 # Compaction comes first: after a time without it, it would have a backlog that normal operation never has.
 PHASES = [("uniform", True), ("zipf", True), ("zipf", False), ("uniform", False)]
 
 
+def publish():
+    """As native code: with a restart every 30 s, the run would otherwise measure the compiler."""
+    for name in ("Server", "Cli"):
+        subprocess.run(["dotnet", "publish", f"{node_processes.CHECKOUT}/src/AkkaKv.{name}", "-o", f"{PROGRAMS}/{name}", "--use-current-runtime",
+                        "-p:PublishReadyToRun=true"], check=True)
+
+
 async def bench(options, nodes, seconds, *arguments):
     process = await asyncio.create_subprocess_exec(
-        "dotnet", f"{options.root}/src/AkkaKv.Cli/bin/Release/net10.0/akkakv.dll", "bench", "-o", "json", "--value-size", "1024",
+        "dotnet", f"{PROGRAMS}/Cli/akkakv.dll", "bench", "-o", "json", "--value-size", "1024",
         "--keys", str(options.keys), "--warmup", "500ms", "--duration", f"{round(1000 * seconds)}ms", *arguments,
         *(f"--endpoint=http://127.0.0.1:{node.port}" for node in nodes), stdout=asyncio.subprocess.PIPE, stderr=asyncio.subprocess.PIPE)
     report, errors = await process.communicate()
@@ -80,6 +88,11 @@ async def churn(options, nodes):
     print(f"Writing {options.keys:,} keys.", flush=True)
     if (await bench(options, nodes, 1, "--connections", "256"))["misses"]:
         raise SystemExit("Some keys were not written, so the run would show nothing.")
+    print("Overwriting keys until every node compacts.", flush=True)
+    for seed in range(1000, 1100):
+        if all(int(node.store_facts()["compactions"]) for node in nodes):
+            break
+        await bench(options, nodes, 10, "--no-preload", "--read-share", "0", "--connections", "256", "--seed", str(seed))
     slices = []
     for distribution, compacts in PHASES:
         for node in nodes:
@@ -97,12 +110,12 @@ def main():
     parser.add_argument("--minutes", type=float, default=30)
     parser.add_argument("--keys", type=int, default=1_000_000)
     parser.add_argument("--page", default="artifacts/churn.md", help="the page to write; its plots get the same name with .svg")
-    parser.add_argument("--root", default=node_processes.CHECKOUT, help="the checkout with the built programs; default: this one")
     options = parser.parse_args()
     os.makedirs(os.path.dirname(os.path.abspath(options.page)), exist_ok=True)
+    publish()
     with tempfile.TemporaryDirectory(prefix="akkakv-churn-") as data:
         port = compare.free_ports(320)
-        nodes = [node_processes.Node(number, options.root, data, port) for number in range(3)]
+        nodes = [node_processes.Node(number, f"{PROGRAMS}/Server/AkkaKv.Server.dll", data, port) for number in range(3)]
         try:
             slices = asyncio.run(churn(options, nodes))
         finally:

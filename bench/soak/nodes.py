@@ -17,13 +17,12 @@ STOP_SECONDS = 60
 
 
 class Node:
-    def __init__(self, number, root, data, port):
+    def __init__(self, number, program, data, port):
         self.name = f"node-{number + 1}"
         self.port = port + number
         self.directory = f"{data}/{self.name}"
         self.log = f"{data}/{self.name}.log"
         members = [f"--member=name=node-{at + 1},endpoint=127.0.0.1:{port + 100 + at},http=http://127.0.0.1:{port + at}" for at in range(3)]
-        program = f"{root}/src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll"
         self.command = ["dotnet", program, "--node", self.name, "--data", self.directory, "--exit-with-parent", *members]
         self.process = None
         self.is_expected_to_run = False

@@ -140,7 +140,8 @@ def main():
     data = options.data or tempfile.mkdtemp(prefix="akkakv-soak-")
     os.makedirs(data, exist_ok=True)
     port = compare.free_ports(320)
-    nodes = [node_processes.Node(number, options.root, data, port) for number in range(3)]
+    program = f"{options.root}/src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll"
+    nodes = [node_processes.Node(number, program, data, port) for number in range(3)]
     try:
         code = report(asyncio.run(soak(options, nodes)))
     finally:
