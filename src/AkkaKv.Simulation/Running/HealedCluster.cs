@@ -48,7 +48,8 @@ internal sealed class HealedCluster(
             world.RunUntil(() => reachability.AllBelieve(world.Members), world.Now + (10 * Second)),
                 "10 s after healing somebody was still believed unreachable");
         Require(world.RunUntil(IsQuiet, world.Now + (30 * Second)), "requests were still under way 30 s after healing");
-        HealRecords();
+        if (world.Shape.StoresAreItsOwn)
+            HealRecords();
         if (world.Shape.RepairsItself)
             WaitUntil(ReplicasAgree, "after healing all replicas of every key agree", "replicas still differed, without any read,");
         if (world.Shape.RepairsItself)
