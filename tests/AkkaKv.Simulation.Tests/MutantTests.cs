@@ -13,6 +13,17 @@ public sealed class MutantTests(ITestOutputHelper output)
 {
     private const int SeedsMax = 600;
 
+    // Seeds that have detected rare faults are tried first, which saves minutes. When the traces change, the search finds others.
+    private static readonly Dictionary<string, int> KnownSeeds = new(StringComparer.Ordinal)
+    {
+        ["does not fence"] = 582,
+        ["never accepts writes again after its disk was full"] = 430,
+        ["takes a full disk for a broken one"] = 174,
+        ["never scrubs"] = 81,
+        ["empties a replaced file that a backup still reads"] = 79,
+        ["keeps the writer id of a restored directory"] = 74,
+    };
+
     [Fact]
     public void Every_mutant_is_caught_by_the_checker_of_its_promise()
     {
@@ -50,7 +61,7 @@ public sealed class MutantTests(ITestOutputHelper output)
     {
         var others = new SortedDictionary<string, int>(StringComparer.Ordinal);
         int first = 0;
-        for (int seed = 1; seed <= SeedsMax; seed++)
+        foreach (int seed in Enumerable.Range(1, SeedsMax).OrderBy(seed => seed != KnownSeeds.GetValueOrDefault(mutant.Name)))
         {
             RunResult result = SimulationRun.Of(new SimulationOptions((ulong)seed) { Changes = mutant.Changes }, mutant.Seams);
             if (result.Violation is not { } violation)
