@@ -119,6 +119,9 @@ internal sealed class IdChecker(SimWorld world, LeaseTimeline leases) : IWorldOb
         // A manually assigned number has no end.
         if (Shape.IsByHand)
             return world.Workers.IsAssigned(node.StoreId, worker) ? null : "another number was assigned to it";
+        // A node may use a lease once it has stored it, before it enters or announces that epoch.
+        if (!leases.Covers(worker, node.Id, node.StoreId, millis) && StoredConfiguration.Of(node.Life!.Store) is { } stored)
+            world.Line.Note(stored);
         return leases.Covers(worker, node.Id, node.StoreId, millis) ? null : "no configuration leases it the number for that time";
     }
 

@@ -48,8 +48,7 @@ internal sealed class HealedCluster(
             world.RunUntil(() => reachability.AllBelieve(world.Members), world.Now + (10 * Second)),
                 "10 s after healing somebody was still believed unreachable");
         Require(world.RunUntil(IsQuiet, world.Now + (30 * Second)), "requests were still under way 30 s after healing");
-        if (world.Shape.StoresAreItsOwn)
-            HealRecords();
+        HealRecords();
         if (world.Shape.RepairsItself)
             WaitUntil(ReplicasAgree, "after healing all replicas of every key agree", "replicas still differed, without any read,");
         if (world.Shape.RepairsItself)
@@ -90,7 +89,8 @@ internal sealed class HealedCluster(
     // Scrubs find the damaged records that no request reads.
     private void HealRecords()
     {
-        WaitUntil(() => world.Damaged.FirstLeft() is null, DamagedRecordsHeal, "a damaged record was not replaced");
+        HashSet<StoreKey> keys = [.. plan.Keys.Select(static key => key.Store)];
+        WaitUntil(() => world.Damaged.FirstLeft(keys) is null, DamagedRecordsHeal, "a damaged record was not replaced");
         WaitUntil(() => !world.Deployed.Any(DamagedRecords.HasRemovableDamage), DamageIsRemoved, "a damaged file was not replaced");
     }
 

@@ -35,8 +35,9 @@ internal sealed class DamagedRecords(SimWorld world)
         _all.Count(record => record.Key.Equals(key) && record.At >= from && record.At <= to);
 
     /// <summary>A damaged record of an owner that was not replaced; null when there is none.</summary>
-    public DamagedRecord? FirstLeft() => _all.Find(record =>
-        record.Disk == record.Node.Disks && record.Node.IsUp && record.Space == StoreSpace.Objects
+    /// <param name="keys">The keys of the clients. The records of others may not be objects, which no replica can heal.</param>
+    public DamagedRecord? FirstLeft(IReadOnlySet<StoreKey> keys) => _all.Find(record =>
+        keys.Contains(record.Key) && record.Disk == record.Node.Disks && record.Node.IsUp && record.Space == StoreSpace.Objects
         && world.Ring.Owns(record.Node.Id, world.Ring.PartitionOf(record.Key))
         && !IsWhole(record.Node, record.Space, record.Key));
 
