@@ -103,14 +103,23 @@ internal sealed class IdChecker(SimWorld world, LeaseTimeline leases) : IWorldOb
         int worker = WorkerOf(range.First);
         if (MillisOf(range.Last) != millis || WorkerOf(range.Last) != worker || range.Step != 1)
             world.Fail(Granted, $"{life.Node.Id} issued {range}, which spans several milliseconds or workers");
+        // A node may use a lease once it has stored it, before it enters or announces that epoch.
+        bool isKnown = WhyNotGranted(life.Node, worker, millis) is null && UnconfirmedProcess(life, worker) is null;
+        if (!isKnown && StoredConfiguration.Of(life.Store) is { } stored)
+            world.Line.Note(stored);
         if (WhyNotGranted(life.Node, worker, millis) is { } why)
             world.Fail(
                 Granted, $"{life.Node.Id} issued an id of {millis} as worker {worker} in the directory {life.Node.StoreId:x16}; {why}");
-        if (!Shape.IsByHand && _processes.TryGetValue(life, out ulong process) && !leases.IsConfirmed(worker, life.Node.StoreId, process))
+        if (UnconfirmedProcess(life, worker) is { } process)
             world.Fail(Confirmed, $"{life.Node.Id} issued {range} as worker {worker} before its process {process:x} was confirmed");
         if (millis > MarkOf(life.Store))
             world.Fail(Durable, $"{life.Node.Id} issued an id of {millis} with the mark at {MarkOf(life.Store)}");
     }
+
+    private ulong? UnconfirmedProcess(NodeLifecycle life, int worker) =>
+        !Shape.IsByHand && _processes.TryGetValue(life, out ulong process) && !leases.IsConfirmed(worker, life.Node.StoreId, process)
+            ? process
+            : null;
 
     private bool IsGivenUp(ulong storeId, long id) => leases.IsGivenUp(WorkerOf(id), storeId, MillisOf(id));
 
@@ -119,9 +128,6 @@ internal sealed class IdChecker(SimWorld world, LeaseTimeline leases) : IWorldOb
         // A manually assigned number has no end.
         if (Shape.IsByHand)
             return world.Workers.IsAssigned(node.StoreId, worker) ? null : "another number was assigned to it";
-        // A node may use a lease once it has stored it, before it enters or announces that epoch.
-        if (!leases.Covers(worker, node.Id, node.StoreId, millis) && StoredConfiguration.Of(node.Life!.Store) is { } stored)
-            world.Line.Note(stored);
         return leases.Covers(worker, node.Id, node.StoreId, millis) ? null : "no configuration leases it the number for that time";
     }
 
