@@ -43,7 +43,7 @@ public sealed class DataDirectoryTests(ITestOutputHelper output)
         "node-1",
         [],
         "manifest is corrupt at offset 0",
-        "Restore the node's data directory from a backup, or move it away");
+        "Start the server with --repair-damaged, or move the data directory away");
 
     [Fact]
     public Task A_flipped_byte_in_the_middle_of_the_log_is_refused() => RefusedAsync(
@@ -53,7 +53,7 @@ public sealed class DataDirectoryTests(ITestOutputHelper output)
         [],
         "segment-0000000001.log is corrupt at offset",
         "Nothing was changed",
-        "Restore the node's data directory from a backup, or move it away");
+        "Start the server with --repair-damaged, or move the data directory away");
 
     [Fact]
     public Task A_missing_manifest_is_refused() => RefusedAsync(
