@@ -13,6 +13,9 @@ internal sealed class LivingDead(SimWorld world)
 {
     private readonly List<Term> _terms = [];
 
+    // The last epoch that was decided without a node: it may be declared dead again before it learns of the first time.
+    private readonly Dictionary<SimNode, long> _lastGone = [];
+
     /// <summary>The number of such nodes.</summary>
     public int Count => _terms.Count;
 
@@ -22,6 +25,7 @@ internal sealed class LivingDead(SimWorld world)
         foreach (NodeId gone in configuration.Gone)
         {
             SimNode node = world.Nodes[SimNode.IndexOf(gone)];
+            _lastGone[node] = Math.Max(_lastGone.GetValueOrDefault(node), configuration.Epoch);
 
             // A lost machine has lost its disk: that is counted already, and the node returns empty.
             if (node.IsDead || Has(node))
@@ -39,9 +43,10 @@ internal sealed class LivingDead(SimWorld world)
     {
         RingTopology ring = configuration.Ring;
         bool isOwner = ring.Members.Concat(ring.SecondMembers ?? []).Any(member => member.Node == node.Id);
+        bool isSettled = configuration.Phase == TopologyPhase.Settled && configuration.Epoch >= _lastGone.GetValueOrDefault(node);
         foreach (Term term in _terms)
         {
-            if (term.Node == node && configuration.Epoch >= term.Epoch && (!isOwner || configuration.Phase == TopologyPhase.Settled))
+            if (term.Node == node && configuration.Epoch >= term.Epoch && (!isOwner || isSettled))
                 term.End(world.Now);
         }
     }
