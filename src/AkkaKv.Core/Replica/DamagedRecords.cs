@@ -94,7 +94,8 @@ internal sealed class DamagedRecords(ReplicaOptions options, DotAllocator dots)
         merged = isOwner ? done.Merged : SiblingSet.Empty;
         _healing.Remove(done.Key, out StagedWork<SiblingSet, ReplicaChange>? work);
         Invariant.Require(work is not null, "the reply about a damaged record follows one request", done.Key);
-        if (done.IsComplete)
+        // The owners do not respond to a node that has left, and their objects would not be stored here anyway.
+        if (done.IsComplete || !isOwner)
         {
             _retry = RetryMin;
             return work;
