@@ -11,17 +11,15 @@ namespace AkkaKv.Core.Versions;
 /// <remarks>
 /// Layout: format byte 1; the vector; 16 bytes of HMAC-SHA-256 over format, vector and key. The secret is the same on
 /// all members. Without a configured secret it is derived from the cluster's name, which protects against corruption and
-/// mistakes but not against forgery.
+/// mistakes but not against forgery. Not safe for several threads: a gateway shares its seal only with the coordinators of its loop.
 /// </remarks>
 public sealed class ContextSeal(ReadOnlySpan<byte> secret)
 {
     private const byte Format = 1;
     private const int SealBytes = 16;
 
-    // Enough for keys with a few writers and a short name, which most are.
-    private const int OnStackMax = 2048;
-
-    private readonly byte[] _secret = SHA256.HashData(secret);
+    // Every response has a token, and setting up a key costs more than the hash itself.
+    private readonly IncrementalHash _hmac = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, SHA256.HashData(secret));
 
     /// <summary>The token of a vector for a key.</summary>
     public CausalContext Seal(StoreKey key, VersionVector vector)
@@ -64,10 +62,8 @@ public sealed class ContextSeal(ReadOnlySpan<byte> secret)
 
     private void Sign(StoreKey key, ReadOnlySpan<byte> body, Span<byte> mac)
     {
-        int length = body.Length + key.Bytes.Length;
-        Span<byte> signed = length <= OnStackMax ? stackalloc byte[OnStackMax] : new byte[length];
-        body.CopyTo(signed);
-        key.Bytes.Span.CopyTo(signed[body.Length..]);
-        HMACSHA256.HashData(_secret, signed[..length], mac);
+        _hmac.AppendData(body);
+        _hmac.AppendData(key.Bytes.Span);
+        _hmac.GetHashAndReset(mac);
     }
 }

@@ -46,7 +46,7 @@ internal sealed class ForgetsContextLater : Mutation
 /// <summary>Seals contexts with a different secret for one second.</summary>
 internal sealed class SealsWithAnotherSecret : Mutation
 {
-    private static readonly ContextSeal Own = new("another"u8);
+    private static ContextSeal Own => new("another"u8);
 
     public override Message? Out(IActorContext context, Address to, Message message) =>
         message is GetResponse { Result.ValueOrDefault.Context: not null } done && context.Now.TotalSeconds is > 1 and < 2
@@ -100,7 +100,7 @@ internal sealed class DeniesWhatItSent : Mutation
 /// <summary>Returns a context that covers siblings which the writer never read.</summary>
 internal sealed class ContextOverSiblings : Mutation
 {
-    private static readonly ContextSeal Seal = new("simulation"u8);
+    private static ContextSeal Seal => new("simulation"u8);
     private StoreKey? _key;
     private VersionVector _seen = VersionVector.Empty;
 
@@ -160,7 +160,7 @@ internal sealed class ReadsOneReplicaAtTimes : Mutation
 /// <summary>Returns a context that covers what the write replaced, but not the write itself.</summary>
 internal sealed class ContextWithoutOwnWrite : Mutation
 {
-    private static readonly ContextSeal Seal = new("simulation"u8);
+    private static ContextSeal Seal => new("simulation"u8);
     private ReplicaPutRequest? _put;
 
     public override Message? Out(IActorContext context, Address to, Message message)
