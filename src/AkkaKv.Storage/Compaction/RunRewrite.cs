@@ -17,6 +17,8 @@ namespace AkkaKv.Storage.Compaction;
 /// <param name="salvage">The damage to leave out of a run of one file; null when no damage is known.</param>
 internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> run, Salvage? salvage)
 {
+    private const long PiecesFreedAtOnce = 8;
+
     private readonly uint _seed = RecordFormat.StoreSeed(scope.StoreId);
 
     /// <summary>The disk space that is free again at the end: that of the new file, and later that of the old ones.</summary>
@@ -70,14 +72,36 @@ internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> r
             yield break;
         // From here on a failure leaves files that the next open deletes.
         IsPublishing = false;
-        TemporaryBytes = 0;
-        foreach (LogFile file in Replaced)
-            scope.Segments.Remove(file);
-        foreach (LogFile file in Replaced)
+        try
         {
-            scope.Disk.Delete(file.Name.ToString());
-            if (file.IndexBytes > 0)
-                scope.Disk.Delete(IndexHeader.FileNameOf(file.Name));
+            foreach (CompactionStep step in Replaced.SelectMany(Delete))
+                yield return step;
+        }
+        finally
+        {
+            TemporaryBytes = 0;
+            foreach (LogFile file in Replaced)
+                scope.Segments.Remove(file);
+        }
+    }
+
+    // A file system that frees a whole segment at once delays the syncs of the log: by 30 ms on ext4 with "discard". RocksDB's
+    // DeleteScheduler shrinks its files for the same reason.
+    private IEnumerable<CompactionStep> Delete(LogFile file)
+    {
+        scope.Disk.Delete(file.Name.ToString());
+        if (file.IndexBytes > 0)
+            scope.Disk.Delete(IndexHeader.FileNameOf(file.Name));
+        TemporaryBytes -= file.IndexBytes;
+        long sliceBytes = PiecesFreedAtOnce * scope.PieceBytes;
+        if (file.IsHeld || file.Bytes <= sliceBytes)
+            yield break;
+        // A power failure must not bring the name back with a part of the file.
+        scope.Disk.SyncDirectory();
+        for (long length = file.Bytes - sliceBytes; length > 0 && file.Content.TryShrinkDeleted(length); length -= sliceBytes)
+        {
+            TemporaryBytes -= sliceBytes;
+            yield return new CompactionStep(Bytes: scope.PieceBytes);
         }
     }
 

@@ -57,4 +57,12 @@ public interface IStoreFile : IDisposable
 
     /// <summary>Returns only when the length and all earlier writes will survive a power failure.</summary>
     void Sync();
+
+    /// <summary>Extends the file by space that reads as zeros, without writing them.</summary>
+    /// <returns>False when that is not possible; write the zeros then.</returns>
+    bool TryAllocate(long offset, long bytes) => false;
+
+    /// <summary>Frees the end of a file that was deleted and is still open.</summary>
+    /// <returns>False when the file may have another name, such as a hard link in an operator's copy. It is not changed then.</returns>
+    bool TryShrinkDeleted(long length) => false;
 }

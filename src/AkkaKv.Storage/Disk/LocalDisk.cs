@@ -188,6 +188,12 @@ internal sealed class LocalFile(string path, SafeFileHandle handle) : IStoreFile
     /// <inheritdoc/>
     public void Sync() => SystemCalls.Current.SyncData(handle, path);
 
+    /// <inheritdoc/>
+    public bool TryAllocate(long offset, long bytes) => SystemCalls.Current.TryAllocate(handle, offset, bytes);
+
+    /// <inheritdoc/>
+    public bool TryShrinkDeleted(long length) => SystemCalls.Current.TryShrinkDeleted(handle, length);
+
     public void Dispose() => handle.Dispose();
 
     private int ReadOnce(long offset, Span<byte> buffer)

@@ -28,6 +28,12 @@ internal abstract class SystemCalls
     /// <inheritdoc cref="IStoreDisk.FileIdOf"/>
     public virtual string? FileIdOf(string path) => null;
 
+    /// <inheritdoc cref="IStoreFile.TryAllocate"/>
+    public virtual bool TryAllocate(SafeFileHandle file, long offset, long bytes) => false;
+
+    /// <inheritdoc cref="IStoreFile.TryShrinkDeleted"/>
+    public virtual bool TryShrinkDeleted(SafeFileHandle file, long length) => false;
+
     /// <param name="code">The error as <see cref="Exception.HResult"/> has it on this system.</param>
     protected static IOException Failure(string text, int code) =>
         DiskFullException.IsMeantBy(code) ? new DiskFullException(text) : new IOException(text, code);

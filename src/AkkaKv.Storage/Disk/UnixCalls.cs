@@ -25,6 +25,9 @@ internal sealed partial class UnixCalls : SystemCalls
     private static readonly int OpenCloseOnExec = OperatingSystem.IsMacOS() ? 0x1000000 : 0x80000;
     private static readonly bool HasStatx = NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), nameof(statx), out _);
 
+    // Elsewhere an offset may have 32 bits.
+    private static readonly bool IsLinux64 = OperatingSystem.IsLinux() && Environment.Is64BitProcess;
+
     public override void SyncData(SafeFileHandle file, string path) => Sync(file, path, nameof(fdatasync), fdatasync);
 
     public override void SyncDirectory(string path)
@@ -63,6 +66,20 @@ internal sealed partial class UnixCalls : SystemCalls
             return null;
         bool hasBirth = (BitConverter.ToUInt32(status) & Birth) != 0;
         return Convert.ToHexString(status.Slice(32, 8)) + (hasBirth ? Convert.ToHexString(status.Slice(80, 12)) : "");
+    }
+
+    public override bool TryAllocate(SafeFileHandle file, long offset, long bytes) =>
+        IsLinux64 && fallocate(file, mode: 0, offset, bytes) == 0;
+
+    public override bool TryShrinkDeleted(SafeFileHandle file, long length)
+    {
+        const int EmptyPath = 0x1000;
+        const uint Links = 0x4;
+        // The number of links is at 16.
+        Span<byte> status = stackalloc byte[256];
+        bool isKnown = IsLinux64 && HasStatx && statx(file, "", EmptyPath, Links, status) == 0;
+        bool hasNoName = isKnown && (BitConverter.ToUInt32(status) & Links) != 0 && BitConverter.ToUInt32(status[16..]) == 0;
+        return hasNoName && ftruncate(file, length) == 0;
     }
 
     private static void Sync(SafeFileHandle file, string path, string linuxName, Func<SafeFileHandle, int> linuxCall)
@@ -110,6 +127,18 @@ internal sealed partial class UnixCalls : SystemCalls
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int link(string existing, string path);
+
+    [LibraryImport("libc")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int fallocate(SafeFileHandle file, int mode, long offset, long bytes);
+
+    [LibraryImport("libc")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int ftruncate(SafeFileHandle file, long length);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int statx(SafeFileHandle file, string path, int flags, uint mask, Span<byte> status);
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -17,6 +17,9 @@ internal sealed class LogEngine : IDisposable
 {
     private const int BufferBytes = 4 << 20;
 
+    // Zeros save each sync an update of the file's metadata. For writes of this size, writing the zeros costs more than that.
+    private const int BulkWriteBytes = 128 << 10;
+
     private readonly long _segmentBytes;
     private readonly uint _seed;
     private readonly NextSegment _next;
@@ -27,6 +30,7 @@ internal sealed class LogEngine : IDisposable
     private int _buffered;
     private uint _written;
     private long _prepareCredit;
+    private int _averageWriteBytes;
     private uint _digest;
     private ulong _floor;
 
@@ -125,6 +129,8 @@ internal sealed class LogEngine : IDisposable
         _active.WriteAt(_written, _buffer.AsSpan(0, _buffered));
         Writes++;
         BytesWritten += _buffered;
+        _averageWriteBytes += (_buffered - _averageWriteBytes) / 16;
+        _next.OnlyAllocates = _averageWriteBytes >= BulkWriteBytes;
         _prepareCredit += 3L * _buffered;
         _written += (uint)_buffered;
         _buffered = 0;

@@ -26,6 +26,9 @@ internal sealed class NextSegment(IStoreDisk disk, ulong storeId)
     /// <summary>The disk space that a segment may take. No limit while the store opens: it must open on a full disk, too.</summary>
     public Func<long> Space { get; set; } = static () => long.MaxValue;
 
+    /// <summary>Leaves the zeros of the next slices to the file system, if it can do that.</summary>
+    public bool OnlyAllocates { get; set; }
+
     /// <summary>The length of the segment when it is complete; 0 when none was started.</summary>
     public long Bytes => _file is null ? 0 : _header.SegmentBytes;
 
@@ -61,9 +64,12 @@ internal sealed class NextSegment(IStoreDisk disk, ulong storeId)
         }
 
         int slice = (int)Math.Min(SliceBytes, _header.SegmentBytes - _filled);
-        file.WriteAt(_filled, Zeros.AsSpan(0, slice));
-        // Each slice is synced: a single sync of 64 slices would block the disk too long.
-        file.Sync();
+        bool isAllocated = OnlyAllocates && file.TryAllocate(_filled, slice);
+        if (!isAllocated)
+            file.WriteAt(_filled, Zeros.AsSpan(0, slice));
+        // Each written slice is synced: a single sync of 64 slices would block the disk too long.
+        if (!isAllocated || _filled + slice == _header.SegmentBytes)
+            file.Sync();
         _filled += slice;
         if (_filled < _header.SegmentBytes)
             return;

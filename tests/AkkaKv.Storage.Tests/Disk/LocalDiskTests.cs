@@ -39,6 +39,30 @@ public sealed class LocalDiskTests : IDisposable
     }
 
     [Fact]
+    public void A_file_is_shrunk_only_after_its_last_name_was_deleted()
+    {
+        var disk = new LocalDisk(_directory.Path);
+        using IStoreFile file = disk.Create("segment");
+        file.WriteAt(0, new byte[100]);
+        disk.TryLink(Path.Combine(disk.Directory, "segment"), "copy").ShouldBeTrue();
+
+        disk.Delete("segment");
+        (file.TryShrinkDeleted(10), file.Length).ShouldBe((false, 100));
+        disk.Delete("copy");
+        (file.TryShrinkDeleted(10), file.Length).ShouldBe((true, 10));
+    }
+
+    [Fact]
+    public void Allocated_space_extends_a_file_by_zeros()
+    {
+        using IStoreFile file = new LocalDisk(_directory.Path).Create("segment");
+        file.WriteAt(0, [7]);
+        file.TryAllocate(1, 3).ShouldBeTrue();
+        byte[] read = [1, 1, 1, 1, 1];
+        read[..file.ReadAt(0, read)].ShouldBe([7, 0, 0, 0]);
+    }
+
+    [Fact]
     public void Files_fulfil_the_disk_contract()
     {
         var disk = new LocalDisk(Path.Combine(_directory.Path, "made", "with-parents"));

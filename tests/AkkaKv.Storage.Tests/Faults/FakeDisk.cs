@@ -139,6 +139,9 @@ public sealed class FakeDisk : IStoreDisk
             _durableNames = new(_names, StringComparer.Ordinal);
     }
 
+    /// <summary>The number of times that a deleted file was shrunk.</summary>
+    public int Shrinks { get; private set; }
+
     /// <summary>The current content of a file, to inspect or to corrupt.</summary>
     public byte[] Content(string name) => _names[name].Current;
 
@@ -243,6 +246,21 @@ public sealed class FakeDisk : IStoreDisk
 
         public void Dispose()
         {
+        }
+
+        public bool TryAllocate(long offset, long bytes)
+        {
+            WriteAt(offset + bytes - 1, [0]);
+            return true;
+        }
+
+        // The worst case: the new length is durable at once.
+        public bool TryShrinkDeleted(long length)
+        {
+            disk.CountCall();
+            disk.Shrinks++;
+            (Current, Durable) = (Current[..(int)length], Durable[..(int)length]);
+            return true;
         }
 
         public FakeFile Restart(FakeDisk next, Survival survival, RandomSource? random)

@@ -1,0 +1,61 @@
+using AkkaKv.Storage.Backup;
+using AkkaKv.Storage.Tests.Faults;
+
+namespace AkkaKv.Storage.Tests.Compaction;
+
+public class LargeFileTests
+{
+    [Fact]
+    public void A_replaced_file_is_freed_in_slices_and_a_power_failure_between_them_loses_nothing()
+    {
+        StoreDriver driver = Overwritten();
+        for (int step = 0; step < 2000 && driver.Disk.Shrinks < 6; step++)
+        {
+            driver.CompactionStep();
+            using var reopened = new StoreDriver(driver.Disk.Restart(Survival.Nothing));
+            reopened.Value("key")!.Length.ShouldBe(539);
+        }
+
+        driver.Disk.Shrinks.ShouldBe(6);
+    }
+
+    [Fact]
+    public void A_checkpoint_that_begins_during_a_compaction_keeps_its_files_whole()
+    {
+        StoreDriver driver = Overwritten();
+        for (int step = 0; step < 2000 && !driver.Disk.List().Contains("compacted.new"); step++)
+            driver.CompactionStep();
+        StoreCheckpoint? checkpoint = null;
+        driver.Store.TryBeginCheckpoint(made => checkpoint = made);
+        driver.Commit();
+        driver.Compact();
+
+        driver.Disk.List().ShouldNotContain("segment-0000000001.log");
+        checkpoint!.Read("segment-0000000001.log", 0, 4096)!.Length.ShouldBe(4096);
+        driver.Disk.Shrinks.ShouldBe(0);
+    }
+
+    [Fact]
+    public void Large_writes_are_not_preceded_by_zeros_and_survive_a_power_failure()
+    {
+        var driver = new StoreDriver(new FakeDisk(), StoreDriver.Options() with { SegmentBytes = 4 << 20 });
+        byte[] value = [.. Enumerable.Repeat((byte)1, 900_000)];
+        long before = driver.Disk.BytesWritten;
+        for (int key = 0; key < 10; key++)
+        {
+            driver.Write($"{key}", value);
+            using var reopened = new StoreDriver(driver.Disk.Restart(Survival.Nothing));
+            reopened.Value($"{key}")!.AsSpan().SequenceEqual(value).ShouldBeTrue();
+        }
+
+        (driver.Disk.BytesWritten - before).ShouldBeLessThan(11 * value.Length);
+    }
+
+    private static StoreDriver Overwritten()
+    {
+        var driver = new StoreDriver(new FakeDisk(), StoreDriver.Options() with { CompactionPieceBytes = 128 });
+        for (int length = 500; length < 540; length++)
+            driver.Write("key", new byte[length]);
+        return driver;
+    }
+}
