@@ -127,21 +127,11 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
             return;
         }
 
-        if (await TryReplaceAsync(entry.Key, present => PutAllAsync(entry, present.Context, cancellation), cancellation))
+        if (await TryReplaceAsync(entry.Key, PutAsync, cancellation))
             Interlocked.Increment(ref _written);
-    }
 
-    // All values have the same context, so they replace the present ones and not each other.
-    private async Task<KvError?> PutAllAsync(KeyValues entry, CausalContext? context, CancellationToken cancellation)
-    {
-        foreach (PutRequest value in entry.Values.Where(IsLive))
-        {
-            PutRequest put = value with { Context = context, LastWriteWins = false };
-            if ((await client.PutAsync(entry.Key, put, null, cancellation)).Error is { } error)
-                return error;
-        }
-
-        return null;
+        Task<KvError?> PutAsync(EntrySummary present) =>
+            client.PutSiblingsAsync(entry.Key, entry.Values.Where(IsLive), present.Context, cancellation);
     }
 
     // Each attempt reads the context again, which then covers what the attempt before has written.

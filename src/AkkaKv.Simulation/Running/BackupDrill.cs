@@ -35,13 +35,13 @@ internal sealed class BackupDrill(SimWorld world)
             using (checkpoint)
             {
                 if (!life.Node.IsRotten)
-                    Compare(life.Node, CopyOf(checkpoint), served);
+                    Compare(life.Node, CopyOf(checkpoint, _random), served);
             }
         })));
 
-    private SimDisk CopyOf(StoreCheckpoint checkpoint)
+    public static SimDisk CopyOf(StoreCheckpoint checkpoint, RandomSource random)
     {
-        var disk = new SimDisk("/backup", _random);
+        var disk = new SimDisk("/backup", random);
         foreach ((string name, long bytes, _) in checkpoint.Files())
         {
             var content = new byte[bytes];

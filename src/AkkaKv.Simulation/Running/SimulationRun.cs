@@ -104,6 +104,7 @@ public sealed class SimulationRun
             new IdRevival(_world).Run();
             new SilenceDrill(_world, _network, _checkers.Reachability).Run();
             new DeclaredDeadDrill(_world).Run();
+            new RestoreDrill(_world).Run();
         }
 
         return ResultOf(evidence?.NewThenOld ?? 0, evidence?.SessionMisses ?? 0);

@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Node;
 using AkkaKv.Storage;
 using AkkaKv.Storage.Disk;
@@ -20,4 +21,7 @@ public sealed record WorldSeams
 
     /// <summary>The options with which a node's store is opened.</summary>
     public Func<StoreOptions, StoreOptions> Store { get; init; } = options => options;
+
+    /// <summary>The context with which a restore writes a key, from the one that it has read.</summary>
+    public Func<CausalContext?, CausalContext?> RestoreContext { get; init; } = context => context;
 }

@@ -70,6 +70,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         new("never scrubs", HealedCluster.DamageIsRemoved, new WorldSeams { Store = options => options with { ScrubDelay = TimeSpan.MaxValue } }),
         OfActor("leaves a key out of a scan", ScanInspection.Promise, ActorRole.Replica, () => new ListsOneKeyLess()),
         new("empties a replaced file that a backup still reads", BackupDrill.Promise, new WorldSeams { Disk = disk => new EmptiesDeletedFiles(disk) }),
+        new("restores a key without its context", RestoreDrill.Promise, new WorldSeams { RestoreContext = _ => null }),
         new("keeps the writer id of a restored directory", Dots, new WorldSeams { Store = options => options with { RenewWriter = false } }),
         OfActor("does not update its Merkle tree", Agreement, ActorRole.Replica, () => new LeavesTreeAsItWas()),
         OfActor("compares no replicas", Agreement, ActorRole.AntiEntropy, () => new ComparesNothing()),
