@@ -38,6 +38,8 @@ internal sealed class ClientListener(
     {
         while (true)
         {
+            // The last accept may have ended on the thread that polls all sockets. A stream of new clients must not keep that thread.
+            await Task.Yield();
             Socket? socket = table.MustWait(LowestFreeDescriptor()) ? null : await TryAcceptAsync(cancellationToken);
             if (isUnbound)
             {

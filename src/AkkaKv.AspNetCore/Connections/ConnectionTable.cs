@@ -62,15 +62,18 @@ internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider cloc
     /// </summary>
     public static RequestDelegate Track(RequestDelegate next) => context =>
     {
-        if (context.Features.Get<OpenConnection>() is { } connection)
-        {
-            connection.Use();
-            if (connection.IsReserved)
-                context.Response.Headers.Connection = "close";
-        }
-
-        return next(context);
+        if (context.Features.Get<OpenConnection>() is not { } connection)
+            return next(context);
+        connection.Use();
+        if (connection.IsReserved)
+            context.Response.Headers.Connection = "close";
+        Task response = next(context);
+        return response.IsCompleted && connection.CountImmediateResponse() ? YieldAsync(response) : response;
     };
+
+    // A request runs on the thread that polls all sockets, or on an event loop. A client that pipelines requests with immediate responses
+    // would keep that thread, and the node would serve neither its peers nor other clients.
+    private static async Task YieldAsync(Task response) => await response.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 
     private bool TryMakeRoom(int descriptor, out bool isReserved)
     {

@@ -8,6 +8,9 @@ namespace AkkaKv.AspNetCore.Connections;
 /// <param name="clock">Measures how long it has been idle.</param>
 internal sealed class OpenConnection(ConnectionContext connection, bool isReserved, TimeProvider clock)
 {
+    private const uint ResponsesPerTurn = 16;
+
+    private uint immediateResponses;
     private long lastUsed = clock.GetTimestamp();
     private volatile bool isBusy;
 
@@ -35,6 +38,9 @@ internal sealed class OpenConnection(ConnectionContext connection, bool isReserv
         Use();
         isBusy = false;
     }
+
+    /// <returns>True when the connection has had its turn on the current thread.</returns>
+    public bool CountImmediateResponse() => ++immediateResponses % ResponsesPerTurn == 0;
 
     public void Close() => connection.Abort(new ConnectionAbortedException("The connection was idle and is needed for another client."));
 }

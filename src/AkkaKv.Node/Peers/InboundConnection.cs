@@ -93,12 +93,19 @@ internal sealed class InboundConnection(
             return;
         using var buffer = new ReceiveBuffer(options.BufferBytesKept);
         buffer.Append(handshakeRest.Unread);
+        const int ReadsPerTurn = 16;
+        int readsWithoutWait = 0;
         while (true)
         {
             if (ReadFrames(buffer, out int frameBytes))
                 await socket.SendAsync(SignOfLife, SocketFlags.None);
-            if (!await buffer.FillAsync(socket, frameBytes, CancellationToken.None))
+            ValueTask<bool> filling = buffer.FillAsync(socket, frameBytes, CancellationToken.None);
+            readsWithoutWait = filling.IsCompleted ? (readsWithoutWait % ReadsPerTurn) + 1 : 0;
+            if (!await filling)
                 return;
+            // A peer that sends faster than this node reads must not keep the thread that polls all sockets.
+            if (readsWithoutWait == ReadsPerTurn)
+                await Task.Yield();
             Interlocked.Increment(ref listener.Counters.Reads);
             _life.HeardNow();
         }

@@ -46,7 +46,12 @@ internal sealed class PeerListener(
     {
         Task watching = WatchAsync(stop);
         while (!stop.IsCancellationRequested)
+        {
             await AcceptOneAsync(stop);
+            // A stream of new connections must not keep the thread that polls all sockets.
+            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        }
+
         await watching;
     }
 
