@@ -63,8 +63,9 @@ internal sealed class HttpExchange : IDisposable
             string why = (failure.InnerException ?? failure).Message;
             return new Attempt(null, ClientErrors.NoConnection(endpoint, why), NothingSent: true);
         }
-        catch (Exception failure) when (failure is HttpRequestException or IOException)
+        catch (Exception failure) when (failure is HttpRequestException or IOException or SocketException)
         {
+            // The handler does not wrap the SocketException of a connection that is reset as soon as it was accepted.
             return new Attempt(null, ClientErrors.ConnectionClosed(endpoint, failure.Message, shape.IsRead));
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)

@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+
 namespace AkkaKv.Server.Launch;
 
 /// <summary>Starts a local cluster as child processes, reports the progress of the start, and stops the processes.</summary>
@@ -115,7 +117,7 @@ internal sealed class ClusterLauncher(
             using var answer = await client.GetAsync(new Uri(node.Url, "/ready"));
             return answer.IsSuccessStatusCode;
         }
-        catch (Exception notYet) when (notYet is HttpRequestException or TaskCanceledException)
+        catch (Exception notYet) when (notYet is HttpRequestException or SocketException or TaskCanceledException)
         {
             return false;
         }

@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using AkkaKv.Api;
@@ -61,7 +62,8 @@ internal sealed class JoinClient(HttpClient http) : IClusterContact
     }
 
     private static bool IsOfTheNetwork(Exception failure, CancellationToken cancellation) =>
-        failure is HttpRequestException or IOException || (failure is OperationCanceledException && !cancellation.IsCancellationRequested);
+        failure is HttpRequestException or IOException or SocketException
+        || (failure is OperationCanceledException && !cancellation.IsCancellationRequested);
 
     private static JoinAnswer Accepted(byte[] bytes)
     {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net.Http.Headers;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 
@@ -69,7 +70,7 @@ internal sealed class KvHttp(HttpClient client, Uri node)
             request.Headers.TryAddWithoutValidation(ContextHeader, context);
         if (accept is not null)
             request.Headers.TryAddWithoutValidation("Accept", accept);
-        using var response = await client.SendAsync(request);
+        using var response = await SendAsync(request);
         byte[] body = await response.Content.ReadAsByteArrayAsync();
         return new KvAnswer(
             (int)response.StatusCode,
@@ -78,6 +79,19 @@ internal sealed class KvHttp(HttpClient client, Uri node)
             Header(response, ContextHeader),
             int.Parse(Header(response, "X-AkkaKv-Siblings") ?? "0", CultureInfo.InvariantCulture),
             Header(response, "X-AkkaKv-Quorum"));
+    }
+
+    // The handler does not wrap the error of a connection that is reset as soon as it was accepted.
+    private async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request)
+    {
+        try
+        {
+            return await client.SendAsync(request);
+        }
+        catch (SocketException reset)
+        {
+            throw new HttpRequestException(HttpRequestError.ConnectionError, reset.Message, reset);
+        }
     }
 
     private static string? Header(HttpResponseMessage response, string name) =>
