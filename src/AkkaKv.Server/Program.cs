@@ -1,8 +1,14 @@
 using AkkaKv.Arguments;
 using AkkaKv.Server.Launch;
 
-SocketThreads.Prefer();
-SocketThreads.AvoidBufferPools();
-using ITimer? trimming = NativeHeap.TrimRegularly(TimeProvider.System);
-return await Entry.RunAsync(
-    args, (settings, log) => new StandaloneNodeHost(settings, log), Console.Out, new LossyWriter(Console.Error));
+return InMemoryAssemblies.AreNeeded ? new InMemoryAssemblies().RunProgram(args) : await RunAsync(args);
+
+// A method of its own, so that the runtime loads its assemblies only when it is called.
+static async Task<int> RunAsync(string[] arguments)
+{
+    SocketThreads.Prefer();
+    SocketThreads.AvoidBufferPools();
+    using ITimer? trimming = NativeHeap.TrimRegularly(TimeProvider.System);
+    return await Entry.RunAsync(
+        arguments, (settings, log) => new StandaloneNodeHost(settings, log), Console.Out, new LossyWriter(Console.Error));
+}

@@ -17,13 +17,13 @@ public sealed record NodeBudget(long MemoryBytes, long Files)
     /// <summary>The text of a setting whose value is derived from the budget.</summary>
     public const string Auto = "auto";
 
-    /// <summary>
-    /// The fewest open files with which a node runs. The runtime alone uses about 250, two for each assembly, and a node without clients
-    /// about 50 more.
-    /// </summary>
-    public const int FilesMin = 384;
+    /// <summary>The fewest open files with which a server runs.</summary>
+    public const int FilesMin = 192;
 
-    private const int FilesOfIdleNode = 320;
+    private const int FilesOfIdleNode = 112;
+
+    // Two for each assembly that the server could load into memory instead.
+    private const int FilesOfAssemblies = 208;
 
     private const string FileLimits = "/proc/self/limits";
     private const string OpenFiles = "Max open files";
@@ -59,7 +59,11 @@ public sealed record NodeBudget(long MemoryBytes, long Files)
     public int ClientDescriptorMax => (int)Math.Min(int.MaxValue, Files - Reserve);
 
     /// <summary>Clients' connections.</summary>
-    public int Connections => (int)Math.Clamp(Files - Reserve - FilesOfIdleNode, 16, 1024);
+    public int Connections =>
+        (int)Math.Clamp(Files - Reserve - FilesOfIdleNode - (IsShortOfFiles ? 0 : FilesOfAssemblies), 16, IsShortOfFiles ? 128 : 1024);
+
+    /// <summary>The runtime would use half of the files for assemblies, so the server loads these into memory.</summary>
+    public bool IsShortOfFiles => Files < 512;
 
     /// <summary>Connections that peers have opened.</summary>
     public int PeerConnections => (int)Math.Clamp(Files / 8, 32, 1024);
@@ -67,7 +71,7 @@ public sealed record NodeBudget(long MemoryBytes, long Files)
     /// <summary>The reason why the node cannot run; null when it can.</summary>
     public string? Refusal => Files >= FilesMin
         ? null
-        : $"A node needs at least {FilesMin} open files, of which the runtime uses about 250; this process may have {Files}. Raise the "
+        : $"A node needs at least {FilesMin} open files; this process may have {Files}. Raise the "
             + "limit: ulimit -n, LimitNOFILE of systemd, or --ulimit nofile of the container.";
 
     private long Reserve => Math.Clamp(Files / 8, 32, 256);

@@ -14,22 +14,30 @@ public sealed class SmallNodeLoadTests(ITestOutputHelper output)
 
     private static readonly string Large = KvHttp.PathOf("small-load", "large");
 
-    [Fact]
-    public Task Responses_that_are_not_read_reports_and_large_writes_keep_no_other_client_out() =>
-        ProcessCluster.RunAsync(output, SmallNodeTests.ShapeOf(openFiles: 1024), async cluster =>
+    // A client that was connected before the overload.
+    private KvHttp _other = null!;
+
+    // With 256 files the connections run out first, with 1,024 the memory.
+    [Theory]
+    [InlineData(256)]
+    [InlineData(1024)]
+    public Task Responses_that_are_not_read_reports_and_large_writes_keep_no_other_client_out(int openFiles) =>
+        ProcessCluster.RunAsync(output, SmallNodeTests.ShapeOf(openFiles), async cluster =>
         {
             NodeProcess node = cluster.Nodes[0];
-            (await node.Http.PutAsync(Large + "?w=3&timeout=20s", new string('v', ValueBytes))).Status.ShouldBe(204);
+            using HttpClient connected = KvHttp.NewClient();
+            _other = new KvHttp(connected, node.Url);
+            (await _other.PutAsync(Large + "?w=3&timeout=20s", new string('v', ValueBytes))).Status.ShouldBe(204);
 
             await RequestAndNeverReadAsync(cluster, clients: 300, requestsOfEach: 8);
             await RequestReportsAsync(cluster, clients: 200);
             await WriteLargeValuesAsync(cluster, clients: 100, valuesOfEach: 3);
 
             cluster.Nodes.ShouldAllBe(each => !each.Life.HasExited);
-            await Wait.UntilAsync("the large value is read", async () => (await node.Http.GetAsync(Large)).Body.Length == ValueBytes);
+            await Wait.UntilAsync("the large value is read", async () => (await _other.GetAsync(Large)).Body.Length == ValueBytes);
         });
 
-    private static async Task RequestAndNeverReadAsync(ProcessCluster cluster, int clients, int requestsOfEach)
+    private async Task RequestAndNeverReadAsync(ProcessCluster cluster, int clients, int requestsOfEach)
     {
         string requests = string.Concat(Enumerable.Repeat($"GET {Large} HTTP/1.1\r\nHost: h\r\n\r\n", requestsOfEach));
         var sockets = new List<Socket>();
@@ -45,7 +53,7 @@ public sealed class SmallNodeLoadTests(ITestOutputHelper output)
         }
     }
 
-    private static async Task RequestReportsAsync(ProcessCluster cluster, int clients)
+    private async Task RequestReportsAsync(ProcessCluster cluster, int clients)
     {
         using var stop = new CancellationTokenSource();
         Task reports = Task.WhenAll(Enumerable.Range(0, clients).Select(client => Task.Run(async () =>
@@ -102,17 +110,17 @@ public sealed class SmallNodeLoadTests(ITestOutputHelper output)
     }
 
     // A busy node may refuse a write, but no write may be left with an unknown outcome.
-    private static async Task ServesOthersAsync(ProcessCluster cluster, string during)
+    private async Task ServesOthersAsync(ProcessCluster cluster, string during)
     {
-        foreach (NodeProcess node in cluster.Nodes)
-            await SmallNodeTests.ServesOperatorsAsync(node);
+        Task operators = Task.WhenAll(cluster.Nodes.Select(SmallNodeTests.ServesOperatorsAsync));
         int made = 0;
         await Wait.UntilAsync($"{SmallWrites} small writes succeed: {during}", async () =>
         {
-            KvAnswer put = await cluster.Nodes[0].Http.PutAsync(KvHttp.PathOf("small-load", $"{during}-{made}"), "small");
+            KvAnswer put = await _other.PutAsync(KvHttp.PathOf("small-load", $"{during}-{made}"), "small");
             if (put.Status != 204)
                 put.Outcome.ShouldBe("not-attempted", put.ToString());
-            return (made += put.Status == 204 ? 1 : 0) == SmallWrites;
+            return (made += put.Status == 204 ? 1 : 0) >= SmallWrites && operators.IsCompleted;
         });
+        await operators;
     }
 }

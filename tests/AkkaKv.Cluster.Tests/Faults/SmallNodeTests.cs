@@ -15,7 +15,7 @@ public sealed class SmallNodeTests(ITestOutputHelper output)
     private const int Siblings = 5;
     private const int Readers = 60;
 
-    private const int OpenFiles = 512;
+    private const int OpenFiles = 256;
 
     // More than the node's limit of connections.
     private const int SilentClients = 300;

@@ -42,11 +42,11 @@ public sealed class StartTests(ITestOutputHelper output)
     [Fact]
     public async Task Too_few_open_files_are_refused_with_the_number_that_is_needed()
     {
-        using var place = new StartPlace { Wrapper = ["bash", "-c", "ulimit -n 320; exec \"$@\"", "node"] };
+        using var place = new StartPlace { Wrapper = ["bash", "-c", "ulimit -n 160; exec \"$@\"", "node"] };
         var (exitCode, text) = await place.StartAsync("node-1");
         exitCode.ShouldBe(BadConfiguration, text);
-        text.ShouldContain("A node needs at least 384 open files");
-        text.ShouldContain("this process may have 320");
+        text.ShouldContain("A node needs at least 192 open files");
+        text.ShouldContain("this process may have 160");
         text.ShouldContain("ulimit -n");
     }
 

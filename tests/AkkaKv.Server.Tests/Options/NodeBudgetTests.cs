@@ -19,10 +19,10 @@ public class NodeBudgetTests
     [Fact]
     public void Too_few_open_files_are_refused_with_the_number_that_is_needed()
     {
-        string refusal = (Small with { Files = 256 }).Refusal!;
-        refusal.ShouldContain("at least 384");
-        refusal.ShouldContain("may have 256");
-        (Small with { Files = NodeBudget.FilesMin }).Connections.ShouldBe(16);
+        string refusal = (Small with { Files = 128 }).Refusal!;
+        refusal.ShouldContain("at least 192");
+        refusal.ShouldContain("may have 128");
+        (Small with { Files = NodeBudget.FilesMin }).Connections.ShouldBe(48);
     }
 
     [Fact]
