@@ -4,7 +4,7 @@ using AkkaKv.Core.Kernel;
 namespace AkkaKv.Core.Gateway;
 
 /// <summary>Checks the limits of a request (the design's section "Bounds") before anything is sent.</summary>
-internal static class RequestChecks
+public static class RequestChecks
 {
     /// <returns>False, with the error, when the bucket or the name is invalid.</returns>
     public static bool TryKey(EntryKey entry, KvLimits limits, out StoreKey? key, out KvError? error)

@@ -50,6 +50,9 @@ public enum ActorRole : byte
 
     /// <summary>Issues unique ids. Its numbers are in <c>IdAddresses</c>.</summary>
     Ids = 16,
+
+    /// <summary>Carries calls between the facades of nodes. Its number is always 0.</summary>
+    Relay = 17,
 }
 
 /// <summary>The destination of a message: a node and a path within it. Written <c>node-2/replica/17</c>.</summary>
@@ -61,6 +64,7 @@ public readonly record struct Address(NodeId Node, ActorRole Role, ulong Number)
     {
         ActorRole.Store => "store",
         ActorRole.Replica => "replica",
+        ActorRole.Relay => "relay",
         ActorRole.Request => "request",
         ActorRole.Gateway => "gateway",
         ActorRole.Membership => "membership",

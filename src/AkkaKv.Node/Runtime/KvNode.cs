@@ -1,4 +1,5 @@
 using System.Net;
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Node;
@@ -34,7 +35,13 @@ public sealed class KvNode : NodeService, IAsyncDisposable
         _runtime = runtime;
         foreach (ActorPlan actor in actors)
             _runtime.Spawn(actor.Role, actor.Number, actor.Make);
+        var relay = new NodeRelay(runtime, Self, plan.Node.Actors.Gateway);
+        _runtime.Spawn(ActorRole.Relay, 0, () => new RelayActor(relay));
+        Relay = relay;
     }
+
+    /// <summary>Calls between a facade of this node and those of other nodes.</summary>
+    public INodeRelay Relay { get; }
 
     /// <summary>This node's name.</summary>
     public NodeId Self { get; }

@@ -28,6 +28,7 @@ internal static class MessageRegistry
             .. TopologyMessages.All,
             .. IdMessages.All,
             .. ScanMessages.All,
+            .. RelayMessages.All,
         ];
         ByType = All.ToDictionary(registration => registration.Type).ToFrozenDictionary();
         ByCase = new MessageRegistration?[1 + All.Max(registration => (int)registration.Case)];

@@ -43,6 +43,8 @@ internal sealed class MessageGenerator(ulong seed)
         g => new TreeKeysRequest(g.Leaves(), g.Indexes(100, TreeShape.LeavesMax), (long)(g.Random.NextUInt64() >> 1), g.Random.NextUInt64(), g.Reply()),
         g => new TreeKeysResponse(g.Random.NextUInt64(), g.State(), g.Versions(), g.Flip() ? -1 : (long)(g.Random.NextUInt64() >> 1)),
         g => new TreeKeysEnd(g.Reply()),
+        g => new RelayRequest(g.Key().Bytes, g.Epoch(), g.Random.NextUInt64(), g.Reply()),
+        g => new RelayResponse(g.Random.NextUInt64(), g.Key().Bytes, g.Epoch(), g.Flip()),
         g => new ReplicaScanRequest(g.Flip() ? "" : "carts", g.Random.NextUInt64(), g.Random.NextUInt64(), g.Reply(), g.Epoch()),
         g => new ReplicaScanResponse(g.Random.NextUInt64(), g.Outcome(), [.. g.Versions().Select(key => key.Key)], g.Random.NextUInt64()),
         g => new TransferPullRequest(g.Random.Next(65_536), (long)(g.Random.NextUInt64() >> 1), 1 + g.Random.Next(TransferPullRequest.BytesMaxMost), g.Random.NextUInt64(), g.Reply()),

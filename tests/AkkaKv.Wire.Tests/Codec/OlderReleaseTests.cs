@@ -12,6 +12,7 @@ public sealed class OlderReleaseTests(ITestOutputHelper output)
 {
     private static readonly string[] Kinds = [.. Frozen1.Envelope.Descriptor.Oneofs[0].Fields.Select(field => field.Name)];
     private static readonly string[] KindsOfVersion3 = ["replica_scan_request", "replica_scan_response"];
+    private static readonly string[] KindsOfVersion4 = ["relay_request", "relay_response"];
 
     [Fact]
     public void Every_kind_of_version_1_is_known_as_one_and_no_other_is()
@@ -25,7 +26,8 @@ public sealed class OlderReleaseTests(ITestOutputHelper output)
             Message message = generator.OfKind(kind);
             string name = NameOf(Encoded(message));
             bool isOld = Kinds.Contains(name);
-            WireCodec.Instance.VersionOf(message).ShouldBe(isOld ? 1 : KindsOfVersion3.Contains(name) ? 3 : 2, message.GetType().Name);
+            int version = isOld ? 1 : KindsOfVersion4.Contains(name) ? 4 : KindsOfVersion3.Contains(name) ? 3 : 2;
+            WireCodec.Instance.VersionOf(message).ShouldBe(version, message.GetType().Name);
             if (isOld)
                 known.Add(name);
         }

@@ -1,0 +1,26 @@
+namespace AkkaKv.Api;
+
+/// <summary>Calls from a facade of this node to the same facade of another node, over the store's connections.</summary>
+public interface INodeRelay
+{
+    /// <summary>The name of this node.</summary>
+    string Self { get; }
+
+    /// <summary>The other nodes that this one reaches now.</summary>
+    IReadOnlyList<string> ReachablePeers { get; }
+
+    /// <summary>
+    /// Serves the calls of other nodes; null declines them. It starts on an event loop, so it must not block. An exception stops the node.
+    /// </summary>
+    Func<ReadOnlyMemory<byte>, Task<ReadOnlyMemory<byte>>>? Handler { get; set; }
+
+    /// <summary>The owners of a key that this node reaches now, in the order of the preference list.</summary>
+    KvResult<IReadOnlyList<string>> ReachableOwnersOf(EntryKey key);
+
+    /// <summary>Sends a call once.</summary>
+    /// <returns>
+    /// The response; empty when the node has certainly not served the call. After the timeout, or when the node becomes unreachable, the
+    /// error is <see cref="KvOutcome.Indeterminate"/>.
+    /// </returns>
+    Task<KvResult<byte[]>> CallAsync(string node, ReadOnlyMemory<byte> request, TimeSpan timeout);
+}
