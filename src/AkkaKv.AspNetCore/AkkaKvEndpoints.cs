@@ -59,7 +59,7 @@ public static class AkkaKvEndpoints
     }
 
     private static KvEndpoint EntriesOf(IServiceProvider services, IAkkaKvNode node) => new(
-        node, AkkaKvRoutes.BodyTimeout, ClockOf(services), services.GetRequiredService<ILogger<KvEndpoint>>());
+        node, new RequestGate(node), AkkaKvRoutes.BodyTimeout, ClockOf(services), services.GetRequiredService<ILogger<KvEndpoint>>());
 
     private static TimeProvider ClockOf(IServiceProvider services) => services.GetService<TimeProvider>() ?? TimeProvider.System;
 }

@@ -27,6 +27,8 @@ public static partial class HttpFacade
         builder.Services.AddSingleton<IHostLifetime, PassiveLifetime>();
         var drain = new ConnectionDrain(clock);
         builder.Services.AddSingleton(drain);
+        var gate = new RequestGate(node);
+        builder.Services.AddSingleton(gate);
         builder.Services.AddSingleton(services => TableOf(options, clock, services.GetRequiredService<ILogger<ConnectionTable>>()));
         options.Log(builder.Logging);
         builder.WebHost.UseKestrelCore();
@@ -40,7 +42,7 @@ public static partial class HttpFacade
             clock));
         builder.WebHost.ConfigureKestrel(kestrel => ConfigureKestrel(kestrel, options, node.Limits));
         var app = builder.Build();
-        var entries = new KvEndpoint(node, options.BodyTimeout, clock, app.Services.GetRequiredService<ILogger<KvEndpoint>>());
+        var entries = new KvEndpoint(node, gate, options.BodyTimeout, clock, app.Services.GetRequiredService<ILogger<KvEndpoint>>());
         app.Use(drain.Track);
         app.Use(ConnectionTable.Track);
         app.Use(next => context => entries.InvokeAsync(context, next));
@@ -82,6 +84,8 @@ public static partial class HttpFacade
     {
         kestrel.AddServerHeader = false;
         kestrel.Listen(options.Listen, listen => listen.Protocols = HttpProtocols.Http1);
+        foreach (var (address, serve) in options.OtherProtocols)
+            kestrel.Listen(address, listen => listen.Use(_ => serve));
         kestrel.Limits.MaxRequestHeadersTotalSize = HeaderBytesMax;
         kestrel.Limits.MaxRequestLineSize = RequestLineBytesMax;
         kestrel.Limits.RequestHeadersTimeout = options.HeadersTimeout;

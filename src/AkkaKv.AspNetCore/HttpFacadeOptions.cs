@@ -1,4 +1,5 @@
 using System.Net;
+using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.AspNetCore;
 
@@ -7,6 +8,9 @@ public sealed record HttpFacadeOptions
 {
     /// <summary>The address to listen on.</summary>
     public required IPEndPoint Listen { get; init; }
+
+    /// <summary>Further addresses, and the handlers of their connections. All addresses share the limits.</summary>
+    public IReadOnlyList<(IPEndPoint Address, ConnectionDelegate Serve)> OtherProtocols { get; init; } = [];
 
     /// <summary>The most open connections. For another one, the server closes the connection that has been idle the longest.</summary>
     public int ConnectionsMax { get; init; } = 1024;

@@ -21,9 +21,9 @@ internal sealed partial class KvEndpoint
     private readonly KvWrites writes;
     private readonly ILogger<KvEndpoint> log;
 
-    public KvEndpoint(IAkkaKvNode node, TimeSpan bodyTimeout, TimeProvider clock, ILogger<KvEndpoint> log)
+    public KvEndpoint(IAkkaKvNode node, RequestGate gate, TimeSpan bodyTimeout, TimeProvider clock, ILogger<KvEndpoint> log)
     {
-        gate = new RequestGate(node);
+        this.gate = gate;
         reads = new KvReads(node, node, gate.Responses, clock);
         writes = new KvWrites(node, new BodyReader(gate, bodyTimeout, clock), gate, clock);
         this.log = log;

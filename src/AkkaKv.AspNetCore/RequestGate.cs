@@ -44,6 +44,12 @@ internal sealed class RequestGate(IAkkaKvNode node)
         return Problems.Busy(limit);
     }
 
+    /// <summary>Counts a request that <see cref="TryEnter"/> has refused, and makes its error.</summary>
+    public KvError TooManyRequests() => Shed($"{Limits.RequestsInFlightMax} requests in flight (Limits:RequestsInFlightMax)");
+
+    /// <summary>Counts a request that <see cref="TryReserve"/> has refused, and makes its error.</summary>
+    public KvError TooManyBytes() => Shed($"{Limits.RequestBytesInFlightMax} bytes of requests in flight (Limits:RequestBytesInFlightMax)");
+
     /// <summary>Gives a request's place back.</summary>
     public void Leave() => Interlocked.Decrement(ref requests);
 
@@ -63,4 +69,10 @@ internal sealed class RequestGate(IAkkaKvNode node)
 
     /// <summary>Gives bytes back.</summary>
     public void Release(long count) => Interlocked.Add(ref bytes, -count);
+
+    private KvError Shed(string limit)
+    {
+        node.CountShedRequest();
+        return NodeErrors.AtLimit(limit);
+    }
 }
