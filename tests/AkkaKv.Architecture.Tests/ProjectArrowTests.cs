@@ -19,7 +19,9 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Client"] = ["AkkaKv.Api"],
         ["AkkaKv.ClusterClient"] = ["AkkaKv.Api"],
         ["AkkaKv.AspNetCore"] = ["AkkaKv.Api"],
-        ["AkkaKv.Server"] = ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.AspNetCore", "AkkaKv.Node", "AkkaKv.Persistence.Sql"],
+        ["AkkaKv.Redis"] = ["AkkaKv.Api", "AkkaKv.AspNetCore"],
+        ["AkkaKv.Server"] =
+            ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.AspNetCore", "AkkaKv.Node", "AkkaKv.Persistence.Sql", "AkkaKv.Redis"],
         ["AkkaKv.Cli"] = ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.Client", "AkkaKv.Ids", "AkkaKv.Storage"],
     };
 

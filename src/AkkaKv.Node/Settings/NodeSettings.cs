@@ -104,6 +104,9 @@ public sealed record LocalNodeOptions
 
     /// <summary>The address of the peer protocol; null when this process is not a member.</summary>
     public IPEndPoint? PeerListen { get; init; }
+
+    /// <summary>The address for Redis clients; null for none.</summary>
+    public IPEndPoint? RedisListen { get; init; }
 }
 
 /// <summary>The kinds of stores.</summary>

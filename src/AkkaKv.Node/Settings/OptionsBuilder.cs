@@ -89,6 +89,9 @@ internal sealed class OptionsBuilder
     {
         var name = Optional("Node:Name");
         var self = members.FirstOrDefault(member => member.Name == name);
+        string? redis = Optional("Node:RedisListen");
+        if (redis is not null && (isEmbedded || name is null))
+            errors.Add("Node:RedisListen is a setting of a server with Node:Name. Remove it; a local cluster has --redis-port.");
         return new LocalNodeOptions
         {
             Name = name,
@@ -100,6 +103,7 @@ internal sealed class OptionsBuilder
             HttpListen = self is null || isEmbedded
                 ? null
                 : Listen("Node:HttpListen", HostPort(self.Http), self.Http, $"the Http of member {name}"),
+            RedisListen = redis is null ? null : IPEndPoint.Parse(redis),
             PeerListen = self is null
                 ? null
                 : Listen("Node:PeerListen", SettingRule.Split(self.Endpoint), self.Endpoint, $"the Endpoint of member {name}"),

@@ -46,6 +46,8 @@ internal static class SettingsCatalog
             "Where HTTP listens; by default the address of the member's own Http, so loopback stays loopback."),
         new("Node:PeerListen", null, SettingRule.AddressPort,
             "Where the peer protocol listens; by default the address of the member's own Endpoint."),
+        new("Node:RedisListen", null, SettingRule.AddressPort,
+            "Where a server listens for Redis clients; by default it does not. Set it on all nodes or on none."),
         new("Node:Bootstrap", "false", SettingRule.OneOf("true", "false"),
             "Founds a new cluster of this one node; refused when the data directory is not empty."),
         new("Node:Join", null, SettingRule.HttpUrls,

@@ -20,6 +20,8 @@ internal static class Banner
         text.Append("  dotnet publish src/AkkaKv.Cli -o artifacts/cli\n");
         text.Append($"  artifacts/cli/akkakv get greeting --bucket demo --endpoint {last}\n");
         text.Append($"  artifacts/cli/akkakv status --endpoint {first}\n");
+        if (nodes[0].Plan.RedisPort is { } redis)
+            text.Append($"\nOr any Redis client, at ports {redis} to {nodes[^1].Plan.RedisPort}:\n\n  redis-cli -p {redis} incr visits\n");
         text.Append("\nStop with Ctrl-C.\n");
         return text.ToString();
     }

@@ -13,6 +13,9 @@ namespace AkkaKv.Server.Launch;
 internal sealed record PlannedNode(string Name, int HttpPort, int PeerPort, string DataDirectory, IReadOnlyList<string> Arguments)
 {
     public Uri Url => new($"http://127.0.0.1:{HttpPort}");
+
+    /// <summary>The port for Redis clients on loopback; null for none.</summary>
+    public int? RedisPort { get; init; }
 }
 
 /// <summary>
@@ -33,15 +36,20 @@ internal static class ClusterPlan
             var name = $"node-{index + 1}";
             var data = Path.Combine(configured.Options!.Node.DataDirectory, name);
             string[] config = configFile is null ? [] : [$"--config={configFile}"];
+            int? redisPort = line.RedisPort == 0 ? null : line.RedisPort + index;
+            string[] redis = redisPort is null ? [] : [$"--Node:RedisListen=127.0.0.1:{redisPort}"];
             return new PlannedNode(
                 name,
                 line.HttpPort + index,
                 line.PeerPort + index,
                 data,
                 [
-                    $"--node={name}", $"--data={data}", .. members, .. config, .. quorum, .. loops, .. memory,
+                    $"--node={name}", $"--data={data}", .. members, .. config, .. quorum, .. loops, .. memory, .. redis,
                     .. IdSettings.LocalFlags(index, line.Nodes, configured), .. line.Shared,
-                ]);
+                ])
+            {
+                RedisPort = redisPort,
+            };
         })];
     }
 
@@ -87,6 +95,8 @@ internal static class ClusterPlan
                 taken.Add(new TakenPort(node.HttpPort, "--http-port", node.Name));
             if (!IsFree(node.PeerPort))
                 taken.Add(new TakenPort(node.PeerPort, "--peer-port", node.Name));
+            if (node.RedisPort is { } redis && !IsFree(redis))
+                taken.Add(new TakenPort(redis, "--redis-port", node.Name));
         }
 
         return taken;

@@ -10,6 +10,9 @@ public interface INodeHost : IAsyncDisposable
     /// <summary>The node's API; used only after <see cref="StartAsync"/> has completed.</summary>
     IAkkaKvNode Node { get; }
 
+    /// <summary>Calls to other nodes; used only after <see cref="StartAsync"/> has completed.</summary>
+    INodeRelay Relay { get; }
+
     /// <summary>The reason why the start is not complete, for display; empty when it waits for nothing else.</summary>
     string Waiting { get; }
 

@@ -6,6 +6,7 @@ using AkkaKv.Node.Metrics;
 using AkkaKv.Node.Services;
 using AkkaKv.Node.Settings;
 using AkkaKv.AspNetCore;
+using AkkaKv.Redis;
 using AkkaKv.Server.Metrics;
 
 namespace AkkaKv.Server.Launch;
@@ -16,6 +17,8 @@ namespace AkkaKv.Server.Launch;
 /// </summary>
 internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, TextWriter errors)
 {
+    private readonly RedisFacade _redis = new();
+
     /// <summary>Runs until a signal, or until <paramref name="parentGone"/> completes.</summary>
     /// <returns>The exit code.</returns>
     public async Task<int> RunAsync(Task parentGone)
@@ -64,6 +67,8 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         try
         {
             await host.StartAsync(stopping);
+            if (options.Node.RedisListen is not null)
+                _redis.Open(host.Node, host.Relay, app.Services, TimeProvider.System);
             service.Open(host.Node);
             if (stopping.IsCancellationRequested)
                 service.Close();
@@ -138,17 +143,18 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         catch (IOException failure) when (
             failure.InnerException is SocketException or Microsoft.AspNetCore.Connections.AddressInUseException)
         {
-            throw new NodeStartException(
-                ExitCodes.PortInUse,
-                PortText.InUse(options.Node.HttpListen!, "HTTP", "the member's Http, or Node:HttpListen"),
-                failure);
+            // Only the text of the error names the address.
+            string text = options.Node.RedisListen is { } redis && failure.Message.Contains($"{redis}:", StringComparison.Ordinal)
+                ? PortText.InUse(redis, "Redis clients", "Node:RedisListen")
+                : PortText.InUse(options.Node.HttpListen!, "HTTP", "the member's Http, or Node:HttpListen");
+            throw new NodeStartException(ExitCodes.PortInUse, text, failure);
         }
         catch (SocketException failure)
         {
             throw new NodeStartException(
                 ExitCodes.Failed,
                 $"HTTP cannot listen on {options.Node.HttpListen}: {failure.Message}. Choose an address of this machine with "
-                + "Node:HttpListen.",
+                + $"Node:HttpListen.{(options.Node.RedisListen is { } other ? $" The cause may also be Node:RedisListen, {other}." : "")}",
                 failure);
         }
     }
@@ -174,6 +180,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
     private HttpFacadeOptions FacadeOptions(NodeMetrics metrics) => new()
     {
         Listen = options.Node.HttpListen!,
+        OtherProtocols = options.Node.RedisListen is { } redis ? [(redis, _redis.ServeAsync)] : [],
         ConnectionsMax = options.Limits.ConnectionsMax,
         DescriptorMax = NodeBudget.OfProcess.ClientDescriptorMax,
         MapOperatorRoutes = routes => MetricsRoute.Map(routes, metrics),

@@ -41,6 +41,9 @@ internal sealed class ServerCommand
     public Option<long> PeerPort { get; } =
         CheckedOption.Whole("--peer-port", "PORT", "Local cluster: the peer port of the first node; the others follow.", 1, 65_527, 7101);
 
+    public Option<long> RedisPort { get; } = CheckedOption.Whole(
+        "--redis-port", "PORT", "Local cluster: the Redis port of the first node; the others follow. 0 for none.", 0, 65_527, 0);
+
     public Option<bool> Restart { get; } = CheckedOption.Flag("--restart", "Local cluster: restart a node that ends.");
 
     public Option<string?> Node { get; } =
@@ -82,7 +85,7 @@ internal sealed class ServerCommand
 
     private Option[] All() =>
     [
-        Nodes, HttpPort, PeerPort, Restart, Node, Member, Data, Bootstrap, Join, LeaveOnStop, RepairDamaged, Config, ExitWithParent,
-        Set, Host,
+        Nodes, HttpPort, PeerPort, RedisPort, Restart, Node, Member, Data, Bootstrap, Join, LeaveOnStop, RepairDamaged, Config,
+        ExitWithParent, Set, Host,
     ];
 }

@@ -18,6 +18,8 @@ internal sealed class StandaloneNodeHost(NodeSettings settings, Action<NodeEvent
 
     public IAkkaKvNode Node => _node ?? throw new InvalidOperationException("The API is used after the start.");
 
+    public INodeRelay Relay => ((KvNode)Node).Relay;
+
     public string Waiting => _waiting;
 
     public Task<string> Failed => _failed.Task;

@@ -234,6 +234,8 @@ public sealed class LauncherTests : IDisposable
 
     private sealed class FakeHost : INodeHost
     {
+        public INodeRelay Relay => throw new InvalidOperationException("These nodes have no port for Redis clients.");
+
         public TaskCompletionSource Starting { get; } = new();
 
         public TaskCompletionSource Started { get; } = new();

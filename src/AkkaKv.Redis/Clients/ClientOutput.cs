@@ -1,0 +1,101 @@
+using System.IO.Pipelines;
+using System.Threading.Channels;
+using AkkaKv.AspNetCore;
+using AkkaKv.Redis.Protocol;
+using Microsoft.AspNetCore.Connections;
+
+namespace AkkaKv.Redis.Clients;
+
+/// <summary>
+/// The bytes on their way to one client. Many clients write a whole pipeline before they read, so replies wait in a queue, within the
+/// node's budget of responses. Past its share of that, the client's next commands wait.
+/// </summary>
+internal sealed class ClientOutput(ConnectionContext connection, RequestGate gate, TimeProvider clock)
+{
+    public const int PieceBytes = 64 << 10;
+
+    private const int EntryOverheadBytes = 64;
+
+    private static readonly TimeSpan PieceTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly Channel<Entry> _queue =
+        Channel.CreateUnbounded<Entry>(new UnboundedChannelOptions { SingleReader = true, AllowSynchronousContinuations = true });
+
+    private long _queuedBytes;
+    private volatile bool _isClosed;
+
+    public long QueuedBytes => Volatile.Read(ref _queuedBytes);
+
+    /// <summary>Queues a reply. When the queue has no space, waits until the client has taken it; the caller counts it.</summary>
+    public Task WriteAsync(Reply reply)
+    {
+        if (TryQueue(reply))
+            return Task.CompletedTask;
+        var sent = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        return _queue.Writer.TryWrite(new Entry(reply, sent)) ? sent.Task : Task.CompletedTask;
+    }
+
+    /// <summary>Queues a message from any thread. A publisher does not wait, so a subscriber without space is disconnected.</summary>
+    public void Push(Reply message)
+    {
+        if (!TryQueue(message))
+            Abort();
+    }
+
+    public void Abort()
+    {
+        _isClosed = true;
+        connection.Abort();
+    }
+
+    /// <summary>Lets <see cref="RunAsync"/> end when it has sent the rest.</summary>
+    public void Complete() => _queue.Writer.TryComplete();
+
+    public async Task RunAsync()
+    {
+        await foreach ((Reply reply, TaskCompletionSource? sent) in _queue.Reader.ReadAllAsync(CancellationToken.None))
+        {
+            for (int at = 0; at < reply.Bytes.Length && !_isClosed; at += PieceBytes)
+                await SendAsync(reply.Bytes.Slice(at, Math.Min(PieceBytes, reply.Bytes.Length - at)));
+            if (sent is null)
+                Release(reply);
+            sent?.SetResult();
+        }
+    }
+
+    private async ValueTask SendAsync(ReadOnlyMemory<byte> piece)
+    {
+        try
+        {
+            ValueTask<FlushResult> flush = connection.Transport.Output.WriteAsync(piece, CancellationToken.None);
+            if ((flush.IsCompleted ? await flush : await flush.AsTask().WaitAsync(PieceTimeout, clock, CancellationToken.None)).IsCompleted)
+                _isClosed = true;
+        }
+        catch (Exception failure) when (failure is TimeoutException or IOException or OperationCanceledException)
+        {
+            Abort();
+        }
+    }
+
+    // Only half of the budget, so that slow readers leave the rest to other clients.
+    private bool TryQueue(Reply reply)
+    {
+        (long bytes, long budget) = (reply.Bytes.Length + EntryOverheadBytes, gate.Limits.ResponseBytesInFlightMax);
+        bool isPastShare = QueuedBytes + bytes > PieceBytes && (QueuedBytes > budget / 8 || gate.Responses.Bytes + bytes > budget / 2);
+        if (isPastShare || !gate.Responses.TryAdd(bytes))
+            return false;
+        Interlocked.Add(ref _queuedBytes, bytes);
+        if (!_queue.Writer.TryWrite(new Entry(reply, null)))
+            Release(reply);
+        return true;
+    }
+
+    private void Release(Reply reply)
+    {
+        Interlocked.Add(ref _queuedBytes, -(reply.Bytes.Length + EntryOverheadBytes));
+        gate.Responses.Remove(reply.Bytes.Length + EntryOverheadBytes);
+    }
+
+    /// <param name="Sent">Null when the bytes are counted, so that their writer does not wait.</param>
+    private readonly record struct Entry(Reply Reply, TaskCompletionSource? Sent);
+}

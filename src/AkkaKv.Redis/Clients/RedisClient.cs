@@ -1,0 +1,77 @@
+using AkkaKv.Api;
+using AkkaKv.Redis.Execution;
+using AkkaKv.Redis.Protocol;
+using AkkaKv.Redis.Values;
+using Microsoft.AspNetCore.Connections;
+
+namespace AkkaKv.Redis.Clients;
+
+/// <summary>The state of one connection. Only its own commands change it.</summary>
+internal sealed class RedisClient(long id, RedisNode node, ConnectionContext connection) : IDisposable
+{
+    public static IReadOnlyList<string> Buckets { get; } = [.. Enumerable.Range(0, 16).Select(static database => $"db{database}")];
+
+    public long Id => id;
+
+    public RedisNode Node => node;
+
+    public string Address { get; } = $"{connection.RemoteEndPoint}";
+
+    public string LocalAddress { get; } = $"{connection.LocalEndPoint}";
+
+    public long ConnectedAt { get; } = node.Clock.GetTimestamp();
+
+    public long UsedAt { get; set; } = node.Clock.GetTimestamp();
+
+    public CancellationToken Closed { get; } = connection.ConnectionClosed;
+
+    public ClientOutput Output { get; } = new(connection, node.Gate, node.Clock);
+
+    public Transaction Transaction { get; } = new(node);
+
+    public ISet<byte[]> Channels { get; } = new HashSet<byte[]>(BytesComparer.Instance);
+
+    public RequestMemory ChannelMemory { get; } = new(node.Gate, node.LastingBytes);
+
+    public RespVersion Resp { get; set; }
+
+    public int Database { get; set; }
+
+    public RequestOptions Options { get; set; } = RequestOptions.Default;
+
+    public string Name { get; set; } = "";
+
+    public string LibraryName { get; set; } = "";
+
+    public string LibraryVersion { get; set; } = "";
+
+    /// <summary>The number of coming replies that the client does not want.</summary>
+    public long RepliesToSkip { get; set; }
+
+    /// <summary>The connection ends after the present reply.</summary>
+    public bool IsQuitting { get; set; }
+
+    /// <summary>RESP2 cannot tell messages from replies, so a subscriber has only a few commands.</summary>
+    public bool IsOnlySubscriber => Channels.Count > 0 && !Resp.IsThree;
+
+    /// <exception cref="RedisException">There is no such database.</exception>
+    public static int DatabaseOf(long number) =>
+        number >= 0 && number < Buckets.Count ? (int)number : throw new RedisException("ERR DB index is out of range");
+
+    public EntryKey KeyOf(byte[] name) => new(Buckets[Database], name);
+
+    /// <param name="request">A request of a <see cref="KeyCommand"/> with one key.</param>
+    public KeyOperation OperationOf(Request request, int? database = null) =>
+        new(new EntryKey(Buckets[database ?? Database], request[KeyCommand.ByName[request.Name].Keys.First]), Options, Resp, [request]);
+
+    /// <summary>Ends the transaction and the subscriptions, and returns to the settings of a new connection.</summary>
+    public void Reset()
+    {
+        Transaction.Dispose();
+        foreach (byte[] channel in Channels.ToArray())
+            node.Subscriptions.Remove(this, channel);
+        (Resp, Database, Options, Name, RepliesToSkip) = (default, 0, RequestOptions.Default, "", 0);
+    }
+
+    public void Dispose() => Reset();
+}

@@ -1,0 +1,79 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using AkkaKv.Api;
+using AkkaKv.AspNetCore;
+using AkkaKv.Redis.Execution;
+using AkkaKv.Redis.Protocol;
+
+namespace AkkaKv.Redis.Clients;
+
+/// <summary>What all Redis clients of one node share. It also serves the calls of other nodes.</summary>
+internal sealed class RedisNode
+{
+    private readonly KeyQueues _queues;
+
+    public RedisNode(IAkkaKvNode api, INodeRelay relay, RequestGate gate, TimeProvider clock)
+    {
+        (Api, Relay, Gate, Clock, StartedAt) = (api, relay, gate, clock, clock.GetTimestamp());
+        Store = new KeyStore(api, gate.Responses, clock);
+        _queues = new KeyQueues(Store, gate, clock);
+        Router = new KeyRouter(Store, _queues, relay, gate);
+        SlowLog = new SlowLog(clock);
+    }
+
+    public IAkkaKvNode Api { get; }
+
+    public INodeRelay Relay { get; }
+
+    public RequestGate Gate { get; }
+
+    public TimeProvider Clock { get; }
+
+    public long StartedAt { get; }
+
+    public KeyStore Store { get; }
+
+    public KeyRouter Router { get; }
+
+    public SlowLog SlowLog { get; }
+
+    public Subscriptions Subscriptions { get; } = new();
+
+    public ConcurrentDictionary<long, RedisClient> Clients { get; } = new();
+
+    /// <summary>The bytes of all open transactions and subscriptions.</summary>
+    public StrongBox<long> LastingBytes { get; } = new();
+
+    /// <summary>A larger command ends its connection. A value that is only somewhat too large gets an ordinary error.</summary>
+    public long RequestBytesMax => Api.Limits.ValueBytesMax + (7L << 20);
+
+    /// <summary>Serves an operation or a message that another node has relayed.</summary>
+    public async Task<ReadOnlyMemory<byte>> ServeAsync(ReadOnlyMemory<byte> call)
+    {
+        if (!Gate.TryEnter())
+            return RedisException.Of(Gate.TooManyRequests()).Reply.Bytes;
+        try
+        {
+            using var memory = new RequestMemory(Gate);
+            memory.Resize(call.Length);
+            // Calls arrive on an event loop.
+            if (call.Length > ResponseBudget.SmallBytes)
+                await Task.Yield();
+            Reply reply = RequestParser.ReadAll(call) switch
+            {
+                [{ Name: KeyOperation.MessageName }, ..] message => await _queues.RunAsync(KeyOperation.Decode(message)),
+                [{ Name: "publish", Count: 3 } publish] => await Task.Run(() => Subscriptions.Deliver(publish[1], publish[2])),
+                _ => Reply.None,
+            };
+            return reply.Bytes;
+        }
+        catch (RedisException error)
+        {
+            return error.Reply.Bytes;
+        }
+        finally
+        {
+            Gate.Leave();
+        }
+    }
+}

@@ -1,0 +1,27 @@
+using System.Runtime.CompilerServices;
+using AkkaKv.AspNetCore;
+using AkkaKv.Redis.Protocol;
+
+namespace AkkaKv.Redis.Clients;
+
+/// <summary>Bytes of a client that the node holds, counted in the same budget as the bodies of HTTP requests.</summary>
+/// <param name="lasting">For bytes that a client may keep without a time limit: their sum, which gets a quarter of the budget.</param>
+internal sealed class RequestMemory(RequestGate gate, StrongBox<long>? lasting = null) : IDisposable
+{
+    public long Bytes { get; private set; }
+
+    /// <exception cref="RedisException">The budget has no space.</exception>
+    public void Resize(long bytes)
+    {
+        long more = bytes - Bytes;
+        if (more < 0)
+            gate.Release(-more);
+        else if (more > 0 && (lasting?.Value + more > gate.Limits.RequestBytesInFlightMax / 4 || !gate.TryReserve(more, bytes)))
+            throw RedisException.Of(gate.TooManyBytes());
+        if (lasting is not null)
+            Interlocked.Add(ref lasting.Value, more);
+        Bytes = bytes;
+    }
+
+    public void Dispose() => Resize(0);
+}

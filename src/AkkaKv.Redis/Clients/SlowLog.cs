@@ -1,0 +1,32 @@
+using System.Collections.Concurrent;
+using AkkaKv.Redis.Protocol;
+
+namespace AkkaKv.Redis.Clients;
+
+/// <summary>The last commands of this node's clients that took long. It keeps their names and first arguments, not their values.</summary>
+internal sealed class SlowLog(TimeProvider clock)
+{
+    public const int EntriesMax = 128;
+
+    private readonly ConcurrentQueue<Reply> _entries = new();
+    private long _count;
+
+    /// <summary>Negative turns the log off.</summary>
+    public long ThresholdMicros { get; set; } = 10_000;
+
+    public IEnumerable<Reply> NewestFirst => _entries.Reverse();
+
+    public void Record(RedisClient client, Request request, long startedAt)
+    {
+        long micros = (long)clock.GetElapsedTime(startedAt).TotalMicroseconds;
+        if (ThresholdMicros < 0 || micros < ThresholdMicros || request.Name == "auth")
+            return;
+        Reply command = Reply.Array([.. Enumerable.Range(0, Math.Min(2, request.Count)).Select(request.Shown)]);
+        _entries.Enqueue(Reply.Array(
+            Interlocked.Increment(ref _count) - 1, clock.GetUtcNow().ToUnixTimeSeconds(), micros, command, client.Address, client.Name));
+        if (_entries.Count > EntriesMax)
+            _entries.TryDequeue(out _);
+    }
+
+    public void Clear() => _entries.Clear();
+}

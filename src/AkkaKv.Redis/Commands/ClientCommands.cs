@@ -1,0 +1,93 @@
+using System.Text;
+using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Protocol;
+
+namespace AkkaKv.Redis.Commands;
+
+/// <summary>CLIENT, for the clients of this node.</summary>
+internal static class ClientCommands
+{
+    private const int NameBytesMax = 256;
+
+    public static NodeCommand[] All => [NodeCommand.Immediate("client", -2, Run)];
+
+    public static string NameOf(byte[] name)
+    {
+        if (name.Length > NameBytesMax)
+            throw new RedisException($"ERR a name must have at most {NameBytesMax} bytes; found {name.Length}");
+        if (name.AsSpan().ContainsAnyExceptInRange((byte)'!', (byte)'~'))
+            throw new RedisException("ERR Client names cannot contain spaces, newlines or special characters.");
+        return Encoding.ASCII.GetString(name);
+    }
+
+    private static Reply Run(RedisClient client, Request request) => (request.Keyword(1), request.Count) switch
+    {
+        ("id", 2) => client.Id,
+        ("getname", 2) => client.Name.Length == 0 ? client.Resp.Null : client.Name,
+        ("info", 2) => LineOf(client),
+        ("list", 2) => string.Concat(client.Node.Clients.Values.OrderBy(static each => each.Id).Select(LineOf)),
+        ("kill", 3) => Kill(client, each => each.Address == request.Shown(2)) > 0 ? Reply.Ok : Reply.Error("ERR No such client"),
+        ("kill", 4 or 6 or 8 or 10) => KillByFilters(client, request),
+        _ => Set(client, request),
+    };
+
+    private static Reply Set(RedisClient client, Request request)
+    {
+        switch (request.Keyword(1), request.Keyword(2), request.Count)
+        {
+            case ("setname", _, 3): client.Name = NameOf(request[2]); break;
+            case ("setinfo", "lib-name", 4): client.LibraryName = NameOf(request[3]); break;
+            case ("setinfo", "lib-ver", 4): client.LibraryVersion = NameOf(request[3]); break;
+            case ("reply", "on", 3): client.RepliesToSkip = 0; break;
+            case ("reply", "off", 3): client.RepliesToSkip = long.MaxValue; break;
+            case ("reply", "skip", 3): client.RepliesToSkip = Math.Max(client.RepliesToSkip, 2); break;
+
+            // The node evicts nothing for its memory, and keeps no times of access.
+            case ("no-evict" or "no-touch", "on" or "off", 3): break;
+            default: throw RedisException.Subcommand(request);
+        }
+
+        return Reply.Ok;
+    }
+
+    private static int KillByFilters(RedisClient client, Request request)
+    {
+        var filters = new List<Func<RedisClient, bool>>();
+        bool skipsOwn = true;
+        foreach (Request filter in request.Parts.Skip(2).Chunk(2).Select(static pair => new Request(pair)))
+        {
+            switch (filter.Name, filter.Keyword(1))
+            {
+                case ("id", _): filters.Add(each => each.Id == filter.Integer(1)); break;
+                case ("addr", var address): filters.Add(each => each.Address == address); break;
+                case ("laddr", var address): filters.Add(each => each.LocalAddress == address); break;
+                case ("type", "normal"): filters.Add(static each => each.Channels.Count == 0); break;
+                case ("type", "pubsub"): filters.Add(static each => each.Channels.Count > 0); break;
+                case ("skipme", "yes" or "no"): skipsOwn = filter.Keyword(1) == "yes"; break;
+                default: throw RedisException.Syntax;
+            }
+        }
+
+        return Kill(client, each => filters.TrueForAll(filter => filter(each)) && !(skipsOwn && each == client));
+    }
+
+    private static int Kill(RedisClient client, Func<RedisClient, bool> isChosen)
+    {
+        RedisClient[] chosen = [.. client.Node.Clients.Values.Where(isChosen)];
+        client.IsQuitting |= chosen.Contains(client);
+        foreach (RedisClient other in chosen.Where(each => each != client))
+            other.Output.Abort();
+        return chosen.Length;
+    }
+
+    private static string LineOf(RedisClient client)
+    {
+        int queued = client.Transaction.IsOpen ? client.Transaction.Requests.Count : -1;
+        return $"id={client.Id} addr={client.Address} laddr={client.LocalAddress} name={client.Name} age={Since(client.ConnectedAt)} "
+            + $"idle={Since(client.UsedAt)} flags={(client.Channels.Count > 0 ? 'P' : 'N')} db={client.Database} "
+            + $"sub={client.Channels.Count} psub=0 multi={queued} omem={client.Output.QueuedBytes} user=default resp={client.Resp.Number} "
+            + $"lib-name={client.LibraryName} lib-ver={client.LibraryVersion}\n";
+
+        long Since(long timestamp) => (long)client.Node.Clock.GetElapsedTime(timestamp).TotalSeconds;
+    }
+}

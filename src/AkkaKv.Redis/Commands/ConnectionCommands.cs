@@ -1,0 +1,73 @@
+using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Protocol;
+
+namespace AkkaKv.Redis.Commands;
+
+internal static class ConnectionCommands
+{
+    /// <summary>Clients choose their commands by this number.</summary>
+    public const string RedisVersion = "7.0.0";
+
+    public static NodeCommand[] All =>
+    [
+        NodeCommand.Immediate("ping", -1, Ping),
+        NodeCommand.Immediate("echo", 2, static (_, request) => Reply.Bulk(request[1])),
+        NodeCommand.Immediate("hello", -1, Hello),
+        NodeCommand.Immediate("auth", -2, static (_, _) => throw NoPasswords),
+        NodeCommand.Immediate("select", 2, Select),
+        NodeCommand.Immediate("quit", -1, Quit),
+        NodeCommand.Immediate("reset", 1, Reset),
+    ];
+
+    // Accepting any password would let an operator believe that the node is protected.
+    private static RedisException NoPasswords => new(
+        "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?");
+
+    private static Reply Ping(RedisClient client, Request request) => request.Count switch
+    {
+        > 2 => throw RedisException.Arity(request.Name),
+        _ when client.IsOnlySubscriber => Reply.Array("pong", Reply.Bulk(request.Parts.ElementAtOrDefault(1))),
+        2 => Reply.Bulk(request[1]),
+        _ => Reply.Status("PONG"),
+    };
+
+    private static Reply Hello(RedisClient client, Request request)
+    {
+        long version = request.Count > 1 ? request.Integer(1) : client.Resp.Number;
+        if (version is not (2 or 3))
+            return Reply.Error("NOPROTO unsupported protocol version");
+        string name = client.Name;
+        for (int at = 2; at < request.Count; at++)
+        {
+            name = request.Keyword(at) switch
+            {
+                "setname" when at + 1 < request.Count => ClientCommands.NameOf(request[++at]),
+                "auth" => throw NoPasswords,
+                _ => throw new RedisException($"ERR Syntax error in HELLO option '{request.Shown(at)}'"),
+            };
+        }
+
+        (client.Resp, client.Name) = (new RespVersion(version == 3), name);
+        return client.Resp.Map(
+            "server", "redis", "version", RedisVersion, "proto", version, "id", client.Id, "mode", "standalone", "role", "master",
+            "modules", Reply.Array());
+    }
+
+    private static Reply Select(RedisClient client, Request request)
+    {
+        client.Database = RedisClient.DatabaseOf(request.Integer(1));
+        return Reply.Ok;
+    }
+
+    private static Reply Quit(RedisClient client, Request request)
+    {
+        client.IsQuitting = true;
+        return Reply.Ok;
+    }
+
+    private static Reply Reset(RedisClient client, Request request)
+    {
+        client.Reset();
+        return Reply.Status("RESET");
+    }
+}

@@ -1,0 +1,100 @@
+using AkkaKv.AspNetCore;
+using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Protocol;
+using AkkaKv.Redis.Values;
+
+namespace AkkaKv.Redis.Commands;
+
+/// <summary>Runs the requests of one client, and sends the replies of a pipeline together.</summary>
+internal sealed class Dispatcher(RedisClient client)
+{
+    private static readonly Reply Queued = Reply.Status("QUEUED");
+
+    private readonly List<Reply> _replies = [];
+    private int _replyBytes;
+
+    public async ValueTask RunAsync(IReadOnlyList<Request> requests)
+    {
+        for (int next = 0; next < requests.Count && !client.IsQuitting;)
+        {
+            long startedAt = client.UsedAt = client.Node.Clock.GetTimestamp();
+            if (IsOnOneKey(requests[next]))
+            {
+                await client.Node.Router.RunAllAsync(
+                    requests.Skip(next).TakeWhile(IsOnOneKey).Select(request => client.OperationOf(request)),
+                    reply => ReplyAsync(requests[next++], reply, startedAt));
+                continue;
+            }
+
+            Request request = requests[next++];
+            Reply alone = await RunAloneAsync(request);
+            using ResponseLease lease = client.Node.Gate.Responses.Open();
+            await ReplyAsync(request, client.Node.Router.Hold(alone, lease, request.Name is "exec" or "unsubscribe"), startedAt);
+        }
+
+        await FlushAsync();
+    }
+
+    private bool IsOnOneKey(Request request) => !client.Transaction.IsOpen && !client.IsOnlySubscriber
+        && CommandTable.ByName.GetValueOrDefault(request.Name) is KeyCommand command && command.Fits(request) && command.HasOneKey(request);
+
+    private async ValueTask<Reply> RunAloneAsync(Request request)
+    {
+        // A web page can make a browser post commands to this port.
+        client.IsQuitting |= request.Name is "post" or "host:";
+        bool isQueued = client.Transaction.IsOpen && request.Name is not ("exec" or "discard" or "multi" or "watch" or "quit" or "reset");
+        try
+        {
+            Command command = CommandTable.Find(request);
+            if (isQueued)
+                return Queue(command, request);
+            if (client.IsOnlySubscriber && request.Name is not ("subscribe" or "unsubscribe" or "ping" or "quit" or "reset"))
+                return Reply.Error($"ERR Can't execute '{request.Name}': only (UN)SUBSCRIBE / PING / QUIT / RESET are allowed now");
+            // The others may take long or wait for a lock, and this may be an event loop or the thread that polls all sockets.
+            if (request.Name is not ("ping" or "select" or "multi" or "exec"))
+                await Task.Yield();
+            // Its confirmations go directly to the output.
+            if (request.Name == "subscribe")
+                await FlushAsync();
+            return command is NodeCommand own
+                ? await own.RunAsync(client, request)
+                : await MultiKeyCommands.RunForEachKeyAsync(client, (KeyCommand)command, request);
+        }
+        catch (RedisException error)
+        {
+            client.Transaction.HasFailed |= isQueued;
+            return error.Reply;
+        }
+    }
+
+    private Reply Queue(Command command, Request request)
+    {
+        if (command is not KeyCommand onKey)
+            throw new RedisException($"ERR '{request.Name}' is not allowed inside a transaction of AkkaKv. Send it before or after.");
+        client.Transaction.Use(onKey.HasOneKey(request) ? client.KeyOf(request[command.Keys.First]) : throw Transaction.SeveralKeys);
+        client.Transaction.Add(request);
+        return Queued;
+    }
+
+    private ValueTask ReplyAsync(Request request, Reply reply, long startedAt)
+    {
+        client.Node.SlowLog.Record(client, request, startedAt);
+        if (client.RepliesToSkip > 0)
+        {
+            client.RepliesToSkip--;
+            return default;
+        }
+
+        _replies.Add(reply);
+        _replyBytes += reply.Bytes.Length;
+        return _replyBytes < ClientOutput.PieceBytes ? default : new ValueTask(FlushAsync());
+    }
+
+    private Task FlushAsync()
+    {
+        Reply all = Reply.Join(_replies);
+        _replies.Clear();
+        _replyBytes = 0;
+        return all.Bytes.IsEmpty ? Task.CompletedTask : client.Output.WriteAsync(all);
+    }
+}

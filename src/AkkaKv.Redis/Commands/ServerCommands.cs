@@ -1,0 +1,92 @@
+using System.Text;
+using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Protocol;
+
+namespace AkkaKv.Redis.Commands;
+
+/// <summary>Commands about this node. It appears as a single primary, because it takes the commands for every key.</summary>
+internal static class ServerCommands
+{
+    private const string SlowThreshold = "slowlog-log-slower-than";
+
+    public static NodeCommand[] All =>
+    [
+        NodeCommand.Immediate("info", -1, Info),
+        NodeCommand.Immediate("config", -2, Config),
+        NodeCommand.Immediate("time", 1, Time),
+        NodeCommand.Immediate("slowlog", -2, ShowSlowLog),
+        NodeCommand.Immediate("cluster", -2, static (_, _) => Reply.Error("ERR This instance has cluster support disabled")),
+    ];
+
+    private static Reply Info(RedisClient client, Request request)
+    {
+        RedisNode node = client.Node;
+        (string Name, string[] Lines)[] sections =
+        [
+            ("Server", [
+                $"redis_version:{ConnectionCommands.RedisVersion}", "redis_mode:standalone", "server_name:akkakv",
+                $"akkakv_node:{node.Relay.Self}", $"process_id:{Environment.ProcessId}",
+                $"uptime_in_seconds:{(long)node.Clock.GetElapsedTime(node.StartedAt).TotalSeconds}"]),
+            ("Clients", [$"connected_clients:{node.Clients.Count}"]),
+            ("Memory", [$"used_memory:{GC.GetTotalMemory(forceFullCollection: false)}", "maxmemory_policy:noeviction"]),
+            ("Persistence", ["loading:0"]),
+            ("Stats", [$"akkakv_siblings_replaced:{node.Store.SiblingsReplaced}"]),
+            ("Replication", ["role:master", "connected_slaves:0"]),
+            ("Cluster", ["cluster_enabled:0", $"akkakv_reachable_nodes:{node.Relay.ReachablePeers.Count + 1}"]),
+        ];
+        HashSet<string> wanted = Enumerable.Range(1, request.Count - 1).Select(request.Keyword).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        bool wantsAll = wanted.Count == 0 || wanted.Overlaps(["all", "default", "everything"]);
+        return string.Join("\r\n", sections.Where(section => wantsAll || wanted.Contains(section.Name))
+            .Select(static section => $"# {section.Name}\r\n{string.Join("\r\n", section.Lines)}\r\n"));
+    }
+
+    private static Reply Config(RedisClient client, Request request)
+    {
+        switch (request.Keyword(1), request.Count)
+        {
+            case ("get", > 2 and < 1024):
+                byte[][] patterns = [.. Enumerable.Range(2, request.Count - 2).Select(at => Encoding.Latin1.GetBytes(request.Keyword(at)))];
+                return client.Resp.Map([.. SettingsOf(client.Node)
+                    .Where(setting => patterns.Any(pattern => Glob.Matches(pattern, Encoding.ASCII.GetBytes(setting.Name))))
+                    .SelectMany(static setting => new Reply[] { setting.Name, $"{setting.Value}" })]);
+            case ("set", 4) when request.Keyword(2) == SlowThreshold:
+                client.Node.SlowLog.ThresholdMicros = request.Integer(3);
+                return Reply.Ok;
+            case ("set", _):
+                return Reply.Error($"ERR Unknown option or number of arguments for CONFIG SET - '{request.Shown(2)}'");
+            default:
+                throw RedisException.Subcommand(request);
+        }
+    }
+
+    private static (string Name, object Value)[] SettingsOf(RedisNode node) =>
+    [
+        ("databases", RedisClient.Buckets.Count), ("timeout", 0), ("save", ""), ("appendonly", "yes"), ("maxmemory", 0),
+        ("maxmemory-policy", "noeviction"), ("proto-max-bulk-len", node.Api.Limits.ValueBytesMax),
+        (SlowThreshold, node.SlowLog.ThresholdMicros), ("slowlog-max-len", SlowLog.EntriesMax),
+    ];
+
+    private static Reply Time(RedisClient client, Request request)
+    {
+        DateTimeOffset now = client.Node.Clock.GetUtcNow();
+        return Reply.Array($"{now.ToUnixTimeSeconds()}", $"{(now.Millisecond * 1000) + now.Microsecond}");
+    }
+
+    private static Reply ShowSlowLog(RedisClient client, Request request)
+    {
+        SlowLog log = client.Node.SlowLog;
+        switch (request.Keyword(1), request.Count)
+        {
+            case ("get", 2 or 3):
+                int count = request.Count == 2 ? 10 : int.CreateSaturating(request.Integer(2));
+                return Reply.Array([.. log.NewestFirst.Take(count < 0 ? SlowLog.EntriesMax : count)]);
+            case ("len", 2):
+                return log.NewestFirst.Count();
+            case ("reset", 2):
+                log.Clear();
+                return Reply.Ok;
+            default:
+                throw RedisException.Subcommand(request);
+        }
+    }
+}

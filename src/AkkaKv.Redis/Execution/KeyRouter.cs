@@ -1,0 +1,137 @@
+using AkkaKv.Api;
+using AkkaKv.AspNetCore;
+using AkkaKv.Redis.Protocol;
+
+namespace AkkaKv.Redis.Execution;
+
+/// <summary>Runs reads on this node, and changes on the first reachable owner of their key. See ADR 49.</summary>
+internal sealed class KeyRouter(KeyStore store, KeyQueues queues, INodeRelay relay, RequestGate gate)
+{
+    private const int WindowMax = 64;
+    private const int UncountedReplyBytesMax = 1 << 10;
+
+    // The wait in the owner's queue, the read and the write.
+    private const int TimeoutsPerOperation = 3;
+
+    /// <exception cref="RedisException">The reply is an error.</exception>
+    public async ValueTask<Reply> RunAsync(KeyOperation operation)
+    {
+        using ResponseLease lease = gate.Responses.Open();
+        return (await RunAsync(operation, lease)).UnlessError();
+    }
+
+    /// <summary>Runs operations, concurrently where they do not depend on each other, and passes on their replies in order.</summary>
+    public async ValueTask RunAllAsync(IEnumerable<KeyOperation> operations, Func<Reply, ValueTask> take)
+    {
+        var window = new List<Running>();
+        try
+        {
+            foreach (KeyOperation next in operations)
+            {
+                // Pipelines leave half of the node's places to single commands and to those that other nodes relay.
+                bool isCrowded = gate.Requests > gate.Limits.RequestsInFlightMax / 2;
+                if (window.Count == WindowMax || isCrowded || window.Exists(running => DependsOn(next, running.Operation)))
+                    await FinishAsync(window, take);
+                ResponseLease lease = gate.Responses.Open();
+                window.Add(new Running(next, lease, RunAsync(next, lease)));
+            }
+
+            await FinishAsync(window, take);
+        }
+        finally
+        {
+            foreach (Running running in window)
+            {
+                await ((Task)running.Reply).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                running.Lease.Dispose();
+            }
+        }
+    }
+
+    /// <summary>Runs operations and returns their replies.</summary>
+    /// <exception cref="RedisException">One has failed. The others may have run.</exception>
+    public async ValueTask<IReadOnlyList<Reply>> CollectAsync(IEnumerable<KeyOperation> operations)
+    {
+        using var replies = new ReplyList(gate);
+        await RunAllAsync(operations, reply =>
+        {
+            replies.Add(reply.UnlessError());
+            return default;
+        });
+        return replies.Items;
+    }
+
+    /// <summary>Counts a reply in the budget of responses, or replaces it by an error.</summary>
+    public Reply Hold(Reply reply, ResponseLease lease, bool hadEffect)
+    {
+        if (reply.Bytes.Length <= UncountedReplyBytesMax || lease.TryHold(reply.Bytes.Length))
+            return reply;
+        return hadEffect
+            ? Reply.Error("INDETERMINATE The command has run, but the node has no memory for its reply (Limits:ResponseBytesInFlightMax).")
+            : RedisException.Of(gate.Responses.Busy()).Reply;
+    }
+
+    private static bool DependsOn(KeyOperation later, KeyOperation earlier) => later.Key == earlier.Key && (later.Writes || earlier.Writes);
+
+    private async ValueTask FinishAsync(List<Running> window, Func<Reply, ValueTask> take)
+    {
+        foreach ((KeyOperation operation, ResponseLease lease, Task<Reply> running) in window)
+        {
+            Reply reply = await running;
+            // The window itself may have reached the limit.
+            if (reply.IsBusy && window.Count > 1)
+            {
+                await Task.WhenAll(window.Select(static other => other.Reply));
+                reply = await RunAsync(operation, lease);
+            }
+
+            await take(reply);
+            lease.Dispose();
+        }
+
+        window.Clear();
+    }
+
+    private async Task<Reply> RunAsync(KeyOperation operation, ResponseLease lease)
+    {
+        if (!gate.TryEnter())
+            return RedisException.Of(gate.TooManyRequests()).Reply;
+        try
+        {
+            Reply reply = operation.Writes ? await RunAtOwnerAsync(operation) : await ReadAsync(operation, lease);
+            return Hold(reply, lease, operation.Writes);
+        }
+        catch (RedisException error)
+        {
+            return error.Reply;
+        }
+        finally
+        {
+            gate.Leave();
+        }
+    }
+
+    private async ValueTask<Reply> ReadAsync(KeyOperation operation, ResponseLease lease)
+    {
+        KeyReading reading = await store.ReadAsync(operation.Key, operation.Options, lease);
+        if (operation.MayTakeLong)
+            await Task.Yield();
+        return operation.Apply(reading);
+    }
+
+    private async ValueTask<Reply> RunAtOwnerAsync(KeyOperation operation)
+    {
+        foreach (string owner in RedisException.Unless(relay.ReachableOwnersOf(operation.Key)))
+        {
+            if (owner == relay.Self)
+                return await queues.RunAsync(operation);
+            TimeSpan timeout = TimeoutsPerOperation * gate.Limits.RequestTimeout;
+            if (RedisException.Unless(await relay.CallAsync(owner, operation.Encode(), timeout)) is { Length: > 0 } reply)
+                return new Reply(reply);
+        }
+
+        return Reply.Error("TRYAGAIN No reachable owner of the key serves Redis clients. Start an owner, with Node:RedisListen.");
+    }
+
+    private readonly record struct Running(KeyOperation Operation, ResponseLease Lease, Task<Reply> Reply);
+}

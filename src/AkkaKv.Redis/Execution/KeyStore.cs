@@ -1,0 +1,65 @@
+using AkkaKv.Api;
+using AkkaKv.AspNetCore;
+using AkkaKv.Redis.Protocol;
+using AkkaKv.Redis.Values;
+
+namespace AkkaKv.Redis.Execution;
+
+/// <summary>A key as it was read.</summary>
+internal sealed record KeyReading(KeyState State, EntrySnapshot Entry)
+{
+    /// <summary>A text that changes with each write, and when the value expires.</summary>
+    public string Version => $"{Entry.Siblings.Count}:{Entry.Context}";
+}
+
+/// <summary>Reads and writes the single values of Redis in a store with siblings. Each failure is a <see cref="RedisException"/>.</summary>
+internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, TimeProvider clock)
+{
+    // A read ends on an event loop of the node. Commands on larger values would delay its other work.
+    private const int InlineBytesMax = 4 << 10;
+
+    private readonly LargeReads _largeReads = new(store, budget);
+    private long _siblingsReplaced;
+
+    /// <summary>Concurrent values that commands have replaced without using them.</summary>
+    public long SiblingsReplaced => Interlocked.Read(ref _siblingsReplaced);
+
+    private long Now => clock.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <param name="lease">Holds the memory of a large value.</param>
+    public async ValueTask<KeyReading> ReadAsync(EntryKey key, RequestOptions options, ResponseLease lease)
+    {
+        KvResult<EntrySnapshot> result = await store.GetAsync(key, options with { ObjectBytesMax = ResponseBudget.SmallBytes });
+        if (result.Error is { Code: KvErrorCode.ObjectTooLarge } large)
+            result = await _largeReads.ReadAsync(key, options, large.ObjectBytes, lease, CancellationToken.None);
+        EntrySnapshot entry = RedisException.Unless(result);
+
+        // Siblings are ordered by their tags, so every node chooses the same one when their times are equal.
+        StoredValue? value = entry.Siblings.MaxBy(static sibling => sibling.WrittenAt) is { } newest
+            ? new StoredValue(newest.Value, newest.ContentType, newest.ExpiresAt?.ToUnixTimeMilliseconds())
+            : null;
+        if (value?.Bytes.Length > InlineBytesMax)
+            await Task.Yield();
+        return new KeyReading(new KeyState(value, Now, store.Limits.ValueBytesMax), entry);
+    }
+
+    /// <summary>Replaces the values that were read.</summary>
+    public async ValueTask WriteAsync(EntryKey key, RequestOptions options, KeyReading reading)
+    {
+        CausalContext? context = reading.Entry.Context;
+        if (reading.Entry is { Siblings.Count: > 1 } conflict)
+            Interlocked.Add(ref _siblingsReplaced, conflict.Siblings.Count - 1);
+        if (reading.State.Value is { } value)
+        {
+            DateTimeOffset? expiry = value.ExpiresAt is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : null;
+            var put = new PutRequest(value.Bytes, value.ContentType, context, expiry);
+            if ((await store.PutAsync(key, put, options)).Error is not { } error)
+                return;
+            bool hasExpiredMeanwhile = error.Code == KvErrorCode.InvalidMetadata && value.ExpiresAt <= Now;
+            if (!hasExpiredMeanwhile)
+                throw RedisException.Of(error);
+        }
+
+        RedisException.Unless(await store.DeleteAsync(key, context, options));
+    }
+}

@@ -1,0 +1,16 @@
+namespace AkkaKv.Redis.Protocol;
+
+/// <summary>Compares keys, fields and channels by their content.</summary>
+internal sealed class BytesComparer : IEqualityComparer<byte[]>
+{
+    public static BytesComparer Instance { get; } = new();
+
+    public bool Equals(byte[]? x, byte[]? y) => x.AsSpan().SequenceEqual(y);
+
+    public int GetHashCode(byte[] obj)
+    {
+        var hash = new HashCode();
+        hash.AddBytes(obj);
+        return hash.ToHashCode();
+    }
+}

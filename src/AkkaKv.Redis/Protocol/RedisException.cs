@@ -1,0 +1,39 @@
+using AkkaKv.Api;
+
+namespace AkkaKv.Redis.Protocol;
+
+/// <summary>An error reply. Its first word is its kind. Where Redis has the same error, the text is that of Redis.</summary>
+internal sealed class RedisException(string message) : Exception(message)
+{
+    public static RedisException Syntax => new("ERR syntax error");
+
+    public static RedisException NotInteger => new("ERR value is not an integer or out of range");
+
+    public static RedisException WrongType => new("WRONGTYPE Operation against a key holding the wrong kind of value");
+
+    public Reply Reply => Reply.Error(Message);
+
+    public static RedisException Arity(string command) => new($"ERR wrong number of arguments for '{command}' command");
+
+    public static RedisException Subcommand(Request request) =>
+        new($"ERR unknown subcommand '{request.Shown(1)}' of '{request.Name}', or wrong number of arguments. See docs/REDIS.md of AkkaKv.");
+
+    public static RedisException Protocol(string fault) => new($"ERR Protocol error: {fault}");
+
+    public static RedisException Of(KvError error) => new($"{KindOf(error)} {error.Detail}");
+
+    /// <summary>The value of a call to the node.</summary>
+    /// <exception cref="RedisException">The call has failed.</exception>
+    public static T Unless<T>(KvResult<T> result)
+        where T : class => result.ValueOrDefault ?? throw Of(result.Error!);
+
+    private static string KindOf(KvError error) => error switch
+    {
+        { Outcome: KvOutcome.Indeterminate } => "INDETERMINATE",
+        { Code: KvErrorCode.Busy } => "BUSY",
+        { Code: KvErrorCode.NotReady } => "LOADING",
+        { Code: KvErrorCode.InsufficientStorage } => "OOM",
+        { Retryable: true } => "TRYAGAIN",
+        _ => "ERR",
+    };
+}

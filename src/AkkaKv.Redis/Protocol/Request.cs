@@ -1,0 +1,55 @@
+using System.Globalization;
+using System.Text;
+using AkkaKv.Api.Spelling;
+
+namespace AkkaKv.Redis.Protocol;
+
+/// <summary>A command's name and its arguments.</summary>
+internal sealed class Request(params byte[][] parts)
+{
+    /// <summary>The memory of an argument beside its bytes.</summary>
+    public const int PartOverheadBytes = 32;
+
+    private const int ShownBytesMax = 128;
+
+    /// <summary>The name in lower case.</summary>
+    public string Name => field ??= Keyword(0);
+
+    public byte[][] Parts => parts;
+
+    /// <summary>The number of parts, the name included.</summary>
+    public int Count => parts.Length;
+
+    public long Bytes => parts.Sum(static part => (long)part.Length + PartOverheadBytes);
+
+    public byte[] this[int index] => parts[index];
+
+    public static Request Of(string name, params byte[][] arguments) => new([Encoding.ASCII.GetBytes(name), .. arguments]);
+
+    public static byte[] Digits(long number) => Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture));
+
+    /// <summary>As strict as Redis: no plus sign, no spaces, no leading zeros.</summary>
+    public static bool TryParseInteger(ReadOnlySpan<byte> text, out long number)
+    {
+        number = 0;
+        ReadOnlySpan<byte> digits = text.StartsWith("-"u8) ? text[1..] : text;
+        bool isPlain = !digits.ContainsAnyExceptInRange((byte)'0', (byte)'9') && (text.Length == 1 || !digits.StartsWith("0"u8));
+        return isPlain && long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out number);
+    }
+
+    /// <summary>A part in lower case; empty past the end.</summary>
+    public string Keyword(int index) => index < Count ? Encoding.Latin1.GetString(Start(index)).ToLowerInvariant() : "";
+
+    /// <summary>The start of a part, for an error.</summary>
+    public string Shown(int index) => index < Count ? VisibleText.Of(Start(index)) : "";
+
+    /// <exception cref="RedisException">The part is missing or no integer.</exception>
+    public long Integer(int index)
+    {
+        if (index >= Count)
+            throw RedisException.Syntax;
+        return TryParseInteger(parts[index], out long number) ? number : throw RedisException.NotInteger;
+    }
+
+    private ReadOnlySpan<byte> Start(int index) => parts[index].AsSpan(0, Math.Min(parts[index].Length, ShownBytesMax));
+}

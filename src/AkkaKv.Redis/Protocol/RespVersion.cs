@@ -1,0 +1,22 @@
+namespace AkkaKv.Redis.Protocol;
+
+/// <summary>The replies that differ between RESP2, the default, and RESP3.</summary>
+internal readonly record struct RespVersion(bool IsThree)
+{
+    private static readonly Reply NullOfThree = new("_\r\n"u8.ToArray());
+    private static readonly Reply NullBulk = Reply.Header('$', -1);
+
+    public int Number => IsThree ? 3 : 2;
+
+    public Reply Null => IsThree ? NullOfThree : NullBulk;
+
+    public Reply NullArray => IsThree ? NullOfThree : Reply.Header('*', -1);
+
+    public Reply BulkOrNull(byte[]? value) => value is null ? Null : Reply.Bulk(value);
+
+    /// <param name="items">Keys and values in turn.</param>
+    public Reply Map(params IReadOnlyList<Reply> items) =>
+        IsThree ? Reply.Join([Reply.Header('%', items.Count / 2), .. items]) : Reply.Array(items);
+
+    public Reply Push(params IReadOnlyList<Reply> items) => Reply.Join([Reply.Header(IsThree ? '>' : '*', items.Count), .. items]);
+}

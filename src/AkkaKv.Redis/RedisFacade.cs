@@ -1,0 +1,63 @@
+using AkkaKv.Api;
+using AkkaKv.AspNetCore;
+using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Protocol;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace AkkaKv.Redis;
+
+/// <summary>Serves Redis clients on a port of the node's web server, within the same limits as HTTP. See docs/REDIS.md.</summary>
+public sealed class RedisFacade
+{
+    private volatile RedisNode? _node;
+    private CancellationToken _stopping;
+    private long _lastId;
+
+    /// <summary>Begins to serve clients, and the commands that other nodes relay.</summary>
+    /// <param name="services">The services of the application that <see cref="HttpFacade.Build"/> made.</param>
+    public void Open(IAkkaKvNode node, INodeRelay relay, IServiceProvider services, TimeProvider clock)
+    {
+        _stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        _node = new RedisNode(node, relay, services.GetRequiredService<RequestGate>(), clock);
+        relay.Handler = _node.ServeAsync;
+    }
+
+    /// <summary>Serves one connection until it ends.</summary>
+    public async Task ServeAsync(ConnectionContext connection)
+    {
+        OpenConnection place = connection.Features.GetRequiredFeature<OpenConnection>();
+        if (_node is not { } node || place.IsReserved)
+        {
+            string refusal = place.IsReserved ? "ERR max number of clients reached" : "LOADING Redis is loading the dataset in memory";
+            await connection.Transport.Output.WriteAsync(Reply.Error(refusal).Bytes, CancellationToken.None);
+            return;
+        }
+
+        using var client = new RedisClient(Interlocked.Increment(ref _lastId), node, connection);
+        node.Clients[client.Id] = client;
+        Task sending = client.Output.RunAsync();
+        try
+        {
+            await new RedisConnection(client, connection.Transport.Input, place).RunAsync(_stopping);
+        }
+        catch (RedisException fatal)
+        {
+            await client.Output.WriteAsync(fatal.Reply);
+        }
+        catch (Exception closed) when (closed is IOException or OperationCanceledException)
+        {
+            // The client has left, or was disconnected.
+        }
+        finally
+        {
+            node.Clients.TryRemove(client.Id, out _);
+            client.Output.Complete();
+            // Ending the subscriptions may wait for a publisher, so leave the thread that polls all sockets.
+            await sending.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+using System.Buffers;
+using System.Text;
+using AkkaKv.Redis.Protocol;
+
+namespace AkkaKv.Redis.Tests.Protocol;
+
+public sealed class RequestParserTests
+{
+    private const int BytesMax = 256;
+
+    private static readonly string[] Corpus =
+    [
+        "*2\r\n$3\r\nGET\r\n$1\r\na\r\n", "*1\r\n$0\r\n\r\n", "*0\r\n", "*-1\r\n", "PING\r\n", "\n", "set \"a\\x41\\n\" 'b\\'c'\r\n",
+        "*3\r\n", "$2\r\n\r\n\r\n", "$-1\r\n", "$2147483648\r\n", "*99999999999999999999\r\n", $"$100\r\n{new string('x', 100)}\r\n",
+    ];
+
+    [Theory]
+    [InlineData("*2\r\n$3\r\nGET\r\n$2\r\n\r\n\r\n*0\r\nPING\n", "GET|\r\n;PING;")]
+    [InlineData("set \"a\\x41\\n\" 'b\\'c' ''\r\n", "set|aA\n|b'c|;")]
+    [InlineData("get \"a\"b\r\n", "ERR Protocol error: unbalanced quotes in request")]
+    [InlineData("*1\r\n:1\r\n", "ERR Protocol error: expected '$', got ':'")]
+    [InlineData("*1\r\n$1\r\nab\r\n", "ERR Protocol error: a bulk string is longer than its length says")]
+    [InlineData("*1\r\n$300\r\n", "ERR Protocol error: invalid bulk length: a command may have 256 bytes")]
+    public void Input_is_understood_or_refused(string input, string expected) =>
+        Parse(Encoding.Latin1.GetBytes(input), pieceBytes: 1).ShouldBe(expected);
+
+    [Fact]
+    public void Mutated_input_stays_within_the_limit_and_means_the_same_in_any_pieces()
+    {
+        for (int seed = 0; seed < 30_000; seed++)
+        {
+            var random = new Random(seed);
+            byte[] input = Encoding.Latin1.GetBytes(string.Concat(random.GetItems(Corpus, random.Next(1, 7))));
+            for (int changes = random.Next(3); changes > 0; changes--)
+                input[random.Next(input.Length)] = random.GetItems("*$\r\n-09\"'\\x \0"u8, 1)[0];
+            Parse(input, random.Next(1, 9)).ShouldBe(Parse(input, input.Length), $"seed {seed}");
+        }
+    }
+
+    private static string Parse(byte[] input, int pieceBytes)
+    {
+        var parser = new RequestParser(BytesMax);
+        var text = new StringBuilder();
+        ReadOnlySequence<byte> rest = ReadOnlySequence<byte>.Empty;
+        try
+        {
+            foreach (byte[] piece in input.Chunk(pieceBytes))
+            {
+                rest = new ReadOnlySequence<byte>([.. rest.ToArray(), .. piece]);
+                while (parser.Next(ref rest) is { } request)
+                    text.AppendJoin('|', request.Parts.Select(Encoding.Latin1.GetString)).Append(';');
+                parser.HeldBytes.ShouldBeLessThanOrEqualTo(BytesMax);
+            }
+        }
+        catch (RedisException refused)
+        {
+            text.Append(refused.Message);
+        }
+
+        return text.ToString();
+    }
+}

@@ -1,0 +1,71 @@
+using System.Text;
+using AkkaKv.Api;
+using AkkaKv.Redis.Execution;
+using AkkaKv.Redis.Protocol;
+using AkkaKv.Redis.Values;
+
+namespace AkkaKv.Redis.Tests.Values;
+
+public sealed class KeyCommandTests
+{
+    private static readonly byte[][] Arguments =
+    [
+        .. ("|0|1|-1|7|9223372036854775807|-9223372036854775808|2147483647|-2147483648|4294967295|1e308|1e-400|0e999999999999|Infinity|NaN"
+            + "|ex|pxat|nx|get|bit|gt|usage|encoding|*1\r\n$1\r\na\r\n|*2\r\n$1\r\na\r\n$1\r\n1\r\n|*9\r\n|*0\r\n")
+            .Split('|').Select(Encoding.ASCII.GetBytes),
+    ];
+
+    [Fact]
+    public void Extreme_arguments_and_foreign_values_give_replies_and_a_failed_command_changes_nothing()
+    {
+        KeyCommand[] commands = [.. KeyCommand.ByName.Values.OrderBy(command => command.Name, StringComparer.Ordinal)];
+        for (int seed = 0; seed < 150_000; seed++)
+        {
+            var random = new Random(seed);
+            KeyCommand command = commands[seed % commands.Length];
+            int count = command.Arity > 0 ? command.Arity : random.Next(4) - command.Arity;
+            var request = Request.Of(command.Name, random.GetItems(Arguments, count - 1));
+            string? type = random.GetItems([null, null, StoredValue.Hash, StoredValue.List], 1)[0];
+            var key = new KeyState(random.Next(5) == 0 ? null : new(random.GetItems(Arguments, 1)[0], type), now: 1000, valueBytesMax: 64);
+
+            Reply reply = Should.NotThrow(() => command.Apply(key, request), $"seed {seed}");
+
+            (key.IsChanged && (reply.IsError || !command.Writes)).ShouldBeFalse($"seed {seed}");
+            Should.NotThrow(() => DateTimeOffset.FromUnixTimeMilliseconds(key.Value?.ExpiresAt ?? 0), $"seed {seed}");
+        }
+    }
+
+    [Theory]
+    [InlineData("setex k 10 v;ttl k;pexpire k 1499;ttl k;pttl k", "*5 +OK :10 :1 :1 :1499 ")]
+    [InlineData("set k 1 px 50;incr k;pexpiretime k;set k 1;ttl k", "*5 +OK :2 :1050 +OK :-1 ")]
+    [InlineData("set k 0.1;incrbyfloat k 0.2", "*2 +OK $3 0.3 ")]
+    public void Lifetimes_and_decimals_follow_Redis(string commands, string expected) =>
+        Run(commands, out _).Replace("\r\n", " ", StringComparison.Ordinal).ShouldBe(expected);
+
+    [Theory]
+    [InlineData(";get k", "-ERR the reply would exceed")]
+    [InlineData(";append k x", "-ERR the transaction has too many commands")]
+    public void A_transaction_that_is_too_large_changes_nothing(string repeated, string error)
+    {
+        Run("setrange k 1000000 x" + string.Concat(Enumerable.Repeat(repeated, 20)), out KeyState key).ShouldStartWith(error);
+        (key.IsChanged, key.Value).ShouldBe((false, null));
+    }
+
+    [Fact]
+    public void A_stored_hash_keeps_its_format()
+    {
+        Run("hset k name Ada", out KeyState key);
+        key.Value!.ContentType.ShouldBe("application/vnd.akkakv.redis-hash.v1");
+        key.Value.Bytes.ToArray().ShouldBe("*2\r\n$4\r\nname\r\n$3\r\nAda\r\n"u8.ToArray());
+    }
+
+    // As a transaction that another node has relayed.
+    private static string Run(string commands, out KeyState key)
+    {
+        Request[] requests = [.. commands.Split(';').Select(line => new Request(InlineRequest.Split(Encoding.ASCII.GetBytes(line))))];
+        var sent = new KeyOperation(EntryKey.FromText("db0", "k"), RequestOptions.Default, default, requests) { IsTransaction = true };
+        key = new KeyState(null, now: 1000, valueBytesMax: 1 << 20);
+        Reply reply = KeyOperation.Decode(RequestParser.ReadAll(sent.Encode())).Apply(new KeyReading(key, new([], null, null)));
+        return Encoding.ASCII.GetString(reply.Bytes.Span);
+    }
+}
