@@ -1,0 +1,53 @@
+using System.Globalization;
+using System.Net.Sockets;
+using System.Text;
+using AkkaKv.Cluster.Tests.Processes;
+
+namespace AkkaKv.Cluster.Tests.Redis;
+
+/// <summary>Sends inline commands, and returns each reply as its lines with spaces between them.</summary>
+internal sealed class RawClient : IDisposable
+{
+    private readonly TcpClient _socket;
+    private readonly BufferedStream _input;
+
+    public RawClient(int port)
+    {
+        int timeout = (int)Wait.Long.TotalMilliseconds;
+        _socket = new TcpClient("127.0.0.1", port) { NoDelay = true, ReceiveTimeout = timeout, SendTimeout = timeout };
+        _input = new BufferedStream(_socket.GetStream());
+    }
+
+    public string Ask(string command) => Pipeline(command)[0];
+
+    /// <summary>Sends all commands before it reads.</summary>
+    public string[] Pipeline(params string[] commands)
+    {
+        Send(commands);
+        return [.. commands.Select(_ => Read())];
+    }
+
+    public void Send(params IEnumerable<string> commands) =>
+        _socket.GetStream().Write(Encoding.Latin1.GetBytes(string.Join("\r\n", commands) + "\r\n"));
+
+    public string Read()
+    {
+        var bytes = new List<byte>();
+        while (_input.ReadByte() is not '\n' and var next)
+            bytes.Add(next >= 0 ? (byte)next : throw new EndOfStreamException());
+        string line = Encoding.Latin1.GetString([.. bytes])[..^1];
+        if (line[0] is not ('$' or '*' or '%' or '>') || int.Parse(line[1..], CultureInfo.InvariantCulture) is not (>= 0 and var count))
+            return line;
+        if (line[0] != '$')
+            return string.Join(' ', Enumerable.Range(0, line[0] == '%' ? 2 * count : count).Select(_ => Read()).Prepend(line));
+        var value = new byte[count + 2];
+        _input.ReadExactly(value);
+        return "$" + Encoding.Latin1.GetString(value, 0, count);
+    }
+
+    public void Dispose()
+    {
+        _input.Dispose();
+        _socket.Dispose();
+    }
+}

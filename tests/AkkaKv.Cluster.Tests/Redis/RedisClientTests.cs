@@ -1,0 +1,93 @@
+using AkkaKv.Cluster.Tests.Processes;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Session;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.DependencyInjection;
+using StackExchange.Redis;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Cluster.Tests.Redis;
+
+/// <summary>Unchanged clients of Redis, while a node is killed and returns.</summary>
+public sealed class RedisClientTests(ITestOutputHelper output)
+{
+    [Fact]
+    public Task StackExchange_Redis_and_the_ASP_NET_packages_work() => ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
+    {
+        await using ConnectionMultiplexer first = await ConnectAsync(cluster.Nodes[0], "resp2");
+        await using ConnectionMultiplexer second = await ConnectAsync(cluster.Nodes[1], "resp3");
+        await using ServiceProvider writer = ServicesOf(first), reader = ServicesOf(second);
+        await cluster.AcrossKillAsync(async phase =>
+        {
+            await UseLocksAndChannelsAsync(first, second, phase);
+
+            var sliding = new DistributedCacheEntryOptions { SlidingExpiration = TimeSpan.FromHours(1) };
+            await writer.GetRequiredService<IDistributedCache>().SetStringAsync("cache", phase, sliding);
+            (await reader.GetRequiredService<IDistributedCache>().GetStringAsync("cache")).ShouldBe(phase);
+
+            await writer.GetRequiredService<HybridCache>().SetAsync($"hybrid-{phase}", phase);
+            (await reader.GetRequiredService<HybridCache>().GetOrCreateAsync<string>($"hybrid-{phase}", _ => new("miss"))).ShouldBe(phase);
+
+            ISession session = await SessionOfAsync(writer);
+            session.SetString("phase", phase);
+            await session.CommitAsync();
+            (await SessionOfAsync(reader)).GetString("phase").ShouldBe(phase);
+
+            reader.GetDataProtector("test").Unprotect(writer.GetDataProtector("test").Protect(phase)).ShouldBe(phase);
+            (await second.GetDatabase().ListLengthAsync("key-ring")).ShouldBe(1);
+        });
+    });
+
+    [ToolFact("redis-benchmark --version && /usr/bin/python3 -c 'import redis' && node -e 'require(`ioredis`), require(`redis`)'")]
+    public Task The_tools_of_Redis_and_the_clients_of_Python_and_Node_work() =>
+        ProcessCluster.RunAsync(output, RedisCluster.Shape, cluster => cluster.AcrossKillAsync(async phase =>
+        {
+            string port = $"{cluster.Nodes[phase == "killed" ? 0 : 2].RedisPort()}";
+            string scripts = Path.Combine(AppContext.BaseDirectory, "Redis", "Scripts");
+            await RunAsync("redis-benchmark", "-p", port, "-q", "-n", "400", "-c", "8", "-P", "2", "-t", "ping,set,get,incr,rpush,mset");
+            (await RunAsync("redis-cli", "-p", port, "getdel", "counter:__rand_int__")).Trim().ShouldBe("400");
+            await RunAsync("/usr/bin/python3", Path.Combine(scripts, "client.py"), port);
+            await RunAsync("node", Path.Combine(scripts, "clients.js"), port);
+        }));
+
+    private static async Task<string> RunAsync(params string[] command)
+    {
+        (int exitCode, string text) = await ChildProcess.RunAsync(command, AppContext.BaseDirectory);
+        exitCode.ShouldBe(0, text);
+        return text;
+    }
+
+    private static async Task UseLocksAndChannelsAsync(ConnectionMultiplexer first, ConnectionMultiplexer second, string name)
+    {
+        (await first.GetDatabase(3).LockTakeAsync(name, "first", TimeSpan.FromHours(1))).ShouldBeTrue();
+        (await second.GetDatabase(3).LockTakeAsync(name, "second", TimeSpan.FromHours(1))).ShouldBeFalse();
+        (await second.GetDatabase(3).LockReleaseAsync(name, "second")).ShouldBeFalse();
+        (await second.GetDatabase(3).LockReleaseAsync(name, "first")).ShouldBeTrue();
+
+        ChannelMessageQueue messages = await second.GetSubscriber().SubscribeAsync(RedisChannel.Literal(name));
+        (await first.GetSubscriber().PublishAsync(RedisChannel.Literal(name), "news")).ShouldBe(1);
+        (await messages.ReadAsync().AsTask().WaitAsync(Wait.Long)).Message.ToString().ShouldBe("news");
+    }
+
+    private static Task<ConnectionMultiplexer> ConnectAsync(NodeProcess node, string protocol) =>
+        ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{node.RedisPort()},protocol={protocol},connectTimeout=30000,syncTimeout=30000");
+
+    private static ServiceProvider ServicesOf(ConnectionMultiplexer connection)
+    {
+        IServiceCollection services = new ServiceCollection().AddLogging().AddSession()
+            .AddStackExchangeRedisCache(cache =>
+                cache.ConnectionMultiplexerFactory = () => Task.FromResult<IConnectionMultiplexer>(connection));
+        services.AddHybridCache();
+        services.AddDataProtection().PersistKeysToStackExchangeRedis(connection, "key-ring");
+        return services.BuildServiceProvider();
+    }
+
+    private static async Task<ISession> SessionOfAsync(ServiceProvider services)
+    {
+        ISession session = services.GetRequiredService<ISessionStore>().Create("visitor", Wait.Long, Wait.Long, () => true, false);
+        await session.LoadAsync();
+        return session;
+    }
+}

@@ -1,0 +1,35 @@
+using System.Globalization;
+using AkkaKv.Cluster.Tests.Faults;
+using AkkaKv.Cluster.Tests.Processes;
+
+namespace AkkaKv.Cluster.Tests.Redis;
+
+/// <summary>Three nodes that listen for Redis clients.</summary>
+internal static class RedisCluster
+{
+    private const string Flag = "--Node:RedisListen=127.0.0.1:";
+
+    public static ClusterShape Shape => new() { Prepare = node => node.Arguments = [.. node.Arguments, Flag + FreePorts.Take(1)[0]] };
+
+    public static int RedisPort(this NodeProcess node) => int.Parse(node.Arguments[^1][Flag.Length..], CultureInfo.InvariantCulture);
+
+    /// <summary>Runs a check while all nodes are up, after the last one was killed, and after its return.</summary>
+    public static async Task AcrossKillAsync(this ProcessCluster cluster, Func<string, Task> check)
+    {
+        await check("whole");
+        await cluster.Nodes[2].KillAsync();
+        await Task.WhenAll(cluster.Nodes.Take(2).Select(node => ProcessCluster.WaitReachableAsync(node, 2)));
+        await check("killed");
+        await cluster.Nodes[2].RestartAsync();
+        await cluster.WaitWholeAsync();
+        await check("returned");
+    }
+}
+
+/// <summary>Skips a test when a program that <c>.ci/run</c> installs is missing, which a shell command finds out.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+internal sealed class ToolFactAttribute : FactAttribute
+{
+    public ToolFactAttribute(string probe) =>
+        Skip = Commands.WhyNot("a program is missing; .ci/run installs it", () => Commands.Run("sh", "-c", $"({probe}) >/dev/null"));
+}

@@ -1,0 +1,101 @@
+using AkkaKv.Cluster.Tests.Faults;
+using AkkaKv.Cluster.Tests.Http;
+using AkkaKv.Cluster.Tests.Processes;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Cluster.Tests.Redis;
+
+public sealed class RedisClusterTests(ITestOutputHelper output)
+{
+    [Fact]
+    public Task Increments_through_different_nodes_are_atomic_with_and_without_a_dead_node() =>
+        ProcessCluster.RunAsync(output, RedisCluster.Shape, cluster => cluster.AcrossKillAsync(async phase =>
+        {
+            string[] commands = [.. Enumerable.Range(0, 200).Select(number => $"incr {phase}-{number / 20}")];
+            string[][] replies = await Task.WhenAll(Enumerable.Range(0, 6).Select(number => Task.Run(() =>
+            {
+                using var client = new RawClient(cluster.Nodes[number % (phase == "killed" ? 2 : 3)].RedisPort());
+                return client.Pipeline(commands);
+            })));
+
+            foreach (var key in replies.SelectMany(commands.Zip).GroupBy(pair => pair.First, pair => pair.Second))
+                key.ShouldBe(Enumerable.Range(1, 120).Select(count => $":{count}"), ignoreOrder: true);
+        }));
+
+    [Fact]
+    public Task A_node_that_hangs_fails_only_pending_commands_and_loses_no_acknowledged_one() =>
+        ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
+        {
+            using var client = new RawClient(cluster.Nodes[0].RedisPort());
+            string[] keys = [.. Enumerable.Range(0, 30).Select(number => $"key-{number}")];
+            client.Pipeline([.. keys.Select(key => $"set {key} first")]).ShouldAllBe(reply => reply == "+OK");
+            cluster.Nodes[2].Life.Signal(Signals.Stop);
+            await Wait.UntilAsync("the node is paused", () => Signals.IsStopped(cluster.Nodes[2].Life.Id));
+            client.Pipeline([.. keys.Select(key => $"set {key} old")])
+                .ShouldAllBe(reply => reply == "+OK" || reply.StartsWith("-INDETERMINATE ", StringComparison.Ordinal));
+            await ProcessCluster.WaitReachableAsync(cluster.Nodes[0], 2);
+            client.Pipeline([.. keys.Select(key => $"set {key} new")]).ShouldAllBe(reply => reply == "+OK");
+
+            cluster.Nodes[2].Life.Signal(Signals.Continue);
+            await cluster.WaitWholeAsync();
+            client.Ask("kv.quorum 3 3 strict").ShouldBe("+OK");
+            client.Pipeline([.. keys.Select(key => $"get {key}")]).ShouldAllBe(reply => reply == "$new");
+        });
+
+    [Fact]
+    public Task Siblings_channels_and_scans_work_across_nodes() => ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
+    {
+        using RawClient first = new(cluster.Nodes[0].RedisPort()), second = new(cluster.Nodes[1].RedisPort());
+        await cluster.Nodes[2].Http.PutAsync(KvHttp.PathOf("db0", "cart"), "milk");
+        first.Ask("kv.set cart bread");
+        first.Ask("get cart").ShouldBe(second.Ask("get cart"));
+        string[] read = second.Ask("kv.get cart").Split(' ');
+        read[5..].ShouldBe(["$milk", "$bread"], ignoreOrder: true);
+        first.Ask($"kv.set cart both context {read[2][1..]}").ShouldEndWith("$siblings :1");
+        (await cluster.Nodes[2].Http.GetAsync(KvHttp.PathOf("db0", "cart"))).Texts.ShouldBe(["both"]);
+
+        second.Ask("subscribe news").ShouldBe("*3 $subscribe $news :1");
+        first.Pipeline("publish news 1", "publish other 2", "publish news 3").ShouldBe([":1", ":0", ":1"]);
+        (second.Read(), second.Read()).ShouldBe(("*3 $message $news $1", "*3 $message $news $3"));
+        second.Ask("get cart").ShouldStartWith("-ERR Can't execute 'get'");
+        second.Ask("reset").ShouldBe("+RESET");
+
+        first.Ask("watch cart");
+        second.Ask("append cart !");
+        first.Pipeline("multi", "del cart", "exec")[2].ShouldBe("*-1");
+        first.Pipeline("multi", "del cart", "del other", "exec")[3].ShouldStartWith("-EXECABORT");
+        first.Ask("scan 0 match c* type string count 100").ShouldBe("*2 $0 *1 $cart");
+        first.Ask("setrange cart 1048576 x").ShouldContain("Limits:ValueBytesMax");
+        first.Ask("kv.quorum 4 1").ShouldStartWith("-ERR");
+        first.Ask("eval 1 0").ShouldContain("runs no scripts");
+        first.Ask("set brief 1 px 1").ShouldBe("+OK");
+        await Wait.UntilAsync("the key has expired", () => second.Ask("exists brief") == ":0");
+        await Wait.UntilAsync("the node has a worker number", () => first.Ask("id.next 2").StartsWith("*2 $", StringComparison.Ordinal));
+
+        first.Ask("*1\r\n$999999999").ShouldStartWith("-ERR Protocol error: invalid bulk length");
+        Should.Throw<IOException>(first.Read);
+        second.Ask("POST / HTTP/1.1\r\nflushall");
+        Should.Throw<IOException>(second.Read);
+    });
+
+    [Fact]
+    public Task Clients_that_never_read_neither_end_a_small_node_nor_keep_others_out() => ProcessCluster.RunAsync(
+        output, RedisCluster.Shape with { Wrapper = SmallNodeTests.ShapeOf(openFiles: 1024).Wrapper }, async cluster =>
+        {
+            using var client = new RawClient(cluster.Nodes[0].RedisPort());
+            client.Ask("setrange large 999999 x").ShouldBe(":1000000");
+            RawClient[] slow = [.. Enumerable.Range(0, 100).Select(_ => new RawClient(cluster.Nodes[0].RedisPort()))];
+            Array.ForEach(slow[..40], each => each.Send(Enumerable.Repeat("get large", 100)));
+            Array.ForEach(slow[40..80], each => each.Send(Enumerable.Repeat("mget large large large large large large large large", 20)));
+            string[] unfinished = ["multi", .. Enumerable.Repeat($"append key {new string('x', 60_000)}", 20)];
+            slow[80..].SelectMany(each => each.Pipeline(unfinished)).Count(reply => reply == "+QUEUED").ShouldBeLessThan(110);
+
+            await SmallNodeTests.ServesOperatorsAsync(cluster.Nodes[0]);
+            await Wait.UntilAsync("small writes succeed", () => client.Ask("incr small") is [':', _, _, _]);
+            Array.ForEach(slow, each => each.Dispose());
+            await Wait.UntilAsync(
+                "a pipeline of large values is served",
+                () => client.Pipeline([.. Enumerable.Repeat("get large", 20)]).All(reply => reply.Length == 1_000_001));
+            cluster.Nodes.ShouldAllBe(node => !node.Life.HasExited && !node.Text.Contains("OutOfMemory", StringComparison.Ordinal));
+        });
+}
