@@ -33,7 +33,11 @@ public static class DamagedLog
             // The manifest goes first. After a crash the remaining files count as damaged, and the next start continues here.
             string[] names = [.. disk.List().Where(IsOfStore).OrderBy(static name => name != Manifest.FileName)];
             if (names.Intersect(folder.List(), StringComparer.Ordinal).Any())
-                throw new StoreOpenException($"The log is damaged again, and {folder.Directory} holds the last one. Replace the disk.");
+            {
+                throw new StoreOpenException(
+                    $"The log is damaged again, and {folder.Directory} holds the last one. Replace the disk, or delete that folder.");
+            }
+
             foreach (string name in names)
                 disk.Rename(name, Path.Combine(FolderName, name));
             folder.SyncDirectory();

@@ -29,6 +29,8 @@ internal sealed class BackupCreateCommand(Terminal terminal, ConnectionFlags con
         (ClusterStatus cluster, long ringEpoch) = await SettledClusterAsync(client, cancellation);
         IReadOnlyList<string> without = _without.Read(parse, [.. cluster.Members.Select(static member => member.Name)]);
         var progress = new ProgressLine(terminal);
+        if (without.Count > 0)
+            progress.Announce($"warning: the backup lacks the writes that only {string.Join(", ", without)} had");
         NodeDownload[] nodes =
         [
             .. cluster.Members.Where(member => !without.Contains(member.Name))
@@ -64,7 +66,10 @@ internal sealed class BackupCreateCommand(Terminal terminal, ConnectionFlags con
         try
         {
             await Task.WhenAll(nodes.Select(node => node.CopyAsync(backup, previous, cancellation)));
-            if (!printer.Verify(backup, "No backup was made. Run 'akkakv repair', then back up with --full", cancellation))
+            string remedy = nodes.Any(static node => node.BytesLinked > 0)
+                ? "The damage may be in a file of the earlier backups: verify them, and back up with --full"
+                : "Run 'akkakv repair', then back up again";
+            if (!printer.Verify(backup, $"No backup was made. {remedy}", cancellation))
                 return ExitCode.StoreDamaged;
             backup.Save();
             isComplete = true;

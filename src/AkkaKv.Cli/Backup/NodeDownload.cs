@@ -85,7 +85,8 @@ internal sealed class NodeDownload(string name, ICheckpoints node, ProgressLine 
                 return value;
             if (!error.Retryable || attempt == AttemptsMax)
                 throw new AkkaKvException(error with { Detail = $"{error.Detail} To leave this node out, add --without {name}." });
-            await progress.WaitAsync($"waiting for {name}: {error.Detail}", Pause, cancellation);
+            string reason = $"waiting for {name}, attempt {attempt} of {AttemptsMax} (--without {name} leaves it out): {error.Detail}";
+            await progress.WaitAsync(reason, Pause, cancellation);
         }
     }
 }

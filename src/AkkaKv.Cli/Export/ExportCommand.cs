@@ -45,6 +45,8 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
             throw;
         }
 
+        if (_keys + _failed == 0 && bucket is not null)
+            await terminal.Error.WriteLineAsync($"warning: bucket '{bucket}' has no keys. Check its name");
         if (file is not null && connection.IsJson(parse))
             JsonText.Print(terminal, new { keys = _keys, failed = _failed });
         else

@@ -26,6 +26,8 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {
         string path = parse.GetRequiredValue(_file);
+        if (path.EndsWith(".partial", StringComparison.Ordinal))
+            throw new UsageException($"{path} is an unfinished export. Complete it with 'akkakv export --resume', or rename it");
         await using FileStream? file = path == "-" ? null : File.OpenRead(path);
         using AkkaKvClient client = connection.Connect(parse);
         var writer = new EntryWriter(client, terminal, new ProgressLine(terminal));
@@ -58,6 +60,8 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
     /// <returns>Null for an empty line.</returns>
     private static KeyValues? Parse(ReadOnlySpan<byte> line, long number)
     {
+        if (line is [0x1F, 0x8B, ..])
+            throw new UsageException("the file is compressed. Use: gunzip -c FILE | akkakv import -");
         try
         {
             return line.ContainsAnyExcept(" \t\r"u8) ? ExportedEntry.Read(line) : null;
@@ -65,7 +69,8 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
         catch (JsonException failure)
         {
             string finding = failure.Path is { } place ? $"Something is invalid, unknown or missing at {place}." : failure.Message;
-            throw new UsageException($"line {number} is not a line of an export. {finding} Use 'akkakv load' for other files");
+            string remedy = number == 1 ? "Use 'akkakv load' for other files" : "The import is incomplete. Correct the file, and repeat it";
+            throw new UsageException($"line {number} is not a line of an export. {finding} {remedy}");
         }
     }
 }

@@ -62,7 +62,7 @@ internal sealed class ErrorPrinter(Terminal terminal, bool json)
         if (error.Code == KvErrorCode.InvalidContext)
             return "Read the key again to get its own context: 'akkakv get KEY --context-out FILE'";
         if (IsUnavailable(error.Code))
-            return "Nothing was changed. Check the nodes with 'akkakv status', or require fewer replicas with --r or --w";
+            return "Nothing was changed. Check the nodes with 'akkakv status'. For get, put and delete, --r or --w require fewer replicas";
         return "Nothing was sent to a replica. Correct the request";
     }
 }

@@ -6,6 +6,8 @@ namespace AkkaKv.Node.Hosting;
 /// <summary>Decides when a stand-alone node may give up its damaged log: only while every other member can refill it.</summary>
 internal sealed class DamageRepair(NodeSettings settings, IClusterContact cluster)
 {
+    private const string Remedy = "Bring it back. If it is lost or damaged too, see 'Several damaged nodes' in docs/backups.md.";
+
     private static readonly TimeSpan AskPause = TimeSpan.FromSeconds(2);
 
     /// <summary>The URLs of other nodes that the settings name.</summary>
@@ -48,13 +50,14 @@ internal sealed class DamageRepair(NodeSettings settings, IClusterContact cluste
     {
         if (ring.N < 2 || ring.Members.All(member => member.Name != settings.Node.Name))
             throw Refusal("no other member holds copies of its keys. Start it with an empty directory, and run 'akkakv restore'");
-        foreach (MemberInfo member in ring.Members.Where(member => member.Name != settings.Node.Name))
+        // A sound member is not ready either while it lacks a quorum, so name an unreachable one first.
+        foreach (MemberInfo member in ring.Members.Where(one => one.Name != settings.Node.Name).OrderBy(static one => one.Reachable))
         {
             NodeHealth? health = Uri.TryCreate(member.HttpEndpoint, UriKind.Absolute, out Uri? url)
                 ? await cluster.HealthOfAsync(url, cancellation)
                 : null;
             if (health is not { Ready: true })
-                return $"{member.Name} is not ready at '{member.HttpEndpoint}'. Bring it back, or replace it.";
+                return $"{member.Name} is not ready at '{member.HttpEndpoint}'. {Remedy}";
             if (health.Store.TryGetValue(NodeHealth.DamagedLog, out string? folder))
                 return $"{member.Name} has set its own log aside and may lack keys. When its repair is done, delete {folder} there.";
         }

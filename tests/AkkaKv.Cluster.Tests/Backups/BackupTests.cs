@@ -63,6 +63,8 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         (await RunAsync(cluster, "backup list backups")).ShouldContain("3 of 3");
         await cluster.Nodes[2].KillAsync();
         (await RunAsync(cluster, "export all.jsonl")).ShouldContain("exported 22 keys");
+        (await RunAsync(cluster, "import all.jsonl.partial", Usage)).ShouldContain("unfinished export");
+        (await RunAsync(cluster, "backup create --to others --without node-3")).ShouldContain("lacks the writes that only node-3 had");
 
         await SpoilAsync(http);
         await File.AppendAllTextAsync(_work.Of("all.jsonl"), """{"bucket":"b","key":"k","siblings":[{"value":"","contentType":"a\r\nX: y"}]}""");

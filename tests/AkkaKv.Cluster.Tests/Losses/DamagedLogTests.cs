@@ -17,14 +17,14 @@ public sealed class DamagedLogTests(ITestOutputHelper output)
         await Wait.UntilAsync("the cluster is founded", async () =>
             (await second.Http.GetAsync("/cluster/changes")).Json.GetProperty("clusterId").GetString() != "");
         await PutAllAsync(first, "before");
-        await second.KillAsync();
+        await cluster.Nodes[2].KillAsync();
         await DamageAndStartAsync(first);
-        await first.Life.WaitForTextAsync("node-2 is not ready");
-        (await first.Http.GetAsync("/ready")).Text.ShouldContain("node-2 is not ready");
+        await first.Life.WaitForTextAsync("node-3 is not ready");
+        (await first.Http.GetAsync("/ready")).Text.ShouldContain("node-3 is not ready");
         string folder = Path.Combine(first.DataDirectory, "damaged");
         Directory.Exists(folder).ShouldBeFalse();
 
-        await second.RestartAsync();
+        await cluster.Nodes[2].RestartAsync();
         await cluster.WaitWholeAsync();
         File.Exists(Path.Combine(folder, "segment-0000000001.log")).ShouldBeTrue();
         (await first.Http.PostAsync("/cluster/repair")).Status.ShouldBe(202);
