@@ -119,7 +119,7 @@ class ActiveClient:
                 self.counts["writes"] += 1
                 key.on_acknowledged(name, sends_context, answer.get(CONTEXT), is_delete)
                 return
-            problem = json.loads(body)
+            problem = self.problem_of(status, body)
             self.count_failure(f"write {status} {problem['type'].rpartition(':')[2]}, {problem['outcome']}")
             if problem["outcome"] != "not-attempted":
                 key.on_unknown(name, sends_context, is_delete)
@@ -132,7 +132,7 @@ class ActiveClient:
             self.count_failure(f"read without an answer ({broken})" if isinstance(broken, NoAnswer) else "not connected")
             return False
         if status not in (200, 300, 404):
-            self.count_failure(f"read {status} {json.loads(body)['type'].rpartition(':')[2]}")
+            self.count_failure(f"read {status} {self.problem_of(status, body)['type'].rpartition(':')[2]}")
             return False
         values = [body] if status == 200 else []
         if status == 300:
@@ -143,6 +143,15 @@ class ActiveClient:
         errors += key.on_read([name_of(value) for value in values], answer.get(CONTEXT))
         self.errors += [f"{when}, through node {self.connection.at + 1}: {error}" for error in errors]
         return True
+
+    def problem_of(self, status, body):
+        """The web server itself answers 408 without a body when a pause of the node outlasts the time for a request's headers."""
+        try:
+            return json.loads(body)
+        except ValueError:
+            if status != 408:
+                self.errors.append(f"a response with status {status} is no problem document: {body[:80]!r}")
+            return {"type": "without a document", "outcome": "unknown"}
 
     def count_failure(self, text):
         self.counts[f"{text}, after {self.fault_now()}"] += 1
