@@ -58,7 +58,7 @@ internal sealed class SteadyLoad : IAsyncDisposable
     /// </summary>
     public int StaleReads => Volatile.Read(ref _staleReads);
 
-    /// <summary>Starts the load and waits until each key has been written.</summary>
+    /// <summary>Starts the load and waits until each key has been written and the cluster keeps up.</summary>
     public static async Task<SteadyLoad> StartAsync(
         IReadOnlyList<NodeProcess> entries, int requestsPerSecond = 250, int keysOfEachPartition = 1)
     {
@@ -67,6 +67,10 @@ internal sealed class SteadyLoad : IAsyncDisposable
         {
             await Wait.UntilAsync("each key of the load has been written",
                 () => load._keys.All(key => key.Acknowledged is not null) || load._done.Any(request => request.Failed));
+
+            // Nodes that have just started still compile their code. On a busy machine requests queue up meanwhile, and have used most
+            // of their deadline before any fault.
+            await Wait.UntilAsync("the requests of the start are done", () => load._underWay.Count <= 2 * load._requestsPerTick);
         }
         catch
         {
