@@ -38,8 +38,6 @@ internal sealed class ClientListener(
     {
         while (true)
         {
-            // The last accept may have ended on the thread that polls all sockets. A stream of new clients must not keep that thread.
-            await Task.Yield();
             Socket? socket = table.MustWait(LowestFreeDescriptor()) ? null : await TryAcceptAsync(cancellationToken);
             if (isUnbound)
             {
@@ -52,6 +50,9 @@ internal sealed class ClientListener(
                 await Task.Delay(ShortageDelay, clock, cancellationToken);
                 continue;
             }
+
+            // The accept may have ended on the thread that polls all sockets. A stream of new clients must not keep that thread.
+            await Task.Yield();
 
             // Descriptors are small numbers except on Windows, which has no such limit.
             int descriptor = OperatingSystem.IsWindows() ? 0 : (int)socket.Handle;
