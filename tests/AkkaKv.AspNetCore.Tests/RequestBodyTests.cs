@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using AkkaKv.Api;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AkkaKv.AspNetCore.Tests;
@@ -26,10 +27,10 @@ public class RequestBodyTests
         var clock = new FakeTimeProvider();
         await using var server = await TestServer.StartAsync(node: new FakeAkkaKv { Limits = OneValue }, clock: clock);
         using Socket stalled = await SendAsync(server, ValueBytes - 1);
-        while (await PutAsync(server, ValueBytes / 2) != HttpStatusCode.TooManyRequests)
-        {
-            // The server has not read the stalled body yet.
-        }
+        // A write before the server has read the stalled body could take the memory, and get that body refused at once.
+        RequestGate gate = server.Services.GetRequiredService<RequestGate>();
+        SpinWait.SpinUntil(() => gate.Bytes >= ValueBytes - 1, TimeSpan.FromMinutes(1)).ShouldBeTrue();
+        (await PutAsync(server, ValueBytes / 2)).ShouldBe(HttpStatusCode.TooManyRequests);
 
         clock.Advance(TimeSpan.FromSeconds(3));
         await PutAsync(server, ValueBytes / 2);
