@@ -52,6 +52,8 @@ internal sealed class ProcessCluster : IAsyncDisposable
 
     public TempDirectory Work { get; } = new();
 
+    private string Text => string.Join('\n', Nodes.Select(node => $"=== {node.Name} ===\n{node.Text}"));
+
     /// <summary>
     /// Starts a cluster, runs the test, and ends every process. An exception contains the output of the nodes.
     /// </summary>
@@ -64,7 +66,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
         }
         catch (Exception failure)
         {
-            string lines = string.Join('\n', cluster.Nodes.Select(node => $"=== {node.Name} ===\n{node.Text}"));
+            string lines = cluster.Text;
             output.WriteLine(lines);
             throw new ClusterTestException($"{failure.Message}\n\nLast output of the nodes:\n{Tail(lines, 4000)}", failure);
         }
@@ -84,11 +86,11 @@ internal sealed class ProcessCluster : IAsyncDisposable
     /// <summary>Waits until every node is ready and reaches every other.</summary>
     public async Task WaitWholeAsync()
     {
+        // All nodes first, because only this wait notices a node that has ended, for example because its port was taken.
         foreach (var node in Nodes)
-        {
             await node.WaitReadyAsync();
+        foreach (var node in Nodes)
             await WaitReachableAsync(node, Nodes.Count);
-        }
     }
 
     /// <summary>Waits until a node reaches exactly this many members, itself included.</summary>
@@ -129,10 +131,11 @@ internal sealed class ProcessCluster : IAsyncDisposable
                 // Another process took a port between the choice and the start: choose other ports.
                 await cluster.DisposeAsync();
             }
-            catch
+            catch (Exception failure)
             {
+                string lines = cluster.Text;
                 await cluster.DisposeAsync();
-                throw;
+                throw new ClusterTestException($"The cluster did not start: {failure.Message}\n{lines}", failure);
             }
         }
     }
