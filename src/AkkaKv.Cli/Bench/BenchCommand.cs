@@ -25,6 +25,11 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
         "--connections", "Connections, each with one operation at a time (1 to 4096).", Defaults.Connections);
     private readonly Option<int> _threads = Number("--threads", "Threads for these connections (1 to 64).", Defaults.Threads);
     private readonly Option<TimeSpan?> _duration = Span("--duration", "The duration of the measurement. Default: 10s");
+    private readonly Option<int> _operations = new("--operations")
+    {
+        Description = "Ends the measurement after this many operations. It then has a time limit only with --duration.",
+        HelpName = "N",
+    };
     private readonly Option<TimeSpan?> _warmup = Span("--warmup", "The duration of the warm-up before it. Default: 2s");
     private readonly Option<int> _valueSize = Number("--value-size", "Bytes of a value (1 to 16777216).", Defaults.ValueBytes);
     private readonly Option<double> _readShare = new("--read-share")
@@ -69,9 +74,8 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
         _distribution.AcceptOnlyFromAmong("uniform", "zipf");
         Option[] all =
         [
-            _target, _bucket, _connections, _threads, _duration, _warmup, _valueSize, _readShare, _keys, _distribution, _theta, _r, _w,
-            _seed,
-            _noPreload, _serializable, _waitMillis,
+            _target, _bucket, _connections, _threads, _duration, _operations, _warmup, _valueSize, _readShare, _keys, _distribution,
+            _theta, _r, _w, _seed, _noPreload, _serializable, _waitMillis,
         ];
         foreach (var option in all)
             command.Options.Add(option);
@@ -89,7 +93,7 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
             report.Print(terminal);
         if (interrupt.IsCancellationRequested)
             return ExitCode.Interrupted;
-        string faults = string.Join("; ", report.VoidBecause);
+        string faults = string.Join("; ", report.VoidBecause.DefaultIfEmpty("no response arrived in time"));
         if (report.Reads.Count + report.Writes.Count == 0)
         {
             await terminal.Error.WriteLineAsync(
@@ -106,6 +110,7 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
     private BenchOptions Read(ParseResult parse)
     {
         string target = parse.GetRequiredValue(_target);
+        int? operations = parse.GetResult(_operations) is null ? null : Within(parse, _operations, 1, int.MaxValue);
         return new BenchOptions
         {
             Target = target,
@@ -113,7 +118,8 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
             Bucket = parse.GetRequiredValue(_bucket),
             Connections = Within(parse, _connections, 1, 4096),
             Threads = Within(parse, _threads, 1, 64),
-            Duration = parse.GetValue(_duration) ?? Defaults.Duration,
+            Duration = parse.GetValue(_duration) ?? (operations is null ? Defaults.Duration : Timeout.InfiniteTimeSpan),
+            Operations = operations,
             Warmup = parse.GetValue(_warmup) ?? Defaults.Warmup,
             ValueBytes = Within(parse, _valueSize, 1, 16 << 20),
             ReadShare = Within(parse, _readShare, 0.0, 1.0),

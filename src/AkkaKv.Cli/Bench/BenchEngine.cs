@@ -43,13 +43,13 @@ internal sealed class BenchEngine(BenchOptions options)
 
     private async Task<BenchReport> MeasureAsync(List<(Uri Url, IPEndPoint Address)> endpoints, CancellationToken interrupt)
     {
-        var phase = new BenchPhase();
+        var phase = new BenchPhase(options.Operations);
         var (workers, ended) = Start(endpoints, new MixSource(KeyChooser.Of(options), options.ReadShare), phase);
-        await WaitAsync(options.Warmup, interrupt);
+        await WaitAsync(phase, options.Warmup, interrupt);
         var before = CpuTimes.Read();
         long started = Stopwatch.GetTimestamp();
         phase.BecomeRecording();
-        await WaitAsync(options.Duration, interrupt);
+        await WaitAsync(phase, options.Duration, interrupt);
         phase.BecomeStopped();
         var elapsed = Stopwatch.GetElapsedTime(started);
         var after = CpuTimes.Read();
@@ -95,8 +95,8 @@ internal sealed class BenchEngine(BenchOptions options)
         return sum;
     }
 
-    private static async Task WaitAsync(TimeSpan span, CancellationToken interrupt) =>
-        await Task.Delay(span, interrupt).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    private static async Task WaitAsync(BenchPhase phase, TimeSpan span, CancellationToken interrupt) =>
+        await phase.Stopped.WaitAsync(span, interrupt).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private static IPEndPoint Resolve(Uri url)
     {

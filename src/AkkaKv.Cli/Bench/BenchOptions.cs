@@ -17,6 +17,9 @@ internal sealed record BenchOptions
 
     public TimeSpan Duration { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>Ends the measurement after this many operations, failed ones included; null for no limit.</summary>
+    public int? Operations { get; init; }
+
     public TimeSpan Warmup { get; init; } = TimeSpan.FromSeconds(2);
 
     public int ValueBytes { get; init; } = 1024;

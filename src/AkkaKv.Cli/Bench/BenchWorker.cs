@@ -73,7 +73,7 @@ internal sealed class BenchWorker(
             var verdict = connection.Receive();
             if (verdict.Finding == Finding.Incomplete)
                 return;
-            if (phase.IsRecording)
+            if (phase.TryCount())
                 Record(connection, verdict);
             bool succeeded = verdict.Finding != Finding.Failed;
             source.End(connection.Key, succeeded);
@@ -141,7 +141,7 @@ internal sealed class BenchWorker(
         if (error is not null)
         {
             connection.RestUntil = Stopwatch.GetTimestamp() + (long)(RestAfterFailure.TotalSeconds * Stopwatch.Frequency);
-            if (phase.IsRecording)
+            if (phase.TryCount())
                 Tally.CountError(error);
         }
         if (connection.IsBusy)

@@ -8,7 +8,8 @@ namespace AkkaKv.Cli.Tests.Bench;
 
 public sealed class BenchCommandTests : IDisposable
 {
-    private static readonly string[] Short = ["bench", "--duration", "300ms", "--warmup", "50ms", "--connections", "4", "--keys", "20", "--value-size", "100", "-o", "json"];
+    // A number of operations, not a time: a busy machine may complete none in any given time.
+    private static readonly string[] Short = ["bench", "--operations", "200", "--warmup", "50ms", "--connections", "4", "--keys", "20", "--value-size", "100", "-o", "json"];
 
     private readonly FakeStore _store = new();
 
@@ -50,25 +51,47 @@ public sealed class BenchCommandTests : IDisposable
     {
         int requests = 0;
         _store.Before = _ => Interlocked.Increment(ref requests) % 10 == 0 ? FakeAnswer.Problem(503, "busy", "not-attempted", retryable: true) : null;
-        _store.After = _ => requests % 57 == 0 ? FakeAnswer.Abort : null;
+        int answers = 0;
+        _store.After = _ => Interlocked.Increment(ref answers) % 25 == 0 ? FakeAnswer.Abort : null;
 
         var bench = await CliRun.AgainstAsync(_store, [.. Short, "--no-preload"]);
 
         bench.Code.ShouldBe(ExitCode.MeasurementVoid, bench.Error);
         using var document = JsonDocument.Parse(bench.Out);
-        document.RootElement.GetProperty("errors").GetProperty("http 503").GetInt64().ShouldBeGreaterThan(0);
+        var report = document.RootElement;
+        var errors = report.GetProperty("errors").Deserialize<Dictionary<string, long>>().ShouldNotBeNull();
+        errors["http 503"].ShouldBeGreaterThan(0);
+        errors["connection lost"].ShouldBeGreaterThan(0);
+        (errors.Values.Sum() + report.GetProperty("reads").GetProperty("count").GetInt64() + report.GetProperty("writes").GetProperty("count").GetInt64()).ShouldBe(200);
+    }
+
+    [Fact]
+    public async Task A_duration_ends_a_measurement_that_has_not_reached_its_operations()
+    {
+        _store.Before = _ => FakeAnswer.Hang;
+
+        var bench = await CliRun.AgainstAsync(_store, [.. Short, "--no-preload", "--duration", "50ms"]);
+
+        bench.Code.ShouldBe(ExitCode.Unavailable);
+        bench.Error.ShouldContain("nothing was measured: no response arrived in time");
     }
 
     [Fact]
     public async Task Several_endpoints_and_threads_share_the_work()
     {
         using var second = new FakeStore();
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        _store.Before = second.Before = _ =>
+        {
+            if (_store.KeyCount > 0 && second.KeyCount > 0)
+                stop.Cancel();
+            return null;
+        };
 
-        var bench = await CliRun.RunAsync([.. Short, "--threads", "2", "--read-share", "0", "-e", _store.Url.ToString(), "-e", second.Url.ToString()]);
+        await CliRun.RunAsync(["bench", "--no-preload", "--duration", "1h", "--connections", "2", "--threads", "2", "-e", _store.Url.ToString(), "-e", second.Url.ToString()], cancellation: stop.Token);
 
-        bench.Code.ShouldBe(ExitCode.Ok, bench.Error);
-        _store.Node.Requests.ShouldNotBeEmpty();
-        second.Node.Requests.ShouldNotBeEmpty();
+        _store.KeyCount.ShouldBePositive();
+        second.KeyCount.ShouldBePositive();
     }
 
     [Fact]
@@ -76,7 +99,7 @@ public sealed class BenchCommandTests : IDisposable
     {
         using var closed = new ClosedPort();
 
-        var bench = await CliRun.RunAsync([.. Short, "--no-preload", "-e", closed.Url.ToString()]);
+        var bench = await CliRun.RunAsync(["bench", "--operations", "4", "--warmup", "1ms", "--no-preload", "-e", closed.Url.ToString()]);
 
         bench.Code.ShouldBe(ExitCode.Unavailable);
         bench.Error.ShouldContain("nothing was measured: operations failed (no connection");
@@ -133,7 +156,7 @@ public sealed class BenchCommandTests : IDisposable
     [Fact]
     public async Task For_people_it_is_a_table()
     {
-        var bench = await CliRun.AgainstAsync(_store, "bench", "--duration", "100ms", "--warmup", "20ms", "--connections", "2", "--keys", "5");
+        var bench = await CliRun.AgainstAsync(_store, "bench", "--operations", "10", "--warmup", "20ms", "--connections", "2", "--keys", "5");
 
         bench.Code.ShouldBe(ExitCode.Ok, bench.Error);
         bench.Out.ShouldContain("P99.9");
