@@ -5,6 +5,7 @@ import base64
 import collections
 import json
 import random
+import zlib
 
 from history import KeyHistory
 
@@ -169,8 +170,11 @@ class ActiveClient:
 
 
 def value_of(name):
-    """Mostly 100 bytes, some 10 KB, and a few 200 KB. The size follows from the name, so that a reader can check it."""
-    number = int(name.rpartition("#")[2]) if "#" in name else 0
+    """Mostly 100 bytes, some 10 KB, and a few 200 KB. The size follows from the name, so that a reader can check it.
+
+    By its hash: the number of the write would send the large values in waves, and none in the first minutes.
+    """
+    number = zlib.crc32(name.encode())
     size = 200_000 if number % 100 == 99 else 10_000 if number % 20 == 19 else 100
     return name.encode().ljust(size)
 

@@ -100,8 +100,10 @@ def report_load(active, samples, options):
         print(f"{count:9,}  {name}")
     end = max(when for when, _, _ in samples)
     for node in sorted({name for _, name, _ in samples}):
-        sizes = [verdict.median_of(samples, node, begin) for begin in (60 * baseline_minutes(options), end - verdict.MINUTE)]
+        sizes = [verdict.median_of(samples, node, begin) for begin in (60 * baseline_minutes(options), end - verdict.ROUND_SECONDS)]
         print(f"{node}: {', then '.join('?' if size is None else f'{size / 1024:.0f} MiB' for size in sizes)}")
+        course = [verdict.median_of(samples, node, begin) or 0 for begin in range(0, int(end), verdict.ROUND_SECONDS)]
+        print(f"  in each round of faults: {' '.join(f'{size / 1024:.0f}' for size in course)}")
 
 
 def report(conditions):

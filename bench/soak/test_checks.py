@@ -76,8 +76,11 @@ class Writes(unittest.TestCase):
         self.assertTrue(verdict.lost_writes(0, []))
         self.assertFalse(verdict.lost_writes(1, []))
 
+    def test_the_first_writes_have_values_of_all_sizes(self):
+        self.assertEqual({100, 10_000, 200_000}, {len(clients.value_of(f"/k{key}#1")) for key in range(1000)})
+
     def test_a_value_has_its_size(self):
-        for number in (1, 19, 99):
+        for number in range(300):
             value = clients.value_of(f"/k#{number}")
             self.assertEqual(value, clients.value_of(clients.name_of(value)))
             self.assertNotEqual(value[:-1], clients.value_of(clients.name_of(value[:-1])))
