@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Core.Kernel;
 
@@ -13,6 +14,8 @@ public static class Crc32C
     public static uint Of(ReadOnlySpan<byte> bytes) => ~Continue(uint.MaxValue, bytes);
 
     /// <summary>Extends a running state (not a finished checksum) by the bytes.</summary>
+    /// <remarks>Optimized at once: the compiler's first tiers would check most of a log at its opening, several times slower.</remarks>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static uint Continue(uint state, ReadOnlySpan<byte> bytes)
     {
         for (; bytes.Length >= 8; bytes = bytes[8..])
