@@ -59,9 +59,7 @@ internal sealed partial class KvEndpoint
         var connection = context.Features.Get<OpenConnection>();
         if (connection is { IsReserved: true } || !gate.TryEnter())
         {
-            string limit = connection is { IsReserved: true }
-                ? "HTTP connections (Limits:ConnectionsMax)"
-                : $"{gate.Limits.RequestsInFlightMax} requests in flight (Limits:RequestsInFlightMax)";
+            string limit = connection is { IsReserved: true } ? "HTTP connections (Limits:ConnectionsMax)" : gate.RequestLimit;
             await ProblemWriter.WriteAsync(context, gate.Busy(limit));
             return;
         }

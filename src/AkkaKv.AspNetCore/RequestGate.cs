@@ -24,6 +24,9 @@ internal sealed class RequestGate(IAkkaKvNode node)
     /// <summary>The number of current requests.</summary>
     public int Requests => Volatile.Read(ref requests);
 
+    /// <summary>The limit of requests with its setting, for errors.</summary>
+    public string RequestLimit => $"{Limits.RequestsInFlightMax} requests in flight (Limits:RequestsInFlightMax)";
+
     /// <summary>Bytes reserved.</summary>
     public long Bytes => Volatile.Read(ref bytes);
 
@@ -45,7 +48,7 @@ internal sealed class RequestGate(IAkkaKvNode node)
     }
 
     /// <summary>Counts a request that <see cref="TryEnter"/> has refused, and makes its error.</summary>
-    public KvError TooManyRequests() => Shed($"{Limits.RequestsInFlightMax} requests in flight (Limits:RequestsInFlightMax)");
+    public KvError TooManyRequests() => Shed(RequestLimit);
 
     /// <summary>Counts a request that <see cref="TryReserve"/> has refused, and makes its error.</summary>
     public KvError TooManyBytes() => Shed($"{Limits.RequestBytesInFlightMax} bytes of requests in flight (Limits:RequestBytesInFlightMax)");

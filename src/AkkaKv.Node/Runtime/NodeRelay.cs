@@ -52,7 +52,7 @@ internal sealed class NodeRelay(NodeRuntime runtime, NodeId self, GatewayOptions
         }
     }
 
-    public bool Reaches(NodeId node) => _reachability?.Reachable.Contains(node) is true;
+    public bool Reaches(NodeId node) => _reachability?.IsReachable(node) is true;
 
     public void Adopt(ReachabilitySnapshot snapshot) => _reachability = snapshot;
 

@@ -17,7 +17,7 @@ internal sealed record KeyOperation(EntryKey Key, RequestOptions Options, RespVe
     /// <summary>The <see cref="KeyReading.Version"/> that the key must have; null for any.</summary>
     public string? Watched { get; init; }
 
-    public bool Writes => Requests.Any(static request => KeyCommand.ByName[request.Name].Writes);
+    public bool Writes { get; } = Requests.Any(static request => KeyCommand.ByName[request.Name].Writes);
 
     /// <summary>It must not run on an event loop, where a read ends.</summary>
     public bool MayTakeLong => Requests is not [{ Count: < 64 }];

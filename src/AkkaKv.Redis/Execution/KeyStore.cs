@@ -46,10 +46,14 @@ internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, Time
     /// <summary>Replaces the values that were read.</summary>
     public async ValueTask WriteAsync(EntryKey key, RequestOptions options, KeyReading reading)
     {
-        CausalContext? context = reading.Entry.Context;
+        await ReplaceAsync(key, options, reading.Entry.Context, reading.State.Value);
         if (reading.Entry is { Siblings.Count: > 1 } conflict)
             Interlocked.Add(ref _siblingsReplaced, conflict.Siblings.Count - 1);
-        if (reading.State.Value is { } value)
+    }
+
+    private async ValueTask ReplaceAsync(EntryKey key, RequestOptions options, CausalContext? context, StoredValue? value)
+    {
+        if (value is not null)
         {
             DateTimeOffset? expiry = value.ExpiresAt is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : null;
             var put = new PutRequest(value.Bytes, value.ContentType, context, expiry);
