@@ -12,7 +12,7 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
     private readonly Option<string> _target = new("--target")
     {
         Description = "The system to measure.",
-        HelpName = "akkakv|etcd|redis",
+        HelpName = "akkakv|etcd|redis|memcached",
         DefaultValueFactory = _ => Defaults.Target,
     };
     private readonly Option<string> _bucket = new("--bucket", "-b")
@@ -22,7 +22,14 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
         DefaultValueFactory = _ => Defaults.Bucket,
     };
     private readonly Option<int> _connections = Number(
-        "--connections", "Connections, each with one operation at a time (1 to 4096).", Defaults.Connections);
+        "--connections", "Connections, each with one pipeline at a time (1 to 4096).", Defaults.Connections);
+    private readonly Option<int> _pipeline = Number(
+        "--pipeline", "Operations that a connection sends together (1 to 256).", Defaults.Pipeline);
+    private readonly Option<int> _rate = new("--rate")
+    {
+        Description = "Operations a second of all connections. Default: as many as possible",
+        HelpName = "N",
+    };
     private readonly Option<int> _threads = Number("--threads", "Threads for these connections (1 to 64).", Defaults.Threads);
     private readonly Option<TimeSpan?> _duration = Span("--duration", "The duration of the measurement. Default: 10s");
     private readonly Option<int> _operations = new("--operations")
@@ -70,12 +77,12 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
     public Command Build()
     {
         var command = new Command("bench", "Measures throughput and latency in closed loops over keep-alive connections.");
-        _target.AcceptOnlyFromAmong("akkakv", "etcd", "redis");
+        _target.AcceptOnlyFromAmong("akkakv", "etcd", "redis", "memcached");
         _distribution.AcceptOnlyFromAmong("uniform", "zipf");
         Option[] all =
         [
-            _target, _bucket, _connections, _threads, _duration, _operations, _warmup, _valueSize, _readShare, _keys, _distribution,
-            _theta, _r, _w, _seed, _noPreload, _serializable, _waitMillis,
+            _target, _bucket, _connections, _pipeline, _rate, _threads, _duration, _operations, _warmup, _valueSize, _readShare, _keys,
+            _distribution, _theta, _r, _w, _seed, _noPreload, _serializable, _waitMillis,
         ];
         foreach (var option in all)
             command.Options.Add(option);
@@ -110,13 +117,15 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
     private BenchOptions Read(ParseResult parse)
     {
         string target = parse.GetRequiredValue(_target);
-        int? operations = parse.GetResult(_operations) is null ? null : Within(parse, _operations, 1, int.MaxValue);
+        int? operations = OptionalCount(parse, _operations);
         return new BenchOptions
         {
             Target = target,
             Endpoints = [.. Endpoints(parse, target)],
             Bucket = parse.GetRequiredValue(_bucket),
             Connections = Within(parse, _connections, 1, 4096),
+            Pipeline = Within(parse, _pipeline, 1, 256),
+            Rate = OptionalCount(parse, _rate),
             Threads = Within(parse, _threads, 1, 64),
             Duration = parse.GetValue(_duration) ?? (operations is null ? Defaults.Duration : Timeout.InfiniteTimeSpan),
             Operations = operations,
@@ -141,24 +150,28 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
         {
             "etcd" => ["http://127.0.0.1:2379"],
             "redis" => ["redis://127.0.0.1:6379"],
+            "memcached" => ["memcached://127.0.0.1:11211"],
             _ => ["http://127.0.0.1:7001", "http://127.0.0.1:7002", "http://127.0.0.1:7003"],
         };
         foreach (string text in named)
         {
-            if (target == "redis")
-                yield return RedisUrl(text);
+            if (target is "redis" or "memcached")
+                yield return SocketUrl(target, text);
             else
                 yield return ConnectionFlags.ParseUrl(text);
         }
     }
 
-    private static Uri RedisUrl(string text)
+    private static Uri SocketUrl(string scheme, string text)
     {
-        string withScheme = text.Contains("://", StringComparison.Ordinal) ? text : "redis://" + text;
+        string withScheme = text.Contains("://", StringComparison.Ordinal) ? text : $"{scheme}://{text}";
         if (Uri.TryCreate(withScheme, UriKind.Absolute, out var url) && url.Port > 0)
             return url;
-        throw new UsageException($"'{text}' is not a Redis address. Write it like 127.0.0.1:6379");
+        throw new UsageException($"'{text}' is not a host with a port. Write it like 127.0.0.1:6379");
     }
+
+    private static int? OptionalCount(ParseResult parse, Option<int> option) =>
+        parse.GetResult(option) is null ? null : Within(parse, option, 1, int.MaxValue);
 
     private static T Within<T>(ParseResult parse, Option<T> option, T least, T most)
         where T : IComparable<T>

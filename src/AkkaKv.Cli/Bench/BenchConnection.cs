@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
@@ -5,15 +6,18 @@ using AkkaKv.Cli.Bench.Targets;
 
 namespace AkkaKv.Cli.Bench;
 
-/// <summary>A socket with at most one operation at a time. Used by one worker.</summary>
+/// <summary>A socket with at most one pipeline of operations at a time. Used by one worker.</summary>
 internal sealed class BenchConnection(
     IBenchTarget target, IReadOnlyList<(Uri Url, IPEndPoint Address)> endpoints, int first, Random random) : IDisposable
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
 
+    private readonly ArrayBufferWriter<byte> _requests = new();
+    private readonly IBenchSession? _leading = target.OpenLeading();
     private IBenchSession? _session;
     private byte[] _received = new byte[16 * 1024];
     private int _length;
+    private int _parsed;
     private int _endpoint = first;
 
     public Socket? Socket { get; private set; }
@@ -24,8 +28,14 @@ internal sealed class BenchConnection(
 
     public OperationKind Kind { get; private set; }
 
-    /// <summary>The key of the operation that was sent last.</summary>
-    public int Key { get; private set; }
+    /// <summary>The keys of the current operations.</summary>
+    public List<int> Keys { get; } = [];
+
+    /// <summary>Their results so far.</summary>
+    public List<Verdict> Verdicts { get; } = [];
+
+    /// <summary>Null when each pipeline follows the last one at once.</summary>
+    public SendSchedule? Schedule { get; init; }
 
     /// <summary>The time when the current operation was sent, in <see cref="Stopwatch"/> ticks.</summary>
     public long SentAt { get; private set; }
@@ -50,7 +60,6 @@ internal sealed class BenchConnection(
         }
         Socket = socket;
         _session = target.Open(url);
-        _length = 0;
         return true;
     }
 
@@ -75,20 +84,24 @@ internal sealed class BenchConnection(
         socket.Blocking = true;
     }
 
-    public void Send(OperationKind kind, int key)
+    /// <summary>Sends an operation for each of the <see cref="Keys"/>.</summary>
+    public void Send(OperationKind kind)
     {
         Kind = kind;
-        Key = key;
         IsBusy = true;
         SentAt = Stopwatch.GetTimestamp();
-        var request = _session!.Request(kind, key).Span;
-        while (request.Length > 0)
-            request = request[Socket!.Send(request)..];
+        (_length, _parsed) = (0, 0);
+        Verdicts.Clear();
+        _requests.ResetWrittenCount();
+        for (int at = 0; at < Keys.Count; at++)
+            _requests.Write(SessionOf(at).Request(kind, Keys[at]).Span);
+        for (var rest = _requests.WrittenSpan; rest.Length > 0;)
+            rest = rest[Socket!.Send(rest)..];
     }
 
-    /// <summary>Reads the received bytes. A verdict other than incomplete ends the operation.</summary>
+    /// <summary>Reads the received bytes. Returns true when each operation has its verdict.</summary>
     /// <exception cref="SocketException">The connection is broken or was closed.</exception>
-    public Verdict Receive()
+    public bool Receive()
     {
         if (_length == _received.Length)
             Array.Resize(ref _received, _received.Length * 2);
@@ -96,14 +109,19 @@ internal sealed class BenchConnection(
         if (read == 0)
             throw new SocketException((int)SocketError.ConnectionReset);
         _length += read;
-        var verdict = _session!.Read(Kind, _received.AsSpan(0, _length));
-        if (verdict.Finding == Finding.Incomplete)
-            return verdict;
-        if (verdict.Consumed != _length)
+        while (Verdicts.Count < Keys.Count)
+        {
+            var verdict = SessionOf(Verdicts.Count).Read(Kind, _received.AsSpan(_parsed.._length));
+            if (verdict.Finding == Finding.Incomplete)
+                return false;
+            _parsed += verdict.Consumed;
+            Verdicts.Add(verdict);
+        }
+
+        if (_parsed != _length)
             throw new FormatException("unexpected bytes after a response");
-        _length = 0;
         IsBusy = false;
-        return verdict;
+        return true;
     }
 
     /// <summary>Closes the connection; the next one goes to another endpoint.</summary>
@@ -116,4 +134,6 @@ internal sealed class BenchConnection(
     }
 
     public void Dispose() => Socket?.Dispose();
+
+    private IBenchSession SessionOf(int operation) => (operation < Keys.Count - 1 ? _leading : null) ?? _session!;
 }

@@ -11,6 +11,7 @@ internal sealed class BenchEngine(BenchOptions options)
     {
         "etcd" => new EtcdTarget(options),
         "redis" => new RedisTarget(options),
+        "memcached" => new MemcachedTarget(options),
         _ => new AkkaKvTarget(options),
     };
 
@@ -69,12 +70,21 @@ internal sealed class BenchEngine(BenchOptions options)
         {
             var connections = new List<BenchConnection>();
             for (int number = thread; number < options.Connections; number += threads)
-                connections.Add(new BenchConnection(_target, endpoints, number, randoms[number]));
-            var worker = new BenchWorker(connections, source, phase, options.OperationTimeout);
+                connections.Add(new BenchConnection(_target, endpoints, number, randoms[number]) { Schedule = ScheduleOf(number, source) });
+            var worker = new BenchWorker(connections, source, phase, options);
             workers.Add(worker);
             ends.Add(Task.Factory.StartNew(worker.Run, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default));
         }
         return (workers, Task.WhenAll(ends));
+    }
+
+    // The connections take turns. The preload runs at full speed.
+    private SendSchedule? ScheduleOf(int connection, OperationSource source)
+    {
+        if (options.Rate is not { } rate || source is PreloadSource)
+            return null;
+        long interval = Stopwatch.Frequency * options.Pipeline * options.Connections / rate;
+        return new SendSchedule(Stopwatch.GetTimestamp() + (interval / options.Connections * connection), interval);
     }
 
     /// <summary>

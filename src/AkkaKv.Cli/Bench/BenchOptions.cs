@@ -9,8 +9,14 @@ internal sealed record BenchOptions
 
     public string Bucket { get; init; } = "bench";
 
-    /// <summary>Connections, each with one operation at a time.</summary>
+    /// <summary>Connections, each with one pipeline at a time.</summary>
     public int Connections { get; init; } = 32;
+
+    /// <summary>The operations that a connection sends together.</summary>
+    public int Pipeline { get; init; } = 1;
+
+    /// <summary>Operations a second of all connections; null for as many as possible.</summary>
+    public int? Rate { get; init; }
 
     /// <summary>Threads for the connections. One is enough for tens of thousands of operations a second.</summary>
     public int Threads { get; init; } = 1;

@@ -40,6 +40,8 @@ internal sealed record BenchReport(
     /// <summary>Above this share of stolen CPU time, other guests of the host distort the measurement.</summary>
     public const double StealShareMax = 0.10;
 
+    private const double RateShareMin = 0.95;
+
     public static BenchReport Of(BenchOptions options, BenchTally tally, int preloadMissing, TimeSpan elapsed, double? steal)
     {
         var warnings = new List<string>();
@@ -47,6 +49,8 @@ internal sealed record BenchReport(
             warnings.Add($"{Shown.Percent(steal.Value)} of the CPU time went to other guests of the host (at most "
                 + $"{Shown.Percent(StealShareMax)} is acceptable). Repeat the measurement");
         double seconds = elapsed.TotalSeconds;
+        if (tally.Succeeded < RateShareMin * options.Rate * seconds)
+            warnings.Add($"the rate of {options.Rate} was not reached, so the latencies grow with the duration. Lower --rate");
         return new BenchReport(
             options,
             Math.Round(seconds, 3),
@@ -67,7 +71,7 @@ internal sealed record BenchReport(
         output.WriteLine(
             $"{Options.Target}: {Options.Connections} connections to {Options.Endpoints.Count} endpoints, {Options.ValueBytes} B values, "
             + $"{Options.Keys} keys ({Options.Distribution}), {Shown.Percent(Options.ReadShare)} reads, {Seconds:0.0} s, seed "
-            + $"{Options.Seed}");
+            + $"{Options.Seed}, pipeline {Options.Pipeline}");
         TablePrinter.ForOut(terminal).Print(
             ["", "COUNT", "PER SECOND", "MEAN", "P50", "P90", "P99", "P99.9", "MAX"],
             [Row("reads", Reads), Row("writes", Writes)]);

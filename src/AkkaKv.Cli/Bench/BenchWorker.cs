@@ -9,9 +9,10 @@ namespace AkkaKv.Cli.Bench;
 /// shares the machine with the measured system.
 /// </summary>
 internal sealed class BenchWorker(
-    IReadOnlyList<BenchConnection> connections, OperationSource source, BenchPhase phase, TimeSpan operationTimeout)
+    IReadOnlyList<BenchConnection> connections, OperationSource source, BenchPhase phase, BenchOptions options)
 {
     private const int PollMicros = 20_000;
+    private const int ScheduledPollMicros = 1000;
     private static readonly TimeSpan RestAfterFailure = TimeSpan.FromMilliseconds(100);
 
     private readonly Dictionary<Socket, BenchConnection> _bySocket = [];
@@ -57,27 +58,36 @@ internal sealed class BenchWorker(
         _readable.Clear();
         foreach (var connection in connections)
         {
+            if (connection is { IsBusy: false, Schedule: not null })
+                StartNext(connection);
             if (connection.IsBusy)
                 _readable.Add(connection.Socket!);
         }
         if (_readable.Count == 0)
             Thread.Sleep(1);
         else
-            Socket.Select(_readable, null, null, PollMicros);
+            Socket.Select(_readable, null, null, options.Rate is null ? PollMicros : ScheduledPollMicros);
     }
 
     private void OnReadable(BenchConnection connection)
     {
         try
         {
-            var verdict = connection.Receive();
-            if (verdict.Finding == Finding.Incomplete)
+            if (!connection.Receive())
                 return;
-            if (phase.TryCount())
-                Record(connection, verdict);
-            bool succeeded = verdict.Finding != Finding.Failed;
-            source.End(connection.Key, succeeded);
-            if (verdict.Closes)
+            // A pipeline fails as a whole, because its last response may be about all its writes.
+            int failed = connection.Verdicts.FindIndex(static verdict => verdict.Finding == Finding.Failed);
+            bool succeeded = failed < 0;
+            long now = Stopwatch.GetTimestamp();
+            for (int at = 0; at < connection.Keys.Count; at++)
+            {
+                if (phase.TryCount())
+                    Record(connection, connection.Verdicts[succeeded ? at : failed], now);
+                source.End(connection.Keys[at], succeeded);
+            }
+
+            connection.Schedule?.Advance(now - connection.SentAt);
+            if (connection.Verdicts[^1].Closes)
                 Drop(connection, null);
             if (succeeded || !source.RepeatsFailures)
                 StartNext(connection);
@@ -92,14 +102,14 @@ internal sealed class BenchWorker(
         }
     }
 
-    private void Record(BenchConnection connection, Verdict verdict)
+    private void Record(BenchConnection connection, Verdict verdict, long now)
     {
         if (verdict.Finding == Finding.Failed)
         {
             Tally.CountError(verdict.Error!);
             return;
         }
-        long nanoseconds = (long)Stopwatch.GetElapsedTime(connection.SentAt).TotalNanoseconds;
+        long nanoseconds = (long)Stopwatch.GetElapsedTime(connection.SentAt - (connection.Schedule?.Delay ?? 0), now).TotalNanoseconds;
         (connection.Kind == OperationKind.Read ? Tally.Reads : Tally.Writes).Record(nanoseconds);
         if (verdict.Finding == Finding.Missed)
             Tally.Misses++;
@@ -111,11 +121,18 @@ internal sealed class BenchWorker(
     {
         if (connection.Socket is null && !TryOpen(connection))
             return;
+        if (connection.Schedule is { } schedule && schedule.DueAt > Stopwatch.GetTimestamp())
+            return;
         if (!source.TryNext(connection.Random, out var kind, out int key))
             return;
+        // A pipeline has one kind, so its requests or its responses are small, and the two sides cannot block each other.
+        connection.Keys.Clear();
+        do
+            connection.Keys.Add(key);
+        while (connection.Keys.Count < options.Pipeline && source.TryNext(connection.Random, out _, out key));
         try
         {
-            connection.Send(kind, key);
+            connection.Send(kind);
         }
         catch (SocketException)
         {
@@ -141,11 +158,11 @@ internal sealed class BenchWorker(
         if (error is not null)
         {
             connection.RestUntil = Stopwatch.GetTimestamp() + (long)(RestAfterFailure.TotalSeconds * Stopwatch.Frequency);
-            if (phase.TryCount())
+            for (int lost = connection.IsBusy ? connection.Keys.Count : 1; lost > 0 && phase.TryCount(); lost--)
                 Tally.CountError(error);
         }
         if (connection.IsBusy)
-            source.End(connection.Key, succeeded: false);
+            connection.Keys.ForEach(key => source.End(key, succeeded: false));
         if (connection.Socket is { } socket)
             _bySocket.Remove(socket);
         connection.Close();
@@ -159,7 +176,7 @@ internal sealed class BenchWorker(
         _lastSweep = Stopwatch.GetTimestamp();
         foreach (var connection in connections)
         {
-            if (connection.IsBusy && Stopwatch.GetElapsedTime(connection.SentAt) > operationTimeout)
+            if (connection.IsBusy && Stopwatch.GetElapsedTime(connection.SentAt) > options.OperationTimeout)
                 Drop(connection, "no answer in time");
             if (!connection.IsBusy)
                 StartNext(connection);

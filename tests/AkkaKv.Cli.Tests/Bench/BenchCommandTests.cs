@@ -16,9 +16,23 @@ public sealed class BenchCommandTests : IDisposable
     public void Dispose() => _store.Dispose();
 
     [Fact]
-    public async Task It_preloads_then_measures_the_mix()
+    public void A_slow_response_delays_the_operations_that_were_due_meanwhile()
     {
-        var bench = await CliRun.AgainstAsync(_store, [.. Short, "--w", "2", "--distribution", "zipf"]);
+        var schedule = new SendSchedule(first: 0, interval: 10);
+
+        schedule.Advance(responseTime: 17);
+        (schedule.DueAt, schedule.Delay).ShouldBe((10, 7));
+        schedule.Advance(responseTime: 1);
+        (schedule.DueAt, schedule.Delay).ShouldBe((20, 0));
+    }
+
+    [Theory]
+    [InlineData("--pipeline=1")]
+    [InlineData("--pipeline=3")]
+    [InlineData("--rate=2000")]
+    public async Task It_preloads_then_measures_the_mix(string pace)
+    {
+        var bench = await CliRun.AgainstAsync(_store, [.. Short, pace, "--w", "2", "--distribution", "zipf"]);
 
         bench.Code.ShouldBe(ExitCode.Ok, bench.Error);
         _store.KeyCount.ShouldBe(20);

@@ -33,6 +33,9 @@ internal interface IBenchTarget
 
     /// <summary>Makes the requests of one connection, which are reused for each operation.</summary>
     IBenchSession Open(Uri endpoint);
+
+    /// <summary>Makes the requests that others follow in a pipeline; null when they are the same as the last one.</summary>
+    IBenchSession? OpenLeading() => null;
 }
 
 /// <summary>The requests and responses of one connection.</summary>

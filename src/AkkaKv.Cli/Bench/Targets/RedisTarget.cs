@@ -14,6 +14,9 @@ internal sealed class RedisTarget(BenchOptions options) : IBenchTarget
 
     public IBenchSession Open(Uri endpoint) => new Session(options);
 
+    /// <summary>One WAIT covers all writes of a pipeline.</summary>
+    public IBenchSession? OpenLeading() => options.Pipeline > 1 ? new Session(options with { W = 1 }) : null;
+
     private sealed class Session : IBenchSession
     {
         private readonly RequestTemplate _read;

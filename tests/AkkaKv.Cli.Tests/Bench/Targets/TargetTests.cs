@@ -80,6 +80,22 @@ public sealed class TargetTests
     }
 
     [Fact]
+    public void Only_the_last_write_of_a_redis_pipeline_waits() =>
+        Text(new RedisTarget(Options("redis") with { Pipeline = 2 }).OpenLeading()!.Request(OperationKind.Write, 1)).ShouldNotContain("WAIT");
+
+    [Fact]
+    public void Memcached_replies_are_told_apart()
+    {
+        var session = new MemcachedTarget(Options("memcached")).Open(Endpoint);
+
+        session.Read(OperationKind.Write, "STORED\r\nSTORED\r\n"u8).ShouldBe(new Verdict(Finding.Written, 8));
+        session.Read(OperationKind.Write, "NOT_STORED\r\n"u8).Finding.ShouldBe(Finding.Failed);
+        session.Read(OperationKind.Read, "END\r\n"u8).Finding.ShouldBe(Finding.Missed);
+        session.Read(OperationKind.Read, "VALUE k 0 3\r\nEND\r\n"u8).Finding.ShouldBe(Finding.Incomplete);
+        session.Read(OperationKind.Read, "VALUE k 0 3\r\nEND\r\nEND\r\n"u8).ShouldBe(new Verdict(Finding.Found, 23));
+    }
+
+    [Fact]
     public void An_http_answer_is_incomplete_at_every_cut_and_whole_at_its_end()
     {
         string[] answers =
