@@ -1,10 +1,11 @@
-"""Starts three systems, measures them in turns with one load generator, prints a Markdown table. See run.sh."""
+"""Starts AkkaKv and other systems, measures them in turns with one load generator, and writes a page. See run.sh."""
 
 import argparse
-import datetime
+import collections
+import getpass
+import itertools
 import json
 import os
-import platform
 import shutil
 import signal
 import socket
@@ -14,21 +15,15 @@ import sys
 import tempfile
 import time
 
-STEAL_MAX = 0.10
-REPEATS_MAX = 2
+import compare_page
 
 # Exit code of a measurement with failed operations or with reads that found nothing: its figures are of another workload.
 VOID = 9
-VALUE_BYTES = 100
-KEYS = 10_000
+REPEATS_MAX = 2
 
-NOTES = """\
-- akkakv: three processes, HTTP/1.1, `put` with W = 2 of N = 3, durability `always` (fdatasync before each acknowledgement), `get` with R = 2 of 3. Writes say `lww=true`.
-- redis: one primary, two replicas, RESP. `put` is SET and WAIT 1, `appendonly yes`, `appendfsync always` everywhere. WAIT counts replicas that *received* the write, whether they have synced it or not, and replication is asynchronous: the guarantee is weaker. `get` reads one process, the primary.
-- etcd: three processes, JSON gateway over HTTP/1.1 (keys and values in base64). `put` is a Raft commit, synced by a majority. `get` is linearizable, which is more than AkkaKv's quorum read promises. Native gRPC is faster than the gateway; Debian packages no load generator for it.
-- The load generator shares the machine with what it measures, one thread, closed loops; its cost is in every figure.
-"""
-
+Data = collections.namedtuple("Data", "keys value_bytes")
+Workload = collections.namedtuple("Workload", "data distribution reads connections pipeline")
+SMALL = Data(keys=10_000, value_bytes=100)
 
 candidates = iter(range(24000, 32000, 20))
 
@@ -58,8 +53,11 @@ def cpu_times():
 
 
 class System:
-    def __init__(self, name, endpoints, flags):
-        self.name, self.endpoints, self.flags = name, endpoints, flags
+    def __init__(self, target, endpoints, flags=(), name=None):
+        self.target, self.endpoints, self.flags, self.name = target, endpoints, flags, name or target
+        self.takes_pipelines = target in ("redis", "memcached")
+        # The runtime of .NET compiles the path of a request while it is in use.
+        self.warmup_seconds = 15 if self.name.startswith(("akkakv", "garnet")) else 1
         self.processes = []
 
     def start(self, arguments, log):
@@ -77,54 +75,81 @@ class System:
                 os.killpg(process.pid, signal.SIGKILL)
 
 
-def start_akkakv(options, data):
+def start_akkakv(options, name, directory):
     port = free_ports(20)
-    system = System("akkakv", [f"http://127.0.0.1:{port + node}" for node in range(3)], ["--r", "2", "--w", "2"])
-    program = f"{options.root}/src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll"
+    system = System("redis", [f"redis://127.0.0.1:{port + 5 + node}" for node in range(3)], ["--w", "1"], name)
     system.start(
-        ["dotnet", program, "--http-port", str(port), "--peer-port", str(port + 10), "--data", f"{data}/akkakv", "--Store:Durability=always"],
-        f"{data}/akkakv.log")
-    return system
+        ["dotnet", f"{options.root}/src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll", "--http-port", str(port),
+         "--redis-port", str(port + 5), "--peer-port", str(port + 10), "--data", directory,
+         f"--Store:Durability={'always' if name == 'akkakv' else 'interval'}"],
+        f"{directory}.log")
+    # Akka.Remote listens 100 past the peer ports.
+    while next(candidates) < port + 100:
+        pass
+    http = System("akkakv", [f"http://127.0.0.1:{port + node}" for node in range(3)], name="akkakv-http")
+    return [system, http] if name == "akkakv" else [system]
 
 
-def start_redis(options, data):
-    port = free_ports(3)
-    system = System("redis", [f"redis://127.0.0.1:{port}"], ["--w", "2"])
-    for node in range(3):
-        os.makedirs(f"{data}/redis-{node}")
+def start_redis(options, name, directory):
+    port, mode = free_ports(3), name.removeprefix("redis-")
+    nodes, log = (1, []) if mode == "single" else (3, ["--appendonly", "yes", "--appendfsync", mode])
+    system = System("redis", [f"redis://127.0.0.1:{port}"], ["--w", str(min(2, nodes))], name)
+    for node in range(nodes):
+        os.makedirs(f"{directory}-{node}")
         replica = [] if node == 0 else ["--replicaof", "127.0.0.1", str(port)]
         system.start(
-            ["redis-server", "--bind", "127.0.0.1", "--port", str(port + node), "--dir", f"{data}/redis-{node}", "--save", "",
-             "--appendonly", "yes", "--appendfsync", "always", "--repl-diskless-sync-delay", "0", *replica],
-            f"{data}/redis-{node}.log")
-    return system
+            ["redis-server", "--bind", "127.0.0.1", "--port", str(port + node), "--dir", f"{directory}-{node}", "--save", "",
+             "--repl-diskless-sync-delay", "0", *log, *replica],
+            f"{directory}-{node}.log")
+    return [system]
 
 
-def start_etcd(options, data):
+def start_garnet(options, name, directory):
+    port = free_ports(1)
+    system = System("redis", [f"redis://127.0.0.1:{port}"], ["--w", "1"], name)
+    system.start(["garnet-server", "--bind", "127.0.0.1", "--port", str(port), "--memory", "4g"], f"{directory}.log")
+    return [system]
+
+
+def start_memcached(options, name, directory):
+    port = free_ports(1)
+    system = System(name, [f"127.0.0.1:{port}"])
+    system.start(["memcached", "-u", getpass.getuser(), "-l", "127.0.0.1", "-p", str(port), "-m", "4096"], f"{directory}.log")
+    return [system]
+
+
+def start_etcd(options, name, directory):
     port = free_ports(6)
-    system = System("etcd", [f"http://127.0.0.1:{port + node}" for node in range(3)], [])
+    system = System(name, [f"http://127.0.0.1:{port + node}" for node in range(3)])
     cluster = ",".join(f"n{node}=http://127.0.0.1:{port + 3 + node}" for node in range(3))
     for node in range(3):
         client, peer = f"http://127.0.0.1:{port + node}", f"http://127.0.0.1:{port + 3 + node}"
         system.start(
-            ["etcd", "--name", f"n{node}", "--data-dir", f"{data}/etcd-{node}", "--listen-client-urls", client, "--advertise-client-urls", client,
+            ["etcd", "--name", f"n{node}", "--data-dir", f"{directory}-{node}", "--listen-client-urls", client, "--advertise-client-urls", client,
              "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", cluster, "--initial-cluster-state", "new"],
-            f"{data}/etcd-{node}.log")
-    return system
+            f"{directory}-{node}.log")
+    return [system]
 
 
-STARTERS = {"akkakv": start_akkakv, "redis": start_redis, "etcd": start_etcd}
+# By name: the function that starts a system, its program, and how to get that.
+SYSTEMS = {
+    **{name: (start_akkakv, "dotnet", "see README.md") for name in ("akkakv", "akkakv-interval")},
+    **{f"redis-{mode}": (start_redis, "redis-server", "apt-get install redis-server") for mode in ("always", "everysec", "single")},
+    "garnet": (start_garnet, "garnet-server", "dotnet tool install --global garnet-server"),
+    "memcached": (start_memcached, "memcached", "apt-get install memcached"),
+    "etcd": (start_etcd, "etcd", "apt-get install etcd-server"),
+}
 
 
-def run_load(options, system, reads, connections, seconds, warmup, preload):
+def run_load(options, system, reads, connections, seconds, warmup, preload, data=SMALL, flags=()):
     """One run of the generator; its report, with the steal of its whole time. None when it measured nothing."""
-    arguments = ["dotnet", f"{options.root}/src/AkkaKv.Cli/bin/Release/net10.0/akkakv.dll", "bench", "--target", system.name, *system.flags]
+    arguments = ["dotnet", f"{options.root}/src/AkkaKv.Cli/bin/Release/net10.0/akkakv.dll", "bench", "--target", system.target, *system.flags]
     for endpoint in system.endpoints:
         arguments += ["-e", endpoint]
-    arguments += ["--value-size", str(VALUE_BYTES), "--keys", str(KEYS), "--connections", str(connections), "--read-share", str(reads),
-                  "--duration", f"{seconds}s", "--warmup", f"{warmup}s", "-o", "json"]
+    arguments += ["--value-size", str(data.value_bytes), "--keys", str(data.keys), "--connections", str(connections), "--read-share", str(reads),
+                  "--duration", f"{seconds}s", "--warmup", f"{warmup}s", "-o", "json", *flags]
     total, steal = cpu_times()
-    ended = subprocess.run(arguments + ([] if preload else ["--no-preload"]), capture_output=True, text=True, timeout=120)
+    ended = subprocess.run(arguments + ([] if preload else ["--no-preload"]), capture_output=True, text=True, timeout=None if preload else 120 + seconds)
     total_after, steal_after = cpu_times()
     if ended.returncode not in (0, VOID):
         print(ended.stderr.strip(), file=sys.stderr)
@@ -134,30 +159,47 @@ def run_load(options, system, reads, connections, seconds, warmup, preload):
     return report
 
 
-def make_ready(options, system):
+def make_ready(options, system, data=SMALL):
     """Waits until it serves, writes every key, and lets it warm up."""
-    until = time.monotonic() + 30
-    while (report := run_load(options, system, 0.5, 16, 1, 0.1, preload=True)) is None or report["isVoid"]:
+    print(f"{system.name}: writing {data.keys:,} keys of {data.value_bytes} bytes", file=sys.stderr)
+    until = time.monotonic() + 60
+    while (report := run_load(options, system, 0.5, 128, system.warmup_seconds, 0.1, True, data)) is None or report["isVoid"]:
         if time.monotonic() > until:
             raise SystemExit(f"{system.name} does not serve; its log is in the data directory (--data keeps it)")
         time.sleep(0.5)
-    run_load(options, system, 0.5, 64, 15, 0.1, preload=False)
 
 
-def measure(options, system, reads, connections):
+def measure(options, system, workload, rate=None):
+    flags = [f"--distribution={workload.distribution}", f"--pipeline={workload.pipeline}", *([f"--rate={rate}"] if rate else [])]
     for _ in range(1 + REPEATS_MAX):
-        report = run_load(options, system, reads, connections, options.seconds, options.warmup, preload=False)
+        report = run_load(options, system, workload.reads, workload.connections, options.seconds, options.warmup, False, workload.data, flags)
         if report is None:
             raise SystemExit(f"{system.name} stopped serving")
-        if (report["steal"] <= STEAL_MAX and not report["isVoid"]) or time.monotonic() > options.deadline:
+        if (report["steal"] <= compare_page.STEAL_MAX and not report["isVoid"]) or time.monotonic() > options.deadline:
             break
-    latency = report["reads"] if reads > 0 else report["writes"]
-    return {
-        "system": system.name, "reads": reads, "connections": connections, "steal": report["steal"],
-        "rate": report["operationsPerSecond"], "p50": latency["p50"] / 1000, "p99": latency["p99"] / 1000,
-        "errors": sum(report["errors"].values()), "misses": report["misses"],
-        "void": "; ".join(report["voidBecause"]),
-    }
+    latency = report["reads"] if workload.reads > 0 else report["writes"]
+    row = {"rate": report["operationsPerSecond"], "steal": report["steal"], "void": "; ".join(report["voidBecause"]),
+           **{name: latency[name] / 1000 for name in ("p50", "p99", "p999")}}
+    print(f"{compare_page.title(workload)}: {system.name} {row['rate']:,.0f}/s {row['void']}", file=sys.stderr)
+    return row
+
+
+def measure_all(options, systems):
+    """Returns the rounds by workload and system."""
+    results = collections.defaultdict(lambda: collections.defaultdict(list))
+    for data in itertools.starmap(Data, itertools.product(options.keys, options.value_bytes)):
+        for system in systems:
+            make_ready(options, system, data)
+        kinds = itertools.product(options.distributions, options.reads, options.connections, options.pipelines)
+        for workload, system in itertools.product([Workload(data, *kind) for kind in kinds] * options.rounds, systems):
+            # Durability does not change reads.
+            is_repetition = workload.reads == 1 and system.name in ("akkakv-interval", "redis-always", "redis-everysec")
+            if is_repetition or (workload.pipeline > 1 and not system.takes_pipelines):
+                continue
+            results[workload][system.name].append(row := measure(options, system, workload))
+            if system.name == "akkakv" and workload.pipeline == 1:
+                results[workload][compare_page.PACED].append(measure(options, system, workload, round(0.7 * row["rate"])))
+    return results
 
 
 def fdatasync_micros(data):
@@ -175,63 +217,22 @@ def fdatasync_micros(data):
     return statistics.median(times)
 
 
-def median(values):
-    """None where every run was void."""
-    values = list(values)
-    return statistics.median(values) if values else None
-
-
-def workload_name(reads):
-    return {0: "put", 1: "get"}.get(reads, f"mixed {reads:.0%} reads")
-
-
-def version_of(command):
-    text = subprocess.run(command, capture_output=True, text=True).stdout.strip().splitlines()
-    return text[0] if text else "?"
-
-
-def print_tables(options, results, systems, sync_micros):
-    print(f"\n{datetime.datetime.now():%Y-%m-%d %H:%M}, {os.cpu_count()} cores ({platform.machine()}, Linux {platform.release()}), "
-          f"fdatasync {sync_micros:.0f} µs, load average at the end {os.getloadavg()[0]:.1f}. "
-          f"{VALUE_BYTES}-byte values, {KEYS} keys, uniform; medians of {options.rounds} rounds of {options.seconds} s in turns.")
-    if "redis" in systems:
-        print(f"Redis: {version_of(['redis-server', '--version'])}.")
-    if "etcd" in systems:
-        print(f"{version_of(['etcd', '--version'])}.")
-    print("\n| workload | connections | system | operations/s | p50 ms | p99 ms | akkakv ÷ this | steal max | errors |")
-    print("|---|---:|---|---:|---:|---:|---:|---:|---:|")
-    for reads in options.reads:
-        for connections in options.connections:
-            rows = {name: [row for row in results if (row["system"], row["reads"], row["connections"]) == (name, reads, connections)] for name in systems}
-            sound = {name: [row for row in rows[name] if not row["void"]] for name in systems}
-            rates = {name: median(row["rate"] for row in sound[name]) for name in systems}
-            for name in systems:
-                if not sound[name]:
-                    print(f"| {workload_name(reads)} | {connections} | {name} | void: {rows[name][-1]['void']} | | | | | |")
-                    continue
-                mid = {key: median(row[key] for row in sound[name]) for key in ("p50", "p99")}
-                ratio = f"{rates['akkakv'] / rates[name]:.2f}" if rates.get("akkakv") and name != "akkakv" and rates[name] > 0 else ""
-                steal = max(row["steal"] for row in rows[name])
-                errors = sum(row["errors"] + row["misses"] for row in rows[name])
-                print(f"| {workload_name(reads)} | {connections} | {name} | {rates[name]:,.0f} | {mid['p50']:.2f} | {mid['p99']:.2f} | {ratio} | {steal:.1%} | {errors} |")
-    if any(row["steal"] > STEAL_MAX for row in results):
-        print(f"\nSome rounds lost more than {STEAL_MAX:.0%} of the CPU to the host's other guests, also when repeated: do not quote them.")
-    if any(row["void"] for row in results):
-        print("\nSome rounds had failed operations or misses, also when repeated: they are void, and no figure includes them.")
-    print(f"\n{NOTES}")
-
-
 def read_options():
-    parser = argparse.ArgumentParser()
+    parser = argparse.ArgumentParser(formatter_class=argparse.ArgumentDefaultsHelpFormatter)
     parser.add_argument("--root", required=True)
     parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--seconds", type=float, default=3)
+    parser.add_argument("--seconds", type=float, default=2)
     parser.add_argument("--warmup", type=float, default=0.5)
-    parser.add_argument("--connections", type=lambda text: [int(part) for part in text.split(",")], default=[16, 64])
-    parser.add_argument("--reads", type=lambda text: [float(part) for part in text.split(",")], default=[0.0, 1.0, 0.8])
-    parser.add_argument("--systems", type=lambda text: text.split(","), default=list(STARTERS))
-    parser.add_argument("--data", help="keeps data and logs here; default: a temporary directory that is removed")
+    for name, kind, default in [("connections", int, "50"), ("pipelines", int, "1,16"), ("reads", float, "0,1"), ("keys", int, "100000"),
+                                ("value-bytes", int, "100"), ("distributions", str, "uniform"), ("systems", str, ",".join(SYSTEMS))]:
+        parser.add_argument(f"--{name}", type=lambda text, kind=kind: [kind(part) for part in text.split(",")], default=default, help="a list")
+    parser.add_argument("--page", default="artifacts/comparison.md", help="the page to write; its plot gets the same name with .svg")
+    parser.add_argument("--data", help="keeps data and logs here instead of a temporary directory")
     options = parser.parse_args()
+    for name in options.systems:
+        _, program, source = SYSTEMS.get(name) or parser.error(f"{name} is none of {', '.join(SYSTEMS)}")
+        if not shutil.which(program):
+            parser.error(f"{program} is not installed ({source}). Or leave {name} out with --systems")
     # Past it no round is repeated any more.
     options.deadline = time.monotonic() + 300
     return options
@@ -246,19 +247,10 @@ def main():
     try:
         sync_micros = fdatasync_micros(data)
         for name in options.systems:
-            systems.append(STARTERS[name](options, data))
-        for system in systems:
-            make_ready(options, system)
-        results = []
-        for number in range(options.rounds):
-            for reads in options.reads:
-                for connections in options.connections:
-                    for system in systems:
-                        row = measure(options, system, reads, connections)
-                        results.append(row)
-                        print(f"round {number + 1}: {workload_name(reads):10} {connections:3} {row['system']:7} {row['rate']:9,.0f}/s  p99 {row['p99']:7.2f} ms  steal {row['steal']:.1%}  {row['void']}", file=sys.stderr)
-        print_tables(options, results, [system.name for system in systems], sync_micros)
-        if any(row["void"] for row in results):
+            systems += SYSTEMS[name][0](options, name, f"{data}/{name}")
+        results = measure_all(options, systems)
+        print(compare_page.write(options, results, sync_micros))
+        if any(row["void"] for rounds in results.values() for rows in rounds.values() for row in rows):
             raise SystemExit("some measurements were void")
     finally:
         for system in systems:
