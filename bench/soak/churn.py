@@ -19,6 +19,7 @@ import time
 
 import churn_page
 import nodes as node_processes
+from pauses import Pauses
 
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "compare"))
 import compare  # noqa: E402
@@ -66,21 +67,23 @@ def bytes_in(directory):
             continue  # A compaction has deleted a file meanwhile.
 
 
-async def measure_slice(options, nodes, number, distribution):
+async def measure_slice(options, nodes, pauses, number, distribution):
     """The first half has the kill and the restart. They would hide the cost of the compaction, so the second half is measured apart."""
     def half(seed):
         return bench(options, nodes, SLICE_SECONDS / 2 - 1, "--no-preload", "--distribution", distribution, "--seed", str(seed))
 
     restarting, restart_seconds = await asyncio.gather(half(2 * number), restart(nodes[number % 3], delay=1.5))
+    pauses.take_millis()
     before = [node.store_facts() for node in nodes]
     steady = await half(2 * number + 1)
     after = [node.store_facts() for node in nodes]
     counted = {name: sum(int(new[name]) - int(old[name]) for old, new in zip(before, after)) for name in churn_page.COUNTERS}
-    return {"restarting": restarting, "steady": steady, "restartSeconds": restart_seconds, **counted,
+    return {"restarting": restarting, "steady": steady, "restartSeconds": restart_seconds, "pauseMillis": pauses.take_millis(), **counted,
             "liveBytes": max(int(facts["liveBytes"]) for facts in after), "fileBytes": max(bytes_in(node.directory) for node in nodes)}
 
 
 async def churn(options, nodes):
+    pauses = Pauses()
     for node in nodes:
         node.start()
     for node in nodes:
@@ -100,7 +103,7 @@ async def churn(options, nodes):
                 node.command.append("--Store:Compaction=false")
                 await restart(node)
         for _ in range(max(1, round(60 * options.minutes / SLICE_SECONDS / len(PHASES)))):
-            slices.append({"distribution": distribution, "compacts": compacts, **await measure_slice(options, nodes, len(slices), distribution)})
+            slices.append({"distribution": distribution, "compacts": compacts, **await measure_slice(options, nodes, pauses, len(slices), distribution)})
             print(churn_page.row(slices[-1:]), flush=True)
     return slices
 

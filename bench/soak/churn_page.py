@@ -64,6 +64,18 @@ def goals(slices):
     yield misses == 0, f"{misses} reads found no value"
 
 
+def slow_slices(slices):
+    """Shows whether slow commits come with compactions or with pauses of the machine, which pauses.py measures."""
+    if not total(slices, "slowCommits"):
+        return
+    yield f"The longest pause of a core is {statistics.median(each['pauseMillis'] for each in slices):.0f} ms in the median slice. These had slow commits:\n"
+    yield "| slice | commits over 50 ms | compactions | longest pause of a core, ms | CPU steal |\n|" + "---:|" * 5
+    for number, each in enumerate(slices, 1):
+        if each["slowCommits"]:
+            yield f"| {number} | {each['slowCommits']} | {each['compactions']} | {each['pauseMillis']:.0f} | {each['steady']['stealShare']:.0%} |"
+    yield ""
+
+
 def plot(top, title, series):
     most = max(max(values) for values in series.values())
     legend = "".join(f'<tspan dx="14" fill="{colour}">{name}</tspan>' for name, colour in zip(series, COLOURS))
@@ -109,6 +121,7 @@ def write(options, slices):
         "Latencies are milliseconds, of reads or of writes, whichever are slower.", "",
         HEADER, *(row(phase) for phase in phases(slices).values()), "",
         *(f"- {'Met' if is_met else '**Missed**'}: {text}." for is_met, text in goals(slices)), "",
+        *slow_slices(slices),
         f"![Space, throughput, latency and restart times]({picture.name})", "",
     ])
     pathlib.Path(options.page).write_text(page, encoding="utf-8")
