@@ -2,16 +2,16 @@ using System.Buffers;
 using System.IO.Pipelines;
 using AkkaKv.AspNetCore.Connections;
 using AkkaKv.Redis.Clients;
-using AkkaKv.Redis.Commands;
 using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis;
 
 /// <summary>Reads the requests of one client and runs them, a batch at a time.</summary>
 /// <param name="place">The connection's entry among the node's connections.</param>
-internal sealed class RedisConnection(RedisClient client, PipeReader input, OpenConnection place)
+internal sealed class RedisConnection(RedisClient client, ClientProtocol protocol, PipeReader input, OpenConnection place)
 {
     private const int BatchRequestsMax = 128;
+    private const int BatchPartsMax = 1024;
     private const int BatchesPerTurn = 4;
 
     // The number of connections bounds these.
@@ -19,8 +19,8 @@ internal sealed class RedisConnection(RedisClient client, PipeReader input, Open
 
     private static readonly TimeSpan LargeRequestTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly RequestParser _parser = new(client.Node.RequestBytesMax);
-    private readonly Dispatcher _dispatcher = new(client);
+    private readonly IRequestParser _parser = protocol.ParserOf(client.Node.RequestBytesMax);
+    private readonly Func<IReadOnlyList<Request>, ValueTask> _dispatch = protocol.DispatcherOf(client);
     private readonly List<Request> _batch = [];
 
     /// <summary>Ends when the client leaves, or between two batches when the node stops.</summary>
@@ -63,19 +63,25 @@ internal sealed class RedisConnection(RedisClient client, PipeReader input, Open
     private bool ReadBatch(ReadResult read, RequestMemory memory, out long heldBytes, out RedisException? malformed)
     {
         ReadOnlySequence<byte> rest = read.Buffer;
-        malformed = null;
+        (long batchBytes, int parts, bool isFull, malformed) = (0, 0, false, null);
         try
         {
             memory.Resize(Math.Max(0, _parser.HeldBytes + rest.Length - UncountedBytes));
-            while (_batch.Count < BatchRequestsMax && _parser.Next(ref rest) is { } request)
+            while (!isFull && _parser.Next(ref rest) is { } request)
+            {
+                // Short arguments take far more memory than their bytes on the wire.
+                batchBytes += request.Bytes;
+                memory.Resize(Math.Max(0, batchBytes + rest.Length - UncountedBytes));
                 _batch.Add(request);
+                parts += request.Count;
+                isFull = _batch.Count == BatchRequestsMax || parts >= BatchPartsMax;
+            }
         }
         catch (RedisException error)
         {
             malformed = error;
         }
 
-        bool isFull = _batch.Count == BatchRequestsMax;
         heldBytes = _parser.HeldBytes + rest.Length;
         input.AdvanceTo(rest.Start, isFull ? rest.Start : rest.End);
         return read.IsCompleted && !isFull;
@@ -84,7 +90,7 @@ internal sealed class RedisConnection(RedisClient client, PipeReader input, Open
     private async ValueTask RunBatchAsync()
     {
         place.Begin();
-        await _dispatcher.RunAsync(_batch);
+        await _dispatch(_batch);
         _batch.Clear();
         // A subscriber is silent but in use, so it must not be closed for a new connection.
         if (client.Channels.Count == 0)

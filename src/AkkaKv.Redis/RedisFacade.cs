@@ -10,7 +10,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace AkkaKv.Redis;
 
-/// <summary>Serves Redis clients on a port of the node's web server, within the same limits as HTTP. See docs/REDIS.md.</summary>
+/// <summary>Serves Redis and memcached clients on ports of the node's web server, within the same limits as HTTP.</summary>
 public sealed class RedisFacade
 {
     private volatile RedisNode? _node;
@@ -26,14 +26,19 @@ public sealed class RedisFacade
         relay.Handler = _node.ServeAsync;
     }
 
-    /// <summary>Serves one connection until it ends.</summary>
-    public async Task ServeAsync(ConnectionContext connection)
+    /// <summary>Serves the connection of a Redis client until it ends. See docs/REDIS.md.</summary>
+    public Task ServeAsync(ConnectionContext connection) => ServeAsync(connection, ClientProtocol.Redis);
+
+    /// <summary>Serves the connection of a memcached client until it ends. See docs/memcached.md.</summary>
+    public Task ServeMemcachedAsync(ConnectionContext connection) => ServeAsync(connection, ClientProtocol.Memcached);
+
+    private async Task ServeAsync(ConnectionContext connection, ClientProtocol protocol)
     {
         OpenConnection place = connection.Features.GetRequiredFeature<OpenConnection>();
         if (_node is not { } node || place.IsReserved)
         {
-            string refusal = place.IsReserved ? "ERR max number of clients reached" : "LOADING Redis is loading the dataset in memory";
-            await connection.Transport.Output.WriteAsync(Reply.Error(refusal).Bytes, CancellationToken.None);
+            string refusal = place.IsReserved ? "ERR max number of clients reached" : protocol.Starting;
+            await connection.Transport.Output.WriteAsync(protocol.ErrorOf(Reply.Error(refusal)).Bytes, CancellationToken.None);
             return;
         }
 
@@ -42,11 +47,11 @@ public sealed class RedisFacade
         Task sending = client.Output.RunAsync();
         try
         {
-            await new RedisConnection(client, connection.Transport.Input, place).RunAsync(_stopping);
+            await new RedisConnection(client, protocol, connection.Transport.Input, place).RunAsync(_stopping);
         }
         catch (RedisException fatal)
         {
-            await client.Output.WriteAsync(fatal.Reply);
+            await client.Output.WriteAsync(protocol.ErrorOf(fatal.Reply));
         }
         catch (Exception closed) when (closed is IOException or OperationCanceledException)
         {

@@ -107,6 +107,9 @@ public sealed record LocalNodeOptions
 
     /// <summary>The address for Redis clients; null for none.</summary>
     public IPEndPoint? RedisListen { get; init; }
+
+    /// <summary>The address for memcached clients; null for none.</summary>
+    public IPEndPoint? MemcachedListen { get; init; }
 }
 
 /// <summary>The kinds of stores.</summary>

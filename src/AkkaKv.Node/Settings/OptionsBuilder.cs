@@ -85,13 +85,19 @@ internal sealed class OptionsBuilder
         return members;
     }
 
+    private IPEndPoint? ClientListen(string setting, string launcherFlag)
+    {
+        if (Optional(setting) is not { } address)
+            return null;
+        if (isEmbedded || Optional("Node:Name") is null)
+            errors.Add($"{setting} is a setting of a server with Node:Name. Remove it; a local cluster has {launcherFlag}.");
+        return IPEndPoint.Parse(address);
+    }
+
     private LocalNodeOptions Node(IReadOnlyList<MemberOptions> members)
     {
         var name = Optional("Node:Name");
         var self = members.FirstOrDefault(member => member.Name == name);
-        string? redis = Optional("Node:RedisListen");
-        if (redis is not null && (isEmbedded || name is null))
-            errors.Add("Node:RedisListen is a setting of a server with Node:Name. Remove it; a local cluster has --redis-port.");
         return new LocalNodeOptions
         {
             Name = name,
@@ -103,7 +109,8 @@ internal sealed class OptionsBuilder
             HttpListen = self is null || isEmbedded
                 ? null
                 : Listen("Node:HttpListen", HostPort(self.Http), self.Http, $"the Http of member {name}"),
-            RedisListen = redis is null ? null : IPEndPoint.Parse(redis),
+            RedisListen = ClientListen("Node:RedisListen", "--redis-port"),
+            MemcachedListen = ClientListen("Node:MemcachedListen", "--memcached-port"),
             PeerListen = self is null
                 ? null
                 : Listen("Node:PeerListen", SettingRule.Split(self.Endpoint), self.Endpoint, $"the Endpoint of member {name}"),

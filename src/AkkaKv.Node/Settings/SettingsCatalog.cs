@@ -48,6 +48,8 @@ internal static class SettingsCatalog
             "Where the peer protocol listens; by default the address of the member's own Endpoint."),
         new("Node:RedisListen", null, SettingRule.AddressPort,
             "Where a server listens for Redis clients; by default it does not. Set it on all nodes or on none."),
+        new("Node:MemcachedListen", null, SettingRule.AddressPort,
+            "Where a server listens for memcached clients; by default it does not. Set it on all nodes or on none."),
         new("Node:Bootstrap", "false", SettingRule.OneOf("true", "false"),
             "Founds a new cluster of this one node; refused when the data directory is not empty."),
         new("Node:Join", null, SettingRule.HttpUrls,

@@ -24,6 +24,9 @@ internal sealed class ClientOutput(ConnectionContext connection, RequestGate gat
     private long _queuedBytes;
     private volatile bool _isClosed;
 
+    /// <summary>No further reply reaches the client.</summary>
+    public bool IsClosed => _isClosed;
+
     public long QueuedBytes => Volatile.Read(ref _queuedBytes);
 
     /// <summary>Queues a reply. When the queue has no space, waits until the client has taken it; the caller counts it.</summary>

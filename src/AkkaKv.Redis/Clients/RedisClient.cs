@@ -37,6 +37,8 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
 
     public int Database { get; set; }
 
+    public string Bucket => Buckets[Database];
+
     public RequestOptions Options { get; set; } = RequestOptions.Default;
 
     public string Name { get; set; } = "";
@@ -58,11 +60,11 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
     public static int DatabaseOf(long number) =>
         number >= 0 && number < Buckets.Count ? (int)number : throw new RedisException("ERR DB index is out of range");
 
-    public EntryKey KeyOf(byte[] name) => new(Buckets[Database], name);
+    public EntryKey KeyOf(byte[] name) => new(Bucket, name);
 
     /// <param name="request">A request of a <see cref="KeyCommand"/> with one key.</param>
-    public KeyOperation OperationOf(Request request, int? database = null) =>
-        new(new EntryKey(Buckets[database ?? Database], request[KeyCommand.ByName[request.Name].Keys.First]), Options, Resp, [request]);
+    public KeyOperation OperationOf(Request request, string? bucket = null) =>
+        new(new EntryKey(bucket ?? Bucket, request[KeyCommand.ByName[request.Name].Keys.First]), Options, Resp, [request]);
 
     /// <summary>Ends the transaction and the subscriptions, and returns to the settings of a new connection.</summary>
     public void Reset()

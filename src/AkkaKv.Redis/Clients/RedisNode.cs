@@ -44,6 +44,9 @@ internal sealed class RedisNode
     /// <summary>The bytes of all open transactions and subscriptions.</summary>
     public StrongBox<long> LastingBytes { get; } = new();
 
+    /// <summary>The failed commands of memcached clients that asked for no reply.</summary>
+    public StrongBox<long> UnreportedErrors { get; } = new();
+
     /// <summary>A larger command ends its connection. A value that is only somewhat too large gets an ordinary error.</summary>
     public long RequestBytesMax => Api.Limits.ValueBytesMax + (7L << 20);
 

@@ -10,8 +10,7 @@ internal sealed class Dispatcher(RedisClient client)
 {
     private static readonly Reply Queued = Reply.Status("QUEUED");
 
-    private readonly List<Reply> _replies = [];
-    private int _replyBytes;
+    private readonly ReplyBatch _replies = new(client.Output);
 
     public async ValueTask RunAsync(IReadOnlyList<Request> requests)
     {
@@ -32,7 +31,7 @@ internal sealed class Dispatcher(RedisClient client)
             await ReplyAsync(request, client.Node.Router.Hold(alone, lease, request.Name is "exec" or "unsubscribe"), startedAt);
         }
 
-        await FlushAsync();
+        await _replies.FlushAsync();
     }
 
     private bool IsOnOneKey(Request request) => !client.Transaction.IsOpen && !client.IsOnlySubscriber
@@ -55,7 +54,7 @@ internal sealed class Dispatcher(RedisClient client)
                 await Task.Yield();
             // Its confirmations go directly to the output.
             if (request.Name == "subscribe")
-                await FlushAsync();
+                await _replies.FlushAsync();
             return command is NodeCommand own
                 ? await own.RunAsync(client, request)
                 : await MultiKeyCommands.RunForEachKeyAsync(client, (KeyCommand)command, request);
@@ -85,16 +84,6 @@ internal sealed class Dispatcher(RedisClient client)
             return default;
         }
 
-        _replies.Add(reply);
-        _replyBytes += reply.Bytes.Length;
-        return _replyBytes < ClientOutput.PieceBytes ? default : new ValueTask(FlushAsync());
-    }
-
-    private Task FlushAsync()
-    {
-        Reply all = Reply.Join(_replies);
-        _replies.Clear();
-        _replyBytes = 0;
-        return all.Bytes.IsEmpty ? Task.CompletedTask : client.Output.WriteAsync(all);
+        return _replies.AddAsync(reply);
     }
 }

@@ -62,22 +62,22 @@ internal static class MultiKeyCommands
 
     private static async ValueTask<Reply> CopyAsync(RedisClient client, Request request)
     {
-        (int database, bool replaces) = (client.Database, false);
+        (string bucket, bool replaces) = (client.Bucket, false);
         for (int at = 3; at < request.Count; at++)
         {
             switch (request.Keyword(at))
             {
-                case "db": database = RedisClient.DatabaseOf(request.Integer(++at)); break;
+                case "db": bucket = RedisClient.Buckets[RedisClient.DatabaseOf(request.Integer(++at))]; break;
                 case "replace": replaces = true; break;
                 default: throw RedisException.Syntax;
             }
         }
 
-        if (database == client.Database && request[1].SequenceEqual(request[2]))
+        if (bucket == client.Bucket && request[1].SequenceEqual(request[2]))
             return Reply.Error("ERR source and destination objects are the same");
         using ResponseLease lease = client.Node.Gate.Responses.Open();
         return (await ReadAsync(client, request[1], lease)).State.Value is { } value
-            ? await client.Node.Router.RunAsync(client.OperationOf(GenericCommands.StoreRequest(request[2], value, replaces), database))
+            ? await client.Node.Router.RunAsync(client.OperationOf(GenericCommands.StoreRequest(request[2], value, replaces), bucket))
             : 0;
     }
 

@@ -19,12 +19,24 @@ internal static class ScanCommands
         new("keys", 2, KeysAsync),
         new("dbsize", 1, CountAsync),
         new("randomkey", 1, RandomKeyAsync),
-        new("flushdb", -1, static (client, request) => FlushAsync(client, request, [client.Database])) { Writes = true },
-        new("flushall", -1, static (client, request) => FlushAsync(client, request, Enumerable.Range(0, RedisClient.Buckets.Count)))
-        {
-            Writes = true,
-        },
+        new("flushdb", -1, static (client, request) => FlushAsync(client, request, [client.Bucket])) { Writes = true },
+        new("flushall", -1, static (client, request) => FlushAsync(client, request, RedisClient.Buckets)) { Writes = true },
     ];
+
+    /// <summary>Deletes all keys of the buckets.</summary>
+    public static ValueTask<Reply> EmptyAsync(RedisClient client, IEnumerable<string> buckets) => MultiKeyCommands.InStepsAsync(async () =>
+    {
+        foreach (string bucket in buckets)
+        {
+            await foreach (KeyPage page in PagesAsync(client, bucket, first: 0))
+            {
+                await client.Node.Router.CollectAsync(
+                    page.Keys.Select(key => client.OperationOf(Request.Of("del", key.Name.ToArray()), bucket)));
+            }
+        }
+
+        return Reply.Ok;
+    });
 
     private static async ValueTask<Reply> ScanAsync(RedisClient client, Request request)
     {
@@ -44,7 +56,7 @@ internal static class ScanCommands
 
         using var found = new ReplyList(client.Node.Gate);
         ulong next = 0;
-        await foreach (KeyPage page in PagesAsync(client, client.Database, cursor << CursorShift))
+        await foreach (KeyPage page in PagesAsync(client, client.Bucket, cursor << CursorShift))
         {
             Array.ForEach(await LiveKeysAsync(client, page, pattern, type), name => found.Add(Reply.Bulk(name)));
             next = (page.NextCursor ?? 0) >> CursorShift;
@@ -58,7 +70,7 @@ internal static class ScanCommands
     private static async ValueTask<Reply> KeysAsync(RedisClient client, Request request)
     {
         using var found = new ReplyList(client.Node.Gate);
-        await foreach (KeyPage page in PagesAsync(client, client.Database, first: 0))
+        await foreach (KeyPage page in PagesAsync(client, client.Bucket, first: 0))
             Array.ForEach(await LiveKeysAsync(client, page, request[1]), name => found.Add(Reply.Bulk(name)));
         return Reply.Array(found.Items);
     }
@@ -66,7 +78,7 @@ internal static class ScanCommands
     private static async ValueTask<Reply> CountAsync(RedisClient client, Request request)
     {
         long count = 0;
-        await foreach (KeyPage page in PagesAsync(client, client.Database, first: 0))
+        await foreach (KeyPage page in PagesAsync(client, client.Bucket, first: 0))
             count += (await LiveKeysAsync(client, page)).Length;
         return count;
     }
@@ -74,7 +86,7 @@ internal static class ScanCommands
     private static async ValueTask<Reply> RandomKeyAsync(RedisClient client, Request request)
     {
         ulong start = (ulong)Random.Shared.NextInt64() << 1;
-        await foreach (KeyPage page in PagesAsync(client, client.Database, start).Concat(PagesAsync(client, client.Database, first: 0)))
+        await foreach (KeyPage page in PagesAsync(client, client.Bucket, start).Concat(PagesAsync(client, client.Bucket, first: 0)))
         {
             if (await LiveKeysAsync(client, page) is { Length: > 0 } names)
                 return Reply.Bulk(names[Random.Shared.Next(names.Length)]);
@@ -83,31 +95,19 @@ internal static class ScanCommands
         return client.Resp.Null;
     }
 
-    private static ValueTask<Reply> FlushAsync(RedisClient client, Request request, IEnumerable<int> databases)
+    private static ValueTask<Reply> FlushAsync(RedisClient client, Request request, IEnumerable<string> buckets)
     {
         if (request.Count > 2 || (request.Count == 2 && request.Keyword(1) is not ("sync" or "async")))
             throw RedisException.Syntax;
-        return MultiKeyCommands.InStepsAsync(async () =>
-        {
-            foreach (int database in databases)
-            {
-                await foreach (KeyPage page in PagesAsync(client, database, first: 0))
-                {
-                    await client.Node.Router.CollectAsync(
-                        page.Keys.Select(key => client.OperationOf(Request.Of("del", key.Name.ToArray()), database)));
-                }
-            }
-
-            return Reply.Ok;
-        });
+        return EmptyAsync(client, buckets);
     }
 
-    private static async IAsyncEnumerable<KeyPage> PagesAsync(RedisClient client, int database, ulong first)
+    private static async IAsyncEnumerable<KeyPage> PagesAsync(RedisClient client, string bucket, ulong first)
     {
         for (ulong? cursor = first; cursor is { } from;)
         {
             client.Closed.ThrowIfCancellationRequested();
-            KeyPage page = RedisException.Unless(await client.Node.Api.ScanAsync(RedisClient.Buckets[database], from, client.Closed));
+            KeyPage page = RedisException.Unless(await client.Node.Api.ScanAsync(bucket, from, client.Closed));
             if (!page.IsComplete)
                 throw new RedisException($"TRYAGAIN Keys may be missing, because {string.Join(", ", page.MissingOwners)} did not respond.");
             yield return page;

@@ -130,7 +130,8 @@ internal sealed class KeyRouter(KeyStore store, KeyQueues queues, INodeRelay rel
                 return new Reply(reply);
         }
 
-        return Reply.Error("TRYAGAIN No reachable owner of the key serves Redis clients. Start an owner, with Node:RedisListen.");
+        return Reply.Error(
+            "TRYAGAIN No reachable owner of the key serves these clients. Start one, with Node:RedisListen or Node:MemcachedListen.");
     }
 
     private readonly record struct Running(KeyOperation Operation, ResponseLease Lease, Task<Reply> Reply);

@@ -2,9 +2,9 @@ using System.Buffers;
 
 namespace AkkaKv.Redis.Protocol;
 
-/// <summary>Reads requests from bytes that arrive in pieces. It allocates an argument only when all its bytes have arrived.</summary>
+/// <summary>Reads RESP arrays and inline commands.</summary>
 /// <param name="requestBytesMax">The limit of <see cref="Request.Bytes"/>.</param>
-internal sealed class RequestParser(long requestBytesMax)
+internal sealed class RequestParser(long requestBytesMax) : IRequestParser
 {
     private const int InlineBytesMax = 64 << 10;
     private const int HeaderBytesMax = 24;
@@ -12,7 +12,6 @@ internal sealed class RequestParser(long requestBytesMax)
     private List<byte[]> _parts = [];
     private long _partsMissing;
 
-    /// <summary>The memory of the request that is not complete yet.</summary>
     public long HeldBytes { get; private set; }
 
     /// <summary>Reads arrays of strings that this program has written.</summary>
@@ -27,9 +26,6 @@ internal sealed class RequestParser(long requestBytesMax)
         return requests;
     }
 
-    /// <summary>Reads the next request, and removes the bytes that it has read from the input.</summary>
-    /// <returns>Null when more bytes are needed.</returns>
-    /// <exception cref="RedisException">The input is malformed or too large. The parser cannot continue.</exception>
     public Request? Next(ref ReadOnlySequence<byte> input)
     {
         var reader = new SequenceReader<byte>(input);

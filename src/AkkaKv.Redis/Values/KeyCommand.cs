@@ -9,7 +9,7 @@ internal sealed record KeyCommand(string Name, int Arity, Func<KeyState, Request
     public static FrozenDictionary<string, KeyCommand> ByName { get; } = new[]
     {
         StringCommands.All, NumberCommands.All, BitCommands.All, GenericCommands.All, ExpiryCommands.All, HashCommands.All,
-        ListCommands.All,
+        ListCommands.All, ItemCommands.All,
     }.SelectMany(static group => group).ToFrozenDictionary(static command => command.Name, StringComparer.Ordinal);
 
     /// <summary>Makes one reply from those of several keys.</summary>

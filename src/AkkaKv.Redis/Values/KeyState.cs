@@ -25,6 +25,8 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
 
     public long Now => now;
 
+    public int ValueBytesMax => valueBytesMax;
+
     /// <summary>The limit of replies that may repeat a value.</summary>
     public long ReplyBytesMax => (2L * valueBytesMax) + (1 << 20);
 

@@ -22,6 +22,8 @@ internal static class Banner
         text.Append($"  artifacts/cli/akkakv status --endpoint {first}\n");
         if (nodes[0].Plan.RedisPort is { } redis)
             text.Append($"\nOr any Redis client, at ports {redis} to {nodes[^1].Plan.RedisPort}:\n\n  redis-cli -p {redis} incr visits\n");
+        if (nodes[0].Plan.MemcachedPort is { } memcached)
+            text.Append($"\nOr a memcached client with the text protocol, at ports {memcached} to {nodes[^1].Plan.MemcachedPort}.\n");
         text.Append("\nStop with Ctrl-C.\n");
         return text.ToString();
     }

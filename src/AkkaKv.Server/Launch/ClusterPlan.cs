@@ -16,6 +16,9 @@ internal sealed record PlannedNode(string Name, int HttpPort, int PeerPort, stri
 
     /// <summary>The port for Redis clients on loopback; null for none.</summary>
     public int? RedisPort { get; init; }
+
+    /// <summary>The port for memcached clients on loopback; null for none.</summary>
+    public int? MemcachedPort { get; init; }
 }
 
 /// <summary>
@@ -37,21 +40,25 @@ internal static class ClusterPlan
             var data = Path.Combine(configured.Options!.Node.DataDirectory, name);
             string[] config = configFile is null ? [] : [$"--config={configFile}"];
             int? redisPort = line.RedisPort == 0 ? null : line.RedisPort + index;
-            string[] redis = redisPort is null ? [] : [$"--Node:RedisListen=127.0.0.1:{redisPort}"];
+            int? memcachedPort = line.MemcachedPort == 0 ? null : line.MemcachedPort + index;
             return new PlannedNode(
                 name,
                 line.HttpPort + index,
                 line.PeerPort + index,
                 data,
                 [
-                    $"--node={name}", $"--data={data}", .. members, .. config, .. quorum, .. loops, .. memory, .. redis,
+                    $"--node={name}", $"--data={data}", .. members, .. config, .. quorum, .. loops, .. memory,
+                    .. ListenFlag("Node:RedisListen", redisPort), .. ListenFlag("Node:MemcachedListen", memcachedPort),
                     .. IdSettings.LocalFlags(index, line.Nodes, configured), .. line.Shared,
                 ])
             {
                 RedisPort = redisPort,
+                MemcachedPort = memcachedPort,
             };
         })];
     }
+
+    private static string[] ListenFlag(string setting, int? port) => port is null ? [] : [$"--{setting}=127.0.0.1:{port}"];
 
     private static string MemberFlag(CommandLine line, int index) =>
         $"--member=name=node-{index + 1},endpoint=127.0.0.1:{line.PeerPort + index},http=http://127.0.0.1:{line.HttpPort + index}";
@@ -97,6 +104,8 @@ internal static class ClusterPlan
                 taken.Add(new TakenPort(node.PeerPort, "--peer-port", node.Name));
             if (node.RedisPort is { } redis && !IsFree(redis))
                 taken.Add(new TakenPort(redis, "--redis-port", node.Name));
+            if (node.MemcachedPort is { } memcached && !IsFree(memcached))
+                taken.Add(new TakenPort(memcached, "--memcached-port", node.Name));
         }
 
         return taken;

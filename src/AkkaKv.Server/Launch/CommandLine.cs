@@ -61,6 +61,9 @@ public sealed class CommandLine
     /// <summary>The Redis port of the first node; the others follow. 0 for none.</summary>
     public int RedisPort => (int)Value(_command.RedisPort, 0);
 
+    /// <summary>The memcached port of the first node; the others follow. 0 for none.</summary>
+    public int MemcachedPort => (int)Value(_command.MemcachedPort, 0);
+
     /// <summary>Whether the launcher restarts a node that has ended.</summary>
     public bool Restart => Value(_command.Restart, false);
 
@@ -148,7 +151,8 @@ public sealed class CommandLine
 
     private void RequireOneMode()
     {
-        Option[] launcher = [_command.Nodes, _command.HttpPort, _command.PeerPort, _command.RedisPort, _command.Restart];
+        Option[] launcher =
+            [_command.Nodes, _command.HttpPort, _command.PeerPort, _command.RedisPort, _command.MemcachedPort, _command.Restart];
         string given = string.Join(", ", launcher.Where(_parse.IsGiven).Select(option => option.Name));
         if (given.Length > 0 && _settings.Exists(setting => setting.Name == "Node:Name"))
             _errors.Add($"{given} are options of a local cluster, but --node starts a single node. Remove one of them.");

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using AkkaKv.Api;
 using AkkaKv.Api.Spelling;
@@ -8,6 +9,7 @@ using AkkaKv.Node.Settings;
 using AkkaKv.AspNetCore;
 using AkkaKv.Redis;
 using AkkaKv.Server.Metrics;
+using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.Server.Launch;
 
@@ -67,7 +69,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         try
         {
             await host.StartAsync(stopping);
-            if (options.Node.RedisListen is not null)
+            if (ClientPorts().Any())
                 _redis.Open(host.Node, host.Relay, app.Services, TimeProvider.System);
             service.Open(host.Node);
             if (stopping.IsCancellationRequested)
@@ -140,13 +142,12 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         {
             await app.StartAsync();
         }
-        catch (IOException failure) when (
-            failure.InnerException is SocketException or Microsoft.AspNetCore.Connections.AddressInUseException)
+        catch (IOException failure) when (failure.InnerException is SocketException or AddressInUseException)
         {
             // Only the text of the error names the address.
-            string text = options.Node.RedisListen is { } redis && failure.Message.Contains($"{redis}:", StringComparison.Ordinal)
-                ? PortText.InUse(redis, "Redis clients", "Node:RedisListen")
-                : PortText.InUse(options.Node.HttpListen!, "HTTP", "the member's Http, or Node:HttpListen");
+            string text = ClientPorts().Where(port => failure.Message.Contains($"{port.Address}:", StringComparison.Ordinal))
+                .Select(static port => PortText.InUse(port.Address, port.Clients, port.Setting))
+                .FirstOrDefault(PortText.InUse(options.Node.HttpListen!, "HTTP", "the member's Http, or Node:HttpListen"));
             throw new NodeStartException(ExitCodes.PortInUse, text, failure);
         }
         catch (SocketException failure)
@@ -154,7 +155,8 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
             throw new NodeStartException(
                 ExitCodes.Failed,
                 $"HTTP cannot listen on {options.Node.HttpListen}: {failure.Message}. Choose an address of this machine with "
-                + $"Node:HttpListen.{(options.Node.RedisListen is { } other ? $" The cause may also be Node:RedisListen, {other}." : "")}",
+                + "Node:HttpListen."
+                + string.Concat(ClientPorts().Select(static port => $" The cause may also be {port.Setting}, {port.Address}.")),
                 failure);
         }
     }
@@ -177,10 +179,18 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         }
     }
 
+    private IEnumerable<(IPEndPoint Address, ConnectionDelegate Serve, string Clients, string Setting)> ClientPorts()
+    {
+        if (options.Node.RedisListen is { } redis)
+            yield return (redis, _redis.ServeAsync, "Redis clients", "Node:RedisListen");
+        if (options.Node.MemcachedListen is { } memcached)
+            yield return (memcached, _redis.ServeMemcachedAsync, "memcached clients", "Node:MemcachedListen");
+    }
+
     private HttpFacadeOptions FacadeOptions(NodeMetrics metrics) => new()
     {
         Listen = options.Node.HttpListen!,
-        OtherProtocols = options.Node.RedisListen is { } redis ? [(redis, _redis.ServeAsync)] : [],
+        OtherProtocols = [.. ClientPorts().Select(static port => (port.Address, port.Serve))],
         ConnectionsMax = options.Limits.ConnectionsMax,
         DescriptorMax = NodeBudget.OfProcess.ClientDescriptorMax,
         MapOperatorRoutes = routes => MetricsRoute.Map(routes, metrics),

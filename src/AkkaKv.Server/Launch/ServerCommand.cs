@@ -41,8 +41,9 @@ internal sealed class ServerCommand
     public Option<long> PeerPort { get; } =
         CheckedOption.Whole("--peer-port", "PORT", "Local cluster: the peer port of the first node; the others follow.", 1, 65_527, 7101);
 
-    public Option<long> RedisPort { get; } = CheckedOption.Whole(
-        "--redis-port", "PORT", "Local cluster: the Redis port of the first node; the others follow. 0 for none.", 0, 65_527, 0);
+    public Option<long> RedisPort { get; } = ClientPort("--redis-port", "Redis");
+
+    public Option<long> MemcachedPort { get; } = ClientPort("--memcached-port", "memcached");
 
     public Option<bool> Restart { get; } = CheckedOption.Flag("--restart", "Local cluster: restart a node that ends.");
 
@@ -85,7 +86,10 @@ internal sealed class ServerCommand
 
     private Option[] All() =>
     [
-        Nodes, HttpPort, PeerPort, RedisPort, Restart, Node, Member, Data, Bootstrap, Join, LeaveOnStop, RepairDamaged, Config,
-        ExitWithParent, Set, Host,
+        Nodes, HttpPort, PeerPort, RedisPort, MemcachedPort, Restart, Node, Member, Data, Bootstrap, Join, LeaveOnStop, RepairDamaged,
+        Config, ExitWithParent, Set, Host,
     ];
+
+    private static Option<long> ClientPort(string name, string protocol) => CheckedOption.Whole(
+        name, "PORT", $"Local cluster: the {protocol} port of the first node; the others follow. 0 for none.", 0, 65_527, 0);
 }

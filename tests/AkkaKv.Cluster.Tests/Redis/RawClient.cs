@@ -30,12 +30,17 @@ internal sealed class RawClient : IDisposable
     public void Send(params IEnumerable<string> commands) =>
         _socket.GetStream().Write(Encoding.Latin1.GetBytes(string.Join("\r\n", commands) + "\r\n"));
 
-    public string Read()
+    public string ReadLine()
     {
         var bytes = new List<byte>();
         while (_input.ReadByte() is not '\n' and var next)
             bytes.Add(next >= 0 ? (byte)next : throw new EndOfStreamException());
-        string line = Encoding.Latin1.GetString([.. bytes])[..^1];
+        return Encoding.Latin1.GetString([.. bytes])[..^1];
+    }
+
+    public string Read()
+    {
+        string line = ReadLine();
         if (line[0] is not ('$' or '*' or '%' or '>') || int.Parse(line[1..], CultureInfo.InvariantCulture) is not (>= 0 and var count))
             return line;
         if (line[0] != '$')

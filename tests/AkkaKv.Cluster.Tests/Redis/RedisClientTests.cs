@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using AkkaKv.Cluster.Tests.Processes;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
@@ -40,11 +41,41 @@ public sealed class RedisClientTests(ITestOutputHelper output)
         });
     });
 
+    [Fact]
+    public Task A_client_that_writes_during_a_kill_and_a_return_loses_no_acknowledged_write() =>
+        ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
+        {
+            await using ConnectionMultiplexer connection = await ConnectAsync(cluster.Nodes[0], "resp3");
+            IDatabase database = connection.GetDatabase();
+            var acknowledged = new ConcurrentQueue<string>();
+            Task faults = cluster.AcrossKillAsync(phase =>
+            {
+                int before = acknowledged.Count;
+                return Wait.UntilAsync($"writes succeed ({phase})", () => acknowledged.Count > before + 100);
+            });
+            await Task.WhenAll(faults, WriteAsync("first"), WriteAsync("second"));
+
+            foreach (string[] keys in acknowledged.Chunk(100))
+                (await database.StringGetAsync([.. keys])).ToStringArray().ShouldBe(keys);
+
+            async Task WriteAsync(string writer)
+            {
+                for (int number = 0; !faults.IsCompleted; number++)
+                {
+                    string key = $"{writer}-{number}";
+                    if (await Record.ExceptionAsync(() => database.StringSetAsync(key, key)) is { } failure)
+                        failure.Message.ShouldMatch("^(INDETERMINATE|TRYAGAIN|LOADING) ");
+                    else
+                        acknowledged.Enqueue(key);
+                }
+            }
+        });
+
     [ToolFact("redis-benchmark --version && /usr/bin/python3 -c 'import redis' && node -e 'require(`ioredis`), require(`redis`)'")]
     public Task The_tools_of_Redis_and_the_clients_of_Python_and_Node_work() =>
         ProcessCluster.RunAsync(output, RedisCluster.Shape, cluster => cluster.AcrossKillAsync(async phase =>
         {
-            string port = $"{cluster.Nodes[phase == "killed" ? 0 : 2].RedisPort()}";
+            string port = $"{cluster.Nodes[phase == "killed" ? 0 : 2].ClientPort()}";
             string scripts = Path.Combine(AppContext.BaseDirectory, "Redis", "Scripts");
             await RunAsync("redis-benchmark", "-p", port, "-q", "-n", "400", "-c", "8", "-P", "2", "-t", "ping,set,get,incr,rpush,mset");
             (await RunAsync("redis-cli", "-p", port, "getdel", "counter:__rand_int__")).Trim().ShouldBe("400");
@@ -72,7 +103,7 @@ public sealed class RedisClientTests(ITestOutputHelper output)
     }
 
     private static Task<ConnectionMultiplexer> ConnectAsync(NodeProcess node, string protocol) =>
-        ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{node.RedisPort()},protocol={protocol},connectTimeout=30000,syncTimeout=30000");
+        ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{node.ClientPort()},protocol={protocol},connectTimeout=30000,syncTimeout=30000");
 
     private static ServiceProvider ServicesOf(ConnectionMultiplexer connection)
     {

@@ -4,14 +4,15 @@ using AkkaKv.Cluster.Tests.Processes;
 
 namespace AkkaKv.Cluster.Tests.Redis;
 
-/// <summary>Three nodes that listen for Redis clients.</summary>
+/// <summary>Three nodes that listen for Redis or memcached clients.</summary>
 internal static class RedisCluster
 {
-    private const string Flag = "--Node:RedisListen=127.0.0.1:";
+    public static ClusterShape Shape => Listening("Node:RedisListen");
 
-    public static ClusterShape Shape => new() { Prepare = node => node.Arguments = [.. node.Arguments, Flag + FreePorts.Take(1)[0]] };
+    public static ClusterShape Listening(string setting) =>
+        new() { Prepare = node => node.Arguments = [.. node.Arguments, $"--{setting}=127.0.0.1:{FreePorts.Take(1)[0]}"] };
 
-    public static int RedisPort(this NodeProcess node) => int.Parse(node.Arguments[^1][Flag.Length..], CultureInfo.InvariantCulture);
+    public static int ClientPort(this NodeProcess node) => int.Parse(node.Arguments[^1].Split(':')[^1], CultureInfo.InvariantCulture);
 
     /// <summary>Runs a check while all nodes are up, after the last one was killed, and after its return.</summary>
     public static async Task AcrossKillAsync(this ProcessCluster cluster, Func<string, Task> check)

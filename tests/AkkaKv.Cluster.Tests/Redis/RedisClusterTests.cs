@@ -14,7 +14,7 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
             string[] commands = [.. Enumerable.Range(0, 200).Select(number => $"incr {phase}-{number / 20}")];
             string[][] replies = await Task.WhenAll(Enumerable.Range(0, 6).Select(number => Task.Run(() =>
             {
-                using var client = new RawClient(cluster.Nodes[number % (phase == "killed" ? 2 : 3)].RedisPort());
+                using var client = new RawClient(cluster.Nodes[number % (phase == "killed" ? 2 : 3)].ClientPort());
                 return client.Pipeline(commands);
             })));
 
@@ -26,7 +26,7 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
     public Task A_node_that_hangs_fails_only_pending_commands_and_loses_no_acknowledged_one() =>
         ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
         {
-            using var client = new RawClient(cluster.Nodes[0].RedisPort());
+            using var client = new RawClient(cluster.Nodes[0].ClientPort());
             string[] keys = [.. Enumerable.Range(0, 30).Select(number => $"key-{number}")];
             client.Pipeline([.. keys.Select(key => $"set {key} first")]).ShouldAllBe(reply => reply == "+OK");
             cluster.Nodes[2].Life.Signal(Signals.Stop);
@@ -45,7 +45,7 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
     [Fact]
     public Task Siblings_channels_and_scans_work_across_nodes() => ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
     {
-        using RawClient first = new(cluster.Nodes[0].RedisPort()), second = new(cluster.Nodes[1].RedisPort());
+        using RawClient first = new(cluster.Nodes[0].ClientPort()), second = new(cluster.Nodes[1].ClientPort());
         await cluster.Nodes[2].Http.PutAsync(KvHttp.PathOf("db0", "cart"), "milk");
         first.Ask("kv.set cart bread");
         first.Ask("get cart").ShouldBe(second.Ask("get cart"));
@@ -82,9 +82,9 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
     public Task Clients_that_never_read_neither_end_a_small_node_nor_keep_others_out() => ProcessCluster.RunAsync(
         output, RedisCluster.Shape with { Wrapper = SmallNodeTests.ShapeOf(openFiles: 1024).Wrapper }, async cluster =>
         {
-            using var client = new RawClient(cluster.Nodes[0].RedisPort());
+            using var client = new RawClient(cluster.Nodes[0].ClientPort());
             client.Ask("setrange large 999999 x").ShouldBe(":1000000");
-            RawClient[] slow = [.. Enumerable.Range(0, 100).Select(_ => new RawClient(cluster.Nodes[0].RedisPort()))];
+            RawClient[] slow = [.. Enumerable.Range(0, 100).Select(_ => new RawClient(cluster.Nodes[0].ClientPort()))];
             Array.ForEach(slow[..40], each => each.Send(Enumerable.Repeat("get large", 100)));
             Array.ForEach(slow[40..80], each => each.Send(Enumerable.Repeat("mget large large large large large large large large", 20)));
             string[] unfinished = ["multi", .. Enumerable.Repeat($"append key {new string('x', 60_000)}", 20)];

@@ -46,10 +46,10 @@ public sealed class SameAsRedisTests(ITestOutputHelper output)
         {
             output.WriteLine($"seed {protocol}");
             var random = new Random(protocol);
-            using RawClient redis = new(port), ours = new(cluster.Nodes[protocol - 2].RedisPort());
+            using RawClient redis = new(port), ours = new(cluster.Nodes[protocol - 2].ClientPort());
             redis.Ask($"hello {protocol}");
             ours.Ask($"hello {protocol}");
-            string[] commands = [.. Enumerable.Range(0, 6000).SelectMany(_ => Draw(random)), "dbsize", "keys [a]*", "flushdb", "randomkey"];
+            string[] commands = [.. Enumerable.Range(0, 6000).SelectMany(_ => Draw(random, Forms, Choices).Split(';')), "dbsize", "keys [a]*", "flushdb", "randomkey"];
             (string[] expected, string[] found) = (redis.Pipeline(commands), ours.Pipeline(commands));
 
             commands.Index().Where(one => expected[one.Index] != found[one.Index]).Take(10)
@@ -57,6 +57,6 @@ public sealed class SameAsRedisTests(ITestOutputHelper output)
         }
     });
 
-    private static string[] Draw(Random random) =>
-        Regex.Replace(random.GetItems(Forms, 1)[0], "[A-Z]", letter => random.GetItems(Choices[letter.Value], 1)[0]).Split(';');
+    internal static string Draw(Random random, string[] forms, Dictionary<string, string[]> choices) =>
+        Regex.Replace(random.GetItems(forms, 1)[0], "[A-Z]", letter => random.GetItems(choices[letter.Value], 1)[0]);
 }

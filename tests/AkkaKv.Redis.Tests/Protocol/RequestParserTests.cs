@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Text;
 using AkkaKv.Redis.Protocol;
 
@@ -7,6 +6,8 @@ namespace AkkaKv.Redis.Tests.Protocol;
 public sealed class RequestParserTests
 {
     private const int BytesMax = 256;
+
+    private static readonly ParserRuns Runs = new(() => new RequestParser(BytesMax), BytesMax);
 
     private static readonly string[] Corpus =
     [
@@ -22,41 +23,8 @@ public sealed class RequestParserTests
     [InlineData("*1\r\n$1\r\nab\r\n", "ERR Protocol error: a bulk string is longer than its length says")]
     [InlineData("*1\r\n$300\r\n", "ERR Protocol error: invalid bulk length: a command may have 256 bytes")]
     public void Input_is_understood_or_refused(string input, string expected) =>
-        Parse(Encoding.Latin1.GetBytes(input), pieceBytes: 1).ShouldBe(expected);
+        Runs.Parse(Encoding.Latin1.GetBytes(input), pieceBytes: 1).ShouldBe(expected);
 
     [Fact]
-    public void Mutated_input_stays_within_the_limit_and_means_the_same_in_any_pieces()
-    {
-        for (int seed = 0; seed < 30_000; seed++)
-        {
-            var random = new Random(seed);
-            byte[] input = Encoding.Latin1.GetBytes(string.Concat(random.GetItems(Corpus, random.Next(1, 7))));
-            for (int changes = random.Next(3); changes > 0; changes--)
-                input[random.Next(input.Length)] = random.GetItems("*$\r\n-09\"'\\x \0"u8, 1)[0];
-            Parse(input, random.Next(1, 9)).ShouldBe(Parse(input, input.Length), $"seed {seed}");
-        }
-    }
-
-    private static string Parse(byte[] input, int pieceBytes)
-    {
-        var parser = new RequestParser(BytesMax);
-        var text = new StringBuilder();
-        ReadOnlySequence<byte> rest = ReadOnlySequence<byte>.Empty;
-        try
-        {
-            foreach (byte[] piece in input.Chunk(pieceBytes))
-            {
-                rest = new ReadOnlySequence<byte>([.. rest.ToArray(), .. piece]);
-                while (parser.Next(ref rest) is { } request)
-                    text.AppendJoin('|', request.Parts.Select(Encoding.Latin1.GetString)).Append(';');
-                parser.HeldBytes.ShouldBeLessThanOrEqualTo(BytesMax);
-            }
-        }
-        catch (RedisException refused)
-        {
-            text.Append(refused.Message);
-        }
-
-        return text.ToString();
-    }
+    public void Mutated_input_stays_within_the_limit_and_means_the_same_in_any_pieces() => Runs.Fuzz(Corpus, "*$\r\n-09\"'\\x \0"u8);
 }

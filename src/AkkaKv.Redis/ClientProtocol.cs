@@ -1,0 +1,30 @@
+using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Commands;
+using AkkaKv.Redis.Memcached;
+using AkkaKv.Redis.Protocol;
+
+namespace AkkaKv.Redis;
+
+/// <summary>What differs between the connections of Redis clients and those of memcached clients.</summary>
+/// <param name="ParserOf">Makes the parser of a connection, given the bytes that a request may have.</param>
+/// <param name="DispatcherOf">Makes the function that runs the batches of a connection.</param>
+/// <param name="ErrorOf">Translates an error reply of Redis.</param>
+/// <param name="Starting">The error while the node starts.</param>
+internal sealed record ClientProtocol(
+    Func<long, IRequestParser> ParserOf,
+    Func<RedisClient, Func<IReadOnlyList<Request>, ValueTask>> DispatcherOf,
+    Func<Reply, Reply> ErrorOf,
+    string Starting)
+{
+    public static ClientProtocol Redis { get; } = new(
+        static bytesMax => new RequestParser(bytesMax),
+        static client => new Dispatcher(client).RunAsync,
+        static error => error,
+        "LOADING Redis is loading the dataset in memory");
+
+    public static ClientProtocol Memcached { get; } = new(
+        static bytesMax => new MemcachedParser(bytesMax),
+        static client => new MemcachedDispatcher(client).RunAsync,
+        MemcachedText.ErrorOf,
+        "LOADING The node is starting. Use another node, or try again.");
+}

@@ -1,0 +1,25 @@
+using AkkaKv.Redis.Protocol;
+
+namespace AkkaKv.Redis.Clients;
+
+/// <summary>Collects the replies of a pipeline, so that they share a system call.</summary>
+internal sealed class ReplyBatch(ClientOutput output)
+{
+    private readonly List<Reply> _replies = [];
+    private int _bytes;
+
+    public ValueTask AddAsync(Reply reply)
+    {
+        _replies.Add(reply);
+        _bytes += reply.Bytes.Length;
+        return _bytes < ClientOutput.PieceBytes ? default : new ValueTask(FlushAsync());
+    }
+
+    public Task FlushAsync()
+    {
+        Reply all = Reply.Join(_replies);
+        _replies.Clear();
+        _bytes = 0;
+        return all.Bytes.IsEmpty ? Task.CompletedTask : output.WriteAsync(all);
+    }
+}

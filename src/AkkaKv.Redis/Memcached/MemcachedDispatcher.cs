@@ -1,0 +1,130 @@
+using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Commands;
+using AkkaKv.Redis.Execution;
+using AkkaKv.Redis.Protocol;
+using AkkaKv.Redis.Values;
+
+namespace AkkaKv.Redis.Memcached;
+
+/// <summary>Runs the requests of one memcached client. Adjacent requests for items run together, as in a pipeline of Redis.</summary>
+internal sealed class MemcachedDispatcher(RedisClient client)
+{
+    private const string Bucket = "memcached";
+
+    // Clients choose their commands by this number.
+    private const string Version = "1.6.18";
+
+    private readonly ReplyBatch _replies = new(client.Output);
+    private readonly Queue<Pending> _waiting = [];
+
+    // A request is here once for each key whose reply is due.
+    private readonly Queue<Pending> _running = [];
+
+    public async ValueTask RunAsync(IReadOnlyList<Request> requests)
+    {
+        client.UsedAt = client.Node.Clock.GetTimestamp();
+        foreach (Request request in requests.TakeWhile(_ => !client.IsQuitting))
+        {
+            bool hasNoReply = ItemRequest.HasNoReply(request);
+            try
+            {
+                if (ItemRequest.Of(request) is { } onItems)
+                {
+                    _waiting.Enqueue(new Pending(onItems, hasNoReply));
+                    continue;
+                }
+
+                await RunWaitingAsync();
+                await ReplyAsync(await RunAloneAsync(request, request.Count - (hasNoReply ? 1 : 0)), hasNoReply);
+            }
+            catch (RedisException error)
+            {
+                await RunWaitingAsync();
+                await ReplyAsync(error.Reply, hasNoReply);
+            }
+        }
+
+        await RunWaitingAsync();
+        await _replies.FlushAsync();
+    }
+
+    private ValueTask RunWaitingAsync() => client.Node.Router.RunAllAsync(StartWaiting(), TakeAsync);
+
+    private IEnumerable<KeyOperation> StartWaiting()
+    {
+        while (_waiting.TryDequeue(out Pending? pending))
+        {
+            // The remaining keys of a get are not read after an error, or for a client that has left.
+            ItemRequest request = pending.Request;
+            foreach (byte[] key in request.Keys.TakeWhile((_, at) => at == 0 || !(pending.HasFailed || client.Output.IsClosed)))
+            {
+                _running.Enqueue(pending);
+                yield return client.OperationOf(request.For(key), Bucket);
+            }
+        }
+    }
+
+    private async ValueTask TakeAsync(Reply reply)
+    {
+        Pending pending = _running.Peek();
+        if (reply.Bytes.Span.SequenceEqual(ItemCommands.NeedsOwner.Bytes.Span))
+        {
+            Request atOwner = (pending.Request with { Command = ItemCommands.Get }).For(pending.Request.Keys[0]);
+            await client.Node.Router.RunAllAsync([client.OperationOf(atOwner, Bucket)], TakeAsync);
+            return;
+        }
+
+        _running.Dequeue();
+        // For the client an error is the end of the reply.
+        if (pending.HasFailed)
+            return;
+        pending.HasFailed = reply.IsError;
+        await ReplyAsync(reply.IsError ? reply : pending.Request.Show(reply), pending.HasNoReply);
+        if (!reply.IsError && ++pending.Replies == pending.Request.Keys.Length)
+            await ReplyAsync(pending.Request.End, pending.HasNoReply);
+    }
+
+    private async ValueTask<Reply> RunAloneAsync(Request request, int parts)
+    {
+        client.IsQuitting = request.Name == "quit";
+        return (request.Name, parts) switch
+        {
+            ("quit", _) => Reply.None,
+            ("mn", 1) => MemcachedText.Line("MN"),
+            ("version", _) => MemcachedText.Line($"VERSION {Version}"),
+            ("verbosity", 2) => MemcachedText.Line("OK"),
+            ("stats", 1) => Statistics(),
+            ("flush_all", 2) when request.Keyword(1) != "0" =>
+                throw MemcachedText.ClientError("flush_all takes no delay in AkkaKv. Send it when the items must go."),
+            ("flush_all", 1 or 2) => MemcachedText.Line((await ScanCommands.EmptyAsync(client, [Bucket])).UnlessError().Text),
+            _ => throw MemcachedText.UnknownCommand,
+        };
+    }
+
+    private Reply Statistics()
+    {
+        RedisNode node = client.Node;
+        string[] figures =
+        [
+            $"pid {Environment.ProcessId}", $"uptime {(long)node.Clock.GetElapsedTime(node.StartedAt).TotalSeconds}",
+            $"time {node.Clock.GetUtcNow().ToUnixTimeSeconds()}", $"version {Version}", $"curr_connections {node.Clients.Count}",
+            "evictions 0", $"akkakv_node {node.Relay.Self}", $"akkakv_reachable_nodes {node.Relay.ReachablePeers.Count + 1}",
+            $"akkakv_siblings_replaced {node.Store.SiblingsReplaced}", $"akkakv_noreply_errors {node.UnreportedErrors.Value}",
+        ];
+        return MemcachedText.Line(string.Concat(figures.Select(static figure => $"STAT {figure}\r\n")) + "END");
+    }
+
+    private ValueTask ReplyAsync(Reply reply, bool hasNoReply)
+    {
+        if (hasNoReply && reply.IsError)
+            Interlocked.Increment(ref client.Node.UnreportedErrors.Value);
+        return hasNoReply || reply.Bytes.IsEmpty ? default : _replies.AddAsync(reply.IsError ? MemcachedText.ErrorOf(reply) : reply);
+    }
+
+    private sealed record Pending(ItemRequest Request, bool HasNoReply)
+    {
+        public int Replies { get; set; }
+
+        public bool HasFailed { get; set; }
+    }
+}
