@@ -16,16 +16,18 @@ internal sealed class SlowLog(TimeProvider clock)
 
     public IEnumerable<Reply> NewestFirst => _entries.Reverse();
 
-    public void Record(RedisClient client, Request request, long startedAt)
+    /// <returns>False when the command was not slow.</returns>
+    public bool TryRecord(RedisClient client, Request request, long startedAt)
     {
         long micros = (long)clock.GetElapsedTime(startedAt).TotalMicroseconds;
         if (ThresholdMicros < 0 || micros < ThresholdMicros || request.Name == "auth")
-            return;
+            return false;
         Reply command = Reply.Array([.. Enumerable.Range(0, Math.Min(2, request.Count)).Select(request.Shown)]);
         _entries.Enqueue(Reply.Array(
             Interlocked.Increment(ref _count) - 1, clock.GetUtcNow().ToUnixTimeSeconds(), micros, command, client.Address, client.Name));
         if (_entries.Count > EntriesMax)
             _entries.TryDequeue(out _);
+        return true;
     }
 
     public void Clear() => _entries.Clear();

@@ -11,6 +11,7 @@ internal sealed class Dispatcher(RedisClient client)
     private static readonly Reply Queued = Reply.Status("QUEUED");
 
     private readonly ReplyBatch _replies = new(client.Output);
+    private long _slowStart;
 
     public async ValueTask RunAsync(IReadOnlyList<Request> requests)
     {
@@ -77,7 +78,9 @@ internal sealed class Dispatcher(RedisClient client)
 
     private ValueTask ReplyAsync(Request request, Reply reply, long startedAt)
     {
-        client.Node.SlowLog.Record(client, request, startedAt);
+        // The replies behind a slow one are late too. Recording them all would add work when the node is busiest.
+        if (startedAt != _slowStart && client.Node.SlowLog.TryRecord(client, request, startedAt))
+            _slowStart = startedAt;
         if (client.RepliesToSkip > 0)
         {
             client.RepliesToSkip--;
