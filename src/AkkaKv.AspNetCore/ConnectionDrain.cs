@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Connections.Features;
-using Microsoft.AspNetCore.Http.Features;
 
 namespace AkkaKv.AspNetCore;
 
@@ -23,13 +22,10 @@ internal sealed class ConnectionDrain(TimeProvider clock)
     private const int PollsInQuietTime = 10;
 
     private volatile bool isDraining;
-    private int connections;
-    private long lastRequest;
+    private volatile bool hasServed;
+    private int quietPolls;
 
-    /// <summary>Open connections that have carried a request.</summary>
-    public int Connections => Volatile.Read(ref connections);
-
-    /// <summary>Middleware: counts the connection of each request, and closes it after the response once a drain has begun.</summary>
+    /// <summary>Middleware: once a drain has begun, it closes the connection of each request after the response.</summary>
     public RequestDelegate Track(RequestDelegate next) => context =>
     {
         if (HttpProtocol.IsHttp11(context.Request.Protocol))
@@ -37,33 +33,28 @@ internal sealed class ConnectionDrain(TimeProvider clock)
         return next(context);
     };
 
-    /// <summary>
-    /// Returns when no connection is open, or after <see cref="QuietTime"/> without a request; at the latest after <see cref="TimeMax"/>.
-    /// </summary>
+    /// <summary>Returns after <see cref="QuietTime"/> without a request, and at the latest after <see cref="TimeMax"/>.</summary>
+    /// <remarks>
+    /// It waits even when all known connections have ended, because others may not have been accepted or read yet. And it counts polls
+    /// instead of time: while the process gets no processor, requests arrive unseen.
+    /// </remarks>
     /// <exception cref="OperationCanceledException">The caller stops waiting.</exception>
     public async Task DrainAsync(CancellationToken cancellation)
     {
         long began = clock.GetTimestamp();
-        Volatile.Write(ref lastRequest, began);
         isDraining = true;
-        while (Connections > 0 && clock.GetElapsedTime(Volatile.Read(ref lastRequest)) < QuietTime && clock.GetElapsedTime(began) < TimeMax)
+        while (hasServed && Interlocked.Increment(ref quietPolls) <= PollsInQuietTime && clock.GetElapsedTime(began) < TimeMax)
             await Task.Delay(QuietTime / PollsInQuietTime, clock, cancellation);
     }
 
     private void Use(HttpContext context)
     {
-        IFeatureCollection features = context.Features;
-        if (features.Get<IConnectionItemsFeature>() is { } connection && connection.Items.TryAdd(this, null))
-        {
-            Interlocked.Increment(ref connections);
-            CancellationToken closed = features.GetRequiredFeature<IConnectionLifetimeFeature>().ConnectionClosed;
-            closed.Register(() => Interlocked.Decrement(ref connections));
-        }
-
-        if (isDraining)
-        {
-            Volatile.Write(ref lastRequest, clock.GetTimestamp());
-            context.Response.Headers.Connection = "close";
-        }
+        // The in-memory server of a program's tests has no connections, and their clock may never advance.
+        if (!hasServed && context.Features.Get<IConnectionItemsFeature>() is not null)
+            hasServed = true;
+        if (!isDraining)
+            return;
+        Volatile.Write(ref quietPolls, 0);
+        context.Response.Headers.Connection = "close";
     }
 }

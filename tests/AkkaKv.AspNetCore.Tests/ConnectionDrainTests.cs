@@ -21,8 +21,24 @@ public sealed class ConnectionDrainTests
         during.StatusCode.ShouldBe(HttpStatusCode.NoContent);
         during.Headers.ConnectionClose.ShouldBe(true);
 
-        SpinWait.SpinUntil(() => DrainOf(server).Connections == 0, TimeSpan.FromSeconds(30)).ShouldBeTrue();
-        (await PassAsync(clock, drained)).ShouldBeLessThanOrEqualTo(Step);
+        (await PassAsync(clock, drained)).ShouldBeGreaterThanOrEqualTo(ConnectionDrain.QuietTime, "others may wait to be accepted");
+    }
+
+    [Fact]
+    public async Task A_pause_of_the_process_is_no_quiet_time()
+    {
+        var clock = new FakeTimeProvider();
+        await using var server = await TestServer.StartAsync(clock: clock);
+        (await server.GetAsync("/alive")).StatusCode.ShouldBe(HttpStatusCode.OK);
+
+        // Without the test's scheduler, the drain continues within Advance.
+        await Task.Run(() =>
+        {
+            Task drained = DrainOf(server).DrainAsync(CancellationToken.None);
+            clock.Advance(2 * ConnectionDrain.QuietTime);
+            drained.IsCompleted.ShouldBeFalse();
+            return PassAsync(clock, drained);
+        });
     }
 
     [Fact]
@@ -34,7 +50,6 @@ public sealed class ConnectionDrainTests
 
         TimeSpan waited = await PassAsync(clock, DrainOf(server).DrainAsync(CancellationToken.None));
 
-        DrainOf(server).Connections.ShouldBe(1);
         waited.ShouldBeGreaterThanOrEqualTo(ConnectionDrain.QuietTime);
     }
 
@@ -43,11 +58,7 @@ public sealed class ConnectionDrainTests
     {
         var clock = new FakeTimeProvider();
         await using var server = await TestServer.StartAsync(clock: clock);
-        using HttpMessageInvoker idle = new(new SocketsHttpHandler());
-        using var first = new HttpRequestMessage(HttpMethod.Get, new Uri(server.Url, "/alive"));
-        // Held until the end: a response that nothing refers to is collected, and its connection is closed.
-        using HttpResponseMessage held = await idle.SendAsync(first, CancellationToken.None);
-        held.StatusCode.ShouldBe(HttpStatusCode.OK);
+        (await server.GetAsync("/alive")).StatusCode.ShouldBe(HttpStatusCode.OK);
 
         Task drained = DrainOf(server).DrainAsync(CancellationToken.None);
         TimeSpan waited = await PassAsync(
