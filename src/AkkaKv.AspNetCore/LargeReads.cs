@@ -20,6 +20,16 @@ internal sealed class LargeReads(IKeyValueStore store, ResponseBudget budget)
     public async ValueTask<KvResult<EntrySnapshot>> ReadAsync(
         EntryKey key, RequestOptions options, long objectBytes, ResponseLease lease, CancellationToken cancellation)
     {
+        KvResult<EntrySnapshot> result = await ReadWithinBudgetAsync(key, options, objectBytes, lease, cancellation);
+
+        // This is an event loop. Writing large responses or hundreds of refusals there would delay each step of all other requests.
+        await Task.Yield();
+        return result;
+    }
+
+    private async ValueTask<KvResult<EntrySnapshot>> ReadWithinBudgetAsync(
+        EntryKey key, RequestOptions options, long objectBytes, ResponseLease lease, CancellationToken cancellation)
+    {
         // Without values, each replica loads the object for a moment, and sends a summary.
         int copies = options.WithoutValues ? 1 : CopiesWhileRead;
         for (int round = 0; round < RoundsMax && lease.TryHold(objectBytes * copies); round++)
