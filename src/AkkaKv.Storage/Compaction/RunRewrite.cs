@@ -112,8 +112,8 @@ internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> r
         while (Damage is null && Next(piece, file))
         {
             yield return new CompactionStep(OnLoops: (loop, index) => mark(piece, loop, index));
-            long before = target.Bytes;
             copy(piece);
+            long before = target.Bytes;
             target.Write();
             TemporaryBytes = target.Bytes;
             yield return new CompactionStep(Bytes: piece.Bytes + target.Bytes - before);
