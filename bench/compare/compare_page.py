@@ -97,7 +97,8 @@ def write(options, results, sync_micros):
         "# AkkaKv beside other systems", "",
         f"`{' '.join(['bench/compare/run.sh', *sys.argv[3:]])}` wrote this page on {datetime.date.today()}.",
         f"The systems and the load generator share {os.cpu_count()} cores; a sync takes {sync_micros:.0f} µs.",
-        f"Figures are medians of {options.rounds} rounds of {options.seconds:g} s, measured in turns.", "",
+        f"Figures are medians of {options.rounds} rounds of {options.seconds:g} s, measured in turns.",
+        f"The load average at the end was {os.getloadavg()[0]:.1f}.", "",
         SYSTEMS, "", f"![Operations a second]({picture.name})",
     ]
     for workload, rounds in results.items():

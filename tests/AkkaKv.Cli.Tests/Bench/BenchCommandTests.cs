@@ -94,6 +94,16 @@ public sealed class BenchCommandTests : IDisposable
     public async Task Several_endpoints_and_threads_share_the_work()
     {
         using var second = new FakeStore();
+
+        var bench = await CliRun.RunAsync([.. Short, "--threads", "2", "--read-share", "0", "-e", _store.Url.ToString(), "-e", second.Url.ToString()]);
+
+        bench.Code.ShouldBe(ExitCode.Ok, bench.Error);
+    }
+
+    [Fact]
+    public async Task Each_endpoint_gets_requests()
+    {
+        using var second = new FakeStore();
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         _store.Before = second.Before = _ =>
         {
