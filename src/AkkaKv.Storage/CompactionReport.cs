@@ -24,8 +24,9 @@ internal sealed class CompactionReport(StoreOptions options)
         ? "waits until the other owners have replaced the damaged records, and the disk has space to replace their files"
         : options.Compacts ? "waits: too little of the log is superseded" : "waits: it is turned off until the disk is nearly full");
 
+    // An estimate: about half of the run is written, and read again for the indexes in memory. Deleting it counts half.
     public void Begin(IReadOnlyList<LogFile> run) =>
-        Begin($"replaces segments {run[0].Name.First} to {run[^1].Name.Last}", run.Sum(file => file.Bytes));
+        Begin($"replaces segments {run[0].Name.First} to {run[^1].Name.Last}", 5 * run.Sum(file => file.Bytes) / 2);
 
     public void BeginIndex(LogFile file) => Begin($"writes the index of {file.Name}", file.Bytes);
 

@@ -13,12 +13,12 @@ public sealed class ReplayTests
     public void Running_a_seed_twice_gives_the_same_trace(ulong seed) =>
         SimulationRun.Of(new SimulationOptions(seed)).TraceHash.ShouldBe(SimulationRun.Of(new SimulationOptions(seed)).TraceHash);
 
-    // These hashes must be equal on every machine. A change of the protocol, the wire format or the simulator may
+    // These hashes must be equal on every machine. A change of the protocol, the wire format, the store's pace or the simulator may
     // change them: replay the seeds and record the new hashes here. Any other change must not.
     [Theory]
-    [InlineData(1, "d4cff60d6684e6cf")]
-    [InlineData(2, "5f9761a7f8d27498")]
-    [InlineData(3, "06307603a25c79fa")]
+    [InlineData(1, "d0e526d16da49ab0")]
+    [InlineData(2, "60b6aa41bf97fd79")]
+    [InlineData(3, "32ec65d772807af1")]
     public void A_seed_has_the_recorded_trace(ulong seed, string hash) =>
         SimulationRun.Of(new SimulationOptions(seed)).TraceHash.ToString("x16").ShouldBe(hash);
 

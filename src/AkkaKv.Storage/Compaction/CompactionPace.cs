@@ -9,8 +9,9 @@ internal sealed class CompactionPace(TimeProvider time, long idleBytesPerSecond)
 {
     private const double BytesPerSecondMin = 32 << 20;
 
-    // A file that is half garbage frees one byte for two that are read and one that is written.
-    private const double BytesPerByteWritten = 6;
+    // A file that is half garbage frees one byte for two that are read and one that is written. Three more are read for indexes,
+    // and deleting the file counts as one.
+    private const double BytesPerByteWritten = 8;
     private const double ShareMin = 1.0 / 16;
     private static readonly TimeSpan Window = TimeSpan.FromMilliseconds(100);
 

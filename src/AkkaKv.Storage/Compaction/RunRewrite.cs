@@ -101,7 +101,8 @@ internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> r
         for (long length = file.Bytes - sliceBytes; length > 0 && file.Content.TryShrinkDeleted(length); length -= sliceBytes)
         {
             TemporaryBytes -= sliceBytes;
-            yield return new CompactionStep(Bytes: scope.PieceBytes);
+            // Freeing costs the disk time too: 22 MB within 100 ms have delayed a sync by 80 ms.
+            yield return new CompactionStep(Bytes: sliceBytes / 2);
         }
     }
 
@@ -112,8 +113,8 @@ internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> r
         while (Damage is null && Next(piece, file))
         {
             yield return new CompactionStep(OnLoops: (loop, index) => mark(piece, loop, index));
-            copy(piece);
             long before = target.Bytes;
+            copy(piece);
             target.Write();
             TemporaryBytes = target.Bytes;
             yield return new CompactionStep(Bytes: piece.Bytes + target.Bytes - before);
