@@ -14,7 +14,7 @@ namespace AkkaKv.Storage;
 /// have been lost; records the start of a session. The order ensures that a directory opens again after a crash at any
 /// point.
 /// </summary>
-internal sealed class LogOpening
+internal sealed class LogOpening : IDisposable
 {
     // Reserved for the store; actors use other names.
     private const string VoterFact = "store/voter";
@@ -32,7 +32,7 @@ internal sealed class LogOpening
     private SessionRecord? _lastSession;
     private bool _closedCleanly = true;
 
-    public LogOpening(IStoreDisk disk, StoreOptions options, int loops, Func<ulong, int> loopOfHash)
+    private LogOpening(IStoreDisk disk, StoreOptions options, int loops, Func<ulong, int> loopOfHash)
     {
         Invariant.Require(loops is > 0 and <= ushort.MaxValue, "a store has 1 to 65,535 loops", loops);
         (_disk, _options, _loopOfHash) = (disk, options, loopOfHash);
@@ -41,7 +41,15 @@ internal sealed class LogOpening
     }
 
     /// <exception cref="StoreOpenException">The directory cannot be opened; see that type.</exception>
-    public OpenedLog Run()
+    public static OpenedLog Run(IStoreDisk disk, StoreOptions options, int loops, Func<ulong, int> loopOfHash)
+    {
+        using var opening = new LogOpening(disk, options, loops, loopOfHash);
+        return opening.Run();
+    }
+
+    public void Dispose() => _loader.Dispose();
+
+    private OpenedLog Run()
     {
         _options.Validate();
         _reportedAt = _options.Time.GetTimestamp();
@@ -69,7 +77,8 @@ internal sealed class LogOpening
     {
         Manifest manifest = _disk.List().Contains(Manifest.FileName, StringComparer.Ordinal) ? Manifest.Load(_disk) : Create();
         manifest.RequireOwner(_disk.Directory, _options.Node, _options.Cluster);
-        LogTail tail = new LogRecovery(_disk, manifest.StoreId, segments, Take, Report).Run();
+        using var recovery = new LogRecovery(_disk, manifest.StoreId, segments, Take, Report);
+        LogTail tail = recovery.Run();
         _loader.Apply();
         string? renewedBecause = ReasonToRenew();
         if (renewedBecause is not null)

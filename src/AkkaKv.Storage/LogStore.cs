@@ -103,14 +103,14 @@ public sealed class LogStore : INodeStore
 
     /// <inheritdoc cref="Open(string, StoreOptions, int, Func{ulong, int})"/>
     public static LogStore Open(IStoreDisk disk, StoreOptions options, int loops, Func<ulong, int> loopOfHash) =>
-        new(new LogOpening(disk, options, loops, loopOfHash).Run(), options, loopOfHash, ownThread: true);
+        new(LogOpening.Run(disk, options, loops, loopOfHash), options, loopOfHash, ownThread: true);
 
     /// <summary>
     /// Opens the store without a writer thread: the caller runs <see cref="WriteQueued"/>, <see cref="FinishWritten"/>
     /// and <see cref="RunIdle"/>, and decides what happens between them.
     /// </summary>
     public static LogStore OpenInline(IStoreDisk disk, StoreOptions options, int loops, Func<ulong, int> loopOfHash) =>
-        new(new LogOpening(disk, options, loops, loopOfHash).Run(), options, loopOfHash, ownThread: false);
+        new(LogOpening.Run(disk, options, loops, loopOfHash), options, loopOfHash, ownThread: false);
 
     /// <inheritdoc/>
     public IStorePort OpenPort(int loop, Action<StoreCompletion> completed)

@@ -27,7 +27,7 @@ internal sealed class StandaloneNodeHost(NodeSettings settings, Action<NodeEvent
     public async Task StartAsync(CancellationToken cancellation)
     {
         KvNode node = _node = await OpenAsync(cancellation);
-        // The opening leaves up to 230 MB of buffers, which a quiet node would keep. No request waits for this pause yet.
+        // A quiet node would keep the tables that the index outgrew while it was loaded. No request waits for this pause yet.
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
         node.Start();
         _ = WatchAsync(node);

@@ -9,7 +9,7 @@ namespace AkkaKv.Storage.Index;
 /// changes of one bucket then follow each other while the bucket is in the processor's cache. Changes of one key keep their order. Large
 /// batches are applied by one thread for each loop.
 /// </summary>
-internal sealed class IndexLoader(LoopIndex[] indexes)
+internal sealed class IndexLoader(LoopIndex[] indexes) : IDisposable
 {
     private const int ChangesMax = 1 << 20;
     private const int KeyBytesMax = 64 << 20;
@@ -20,10 +20,10 @@ internal sealed class IndexLoader(LoopIndex[] indexes)
     // The leading bits of the hash by which changes are ordered: about a bucket each in an index with millions of keys.
     private const int GroupBits = 12;
 
-    private Change[] _changes = new Change[64];
-    private byte[] _keys = new byte[1024];
-    private Change[] _sorted = [];
-    private byte[] _sortedKeys = [];
+    private readonly NativeArray<Change> _changes = new(ChangesMax);
+    private readonly NativeArray<byte> _keys = new(KeyBytesMax);
+    private readonly NativeArray<Change> _sorted = new(ChangesMax);
+    private readonly NativeArray<byte> _sortedKeys = new(KeyBytesMax);
     private int _count;
     private int _keyBytes;
 
@@ -31,12 +31,8 @@ internal sealed class IndexLoader(LoopIndex[] indexes)
     {
         if (_count == ChangesMax || _keyBytes + key.Length > KeyBytesMax)
             Apply();
-        if (_count == _changes.Length)
-            Array.Resize(ref _changes, 2 * _count);
-        if (_keyBytes + key.Length > _keys.Length)
-            Array.Resize(ref _keys, Math.Max(_keyBytes + key.Length, 2 * _keys.Length));
-        key.CopyTo(_keys.AsSpan(_keyBytes));
-        _changes[_count++] = new Change(hash, at, recordBytes, _keyBytes, (ushort)key.Length, (ushort)loop, space);
+        key.CopyTo(_keys.Span[_keyBytes..]);
+        _changes.Span[_count++] = new Change(hash, at, recordBytes, _keyBytes, (ushort)key.Length, (ushort)loop, space);
         _keyBytes += key.Length;
     }
 
@@ -60,14 +56,22 @@ internal sealed class IndexLoader(LoopIndex[] indexes)
         _keyBytes = 0;
     }
 
+    public void Dispose()
+    {
+        _changes.Dispose();
+        _keys.Dispose();
+        _sorted.Dispose();
+        _sortedKeys.Dispose();
+    }
+
     private void Apply(int loop)
     {
-        foreach (ref readonly Change change in _sorted.AsSpan(0, _count))
+        foreach (ref readonly Change change in _sorted.Span[.._count])
         {
             if (change.Loop != loop)
                 continue;
             KeyIndex index = indexes[loop].Of(change.Space);
-            ReadOnlySpan<byte> key = _sortedKeys.AsSpan(change.KeyStart, change.KeyBytes);
+            ReadOnlySpan<byte> key = _sortedKeys.Span.Slice(change.KeyStart, change.KeyBytes);
             if (change.RecordBytes > 0)
                 index.Put(key, change.Hash, change.At, change.RecordBytes);
             else
@@ -79,12 +83,8 @@ internal sealed class IndexLoader(LoopIndex[] indexes)
     // order.
     private void SortByHash()
     {
-        if (_sorted.Length < _count)
-            _sorted = new Change[_changes.Length];
-        if (_sortedKeys.Length < _keyBytes)
-            _sortedKeys = new byte[_keys.Length];
         var next = new (int Change, int Key)[1 << GroupBits];
-        foreach (ref readonly Change change in _changes.AsSpan(0, _count))
+        foreach (ref readonly Change change in _changes.Span[.._count])
         {
             ref (int Change, int Key) group = ref next[GroupOf(change)];
             group = (group.Change + 1, group.Key + change.KeyBytes);
@@ -93,11 +93,11 @@ internal sealed class IndexLoader(LoopIndex[] indexes)
         (int Change, int Key) sum = default;
         foreach (ref (int Change, int Key) start in next.AsSpan())
             (start, sum) = (sum, (sum.Change + start.Change, sum.Key + start.Key));
-        foreach (ref readonly Change change in _changes.AsSpan(0, _count))
+        foreach (ref readonly Change change in _changes.Span[.._count])
         {
             ref (int Change, int Key) place = ref next[GroupOf(change)];
-            _keys.AsSpan(change.KeyStart, change.KeyBytes).CopyTo(_sortedKeys.AsSpan(place.Key));
-            _sorted[place.Change] = change with { KeyStart = place.Key };
+            _keys.Span.Slice(change.KeyStart, change.KeyBytes).CopyTo(_sortedKeys.Span[place.Key..]);
+            _sorted.Span[place.Change] = change with { KeyStart = place.Key };
             place = (place.Change + 1, place.Key + change.KeyBytes);
         }
     }

@@ -42,6 +42,7 @@ internal delegate void RecordSink(LogPosition at, in RecordView record);
 /// </remarks>
 /// <param name="progress">Called before each file with the number of files read so far, and of all.</param>
 internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable segments, RecordSink sink, Action<int, int> progress)
+    : IDisposable
 {
     private const int PieceBytes = 1 << 20;
 
@@ -53,7 +54,7 @@ internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable s
     private readonly IndexReader _indexes = new(disk, storeId);
 
     // The content of the file that is being read.
-    private byte[] _image = [];
+    private NativeArray<byte> _image = new(0);
     private LogPosition _floor;
     private uint _digest;
 
@@ -80,7 +81,7 @@ internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable s
                 continue;
             }
 
-            RequireTorn(end, _image.AsSpan(0, (int)file.Bytes));
+            RequireTorn(end, _image.Span[..(int)file.Bytes]);
             RequireSynced(end);
             (IStoreFile File, SegmentHeader Header)? prepared = Successor([.. layout.Files.Skip(i + 1)], end);
             RemoveLeftovers(layout);
@@ -96,6 +97,8 @@ internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable s
             0,
             "the file is missing, but the previous segment is sealed, so this one must exist");
     }
+
+    public void Dispose() => _image.Dispose();
 
     // Runs only once the log is known to be complete: a failed open changes nothing.
     private void RemoveLeftovers(LogLayout layout)
@@ -137,10 +140,14 @@ internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable s
     private void Load(LogFile file)
     {
         int length = checked((int)file.Bytes);
-        if (_image.Length < length)
-            _image = new byte[length];
-        int read = file.Content.ReadAt(0, _image.AsSpan(0, length));
-        _image.AsSpan(read, length - read).Clear();
+        if (_image.Span.Length < length)
+        {
+            _image.Dispose();
+            _image = new NativeArray<byte>(length);
+        }
+
+        int read = file.Content.ReadAt(0, _image.Span[..length]);
+        _image.Span[read..length].Clear();
     }
 
     // Passes every record to the sink, up to the seal, the end of the file or the first invalid record.
@@ -149,13 +156,13 @@ internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable s
         var at = new LogPosition(file.Name.Id, SegmentHeader.Bytes);
         int length = (int)file.Bytes;
         _digest = RecordFormat.EmptyDigest;
-        while (RecordFormat.TryRead(_image.AsSpan((int)at.Offset, length - (int)at.Offset), _seed, at, out RecordView record))
+        while (RecordFormat.TryRead(_image.Span[(int)at.Offset..length], _seed, at, out RecordView record))
         {
             if (record.Type > RecordTypes.Newest)
                 throw StoreErrors.NewerRecord(PathOf(file.Name), at.Offset, (byte)record.Type);
             _floor = record.Floor;
             sink(at, record);
-            _digest = RecordFormat.Digest(_digest, _image.AsSpan((int)at.Offset));
+            _digest = RecordFormat.Digest(_digest, _image.Span[(int)at.Offset..]);
             at = at with { Offset = at.Offset + (uint)record.Bytes };
             if (record.Type == RecordType.Sealed)
                 return (at, true);
@@ -209,11 +216,11 @@ internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable s
     private long Settle(IStoreFile file, LogPosition end, int length)
     {
         int from = _floor.Segment == end.Segment ? (int)_floor.Offset : SegmentHeader.Bytes;
-        int last = _image.AsSpan((int)end.Offset, length - (int)end.Offset).LastIndexOfAnyExcept((byte)0);
+        int last = _image.Span[(int)end.Offset..length].LastIndexOfAnyExcept((byte)0);
         int cut = last + 1;
-        _image.AsSpan((int)end.Offset, cut).Clear();
+        _image.Span.Slice((int)end.Offset, cut).Clear();
         if ((int)end.Offset + cut > from)
-            file.WriteAt(from, _image.AsSpan(from, (int)end.Offset + cut - from));
+            file.WriteAt(from, _image.Span[from..((int)end.Offset + cut)]);
         // Sync even when nothing was cut: the last write of a killed process may be only in the system's memory.
         file.Sync();
         return cut;

@@ -235,7 +235,7 @@ public class IndexFileTests
     private static string StateOf(FakeDisk disk, out int indexesUsed)
     {
         FakeDisk copy = disk.Restart(Survival.All);
-        OpenedLog log = new LogOpening(copy, StoreDriver.Options(77), 2, static hash => (int)(hash >> 63)).Run();
+        OpenedLog log = LogOpening.Run(copy, StoreDriver.Options(77), 2, static hash => (int)(hash >> 63));
         indexesUsed = log.Engine.Segments.Files.Count(file => file.IndexBytes > 0);
         var state = new StringBuilder($"{log.Identity} {log.DotsInUse} {log.CutBytes} {log.Engine.Tail} {log.Engine.Floor}\n");
         foreach (string name in log.Facts.NamesOf(""))
