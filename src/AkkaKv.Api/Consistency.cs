@@ -30,6 +30,9 @@ public sealed record RequestOptions(int? N = null, int? R = null, int? W = null,
     /// </summary>
     public bool WithoutValues { get; init; }
 
+    /// <summary>For a read in the node's process that no write follows: the entry has no context, which saves sealing it.</summary>
+    public bool WithoutContext { get; init; }
+
     /// <summary>All defaults.</summary>
     public static RequestOptions Default { get; } = new();
 

@@ -6,11 +6,12 @@ namespace AkkaKv.Core.Coordination;
 /// <summary>The reply to a client for a sibling set.</summary>
 internal static class ClientView
 {
-    public static EntrySnapshot Of(SiblingSet set, RequestPlan plan, QuorumReport report, DateTimeOffset now)
+    public static EntrySnapshot Of(SiblingSet set, RequestPlan plan, QuorumReport report, DateTimeOffset now, bool withoutContext)
     {
         if (set.Seen.IsEmpty)
             return new EntrySnapshot([], null, report);
-        return new EntrySnapshot(Siblings(set, now.ToUnixTimeMilliseconds()), plan.Seal.Seal(plan.Key, set.Seen), report);
+        CausalContext? context = withoutContext ? null : plan.Seal.Seal(plan.Key, set.Seen);
+        return new EntrySnapshot(Siblings(set, now.ToUnixTimeMilliseconds()), context, report);
     }
 
     private static Sibling[] Siblings(SiblingSet set, long nowMillis)

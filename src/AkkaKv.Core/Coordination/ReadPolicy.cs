@@ -7,7 +7,9 @@ namespace AkkaKv.Core.Coordination;
 /// </param>
 /// <param name="ObjectBytesMax">As in <see cref="Api.RequestOptions"/>; 0 for any.</param>
 /// <param name="WithoutValues">As in <see cref="Api.RequestOptions"/>. Such a read repairs nothing.</param>
-public sealed record ReadPolicy(TimeSpan SpeculationDelay, int AskAllOneIn, long ObjectBytesMax = 0, bool WithoutValues = false);
+/// <param name="WithoutContext">As in <see cref="Api.RequestOptions"/>.</param>
+public sealed record ReadPolicy(
+    TimeSpan SpeculationDelay, int AskAllOneIn, long ObjectBytesMax = 0, bool WithoutValues = false, bool WithoutContext = false);
 
 /// <summary>
 /// The time after which a node that has not replied counts as late: the latency that 99 of 100 recent requests did not exceed,

@@ -72,10 +72,11 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         else if (!TryResolve(get.Key, get.Options, out StoreKey? key, out Quorum quorum, out KvError? error))
             context.Send(get.ReplyTo, new GetResponse(error!));
         else
-            Begin(context, new ReadCoordinator(
-                PlanOf(context, key!, quorum, get.ReplyTo),
-                new ReadPolicy(_readsLate, options.ReadsAskAllOneIn, get.Options.ObjectBytesMax, get.Options.WithoutValues)));
+            Begin(context, new ReadCoordinator(PlanOf(context, key!, quorum, get.ReplyTo), PolicyOf(get.Options)));
     }
+
+    private ReadPolicy PolicyOf(RequestOptions read) =>
+        new(_readsLate, options.ReadsAskAllOneIn, read.ObjectBytesMax, read.WithoutValues, read.WithoutContext);
 
     private void OnScan(IActorContext context, GatewayScanRequest scan)
     {
