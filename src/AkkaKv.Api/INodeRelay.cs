@@ -14,8 +14,11 @@ public interface INodeRelay
     /// </summary>
     Func<ReadOnlyMemory<byte>, Task<ReadOnlyMemory<byte>>>? Handler { get; set; }
 
-    /// <summary>The owners of a key that this node reaches now, in the order of the preference list.</summary>
-    KvResult<IReadOnlyList<string>> ReachableOwnersOf(EntryKey key);
+    /// <summary>The members that this node reaches now, in the order of preference for a position on the ring.</summary>
+    IEnumerable<string> ReachableMembersAt(ulong token);
+
+    /// <summary>Leaves a stopping node out of both lists until it returns. Only for <see cref="Handler"/>, before it awaits.</summary>
+    void Avoid(string node);
 
     /// <summary>Sends a call once.</summary>
     /// <returns>

@@ -1,3 +1,4 @@
+using System.Net;
 using AkkaKv.Api;
 using AkkaKv.AspNetCore;
 using AkkaKv.AspNetCore.Connections;
@@ -11,7 +12,8 @@ using Microsoft.Extensions.Hosting;
 namespace AkkaKv.Redis;
 
 /// <summary>Serves Redis and memcached clients on ports of the node's web server, within the same limits as HTTP.</summary>
-public sealed class RedisFacade
+/// <param name="clusterEndpoint">Where clients of Redis Cluster reach this node; null to appear as a single Redis.</param>
+public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
 {
     private volatile RedisNode? _node;
     private CancellationToken _stopping;
@@ -22,9 +24,12 @@ public sealed class RedisFacade
     public void Open(IAkkaKvNode node, INodeRelay relay, IServiceProvider services, TimeProvider clock)
     {
         _stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
-        _node = new RedisNode(node, relay, services.GetRequiredService<RequestGate>(), clock);
+        _node = new RedisNode(node, relay, services.GetRequiredService<RequestGate>(), clock, clusterEndpoint);
         relay.Handler = _node.ServeAsync;
     }
+
+    /// <summary>Lets the other nodes run the commands of this one's keys, so that none of their clients notices its stop.</summary>
+    public Task HandOverAsync() => _node?.HandOverAsync() ?? Task.CompletedTask;
 
     /// <summary>Serves the connection of a Redis client until it ends. See docs/REDIS.md.</summary>
     public Task ServeAsync(ConnectionContext connection) => ServeAsync(connection, ClientProtocol.Redis);

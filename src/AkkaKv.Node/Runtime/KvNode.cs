@@ -35,7 +35,7 @@ public sealed class KvNode : NodeService, IAsyncDisposable
         _runtime = runtime;
         foreach (ActorPlan actor in actors)
             _runtime.Spawn(actor.Role, actor.Number, actor.Make);
-        var relay = new NodeRelay(runtime, Self, plan.Node.Actors.Gateway);
+        var relay = new NodeRelay(runtime, Self);
         _runtime.Spawn(ActorRole.Relay, 0, () => new RelayActor(relay));
         Relay = relay;
     }

@@ -2,38 +2,42 @@ using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
+using AkkaKv.Core.Ring;
 using AkkaKv.Node.Events;
 
 namespace AkkaKv.Node.Runtime;
 
 /// <inheritdoc/>
-internal sealed class NodeRelay(NodeRuntime runtime, NodeId self, GatewayOptions options) : INodeRelay
+internal sealed class NodeRelay(NodeRuntime runtime, NodeId self) : INodeRelay
 {
     private readonly Address _actor = new(self, ActorRole.Relay, 0);
     private volatile ReachabilitySnapshot? _reachability;
 
+    // Written only on the loop of the relay's actor.
+    private volatile NodeId[] _avoided = [];
+
     public string Self => self.Name;
 
     public IReadOnlyList<string> ReachablePeers =>
-        [.. _reachability?.Reachable.Where(node => node != self).Select(static node => node.Name) ?? []];
+        [.. _reachability?.Reachable.Where(node => node != self && IsAvailable(node)).Select(static node => node.Name) ?? []];
 
     public Func<ReadOnlyMemory<byte>, Task<ReadOnlyMemory<byte>>>? Handler { get; set; }
 
-    public KvResult<IReadOnlyList<string>> ReachableOwnersOf(EntryKey key)
+    public IEnumerable<string> ReachableMembersAt(ulong token)
     {
-        if (!RequestChecks.TryKey(key, options.Limits, out StoreKey? stored, out KvError? invalid))
-            return invalid!;
         if (runtime.Ring is not { } ring)
-            return NodeErrors.NoRing();
-        var owners = new List<string>();
-        foreach (NodeId owner in ring.OwnersOf(ring.PartitionOf(stored!)))
+            yield break;
+        int partition = new Token(token).PartitionIn(ring.Partitions);
+        PreferenceList owners = ring.OwnersOf(partition);
+        for (int at = 0; at < ring.MembersInOrder.Count; at++)
         {
-            if (Reaches(owner))
-                owners.Add(owner.Name);
+            NodeId member = at < owners.Count ? owners[at] : ring.FallbacksOf(partition, owners.Count)[at - owners.Count];
+            if (IsAvailable(member))
+                yield return member.Name;
         }
-
-        return owners;
     }
+
+    public void Avoid(string node) => _avoided = [.. _avoided.Union([new NodeId(node)]).Where(Reaches)];
 
     public async Task<KvResult<byte[]>> CallAsync(string node, ReadOnlyMemory<byte> request, TimeSpan timeout)
     {
@@ -54,7 +58,11 @@ internal sealed class NodeRelay(NodeRuntime runtime, NodeId self, GatewayOptions
 
     public bool Reaches(NodeId node) => _reachability?.IsReachable(node) is true;
 
-    public void Adopt(ReachabilitySnapshot snapshot) => _reachability = snapshot;
+    public void Adopt(ReachabilitySnapshot snapshot)
+    {
+        _reachability = snapshot;
+        _avoided = [.. _avoided.Where(Reaches)];
+    }
 
     /// <summary>Serves the call of another node. With a full inbox the response is lost, as any message may be.</summary>
     public async Task ServeAsync(RelayRequest request)
@@ -69,4 +77,6 @@ internal sealed class NodeRelay(NodeRuntime runtime, NodeId self, GatewayOptions
             runtime.Fail(cause);
         }
     }
+
+    private bool IsAvailable(NodeId node) => Reaches(node) && !_avoided.Contains(node);
 }

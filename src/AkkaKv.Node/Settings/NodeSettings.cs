@@ -108,6 +108,9 @@ public sealed record LocalNodeOptions
     /// <summary>The address for Redis clients; null for none.</summary>
     public IPEndPoint? RedisListen { get; init; }
 
+    /// <summary>The address that clients of Redis Cluster are told; null when the node appears as a single Redis.</summary>
+    public DnsEndPoint? RedisClusterEndpoint { get; init; }
+
     /// <summary>The address for memcached clients; null for none.</summary>
     public IPEndPoint? MemcachedListen { get; init; }
 }

@@ -94,10 +94,20 @@ internal sealed class OptionsBuilder
         return IPEndPoint.Parse(address);
     }
 
+    private DnsEndPoint? Announced(IPEndPoint? listen, MemberOptions self)
+    {
+        bool isWildcard = IPAddress.Any.Equals(listen?.Address) || IPAddress.IPv6Any.Equals(listen?.Address);
+        if (listen is not null && (isWildcard ? HostPort(self.Http)?.Host : $"{listen.Address}") is { } host)
+            return new DnsEndPoint(host, listen.Port);
+        errors.Add("Node:RedisCluster needs an address that clients can reach. Set Node:RedisListen; a local cluster has --redis-port.");
+        return null;
+    }
+
     private LocalNodeOptions Node(IReadOnlyList<MemberOptions> members)
     {
         var name = Optional("Node:Name");
         var self = members.FirstOrDefault(member => member.Name == name);
+        var redis = ClientListen("Node:RedisListen", "--redis-port");
         return new LocalNodeOptions
         {
             Name = name,
@@ -109,7 +119,8 @@ internal sealed class OptionsBuilder
             HttpListen = self is null || isEmbedded
                 ? null
                 : Listen("Node:HttpListen", HostPort(self.Http), self.Http, $"the Http of member {name}"),
-            RedisListen = ClientListen("Node:RedisListen", "--redis-port"),
+            RedisListen = redis,
+            RedisClusterEndpoint = self is not null && bool.Parse(values["Node:RedisCluster"].Text) ? Announced(redis, self) : null,
             MemcachedListen = ClientListen("Node:MemcachedListen", "--memcached-port"),
             PeerListen = self is null
                 ? null

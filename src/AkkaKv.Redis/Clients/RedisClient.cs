@@ -64,7 +64,11 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
 
     /// <param name="request">A request of a <see cref="KeyCommand"/> with one key.</param>
     public KeyOperation OperationOf(Request request, string? bucket = null) =>
-        new(new EntryKey(bucket ?? Bucket, request[KeyCommand.ByName[request.Name].Keys.First]), Options, Resp, [request]);
+        new([new UsedKey(new EntryKey(bucket ?? Bucket, request[KeyCommand.ByName[request.Name].Keys.First]))], Options, Resp, [request]);
+
+    /// <param name="keys">May include keys that the client has watched in another database.</param>
+    public KeyOperation TransactionOf(IEnumerable<UsedKey> keys, IEnumerable<Request> requests) =>
+        new([.. keys.OrderBy(used => used.Key.Bucket != Bucket)], Options, Resp, [.. requests]) { IsTransaction = true };
 
     /// <summary>Ends the transaction and the subscriptions, and returns to the settings of a new connection.</summary>
     public void Reset()

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using System.Runtime.CompilerServices;
 using AkkaKv.Api;
 using AkkaKv.AspNetCore;
@@ -12,13 +13,15 @@ internal sealed class RedisNode
 {
     private readonly KeyQueues _queues;
 
-    public RedisNode(IAkkaKvNode api, INodeRelay relay, RequestGate gate, TimeProvider clock)
+    public RedisNode(IAkkaKvNode api, INodeRelay relay, RequestGate gate, TimeProvider clock, DnsEndPoint? clusterEndpoint)
     {
         (Api, Relay, Gate, Clock, StartedAt) = (api, relay, gate, clock, clock.GetTimestamp());
         Store = new KeyStore(api, gate.Responses, clock);
         _queues = new KeyQueues(Store, gate, clock);
         Router = new KeyRouter(Store, _queues, relay, gate);
         SlowLog = new SlowLog(clock);
+        Peers = new PeerNodes(relay, api, clusterEndpoint);
+        IsCluster = clusterEndpoint is not null;
     }
 
     public IAkkaKvNode Api { get; }
@@ -28,6 +31,13 @@ internal sealed class RedisNode
     public RequestGate Gate { get; }
 
     public TimeProvider Clock { get; }
+
+    public PeerNodes Peers { get; }
+
+    /// <summary>The node appears as a part of a Redis Cluster, not as a single Redis.</summary>
+    public bool IsCluster { get; }
+
+    public string Mode => IsCluster ? "cluster" : "standalone";
 
     public long StartedAt { get; }
 
@@ -50,13 +60,24 @@ internal sealed class RedisNode
     /// <summary>A larger command ends its connection. A value that is only somewhat too large gets an ordinary error.</summary>
     public long RequestBytesMax => Api.Limits.ValueBytesMax + (7L << 20);
 
+    /// <summary>Hands this node's slots to the others, before it stops.</summary>
+    public async Task HandOverAsync()
+    {
+        await _queues.CloseAsync();
+        await Peers.AnnounceStopAsync();
+    }
+
     /// <summary>Serves an operation or a message that another node has relayed.</summary>
     public async Task<ReadOnlyMemory<byte>> ServeAsync(ReadOnlyMemory<byte> call)
     {
-        if (!Gate.TryEnter())
-            return RedisException.Of(Gate.TooManyRequests()).Reply.Bytes;
+        bool hasPlace = Gate.TryEnter();
         try
         {
+            // A busy node must learn that another one stops, too.
+            if (Peers.TryServe(call, out Reply served))
+                return served.Bytes;
+            if (!hasPlace)
+                return RedisException.Of(Gate.TooManyRequests()).Reply.Bytes;
             using var memory = new RequestMemory(Gate);
             memory.Resize(call.Length);
             // Calls arrive on an event loop.
@@ -76,7 +97,8 @@ internal sealed class RedisNode
         }
         finally
         {
-            Gate.Leave();
+            if (hasPlace)
+                Gate.Leave();
         }
     }
 }

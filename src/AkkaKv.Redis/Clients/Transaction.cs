@@ -1,37 +1,45 @@
 using AkkaKv.Api;
+using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Clients;
 
-/// <summary>The key that a client watches, and the commands after its MULTI. Disposing it makes it ready for the next one.</summary>
+/// <summary>The keys that a client watches, and the commands after its MULTI. Disposing it makes it ready for the next one.</summary>
 internal sealed class Transaction(RedisNode node) : IDisposable
 {
     private const int RequestsMax = 1024;
 
     private readonly RequestMemory _memory = new(node.Gate, node.LastingBytes);
+    private List<UsedKey> _keys = [];
     private List<Request> _requests = [];
-
-    public static RedisException SeveralKeys =>
-        new("CROSSSLOT Keys in request don't hash to the same slot. A transaction of AkkaKv has one key; use a pipeline without MULTI.");
 
     public bool IsOpen { get; set; }
 
     /// <summary>A command was refused, so EXEC runs none.</summary>
     public bool HasFailed { get; set; }
 
-    public EntryKey? Key { get; private set; }
+    /// <summary>A client that pipelines does not see the error of its WATCH before its EXEC runs.</summary>
+    public bool HasFailedWatch { get; set; }
 
-    /// <summary>The version of the key at WATCH; null without WATCH.</summary>
-    public string? Watched { get; set; }
+    public IReadOnlyList<UsedKey> Keys => _keys;
 
     public IReadOnlyList<Request> Requests => _requests;
 
-    /// <exception cref="RedisException">The transaction has another key, or this one is too long.</exception>
-    public void Use(EntryKey key)
+    public bool Has(EntryKey key) => _keys.Exists(used => used.Key == key);
+
+    /// <summary>Adds a key, unless the transaction has it.</summary>
+    /// <exception cref="RedisException">The key is in another slot, too long, or one too many.</exception>
+    public void Use(EntryKey key, string? watched = null)
     {
-        if (key.Name.Length > node.Api.Limits.KeyBytesMax)
-            throw RedisException.Of(RequestErrors.KeyLength(key.Name.Length, node.Api.Limits.KeyBytesMax));
-        Key = (Key ?? key) == key ? key : throw SeveralKeys;
+        if (Has(key))
+            return;
+        if (node.Router.SlotOf(key) != node.Router.SlotOf(_keys is [var first, ..] ? first.Key : key))
+            throw new RedisException("CROSSSLOT Keys in request don't hash to the same slot. "
+                + "Give them the same tag, as in {user}:a and {user}:b, or use a pipeline without MULTI.");
+        if (_keys.Count == KeyOperation.KeysMax)
+            throw new RedisException($"ERR a transaction must have at most {KeyOperation.KeysMax} keys");
+        _memory.Resize(_memory.Bytes + key.Name.Length + (sizeof(char) * (watched?.Length ?? 0)));
+        _keys.Add(new UsedKey(key, watched));
     }
 
     public void Add(Request request)
@@ -45,6 +53,6 @@ internal sealed class Transaction(RedisNode node) : IDisposable
     public void Dispose()
     {
         _memory.Dispose();
-        (_requests, IsOpen, HasFailed, Key, Watched) = ([], false, false, null, null);
+        (_keys, _requests, IsOpen, HasFailed, HasFailedWatch) = ([], [], false, false, false);
     }
 }

@@ -1,4 +1,3 @@
-using AkkaKv.Api;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Protocol;
 
@@ -37,10 +36,8 @@ internal static class ChannelCommands
     private static async ValueTask<Reply> PublishAsync(RedisClient client, Request request)
     {
         RedisNode node = client.Node;
-        ReadOnlyMemory<byte> call = Reply.Bulks(request.Parts).Bytes;
-        Task<KvResult<byte[]>[]> others =
-            Task.WhenAll(node.Relay.ReachablePeers.Select(peer => node.Relay.CallAsync(peer, call, node.Api.Limits.RequestTimeout)));
+        Task<Reply[]> others = node.Peers.CallAllAsync(Reply.Bulks(request.Parts));
         int own = await Task.Run(() => node.Subscriptions.Deliver(request[1], request[2]), CancellationToken.None);
-        return own + (await others).Sum(static result => result.ValueOrDefault is [(byte)':', ..] count ? new Reply(count).Number : 0);
+        return own + (await others).Sum(static count => count.Bytes.Span is [(byte)':', ..] ? count.Number : 0);
     }
 }

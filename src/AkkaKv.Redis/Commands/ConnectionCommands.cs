@@ -49,7 +49,7 @@ internal static class ConnectionCommands
 
         (client.Resp, client.Name) = (new RespVersion(version == 3), name);
         return client.Resp.Map(
-            "server", "redis", "version", RedisVersion, "proto", version, "id", client.Id, "mode", "standalone", "role", "master",
+            "server", "redis", "version", RedisVersion, "proto", version, "id", client.Id, "mode", client.Node.Mode, "role", "master",
             "modules", Reply.Array());
     }
 

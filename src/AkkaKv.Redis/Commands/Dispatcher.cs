@@ -1,5 +1,6 @@
 using AkkaKv.AspNetCore;
 using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Protocol;
 using AkkaKv.Redis.Values;
 
@@ -46,6 +47,8 @@ internal sealed class Dispatcher(RedisClient client)
         try
         {
             Command command = CommandTable.Find(request);
+            if (isQueued && request.Count > KeyOperation.KeysMax)
+                await Task.Yield();
             if (isQueued)
                 return Queue(command, request);
             if (client.IsOnlySubscriber && request.Name is not ("subscribe" or "unsubscribe" or "ping" or "quit" or "reset"))
@@ -69,9 +72,10 @@ internal sealed class Dispatcher(RedisClient client)
 
     private Reply Queue(Command command, Request request)
     {
-        if (command is not KeyCommand onKey)
+        if (command is not KeyCommand)
             throw new RedisException($"ERR '{request.Name}' is not allowed inside a transaction of AkkaKv. Send it before or after.");
-        client.Transaction.Use(onKey.HasOneKey(request) ? client.KeyOf(request[command.Keys.First]) : throw Transaction.SeveralKeys);
+        foreach (byte[] name in command.KeysOf(request).Distinct(BytesComparer.Instance))
+            client.Transaction.Use(client.KeyOf(name));
         client.Transaction.Add(request);
         return Queued;
     }

@@ -23,10 +23,10 @@ internal static class MultiKeyCommands
         return command.Writes ? InStepsAsync(RunAsync) : RunAsync();
 
         async ValueTask<Reply> RunAsync() =>
-            command.Combine(await CollectAsync(client, command.Name, request.Parts.Skip(1).Chunk(command.Keys.Step)));
+            command.Combine(await client.Node.Router.CollectAsync(command.Split(request).Select(part => client.OperationOf(part))));
     }
 
-    /// <summary>Runs several writes. The error of one must not suggest that none had an effect.</summary>
+    /// <summary>Runs several writes. See <see cref="RedisException.OfStep"/>.</summary>
     public static async ValueTask<Reply> InStepsAsync(Func<ValueTask<Reply>> steps)
     {
         try
@@ -35,7 +35,7 @@ internal static class MultiKeyCommands
         }
         catch (RedisException error)
         {
-            return Reply.Error($"INDETERMINATE The command may have changed some of its keys. One step failed: {error.Message}");
+            return RedisException.OfStep(error).Reply;
         }
     }
 
@@ -53,7 +53,7 @@ internal static class MultiKeyCommands
             return 0;
         return await InStepsAsync(async () =>
         {
-            KeyOperation delete = client.OperationOf(Request.Of("del", request[1])) with { IsTransaction = true, Watched = source.Version };
+            KeyOperation delete = client.TransactionOf([new(client.KeyOf(request[1]), source.Version)], [Request.Of("del", request[1])]);
             if ((await client.Node.Router.RunAsync(delete)).Bytes.Span.SequenceEqual(client.Resp.NullArray.Bytes.Span))
                 throw new RedisException("the old key was changed after it was copied, so it was not deleted.");
             return replaces ? Reply.Ok : 1;

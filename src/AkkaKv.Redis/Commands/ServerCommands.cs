@@ -4,7 +4,7 @@ using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Commands;
 
-/// <summary>Commands about this node. It appears as a single primary, because it takes the commands for every key.</summary>
+/// <summary>Commands about this node. It appears as a primary without replicas, because it takes the commands for every key.</summary>
 internal static class ServerCommands
 {
     private const string SlowThreshold = "slowlog-log-slower-than";
@@ -15,7 +15,6 @@ internal static class ServerCommands
         NodeCommand.Immediate("config", -2, Config),
         NodeCommand.Immediate("time", 1, Time),
         NodeCommand.Immediate("slowlog", -2, ShowSlowLog),
-        NodeCommand.Immediate("cluster", -2, static (_, _) => Reply.Error("ERR This instance has cluster support disabled")),
     ];
 
     private static Reply Info(RedisClient client, Request request)
@@ -24,15 +23,17 @@ internal static class ServerCommands
         (string Name, string[] Lines)[] sections =
         [
             ("Server", [
-                $"redis_version:{ConnectionCommands.RedisVersion}", "redis_mode:standalone", "server_name:akkakv",
+                $"redis_version:{ConnectionCommands.RedisVersion}", $"redis_mode:{node.Mode}", "server_name:akkakv",
                 $"akkakv_node:{node.Relay.Self}", $"process_id:{Environment.ProcessId}",
                 $"uptime_in_seconds:{(long)node.Clock.GetElapsedTime(node.StartedAt).TotalSeconds}"]),
             ("Clients", [$"connected_clients:{node.Clients.Count}"]),
-            ("Memory", [$"used_memory:{GC.GetTotalMemory(forceFullCollection: false)}", "maxmemory_policy:noeviction"]),
+            ("Memory", [
+                $"used_memory:{GC.GetTotalMemory(forceFullCollection: false)}", $"used_memory_rss:{Environment.WorkingSet}",
+                $"akkakv_allocated_bytes:{GC.GetTotalAllocatedBytes()}", "maxmemory_policy:noeviction"]),
             ("Persistence", ["loading:0"]),
             ("Stats", [$"akkakv_siblings_replaced:{node.Store.SiblingsReplaced}"]),
             ("Replication", ["role:master", "connected_slaves:0"]),
-            ("Cluster", ["cluster_enabled:0", $"akkakv_reachable_nodes:{node.Relay.ReachablePeers.Count + 1}"]),
+            ("Cluster", [$"cluster_enabled:{(node.IsCluster ? 1 : 0)}", $"akkakv_reachable_nodes:{node.Relay.ReachablePeers.Count + 1}"]),
         ];
         HashSet<string> wanted = Enumerable.Range(1, request.Count - 1).Select(request.Keyword).ToHashSet(StringComparer.OrdinalIgnoreCase);
         bool wantsAll = wanted.Count == 0 || wanted.Overlaps(["all", "default", "everything"]);

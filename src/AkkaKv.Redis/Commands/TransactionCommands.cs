@@ -1,16 +1,13 @@
+using AkkaKv.Api;
 using AkkaKv.AspNetCore;
 using AkkaKv.Redis.Clients;
-using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Commands;
 
-/// <summary>Transactions on one key. The owner applies all their commands, and writes the result once.</summary>
+/// <summary>Transactions on the keys of one slot. Its primary applies all their commands, and writes each key once.</summary>
 internal static class TransactionCommands
 {
-    // No key has this version. A client that pipelines does not see the error of its WATCH before its EXEC runs.
-    private const string FailedWatch = "failed";
-
     public static NodeCommand[] All =>
     [
         NodeCommand.Immediate("multi", 1, Begin),
@@ -40,12 +37,18 @@ internal static class TransactionCommands
         Transaction transaction = client.Transaction;
         if (transaction.IsOpen)
             return Reply.Error("ERR WATCH inside MULTI is not allowed");
-        string? earlier = transaction.Watched;
-        transaction.Watched = FailedWatch;
-        foreach (byte[] name in request.Parts.Skip(1))
-            transaction.Use(client.KeyOf(name));
-        using ResponseLease lease = client.Node.Gate.Responses.Open();
-        transaction.Watched = earlier ?? (await client.Node.Store.ReadAsync(transaction.Key!, client.Options, lease)).Version;
+        try
+        {
+            using ResponseLease lease = client.Node.Gate.Responses.Open();
+            foreach (EntryKey key in request.Parts.Skip(1).Select(client.KeyOf).Where(key => !transaction.Has(key)))
+                transaction.Use(key, (await client.Node.Store.ReadAsync(key, client.Options, lease)).Version);
+        }
+        catch (RedisException error)
+        {
+            transaction.HasFailedWatch = true;
+            return error.Reply;
+        }
+
         return Reply.Ok;
     }
 
@@ -56,9 +59,10 @@ internal static class TransactionCommands
         using Transaction transaction = client.Transaction;
         if (transaction.HasFailed)
             return Reply.Error("EXECABORT Transaction discarded because of previous errors.");
-        if (transaction.Key is not { } key)
-            return Reply.Array();
-        var operation = new KeyOperation(key, client.Options, client.Resp, transaction.Requests);
-        return await client.Node.Router.RunAsync(operation with { IsTransaction = true, Watched = transaction.Watched });
+        if (transaction.HasFailedWatch)
+            return client.Resp.NullArray;
+        return transaction.Keys.Count == 0
+            ? Reply.Array()
+            : await client.Node.Router.RunAsync(client.TransactionOf(transaction.Keys, transaction.Requests));
     }
 }

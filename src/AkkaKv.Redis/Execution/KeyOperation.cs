@@ -5,19 +5,35 @@ using AkkaKv.Redis.Values;
 
 namespace AkkaKv.Redis.Execution;
 
-/// <summary>One command or one transaction on one key, with the settings of its connection.</summary>
-internal sealed record KeyOperation(EntryKey Key, RequestOptions Options, RespVersion Resp, IReadOnlyList<Request> Requests)
+/// <param name="Watched">The <see cref="KeyReading.Version"/> that the key must have; null for any.</param>
+internal readonly record struct UsedKey(EntryKey Key, string? Watched = null)
+{
+    public void WriteTo(RespWriter output)
+    {
+        output.Bulk(Key.Bucket);
+        output.Bulk(Key.Name.Span);
+        output.Bulk(Watched ?? "");
+    }
+}
+
+/// <summary>One command on one key, or a transaction on keys of one slot, with the settings of its connection.</summary>
+/// <param name="Keys">Distinct. The requests name keys in the bucket of the first one.</param>
+internal sealed record KeyOperation(UsedKey[] Keys, RequestOptions Options, RespVersion Resp, Request[] Requests)
 {
     /// <summary>The name of its message between nodes.</summary>
     public const string MessageName = "operation.v1";
 
+    public const int KeysMax = 32;
+
+    private const int SettingParts = 6;
+    private const int KeyParts = 3;
+
+    public EntryKey Key => Keys[0].Key;
+
     /// <summary>The reply is an array with the replies of the requests.</summary>
     public bool IsTransaction { get; init; }
 
-    /// <summary>The <see cref="KeyReading.Version"/> that the key must have; null for any.</summary>
-    public string? Watched { get; init; }
-
-    public bool Writes { get; } = Requests.Any(static request => KeyCommand.ByName[request.Name].Writes);
+    public bool Writes { get; } = Array.Exists(Requests, static request => KeyCommand.ByName[request.Name].Writes);
 
     /// <summary>It must not run on an event loop, where a read ends.</summary>
     public bool MayTakeLong => Requests is not [{ Count: < 64 }];
@@ -26,51 +42,83 @@ internal sealed record KeyOperation(EntryKey Key, RequestOptions Options, RespVe
     public static KeyOperation Decode(IReadOnlyList<Request> message)
     {
         (Request head, Request[] requests) = (message[0], [.. message.Skip(1)]);
-        bool areKnown = requests.All(static request => KeyCommand.ByName.GetValueOrDefault(request.Name)?.Fits(request) is true);
-        if (head.Count != 9 || requests.Length == 0 || !areKnown)
-            throw new RedisException("ERR the owner of the key does not know this command. Run the same release on all nodes.");
+        bool areKnown = Array.TrueForAll(requests, static one => KeyCommand.ByName.GetValueOrDefault(one.Name)?.Fits(one) is true);
+        if (!areKnown || Math.DivRem(head.Count - SettingParts, KeyParts) is not ( > 0 and <= KeysMax and var count, 0))
+            throw RedisException.OtherRelease;
+        var keys = new UsedKey[count];
+        for (int index = 0, at = 1; index < count; at = SettingParts + (KeyParts * ++index))
+            keys[index] = new UsedKey(new EntryKey(Text(at), head[at + 1]), head[at + 2].Length == 0 ? null : Text(at + 2));
+        bool isTransaction = head.Integer(8) == 1;
+        if (isTransaction ? keys.DistinctBy(static used => used.Key).Count() < count : requests.Length != 1)
+            throw RedisException.OtherRelease;
         var options = new RequestOptions(R: Optional(4), W: Optional(5), Mode: head.Integer(6) == 1 ? QuorumMode.Strict : null);
-        return new(new EntryKey(Encoding.Latin1.GetString(head[1]), head[2]), options, new RespVersion(head.Integer(7) == 3), requests)
-        {
-            Watched = head[3].Length == 0 ? null : Encoding.Latin1.GetString(head[3]),
-            IsTransaction = head.Integer(8) == 1,
-        };
+        return new(keys, options, new RespVersion(head.Integer(7) == 3), requests) { IsTransaction = isTransaction };
+
+        string Text(int index) => Encoding.Latin1.GetString(head[index]);
 
         int? Optional(int index) => head.Integer(index) == 0 ? null : int.CreateSaturating(head.Integer(index));
     }
 
-    /// <summary>RESP arrays: one with the key and the settings, then the requests.</summary>
+    /// <summary>RESP arrays: one with the first key, the settings and the other keys, then the requests.</summary>
     public ReadOnlyMemory<byte> Encode()
     {
-        long[] numbers = [Options.R ?? 0, Options.W ?? 0, Options.Mode == QuorumMode.Strict ? 1 : 0, Resp.Number, IsTransaction ? 1 : 0];
-        Reply head = Reply.Array(
-            [MessageName, Key.Bucket, Reply.Bulk(Key.Name), Watched ?? "", .. numbers.Select(one => Reply.Bulk(Request.Digits(one)))]);
-        return Reply.Join([head, .. Requests.Select(static request => Reply.Bulks(request.Parts))]).Bytes;
+        var output = new RespWriter(capacity: 128 + Key.Name.Length + (Requests is [var only] ? (int)only.Bytes : 0));
+        output.Header('*', SettingParts + (KeyParts * Keys.Length));
+        output.Bulk(MessageName);
+        Keys[0].WriteTo(output);
+        output.Bulk(Options.R ?? 0);
+        output.Bulk(Options.W ?? 0);
+        output.Bulk(Options.Mode == QuorumMode.Strict ? 1 : 0);
+        output.Bulk(Resp.Number);
+        output.Bulk(IsTransaction ? 1 : 0);
+        foreach (UsedKey other in Keys.AsSpan(1))
+            other.WriteTo(output);
+        foreach (Request request in Requests)
+            output.Bulks(request.Parts);
+        return output.Written;
     }
 
-    public Reply Apply(KeyReading reading)
+    /// <param name="readings">One for each key.</param>
+    public Reply Apply(params ReadOnlySpan<KeyReading> readings)
     {
-        KeyState key = reading.State;
-        key.Resp = Resp;
-        if (!IsTransaction)
-            return KeyCommand.ByName[Requests[0].Name].Apply(key, Requests[0]);
-        if (Watched is not null && (key.IsChanged || Watched != reading.Version))
-            return Resp.NullArray;
-        (StoredValue? before, bool wasChanged) = (key.Value, key.IsChanged);
+        for (int at = 0; at < Keys.Length; at++)
+        {
+            readings[at].State.Resp = Resp;
+            if (Keys[at].Watched is { } watched && (readings[at].State.IsChanged || watched != readings[at].Version))
+                return Resp.NullArray;
+        }
+
+        return IsTransaction ? ApplyAll([.. readings]) : KeyCommand.ByName[Requests[0].Name].Apply(readings[0].State, Requests[0]);
+    }
+
+    private Reply ApplyAll(KeyReading[] readings)
+    {
+        Dictionary<EntryKey, KeyState> states = Keys.Zip(readings, static (used, reading) => (used.Key, reading.State)).ToDictionary();
+        var before = states.Values.Select(static state => (state, state.Value, state.IsChanged)).ToList();
         long valueBytes = 0;
         try
         {
-            return key.BoundedArray(Requests.Select(ApplyNext));
+            return readings[0].State.BoundedArray(Requests.Select(request => ApplyCommand(KeyCommand.ByName[request.Name], request)));
         }
         catch (RedisException tooLarge)
         {
-            key.Undo(before, wasChanged);
+            before.ForEach(static old => old.state.Undo(old.Value, old.IsChanged));
             return tooLarge.Reply;
         }
 
+        Reply ApplyCommand(KeyCommand command, Request request) => command.HasOneKey(request)
+            ? ApplyToKey(command, request)
+            : command.Combine([.. command.Split(request).Select(part => ApplyToKey(command, part).UnlessError())]);
+
         // Each command goes through the whole value.
-        Reply ApplyNext(Request request) => (valueBytes += key.Value?.Bytes.Length ?? 0) <= 4 * key.ReplyBytesMax
-            ? KeyCommand.ByName[request.Name].Apply(key, request)
-            : throw new RedisException("ERR the transaction has too many commands for a value of this size, so nothing was changed");
+        Reply ApplyToKey(KeyCommand command, Request request)
+        {
+            KeyState key = states.GetValueOrDefault(Key with { Name = request[command.Keys.First] }) ?? throw RedisException.OtherRelease;
+            int bytesBefore = key.Value?.Bytes.Length ?? 0;
+            Reply reply = command.Apply(key, request);
+            return (valueBytes += Math.Max(bytesBefore, key.Value?.Bytes.Length ?? 0)) <= 4 * key.ReplyBytesMax
+                ? reply
+                : throw new RedisException("ERR the transaction has too many commands for a value of this size, so nothing was changed");
+        }
     }
 }

@@ -8,7 +8,10 @@ namespace AkkaKv.Redis.Execution;
 /// Runs the operations that change a key one after the other. Those that have waited together share one read and one write, so a hot key
 /// gets cheaper as its load grows. The callers bound the queues: each operation has a place in the node's <see cref="RequestGate"/>.
 /// </summary>
-/// <remarks>Invariant: a key has a queue exactly while one <see cref="DrainAsync"/> runs for it.</remarks>
+/// <remarks>
+/// Invariant: a key has a queue exactly while an operation holds it. An operation runs when it holds all its keys. It enters all their
+/// queues at once, so it waits only for older operations, and there is no deadlock.
+/// </remarks>
 internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider clock)
 {
     private const int BatchOperationsMax = 256;
@@ -16,56 +19,90 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
     // The bytes of values that the commands of a batch go through. It bounds their time and their replies.
     private const int BatchBytesMax = 1 << 20;
 
+    // A large value takes three times its size while it is read.
+    private const int ConcurrentReadsMax = 4;
+
     private readonly Lock _lock = new();
     private readonly Dictionary<EntryKey, Queue<Pending>> _queues = [];
+    private volatile TaskCompletionSource? _closed;
 
+    /// <returns>After <see cref="CloseAsync"/>: no reply, once the earlier operations on its keys have ended.</returns>
     public Task<Reply> RunAsync(KeyOperation operation)
     {
         var pending = new Pending(operation, clock.GetTimestamp());
-        Queue<Pending>? queue;
         lock (_lock)
         {
-            if (_queues.TryGetValue(operation.Key, out queue))
+            foreach ((EntryKey key, _) in operation.Keys)
             {
-                queue.Enqueue(pending);
-                return pending.Task;
+                if (_queues.TryAdd(key, []))
+                    continue;
+                _queues[key].Enqueue(pending);
+                pending.KeysMissing++;
             }
 
-            _queues[operation.Key] = queue = new Queue<Pending>();
+            if (pending.KeysMissing > 0)
+                return pending.Task;
         }
 
-        _ = DrainAsync(queue, pending);
+        _ = DrainAsync(pending);
         return pending.Task;
     }
 
-    private async Task DrainAsync(Queue<Pending> queue, Pending? first)
+    /// <summary>Declines the operations that have not begun, so that another node runs them. Completes when none is left.</summary>
+    public Task CloseAsync()
     {
-        while (first is not null)
+        lock (_lock)
+        {
+            _closed ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            if (_queues.Count == 0)
+                _closed.TrySetResult();
+            return _closed.Task;
+        }
+    }
+
+    private async Task DrainAsync(Pending? first)
+    {
+        for (; first is not null; first = Release(first.Operation))
         {
             List<Pending> batch = [first];
             try
             {
-                await RunBatchAsync(queue, batch);
+                RequireTime(first, gate.Limits.RequestTimeout);
+                if (_closed is null)
+                    await (first.Operation.Keys.Length == 1 ? RunBatchAsync(batch) : RunOnSeveralKeysAsync(first));
                 batch.ForEach(static pending => pending.SetResult(pending.Reply));
             }
             catch (Exception failure)
             {
                 batch.ForEach(pending => pending.TrySetException(failure));
             }
-
-            EntryKey key = first.Operation.Key;
-            lock (_lock)
-            {
-                if (!queue.TryDequeue(out first))
-                    _queues.Remove(key);
-            }
         }
     }
 
-    private async ValueTask RunBatchAsync(Queue<Pending> queue, List<Pending> batch)
+    /// <summary>Passes the keys on. Returns one of the operations that can run now, and starts the others.</summary>
+    private Pending? Release(KeyOperation ended)
+    {
+        Pending? ready = null;
+        lock (_lock)
+        {
+            foreach ((EntryKey key, _) in ended.Keys)
+            {
+                if (!_queues[key].TryDequeue(out Pending? next))
+                    _queues.Remove(key);
+                else if (--next.KeysMissing == 0 && (ready ??= next) != next)
+                    ThreadPool.UnsafeQueueUserWorkItem(other => _ = DrainAsync(other), next, preferLocal: false);
+            }
+
+            if (_queues.Count == 0)
+                _closed?.TrySetResult();
+        }
+
+        return ready;
+    }
+
+    private async ValueTask RunBatchAsync(List<Pending> batch)
     {
         KeyOperation first = batch[0].Operation;
-        RequireTime(batch[0], gate.Limits.RequestTimeout);
         using ResponseLease lease = gate.Responses.Open();
         KeyReading reading = await store.ReadAsync(first.Key, first.Options, lease);
         long bytes = 0;
@@ -77,26 +114,62 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
             pending.Reply = pending.Operation.Apply(reading);
             bytes += pending.Reply.Bytes.Length + (reading.State.Value?.Bytes.Length ?? 0);
         }
-        while (bytes < BatchBytesMax && batch.Count < BatchOperationsMax && TryExtend(batch, queue));
+        while (bytes < BatchBytesMax && batch.Count < BatchOperationsMax && TryExtend(batch));
 
-        // The node that relayed the first operation stops waiting after three timeouts, and the write may take one.
-        RequireTime(batch[0], 2 * gate.Limits.RequestTimeout);
+        RequireTimeToWrite(batch[0]);
         if (reading.State.IsChanged)
             await store.WriteAsync(first.Key, first.Options, reading);
     }
 
+    private async ValueTask RunOnSeveralKeysAsync(Pending pending)
+    {
+        (UsedKey[] keys, RequestOptions options, _, _) = pending.Operation;
+        var leases = new List<ResponseLease>();
+        try
+        {
+            // Each key counts as a request.
+            while (leases.Count < keys.Length)
+                leases.Add(gate.TryEnter() ? gate.Responses.Open() : throw RedisException.Of(gate.TooManyRequests()));
+            var readings = new List<KeyReading>();
+            foreach ((UsedKey Used, ResponseLease Lease)[] some in keys.Zip(leases).Chunk(ConcurrentReadsMax))
+            {
+                RequireTimeToWrite(pending);
+                readings.AddRange(await Task.WhenAll(some.Select(one => store.ReadAsync(one.Used.Key, options, one.Lease).AsTask())));
+            }
+
+            await Task.Yield();
+            pending.Reply = pending.Operation.Apply([.. readings]);
+            if (!readings.Zip(leases).All(static one => one.Second.TryHold(one.First.State.Value?.Bytes.Length ?? 0)))
+                throw RedisException.Of(gate.Responses.Busy());
+            RequireTimeToWrite(pending);
+            await store.WriteAllAsync(keys.Select(static used => used.Key).Zip(readings), options);
+        }
+        finally
+        {
+            foreach (ResponseLease lease in leases)
+            {
+                lease.Dispose();
+                gate.Leave();
+            }
+        }
+    }
+
+    // The node that relayed the operation stops waiting after three timeouts, and the write may take one.
+    private void RequireTimeToWrite(Pending oldest) => RequireTime(oldest, 2 * gate.Limits.RequestTimeout);
+
     private void RequireTime(Pending oldest, TimeSpan ageMax)
     {
         if (clock.GetElapsedTime(oldest.QueuedAt) > ageMax)
-            throw new RedisException("TRYAGAIN The command waited too long at the owner of its key, and was not executed.");
+            throw new RedisException("TRYAGAIN The command waited too long for other commands of its key, and was not executed.");
     }
 
-    private bool TryExtend(List<Pending> batch, Queue<Pending> queue)
+    private bool TryExtend(List<Pending> batch)
     {
         KeyOperation first = batch[0].Operation;
         lock (_lock)
         {
-            if (!queue.TryPeek(out Pending? next) || next.Operation.Options != first.Options)
+            Queue<Pending> queue = _queues[first.Key];
+            if (!queue.TryPeek(out Pending? next) || next.Operation.Options != first.Options || next.Operation.Keys.Length > 1)
                 return false;
             batch.Add(queue.Dequeue());
             return true;
@@ -108,6 +181,9 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
         public KeyOperation Operation => operation;
 
         public long QueuedAt => queuedAt;
+
+        /// <summary>The number of its keys that other operations hold.</summary>
+        public int KeysMissing { get; set; }
 
         /// <summary>The client gets it when the write is acknowledged.</summary>
         public Reply Reply { get; set; }

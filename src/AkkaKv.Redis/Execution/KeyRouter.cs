@@ -4,14 +4,19 @@ using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Execution;
 
-/// <summary>Runs reads on this node, and changes on the first reachable owner of their key. See ADR 49.</summary>
+/// <summary>Runs reads on this node, and changes on the primary of their key's slot. See ADRs 49 and 50.</summary>
 internal sealed class KeyRouter(KeyStore store, KeyQueues queues, INodeRelay relay, RequestGate gate)
 {
     private const int WindowMax = 64;
     private const int UncountedReplyBytesMax = 1 << 10;
 
-    // The wait in the owner's queue, the read and the write.
+    // The wait in the primary's queue, the read and the write.
     private const int TimeoutsPerOperation = 3;
+
+    /// <exception cref="RedisException">The key is too long.</exception>
+    public int SlotOf(EntryKey key) => key.Name.Length <= gate.Limits.KeyBytesMax
+        ? HashSlot.Of(key.Name.Span)
+        : throw RedisException.Of(RequestErrors.KeyLength(key.Name.Length, gate.Limits.KeyBytesMax));
 
     /// <exception cref="RedisException">The reply is an error.</exception>
     public async ValueTask<Reply> RunAsync(KeyOperation operation)
@@ -71,7 +76,7 @@ internal sealed class KeyRouter(KeyStore store, KeyQueues queues, INodeRelay rel
             : RedisException.Of(gate.Responses.Busy()).Reply;
     }
 
-    private static bool DependsOn(KeyOperation later, KeyOperation earlier) => later.Key == earlier.Key && (later.Writes || earlier.Writes);
+    private static bool DependsOn(KeyOperation later, KeyOperation earlier) => (later.Writes || earlier.Writes) && later.Key == earlier.Key;
 
     private async ValueTask FinishAsync(List<Running> window, Func<Reply, ValueTask> take)
     {
@@ -98,7 +103,8 @@ internal sealed class KeyRouter(KeyStore store, KeyQueues queues, INodeRelay rel
             return RedisException.Of(gate.TooManyRequests()).Reply;
         try
         {
-            Reply reply = operation.Writes ? await RunAtOwnerAsync(operation) : await ReadAsync(operation, lease);
+            bool needsOrder = operation.Writes || operation.Keys.Length > 1;
+            Reply reply = needsOrder ? await RunAtPrimaryAsync(operation) : await ReadAsync(operation, lease);
             return Hold(reply, lease, operation.Writes);
         }
         catch (RedisException error)
@@ -113,26 +119,32 @@ internal sealed class KeyRouter(KeyStore store, KeyQueues queues, INodeRelay rel
 
     private async ValueTask<Reply> ReadAsync(KeyOperation operation, ResponseLease lease)
     {
-        KeyReading reading = await store.ReadAsync(operation.Key, operation.Options, lease);
+        KeyReading reading = await store.ReadAsync(operation.Key, operation.Options, lease, withoutContext: !operation.IsTransaction);
         if (operation.MayTakeLong)
             await Task.Yield();
         return operation.Apply(reading);
     }
 
-    private async ValueTask<Reply> RunAtOwnerAsync(KeyOperation operation)
+    // A node that starts or stops declines with an empty reply.
+    private async ValueTask<Reply> RunAtPrimaryAsync(KeyOperation operation)
     {
-        foreach (string owner in RedisException.Unless(relay.ReachableOwnersOf(operation.Key)))
+        TimeSpan timeout = TimeoutsPerOperation * gate.Limits.RequestTimeout;
+        foreach (string node in relay.ReachableMembersAt(HashSlot.TokenOf(SlotOf(operation.Key))))
         {
-            if (owner == relay.Self)
-                return await queues.RunAsync(operation);
-            TimeSpan timeout = TimeoutsPerOperation * gate.Limits.RequestTimeout;
-            if (RedisException.Unless(await relay.CallAsync(owner, operation.Encode(), timeout)) is { Length: > 0 } reply)
-                return new Reply(reply);
+            Reply reply = node == relay.Self
+                ? await queues.RunAsync(operation)
+                : ReplyOf(await relay.CallAsync(node, operation.Encode(), timeout), operation);
+            if (!reply.Bytes.IsEmpty)
+                return reply;
         }
 
-        return Reply.Error(
-            "TRYAGAIN No reachable owner of the key serves these clients. Start one, with Node:RedisListen or Node:MemcachedListen.");
+        return RedisException.NoPrimary.Reply;
     }
+
+    private static Reply ReplyOf(KvResult<byte[]> relayed, KeyOperation operation) =>
+        relayed.Error is { Outcome: KvOutcome.Indeterminate } && !operation.Writes
+            ? Reply.Error("TRYAGAIN The node that orders the commands of these keys did not respond.")
+            : new Reply(RedisException.Unless(relayed));
 
     private readonly record struct Running(KeyOperation Operation, ResponseLease Lease, Task<Reply> Reply);
 }

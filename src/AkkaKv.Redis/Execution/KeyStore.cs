@@ -27,15 +27,18 @@ internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, Time
     private long Now => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <param name="lease">Holds the memory of a large value.</param>
-    public async ValueTask<KeyReading> ReadAsync(EntryKey key, RequestOptions options, ResponseLease lease)
+    /// <param name="withoutContext">The reading is neither written nor asked for its version.</param>
+    public async ValueTask<KeyReading> ReadAsync(EntryKey key, RequestOptions options, ResponseLease lease, bool withoutContext = false)
     {
-        KvResult<EntrySnapshot> result = await store.GetAsync(key, options with { ObjectBytesMax = ResponseBudget.SmallBytes });
+        options = options with { ObjectBytesMax = ResponseBudget.SmallBytes, WithoutContext = withoutContext };
+        KvResult<EntrySnapshot> result = await store.GetAsync(key, options);
         if (result.Error is { Code: KvErrorCode.ObjectTooLarge } large)
             result = await _largeReads.ReadAsync(key, options, large.ObjectBytes, lease, CancellationToken.None);
         EntrySnapshot entry = RedisException.Unless(result);
 
         // Siblings are ordered by their tags, so every node chooses the same one when their times are equal.
-        StoredValue? value = entry.Siblings.MaxBy(static sibling => sibling.WrittenAt) is { } newest
+        Sibling? newest = entry.Siblings is [var only] ? only : entry.Siblings.MaxBy(static sibling => sibling.WrittenAt);
+        StoredValue? value = newest is not null
             ? new StoredValue(newest.Value, newest.ContentType, newest.ExpiresAt?.ToUnixTimeMilliseconds())
             : null;
         if (value?.Bytes.Length > InlineBytesMax)
@@ -49,6 +52,21 @@ internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, Time
         await ReplaceAsync(key, options, reading.Entry.Context, reading.State.Value);
         if (reading.Entry is { Siblings.Count: > 1 } conflict)
             Interlocked.Add(ref _siblingsReplaced, conflict.Siblings.Count - 1);
+    }
+
+    /// <summary>Writes the keys that have changed, each by itself.</summary>
+    public async ValueTask WriteAllAsync(IEnumerable<(EntryKey Key, KeyReading Reading)> keys, RequestOptions options)
+    {
+        Task[] writes =
+            [.. keys.Where(static one => one.Reading.State.IsChanged).Select(one => WriteAsync(one.Key, options, one.Reading).AsTask())];
+        try
+        {
+            await Task.WhenAll(writes);
+        }
+        catch (RedisException error) when (writes.Length > 1)
+        {
+            throw RedisException.OfStep(error);
+        }
     }
 
     private async ValueTask ReplaceAsync(EntryKey key, RequestOptions options, CausalContext? context, StoredValue? value)

@@ -67,10 +67,10 @@ internal sealed class MemcachedDispatcher(RedisClient client)
     private async ValueTask TakeAsync(Reply reply)
     {
         Pending pending = _running.Peek();
-        if (reply.Bytes.Span.SequenceEqual(ItemCommands.NeedsOwner.Bytes.Span))
+        if (reply.Bytes.Span.SequenceEqual(ItemCommands.NeedsPrimary.Bytes.Span))
         {
-            Request atOwner = (pending.Request with { Command = ItemCommands.Get }).For(pending.Request.Keys[0]);
-            await client.Node.Router.RunAllAsync([client.OperationOf(atOwner, Bucket)], TakeAsync);
+            Request atPrimary = (pending.Request with { Command = ItemCommands.Get }).For(pending.Request.Keys[0]);
+            await client.Node.Router.RunAllAsync([client.OperationOf(atPrimary, Bucket)], TakeAsync);
             return;
         }
 

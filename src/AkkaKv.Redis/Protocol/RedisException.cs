@@ -11,6 +11,12 @@ internal sealed class RedisException(string message) : Exception(message)
 
     public static RedisException WrongType => new("WRONGTYPE Operation against a key holding the wrong kind of value");
 
+    public static RedisException OtherRelease =>
+        new("ERR the node that runs the commands of this key does not know this one. Run the same release on all nodes.");
+
+    public static RedisException NoPrimary =>
+        new("LOADING This node is starting or stopping, and reaches no other one that serves these clients.");
+
     public Reply Reply => Reply.Error(Message);
 
     public static RedisException Arity(string command) => new($"ERR wrong number of arguments for '{command}' command");
@@ -19,6 +25,10 @@ internal sealed class RedisException(string message) : Exception(message)
         new($"ERR unknown subcommand '{request.Shown(1)}' of '{request.Name}', or wrong number of arguments. See docs/REDIS.md of AkkaKv.");
 
     public static RedisException Protocol(string fault) => new($"ERR Protocol error: {fault}");
+
+    /// <summary>The error of one of several writes must not suggest that none had an effect.</summary>
+    public static RedisException OfStep(RedisException cause) =>
+        new($"INDETERMINATE The command may have changed some of its keys. One step failed: {cause.Message}");
 
     public static RedisException Of(KvError error) => new($"{KindOf(error)} {error.Detail}");
 

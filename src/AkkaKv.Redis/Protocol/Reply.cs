@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Globalization;
 using System.Text;
 using AkkaKv.Api.Spelling;
@@ -38,9 +37,9 @@ internal readonly struct Reply(ReadOnlyMemory<byte> bytes)
 
     public static Reply Bulk(ReadOnlyMemory<byte> value)
     {
-        Span<byte> length = stackalloc byte[10];
-        value.Length.TryFormat(length, out int digits, provider: CultureInfo.InvariantCulture);
-        return new((byte[])[(byte)'$', .. length[..digits], .. "\r\n"u8, .. value.Span, .. "\r\n"u8]);
+        var output = new RespWriter(value.Length);
+        output.Bulk(value.Span);
+        return new(output.Written);
     }
 
     public static Reply Array(params IReadOnlyList<Reply> items) => Join([Header('*', items.Count), .. items]);
@@ -52,10 +51,10 @@ internal readonly struct Reply(ReadOnlyMemory<byte> bytes)
     {
         if (replies.Count == 1)
             return replies[0];
-        var joined = new ArrayBufferWriter<byte>(Math.Max(1, replies.Sum(static reply => reply.Bytes.Length)));
-        foreach (Reply reply in replies.Where(static reply => !reply.Bytes.IsEmpty))
-            joined.Write(reply.Bytes.Span);
-        return new(joined.WrittenMemory);
+        var joined = new RespWriter(replies.Sum(static reply => reply.Bytes.Length));
+        foreach (Reply reply in replies)
+            joined.Append(reply.Bytes.Span);
+        return new(joined.Written);
     }
 
     /// <exception cref="RedisException">This reply is an error.</exception>

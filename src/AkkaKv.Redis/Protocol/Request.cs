@@ -20,7 +20,7 @@ internal sealed class Request(params byte[][] parts)
     /// <summary>The number of parts, the name included.</summary>
     public int Count => parts.Length;
 
-    public long Bytes => parts.Sum(static part => (long)part.Length + PartOverheadBytes);
+    public long Bytes { get; } = BytesOf(parts);
 
     public byte[] this[int index] => parts[index];
 
@@ -49,6 +49,14 @@ internal sealed class Request(params byte[][] parts)
         if (index >= Count)
             throw RedisException.Syntax;
         return TryParseInteger(parts[index], out long number) ? number : throw RedisException.NotInteger;
+    }
+
+    private static long BytesOf(byte[][] parts)
+    {
+        long bytes = 0;
+        foreach (byte[] part in parts)
+            bytes += part.Length + PartOverheadBytes;
+        return bytes;
     }
 
     private ReadOnlySpan<byte> Start(int index) => parts[index].AsSpan(0, Math.Min(parts[index].Length, ShownBytesMax));

@@ -26,7 +26,7 @@ internal sealed class ItemCall(KeyState key, Request request)
     /// <summary>Whether the client expects another version.</summary>
     public bool HasOtherCas => Flags.Number<ulong>('C') is { } expected && expected != Item?.Cas;
 
-    /// <summary>Versions of an item grow. The time and the random part tell them from those of a deleted item or another owner.</summary>
+    /// <summary>Versions of an item grow. The time and the random part tell them from those of a deleted item or another primary.</summary>
     public ulong NextCas => Math.Max((Item?.Cas ?? 0) + 1, (ulong)key.Now << RandomBits) + (ulong)request.Integer(3);
 
     /// <summary>Seconds; -1 for an item that never expires.</summary>

@@ -10,10 +10,10 @@ internal static class ItemCommands
     private const string GetFlags = "cfstuvNRT";
 
     /// <summary>The reply of <see cref="Peek"/> when the client may be the one to refresh the item. Run <see cref="Get"/> then.</summary>
-    public static Reply NeedsOwner { get; } = MemcachedText.Line("OWNER");
+    public static Reply NeedsPrimary { get; } = MemcachedText.Line("OWNER");
 
     public static KeyCommand Peek { get; } = Define("peek", writes: false, GetFlags, static call =>
-        call.Item is { IsStale: true, IsClaimed: false } ? NeedsOwner : GetItem(call));
+        call.Item is { IsStale: true, IsClaimed: false } ? NeedsPrimary : GetItem(call));
 
     public static KeyCommand Get { get; } = Define("get", writes: true, GetFlags, GetItem);
 

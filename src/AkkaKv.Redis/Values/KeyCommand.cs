@@ -25,6 +25,9 @@ internal sealed record KeyCommand(string Name, int Arity, Func<KeyState, Request
 
     public bool HasOneKey(Request request) => Keys.Last > 0 || request.Count == 1 + Keys.Step;
 
+    /// <summary>One request for each key.</summary>
+    public IEnumerable<Request> Split(Request request) => request.Parts.Skip(1).Chunk(Keys.Step).Select(parts => Request.Of(Name, parts));
+
     /// <summary>Runs the command. Its error is a reply like any other.</summary>
     public Reply Apply(KeyState key, Request request)
     {

@@ -19,7 +19,7 @@ namespace AkkaKv.Server.Launch;
 /// </summary>
 internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, TextWriter errors)
 {
-    private readonly RedisFacade _redis = new();
+    private readonly RedisFacade _redis = new(options.Node.RedisClusterEndpoint);
 
     /// <summary>Runs until a signal, or until <paramref name="parentGone"/> completes.</summary>
     /// <returns>The exit code.</returns>
@@ -109,6 +109,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
             if (service.IsOpen && !stopping.Task.IsCompleted)
             {
                 service.AnnounceStop();
+                await _redis.HandOverAsync().WaitAsync(atOnce.Token);
                 await app.Services.GetRequiredService<ConnectionDrain>().DrainAsync(atOnce.Token);
             }
         }

@@ -14,6 +14,9 @@ namespace AkkaKv.Cluster.Tests.Redis;
 /// <summary>Unchanged clients of Redis, while a node is killed and returns.</summary>
 public sealed class RedisClientTests(ITestOutputHelper output)
 {
+    private const string Tools =
+        "redis-benchmark --version && /usr/bin/python3 -c 'import redis' && node -e 'require(`ioredis`), require(`redis`)'";
+
     [Fact]
     public Task StackExchange_Redis_and_the_ASP_NET_packages_work() => ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
     {
@@ -71,17 +74,50 @@ public sealed class RedisClientTests(ITestOutputHelper output)
             }
         });
 
-    [ToolFact("redis-benchmark --version && /usr/bin/python3 -c 'import redis' && node -e 'require(`ioredis`), require(`redis`)'")]
+    [ToolFact(Tools)]
     public Task The_tools_of_Redis_and_the_clients_of_Python_and_Node_work() =>
         ProcessCluster.RunAsync(output, RedisCluster.Shape, cluster => cluster.AcrossKillAsync(async phase =>
         {
             string port = $"{cluster.Nodes[phase == "killed" ? 0 : 2].ClientPort()}";
-            string scripts = Path.Combine(AppContext.BaseDirectory, "Redis", "Scripts");
             await RunAsync("redis-benchmark", "-p", port, "-q", "-n", "400", "-c", "8", "-P", "2", "-t", "ping,set,get,incr,rpush,mset");
             (await RunAsync("redis-cli", "-p", port, "getdel", "counter:__rand_int__")).Trim().ShouldBe("400");
-            await RunAsync("/usr/bin/python3", Path.Combine(scripts, "client.py"), port);
-            await RunAsync("node", Path.Combine(scripts, "clients.js"), port);
+            await RunScriptAsync("client.py", port);
+            await RunScriptAsync("clients.js", port);
         }));
+
+    [ToolFact(Tools)]
+    public Task The_clients_of_Python_and_Node_lose_no_acknowledged_write_during_a_kill() =>
+        ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
+        {
+            int port = cluster.Nodes[0].ClientPort();
+            using var watcher = new RawClient(port);
+            await Task.WhenAll(RunScriptAsync("writer.py", $"{port}"), RunScriptAsync("writers.js", $"{port}"), CauseFaultsAsync());
+
+            async Task CauseFaultsAsync()
+            {
+                string[] progress = ["get python", "get ioredis", "get node-redis"];
+                await cluster.AcrossKillAsync(phase =>
+                {
+                    string[] before = watcher.Pipeline(progress);
+                    return Wait.UntilAsync($"all clients write ({phase})", () => watcher.Pipeline(progress).Zip(before)
+                        .All(count => count.First[0] == '$' && count.First != count.Second));
+                });
+                await Wait.UntilAsync("the clients are told to stop", () => watcher.Ask("set stop 1") == "+OK");
+            }
+        });
+
+    [ToolFact(Tools)]
+    public Task The_tools_and_clients_of_Redis_Cluster_work() => ProcessCluster.RunAsync(output, RedisCluster.WithSlots, async cluster =>
+    {
+        string port = $"{cluster.Nodes[0].ClientPort()}";
+        (await RunAsync("redis-cli", "--cluster", "check", $"127.0.0.1:{port}")).ShouldContain("All nodes agree about slots");
+        await RunAsync("redis-benchmark", "--cluster", "-p", port, "-q", "-n", "400", "-c", "6", "-t", "set,get");
+        await RunScriptAsync("cluster.py", port);
+        await RunScriptAsync("cluster.js", port);
+    });
+
+    private static Task<string> RunScriptAsync(string name, string port) =>
+        RunAsync(Path.GetExtension(name) == ".py" ? "/usr/bin/python3" : "node", Path.Combine("Redis", "Scripts", name), port);
 
     private static async Task<string> RunAsync(params string[] command)
     {
@@ -102,7 +138,7 @@ public sealed class RedisClientTests(ITestOutputHelper output)
         (await messages.ReadAsync().AsTask().WaitAsync(Wait.Long)).Message.ToString().ShouldBe("news");
     }
 
-    private static Task<ConnectionMultiplexer> ConnectAsync(NodeProcess node, string protocol) =>
+    internal static Task<ConnectionMultiplexer> ConnectAsync(NodeProcess node, string protocol) =>
         ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{node.ClientPort()},protocol={protocol},connectTimeout=30000,syncTimeout=30000");
 
     private static ServiceProvider ServicesOf(ConnectionMultiplexer connection)

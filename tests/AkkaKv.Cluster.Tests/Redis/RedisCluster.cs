@@ -9,6 +9,8 @@ internal static class RedisCluster
 {
     public static ClusterShape Shape => Listening("Node:RedisListen");
 
+    public static ClusterShape WithSlots => Shape with { Settings = [.. Shape.Settings, "--Node:RedisCluster=true"] };
+
     public static ClusterShape Listening(string setting) =>
         new() { Prepare = node => node.Arguments = [.. node.Arguments, $"--{setting}=127.0.0.1:{FreePorts.Take(1)[0]}"] };
 

@@ -17,12 +17,14 @@ public sealed class SameAsRedisTests(ITestOutputHelper output)
         hmset K F V F V, hget K F, hmget K F F, hgetall K, hdel K F F, hlen K, hexists K F, hkeys K, hvals K, hincrby K F N,
         hsetnx K F V, rpush K V V, lpush K V V, lrange K N N, llen K, lpop K, rpop K N, lpop K N, lindex K N, get, ping, echo V, exec,
         discard, setex t 1000 V;persist t, psetex t 0 V, incrbyfloat f D, multi;incr a;rpush a V;mget a;exec, multi;get;exec,
-        multi;del b;discard, watch b;set K V;multi;append b V;exec, watch c;multi;exec
+        multi;del b;discard, watch b;set K V;multi;append b V;exec, watch c;multi;exec, multi;mset S V S V;incr S;mget S S;exec,
+        watch S S;append S V;multi;del S S;rpush S V;exists S S;exec, watch S;select B;multi;append S V;exec
         """.Split(',', StringSplitOptions.TrimEntries);
 
     private static readonly Dictionary<string, string[]> Choices = new(StringComparer.Ordinal)
     {
         ["K"] = ["a", "b", "c", "d", "e"],
+        ["S"] = ["a", "{a}1", "{a}2", "x{a}"],
         ["V"] = ["1", "-7", "007", "9223372036854775807", "''", "ohmytext", "mynewtext", "\"\\xff\\x00\\r\\n\"", "\"\\xff\""],
         ["N"] = ["0", "1", "2", "5", "17", "-1", "-2", "-9", "-100", "x"],
         ["O"] = ["nx", "XX", "get", "keepttl", "persist", "exat 4000000000", "pxat 4100000000700", "ex 0", "px"],

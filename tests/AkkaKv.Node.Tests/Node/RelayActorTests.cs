@@ -51,7 +51,7 @@ public sealed class RelayActorTests
         public Side(string name)
         {
             Self = new Address(new NodeId(name), ActorRole.Relay, 0);
-            _actor = new RelayActor(new NodeRelay(runtime: null!, Self.Node, options: null!) { Handler = ServeWithoutEnd });
+            _actor = new RelayActor(new NodeRelay(runtime: null!, Self.Node) { Handler = ServeWithoutEnd });
         }
 
         public Address Self { get; }

@@ -59,11 +59,22 @@ public sealed class KeyCommandTests
         key.Value.Bytes.ToArray().ShouldBe("*2\r\n$4\r\nname\r\n$3\r\nAda\r\n"u8.ToArray());
     }
 
+    [Fact]
+    public void An_operation_on_one_key_keeps_the_format_that_older_nodes_use()
+    {
+        byte[] older = Encoding.ASCII.GetBytes(
+            "*9 $12 operation.v1 $3 db2 $1 k $3 1:c $1 2 $1 3 $1 1 $1 3 $1 1 *2 $4 incr $1 k ".Replace(" ", "\r\n", StringComparison.Ordinal));
+        var operation = KeyOperation.Decode(RequestParser.ReadAll(older));
+        operation.Keys.ShouldBe([new UsedKey(EntryKey.FromText("db2", "k"), "1:c")]);
+        operation.Options.ShouldBe(new RequestOptions(R: 2, W: 3, Mode: QuorumMode.Strict));
+        operation.Encode().ToArray().ShouldBe(older);
+    }
+
     // As a transaction that another node has relayed.
     private static string Run(string commands, out KeyState key)
     {
         Request[] requests = [.. commands.Split(';').Select(line => new Request(InlineRequest.Split(Encoding.ASCII.GetBytes(line))))];
-        var sent = new KeyOperation(EntryKey.FromText("db0", "k"), RequestOptions.Default, default, requests) { IsTransaction = true };
+        var sent = new KeyOperation([new(EntryKey.FromText("db0", "k"))], RequestOptions.Default, default, requests) { IsTransaction = true };
         key = new KeyState(null, now: 1000, valueBytesMax: 1 << 20);
         Reply reply = KeyOperation.Decode(RequestParser.ReadAll(sent.Encode())).Apply(new KeyReading(key, new([], null, null)));
         return Encoding.ASCII.GetString(reply.Bytes.Span);

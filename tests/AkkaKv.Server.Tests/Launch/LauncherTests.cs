@@ -48,6 +48,23 @@ public sealed class LauncherTests : IDisposable
     }
 
     [Fact]
+    public void Each_node_gets_the_next_ports_for_Redis_and_memcached()
+    {
+        var (line, configured) = Read("--redis-port=6379", "--memcached-port=11211", "--Node:RedisCluster=true");
+        var second = Read([.. ClusterPlan.Of(line, configured, null)[1].Arguments]).Configured.Options!.Node;
+        second.RedisClusterEndpoint.ShouldBe(new DnsEndPoint("127.0.0.1", 6380));
+        second.MemcachedListen.ShouldBe(IPEndPoint.Parse("127.0.0.1:11212"));
+    }
+
+    [Fact]
+    public void A_node_that_listens_on_all_addresses_tells_Redis_clients_the_host_of_its_Http()
+    {
+        var (line, configured) = Read("--Node:RedisCluster=true");
+        string[] arguments = [.. ClusterPlan.Of(line, configured, null)[0].Arguments];
+        Read([.. arguments, "--Node:RedisListen=0.0.0.0:6379"]).Configured.Options!.Node.RedisClusterEndpoint!.Host.ShouldBe("127.0.0.1");
+    }
+
+    [Fact]
     public void Loops_that_were_set_stay()
     {
         var (line, configured) = Read("--Node:Loops=7");

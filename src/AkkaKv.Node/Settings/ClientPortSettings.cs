@@ -1,0 +1,15 @@
+namespace AkkaKv.Node.Settings;
+
+/// <summary>The settings for the clients of Redis and memcached.</summary>
+internal static class ClientPortSettings
+{
+    public static IReadOnlyList<SettingDefinition> All { get; } =
+    [
+        new("Node:RedisListen", null, SettingRule.AddressPort,
+            "Where a server listens for Redis clients; by default it does not. Set it on all nodes or on none."),
+        new("Node:RedisCluster", "false", SettingRule.OneOf("true", "false"),
+            "The nodes appear as a Redis Cluster, so that its clients find all of them. Set it on all nodes or on none."),
+        new("Node:MemcachedListen", null, SettingRule.AddressPort,
+            "Where a server listens for memcached clients; by default it does not. Set it on all nodes or on none."),
+    ];
+}
