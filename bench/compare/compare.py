@@ -16,6 +16,7 @@ import tempfile
 import time
 
 import compare_page
+import redis_benchmark
 
 # Exit code of a measurement with failed operations or with reads that found nothing: its figures are of another workload.
 VOID = 9
@@ -25,7 +26,8 @@ Data = collections.namedtuple("Data", "keys value_bytes")
 Workload = collections.namedtuple("Workload", "data distribution reads connections pipeline")
 SMALL = Data(keys=10_000, value_bytes=100)
 
-candidates = iter(range(24000, 32000, 20))
+PORT_STEP = 20
+candidates = iter(range(24000, 32000, PORT_STEP))
 
 
 def free_ports(count):
@@ -37,6 +39,8 @@ def free_ports(count):
                 probe = socket.socket()
                 probes.append(probe)
                 probe.bind(("127.0.0.1", port))
+            for _ in range((count - 1) // PORT_STEP):
+                next(candidates, None)
             return first
         except OSError:
             continue
@@ -55,6 +59,7 @@ def cpu_times():
 class System:
     def __init__(self, target, endpoints, flags=(), name=None):
         self.target, self.endpoints, self.flags, self.name = target, endpoints, flags, name or target
+        self.ports = [int(endpoint.rpartition(":")[2]) for endpoint in endpoints]
         self.takes_pipelines = target in ("redis", "memcached")
         # The runtime of .NET compiles the path of a request while it is in use.
         self.warmup_seconds = 15 if self.name.startswith(("akkakv", "garnet")) else 1
@@ -75,17 +80,15 @@ class System:
                 os.killpg(process.pid, signal.SIGKILL)
 
 
-def start_akkakv(options, name, directory):
-    port = free_ports(20)
+def start_akkakv(options, name, directory, settings=()):
+    # Akka.Remote listens 100 past the peer ports.
+    port = free_ports(120)
     system = System("redis", [f"redis://127.0.0.1:{port + 5 + node}" for node in range(3)], ["--w", "1"], name)
     system.start(
         ["dotnet", f"{options.root}/src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll", "--http-port", str(port),
          "--redis-port", str(port + 5), "--peer-port", str(port + 10), "--data", directory,
-         f"--Store:Durability={'always' if name == 'akkakv' else 'interval'}"],
+         f"--Store:Durability={'always' if name == 'akkakv' else 'interval'}", *settings],
         f"{directory}.log")
-    # Akka.Remote listens 100 past the peer ports.
-    while next(candidates) < port + 100:
-        pass
     http = System("akkakv", [f"http://127.0.0.1:{port + node}" for node in range(3)], name="akkakv-http")
     return [system, http] if name == "akkakv" else [system]
 
@@ -190,6 +193,8 @@ def measure_all(options, systems):
     for data in itertools.starmap(Data, itertools.product(options.keys, options.value_bytes)):
         for system in systems:
             make_ready(options, system, data)
+            if system.name in redis_benchmark.SYSTEMS:
+                redis_benchmark.preload(system.ports[0], data)
         kinds = itertools.product(options.distributions, options.reads, options.connections, options.pipelines)
         for workload, system in itertools.product([Workload(data, *kind) for kind in kinds] * options.rounds, systems):
             # Durability does not change reads.
@@ -197,6 +202,8 @@ def measure_all(options, systems):
             if is_repetition or (workload.pipeline > 1 and not system.takes_pipelines):
                 continue
             results[workload][system.name].append(row := measure(options, system, workload))
+            if system.name in redis_benchmark.SYSTEMS and not row["void"]:
+                row["redis-benchmark"] = redis_benchmark.measure(system.ports[0], workload, requests=round(row["rate"]))
             if system.name == "akkakv" and workload.pipeline == 1:
                 results[workload][compare_page.PACED].append(measure(options, system, workload, round(0.7 * row["rate"])))
     return results
@@ -233,6 +240,8 @@ def read_options():
         _, program, source = SYSTEMS.get(name) or parser.error(f"{name} is none of {', '.join(SYSTEMS)}")
         if not shutil.which(program):
             parser.error(f"{program} is not installed ({source}). Or leave {name} out with --systems")
+    if not shutil.which("redis-benchmark"):
+        parser.error("redis-benchmark is not installed (apt-get install redis-tools)")
     # Past it no round is repeated any more.
     options.deadline = time.monotonic() + 300
     return options

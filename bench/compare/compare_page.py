@@ -46,16 +46,17 @@ def valid(rounds):
 
 
 def table(rounds):
-    yield "| system | operations/s | range | akkakv ÷ this | p50 ms | p99 ms | p99.9 ms | most CPU steal |\n|---|" + "---:|" * 7
+    yield "| system | operations/s | range | akkakv ÷ this | p50 ms | p99 ms | p99.9 ms | most CPU steal | by redis-benchmark |\n|---|" + "---:|" * 8
     for name, rows in rounds.items():
         if name not in valid(rounds):
-            yield f"| {name} | invalid: {max(row['void'] for row in rows)} |" + " |" * 6
+            yield f"| {name} | invalid: {max(row['void'] for row in rows)} |" + " |" * 7
             continue
         rates, steal = sorted(row["rate"] for row in rows), max(row["steal"] for row in rows)
         ratio = f"{median(rounds['akkakv']) / median(rows):.2f}" if "akkakv" in valid(rounds) and name not in ("akkakv", PACED) else ""
+        check = f"{median(rows, 'redis-benchmark'):,.0f}" if rows[0].get("redis-benchmark") else ""
         latencies = " | ".join(f"{median(rows, figure):.2f}" for figure in ("p50", "p99", "p999"))
         yield (f"| {name} | {median(rows):,.0f} | {rates[0]:,.0f} to {rates[-1]:,.0f} | {ratio} | {latencies} | "
-               f"{steal:.0%}{', too much' if steal > STEAL_MAX else ''} |")
+               f"{steal:.0%}{', too much' if steal > STEAL_MAX else ''} | {check} |")
 
 
 def goals(workload, rounds):
@@ -98,7 +99,7 @@ def write(options, results, sync_micros):
         f"`{' '.join(['bench/compare/run.sh', *sys.argv[3:]])}` wrote this page on {datetime.date.today()}.",
         f"The systems and the load generator share {os.cpu_count()} cores; a sync takes {sync_micros:.0f} µs.",
         f"Figures are medians of {options.rounds} rounds of {options.seconds:g} s, measured in turns.",
-        f"The load average at the end was {os.getloadavg()[0]:.1f}.", "",
+        f"The load average at the end was {os.getloadavg()[0]:.1f}. redis-benchmark sends all its requests to one node.", "",
         SYSTEMS, "", f"![Operations a second]({picture.name})",
     ]
     for workload, rounds in results.items():
