@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures AkkaKv, Redis, Garnet, memcached and etcd side by side on this machine and writes a page. About ten minutes.
+# Measures AkkaKv, Redis, Garnet, memcached and etcd side by side on this machine and writes a page. About seven minutes.
 # Everything listens on 127.0.0.1, on free ports, with its data in a temporary directory, and is stopped at the end.
 # Every combination of the lists is measured; --help shows their defaults.
 #   bench/compare/run.sh --connections 1,16,50,256 --value-bytes 100,1024,16384 --distributions uniform,zipf
