@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.AspNetCore;
 using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Commands;
@@ -40,7 +41,9 @@ internal static class TransactionCommands
         try
         {
             using ResponseLease lease = client.Node.Gate.Responses.Open();
-            foreach (EntryKey key in request.Parts.Skip(1).Select(client.KeyOf).Where(key => !transaction.Has(key)))
+            // Repetitions are removed before the first read, which ends on an event loop. Use refuses the key past the limit.
+            EntryKey[] keys = [.. request.Parts.Skip(1).Select(client.KeyOf).Distinct().Take(KeyOperation.KeysMax + 1)];
+            foreach (EntryKey key in keys.Where(key => !transaction.Has(key)))
                 transaction.Use(key, (await client.Node.Store.ReadAsync(key, client.Options, lease)).Version);
         }
         catch (RedisException error)
