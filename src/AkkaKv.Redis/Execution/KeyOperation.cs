@@ -46,13 +46,15 @@ internal sealed record KeyOperation(UsedKey[] Keys, RequestOptions Options, Resp
         if (!areKnown || Math.DivRem(head.Count - SettingParts, KeyParts) is not ( > 0 and <= KeysMax and var count, 0))
             throw RedisException.OtherRelease;
         var keys = new UsedKey[count];
-        for (int index = 0, at = 1; index < count; at = SettingParts + (KeyParts * ++index))
-            keys[index] = new UsedKey(new EntryKey(Text(at), head[at + 1]), head[at + 2].Length == 0 ? null : Text(at + 2));
+        for (int index = 0; index < count; index++)
+            keys[index] = KeyAt(index == 0 ? 1 : SettingParts + (KeyParts * index));
         bool isTransaction = head.Integer(8) == 1;
         if (isTransaction ? keys.DistinctBy(static used => used.Key).Count() < count : requests.Length != 1)
             throw RedisException.OtherRelease;
         var options = new RequestOptions(R: Optional(4), W: Optional(5), Mode: head.Integer(6) == 1 ? QuorumMode.Strict : null);
         return new(keys, options, new RespVersion(head.Integer(7) == 3), requests) { IsTransaction = isTransaction };
+
+        UsedKey KeyAt(int at) => new(new EntryKey(Text(at), head[at + 1]), head[at + 2].Length == 0 ? null : Text(at + 2));
 
         string Text(int index) => Encoding.Latin1.GetString(head[index]);
 
