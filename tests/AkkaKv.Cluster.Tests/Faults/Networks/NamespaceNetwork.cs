@@ -46,6 +46,9 @@ internal sealed class NamespaceNetwork : IDisposable
     /// <summary>The address of a node, by its index from 0.</summary>
     public static string HostOf(int index) => $"{Subnet}.{index + 1}";
 
+    /// <summary>The name of a node's namespace.</summary>
+    public static string SpaceOf(int index) => $"akkakv-{Mark}-{index}";
+
     /// <summary>The command prefix that starts a program in the node's namespace.</summary>
     public static IReadOnlyList<string> WrapperOf(int index) => ["ip", "netns", "exec", SpaceOf(index)];
 
@@ -66,7 +69,12 @@ internal sealed class NamespaceNetwork : IDisposable
     public void Dispose()
     {
         for (int index = 0; index < _nodes; index++)
+        {
+            // The kernel removes a namespace with its cable later, when its last socket has closed. The next network needs the name now.
+            _ = Commands.WhyNot("", () => Ip("link", "del", CableOf(index)));
             _ = Commands.WhyNot("", () => Ip("netns", "del", SpaceOf(index)));
+        }
+
         _ = Commands.WhyNot("", () => Ip("link", "del", Bridge));
     }
 
@@ -88,8 +96,6 @@ internal sealed class NamespaceNetwork : IDisposable
         Ip("-n", SpaceOf(index), "link", "set", "eth0", "up");
         Ip("-n", SpaceOf(index), "link", "set", "lo", "up");
     }
-
-    private static string SpaceOf(int index) => $"akkakv-{Mark}-{index}";
 
     private static string CableOf(int index) => $"akc{Mark}-{index}";
 
