@@ -64,7 +64,10 @@ public sealed record RuntimeOptions
     /// <summary>The largest message between nodes. Default 64 MiB: enough for several siblings of the largest size.</summary>
     public int FrameBytesMax { get; init; } = 64 << 20;
 
-    /// <summary>Unsent bytes for one peer, on all its connections. Default 128 MiB: two of the largest frames.</summary>
+    /// <summary>
+    /// Unsent bytes for one peer, on all its connections. Default 128 MiB: two of the largest frames. All peers together have three
+    /// times as much.
+    /// </summary>
     public long PeerBytesOutstandingMax { get; init; } = 128 << 20;
 
     /// <summary>

@@ -80,7 +80,7 @@ internal sealed class PeerDialler(
 
     private async Task CarryAsync(Socket socket, int version, ulong process, ReceiveBuffer buffer, CancellationToken stop)
     {
-        var sender = new PeerSender(socket, group, version, options, codec, link.Counters, clock);
+        var sender = new PeerSender(socket, group, version, options, codec, link.Counters, peers.UnsentOf(group), clock);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var life = new Liveness(clock);
         link.Up(group, sender, process);

@@ -16,13 +16,14 @@ namespace AkkaKv.Node.Peers;
 /// lock is taken for each message, because several loops send to one peer; threads almost never wait for it.
 /// </remarks>
 internal sealed class PeerSender(
-    Socket socket, MessageClass group, int version, RuntimeOptions options, IMessageCodec codec, PeerCounters counters, TimeProvider clock)
-    : IDisposable
+    Socket socket, MessageClass group, int version, RuntimeOptions options, IMessageCodec codec, PeerCounters counters, UnsentBytes unsent,
+    TimeProvider clock) : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly long _bytesMax = options.PeerBytesOf(group);
     private FrameBuffer _gathering = new(options.BufferBytesKept);
     private FrameBuffer _inFlight = new(options.BufferBytesKept);
+    private long _counted;
     private bool _isSending;
     private bool _isClosed;
     private long _progressAt = clock.GetTimestamp();
@@ -50,7 +51,7 @@ internal sealed class PeerSender(
         {
             if (_isClosed)
                 Interlocked.Increment(ref counters.DroppedNotConnected);
-            else if ((long)_gathering.Length + _inFlight.Length >= _bytesMax)
+            else if (!unsent.Admits(_counted, _bytesMax))
                 Interlocked.Increment(ref counters.DroppedFull);
             else
                 Encode(role, number, message);
@@ -89,6 +90,7 @@ internal sealed class PeerSender(
         lock (_gate)
         {
             _isClosed = true;
+            CountUnsent();
             Interlocked.Add(ref counters.DroppedNotConnected, _gathering.Frames);
             _gathering.Dispose();
             if (!_isSending)
@@ -110,7 +112,15 @@ internal sealed class PeerSender(
         }
 
         _gathering.EndFrame(start);
+        CountUnsent();
         Interlocked.Increment(ref counters.Messages);
+    }
+
+    private void CountUnsent()
+    {
+        long bytes = _isClosed ? 0 : (long)_gathering.Length + _inFlight.Length;
+        unsent.Add(bytes - _counted);
+        _counted = bytes;
     }
 
     private void TakeBatch() => (_inFlight, _gathering) = (_gathering, _inFlight);
@@ -154,6 +164,7 @@ internal sealed class PeerSender(
         lock (_gate)
         {
             _inFlight.Clear();
+            CountUnsent();
             _isSending = !_isClosed && _gathering.Length > 0;
             if (_isSending)
                 TakeBatch();

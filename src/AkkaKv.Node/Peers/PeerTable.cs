@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Wire.Codec;
 
 namespace AkkaKv.Node.Peers;
 
@@ -9,6 +10,7 @@ namespace AkkaKv.Node.Peers;
 /// </summary>
 internal sealed class PeerTable
 {
+    private readonly UnsentBytes[] _unsent = [.. Enumerable.Range(0, PeerLink.Classes).Select(static _ => new UnsentBytes())];
     private volatile FrozenDictionary<string, PeerLink> _byName = FrozenDictionary<string, PeerLink>.Empty;
     private ulong _clusterId;
 
@@ -24,6 +26,8 @@ internal sealed class PeerTable
         get => Volatile.Read(ref _clusterId);
         set => Volatile.Write(ref _clusterId, value);
     }
+
+    public UnsentBytes UnsentOf(MessageClass group) => _unsent[(int)group];
 
     public PeerLink? Find(NodeId node) => _byName.GetValueOrDefault(node.Name);
 
@@ -67,7 +71,7 @@ internal sealed class PeerTurn(PeerTable peers)
         foreach ((PeerLink link, int group) in _touched)
         {
             _isTouched[(link.Index * PeerLink.Classes) + group] = false;
-            link.Flush((Wire.Codec.MessageClass)group);
+            link.Flush((MessageClass)group);
         }
 
         _touched.Clear();

@@ -46,6 +46,30 @@ public sealed class FaultyNodeTests(ITestOutputHelper output)
         (await Settling.FactAsync(faulty, "keys")).ShouldBe(Keys.Length + 1);
     });
 
+    // These nodes hold 12 MiB of large objects for each peer, and the paused one takes nothing.
+    [Fact]
+    public Task Messages_that_a_peer_does_not_take_are_dropped_logged_and_replaced_later() => ProcessCluster.RunAsync(
+        output, SmallNodeTests.ShapeOf(openFiles: 1024), async cluster =>
+        {
+            (NodeProcess writer, NodeProcess slow) = (cluster.Nodes[0], cluster.Nodes[2]);
+            string value = new('v', 1 << 20);
+            int written = 0;
+            await Wait.UntilAsync("dropped messages are logged", async () =>
+            {
+                // A connection ends after 3 s of silence, which a busy machine may reach before the limit.
+                await cluster.WaitWholeAsync();
+                slow.Life.Signal(Signals.Stop);
+                for (int number = 0; number < 40 && !HasDropped(); number++)
+                    (await writer.Http.PutAsync(PathOf($"large-{written++}", "?timeout=20s"), value)).Status.ShouldBe(204);
+                slow.Life.Signal(Signals.Continue);
+                return HasDropped();
+            });
+
+            await Wait.UntilAsync("the peer has every key", async () => await Settling.FactAsync(slow, "keys") == written);
+
+            bool HasDropped() => writer.Text.Contains($"Dropped messages to {slow.Name}", StringComparison.Ordinal);
+        });
+
     private static void Damage(NodeProcess node, string value)
     {
         byte[] wanted = Encoding.UTF8.GetBytes(value);

@@ -121,6 +121,38 @@ public sealed class PeerTrafficTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task Many_peers_that_do_not_read_share_one_limit_and_leave_space_for_another_peer()
+    {
+        string[] names = [.. Enumerable.Range(0, 12).Select(number => $"peer-{number:00}")];
+        await using var node = new TestNode(
+            "a", names, options => options with { SilenceMax = TimeSpan.FromMinutes(10), PeerBytesOutstandingMax = 16 << 20 });
+        var blob = new Blob(new byte[1 << 20]);
+        node.Runtime.Spawn(ActorRole.Replica, 1, () => new ScriptActor((context, _) =>
+        {
+            // Nothing leaves before the end of the turn.
+            foreach (string name in Enumerable.Repeat(names[..^1], 20).SelectMany(slow => slow).Append(names[^1]))
+                context.Send(new Address(new NodeId(name), ActorRole.Replica, 1), blob);
+        }));
+        node.Runtime.Start();
+        var sockets = new List<Socket>();
+        Socket[] last = [];
+        foreach (string name in names)
+        {
+            using var peer = new RawPeer();
+            node.Runtime.SetPeerEndpoint(new NodeId(name), "127.0.0.1", peer.Port);
+            sockets.AddRange([.. last = await peer.AcceptAllAsync(name), .. await RawPeer.DialAllAsync(node.Runtime.BoundTo!, name, "a")]);
+            await node.ConnectedAsync(name);
+        }
+
+        node.Runtime.TryPost(node.At(ActorRole.Replica, 1), new Go()).ShouldBeTrue();
+
+        (await RawPeer.ReadBodyAsync(last[(int)MessageClass.Bulk])).Length.ShouldBeGreaterThan(1 << 20);
+        // The bulk connections have 12 MiB each and 36 MiB together, so each of twelve peers gets 3 MiB.
+        node.Runtime.PeerStatuses().Select(peer => peer.Sent.Messages).ShouldBe([.. Enumerable.Repeat(3L, 11), 1]);
+        sockets.ForEach(socket => socket.Dispose());
+    }
+
+    [Fact]
     public async Task A_message_over_the_frame_limit_is_dropped_counted_and_logged_by_its_sender()
     {
         await using var a = new TestNode("a", ["b"], options => options with { FrameBytesMax = 1 << 20 });
