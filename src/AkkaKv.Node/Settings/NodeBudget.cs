@@ -44,8 +44,11 @@ public sealed record NodeBudget(long MemoryBytes, long Files)
     /// <summary>Bytes that wait for the disk.</summary>
     public long StoreBytes => Math.Min(64L << 20, MemoryBytes / 12);
 
-    /// <summary>Bytes that wait for one peer.</summary>
+    /// <summary>Bytes that wait for one peer. All peers together have three times as many.</summary>
     public long PeerBytes => Math.Min(128L << 20, MemoryBytes / 24);
+
+    /// <summary>Bytes of hints that a database keeps. The node has them all in memory as well.</summary>
+    public long DatabaseHintBytes => Math.Min(1L << 30, MemoryBytes / 16);
 
     /// <summary>
     /// All concurrent values of one key together. A write and a read hold several copies: of the store, for the peers, and the merge.
@@ -91,7 +94,7 @@ public sealed record NodeBudget(long MemoryBytes, long Files)
         CultureInfo.InvariantCulture,
         $"Budget: {MemoryBytes >> 20} MiB of memory and {Files} open files. The node's limits are "
         + $"{limits.RequestBytesInFlightMax >> 20} MiB of request bodies, {limits.ResponseBytesInFlightMax >> 20} MiB of responses, "
-        + $"{limits.RequestsInFlightMax} requests and {limits.ConnectionsMax} HTTP connections with descriptors up to "
+        + $"{limits.RequestsInFlightMax} requests and {limits.ConnectionsMax} connections with descriptors up to "
         + $"{ClientDescriptorMax}. Further requests are refused as busy.");
 
     // The runtime has raised the limit to the highest that the process may have.

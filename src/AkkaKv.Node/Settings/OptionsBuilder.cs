@@ -178,7 +178,9 @@ internal sealed class OptionsBuilder
         GossipInterval = Millis("Gossip:IntervalMillis"),
         PhiThreshold = double.Parse(values["Gossip:PhiThreshold"].Text, CultureInfo.InvariantCulture),
         AcceptablePause = Millis("Gossip:AcceptablePauseMillis"),
-        HintBytesMax = Long("Hints:BytesMax"),
+        HintBytesMax = AreHintsInDatabase && values["Hints:BytesMax"].Origin == SettingOrigin.Default
+            ? NodeBudget.OfProcess.DatabaseHintBytes
+            : Long("Hints:BytesMax"),
         HintLifetime = Seconds("Hints:LifetimeSeconds") is { Ticks: > 0 } lifetime ? lifetime : null,
         AntiEntropyInterval = Seconds("AntiEntropy:IntervalSeconds"),
         AntiEntropyWindow = Optional("AntiEntropy:Window") is { } window ? SettingRule.AsWindow(window) : null,
@@ -218,6 +220,8 @@ internal sealed class OptionsBuilder
 
     private static (string Host, int Port)? HostPort(string? url) =>
         url is not null && SettingRule.AsUrl(url) is { } parsed ? (parsed.Host.Trim('[', ']'), parsed.Port) : null;
+
+    private bool AreHintsInDatabase => !values["Akka:Hints"].Text.Equals("log", StringComparison.OrdinalIgnoreCase);
 
     private int Number(string name) => int.Parse(values[name].Text, CultureInfo.InvariantCulture);
 

@@ -14,7 +14,7 @@ internal static class UpkeepSettings
             "How much longer than usual a member may be silent without being suspected; raise it where machines stall."),
         new("Hints:BytesMax", "1073741824", SettingRule.Whole(1 << 20, 1L << 40),
             "Bytes of all hints on this node, divided evenly among the partitions; beyond it hints are refused and anti-entropy "
-                + "repairs the replicas."),
+                + "repairs the replicas. With hints in a database, the default is at most a sixteenth of the memory."),
         new("Hints:LifetimeSeconds", "0", SettingRule.Whole(0, 2_592_000),
             "The longest time that a hint waits for its target, less than Tombstones:GraceSeconds; 0 means until it is delivered."),
         new("AntiEntropy:IntervalSeconds", "600", SettingRule.Whole(1, 2_592_000),

@@ -10,7 +10,7 @@ public class NodeBudgetTests
     [Fact]
     public void A_small_process_keeps_memory_and_descriptors_for_its_own_work()
     {
-        long held = Small.RequestBytes + Small.ResponseBytes + Small.StoreBytes + Small.PeerBytes;
+        long held = Small.RequestBytes + Small.ResponseBytes + Small.StoreBytes + (3 * Small.PeerBytes) + Small.DatabaseHintBytes;
         held.ShouldBeLessThan(Small.MemoryBytes / 2);
         (Small.ClientDescriptorMax, Small.Connections, Small.PeerConnections).ShouldBe((448, 128, 64));
         Small.Refusal.ShouldBeNull();

@@ -36,6 +36,14 @@ public sealed partial class OptionsTests : IDisposable
     }
 
     [Fact]
+    public void Hints_in_a_database_are_limited_by_the_memory_unless_their_limit_is_set()
+    {
+        Read("--Akka:Hints=sqlite").Options!.Upkeep.HintBytesMax.ShouldBe(NodeBudget.OfProcess.DatabaseHintBytes);
+        Read("--Akka:Hints=sqlite", "--Hints:BytesMax=99000000000").Options!.Upkeep.HintBytesMax.ShouldBe(99_000_000_000);
+        Read().Options!.Upkeep.HintBytesMax.ShouldBe(1L << 30);
+    }
+
+    [Fact]
     public void Flags_beat_environment_beats_file_beats_default_and_each_has_its_origin()
     {
         var file = File("""{ "Cluster": { "R": 1, "W": 1, "N": 2 }, /* why not */ "Limits": { "SiblingsMax": 50 }, }""");
