@@ -37,14 +37,14 @@ internal sealed class CompactionReport(StoreOptions options)
         _run = run;
         _bytesToRead = bytes;
         _bytesDone = 0;
-        Say(_run);
+        Say(_run, percent: 0);
     }
 
     public void Advance(long bytes, bool isSlowed)
     {
         _bytesDone += bytes;
-        long percent = Math.Min(99, _bytesDone * 100 / _bytesToRead);
-        Say($"{_run}: {percent.ToString(CultureInfo.InvariantCulture)} %{(isSlowed ? ", slowly, because commits are slow" : "")}");
+        int percent = (int)Math.Min(99, _bytesDone * 100 / _bytesToRead);
+        Say($"{_run}: {percent.ToString(CultureInfo.InvariantCulture)} %{(isSlowed ? ", slowly, because commits are slow" : "")}", percent);
     }
 
     public void End(IReadOnlyList<LogFile> replaced, LogFile result, long logBytes)
@@ -68,7 +68,7 @@ internal sealed class CompactionReport(StoreOptions options)
     public void Fail(string reason, string next)
     {
         bool isNew = _status.Fault != reason;
-        _status = _status with { State = "waits after a failure", Fault = reason };
+        _status = _status with { State = "waits after a failure", Percent = null, Fault = reason };
         if (isNew)
             options.CompactionFailed?.Invoke(
                 $"Compaction failed: {reason}. {next} The log grows meanwhile: check the disk and its free space.");
@@ -82,7 +82,7 @@ internal sealed class CompactionReport(StoreOptions options)
         Say($"stopped until the node is restarted: {reason}");
     }
 
-    private void Say(string state) => _status = _status with { State = state };
+    private void Say(string state, int? percent = null) => _status = _status with { State = state, Percent = percent };
 
     private static string Megabytes(long bytes) => $"{(bytes / 1e6).ToString("N1", CultureInfo.InvariantCulture)} MB";
 }

@@ -138,7 +138,11 @@ public sealed record DiskSpaceStatus(long FreeBytes, string? Shortage);
 /// <param name="BytesCopied">Bytes of the files that it wrote.</param>
 /// <param name="BytesFreed">Bytes of the files that it replaced, without those that it wrote.</param>
 /// <param name="Fault">Why the last compaction failed; null when it did not.</param>
-public sealed record CompactionStatus(string State, long Runs, long BytesCopied, long BytesFreed, string? Fault);
+public sealed record CompactionStatus(string State, long Runs, long BytesCopied, long BytesFreed, string? Fault)
+{
+    /// <summary>How far the work on the current files is, 0 to 99; null while the compaction waits.</summary>
+    public int? Percent { get; init; }
+}
 
 /// <summary>The state of the search for damage.</summary>
 /// <param name="Scrubs">How often all files were verified since the store was opened.</param>

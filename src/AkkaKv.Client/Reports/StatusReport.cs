@@ -34,6 +34,9 @@ internal static class StatusReport
         var foot = new List<string>();
         foreach (var answer in rows.Select(row => row.Answer).Where(each => each.Health is { Ready: false } || each.Error is not null))
             foot.Add($"{answer.Member.Name}: {answer.Error?.Detail ?? string.Join("; ", answer.Health!.Reasons)}");
+        foot.AddRange(rows.Where(row => Fact(row.Answer, "compaction").Length > 0)
+            .GroupBy(row => CompactionOf(row.Answer), row => row.Answer.Member.Name, StringComparer.Ordinal)
+            .Select(nodes => $"The compaction of {string.Join(", ", nodes)} {nodes.Key}."));
         foreach (var row in rows)
             foot.AddRange(row.Warnings.Select(warning => $"! {row.Answer.Member.Name}: {warning}"));
         if (!isComplete)
@@ -41,6 +44,11 @@ internal static class StatusReport
         foot.Add(last);
         return new TextReport([], new TextTable(Columns, [.. rows.Select(Cells)]), foot);
     }
+
+    private static string CompactionOf(NodeAnswer answer) =>
+        long.TryParse(Fact(answer, "compactionBytesFreed"), CultureInfo.InvariantCulture, out long freed) && freed > 0
+            ? $"{Fact(answer, "compaction")}. It has freed {Shown.Count(freed)} bytes since the start"
+            : Fact(answer, "compaction");
 
     // Every node keeps hints of its own, so a single report would miss most of them.
     private static long HintsFor(string member, IReadOnlyList<NodeAnswer> answers) =>

@@ -38,6 +38,8 @@ internal static class StatusWarnings
             warnings.Add($"it has set a damaged log aside. Run 'akkakv repair --node {answer.Health.Node}', then delete {folder}.");
         if (answer.Health?.Store.GetValueOrDefault("damagedFiles") is not (null or "0"))
             warnings.Add("files of its log are damaged. It replaces them by itself; do not restart it before.");
+        if (answer.Health?.Store.GetValueOrDefault("compactionFault") is { } fault)
+            warnings.Add($"its last compaction failed: {fault}. The log grows meanwhile: check the disk and its free space.");
         if (answer.Report is { } report)
             AddReport(warnings, report);
         return warnings;

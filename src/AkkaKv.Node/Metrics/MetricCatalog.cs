@@ -60,6 +60,9 @@ internal static class MetricCatalog
         new("freeBytes", "store_free_bytes", "Bytes by which the files of the store can grow."),
         new("damagedFiles", "store_damaged_files", "Files of the log with damage that are not replaced yet."),
         new("isFull", "store_full", "1 while the node refuses writes that need disk space, else 0."),
+        new("isCompacting", "store_compacting", "1 while the node compacts, indexes or verifies files of its log, else 0."),
+        new("compactionPercent", "store_compaction_percent", "How far that work is with its current files."),
+        new("isCompactionFailing", "store_compaction_failing", "1 from a failed compaction until one succeeds, else 0."),
     ];
 
     /// <summary>Events in the store since it was opened.</summary>

@@ -38,6 +38,9 @@ internal static class StoreFacts
         if (status.Compaction is { } compaction)
         {
             facts["compaction"] = compaction.State;
+            facts["isCompacting"] = compaction.Percent is null ? "0" : "1";
+            facts["compactionPercent"] = Number(compaction.Percent ?? 0);
+            facts["isCompactionFailing"] = compaction.Fault is null ? "0" : "1";
             facts["compactions"] = Number(compaction.Runs);
             facts["compactionBytesCopied"] = Number(compaction.BytesCopied);
             facts["compactionBytesFreed"] = Number(compaction.BytesFreed);

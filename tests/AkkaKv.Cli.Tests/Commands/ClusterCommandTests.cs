@@ -49,6 +49,22 @@ public sealed class ClusterCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task Status_shows_what_the_compaction_does_and_why_it_failed()
+    {
+        _store.Before = request => request.Path == "/ready"
+            ? FakeAnswer.Json(200, """
+                {"node":"node-1","ready":true,"reasons":[],
+                 "store":{"compaction":"waits after a failure","compactionBytesFreed":"900","compactionFault":"I/O error"}}
+                """)
+            : null;
+
+        string status = (await CliRun.AgainstAsync(_store, "status")).Out;
+
+        status.ShouldContain("The compaction of node-1 waits after a failure. It has freed 900 bytes since the start.");
+        status.ShouldContain("! node-1: its last compaction failed: I/O error.");
+    }
+
+    [Fact]
     public async Task Status_as_json_has_a_row_per_node()
     {
         var status = await CliRun.AgainstAsync(_store, "status", "-o", "json");

@@ -31,6 +31,7 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
             using var stop = new CancellationTokenSource();
             Task load = Task.WhenAll(cluster.Nodes.Select(node => WriteAsync(node, stop.Token)));
             await Wait.UntilAsync("logs are compacted", async () => await Settling.FactAsync(cluster.Nodes[0], "compactions") > 1);
+            (await Settling.FactAsync(cluster.Nodes[0], "isCompactionFailing")).ShouldBe(0);
             await RunAsync(cluster, "backup create --to backups");
             before = [.. _acknowledged];
             string second = await RunAsync(cluster, "backup create --to backups");
