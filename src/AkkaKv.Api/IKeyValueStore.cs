@@ -52,13 +52,13 @@ public sealed record PutRequest(
 /// <param name="SiblingsMax">Writes of a key with more concurrent values are refused.</param>
 public sealed record KvLimits(int KeyBytesMax = 1024, int ValueBytesMax = 1 << 20, int SiblingsMax = 100)
 {
-    /// <summary>HTTP requests for keys that a node handles at the same time; further ones are refused as busy.</summary>
+    /// <summary>Requests for keys that a node handles at the same time; further ones are refused as busy.</summary>
     public int RequestsInFlightMax { get; init; } = 1024;
 
-    /// <summary>Bytes of HTTP request bodies that a node holds at the same time; further ones are refused as busy.</summary>
+    /// <summary>Bytes of request bodies that a node holds at the same time; further ones are refused as busy.</summary>
     public long RequestBytesInFlightMax { get; init; } = 64L << 20;
 
-    /// <summary>Bytes of HTTP responses that a node holds at the same time; further reads are refused as busy.</summary>
+    /// <summary>Bytes of responses that a node holds at the same time; further reads are refused as busy.</summary>
     public long ResponseBytesInFlightMax { get; init; } = 256L << 20;
 
     /// <summary>The timeout of a request without its own.</summary>

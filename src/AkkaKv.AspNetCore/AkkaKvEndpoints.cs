@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
 
 namespace AkkaKv.AspNetCore;
 
@@ -59,7 +60,7 @@ public static class AkkaKvEndpoints
     }
 
     private static KvEndpoint EntriesOf(IServiceProvider services, IAkkaKvNode node) => new(
-        node, new RequestGate(node), AkkaKvRoutes.BodyTimeout, ClockOf(services), services.GetRequiredService<ILogger<KvEndpoint>>());
+        node, RequestGate.Of(node), AkkaKvRoutes.BodyTimeout, ClockOf(services), services.GetRequiredService<ILogger<KvEndpoint>>());
 
     private static TimeProvider ClockOf(IServiceProvider services) => services.GetService<TimeProvider>() ?? TimeProvider.System;
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using AkkaKv.Api.Budget;
 
 namespace AkkaKv.AspNetCore;
 
@@ -125,8 +126,8 @@ internal sealed class BodyReader(RequestGate gate, TimeSpan timeout, TimeProvide
         return true;
     }
 
-    private ProblemDocument Busy() => gate.Busy(
-        $"{gate.Limits.RequestBytesInFlightMax} bytes of request bodies in flight (Limits:RequestBytesInFlightMax)");
+    private ProblemDocument Busy() => Problems.Of(gate.Shed(
+        $"{gate.Limits.RequestBytesInFlightMax} bytes of request bodies in flight (Limits:RequestBytesInFlightMax)"));
 
     private static ValueTask<RequestBody> Refused(ProblemDocument problem) => new(new RequestBody([], 0, problem));
 

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -27,7 +28,7 @@ public static partial class HttpFacade
         builder.Services.AddSingleton<IHostLifetime, PassiveLifetime>();
         var drain = new ConnectionDrain(clock);
         builder.Services.AddSingleton(drain);
-        var gate = new RequestGate(node);
+        var gate = RequestGate.Of(node);
         builder.Services.AddSingleton(gate);
         builder.Services.AddSingleton(services => TableOf(options, clock, services.GetRequiredService<ILogger<ConnectionTable>>()));
         options.Log(builder.Logging);

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -60,7 +61,7 @@ internal sealed partial class KvEndpoint
         if (connection is { IsReserved: true } || !gate.TryEnter())
         {
             string limit = connection is { IsReserved: true } ? "HTTP connections (Limits:ConnectionsMax)" : gate.RequestLimit;
-            await ProblemWriter.WriteAsync(context, gate.Busy(limit));
+            await ProblemWriter.WriteAsync(context, Problems.Of(gate.Shed(limit)));
             return;
         }
 

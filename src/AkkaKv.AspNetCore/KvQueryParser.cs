@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
 using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.AspNetCore;

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
 
 namespace AkkaKv.AspNetCore;
 

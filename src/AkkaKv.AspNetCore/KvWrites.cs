@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
 using Microsoft.Extensions.Primitives;
 
 namespace AkkaKv.AspNetCore;
@@ -76,7 +77,7 @@ internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestG
     }
 
     private ProblemDocument TooManyLargeWrites() =>
-        gate.Busy("large writes in flight, because more would not complete within their deadline");
+        Problems.Of(gate.Shed("large writes in flight, because more would not complete within their deadline"));
 
     private static Task AnswerAsync(HttpContext context, KvResult<WriteReceipt> result, bool tagged)
     {

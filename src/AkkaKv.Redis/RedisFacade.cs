@@ -1,5 +1,6 @@
 using System.Net;
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore;
 using AkkaKv.AspNetCore.Connections;
 using AkkaKv.Redis.Clients;

@@ -10,5 +10,5 @@ static async Task<int> RunAsync(string[] arguments)
     SocketThreads.AvoidBufferPools();
     using ITimer? trimming = NativeHeap.TrimRegularly(TimeProvider.System);
     return await Entry.RunAsync(
-        arguments, (settings, log) => new StandaloneNodeHost(settings, log), Console.Out, new LossyWriter(Console.Error));
+        arguments, (settings, facade, log) => new StandaloneNodeHost(settings, facade, log), Console.Out, new LossyWriter(Console.Error));
 }

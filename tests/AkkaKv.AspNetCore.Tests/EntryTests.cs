@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
 
 namespace AkkaKv.AspNetCore.Tests;
 

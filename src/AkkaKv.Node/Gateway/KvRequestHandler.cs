@@ -1,10 +1,11 @@
 using Akka.Actor;
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
 using AkkaKv.ClusterClient.Messages;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>Answers the requests of actor systems with a node's API. It has no state and is safe for several threads.</summary>
+/// <summary>Answers the requests of actor systems with a node's API, within the node's limits. Safe for several threads.</summary>
 /// <param name="node">The node's API.</param>
 /// <param name="cluster">The name of AkkaKv's cluster.</param>
 /// <param name="self">This node's description of itself as a member.</param>
@@ -12,6 +13,9 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
 {
     /// <summary>The bytes of an object besides its values: the version vector, and the content types of up to 100 values.</summary>
     private const int MetadataBytesMax = 64 << 10;
+
+    private readonly RequestGate _gate = RequestGate.Of(node);
+    private readonly LargeReads _largeReads = new(node, RequestGate.Of(node).Responses);
 
     /// <summary>Sends the response to the request's sender, now or when the node has it.</summary>
     /// <returns>False when the message is not a request.</returns>
@@ -50,37 +54,68 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
         sender.Tell(response, replier);
     }
 
+    // Akka does not report when a response has left, so its bytes count only while they are read.
     private async ValueTask<KvGetResponse> GetAsync(KvGet get)
     {
-        // Values that are too large for the client are not loaded.
-        RequestOptions options = get.ValueBytesMax is { } max
-            ? get.Options with { ObjectBytesMax = (long)max + MetadataBytesMax }
-            : get.Options;
-        KvResult<EntrySnapshot> result = await node.GetAsync(get.Key, options);
-        if (result.Error?.Code == KvErrorCode.ObjectTooLarge && get.ValueBytesMax is { } valueBytesMax)
-            result = await GetReplacedAsync(get, valueBytesMax);
+        using ResponseLease lease = _gate.Responses.Open();
+        KvResult<EntrySnapshot> result = await AdmitAsync(bytes: 0, () => ReadAsync(get, lease));
         if (result.TryGetValue(out EntrySnapshot? entry, out KvError? error))
             return new KvGetResponse(entry.Siblings, entry.Context, entry.Quorum).LimitedTo(get.ValueBytesMax);
-        return error.Code == KvErrorCode.ObjectTooLarge
-            ? KvGetResponse.TooLarge(error.ObjectBytes, get.ValueBytesMax ?? 0)
+        return error.Code == KvErrorCode.ObjectTooLarge && get.ValueBytesMax is { } valueBytesMax
+            ? KvGetResponse.TooLarge(error.ObjectBytes, valueBytesMax)
             : KvGetResponse.Failed(error);
     }
 
-    // One replica may be behind and hold large values that small ones have replaced. The read that loads them also repairs it.
-    private async ValueTask<KvResult<EntrySnapshot>> GetReplacedAsync(KvGet get, int valueBytesMax)
+    private async ValueTask<KvResult<EntrySnapshot>> ReadAsync(KvGet get, ResponseLease lease)
     {
-        KvResult<EntrySnapshot> summary = await node.GetAsync(get.Key, get.Options with { WithoutValues = true });
-        if (!summary.TryGetValue(out EntrySnapshot? entry, out _))
-            return summary;
-        long bytes = entry.Siblings.Sum(sibling => (long)sibling.ValueBytes);
-        return bytes > valueBytesMax ? RequestErrors.ObjectTooLarge(bytes, valueBytesMax) : await node.GetAsync(get.Key, get.Options);
+        long wanted = get.Options.ObjectBytesMax > 0 ? get.Options.ObjectBytesMax : long.MaxValue;
+        KvResult<EntrySnapshot> result =
+            await node.GetAsync(get.Key, get.Options with { ObjectBytesMax = Math.Min(wanted, ResponseBudget.SmallBytes) });
+        if (result.Error is not { Code: KvErrorCode.ObjectTooLarge, ObjectBytes: long objectBytes } || objectBytes > wanted)
+            return result;
+        if (objectBytes - MetadataBytesMax > get.ValueBytesMax && await RefusalOfValuesAsync(get, objectBytes, lease) is { } refusal)
+            return refusal;
+        return await _largeReads.ReadAsync(get.Key, get.Options, objectBytes, lease, CancellationToken.None);
     }
 
-    private async ValueTask<KvWriteResponse> PutAsync(KvPut put) =>
-        ResponseOf(await node.PutAsync(put.Key, put.PutAt(TimeProvider.System.GetUtcNow()), put.Options));
+    // Values that are too large for the client are not sent between nodes. But one replica may be behind and hold large values that
+    // small ones have replaced, so the sizes of the merged values decide.
+    private async ValueTask<KvError?> RefusalOfValuesAsync(KvGet get, long objectBytes, ResponseLease lease)
+    {
+        KvResult<EntrySnapshot> summary =
+            await _largeReads.ReadAsync(get.Key, get.Options with { WithoutValues = true }, objectBytes, lease, CancellationToken.None);
+        if (!summary.TryGetValue(out EntrySnapshot? entry, out KvError? error))
+            return error;
+        long bytes = entry.Siblings.Sum(sibling => (long)sibling.ValueBytes);
+        return bytes > get.ValueBytesMax ? RequestErrors.ObjectTooLarge(bytes, get.ValueBytesMax.Value) : null;
+    }
+
+    private async ValueTask<KvWriteResponse> PutAsync(KvPut put)
+    {
+        // The node refuses a larger value for its size, which tells the sender not to retry.
+        int bytes = put.Put.Value.Length <= node.Limits.ValueBytesMax ? put.Put.Value.Length : 0;
+        return ResponseOf(await AdmitAsync(bytes, () => node.PutAsync(put.Key, put.PutAt(TimeProvider.System.GetUtcNow()), put.Options)));
+    }
 
     private async ValueTask<KvWriteResponse> DeleteAsync(KvDelete delete) =>
-        ResponseOf(await node.DeleteAsync(delete.Key, delete.Context, delete.Options));
+        ResponseOf(await AdmitAsync(bytes: 0, () => node.DeleteAsync(delete.Key, delete.Context, delete.Options)));
+
+    private async ValueTask<KvResult<T>> AdmitAsync<T>(int bytes, Func<ValueTask<KvResult<T>>> run)
+        where T : class
+    {
+        if (!_gate.TryEnter())
+            return _gate.TooManyRequests();
+        bool isReserved = _gate.TryReserve(bytes, bytes);
+        try
+        {
+            return isReserved ? await run() : _gate.TooManyBytes();
+        }
+        finally
+        {
+            _gate.Release(isReserved ? bytes : 0);
+            _gate.Leave();
+        }
+    }
 
     private async ValueTask<KvIdsResponse> NextIdsAsync(KvNextIds request)
     {

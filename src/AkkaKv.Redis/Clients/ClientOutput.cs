@@ -1,6 +1,6 @@
 using System.IO.Pipelines;
 using System.Threading.Channels;
-using AkkaKv.AspNetCore;
+using AkkaKv.Api.Budget;
 using AkkaKv.Redis.Protocol;
 using Microsoft.AspNetCore.Connections;
 

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Runtime.CompilerServices;
 using AkkaKv.Api;
-using AkkaKv.AspNetCore;
+using AkkaKv.Api.Budget;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Protocol;
 

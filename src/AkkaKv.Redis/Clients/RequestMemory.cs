@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using AkkaKv.AspNetCore;
+using AkkaKv.Api.Budget;
 using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Clients;

@@ -1,6 +1,6 @@
 using System.Text;
 using AkkaKv.Api;
-using AkkaKv.AspNetCore;
+using AkkaKv.Api.Budget;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Protocol;
 

@@ -1,4 +1,4 @@
-using AkkaKv.AspNetCore;
+using AkkaKv.Api.Budget;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Protocol;

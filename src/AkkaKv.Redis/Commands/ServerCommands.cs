@@ -31,7 +31,7 @@ internal static class ServerCommands
                 $"used_memory:{GC.GetTotalMemory(forceFullCollection: false)}", $"used_memory_rss:{Environment.WorkingSet}",
                 $"akkakv_allocated_bytes:{GC.GetTotalAllocatedBytes()}", "maxmemory_policy:noeviction"]),
             ("Persistence", ["loading:0"]),
-            ("Stats", [$"akkakv_siblings_replaced:{node.Store.SiblingsReplaced}"]),
+            ("Stats", [$"akkakv_requests_in_flight:{node.Gate.Requests}", $"akkakv_siblings_replaced:{node.Store.SiblingsReplaced}"]),
             ("Replication", ["role:master", "connected_slaves:0"]),
             ("Cluster", [$"cluster_enabled:{(node.IsCluster ? 1 : 0)}", $"akkakv_reachable_nodes:{node.Relay.ReachablePeers.Count + 1}"]),
         ];

@@ -1,5 +1,5 @@
 using AkkaKv.Api;
-using AkkaKv.AspNetCore;
+using AkkaKv.Api.Budget;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Protocol;

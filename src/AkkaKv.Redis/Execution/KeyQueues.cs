@@ -1,5 +1,5 @@
 using AkkaKv.Api;
-using AkkaKv.AspNetCore;
+using AkkaKv.Api.Budget;
 using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Execution;

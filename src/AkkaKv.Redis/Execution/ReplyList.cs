@@ -1,4 +1,4 @@
-using AkkaKv.AspNetCore;
+using AkkaKv.Api.Budget;
 using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Execution;

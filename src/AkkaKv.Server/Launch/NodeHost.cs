@@ -25,7 +25,8 @@ public interface INodeHost : IAsyncDisposable
 }
 
 /// <summary>Makes a host that has not started.</summary>
-public delegate INodeHost NodeHostFactory(NodeSettings options, Action<NodeEvent> log);
+/// <param name="facade">The API that the web server uses. The node's actors share its limits of requests.</param>
+public delegate INodeHost NodeHostFactory(NodeSettings options, IAkkaKvNode facade, Action<NodeEvent> log);
 
 /// <summary>A node cannot start, for a reason that the operator can correct.</summary>
 public sealed class NodeStartException(int exitCode, string message, Exception? cause = null) : Exception(message, cause)

@@ -63,7 +63,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         var stopping = app.Lifetime.ApplicationStopping;
         Action<NodeEvent> log = NodeLog.Of(app.Services.GetRequiredService<ILoggerFactory>());
         log(new NodeEvent(NodeEventId.Budget, NodeEventLevel.Information, NodeBudget.OfProcess.TextOf(options.Limits)));
-        var host = factory(options, log);
+        var host = factory(options, service, log);
         service.StartsWith(() => host.Waiting);
         Task ending = EndWhenAskedAsync(signals, parentGone, app, service, log);
         try

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Hosting;
 using AkkaKv.Node.Runtime;
@@ -8,7 +9,7 @@ using AkkaKv.Node.Settings;
 namespace AkkaKv.Server.Launch;
 
 /// <summary>Runs a node: first its store, then its actor system, which joins the Akka cluster of the other members.</summary>
-internal sealed class StandaloneNodeHost(NodeSettings settings, Action<NodeEvent> log) : INodeHost
+internal sealed class StandaloneNodeHost(NodeSettings settings, IAkkaKvNode facade, Action<NodeEvent> log) : INodeHost
 {
     private readonly INodePersistence? _persistence = SqlPackage.Load();
     private readonly TaskCompletionSource<string> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -29,6 +30,7 @@ internal sealed class StandaloneNodeHost(NodeSettings settings, Action<NodeEvent
         KvNode node = _node = await OpenAsync(cancellation);
         // A quiet node would keep the tables that the index outgrew while it was loaded. No request waits for this pause yet.
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        RequestGate.Of(facade).ShareWith(node);
         node.Start();
         _ = WatchAsync(node);
         _system = await StartActorsAsync(node);

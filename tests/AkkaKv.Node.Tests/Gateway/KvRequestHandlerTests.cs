@@ -1,5 +1,6 @@
 using Akka.Actor;
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore.Tests;
 using AkkaKv.ClusterClient.Messages;
 using AkkaKv.Node.Gateway;
@@ -36,12 +37,53 @@ public sealed class KvRequestHandlerTests
         node.LastOptions!.WithoutValues.ShouldBeTrue();
     }
 
-    private static async Task<KvGetResponse> GetAsync(FakeAkkaKv node, int valueBytesMax)
+    [Fact]
+    public async Task A_large_value_is_loaded_only_when_the_budget_of_responses_has_space_for_it()
+    {
+        var node = new FakeAkkaKv { Limits = new KvLimits { ResponseBytesInFlightMax = 2_000_000 } };
+        await node.PutAsync(Key, new PutRequest(new byte[200_000]), RequestOptions.Default, default);
+        ResponseBudget budget = RequestGate.Of(node).Responses;
+        using (ResponseLease others = budget.Open())
+        {
+            others.TryHold(1_900_000).ShouldBeTrue();
+            (await GetAsync(node, valueBytesMax: null)).Error!.Code.ShouldBe(KvErrorCode.Busy);
+            node.LargestReads.ShouldBe([ResponseBudget.SmallBytes]);
+        }
+
+        (await GetAsync(node, valueBytesMax: null)).Siblings.ShouldHaveSingleItem().Value.Length.ShouldBe(200_000);
+        budget.Bytes.ShouldBe(0);
+    }
+
+    [Theory]
+    [InlineData(1, 1000, "Limits:RequestsInFlightMax")]
+    [InlineData(9, 100, "Limits:RequestBytesInFlightMax")]
+    public async Task A_write_past_a_limit_is_refused_until_another_request_has_ended(int requests, int bytes, string limit)
+    {
+        var node = new FakeAkkaKv { Limits = new KvLimits { RequestsInFlightMax = requests, RequestBytesInFlightMax = bytes } };
+        var held = new TaskCompletionSource();
+        node.Before = _ => held.Task;
+        var put = new KvPut("b", "k", new byte[60]);
+        Task<KvWriteResponse> first = AskAsync<KvWriteResponse>(node, put);
+
+        KvError refusal = (await AskAsync<KvWriteResponse>(node, put)).Error.ShouldNotBeNull();
+        (refusal.Code, refusal.Outcome).ShouldBe((KvErrorCode.Busy, KvOutcome.NotAttempted));
+        refusal.Detail.ShouldContain(limit);
+
+        held.SetResult();
+        (await first).Error.ShouldBeNull();
+        (await AskAsync<KvWriteResponse>(node, put)).Error.ShouldBeNull();
+        (RequestGate.Of(node).Requests, RequestGate.Of(node).Bytes, node.ShedRequests).ShouldBe((0, 0, 1));
+    }
+
+    private static Task<KvGetResponse> GetAsync(FakeAkkaKv node, int? valueBytesMax) =>
+        AskAsync<KvGetResponse>(node, new KvGet(Key) { ValueBytesMax = valueBytesMax });
+
+    private static async Task<T> AskAsync<T>(FakeAkkaKv node, IKvMessage request)
     {
         using ActorSystem system = ActorSystem.Create("handler");
         using Inbox inbox = Inbox.Create(system);
         var handler = new KvRequestHandler(node, "cluster", new ClusterMember("node-1"));
-        handler.TryAnswer(new KvGet(Key) { ValueBytesMax = valueBytesMax }, inbox.Receiver, ActorRefs.Nobody).ShouldBeTrue();
-        return (KvGetResponse)await inbox.ReceiveAsync(TimeSpan.FromSeconds(30));
+        handler.TryAnswer(request, inbox.Receiver, ActorRefs.Nobody).ShouldBeTrue();
+        return (T)await inbox.ReceiveAsync(TimeSpan.FromSeconds(30));
     }
 }

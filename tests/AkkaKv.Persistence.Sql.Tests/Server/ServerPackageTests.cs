@@ -1,4 +1,5 @@
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Node.Services;
 using AkkaKv.Node.Settings;
 using AkkaKv.Node.Stores;
 using AkkaKv.Persistence.Sql.Tests.Support;
@@ -23,7 +24,7 @@ public sealed class ServerPackageTests : IDisposable
             ("Akka:Port", $"{ports[0]}"),
             ("Akka:Seeds", $"127.0.0.1:{ports[0]}"),
             ("Cluster:Members:0:Endpoint", $"127.0.0.1:{ports[1]}")).Settings;
-        await using var host = new StandaloneNodeHost(settings, _directory.Write);
+        await using var host = new StandaloneNodeHost(settings, new StartingNodeService(), _directory.Write);
         await host.StartAsync(CancellationToken.None);
 
         HintLocation.ReadFrom(_directory.Path).ShouldNotBeNull().Kind.ShouldBe("sqlite");

@@ -188,7 +188,7 @@ public sealed class LauncherTests : IDisposable
         line.Errors.ShouldBeEmpty();
         var host = new FakeHost();
         var parent = new TaskCompletionSource();
-        var run = new NodeRunner(configured.Options!, (_, _) => host, TextWriter.Null).RunAsync(parent.Task);
+        var run = new NodeRunner(configured.Options!, (_, _, _) => host, TextWriter.Null).RunAsync(parent.Task);
         await host.Starting.Task;
         using var client = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{port}") };
         (await client.GetAsync(new Uri("/alive", UriKind.Relative))).StatusCode.ShouldBe(HttpStatusCode.OK);
@@ -209,7 +209,7 @@ public sealed class LauncherTests : IDisposable
         using var errors = new StringWriter();
         var code = await Entry.RunAsync(
             Single(FreePort(), directory),
-            (_, _) => throw new NodeStartException(ExitCodes.DataDirectoryUnusable, "The directory belongs to node-7."),
+            (_, _, _) => throw new NodeStartException(ExitCodes.DataDirectoryUnusable, "The directory belongs to node-7."),
             TextWriter.Null,
             errors);
         code.ShouldBe(ExitCodes.DataDirectoryUnusable);
@@ -227,7 +227,7 @@ public sealed class LauncherTests : IDisposable
         new SelfCommand("/usr/bin/dotnet", ["exec", "/a b/x.dll"]).Line(["--node=node-1", "it's"])
             .ShouldBe(@"/usr/bin/dotnet exec '/a b/x.dll' --node=node-1 'it'\''s'");
 
-    private static INodeHost Unused(NodeSettings options, Action<NodeEvent> log) =>
+    private static INodeHost Unused(NodeSettings options, IAkkaKvNode facade, Action<NodeEvent> log) =>
         throw new InvalidOperationException("No node was meant to be made.");
 
     private static (CommandLine Line, OptionsResult Configured) Read(params string[] arguments)

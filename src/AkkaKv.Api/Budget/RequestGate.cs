@@ -1,6 +1,6 @@
-using AkkaKv.Api;
+using System.Runtime.CompilerServices;
 
-namespace AkkaKv.AspNetCore;
+namespace AkkaKv.Api.Budget;
 
 /// <summary>
 /// Bounds the concurrent requests, and the bytes of their bodies and responses. At a limit the response is an immediate
@@ -11,6 +11,8 @@ internal sealed class RequestGate(IAkkaKvNode node)
 {
     /// <summary>Bodies of up to this size may use the share that is reserved for them.</summary>
     private const int SmallBodyBytes = 16 << 10;
+
+    private static readonly ConditionalWeakTable<IAkkaKvNode, RequestGate> ByNode = [];
 
     private int requests;
     private long bytes;
@@ -30,6 +32,12 @@ internal sealed class RequestGate(IAkkaKvNode node)
     /// <summary>Bytes reserved.</summary>
     public long Bytes => Volatile.Read(ref bytes);
 
+    /// <summary>The gate that all protocols of a node share. A program starts them separately, and gives each only the node.</summary>
+    public static RequestGate Of(IAkkaKvNode node) => ByNode.GetValue(node, static node => new RequestGate(node));
+
+    /// <summary>Makes this the gate of another API of the same node.</summary>
+    public void ShareWith(IAkkaKvNode other) => ByNode.Add(other, this);
+
     /// <summary>Takes a request's place; each true is paired with one <see cref="Leave"/>.</summary>
     public bool TryEnter()
     {
@@ -37,14 +45,6 @@ internal sealed class RequestGate(IAkkaKvNode node)
             return true;
         Interlocked.Decrement(ref requests);
         return false;
-    }
-
-    /// <summary>Counts a refused request and makes its response.</summary>
-    /// <param name="limit">The limit with its setting.</param>
-    public ProblemDocument Busy(string limit)
-    {
-        node.CountShedRequest();
-        return Problems.Busy(limit);
     }
 
     /// <summary>Counts a request that <see cref="TryEnter"/> has refused, and makes its error.</summary>
@@ -73,7 +73,9 @@ internal sealed class RequestGate(IAkkaKvNode node)
     /// <summary>Gives bytes back.</summary>
     public void Release(long count) => Interlocked.Add(ref bytes, -count);
 
-    private KvError Shed(string limit)
+    /// <summary>Counts a refused request and makes its error.</summary>
+    /// <param name="limit">The limit with its setting.</param>
+    public KvError Shed(string limit)
     {
         node.CountShedRequest();
         return NodeErrors.AtLimit(limit);

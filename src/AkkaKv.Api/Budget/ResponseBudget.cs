@@ -1,6 +1,4 @@
-using AkkaKv.Api;
-
-namespace AkkaKv.AspNetCore;
+namespace AkkaKv.Api.Budget;
 
 /// <summary>
 /// Bounds the bytes of loaded objects until clients have received them. One object that is

@@ -1,6 +1,4 @@
-using AkkaKv.Api;
-
-namespace AkkaKv.AspNetCore;
+namespace AkkaKv.Api.Budget;
 
 /// <summary>Reads large objects within the budget of responses: the size is reserved before any replica sends the object.</summary>
 internal sealed class LargeReads(IKeyValueStore store, ResponseBudget budget)
