@@ -109,6 +109,9 @@ internal sealed class TestServer : IAsyncDisposable
             && answer.Length - end - 4 >= int.Parse(answer.AsSpan(length + Name.Length, answer.IndexOf('\r', length) - length - Name.Length));
     }
 
+    /// <summary>Completes when every request has ended.</summary>
+    public Task StopAsync() => app.StopAsync();
+
     public async ValueTask DisposeAsync()
     {
         Client.Dispose();

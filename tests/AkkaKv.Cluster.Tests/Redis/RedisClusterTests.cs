@@ -79,6 +79,48 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
     });
 
     [Fact]
+    public Task Commands_about_clients_and_the_server_reply_as_Redis_documents() =>
+        ProcessCluster.RunAsync(output, RedisCluster.Shape, cluster =>
+        {
+            using RawClient client = new(cluster.Nodes[0].ClientPort()), other = new(cluster.Nodes[0].ClientPort());
+            client.Send("client reply off", "set quiet 1", "client reply on", "client reply skip", "incr quiet", "incr quiet");
+            (client.Read(), client.Read()).ShouldBe(("+OK", ":3"));
+            client.Ask("command getkeys mset a 1 b 2").ShouldBe("*2 $a $b");
+            client.Pipeline("object refcount quiet", "object encoding absent", "memory usage absent").ShouldBe([":1", "$-1", "$-1"]);
+            client.Ask("memory usage quiet").ShouldMatch("^:[1-9]");
+            client.Ask("time").ShouldMatch(@"^\*2 \$\d{10} \$\d{1,6}$");
+            client.Ask("auth secret").ShouldStartWith("-ERR AUTH <password> called without any password configured");
+            client.Pipeline("select 15", "set last 1", "flushall", "dbsize", "select 0", "get quiet")[2..].ShouldBe(["+OK", ":0", "+OK", "$-1"]);
+
+            client.Ask($"client kill id {other.Ask("client id")[1..]}").ShouldBe(":1");
+            Should.Throw<IOException>(other.Read);
+            client.Ask("client kill 127.0.0.1:1").ShouldBe("-ERR No such client");
+            return Task.CompletedTask;
+        });
+
+    [Fact]
+    public Task A_node_at_its_limit_replies_busy_without_waiting_and_serves_again_afterwards() => ProcessCluster.RunAsync(
+        output,
+        RedisCluster.Shape with { Settings = ["--Limits:RequestsInFlightMax=1", "--Limits:RequestTimeoutMillis=15000"] },
+        async cluster =>
+        {
+            using RawClient waiting = new(cluster.Nodes[0].ClientPort()), other = new(cluster.Nodes[0].ClientPort());
+            waiting.Pipeline("set key value", "kv.quorum 3 3 strict").ShouldBe(["+OK", "+OK"]);
+            cluster.Nodes[2].Life.Signal(Signals.Stop);
+            await Wait.UntilAsync("the node is paused", () => Signals.IsStopped(cluster.Nodes[2].Life.Id));
+
+            // The read waits for the paused owner in the node's only place.
+            waiting.Send("get key");
+            await Wait.UntilAsync("the read has begun", () => other.Ask("info stats").Contains("requests_in_flight:1", StringComparison.Ordinal));
+            other.Ask("set key other").ShouldMatch("^-BUSY .*Limits:RequestsInFlightMax");
+            other.Ask("ping").ShouldBe("+PONG");
+
+            cluster.Nodes[2].Life.Signal(Signals.Continue);
+            waiting.Read();
+            other.Ask("get key").ShouldBe("$value");
+        });
+
+    [Fact]
     public Task Clients_that_never_read_neither_end_a_small_node_nor_keep_others_out() => ProcessCluster.RunAsync(
         output, RedisCluster.Shape with { Wrapper = SmallNodeTests.ShapeOf(openFiles: 1024).Wrapper }, async cluster =>
         {

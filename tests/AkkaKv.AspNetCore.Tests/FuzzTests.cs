@@ -1,0 +1,69 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using AkkaKv.Api.Budget;
+
+namespace AkkaKv.AspNetCore.Tests;
+
+/// <summary>Valid requests with some parts exchanged or repeated. Each gets a response, and none is an internal error.</summary>
+public sealed class FuzzTests
+{
+    private const int Seeds = 6000;
+
+    private static readonly (string Head, string Body)[] Corpus =
+    [
+        ("GET /kv/b/k%20%C3%A4?n=3&r=2&quorum=strict&timeout=1.5s&sibling=1 HTTP/1.1\r\nAccept: multipart/mixed;q=0.5, */*", ""),
+        ("HEAD /kv/b/a%2Fb?key=base64url HTTP/1.1\r\nAccept: application/json", ""),
+        ("PUT /kv/b/k?w=2&lww=true&ttl=90s HTTP/1.1\r\nContent-Type: text/plain; charset=utf-8\r\nX-AkkaKv-Context: MSwy", "value"),
+        ("DELETE /kv/b/k?w=1&timeout=200ms HTTP/1.1\r\nX-AkkaKv-Context: MSwy", ""),
+        ("GET /ids/snowflake?count=12 HTTP/1.1", ""),
+        ("GET /cluster/keys?bucket=b&cursor=18446744073709551615 HTTP/1.1", ""),
+        ("POST /cluster/changes HTTP/1.1\r\nContent-Type: application/json",
+            """{"kind":"join","node":"n4","member":{"name":"n4","endpoint":"h:1","weight":1.5,"zone":"a"}}"""),
+        ("POST /cluster/commit HTTP/1.1\r\nContent-Type: application/json", """{"epoch":7}"""),
+        ("POST /cluster/abort HTTP/1.1\r\nContent-Type: application/json", """{"dead":["n4","n5"]}"""),
+    ];
+
+    private static readonly string[] Parts =
+    [
+        "", "%", "%0", "%00", "%ff", "%2F", "..", "/", "?", "&", "=", ",", ";", "-1", "0", "1e999", "99999999999999999999", "NaN", "null",
+        "[", "{}", "\"", "\\ud800", "\u00ff", "\0", new('9', 400),
+    ];
+
+    [Fact]
+    public async Task Changed_requests_get_a_response_and_leave_nothing_behind()
+    {
+        await using var server = await TestServer.StartAsync();
+        var statuses = new HashSet<int>();
+        for (int seed = 0; seed < Seeds; seed++)
+        {
+            var random = new Random(seed);
+            (string head, string body) = Corpus[seed % Corpus.Length];
+            (head, body) = body.StartsWith('{') ? (head, Change(random, body)) : (Change(random, head), body);
+
+            string response =
+                await server.RawAsync($"{head}\r\nHost: h\r\nConnection: close\r\nContent-Length: {body.Length}\r\n\r\n{body}");
+
+            response.ShouldMatch(@"^HTTP/1\.1 ([234]\d\d|505) ", $"seed {seed}: {head} {body}");
+            statuses.Add(int.Parse(response.AsSpan(9, 3), CultureInfo.InvariantCulture));
+        }
+
+        new[] { 200, 204, 400 }.ShouldBeSubsetOf(statuses);
+        await server.StopAsync();
+        RequestGate gate = RequestGate.Of(server.Node);
+        (gate.Requests, gate.Bytes, gate.Responses.Bytes).ShouldBe((0, 0, 0));
+    }
+
+    // Splits at the characters that structure a request, so that a change replaces a name, a value or a separator.
+    private static string Change(Random random, string text)
+    {
+        string[] tokens = Regex.Split(text, """([/?&=;,"{}\[\]]|: | |\r\n)""");
+        for (int changes = random.Next(1, 3); changes > 0; changes--)
+        {
+            int at = random.Next(tokens.Length);
+            if (tokens[at] != "\r\n")
+                tokens[at] = random.Next(4) == 0 ? tokens[at] + tokens[at] : random.GetItems(Parts, 1)[0];
+        }
+
+        return string.Concat(tokens);
+    }
+}
