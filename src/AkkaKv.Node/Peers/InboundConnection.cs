@@ -95,10 +95,16 @@ internal sealed class InboundConnection(
         buffer.Append(handshakeRest.Unread);
         const int ReadsPerTurn = 16;
         int readsWithoutWait = 0;
+        long answeredAt = clock.GetTimestamp();
         while (true)
         {
-            if (ReadFrames(buffer, out int frameBytes))
+            // On a slow link the peer's request waits behind its messages. It must not close a connection on which they still arrive.
+            if (ReadFrames(buffer, out int frameBytes) || clock.GetElapsedTime(answeredAt) > 2 * options.PingInterval)
+            {
                 await socket.SendAsync(SignOfLife, SocketFlags.None);
+                answeredAt = clock.GetTimestamp();
+            }
+
             ValueTask<bool> filling = buffer.FillAsync(socket, frameBytes, CancellationToken.None);
             readsWithoutWait = filling.IsCompleted ? (readsWithoutWait % ReadsPerTurn) + 1 : 0;
             if (!await filling)

@@ -49,6 +49,27 @@ public sealed class NetworkPartitionTests(ITestOutputHelper output)
         });
     }
 
+    // The value takes 8 s, and the signs of life of its connection wait behind it.
+    [Fact]
+    public async Task A_large_value_arrives_over_a_slow_link_and_small_writes_pass_it()
+    {
+        await using var mesh = new PeerMesh();
+        await ProcessCluster.RunAsync(output, new ClusterShape { MemberFor = mesh.MemberFor }, async cluster =>
+        {
+            (NodeProcess writer, NodeProcess far) = (cluster.Nodes[0], cluster.Nodes[2]);
+            mesh.Throttle(writer, far, bytesPerSecond: 128 << 10);
+            const string AllOwners = "?w=3&quorum=strict&timeout=30s";
+            Task<KvAnswer> large = writer.Http.PutAsync(KvHttp.PathOf("slow", "large", AllOwners), new string('v', 1 << 20));
+            await Wait.UntilAsync("the large value is on its way", async () => await Settling.FactAsync(writer, "keys") > 0);
+
+            for (int number = 0; number < 3; number++)
+                (await writer.Http.PutAsync(KvHttp.PathOf("slow", $"small-{number}", AllOwners), "v")).Status.ShouldBe(204);
+
+            large.IsCompleted.ShouldBeFalse();
+            (await large).Status.ShouldBe(204, (await large).ToString());
+        });
+    }
+
     [Fact]
     public async Task A_link_that_drops_one_direction_fails_no_request()
     {

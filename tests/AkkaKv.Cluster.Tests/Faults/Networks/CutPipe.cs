@@ -12,10 +12,13 @@ namespace AkkaKv.Cluster.Tests.Faults.Networks;
 internal sealed class CutPipe(Socket from, Socket to, Direction direction)
 {
     private const int BufferBytes = 64 << 10;
+    private const int TicksPerSecond = 10;
 
     public async Task RunAsync(CancellationToken stop)
     {
         byte[] buffer = new byte[BufferBytes];
+        using var ticks = new PeriodicTimer(TimeSpan.FromSeconds(1) / TicksPerSecond);
+        int unpaced = 0;
         while (true)
         {
             int count = await from.ReceiveAsync(buffer, stop);
@@ -28,6 +31,9 @@ internal sealed class CutPipe(Socket from, Socket to, Direction direction)
 
             for (int sent = 0; sent < count;)
                 sent += await to.SendAsync(buffer.AsMemory(sent, count - sent), stop);
+            for (unpaced += count; direction.BytesPerSecond / TicksPerSecond is { } share && unpaced >= share; unpaced -= share)
+                await ticks.WaitForNextTickAsync(stop);
+            unpaced = direction.BytesPerSecond is null ? 0 : unpaced;
         }
     }
 }
@@ -37,6 +43,9 @@ internal sealed class Direction
 {
     private readonly Lock _turn = new();
     private TaskCompletionSource _open = Opened();
+
+    /// <summary>The rate of each connection; null for no limit.</summary>
+    public int? BytesPerSecond { get; set; }
 
     /// <summary>Stops all traffic in this direction.</summary>
     public void Cut()

@@ -34,6 +34,9 @@ internal sealed class PeerMesh : IAsyncDisposable
     /// <summary>Cuts the direction from one node to another; the opposite direction stays open.</summary>
     public void CutOneWay(NodeProcess from, NodeProcess to) => Of(from.Name, to.Name).Cut();
 
+    /// <summary>Limits the rate of each connection from one node to another.</summary>
+    public void Throttle(NodeProcess from, NodeProcess to, int bytesPerSecond) => Of(from.Name, to.Name).BytesPerSecond = bytesPerSecond;
+
     public void Heal()
     {
         foreach (var direction in _directions.Values)
