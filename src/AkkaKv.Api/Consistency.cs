@@ -12,7 +12,7 @@ public enum QuorumMode
 
 /// <summary>How many replicas a request involves. For null the bucket's default applies, then the cluster's.</summary>
 /// <param name="N">Replicas of the key, 1 to 15.</param>
-/// <param name="R">Replies a read waits for, 1 to N. Ignored by writes.</param>
+/// <param name="R">Replies a read waits for, 1 to N. A write does not wait for them.</param>
 /// <param name="W">Acknowledgements a write waits for, 1 to N. Ignored by reads.</param>
 /// <param name="Mode">The nodes that count towards the quorum.</param>
 /// <param name="Timeout">The request's timeout, more than zero and at most one minute.</param>
@@ -30,8 +30,14 @@ public sealed record RequestOptions(int? N = null, int? R = null, int? W = null,
     /// </summary>
     public bool WithoutValues { get; init; }
 
-    /// <summary>For a read in the node's process that no write follows: the entry has no context, which saves sealing it.</summary>
+    /// <summary>For a request in the node's process that no write follows: its result needs no context, which saves sealing one.</summary>
     public bool WithoutContext { get; init; }
+
+    /// <summary>
+    /// For a write in the node's process that has not read the key: it replaces the values of the coordinating replica, unless one of them
+    /// has a later time of writing. So a write that was delayed removes no newer one. See <see cref="WriteReceipt.ReplacedAll"/>.
+    /// </summary>
+    public bool ReplacesOlder { get; init; }
 
     /// <summary>All defaults.</summary>
     public static RequestOptions Default { get; } = new();

@@ -53,4 +53,11 @@ public sealed record EntrySummary(bool Found, int Siblings, CausalContext? Conte
 /// The number of concurrent values after the write: at least 1 after a put; after a delete those that it did not cover.
 /// </param>
 /// <param name="Quorum">The quorum of the write; null when the node did not report it.</param>
-public sealed record WriteReceipt(string? Tag, CausalContext? Context, int Siblings, QuorumReport? Quorum);
+public sealed record WriteReceipt(string? Tag, CausalContext? Context, int Siblings, QuorumReport? Quorum)
+{
+    /// <summary>
+    /// A write with <see cref="RequestOptions.ReplacesOlder"/> has replaced all that a read of the same quorum would have found. When
+    /// false, the key may have other values beside it.
+    /// </summary>
+    public bool ReplacedAll { get; init; }
+}

@@ -16,9 +16,9 @@ public sealed class ReplayTests
     // These hashes must be equal on every machine. A change of the protocol, the wire format, the store's pace or the simulator may
     // change them: replay the seeds and record the new hashes here. Any other change must not.
     [Theory]
-    [InlineData(1, "d0e526d16da49ab0")]
-    [InlineData(2, "60b6aa41bf97fd79")]
-    [InlineData(3, "32ec65d772807af1")]
+    [InlineData(1, "4cd363fb5880f598")]
+    [InlineData(2, "c0ff96616b06a5fe")]
+    [InlineData(3, "0882f817e4246d25")]
     public void A_seed_has_the_recorded_trace(ulong seed, string hash) =>
         SimulationRun.Of(new SimulationOptions(seed)).TraceHash.ToString("x16").ShouldBe(hash);
 

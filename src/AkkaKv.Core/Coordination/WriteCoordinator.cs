@@ -1,3 +1,4 @@
+using System.Numerics;
 using AkkaKv.Api;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
@@ -15,6 +16,12 @@ public sealed record WriteContent(
 {
     /// <summary>The node's wall clock is far ahead of every other member's.</summary>
     public bool IsClockAhead { get; init; }
+
+    /// <summary>As in <see cref="RequestOptions"/>.</summary>
+    public bool WithoutContext { get; init; }
+
+    /// <summary>As in <see cref="RequestOptions"/>.</summary>
+    public bool ReplacesOlder { get; init; }
 }
 
 /// <summary>
@@ -46,6 +53,9 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
     private ulong _firstTicket;
     private readonly NewerRingWait _newerRing = new();
     private ReplicaPutResponse? _put;
+
+    // The ranks of the owners that hold the write and nothing that it does not include, as a set of bits.
+    private uint _replaced;
     private TimeSpan _startedAt;
     private TimerId _deadline;
     private TimerId _late;
@@ -72,6 +82,7 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
             new ReplicaPutRequest(_plan.Key, write.Context, write.Value, write.LastWriteWins, TicketOf(rank), context.Self, _plan.Epoch)
             {
                 IsClockAhead = write.IsClockAhead,
+                ReplacesOlder = write.ReplacesOlder,
             });
     }
 
@@ -106,7 +117,9 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
 
         _put = done;
         context.Count(Counter.ConflictingWrites, done.Siblings > 1 ? 1 : 0);
-        _tally.Acknowledge(_plan.Targets.RankOf(context.Self.Node));
+        int own = _plan.Targets.RankOf(context.Self.Node);
+        _tally.Acknowledge(own);
+        _replaced = 1u << own;
         Distribute(context);
     }
 
@@ -142,6 +155,8 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
         int targets = _plan.Targets.Count;
         if (done.Outcome == ReplicaOutcome.InsufficientStorage)
             context.Send(_plan.Gateway, new DiskWasFull(slot < targets ? _plan.Targets[slot] : _standIns[slot - targets]));
+        if (done is { Outcome: ReplicaOutcome.Done, HeldNothingElse: true } && slot < _plan.Owners.Count)
+            _replaced |= 1u << slot;
         if (done.Outcome == ReplicaOutcome.Done)
             _tally.Acknowledge(slot);
         else if (_tally.Fail(slot))
@@ -237,15 +252,19 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
     {
         // The vector covers all earlier writes of its writer ids, siblings included that the client never read. So the client gets
         // a context only if its value is the only one; otherwise it must read the siblings before it writes again.
-        CausalContext? token = _put!.Siblings == 1 ? _plan.Seal.Seal(_plan.Key, _put.Context) : null;
+        CausalContext? token = _put!.Siblings == 1 && !write.WithoutContext ? _plan.Seal.Seal(_plan.Key, _put.Context) : null;
         QuorumReport report = _plan.Report(_plan.Quorum.W, _tally.Got, context.Self.Node);
         int values = write.Value.IsTombstone ? _put.Siblings - 1 : _put.Siblings;
-        var receipt = new WriteReceipt(_put.Dot.ToString(), token, values, report);
+        var receipt = new WriteReceipt(_put.Dot.ToString(), token, values, report) { ReplacedAll = HasReplacedAll };
         context.Send(_plan.ReplyTo, new PutResponse(receipt, _plan.ReplyTicket));
         _answered = true;
         _latency = context.Now - _startedAt;
         context.CancelTimer(_late);
     }
+
+    // As in a read, one owner alone is not believed: it may have lost its disk.
+    private bool HasReplacedAll => write.ReplacesOlder && _put!.Siblings == 1
+        && BitOperations.PopCount(_replaced) >= Math.Max(_plan.Quorum.R, Math.Min(2, _plan.Owners.Count));
 
     private void Fail(IActorContext context, KvError error)
     {
@@ -319,6 +338,7 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
         _tally = TallyOf(_plan);
         _fallbacks = new FallbackWalk(_plan);
         _standIns.Clear();
+        _replaced = 0;
         int own = _plan.Targets.RankOf(context.Self.Node);
         if (own >= 0)
         {

@@ -109,7 +109,10 @@ public sealed class ForwardCoordinator(RequestPlan plan, WriteContent write, Tim
             left,
             ticket,
             context.Self,
-            plan.Epoch));
+            plan.Epoch)
+        {
+            ReplacesOlder = write.ReplacesOlder,
+        });
     }
 
     private void OnDone(IActorContext context, PutResponse done)

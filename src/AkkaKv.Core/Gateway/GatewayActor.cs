@@ -159,7 +159,12 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         }
 
         RequestPlan plan = PlanOf(context, key!, quorum, replyTo, content: content);
-        Route(context, plan, new WriteContent(seen, content, lastWriteWins) { IsClockAhead = IsClockAhead(context, out _) });
+        Route(context, plan, new WriteContent(seen, content, lastWriteWins)
+        {
+            IsClockAhead = IsClockAhead(context, out _),
+            WithoutContext = request.WithoutContext,
+            ReplacesOlder = request.ReplacesOlder,
+        });
     }
 
     private void Route(IActorContext context, RequestPlan plan, WriteContent write)
@@ -236,6 +241,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
                 forwarded.Context, forwarded.Content, forwarded.LastWriteWins, IsForwarded: true, forwarded.Epoch)
             {
                 IsClockAhead = IsClockAhead(context, out _),
+                ReplacesOlder = forwarded.ReplacesOlder,
             });
     }
 

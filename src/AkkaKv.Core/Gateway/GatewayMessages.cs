@@ -50,7 +50,11 @@ public sealed record GatewayForwardedPutRequest(
     int TimeLeftMillis,
     ulong Ticket,
     Address ReplyTo,
-    long Epoch = 0) : Message;
+    long Epoch = 0) : Message
+{
+    /// <summary>As in <see cref="RequestOptions"/>. An owner of an earlier release replaces only what the context covers.</summary>
+    public bool ReplacesOlder { get; init; }
+}
 
 /// <summary>Requests this node's view of the members. Answered by <see cref="GatewayMembersResponse"/>.</summary>
 public sealed record GatewayMembersRequest(Address ReplyTo) : Message;

@@ -18,4 +18,19 @@ internal static class PutRules
         int writersMax = put.Content.IsTombstone ? VersionVector.WritersOfDeletesMax : VersionVector.WritersOfWritesMax;
         return staged.Seen.Join(put.Context).HasRoomFor(dot.Writer, writersMax) ? null : ReplicaOutcome.TooManyWriters;
     }
+
+    /// <summary>True when the write replaces every value of the replica, whatever its context covers.</summary>
+    /// <param name="visible">The replica's set without tombstones and expired values.</param>
+    public static bool ReplacesAll(SiblingSet visible, ReplicaPutRequest put)
+    {
+        if (put.LastWriteWins || !put.ReplacesOlder)
+            return put.LastWriteWins;
+        foreach (VersionedValue value in visible.Values)
+        {
+            if (value.Content.WrittenAtMillis > put.Content.WrittenAtMillis)
+                return false;
+        }
+
+        return true;
+    }
 }

@@ -15,7 +15,11 @@ internal abstract record ReplicaChange
     }
 
     /// <summary>An object of another node.</summary>
-    public sealed record Merge(ReplicaMergeRequest Request) : ReplicaChange;
+    public sealed record Merge(ReplicaMergeRequest Request) : ReplicaChange
+    {
+        /// <summary>See <see cref="ReplicaMergeResponse.HeldNothingElse"/>.</summary>
+        public bool HeldNothingElse { get; set; }
+    }
 
     /// <summary>The removal of a key that is dead or that the node owns no longer.</summary>
     public sealed record Forget(ReplicaForgetRequest Request) : ReplicaChange

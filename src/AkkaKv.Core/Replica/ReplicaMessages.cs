@@ -81,6 +81,9 @@ public sealed record ReplicaPutRequest(
 {
     /// <summary>The node's wall clock is far ahead of every other member's: no value may be treated as expired.</summary>
     public bool IsClockAhead { get; init; }
+
+    /// <summary>As in <see cref="Api.RequestOptions"/>.</summary>
+    public bool ReplacesOlder { get; init; }
 }
 
 /// <param name="Dot">The dot of the write; default when it was refused.</param>
@@ -114,7 +117,11 @@ public sealed record ReplicaMergeRequest(StoreKey Key, ReadOnlyMemory<byte> Obje
     public bool IfHeld { get; init; }
 }
 
-public sealed record ReplicaMergeResponse(ulong Ticket, ReplicaOutcome Outcome) : Message;
+public sealed record ReplicaMergeResponse(ulong Ticket, ReplicaOutcome Outcome) : Message
+{
+    /// <summary>The merged object includes all that the replica held. Fallbacks and replicas of earlier releases never say so.</summary>
+    public bool HeldNothingElse { get; init; }
+}
 
 /// <summary>
 /// Removes a key whose object is still the one that the members agreed to remove; sent only within a node. Answered by

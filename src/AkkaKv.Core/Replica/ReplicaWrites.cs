@@ -171,7 +171,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
                 context.Send(put.Request.ReplyTo, response);
                 break;
             case ReplicaChange.Put put: Refuse(context, put.Request, outcome); break;
-            case ReplicaChange.Merge merge: Finish(context, merge.Request, outcome); break;
+            case ReplicaChange.Merge merge: Finish(context, merge, outcome); break;
             case ReplicaChange.Forget forget: Finish(context, forget, outcome == ReplicaOutcome.Done); break;
             case ReplicaChange.Heal: break;
             default: throw new InvariantException($"A replica finishes puts, merges and removals; found {change.GetType().Name}");
@@ -210,7 +210,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         // A write also replaces what no reader can see, because nothing is lost with it: tombstones and expired values.
         // By a clock that is far ahead, valid values would have expired.
         SiblingSet visible = staged.WithoutHidden(put.IsClockAhead ? 0 : context.WallNow.ToUnixTimeMilliseconds());
-        VersionVector replaces = put.LastWriteWins ? staged.Seen.Join(put.Context) : put.Context;
+        VersionVector replaces = PutRules.ReplacesAll(visible, put) ? staged.Seen.Join(put.Context) : put.Context;
         SiblingSet changed = visible.Put(replaces, dot, put.Content);
         bool tooMany = changed.Count > _options.SiblingsMax || (changed.Count > 1 && changed.BytesOf(dot.Writer) > _options.ShareBytesMax);
         ReadOnlyMemory<byte> encoded = tooMany ? default : SiblingSetCodec.Encode(changed);
@@ -233,16 +233,17 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         SiblingSet staged = work.Staged!;
         if (!SiblingSetCodec.TryDecode(merge.Object, out SiblingSet incoming))
         {
-            Finish(context, merge, ReplicaOutcome.Corrupt);
+            Finish(context, change, ReplicaOutcome.Corrupt);
             return;
         }
 
         if (merge.IfHeld && staged.Seen.IsEmpty)
         {
-            Finish(context, merge, ReplicaOutcome.Done);
+            Finish(context, change, ReplicaOutcome.Done);
             return;
         }
 
+        bool replacesAll = change.HeldNothingElse = incoming.Includes(staged);
         if (staged.Includes(incoming))
         {
             _clearing.Note(work.Key, merge);
@@ -250,12 +251,11 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             return;
         }
 
-        bool replacesAll = incoming.Includes(staged);
         SiblingSet merged = replacesAll ? incoming : staged.Merge(incoming);
         if (merged.Seen.IsReadable)
             _records.Write(context, work, merged, replacesAll ? merge.Object : SiblingSetCodec.Encode(merged), change);
         else
-            Finish(context, merge, ReplicaOutcome.TooManyWriters);
+            Finish(context, change, ReplicaOutcome.TooManyWriters);
     }
 
     // The members agreed on a durable version, so a key with a write under way stays. A key that a client can still see stays
@@ -283,10 +283,11 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         context.Send(put.ReplyTo, ReplicaPutResponse.Refused(put.Ticket, outcome, siblings));
     }
 
-    private void Finish(IActorContext context, ReplicaMergeRequest merge, ReplicaOutcome outcome)
+    private void Finish(IActorContext context, ReplicaChange.Merge merge, ReplicaOutcome outcome)
     {
         _bound.Leave();
-        context.Send(merge.ReplyTo, new ReplicaMergeResponse(merge.Ticket, outcome));
+        context.Send(
+            merge.Request.ReplyTo, new ReplicaMergeResponse(merge.Request.Ticket, outcome) { HeldNothingElse = merge.HeldNothingElse });
     }
 
     private void Finish(IActorContext context, ReplicaChange.Forget forget, bool isForgotten)

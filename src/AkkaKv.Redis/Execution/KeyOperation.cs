@@ -35,6 +35,9 @@ internal sealed record KeyOperation(UsedKey[] Keys, RequestOptions Options, Resp
 
     public bool Writes { get; } = Array.Exists(Requests, static request => KeyCommand.ByName[request.Name].Writes);
 
+    /// <summary>It replaces the value of its key without looking at it.</summary>
+    public bool Overwrites => !IsTransaction && KeyCommand.ByName[Requests[0].Name].Overwrites(Requests[0]);
+
     /// <summary>It must not run on an event loop, where a read ends.</summary>
     public bool MayTakeLong => Requests is not [{ Count: < 64 }];
 

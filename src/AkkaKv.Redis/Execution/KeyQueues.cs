@@ -104,7 +104,8 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
     {
         KeyOperation first = batch[0].Operation;
         using ResponseLease lease = gate.Responses.Open();
-        KeyReading reading = await store.ReadAsync(first.Key, first.Options, lease);
+        bool isUnread = first.Overwrites;
+        KeyReading reading = isUnread ? store.Unread() : await store.ReadAsync(first.Key, first.Options, lease);
         long bytes = 0;
         do
         {
@@ -112,13 +113,43 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
             if (pending.Operation.MayTakeLong)
                 await Task.Yield();
             pending.Reply = pending.Operation.Apply(reading);
+            // The command was refused, so later ones need the stored value.
+            if (isUnread && !reading.State.IsChanged)
+                return;
             bytes += pending.Reply.Bytes.Length + (reading.State.Value?.Bytes.Length ?? 0);
         }
         while (bytes < BatchBytesMax && batch.Count < BatchOperationsMax && TryExtend(batch));
 
         RequireTimeToWrite(batch[0]);
-        if (reading.State.IsChanged)
+        if (isUnread)
+        {
+            WriteReceipt? written = await store.OverwriteAsync(first.Key, first.Options, reading.State.Value);
+            if (written is not { ReplacedAll: true })
+                await ReplaceOthersAsync(batch[0], reading, written, lease);
+        }
+        else if (reading.State.IsChanged)
+        {
             await store.WriteAsync(first.Key, first.Options, reading);
+        }
+    }
+
+    // An owner may hold a value that the coordinating one has missed. It would win by a later time, or appear when the new value expires.
+    private async ValueTask ReplaceOthersAsync(Pending oldest, KeyReading unread, WriteReceipt? written, ResponseLease lease)
+    {
+        (EntryKey key, RequestOptions options) = (oldest.Operation.Key, oldest.Operation.Options);
+        try
+        {
+            RequireTimeToWrite(oldest);
+            EntrySnapshot found = (await store.ReadAsync(key, options, lease)).Entry;
+            if (written is not null && store.IsSettled(written, unread.State.Value!, found))
+                return;
+            RequireTimeToWrite(oldest);
+            await store.WriteAsync(key, options, unread with { Entry = found });
+        }
+        catch (RedisException error) when (written is not null)
+        {
+            throw new RedisException($"INDETERMINATE The value was written, but an older one may remain beside it: {error.Message}");
+        }
     }
 
     private async ValueTask RunOnSeveralKeysAsync(Pending pending)

@@ -18,6 +18,8 @@ internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, Time
     // A read ends on an event loop of the node. Commands on larger values would delay its other work.
     private const int InlineBytesMax = 4 << 10;
 
+    private static readonly EntrySnapshot NoEntry = new([], null, null);
+
     private readonly LargeReads _largeReads = new(store, budget);
     private long _siblingsReplaced;
 
@@ -46,10 +48,23 @@ internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, Time
         return new KeyReading(new KeyState(value, Now, store.Limits.ValueBytesMax), entry);
     }
 
+    /// <summary>A key that was not read, for a command that overwrites it.</summary>
+    public KeyReading Unread() => new(new KeyState(null, Now, store.Limits.ValueBytesMax), NoEntry);
+
+    /// <summary>Writes a key that was not read.</summary>
+    /// <returns>Null when nothing was written, because that needs the key's context.</returns>
+    public ValueTask<WriteReceipt?> OverwriteAsync(EntryKey key, RequestOptions options, StoredValue? value) =>
+        PutAsync(key, options with { ReplacesOlder = true }, context: null, value);
+
+    /// <summary>Whether a read shows that a written value is the only one, or that a later write has replaced it.</summary>
+    public bool IsSettled(WriteReceipt written, StoredValue value, EntrySnapshot found) =>
+        found.Siblings.Any(sibling => sibling.Tag == written.Tag) ? found.Siblings.Count == 1 : !(value.ExpiresAt <= Now);
+
     /// <summary>Replaces the values that were read.</summary>
     public async ValueTask WriteAsync(EntryKey key, RequestOptions options, KeyReading reading)
     {
-        await ReplaceAsync(key, options, reading.Entry.Context, reading.State.Value);
+        if (await PutAsync(key, options, reading.Entry.Context, reading.State.Value) is null)
+            RedisException.Unless(await store.DeleteAsync(key, reading.Entry.Context, options));
         if (reading.Entry is { Siblings.Count: > 1 } conflict)
             Interlocked.Add(ref _siblingsReplaced, conflict.Siblings.Count - 1);
     }
@@ -69,19 +84,19 @@ internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, Time
         }
     }
 
-    private async ValueTask ReplaceAsync(EntryKey key, RequestOptions options, CausalContext? context, StoredValue? value)
+    // Null when there is no value, when it has expired meanwhile, or when it would be one sibling too many without a context.
+    private async ValueTask<WriteReceipt?> PutAsync(EntryKey key, RequestOptions options, CausalContext? context, StoredValue? value)
     {
-        if (value is not null)
+        if (value is null)
+            return null;
+        DateTimeOffset? expiry = value.ExpiresAt is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : null;
+        var put = new PutRequest(value.Bytes, value.ContentType, context, expiry);
+        KvResult<WriteReceipt> result = await store.PutAsync(key, put, options with { WithoutContext = true });
+        return result.Error?.Code switch
         {
-            DateTimeOffset? expiry = value.ExpiresAt is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : null;
-            var put = new PutRequest(value.Bytes, value.ContentType, context, expiry);
-            if ((await store.PutAsync(key, put, options)).Error is not { } error)
-                return;
-            bool hasExpiredMeanwhile = error.Code == KvErrorCode.InvalidMetadata && value.ExpiresAt <= Now;
-            if (!hasExpiredMeanwhile)
-                throw RedisException.Of(error);
-        }
-
-        RedisException.Unless(await store.DeleteAsync(key, context, options));
+            KvErrorCode.InvalidMetadata when value.ExpiresAt <= Now => null,
+            KvErrorCode.TooManySiblings when options.ReplacesOlder => null,
+            _ => RedisException.Unless(result),
+        };
     }
 }

@@ -18,6 +18,9 @@ internal sealed record KeyCommand(string Name, int Arity, Func<KeyState, Request
     /// <summary>A step of other commands, which clients cannot send.</summary>
     public bool IsInternal { get; init; }
 
+    /// <summary>True for a request whose effect and reply do not depend on the key's value.</summary>
+    public Func<Request, bool> Overwrites { get; init; } = static _ => false;
+
     public static KeyCommand Read(string name, int arity, Func<KeyState, Request, Reply> run) => new(name, arity, run) { Keys = (1, 1, 1) };
 
     public static KeyCommand Write(string name, int arity, Func<KeyState, Request, Reply> run) =>

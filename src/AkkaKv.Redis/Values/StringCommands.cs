@@ -15,8 +15,12 @@ internal static class StringCommands
             Keys = (1, -1, 1),
             Combine = static arrays => Reply.Array([.. arrays.Select(static array => new Reply(array.Bytes["*1\r\n".Length..]))]),
         },
-        KeyCommand.Write("set", -3, Set),
-        KeyCommand.Write("mset", -3, Set) with { Keys = (1, -1, 2), Combine = static _ => Reply.Ok },
+        KeyCommand.Write("set", -3, Set) with
+        {
+            Overwrites = static request =>
+                request.Count == 3 || (request.Count == 5 && request.Keyword(3) is "ex" or "px" or "exat" or "pxat"),
+        },
+        KeyCommand.Write("mset", -3, Set) with { Keys = (1, -1, 2), Combine = static _ => Reply.Ok, Overwrites = static _ => true },
         SetWithExpiry("setex", "ex"),
         SetWithExpiry("psetex", "px"),
         KeyCommand.Write("setnx", 3, static (key, request) => key.Value is null ? Replace(key, new StoredValue(request[2]), 1) : 0),
@@ -36,7 +40,10 @@ internal static class StringCommands
     }
 
     private static KeyCommand SetWithExpiry(string name, string unit) => KeyCommand.Write(name, 4, (key, request) =>
-        Replace(key, new StoredValue(request[3], null, ExpiryCommands.PositiveTimeOf(key, request, 2, unit)), Reply.Ok));
+        Replace(key, new StoredValue(request[3], null, ExpiryCommands.PositiveTimeOf(key, request, 2, unit)), Reply.Ok)) with
+    {
+        Overwrites = static _ => true,
+    };
 
     private static Reply Replace(KeyState key, StoredValue? value, Reply reply)
     {

@@ -12,8 +12,8 @@ namespace AkkaKv.Simulation.Checkers;
 /// A write with the context of a read replaces what that read returned, and what those writes replaced. The context also
 /// covers the tombstones and expired values that the replicas reported. (A dot that the context covers is not enough: a
 /// delete whose write failed has a dot too, and never happened.) Any write replaces the tombstones and the expired values
-/// that its replica held. For a write that replaces more than its client read (last write wins, delete without context)
-/// only the version vector of its replica is known.
+/// that its replica held. For a write that replaces more than its client read (last write wins, a write that
+/// replaces older ones, delete without context) only the set of its replica is known.
 /// </remarks>
 internal sealed class Coverage
 {
@@ -138,11 +138,11 @@ internal sealed class Coverage
     private HashSet<int> SeenByReplica(Operation write)
     {
         var seen = new HashSet<int>();
-        if (_made.TryGetValue(write.Number, out (Dot Dot, MadeDot Made) own) && own.Made.Seen is { } vector)
+        if (_made.TryGetValue(write.Number, out (Dot Dot, MadeDot Made) own) && own.Made.Seen is not null)
         {
             foreach ((Dot dot, int operation) in _dots[write.Key.Index])
             {
-                if (vector.Covers(dot))
+                if (own.Made.Replaced(dot))
                     seen.Add(operation);
             }
         }

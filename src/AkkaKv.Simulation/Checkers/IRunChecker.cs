@@ -32,5 +32,6 @@ internal static class RunCheckers
         new ReadYourWritesChecker(),
         new MonotonicReadsChecker(),
         new OverlapChecker(),
+        new OverwriteChecker(),
     ];
 }

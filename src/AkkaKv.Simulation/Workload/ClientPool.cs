@@ -44,7 +44,10 @@ internal sealed class ClientPool
     private static Message RequestOf(Operation operation, int filler, Address replyTo)
     {
         var options = new RequestOptions(
-            operation.N, operation.R, operation.W, operation.Strict ? QuorumMode.Strict : QuorumMode.Sloppy, operation.Timeout);
+            operation.N, operation.R, operation.W, operation.Strict ? QuorumMode.Strict : QuorumMode.Sloppy, operation.Timeout)
+        {
+            ReplacesOlder = operation.ReplacesOlder,
+        };
         return operation.Kind switch
         {
             OperationKind.Get => new GatewayGetRequest(operation.Key.Entry, options, replyTo),
@@ -101,6 +104,7 @@ internal sealed class ClientPool
     {
         operation.Error = result.Error;
         operation.Context = result.ValueOrDefault?.Context;
+        operation.ReplacedAll = result.ValueOrDefault is { ReplacedAll: true };
         if (result.ValueOrDefault?.Tag is { } tag)
             _world.Observers.ValueShown(ParseTag(tag), operation.Number);
     }

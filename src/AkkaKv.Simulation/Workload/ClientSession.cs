@@ -110,8 +110,8 @@ internal sealed class ClientSession
         // Writes that replace unread values use keys of their own, so that on other keys every loss is a fault.
         if (delete && source is null && !key.IsLoose)
             return Make(key, OperationKind.Get, quorum, strict);
-        bool lastWriteWins = !delete && key.IsLoose && _random.Chance(0.3);
-        return Make(key, delete ? OperationKind.Delete : OperationKind.Put, quorum, strict, source: source, lastWriteWins: lastWriteWins);
+        bool isLoose = !delete && key.IsLoose && _random.Chance(0.3);
+        return Make(key, delete ? OperationKind.Delete : OperationKind.Put, quorum, strict, source: source, isLoose: isLoose);
     }
 
     // A request's N is at most the number of members, which this client knows approximately.
@@ -128,7 +128,7 @@ internal sealed class ClientSession
 
     private Operation Make(
         WorkloadKey key, OperationKind kind, (int N, int R, int W) quorum, bool strict,
-        bool quiet = false, Operation? source = null, bool lastWriteWins = false)
+        bool quiet = false, Operation? source = null, bool isLoose = false)
     {
         int node = DrawNode();
         return new Operation
@@ -146,7 +146,8 @@ internal sealed class ClientSession
             InvokedAt = _world.Now,
             IsQuiet = quiet,
             Source = kind == OperationKind.Get ? null : source,
-            LastWriteWins = lastWriteWins,
+            LastWriteWins = isLoose && _history.NextNumber % 2 == 0,
+            ReplacesOlder = isLoose && _history.NextNumber % 2 == 1,
             ExpiresAtMillis = quiet || kind != OperationKind.Put ? 0 : DrawExpiry(node),
         };
     }

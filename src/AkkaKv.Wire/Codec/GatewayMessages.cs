@@ -71,6 +71,7 @@ internal static class GatewayMessages
             Key = Fields.Opaque(put.Key.Bytes),
             Content = ToProto(put.Content),
             LastWriteWins = put.LastWriteWins,
+            ReplacesOlder = put.ReplacesOlder,
             N = (uint)put.N,
             R = (uint)put.R,
             W = (uint)put.W,
@@ -101,7 +102,10 @@ internal static class GatewayMessages
             Fields.IntOf(put.TimeLeftMillis, 0, TimeLeftMillisMax, "a request has at most 60000 milliseconds left"),
             put.Ticket,
             Fields.FromProto(put.ReplyTo, sender),
-            Fields.EpochOf(put.Epoch));
+            Fields.EpochOf(put.Epoch))
+        {
+            ReplacesOlder = put.ReplacesOlder,
+        };
     }
 
     public static V1.GatewayOfferRequest ToProto(GatewayOfferRequest offer, NodeId sender) =>
@@ -124,6 +128,7 @@ internal static class GatewayMessages
         }
 
         proto.Siblings = (uint)receipt.Siblings;
+        proto.ReplacedAll = receipt.ReplacedAll;
         if (receipt.Tag is not null)
             proto.Tag = receipt.Tag;
         if (receipt.Context is not null)
@@ -141,7 +146,10 @@ internal static class GatewayMessages
             done.HasTag ? Fields.TextOf(done.Tag, TagCharsMax, "a tag has at most 255 characters") : null,
             done.HasContext ? new CausalContext(done.Context.Memory) : null,
             Fields.IntOf(done.Siblings, 0, int.MaxValue, "siblings are counted in 31 bits"),
-            done.Quorum is null ? null : FromProto(done.Quorum));
+            done.Quorum is null ? null : FromProto(done.Quorum))
+        {
+            ReplacedAll = done.ReplacedAll,
+        };
         KvResult<WriteReceipt> result = done.Error is null ? receipt : FromProto(done.Error);
         return new PutResponse(result, done.Ticket, Fields.EpochOf(done.NewerEpoch));
     }

@@ -110,9 +110,11 @@ internal static class ReplicaMessages
     {
         Ticket = done.Ticket,
         Outcome = (uint)done.Outcome,
+        HeldNothingElse = done.HeldNothingElse,
     };
 
-    public static ReplicaMergeResponse FromProto(V1.ReplicaMergeResponse done) => new(done.Ticket, OutcomeOf(done.Outcome));
+    public static ReplicaMergeResponse FromProto(V1.ReplicaMergeResponse done) =>
+        new(done.Ticket, OutcomeOf(done.Outcome)) { HeldNothingElse = done.HeldNothingElse };
 
     // One of a newer release must not cost the connection: whatever it says, it is not done, and may be there.
     public static ReplicaOutcome OutcomeOf(uint outcome) =>

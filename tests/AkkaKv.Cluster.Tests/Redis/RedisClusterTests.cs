@@ -78,6 +78,24 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
         Should.Throw<IOException>(second.Read);
     });
 
+    // With four nodes some primaries forward the write. A value with N = 1 is on the first owner only.
+    [Fact]
+    public Task A_SET_also_replaces_a_value_that_its_coordinator_has_missed() =>
+        ProcessCluster.RunAsync(output, RedisCluster.Shape with { Nodes = 4 }, async cluster =>
+        {
+            string[] keys = [.. Enumerable.Range(0, 40).Select(number => $"key-{number}")];
+            using var client = new RawClient(cluster.Nodes[0].ClientPort());
+            client.Ask("kv.quorum 3 2 strict").ShouldBe("+OK");
+            foreach (string key in keys)
+            {
+                (await cluster.Nodes[1].Http.PutAsync(KvHttp.PathOf("db0", key, "?n=1&r=1&w=1"), "missed")).Status.ShouldBe(204);
+                client.Ask($"set {key} new ex 1000").ShouldBe("+OK");
+            }
+
+            client.Pipeline([.. keys.Select(key => $"kv.get {key}")]).ShouldAllBe(reply => reply.EndsWith(" *1 $new", StringComparison.Ordinal));
+            client.Pipeline("set key-0 refused ex 0", "append key-0 !", "set key-0 past pxat 1", "exists key-0")[1..].ShouldBe([":4", "+OK", ":0"]);
+        });
+
     [Fact]
     public Task Commands_about_clients_and_the_server_reply_as_Redis_documents() =>
         ProcessCluster.RunAsync(output, RedisCluster.Shape, cluster =>

@@ -27,7 +27,8 @@ public sealed class RingFenceTests
     public void A_request_of_an_older_ring_is_refused_before_anything_is_staged(long epoch, ReplicaOutcome outcome)
     {
         Ask<ReplicaReadResponse>(caller => new ReplicaReadRequest(Key, 7, caller, epoch)).ShouldBe(new ReplicaReadResponse(7, outcome, default));
-        Ask<ReplicaMergeResponse>(caller => new ReplicaMergeRequest(Key, Object, 7, caller, epoch)).ShouldBe(new ReplicaMergeResponse(7, outcome));
+        Ask<ReplicaMergeResponse>(caller => new ReplicaMergeRequest(Key, Object, 7, caller, epoch))
+            .ShouldBe(new ReplicaMergeResponse(7, outcome) { HeldNothingElse = outcome == ReplicaOutcome.Done });
         _world.Stores[Replica.Node].Writes.ShouldBe(outcome == ReplicaOutcome.Done ? 1 : 0);
         var content = new ValueContent("w"u8.ToArray(), null, 0);
         Ask<ReplicaPutResponse>(caller => new ReplicaPutRequest(Key, VersionVector.Empty, content, false, 7, caller, epoch)).Outcome.ShouldBe(outcome);
