@@ -35,7 +35,8 @@ public sealed record RequestOptions(int? N = null, int? R = null, int? W = null,
 
     /// <summary>
     /// For a write in the node's process that has not read the key: it replaces the values of the coordinating replica, unless one of them
-    /// has a later time of writing. So a write that was delayed removes no newer one. See <see cref="WriteReceipt.ReplacedAll"/>.
+    /// has a later time of writing. So a delayed write removes no newer one, as far as the nodes' clocks agree. Last-write-wins takes
+    /// precedence. See <see cref="WriteReceipt.ReplacedAll"/>.
     /// </summary>
     public bool ReplacesOlder { get; init; }
 

@@ -3,7 +3,7 @@ namespace AkkaKv.Core.Versions;
 /// <summary>The content of a write, without its dot.</summary>
 /// <param name="Payload">The bytes; empty for a tombstone.</param>
 /// <param name="ContentType">The content type; null when the client set none.</param>
-/// <param name="WrittenAtMillis">Wall clock of the coordinating node, Unix milliseconds. For display, never for ordering.</param>
+/// <param name="WrittenAtMillis">Wall clock of the coordinating node, Unix milliseconds. Merges never use it.</param>
 /// <param name="ExpiresAtMillis">
 /// When the value expires, Unix milliseconds; 0 for never. Part of the version, so that all replicas agree.
 /// </param>

@@ -140,15 +140,15 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
         try
         {
             RequireTimeToWrite(oldest);
-            EntrySnapshot found = (await store.ReadAsync(key, options, lease)).Entry;
-            if (written is not null && store.IsSettled(written, unread.State.Value!, found))
+            EntrySnapshot found = await store.ReadBackAsync(key, options, lease);
+            if (written is not null && unread.IsSettledIn(found.Siblings, written.Tag, store.Now))
                 return;
             RequireTimeToWrite(oldest);
             await store.WriteAsync(key, options, unread with { Entry = found });
         }
-        catch (RedisException error) when (written is not null)
+        catch (RedisException) when (written is not null)
         {
-            throw new RedisException($"INDETERMINATE The value was written, but an older one may remain beside it: {error.Message}");
+            throw new RedisException("INDETERMINATE The value was written, but an older one may remain beside it. Read the key.");
         }
     }
 

@@ -10,6 +10,17 @@ internal sealed record KeyReading(KeyState State, EntrySnapshot Entry)
 {
     /// <summary>A text that changes with each write, and when the value expires.</summary>
     public string Version => $"{Entry.Siblings.Count}:{Entry.Context}";
+
+    /// <summary>Whether a read shows that the written value is the only one, or that only later writes remain.</summary>
+    /// <param name="tag">The tag of the write of <see cref="State"/>.</param>
+    /// <param name="now">Unix milliseconds, after the read.</param>
+    public bool IsSettledIn(IReadOnlyList<Sibling> found, string? tag, long now)
+    {
+        if (found.Any(sibling => sibling.Tag == tag))
+            return found.Count == 1;
+        long since = State.Value?.ExpiresAt is { } end && end <= now ? end : State.Now;
+        return found.All(sibling => sibling.WrittenAt?.ToUnixTimeMilliseconds() >= since);
+    }
 }
 
 /// <summary>Reads and writes the single values of Redis in a store with siblings. Each failure is a <see cref="RedisException"/>.</summary>
@@ -26,7 +37,8 @@ internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, Time
     /// <summary>Concurrent values that commands have replaced without using them.</summary>
     public long SiblingsReplaced => Interlocked.Read(ref _siblingsReplaced);
 
-    private long Now => clock.GetUtcNow().ToUnixTimeMilliseconds();
+    /// <summary>Unix milliseconds.</summary>
+    public long Now => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <param name="lease">Holds the memory of a large value.</param>
     /// <param name="withoutContext">The reading is neither written nor asked for its version.</param>
@@ -56,9 +68,12 @@ internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, Time
     public ValueTask<WriteReceipt?> OverwriteAsync(EntryKey key, RequestOptions options, StoredValue? value) =>
         PutAsync(key, options with { ReplacesOlder = true }, context: null, value);
 
-    /// <summary>Whether a read shows that a written value is the only one, or that a later write has replaced it.</summary>
-    public bool IsSettled(WriteReceipt written, StoredValue value, EntrySnapshot found) =>
-        found.Siblings.Any(sibling => sibling.Tag == written.Tag) ? found.Siblings.Count == 1 : !(value.ExpiresAt <= Now);
+    /// <summary>Reads a key after an overwrite. One owner is not enough: it may have lost its disk and hold only the new value.</summary>
+    public async ValueTask<EntrySnapshot> ReadBackAsync(EntryKey key, RequestOptions options, ResponseLease lease)
+    {
+        EntrySnapshot found = (await ReadAsync(key, options, lease)).Entry;
+        return found.Quorum is { Overlapping: true, Got: 1, N: > 1 } ? (await ReadAsync(key, options with { R = 2 }, lease)).Entry : found;
+    }
 
     /// <summary>Replaces the values that were read.</summary>
     public async ValueTask WriteAsync(EntryKey key, RequestOptions options, KeyReading reading)

@@ -78,20 +78,21 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
         Should.Throw<IOException>(second.Read);
     });
 
-    // With four nodes some primaries forward the write. A value with N = 1 is on the first owner only.
+    // With four nodes some primaries forward the write. A value with a smaller N is on the first owners only.
     [Fact]
     public Task A_SET_also_replaces_a_value_that_its_coordinator_has_missed() =>
         ProcessCluster.RunAsync(output, RedisCluster.Shape with { Nodes = 4 }, async cluster =>
         {
-            string[] keys = [.. Enumerable.Range(0, 40).Select(number => $"key-{number}")];
+            string[] keys = [.. Enumerable.Range(0, 80).Select(number => $"key-{number}")];
             using var client = new RawClient(cluster.Nodes[0].ClientPort());
-            client.Ask("kv.quorum 3 2 strict").ShouldBe("+OK");
-            foreach (string key in keys)
+            foreach ((int number, string key) in keys.Index())
             {
-                (await cluster.Nodes[1].Http.PutAsync(KvHttp.PathOf("db0", key, "?n=1&r=1&w=1"), "missed")).Status.ShouldBe(204);
-                client.Ask($"set {key} new ex 1000").ShouldBe("+OK");
+                (string quorum, int n) = number % 2 == 0 ? ("3 2", 1) : ("1 3", 2);
+                (await cluster.Nodes[1].Http.PutAsync(KvHttp.PathOf("db0", key, $"?n={n}&r=1&w={n}"), "missed")).Status.ShouldBe(204);
+                client.Pipeline($"kv.quorum {quorum} strict", $"set {key} new ex 1000").ShouldBe(["+OK", "+OK"]);
             }
 
+            client.Ask("kv.quorum 3 2 strict").ShouldBe("+OK");
             client.Pipeline([.. keys.Select(key => $"kv.get {key}")]).ShouldAllBe(reply => reply.EndsWith(" *1 $new", StringComparison.Ordinal));
             client.Pipeline("set key-0 refused ex 0", "append key-0 !", "set key-0 past pxat 1", "exists key-0")[1..].ShouldBe([":4", "+OK", ":0"]);
         });
