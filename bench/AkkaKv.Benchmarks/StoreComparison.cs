@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using AkkaKv.Core.Kernel;
+using Microsoft.Win32.SafeHandles;
 
 namespace AkkaKv.Benchmarks;
 
@@ -20,9 +21,11 @@ internal sealed class StoreComparison(int keys, int valueBytes)
     {
         Console.WriteLine($"{keys:N0} keys of {valueBytes} bytes, durable batches of {BatchKeys}; medians of {rounds} rounds");
         var results = new List<double[][]>();
+        var disk = new List<double>();
         for (int round = 1; round <= rounds; round++)
         {
             Console.Error.WriteLine($"round {round}");
+            disk.Add(BenchDirectory.Use(MeasureDisk));
             results.Add([.. Engines.Select(open => BenchDirectory.Use(directory => Measure(open, directory)))]);
         }
 
@@ -32,6 +35,21 @@ internal sealed class StoreComparison(int keys, int valueBytes)
             double[] of = [.. Engines.Select((_, engine) => results.Select(round => round[engine][figure]).Order().ElementAt(rounds / 2))];
             Console.WriteLine($"| {name} | {of[0]:N0} | {of[1]:N0} | {of[2]:N0} | {of[0] / of[1]:0.00} | {of[0] / of[2]:0.00} |");
         }
+
+        Console.WriteLine($"\nThe disk alone takes {disk.Order().ElementAt(rounds / 2):N0} values/s in such batches.");
+    }
+
+    // The most that any engine can reach with one batch at a time: one write and one sync, without an index or a compaction.
+    private double MeasureDisk(string directory)
+    {
+        byte[] bytes = Samples.Bytes(BatchKeys * valueBytes);
+        using SafeFileHandle file = File.OpenHandle(Path.Combine(directory, "values"), FileMode.CreateNew, FileAccess.Write);
+        RandomAccess.SetLength(file, (long)(keys + BatchKeys) * valueBytes);
+        return Rate(Enumerable.Range(0, keys), batch =>
+        {
+            RandomAccess.Write(file, bytes, (long)batch[0] * valueBytes);
+            RandomAccess.FlushToDisk(file);
+        });
     }
 
     private double[] Measure(Func<string, IStoreEngine> open, string directory)

@@ -98,6 +98,14 @@ def neighbours(options, resp):
         print(f"| {name} | {latencies} | {'; '.join(report['voidBecause']) or 'none'} |")
 
 
+def goodput(options, http):
+    """Refused writes do not count. The clients of the generator retry at once, which is harder on a node than Retry-After asks."""
+    print("\n| Clients that put 1 MiB | Acknowledged a second | Errors |\n|---:|---:|---|")
+    for clients in (6, 25, 100):
+        report = compare.run_load(options, http, 0, clients, 2 * SECONDS, 2, False, compare.Data(keys=10_000, value_bytes=1 << 20))
+        print(f"| {clients} | {report['operationsPerSecond']:,.0f} | {'; '.join(report['voidBecause']) or 'none'} |")
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--root", default=pathlib.Path(__file__).resolve().parents[2], help="the checkout with the built programs")
@@ -112,6 +120,7 @@ def main():
             allocations(options, resp, http)
             idle_connections(resp, http)
             neighbours(options, resp)
+            goodput(options, http)
         finally:
             resp.stop()
 
