@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Measures what a request and an idle connection cost, and how much one greedy client slows the others. About two minutes.
+"""Measures what a request and an idle connection cost, how much one greedy client slows the others, and the goodput under
+overload. About four minutes.
 
     dotnet build AkkaKv.sln -c Release
     python3 bench/compare/costs.py
@@ -8,6 +9,7 @@ It needs redis-cli and redis-benchmark, and a limit of 20,000 open files.
 """
 
 import argparse
+import collections
 import contextlib
 import pathlib
 import resource
@@ -99,11 +101,15 @@ def neighbours(options, resp):
 
 
 def goodput(options, http):
-    """Refused writes do not count. The clients of the generator retry at once, which is harder on a node than Retry-After asks."""
-    print("\n| Clients that put 1 MiB | Acknowledged a second | Errors |\n|---:|---:|---|")
-    for clients in (6, 25, 100):
-        report = compare.run_load(options, http, 0, clients, 2 * SECONDS, 2, False, compare.Data(keys=10_000, value_bytes=1 << 20))
-        print(f"| {clients} | {report['operationsPerSecond']:,.0f} | {'; '.join(report['voidBecause']) or 'none'} |")
+    """Refused writes do not count. The generator retries at once, which is harder on a node than Retry-After asks."""
+    rounds = {clients: [] for clients in (6, 25, 100)}
+    for clients in list(rounds) * 3:
+        rounds[clients].append(compare.run_load(options, http, 0, clients, SECONDS, 2, False, compare.Data(10_000, value_bytes=1 << 20)))
+    print("\n| Clients that put 1 MiB | Acknowledged a second, median | Range | Errors |\n|---:|---:|---:|---|")
+    for clients, reports in rounds.items():
+        low, median, high = sorted(report["operationsPerSecond"] for report in reports)
+        errors = sum((collections.Counter(report["errors"]) for report in reports), collections.Counter())
+        print(f"| {clients} | {median:.0f} | {low:.0f} to {high:.0f} | {', '.join(f'{n} × {kind}' for kind, n in errors.items()) or 'none'} |")
 
 
 def main():

@@ -8,6 +8,7 @@ namespace AkkaKv.AspNetCore;
 internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestGate gate, TimeProvider clock)
 {
     private readonly WriteWindow window = new(store, clock);
+    private readonly RefusalPace refusals = new(clock);
 
     public async Task PutAsync(HttpContext context, EntryKey key, KvQuery query)
     {
@@ -19,7 +20,7 @@ internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestG
 
         if (window.IsClosedFor(context.Request.ContentLength ?? 0))
         {
-            await ProblemWriter.WriteAsync(context, TooManyLargeWrites());
+            await RefuseLargeAsync(context, context.Request.ContentLength ?? 0);
             return;
         }
 
@@ -56,7 +57,7 @@ internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestG
     {
         if (!window.TryEnter(put.Value.Length, out long began))
         {
-            await ProblemWriter.WriteAsync(context, TooManyLargeWrites());
+            await RefuseLargeAsync(context, put.Value.Length);
             return;
         }
 
@@ -76,8 +77,12 @@ internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestG
         await AnswerAsync(context, result, tagged: true);
     }
 
-    private ProblemDocument TooManyLargeWrites() =>
-        Problems.Of(gate.Shed("large writes in flight, because more would not complete within their deadline"));
+    private Task RefuseLargeAsync(HttpContext context, long bytes)
+    {
+        refusals.Apply(context, bytes);
+        return ProblemWriter.WriteAsync(
+            context, Problems.Of(gate.Shed("large writes in flight, because more would not complete within their deadline")));
+    }
 
     private static Task AnswerAsync(HttpContext context, KvResult<WriteReceipt> result, bool tagged)
     {

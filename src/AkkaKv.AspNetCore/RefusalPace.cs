@@ -1,0 +1,40 @@
+namespace AkkaKv.AspNetCore;
+
+/// <summary>
+/// Bounds the work of discarding refused bodies. HTTP/1.1 must read a body before the next request of its connection, so clients that
+/// retry at once would take the processor from the admitted writes. The response is not delayed, only the reading that follows it.
+/// </summary>
+/// <remarks>Source: the generic cell rate algorithm (ITU-T I.371), with a limit on the delay.</remarks>
+internal sealed class RefusalPace(TimeProvider clock)
+{
+    private const double BytesPerSecond = 8 << 20;
+
+    // The Retry-After of the response. A burst of as many seconds of bytes has no pause.
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
+
+    private readonly Lock turn = new();
+    private readonly long startedAt = clock.GetTimestamp();
+    private TimeSpan paidUntil;
+
+    /// <summary>Lets the connection pause after its response, if many bytes were refused recently.</summary>
+    public void Apply(HttpContext context, long bytes)
+    {
+        // Other clients send no body after a refusal, or share their connection among requests.
+        if (!HttpProtocol.IsHttp11(context.Request.Protocol) || context.Request.Headers.Expect.Count > 0)
+            return;
+        if (PauseAfter(bytes) is { Ticks: > 0 } pause)
+            context.Response.OnCompleted(() => Task.Delay(pause, clock, CancellationToken.None));
+    }
+
+    internal TimeSpan PauseAfter(long bytes)
+    {
+        lock (turn)
+        {
+            TimeSpan now = clock.GetElapsedTime(startedAt);
+            TimeSpan debt = (paidUntil > now ? paidUntil - now : TimeSpan.Zero) + TimeSpan.FromSeconds(bytes / BytesPerSecond);
+            debt = debt < 2 * PauseMax ? debt : 2 * PauseMax;
+            paidUntil = now + debt;
+            return debt > PauseMax ? debt - PauseMax : TimeSpan.Zero;
+        }
+    }
+}
