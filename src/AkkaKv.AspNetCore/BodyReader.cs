@@ -105,7 +105,7 @@ internal sealed class BodyReader(RequestGate gate, TimeSpan timeout, TimeProvide
         if (!TryMakeRoom(body, body.Length + (int)received.Length))
         {
             arriving.RefuseOldest();
-            return Busy();
+            return Problems.Of(gate.TooManyBytes());
         }
 
         received.CopyTo(body.Bytes.AsSpan(body.Length));
@@ -125,9 +125,6 @@ internal sealed class BodyReader(RequestGate gate, TimeSpan timeout, TimeProvide
         Array.Resize(ref body.Bytes, capacity);
         return true;
     }
-
-    private ProblemDocument Busy() => Problems.Of(gate.Shed(
-        $"{gate.Limits.RequestBytesInFlightMax} bytes of request bodies in flight (Limits:RequestBytesInFlightMax)"));
 
     private static ValueTask<RequestBody> Refused(ProblemDocument problem) => new(new RequestBody([], 0, problem));
 

@@ -20,6 +20,7 @@ internal sealed partial class KvEndpoint
     private readonly RequestGate gate;
     private readonly KvReads reads;
     private readonly KvWrites writes;
+    private readonly RefusalPace refusals;
     private readonly ILogger<KvEndpoint> log;
 
     public KvEndpoint(IAkkaKvNode node, RequestGate gate, TimeSpan bodyTimeout, TimeProvider clock, ILogger<KvEndpoint> log)
@@ -27,6 +28,7 @@ internal sealed partial class KvEndpoint
         this.gate = gate;
         reads = new KvReads(node, node, gate.Responses, clock);
         writes = new KvWrites(node, new BodyReader(gate, bodyTimeout, clock), gate, clock);
+        refusals = new RefusalPace(clock);
         this.log = log;
     }
 
@@ -62,6 +64,7 @@ internal sealed partial class KvEndpoint
         {
             string limit = connection is { IsReserved: true } ? "HTTP connections (Limits:ConnectionsMax)" : gate.RequestLimit;
             await ProblemWriter.WriteAsync(context, Problems.Of(gate.Shed(limit)));
+            refusals.Apply(context, gate.Limits.ValueBytesMax);
             return;
         }
 
@@ -69,6 +72,7 @@ internal sealed partial class KvEndpoint
         try
         {
             await DispatchAsync(context, target, rawTarget);
+            refusals.Apply(context, gate.Limits.ValueBytesMax);
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {

@@ -8,7 +8,6 @@ namespace AkkaKv.AspNetCore;
 internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestGate gate, TimeProvider clock)
 {
     private readonly WriteWindow window = new(store, clock);
-    private readonly RefusalPace refusals = new(clock);
 
     public async Task PutAsync(HttpContext context, EntryKey key, KvQuery query)
     {
@@ -20,7 +19,7 @@ internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestG
 
         if (window.IsClosedFor(context.Request.ContentLength ?? 0))
         {
-            await RefuseLargeAsync(context, context.Request.ContentLength ?? 0);
+            await RefuseLargeAsync(context);
             return;
         }
 
@@ -57,7 +56,7 @@ internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestG
     {
         if (!window.TryEnter(put.Value.Length, out long began))
         {
-            await RefuseLargeAsync(context, put.Value.Length);
+            await RefuseLargeAsync(context);
             return;
         }
 
@@ -77,12 +76,8 @@ internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestG
         await AnswerAsync(context, result, tagged: true);
     }
 
-    private Task RefuseLargeAsync(HttpContext context, long bytes)
-    {
-        refusals.Apply(context, bytes);
-        return ProblemWriter.WriteAsync(
-            context, Problems.Of(gate.Shed("large writes in flight, because more would not complete within their deadline")));
-    }
+    private Task RefuseLargeAsync(HttpContext context) => ProblemWriter.WriteAsync(
+        context, Problems.Of(gate.Shed("large writes in flight, because more would not complete within their deadline")));
 
     private static Task AnswerAsync(HttpContext context, KvResult<WriteReceipt> result, bool tagged)
     {

@@ -1,3 +1,5 @@
+using AkkaKv.Api.Budget;
+
 namespace AkkaKv.AspNetCore;
 
 /// <summary>
@@ -16,13 +18,20 @@ internal sealed class RefusalPace(TimeProvider clock)
     private readonly long startedAt = clock.GetTimestamp();
     private TimeSpan paidUntil;
 
-    /// <summary>Lets the connection pause after its response, if many bytes were refused recently.</summary>
-    public void Apply(HttpContext context, long bytes)
+    /// <summary>Lets the connection pause after a response that asks for a retry, if many bytes were refused recently.</summary>
+    /// <param name="context">A request that has its response.</param>
+    /// <param name="valueBytesMax">Counts for a body whose length was not announced.</param>
+    public void Apply(HttpContext context, int valueBytesMax)
     {
-        // Other clients send no body after a refusal, or share their connection among requests.
-        if (!HttpProtocol.IsHttp11(context.Request.Protocol) || context.Request.Headers.Expect.Count > 0)
+        if (context.Response.StatusCode is not (StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable))
             return;
-        if (PauseAfter(bytes) is { Ticks: > 0 } pause)
+
+        // Other clients send no body after a refusal, or share their connection among requests.
+        HttpRequest request = context.Request;
+        if (!HttpProtocol.IsHttp11(request.Protocol) || request.Headers.Expect.Count > 0 || !RequestBodies.IsAnnounced(request))
+            return;
+        long bytes = request.ContentLength ?? valueBytesMax;
+        if (bytes > RequestGate.SmallBodyBytes && PauseAfter(bytes) is { Ticks: > 0 } pause)
             context.Response.OnCompleted(() => Task.Delay(pause, clock, CancellationToken.None));
     }
 

@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AkkaKv.AspNetCore.Tests;
@@ -15,5 +16,57 @@ public class RefusalPaceTests
         pauses.ShouldBe([0, 0, 0.5, 1, 1, 1]);
         clock.Advance(TimeSpan.FromSeconds(2));
         pace.PauseAfter(8 << 20).ShouldBe(TimeSpan.Zero);
+    }
+
+    [Theory]
+    [InlineData("requests", false)]
+    [InlineData("requests", true)]
+    [InlineData("bytes", false)]
+    [InlineData("replicas", false)]
+    public async Task Large_bodies_are_paced_whichever_limit_refuses_them(string limit, bool isChunked)
+    {
+        const int bytes = 3 << 20;
+        var limits = new KvLimits(64, bytes);
+        var node = new FakeAkkaKv
+        {
+            Limits = limit switch
+            {
+                "requests" => limits with { RequestsInFlightMax = 0 },
+                "bytes" => limits with { RequestBytesInFlightMax = 1 },
+                _ => limits,
+            },
+            Error = ReplicaErrors.Busy("node-1"),
+        };
+        var clock = new PauseCounter();
+        await using var server = await TestServer.StartAsync(node: node, clock: clock);
+
+        // The third and the fourth exceed the burst of 8 MiB.
+        for (int i = 0; i < 4; i++)
+        {
+            (string, string)[] headers = isChunked ? [("Transfer-Encoding", "chunked")] : [];
+            await (await server.PutAsync("/kv/b/k", new string('v', bytes), headers)).ProblemAsync(429, "busy");
+        }
+
+        await (await server.PutAsync("/kv/b/k", "small")).ProblemAsync(429, "busy");
+        await server.StopAsync();
+        clock.Pauses.ShouldBe(2);
+    }
+
+    /// <summary>Stands still, and ends each pause at once.</summary>
+    private sealed class PauseCounter : TimeProvider
+    {
+        private int _pauses;
+
+        public int Pauses => Volatile.Read(ref _pauses);
+
+        public override long GetTimestamp() => 0;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            if (state is not Task)
+                return base.CreateTimer(callback, state, dueTime, period);
+            Interlocked.Increment(ref _pauses);
+            return base.CreateTimer(callback, state, TimeSpan.Zero, period);
+        }
     }
 }

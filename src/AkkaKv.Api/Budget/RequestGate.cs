@@ -10,7 +10,7 @@ namespace AkkaKv.Api.Budget;
 internal sealed class RequestGate(IAkkaKvNode node)
 {
     /// <summary>Bodies of up to this size may use the share that is reserved for them.</summary>
-    private const int SmallBodyBytes = 16 << 10;
+    public const int SmallBodyBytes = 16 << 10;
 
     private static readonly ConditionalWeakTable<IAkkaKvNode, RequestGate> ByNode = [];
 
