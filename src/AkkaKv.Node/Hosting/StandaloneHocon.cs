@@ -104,7 +104,7 @@ internal static class StandaloneHocon
                 retry-unsuccessful-join-after = 2s
                 # How long a new shard coordinator waits after the former one's member was downed; the default is stable-after, 20 s.
                 # Two coordinators for a moment are harmless, because the entities hold no state.
-                down-removal-margin = 2s
+                down-removal-margin = 500ms
                 # With the default of 5 no shard of a small cluster could be placed while one member is down.
                 sharding.distributed-data.majority-min-cap = 1
               }
