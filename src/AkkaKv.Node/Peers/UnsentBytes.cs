@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Peers;
 internal sealed class UnsentBytes
 {
     /// <summary>The space in limits of one connection: two slow peers can each reach their own limit.</summary>
-    public const int Shares = 3;
+    private const int Shares = 3;
 
     private long _bytes;
 

@@ -129,7 +129,6 @@ public sealed class PeerTrafficTests(ITestOutputHelper output)
         var blob = new Blob(new byte[1 << 20]);
         node.Runtime.Spawn(ActorRole.Replica, 1, () => new ScriptActor((context, _) =>
         {
-            // Nothing leaves before the end of the turn.
             foreach (string name in Enumerable.Repeat(names[..^1], 20).SelectMany(slow => slow).Append(names[^1]))
                 context.Send(new Address(new NodeId(name), ActorRole.Replica, 1), blob);
         }));
@@ -147,8 +146,12 @@ public sealed class PeerTrafficTests(ITestOutputHelper output)
         node.Runtime.TryPost(node.At(ActorRole.Replica, 1), new Go()).ShouldBeTrue();
 
         (await RawPeer.ReadBodyAsync(last[(int)MessageClass.Bulk])).Length.ShouldBeGreaterThan(1 << 20);
-        // The bulk connections have 12 MiB each and 36 MiB together, so each of twelve peers gets 3 MiB.
-        node.Runtime.PeerStatuses().Select(peer => peer.Sent.Messages).ShouldBe([.. Enumerable.Repeat(3L, 11), 1]);
+
+        // The bulk connections have 12 MiB each and 36 MiB together, so each of twelve peers gets 3 MiB. If a ping flushes a connection
+        // during the turn, the buffers of its socket take some more.
+        long[] sent = [.. node.Runtime.PeerStatuses().Select(peer => peer.Sent.Messages)];
+        sent[..^1].ShouldAllBe(messages => messages >= 3 && messages < 12);
+        sent[^1].ShouldBe(1);
         sockets.ForEach(socket => socket.Dispose());
     }
 
