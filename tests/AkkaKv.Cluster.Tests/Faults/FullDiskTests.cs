@@ -13,11 +13,12 @@ public sealed class FullDiskTests(ITestOutputHelper output)
     private const string Bucket = "large";
     private const long DiskBytes = 24 << 20;
 
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
+
     private static readonly IReadOnlyList<string> SmallSegments = ["--Store:SegmentBytes=1048576", "--Limits:ValueBytesMax=524288"];
 
-    /// <summary>strace counts syncs per thread: enough succeed for the load to start, then all fail.</summary>
-    private static readonly IReadOnlyList<string> FailingSync =
-        ["strace", "-f", "-o", "/dev/null", "-e", "trace=fdatasync", "-e", "inject=fdatasync:error=EIO:when=150+", "--"];
+    /// <summary>Enough syncs succeed for the load to start.</summary>
+    private static readonly IReadOnlyList<string> FailingSync = FailingSyncs.From(150);
 
     [TmpfsFact]
     public async Task A_full_disk_fails_no_write_and_is_used_again_without_a_restart()
@@ -111,12 +112,15 @@ public sealed class FullDiskTests(ITestOutputHelper output)
         });
     }
 
-    // The write during which the disk failed may be on that disk, so no other node may repeat it. A slow node may respond too late.
-    private static void OnlyIndeterminateWhereItsDiskFailed(string refusal)
+    // The write during which the disk failed may be on that disk, so no other node may repeat it. A slow node may respond too late, or
+    // refuse so late that no time is left for another owner.
+    private static void IsExcusedByTheFailedDisk(LoadRequest failed)
     {
+        string refusal = failed.Refusal!;
         (refusal.Contains("urn:akkakv:problem:store-read-only", StringComparison.Ordinal)
             || refusal.Contains("did not respond within", StringComparison.Ordinal)).ShouldBeTrue(refusal);
-        refusal.ShouldContain("\"outcome\":\"indeterminate\"");
+        if (failed.Took < RequestTimeout)
+            refusal.ShouldContain("\"outcome\":\"indeterminate\"");
     }
 
     private static Task IsFullAsync(NodeProcess node, bool isFull) =>
@@ -152,7 +156,7 @@ public sealed class FullDiskTests(ITestOutputHelper output)
         foreach (var failed in load.Done.Where(request => request.Failed))
         {
             output.WriteLine($"  failed: {failed}");
-            OnlyIndeterminateWhereItsDiskFailed(failed.Refusal!);
+            IsExcusedByTheFailedDisk(failed);
             failed.StartedAt.ShouldBeLessThan(known, $"the disk was known to have failed: {failed}");
         }
 

@@ -11,9 +11,8 @@ public sealed class FailingDiskTests(ITestOutputHelper output)
 {
     private const int PutsMax = 200;
 
-    /// <summary>strace counts syncs per thread: the first few of the store's writer succeed, then all fail.</summary>
-    private static readonly IReadOnlyList<string> FailingSync =
-        ["strace", "-f", "-o", "/dev/null", "-e", "trace=fdatasync", "-e", "inject=fdatasync:error=EIO:when=12+", "--"];
+    /// <summary>The first few syncs of the store's writer succeed.</summary>
+    private static readonly IReadOnlyList<string> FailingSync = FailingSyncs.From(12);
 
     [StraceFact]
     public Task A_failing_sync_makes_the_node_read_only_and_acknowledges_nothing()

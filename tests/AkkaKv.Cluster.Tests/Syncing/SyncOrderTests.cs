@@ -52,7 +52,7 @@ public sealed class SyncOrderTests(ITestOutputHelper output)
                 "--Store:SegmentBytes=4194304"],
             Wrapper = (_, work) =>
             [
-                "strace", "-f", "-y", "-s", "4096", "-o", work.Of("trace.txt"),
+                "strace", "-f", "--seccomp-bpf", "-y", "-s", "4096", "-o", work.Of("trace.txt"),
                 "-e", "trace=fdatasync,fsync,pwrite64,pwritev,write,recvfrom,recvmsg,read,sendto,sendmsg", "--",
             ],
         };
