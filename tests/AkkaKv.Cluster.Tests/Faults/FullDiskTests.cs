@@ -132,16 +132,16 @@ public sealed class FullDiskTests(ITestOutputHelper output)
     {
         const string bucket = Bucket + "-elsewhere";
         var owners = await Settling.OwnersAsync(cluster);
-        int own = 0;
-        foreach (string name in SpreadKeys.Names(bucket, 1))
+        string[] names = [.. SpreadKeys.Names(bucket, 1)];
+        await Settling.ForEachAsync(names, async name =>
         {
             string path = SpreadKeys.PathOf(bucket, name, "?quorum=strict");
             KvAnswer put = await broken.Http.PutAsync(path, name);
             put.Status.ShouldBe(204, $"{name} through {broken.Name}, which forwards it: {put}");
             (await broken.Http.GetAsync(path)).Texts.ShouldBe([name]);
-            own += owners[SpreadKeys.PartitionOf(bucket, name)].Contains(broken.Name) ? 1 : 0;
-        }
+        });
 
+        int own = names.Count(name => owners[SpreadKeys.PartitionOf(bucket, name)].Contains(broken.Name));
         output.WriteLine($"through {broken.Name}, which takes no writes: {owners.Count} keys written and read, {own} of them its own");
         own.ShouldBeGreaterThan(0);
     }

@@ -44,8 +44,7 @@ public sealed class NetworkPartitionTests(ITestOutputHelper output)
             output.WriteLine($"all hints delivered after another {(await Settling.HintsDrainAsync(cluster)).TotalSeconds:0.0} s");
             LoadFigures.OnlyPendingMayFail(output, load, fault, load.Now, "two of five partitioned");
             await Settling.OwnersAgreeWithoutReadsAsync(cluster, load);
-            foreach (string name in written)
-                await HeldByAllOwnersAsync(cluster, owners, name);
+            await Settling.ForEachAsync(written, name => HeldByAllOwnersAsync(cluster, owners, name));
         });
     }
 
@@ -129,7 +128,7 @@ public sealed class NetworkPartitionTests(ITestOutputHelper output)
     {
         int made = 0;
         int refused = 0;
-        foreach (string name in SpreadKeys.Names(Minority + "-strict", 1))
+        await Settling.ForEachAsync(SpreadKeys.Names(Minority + "-strict", 1), async name =>
         {
             string path = SpreadKeys.PathOf(Minority + "-strict", name, "?quorum=strict");
             int here = OwnersAmong(few, owners, Minority + "-strict", name);
@@ -139,8 +138,8 @@ public sealed class NetworkPartitionTests(ITestOutputHelper output)
             {
                 put.Status.ShouldBe(204, put.ToString());
                 get.Texts.ShouldBe([name]);
-                made++;
-                continue;
+                Interlocked.Increment(ref made);
+                return;
             }
 
             put.Status.ShouldBe(503, put.ToString());
@@ -148,8 +147,8 @@ public sealed class NetworkPartitionTests(ITestOutputHelper output)
             put.Outcome.ShouldBe("not-attempted");
             put.Json.GetProperty("got").GetInt32().ShouldBe(here);
             get.Problem.ShouldBe("not-enough-replicas", get.ToString());
-            refused++;
-        }
+            Interlocked.Increment(ref refused);
+        });
 
         output.WriteLine($"strict on the minority side: {made} keys with two owners there written and read, {refused} with fewer refused");
         made.ShouldBeGreaterThan(0);
@@ -160,11 +159,11 @@ public sealed class NetworkPartitionTests(ITestOutputHelper output)
         NodeProcess entry, NodeProcess[] few, IReadOnlyList<IReadOnlyList<string>> owners)
     {
         string[] names = [.. SpreadKeys.Names(Minority, 1).Where(name => OwnersAmong(few, owners, Minority, name) > 0)];
-        foreach (string name in names)
+        await Settling.ForEachAsync(names, async name =>
         {
             KvAnswer put = await entry.Http.PutAsync(SpreadKeys.PathOf(Minority, name), name);
             put.Status.ShouldBe(204, $"one owner and one fallback are here: {put}");
-        }
+        });
 
         output.WriteLine($"sloppy on the minority side: {names.Length} keys written");
         return names;

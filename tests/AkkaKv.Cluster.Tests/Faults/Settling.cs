@@ -13,6 +13,10 @@ internal static class Settling
 {
     private static readonly ParallelOptions Sixteen = new() { MaxDegreeOfParallelism = 16 };
 
+    /// <summary>Runs the requests of several keys at a time, because each spends most of its time waiting.</summary>
+    public static Task ForEachAsync<T>(IEnumerable<T> keys, Func<T, Task> request) =>
+        Parallel.ForEachAsync(keys, Sixteen, async (key, _) => await request(key));
+
     /// <summary>Waits until no node holds a hint.</summary>
     /// <returns>The time it took.</returns>
     public static async Task<TimeSpan> HintsDrainAsync(ProcessCluster cluster)
@@ -46,7 +50,7 @@ internal static class Settling
         var errors = new ConcurrentQueue<string>();
         foreach (var node in cluster.Nodes)
         {
-            await Parallel.ForEachAsync(load.Keys, Sixteen, async (key, _) =>
+            await ForEachAsync(load.Keys, async key =>
             {
                 KvAnswer answer = await node.Http.GetAsync(key.Path + "?r=3&quorum=strict");
                 if (answer.Status is not (200 or 300 or 404))
@@ -68,7 +72,7 @@ internal static class Settling
         var owners = await OwnersAsync(cluster);
         var errors = new ConcurrentQueue<string>();
         string before = await RecordsAsync(cluster);
-        await Parallel.ForEachAsync(load.Keys, Sixteen, async (key, _) =>
+        await ForEachAsync(load.Keys, async key =>
         {
             foreach (string name in owners[SpreadKeys.PartitionOf(SteadyLoad.Bucket, key.Name)])
             {

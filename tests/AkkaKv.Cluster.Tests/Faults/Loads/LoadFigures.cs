@@ -26,6 +26,7 @@ internal static class LoadFigures
         Print(output, "  in the second after", [.. InTheSecondAfter(after, fault)]);
         Print(output, "  all after", after);
         output.WriteLine($"  reads without the newest acknowledged value: {load.StaleReads}");
+        output.WriteLine($"  not sent, because too many were pending: {load.Omitted}");
         foreach (var failed in underWay.Where(request => request.Failed))
             output.WriteLine($"  pending, failed: {failed}");
 

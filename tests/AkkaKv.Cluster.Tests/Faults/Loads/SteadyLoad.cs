@@ -7,12 +7,18 @@ using AkkaKv.Cluster.Tests.Processes;
 namespace AkkaKv.Cluster.Tests.Faults.Loads;
 
 /// <summary>
-/// Reads and writes at a fixed rate, whatever happens to earlier requests: a slow response delays no other request, so
-/// none is missing from the figures. Each value is written once, and a key has one writer at a time.
+/// Reads and writes at a fixed rate: a slow response delays no other request, so none is missing from the figures. Only a machine that
+/// cannot keep up gets a lower rate. Each value is written once, and a key has one writer at a time.
 /// </summary>
 internal sealed class SteadyLoad : IAsyncDisposable
 {
     public const string Bucket = "load";
+
+    /// <summary>
+    /// Without a limit, a rate above the machine's capacity builds a queue, and requests miss their deadline without any fault. A quiet
+    /// machine has fewer pending requests, even while some of them wait for a silent node.
+    /// </summary>
+    private const int PendingMax = 32;
 
     /// <summary>Each tick sends a group of requests; the scheduler would lose shorter ticks.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(20);
@@ -27,6 +33,7 @@ internal sealed class SteadyLoad : IAsyncDisposable
     private readonly Stopwatch _watch = Stopwatch.StartNew();
     private readonly Task _sending;
     private int _staleReads;
+    private int _omitted;
 
     private SteadyLoad(IReadOnlyList<NodeProcess> entries, int requestsPerSecond, int keysOfEachPartition)
     {
@@ -58,7 +65,10 @@ internal sealed class SteadyLoad : IAsyncDisposable
     /// </summary>
     public int StaleReads => Volatile.Read(ref _staleReads);
 
-    /// <summary>Starts the load and waits until each key has been written and the cluster keeps up.</summary>
+    /// <summary>Requests that were not sent, because too many were pending.</summary>
+    public int Omitted => Volatile.Read(ref _omitted);
+
+    /// <summary>Starts the load and waits until each key has been written.</summary>
     public static async Task<SteadyLoad> StartAsync(
         IReadOnlyList<NodeProcess> entries, int requestsPerSecond = 250, int keysOfEachPartition = 1)
     {
@@ -67,10 +77,6 @@ internal sealed class SteadyLoad : IAsyncDisposable
         {
             await Wait.UntilAsync("each key of the load has been written",
                 () => load._keys.All(key => key.Acknowledged is not null) || load._done.Any(request => request.Failed));
-
-            // Nodes that have just started still compile their code. On a busy machine requests queue up meanwhile, and have used most
-            // of their deadline before any fault.
-            await Wait.UntilAsync("the requests of the start are done", () => load._underWay.Count <= 2 * load._requestsPerTick);
         }
         catch
         {
@@ -111,6 +117,12 @@ internal sealed class SteadyLoad : IAsyncDisposable
         {
             for (int sent = 0; sent < _requestsPerTick; sent++)
             {
+                if (_underWay.Count >= PendingMax)
+                {
+                    Interlocked.Increment(ref _omitted);
+                    continue;
+                }
+
                 // Skips keys with a pending request; sending all of them at once would be a different load.
                 LoadKey key = _keys[next++ % _keys.Count];
                 if (key.TryTake())
