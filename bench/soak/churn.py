@@ -78,7 +78,8 @@ async def measure_slice(options, nodes, pauses, number, distribution):
     steady = await half(2 * number + 1)
     after = [node.store_facts() for node in nodes]
     counted = {name: sum(int(new[name]) - int(old[name]) for old, new in zip(before, after)) for name in churn_page.COUNTERS}
-    return {"restarting": restarting, "steady": steady, "restartSeconds": restart_seconds, "pauseMillis": pauses.take_millis(), **counted,
+    slow = [f"{node.name}: {new['lastSlowCommit']}" for node, old, new in zip(nodes, before, after) if new["slowCommits"] != old["slowCommits"]]
+    return {"lastSlowCommits": slow, "restarting": restarting, "steady": steady, "restartSeconds": restart_seconds, "pauseMillis": pauses.take_millis(), **counted,
             "liveBytes": max(int(facts["liveBytes"]) for facts in after), "fileBytes": max(bytes_in(node.directory) for node in nodes)}
 
 

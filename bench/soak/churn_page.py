@@ -69,10 +69,11 @@ def slow_slices(slices):
     if not total(slices, "slowCommits"):
         return
     yield f"The longest pause of a core is {statistics.median(each['pauseMillis'] for each in slices):.0f} ms in the median slice. These had slow commits:\n"
-    yield "| slice | commits over 50 ms | compactions | longest pause of a core, ms | CPU steal |\n|" + "---:|" * 5
+    yield "| slice | commits over 50 ms | compactions | longest pause of a core, ms | CPU steal | last slow commits |\n|" + "---:|" * 5 + "---|"
     for number, each in enumerate(slices, 1):
         if each["slowCommits"]:
-            yield f"| {number} | {each['slowCommits']} | {each['compactions']} | {each['pauseMillis']:.0f} | {each['steady']['stealShare']:.0%} |"
+            yield (f"| {number} | {each['slowCommits']} | {each['compactions']} | {each['pauseMillis']:.0f} | {each['steady']['stealShare']:.0%} "
+                   f"| {'; '.join(each['lastSlowCommits'])} |")
     yield ""
 
 

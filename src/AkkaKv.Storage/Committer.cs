@@ -15,8 +15,6 @@ namespace AkkaKv.Storage;
 /// </summary>
 internal sealed class Committer(LogEngine engine, StoreOptions options, ulong dotsInUse, DiskSpace space)
 {
-    private static readonly TimeSpan SlowCommit = TimeSpan.FromMilliseconds(50);
-
     private ulong _nextDot = dotsInUse + 1;
     private ulong _dotsReserved = dotsInUse;
     private bool _mustSync;
@@ -26,6 +24,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     private long _lastCommit = options.Time.GetTimestamp();
     private long _floorSaved = options.Time.GetTimestamp();
     private long _writing;
+    private TimeSpan _pausedBefore;
     private long _commitTicks;
     private volatile string? _fault;
 
@@ -44,6 +43,8 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     public long Commits { get; private set; }
 
     public long SlowCommits { get; private set; }
+
+    public SlowCommit? LastSlowCommit { get; private set; }
 
     /// <summary>The time that all commits took, in timestamps of <see cref="StoreOptions.Time"/>. Safe to read from any thread.</summary>
     public long CommitTicks => Volatile.Read(ref _commitTicks);
@@ -75,6 +76,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     public void Write(List<StoreCompletion> batches) => Guard("writing", () =>
     {
         _writing = options.Time.GetTimestamp();
+        _pausedBefore = GC.GetTotalPauseDuration();
         foreach (StoreCompletion batch in batches)
         {
             _mustSync |= batch.MustSync;
@@ -91,6 +93,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     /// </summary>
     public void Finish(List<StoreCompletion> batches)
     {
+        long syncing = options.Time.GetTimestamp();
         Guard("syncing", () =>
         {
             if (_mustSync || SyncIsDue())
@@ -99,10 +102,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         foreach (StoreCompletion batch in batches)
             batch.Outcome = _fault is null ? StoreOutcome.Done : StoreOutcome.Failed;
         Batches += batches.Count;
-        _lastCommit = options.Time.GetTimestamp();
-        Volatile.Write(ref _commitTicks, _commitTicks + _lastCommit - _writing);
-        Commits++;
-        SlowCommits += options.Time.GetElapsedTime(_writing, _lastCommit) > SlowCommit ? 1 : 0;
+        CountCommit(syncing);
         Guard("preparing", () =>
         {
             engine.Prepare(idle: false);
@@ -136,6 +136,21 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         engine.Sync();
         SaveFloor();
     });
+
+    private void CountCommit(long syncing)
+    {
+        TimeProvider time = options.Time;
+        _lastCommit = time.GetTimestamp();
+        Volatile.Write(ref _commitTicks, _commitTicks + _lastCommit - _writing);
+        Commits++;
+
+        // A read-only store writes nothing, so its commits have no start.
+        if (_fault is not null || time.GetElapsedTime(_writing, _lastCommit) <= SlowCommit.Threshold)
+            return;
+        LastSlowCommit = new SlowCommit(
+            time.GetElapsedTime(_writing, syncing), time.GetElapsedTime(syncing, _lastCommit), GC.GetTotalPauseDuration() - _pausedBefore);
+        SlowCommits++;
+    }
 
     private void Append(Span<StagedOperation> operations)
     {

@@ -21,6 +21,23 @@ public class LogStoreTests
         driver.Value("a").ShouldBe([1]);
     }
 
+    [Theory]
+    [InlineData(50, 0)]
+    [InlineData(51, 1)]
+    public void A_slow_commit_is_counted_and_shows_where_its_time_went(int millis, int slow)
+    {
+        using var driver = new StoreDriver(new FakeDisk());
+        driver.Stage("a", [1]);
+        driver.EndTurn();
+        driver.Store.WriteQueued();
+        driver.Time.Advance(TimeSpan.FromMilliseconds(millis));
+        driver.Store.FinishWritten();
+        driver.Write("b", [2]);
+
+        driver.Store.Status.SlowCommits.ShouldBe(slow);
+        (driver.Store.Status.LastSlowCommit?.ToString().Split(',')[0]).ShouldBe(slow == 0 ? null : "51 ms to write and 0 ms to sync");
+    }
+
     [Fact]
     public void Writes_of_one_key_complete_in_order()
     {

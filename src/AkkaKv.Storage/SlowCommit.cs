@@ -1,0 +1,19 @@
+using System.Globalization;
+
+namespace AkkaKv.Storage;
+
+/// <summary>Where the time of a slow commit went.</summary>
+/// <param name="Write">The time to hand the records to the operating system.</param>
+/// <param name="Sync">The time until the disk had them.</param>
+/// <param name="GarbageCollection">The part of both in which the garbage collector paused the process.</param>
+public sealed record SlowCommit(TimeSpan Write, TimeSpan Sync, TimeSpan GarbageCollection)
+{
+    /// <summary>A commit is slow if its write and its sync together take longer.</summary>
+    public static TimeSpan Threshold { get; } = TimeSpan.FromMilliseconds(50);
+
+    /// <inheritdoc/>
+    public override string ToString() => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{Write.TotalMilliseconds:0} ms to write and {Sync.TotalMilliseconds:0} ms to sync, "
+            + $"including {GarbageCollection.TotalMilliseconds:0} ms of garbage collection");
+}
