@@ -27,8 +27,8 @@ internal sealed partial class KvEndpoint
     {
         this.gate = gate;
         reads = new KvReads(node, node, gate.Responses, clock);
-        writes = new KvWrites(node, new BodyReader(gate, bodyTimeout, clock), gate, clock);
-        refusals = new RefusalPace(clock);
+        refusals = new RefusalPace(gate, clock);
+        writes = new KvWrites(node, new BodyReader(gate, bodyTimeout, clock), gate, refusals, clock);
         this.log = log;
     }
 
@@ -64,7 +64,7 @@ internal sealed partial class KvEndpoint
         {
             string limit = connection is { IsReserved: true } ? "HTTP connections (Limits:ConnectionsMax)" : gate.RequestLimit;
             await ProblemWriter.WriteAsync(context, Problems.Of(gate.Shed(limit)));
-            refusals.Apply(context, gate.Limits.ValueBytesMax);
+            refusals.Apply(context);
             return;
         }
 
@@ -72,7 +72,6 @@ internal sealed partial class KvEndpoint
         try
         {
             await DispatchAsync(context, target, rawTarget);
-            refusals.Apply(context, gate.Limits.ValueBytesMax);
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {

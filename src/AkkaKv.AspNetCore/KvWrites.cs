@@ -5,7 +5,7 @@ using Microsoft.Extensions.Primitives;
 namespace AkkaKv.AspNetCore;
 
 /// <summary>PUT and DELETE of an entry.</summary>
-internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestGate gate, TimeProvider clock)
+internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestGate gate, RefusalPace refusals, TimeProvider clock)
 {
     private readonly WriteWindow window = new(store, clock);
 
@@ -20,6 +20,7 @@ internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestG
         if (window.IsClosedFor(context.Request.ContentLength ?? 0))
         {
             await RefuseLargeAsync(context);
+            refusals.Apply(context);
             return;
         }
 
@@ -27,6 +28,7 @@ internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestG
         if (body.Problem is not null)
         {
             await ProblemWriter.WriteAsync(context, body.Problem);
+            refusals.Apply(context);
             return;
         }
 
@@ -34,6 +36,7 @@ internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestG
         {
             var put = new PutRequest(body.Bytes, context.Request.ContentType, seen, expiry, query.LastWriteWins);
             await PutAsync(context, key, put, query.Options);
+            refusals.Apply(context, body.Bytes.Length);
         }
         finally
         {

@@ -7,7 +7,7 @@ namespace AkkaKv.AspNetCore;
 /// retry at once would take the processor from the admitted writes. The response is not delayed, only the reading that follows it.
 /// </summary>
 /// <remarks>Source: the generic cell rate algorithm (ITU-T I.371), with a limit on the delay.</remarks>
-internal sealed class RefusalPace(TimeProvider clock)
+internal sealed class RefusalPace(RequestGate gate, TimeProvider clock)
 {
     private const double BytesPerSecond = 8 << 20;
 
@@ -18,19 +18,19 @@ internal sealed class RefusalPace(TimeProvider clock)
     private readonly long startedAt = clock.GetTimestamp();
     private TimeSpan paidUntil;
 
-    /// <summary>Lets the connection pause after a response that asks for a retry, if many bytes were refused recently.</summary>
+    /// <summary>Lets the connection pause after the response "busy", if many bytes were refused recently.</summary>
     /// <param name="context">A request that has its response.</param>
-    /// <param name="valueBytesMax">Counts for a body whose length was not announced.</param>
-    public void Apply(HttpContext context, int valueBytesMax)
+    /// <param name="readBytes">The length of a body that was read. Without it, a chunked body counts as the largest value.</param>
+    public void Apply(HttpContext context, int? readBytes = null)
     {
-        if (context.Response.StatusCode is not (StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable))
+        if (context.Response.StatusCode != StatusCodes.Status429TooManyRequests)
             return;
 
         // Other clients send no body after a refusal, or share their connection among requests.
         HttpRequest request = context.Request;
         if (!HttpProtocol.IsHttp11(request.Protocol) || request.Headers.Expect.Count > 0 || !RequestBodies.IsAnnounced(request))
             return;
-        long bytes = request.ContentLength ?? valueBytesMax;
+        long bytes = readBytes ?? request.ContentLength ?? gate.Limits.ValueBytesMax;
         if (bytes > RequestGate.SmallBodyBytes && PauseAfter(bytes) is { Ticks: > 0 } pause)
             context.Response.OnCompleted(() => Task.Delay(pause, clock, CancellationToken.None));
     }

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AkkaKv.AspNetCore.Tests;
@@ -9,7 +10,7 @@ public class RefusalPaceTests
     public void Only_a_flood_of_refused_bodies_makes_connections_pause_and_never_for_longer_than_Retry_After()
     {
         var clock = new FakeTimeProvider();
-        var pace = new RefusalPace(clock);
+        var pace = new RefusalPace(RequestGate.Of(new FakeAkkaKv()), clock);
 
         double[] pauses = [.. Enumerable.Range(0, 6).Select(_ => pace.PauseAfter(4 << 20).TotalSeconds)];
 
@@ -23,6 +24,7 @@ public class RefusalPaceTests
     [InlineData("requests", true)]
     [InlineData("bytes", false)]
     [InlineData("replicas", false)]
+    [InlineData("replicas", true)]
     public async Task Large_bodies_are_paced_whichever_limit_refuses_them(string limit, bool isChunked)
     {
         const int bytes = 3 << 20;
@@ -41,18 +43,17 @@ public class RefusalPaceTests
         await using var server = await TestServer.StartAsync(node: node, clock: clock);
 
         // The third and the fourth exceed the burst of 8 MiB.
+        (string, string)[] headers = isChunked ? [("Transfer-Encoding", "chunked")] : [];
         for (int i = 0; i < 4; i++)
-        {
-            (string, string)[] headers = isChunked ? [("Transfer-Encoding", "chunked")] : [];
             await (await server.PutAsync("/kv/b/k", new string('v', bytes), headers)).ProblemAsync(429, "busy");
-        }
 
-        await (await server.PutAsync("/kv/b/k", "small")).ProblemAsync(429, "busy");
+        // A chunked body is known to be small only once it was read.
+        await (await server.PutAsync("/kv/b/k", "small", limit == "requests" ? [] : headers)).ProblemAsync(429, "busy");
         await server.StopAsync();
         clock.Pauses.ShouldBe(2);
     }
 
-    /// <summary>Stands still, and ends each pause at once.</summary>
+    /// <summary>Never advances, and ends each pause at once.</summary>
     private sealed class PauseCounter : TimeProvider
     {
         private int _pauses;
