@@ -105,8 +105,9 @@ internal static class StandaloneHocon
                 # How long a new shard coordinator waits after the former one's member was downed; the default is stable-after, 20 s.
                 # Two coordinators for a moment are harmless, because the entities hold no state.
                 down-removal-margin = 500ms
-                # With the default of 5 no shard of a small cluster could be placed while one member is down.
-                sharding.distributed-data.majority-min-cap = 1
+                # With the default of 5 no shard of a small cluster could be placed while one member is down. With 1 the shard
+                # coordinator's successor would not get the state; see write-majority-plus below.
+                sharding.distributed-data.majority-min-cap = 2
               }
               # The program stops it when it is time: at a signal, requests under way end first, and a node may leave.
               coordinated-shutdown {
@@ -120,6 +121,9 @@ internal static class StandaloneHocon
                 }
               }
             }
+            # Akka sends the whole state for each shard that it places. This lowers the copies from a majority to majority-min-cap: the
+            # coordinator's own, and that of the next oldest member, which would succeed it.
+            akkakv.sharding.coordinator-state.write-majority-plus = -1000
             """);
     }
 }

@@ -136,10 +136,10 @@ internal sealed class AkkaObserver : IAsyncDisposable
             var stats = await Region.Ask<ClusterShardingStats>(new GetClusterShardingStats(AskMax), 2 * AskMax);
             if (stats.Regions.Values.Any(region => region.Failed.Count > 0))
                 return null;
-            return stats.Regions
+            var places = stats.Regions
                 .SelectMany(region => region.Value.Stats.Keys.Select(shard => (Shard: shard, At: NodeOf(region.Key).Name)))
-                .DistinctBy(placed => placed.Shard)
-                .ToDictionary(placed => placed.Shard, placed => placed.At, StringComparer.Ordinal);
+                .ToLookup(placed => placed.Shard, placed => placed.At, StringComparer.Ordinal);
+            return places.ToDictionary(shard => shard.Key, shard => string.Join(" and ", shard), StringComparer.Ordinal);
         }
         catch (AskTimeoutException)
         {

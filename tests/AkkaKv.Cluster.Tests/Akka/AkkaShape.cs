@@ -8,7 +8,7 @@ internal static class AkkaShape
 {
     public const string SystemName = "akkakv";
 
-    public const int Partitions = 256;
+    public const int Partitions = 64;
 
     /// <summary>HOCON with which a silent member is downed within seconds; for the servers and for their observer.</summary>
     public static string QuickDowning { get; } = FileOf("quick-downing.conf");
