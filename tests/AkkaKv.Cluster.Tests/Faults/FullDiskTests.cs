@@ -13,8 +13,6 @@ public sealed class FullDiskTests(ITestOutputHelper output)
     private const string Bucket = "large";
     private const long DiskBytes = 24 << 20;
 
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
-
     private static readonly IReadOnlyList<string> SmallSegments = ["--Store:SegmentBytes=1048576", "--Limits:ValueBytesMax=524288"];
 
     /// <summary>Enough syncs succeed for the load to start.</summary>
@@ -117,9 +115,9 @@ public sealed class FullDiskTests(ITestOutputHelper output)
     private static void IsExcusedByTheFailedDisk(LoadRequest failed)
     {
         string refusal = failed.Refusal!;
-        (refusal.Contains("urn:akkakv:problem:store-read-only", StringComparison.Ordinal)
-            || refusal.Contains("did not respond within", StringComparison.Ordinal)).ShouldBeTrue(refusal);
-        if (failed.Took < RequestTimeout)
+        bool isReadOnly = refusal.Contains("urn:akkakv:problem:store-read-only", StringComparison.Ordinal);
+        (isReadOnly || refusal.Contains("did not respond within", StringComparison.Ordinal)).ShouldBeTrue(refusal);
+        if (!isReadOnly || failed.Took < LoadFigures.Deadline)
             refusal.ShouldContain("\"outcome\":\"indeterminate\"");
     }
 

@@ -148,9 +148,9 @@ public sealed class PeerTrafficTests(ITestOutputHelper output)
         (await RawPeer.ReadBodyAsync(last[(int)MessageClass.Bulk])).Length.ShouldBeGreaterThan(1 << 20);
 
         // The bulk connections have 12 MiB each and 36 MiB together, so each of twelve peers gets 3 MiB. If a ping flushes a connection
-        // during the turn, the buffers of its socket take some more.
+        // during the turn, the buffers of its socket take up to 5 MiB more.
         long[] sent = [.. node.Runtime.PeerStatuses().Select(peer => peer.Sent.Messages)];
-        sent[..^1].ShouldAllBe(messages => messages >= 3 && messages < 12);
+        sent[..^1].ShouldAllBe(messages => messages >= 3 && messages <= 8);
         sent[^1].ShouldBe(1);
         sockets.ForEach(socket => socket.Dispose());
     }

@@ -34,6 +34,9 @@ internal static class LoadFigures
         before.Concat(after).Count(request => request.Failed)
             .ShouldBe(0, $"{during}: requests that were not pending at the fault failed:\n{wrong}");
         load.Errors.ShouldBeEmpty(during);
+
+        // An outage of all keys would fill the load with pending requests, and no later one could show it.
+        underWay.Count(request => request.Failed).ShouldBeLessThan(SteadyLoad.PendingMax / 2, $"{during}: pending requests that failed");
         Percentile(InTheSecondAfter(after, fault), 99).ShouldBeLessThan(Deadline, $"{during}: p99 of the second after");
     }
 

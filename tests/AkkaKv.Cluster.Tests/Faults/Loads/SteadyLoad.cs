@@ -15,10 +15,9 @@ internal sealed class SteadyLoad : IAsyncDisposable
     public const string Bucket = "load";
 
     /// <summary>
-    /// Without a limit, a rate above the machine's capacity builds a queue, and requests miss their deadline without any fault. A quiet
-    /// machine has fewer pending requests, even while some of them wait for a silent node.
+    /// Without this limit, a rate above the machine's capacity builds a queue, and requests miss their deadline without any fault.
     /// </summary>
-    private const int PendingMax = 32;
+    public const int PendingMax = 32;
 
     /// <summary>Each tick sends a group of requests; the scheduler would lose shorter ticks.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(20);
