@@ -85,6 +85,9 @@ internal sealed class AkkaObserver : IAsyncDisposable
         return observer;
     }
 
+    /// <summary>The number that distinguishes the server's member from those of its other starts; null if it has no member.</summary>
+    public int? IncarnationOf(NodeProcess node) => Servers.FirstOrDefault(member => NodeOf(member.Address) == node)?.UniqueAddress.Uid;
+
     /// <summary>Waits until exactly these servers are members of the Akka cluster, up and reachable.</summary>
     public Task UntilMembersAsync(IReadOnlyList<NodeProcess> nodes) => Wait.UntilAsync(
         $"the members of the Akka cluster are {NamesOf(nodes)}",

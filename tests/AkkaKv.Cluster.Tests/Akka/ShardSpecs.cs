@@ -57,9 +57,11 @@ public sealed class ShardSpecs(ITestOutputHelper output)
 
     private async Task BackAsync(ProcessCluster cluster, AkkaObserver observer, NodeProcess killed)
     {
+        int? former = observer.IncarnationOf(killed);
         var watch = Stopwatch.StartNew();
         await killed.RestartAsync();
         TimeSpan ready = watch.Elapsed;
+        await Wait.UntilAsync($"{killed.Name} has a new member", () => observer.IncarnationOf(killed) is { } present && present != former);
         await observer.UntilMembersAsync(cluster.Nodes);
         TimeSpan member = watch.Elapsed;
         string placed = await observer.UntilShardsFollowTheRingAsync(cluster.Nodes);
