@@ -11,8 +11,8 @@ public sealed class FailingDiskTests(ITestOutputHelper output)
 {
     private const int PutsMax = 200;
 
-    /// <summary>The first few syncs of the store's writer succeed.</summary>
-    private static readonly IReadOnlyList<string> FailingSync = FailingSyncs.From(12);
+    /// <summary>The syncs of the start and of some puts succeed. The first one that fails may be for a put or for the node itself.</summary>
+    private static readonly IReadOnlyList<string> FailingSync = FailingSyncs.From(40);
 
     [StraceFact]
     public Task A_failing_sync_makes_the_node_read_only_and_acknowledges_nothing()
@@ -26,7 +26,8 @@ public sealed class FailingDiskTests(ITestOutputHelper output)
         return ProcessCluster.RunAsync(output, shape, async cluster =>
         {
             var node = cluster.Nodes[0];
-            int acknowledged = await PutUntilRefusedAsync(node);
+            (int acknowledged, KvAnswer? refusal) = await PutUntilReadOnlyAsync(node);
+            refusal.ShouldNotBeNull("a put must fail when its sync fails");
             await RefusesWritesAndSaysWhyAsync(node);
             for (int number = 0; number < acknowledged; number++)
                 (await node.Http.GetAsync(PathOf(number))).Texts.ShouldBe([ValueOf(number)], "the node still serves reads");
@@ -36,6 +37,10 @@ public sealed class FailingDiskTests(ITestOutputHelper output)
             await node.RestartAsync();
             for (int number = 0; number < acknowledged; number++)
                 (await node.Http.GetAsync(PathOf(number))).Texts.ShouldBe([ValueOf(number)], "acknowledged writes survive a restart");
+
+            // The record of a failed sync is still in the system's memory, so a write that the sync hit would appear now.
+            if (refusal.Outcome != "indeterminate")
+                (await node.Http.GetAsync(PathOf(acknowledged))).Status.ShouldBe(404, refusal.ToString());
             (await node.Http.PutAsync(PathOf(PutsMax + 1), "writable again")).Status.ShouldBe(204);
         });
     }
@@ -46,7 +51,7 @@ public sealed class FailingDiskTests(ITestOutputHelper output)
         var shape = new ClusterShape { Wrapper = (index, _) => index == 0 ? FailingSync : [] };
         return ProcessCluster.RunAsync(output, shape, async cluster =>
         {
-            await PutUntilRefusedAsync(cluster.Nodes[0]);
+            await PutUntilReadOnlyAsync(cluster.Nodes[0]);
             await IsNotReadyAndSaysWhyAsync(cluster.Nodes[0]);
             var passedOn = await cluster.Nodes[0].Http.PutAsync(KvHttp.PathOf("healthy", "passed on"), "made by another owner");
             passedOn.Status.ShouldBe(204, passedOn.ToString());
@@ -63,8 +68,8 @@ public sealed class FailingDiskTests(ITestOutputHelper output)
         });
     }
 
-    /// <summary>Writes until the disk fails; returns the number of acknowledged writes.</summary>
-    private static async Task<int> PutUntilRefusedAsync(NodeProcess node)
+    /// <summary>Writes until the disk fails. There is no refusal if other owners have taken the writes since.</summary>
+    private static async Task<(int Acknowledged, KvAnswer? Refusal)> PutUntilReadOnlyAsync(NodeProcess node)
     {
         for (int number = 0; number < PutsMax; number++)
         {
@@ -74,11 +79,10 @@ public sealed class FailingDiskTests(ITestOutputHelper output)
             number.ShouldBeGreaterThan(0, "the first syncs succeed");
             answer.Status.ShouldBe(503, answer.ToString());
             answer.Problem.ShouldBe("store-read-only");
-            answer.Outcome.ShouldBe("indeterminate", "the record was written, and may be on the disk");
-            return number;
+            return (number, answer);
         }
 
-        throw new InvalidOperationException($"A put must fail when its sync fails; all {PutsMax} puts were acknowledged.");
+        return (PutsMax, null);
     }
 
     private static async Task RefusesWritesAndSaysWhyAsync(NodeProcess node)
