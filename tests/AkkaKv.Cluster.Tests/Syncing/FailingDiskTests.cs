@@ -11,7 +11,7 @@ public sealed class FailingDiskTests(ITestOutputHelper output)
 {
     private const int PutsMax = 200;
 
-    /// <summary>The syncs of the start and of some puts succeed. The first one that fails may be for a put or for the node itself.</summary>
+    /// <summary>The syncs of the start and of some puts succeed. The first to fail may be one of the node itself.</summary>
     private static readonly IReadOnlyList<string> FailingSync = FailingSyncs.From(40);
 
     [StraceFact]
