@@ -16,10 +16,12 @@ internal static partial class LogWarnings
     public static IReadOnlyList<string> OfLog(string text) => [.. text.Split('\n').Where(line => NodeWarning().IsMatch(line)
         && !line.Contains(Question, StringComparison.Ordinal) && !line.Contains(LateHeartbeat, StringComparison.Ordinal))];
 
-    /// <summary>The dead letters, with <see cref="AkkaShape.EveryWarning"/>.</summary>
+    /// <summary>
+    /// The dead letters, with <see cref="AkkaShape.EveryWarning"/>. Those of the observer's question are left out: a shard may stop
+    /// while it is asked, and an answer may come too late.
+    /// </summary>
     public static IReadOnlyList<string> DeadLetters(string text) =>
-        [.. text.Split('\n').Where(line => line.Contains("was not delivered", StringComparison.Ordinal)
-            && !line.Contains("[ShardRegionStats]", StringComparison.Ordinal))];
+        [.. text.Split('\n').Where(line => line.Contains("was not delivered", StringComparison.Ordinal) && !OfQuestion().IsMatch(line))];
 
     /// <summary>
     /// Whether a dead letter was for an actor of AkkaKv's: the node's below /user, or an entity. Akka's own actors end while others
@@ -33,6 +35,9 @@ internal static partial class LogWarnings
 
     [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\S+ (warning|error|critical) ")]
     private static partial Regex NodeWarning();
+
+    [GeneratedRegex(@"Message \[(Get)?Shard(Region)?Stats\]")]
+    private static partial Regex OfQuestion();
 
     [GeneratedRegex(@" to \[akka[^\]]*(/user/|/system/sharding/akkakv-replica/)")]
     private static partial Regex ForAkkaKv();
