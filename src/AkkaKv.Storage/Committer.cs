@@ -141,11 +141,13 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     {
         TimeProvider time = options.Time;
         _lastCommit = time.GetTimestamp();
-        Volatile.Write(ref _commitTicks, _commitTicks + _lastCommit - _writing);
         Commits++;
 
         // A read-only store writes nothing, so its commits have no start.
-        if (_fault is not null || time.GetElapsedTime(_writing, _lastCommit) <= SlowCommit.Threshold)
+        if (_fault is not null)
+            return;
+        Volatile.Write(ref _commitTicks, _commitTicks + _lastCommit - _writing);
+        if (time.GetElapsedTime(_writing, _lastCommit) <= SlowCommit.Threshold)
             return;
         LastSlowCommit = new SlowCommit(
             time.GetElapsedTime(_writing, syncing), time.GetElapsedTime(syncing, _lastCommit), GC.GetTotalPauseDuration() - _pausedBefore);
