@@ -4,28 +4,33 @@ using System.Net.Sockets;
 namespace AkkaKv.Cluster.Tests.Processes;
 
 /// <summary>
-/// Ports that are free when requested. A node that loses the race for one exits with code 3, and the test tries others.
+/// Ports that are free when requested. They are below the range from which the system picks ports, and are handed out in turn from a
+/// random start. So neither another test nor an outgoing connection takes the port of a node while it restarts. A node that loses its port
+/// to another program exits with code 3, and the test tries others.
 /// </summary>
 internal static class FreePorts
 {
-    public static int[] Take(int count)
-    {
-        var held = Enumerable.Range(0, count).Select(_ => Hold()).ToArray();
-        int[] ports = [.. held.Select(socket => ((IPEndPoint)socket.LocalEndPoint!).Port)];
-        foreach (var socket in held)
-            socket.Dispose();
-        return ports;
-    }
+    private const int First = 10_000;
+    private const int Count = 22_000;
+
+    // By default Akka.Remote listens this far above the peer port, so every second hundred is left to it.
+    private const int AkkaOffset = 100;
+
+    private static int _next = Random.Shared.Next(Count);
+
+    public static int[] Take(int count) => [.. Enumerable.Range(0, count).Select(_ => TakeRow(1))];
 
     /// <summary>The first of several consecutive free ports, as the launcher needs them.</summary>
     public static int TakeRow(int count)
     {
-        while (true)
+        for (int tried = 0; tried < Count; tried += count)
         {
-            int first = Take(1)[0];
-            if (first + count < IPEndPoint.MaxPort && Enumerable.Range(first, count).All(IsFree))
+            int first = First + ((Interlocked.Add(ref _next, count) - count) % Count);
+            if (Enumerable.Range(first, count).All(port => port / AkkaOffset % 2 == 0 && IsFree(port) && IsFree(port + AkkaOffset)))
                 return first;
         }
+
+        throw new InvalidOperationException($"There are no {count} free ports in a row from {First} to {First + Count}.");
     }
 
     /// <summary>Binds a port until the result is disposed.</summary>
@@ -37,11 +42,13 @@ internal static class FreePorts
         return socket;
     }
 
+    // Without listening: a process that another test starts at this moment has a copy of the socket until it runs its program.
     private static bool IsFree(int port)
     {
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            Hold(port).Dispose();
+            socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
             return true;
         }
         catch (SocketException)
