@@ -67,7 +67,10 @@ public sealed class LargerNTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>Adds one or two owners and as many acknowledgements to each write.</summary>
+    /// <summary>
+    /// Adds one or two owners to each write, and as many to its W and R. R counts for a write that replaces older ones: with the former
+    /// R it would not overlap with the writes before it, as the checkers assume (seed 967908861).
+    /// </summary>
     private sealed class AsksForMore : Mutation
     {
         private int _members;
@@ -87,7 +90,7 @@ public sealed class LargerNTests(ITestOutputHelper output)
         private RequestOptions More(IActorContext context, RequestOptions asked)
         {
             int more = Math.Min(_members - asked.N!.Value, 1 + context.Random.Next(2));
-            return more > 0 ? asked with { N = asked.N + more, W = asked.W + more } : asked;
+            return more > 0 ? asked with { N = asked.N + more, R = asked.R + more, W = asked.W + more } : asked;
         }
     }
 }
