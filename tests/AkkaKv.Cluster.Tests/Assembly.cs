@@ -1,2 +1,3 @@
-// Each test starts and kills processes of its own, and waits for them most of the time. Two cores are enough for two tests at once.
-[assembly: CollectionBehavior(MaxParallelThreads = 2)]
+// Each test starts and kills processes of its own. They run one after the other, because two cores are not enough for
+// several at once.
+[assembly: CollectionBehavior(CollectionBehavior.CollectionPerAssembly, DisableTestParallelization = true)]

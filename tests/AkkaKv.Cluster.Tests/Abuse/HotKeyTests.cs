@@ -9,7 +9,6 @@ namespace AkkaKv.Cluster.Tests.Abuse;
 /// Many clients use the same few keys while nodes are killed and restarted: every acknowledged write is kept or was
 /// replaced.
 /// </summary>
-[Collection(nameof(WholeMachine))]
 public sealed class HotKeyTests(ITestOutputHelper output)
 {
     private const string SeedVariable = "AKKAKV_TEST_SEED";

@@ -7,7 +7,6 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Abuse;
 
-[Collection(nameof(WholeMachine))]
 public sealed class PipelineTests(ITestOutputHelper output)
 {
     private static readonly ClusterShape OneSocketThread = new()

@@ -5,7 +5,6 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Akka;
 
 /// <summary>Heartbeats never wait behind large objects.</summary>
-[Collection(nameof(WholeMachine))]
 public sealed class LargeObjectSpecs(ITestOutputHelper output)
 {
     /// <summary>The seconds of the load; docs/TESTING.md has the command for a minute.</summary>

@@ -9,7 +9,6 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Akka;
 
 /// <summary>Servers whose network is cut, and their members of the Akka cluster.</summary>
-[Collection(nameof(NamespaceNetwork))]
 public sealed class NetworkCutSpecs(ITestOutputHelper output)
 {
     private const int Removed = 1403;

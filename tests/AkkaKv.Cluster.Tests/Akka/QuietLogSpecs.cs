@@ -5,7 +5,6 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Akka;
 
 /// <summary>The log of servers with their own HOCON, and the dead letters that it does not show.</summary>
-[Collection(nameof(WholeMachine))]
 public sealed class QuietLogSpecs(ITestOutputHelper output)
 {
     [Fact]

@@ -13,7 +13,6 @@ namespace AkkaKv.Cluster.Tests.Changes;
 /// and clients see no errors other than retryable ones. AKKAKV_CHANGE_KEYS (default 20,000) and AKKAKV_CHANGE_CLIENTS
 /// (default 50) set the size.
 /// </summary>
-[Collection(nameof(WholeMachine))]
 public sealed class GrowAndShrinkTests(ITestOutputHelper output)
 {
     private const string Records = "framework";

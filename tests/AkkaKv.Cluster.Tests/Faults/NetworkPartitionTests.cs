@@ -7,7 +7,6 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Faults;
 
 /// <summary>Five nodes with a partitioned network; the processes run, and clients reach all of them.</summary>
-[Collection(nameof(NamespaceNetwork))]
 public sealed class NetworkPartitionTests(ITestOutputHelper output)
 {
     private const string Minority = "minority";

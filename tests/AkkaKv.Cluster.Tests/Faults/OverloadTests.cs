@@ -8,7 +8,6 @@ namespace AkkaKv.Cluster.Tests.Faults;
 /// <summary>
 /// More clients than a node may serve: it answers busy immediately, loses no acknowledged write, and stays up.
 /// </summary>
-[Collection(nameof(WholeMachine))]
 public sealed class OverloadTests(ITestOutputHelper output)
 {
     private const int Clients = 128;

@@ -7,7 +7,6 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Faults;
 
 /// <summary>Hundreds of clients that overload one of three small nodes. It must survive, and serve operators and other clients.</summary>
-[Collection(nameof(WholeMachine))]
 public sealed class SmallNodeLoadTests(ITestOutputHelper output)
 {
     private const int ValueBytes = 1 << 20;

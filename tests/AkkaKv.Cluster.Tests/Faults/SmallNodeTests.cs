@@ -8,7 +8,6 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Faults;
 
 /// <summary>Nodes with the memory of a container of 512 MiB and few open files, and clients that try to use up both.</summary>
-[Collection(nameof(WholeMachine))]
 public sealed class SmallNodeTests(ITestOutputHelper output)
 {
     private const int HeapBytes = 384 << 20;

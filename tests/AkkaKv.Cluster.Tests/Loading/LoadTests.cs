@@ -10,7 +10,6 @@ namespace AkkaKv.Cluster.Tests.Loading;
 /// <summary>
 /// Loads a real data set with the command-line tool while a node is killed: no acknowledged record is lost.
 /// </summary>
-[Collection(nameof(WholeMachine))]
 public sealed class LoadTests(ITestOutputHelper output)
 {
     private const int RecordsMax = 60_000;

@@ -5,7 +5,7 @@ namespace AkkaKv.Cluster.Tests.Processes;
 
 /// <summary>
 /// Ports that are free when requested. They are below the range from which the system picks ports, and are handed out in turn from a
-/// random start. So neither another test of this process nor an outgoing connection takes the port of a node while it restarts.
+/// random start. So no outgoing connection takes the port of a node while it restarts.
 /// </summary>
 internal static class FreePorts
 {

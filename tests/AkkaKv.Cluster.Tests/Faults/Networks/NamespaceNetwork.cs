@@ -4,7 +4,7 @@ namespace AkkaKv.Cluster.Tests.Faults.Networks;
 
 /// <summary>
 /// A network namespace per node, joined by a bridge: real addresses and virtual cables, so a pulled cable loses packets
-/// as between machines. A process has one such network at a time, so the tests that use it are in one collection.
+/// as between machines.
 /// </summary>
 internal sealed class NamespaceNetwork : IDisposable
 {

@@ -2,7 +2,6 @@ using Microsoft.Win32.SafeHandles;
 
 namespace AkkaKv.Cluster.Tests.Faults.Networks;
 
-[Collection(nameof(NamespaceNetwork))]
 public sealed class NamespaceNetworkTests
 {
     /// <summary>The closing sockets of a killed node keep its namespace alive. An open handle does the same for as long as needed.</summary>
