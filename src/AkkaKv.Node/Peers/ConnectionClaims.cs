@@ -16,7 +16,7 @@ internal static class ConnectionClaims
     public static async Task<bool> MayReplaceAsync(
         InboundConnection old, InboundConnection next, PeerEndpoint member, RuntimeOptions options)
     {
-        if (Equals(old.Address, next.Address) || old.IsOverdue())
+        if (Equals(old.Address, next.Address))
             return true;
         IPAddress[] known = await AddressesOf(member.Host, options.ConnectTimeout);
         return known.Contains(next.Address) || !known.Contains(old.Address);

@@ -18,7 +18,7 @@ internal sealed class InboundConnection(
     private static readonly byte[] SignOfLife = MakeSignOfLife();
 
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Liveness _life = new(clock);
+    private readonly Liveness _life = new(options.PingInterval);
     private readonly string _from = socket.RemoteEndPoint?.ToString() ?? "an unknown address";
     private readonly DeliveryBatch[] _groups = MakeGroups(options.Loops);
     private volatile bool _hasAgreed;
@@ -36,8 +36,12 @@ internal sealed class InboundConnection(
     /// <summary>The address at the other end; null when the socket does not know it.</summary>
     public IPAddress? Address { get; } = socket.RemoteEndPoint is IPEndPoint remote ? ConnectionClaims.Plain(remote.Address) : null;
 
-    /// <summary>True when the connection must be closed, because the handshake or the silence took too long.</summary>
-    public bool IsOverdue() => _life.SilenceSince(_life.HeardAt) > (_hasAgreed ? options.SilenceMax : options.ConnectTimeout);
+    /// <summary>Closes the connection if its handshake or its silence has taken too long. Call it once in each ping interval.</summary>
+    public void Tick()
+    {
+        if (_life.Tick() > (_hasAgreed ? options.SilenceMax : options.ConnectTimeout))
+            Close();
+    }
 
     public void Close() => socket.Dispose();
 

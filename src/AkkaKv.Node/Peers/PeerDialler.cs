@@ -82,7 +82,7 @@ internal sealed class PeerDialler(
     {
         var sender = new PeerSender(socket, group, version, options, codec, link.Counters, peers.UnsentOf(group), clock);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var life = new Liveness(clock);
+        var life = new Liveness(options.PingInterval);
         link.Up(group, sender, process);
         Task watching = WatchAsync(sender, life, ended.Token);
         Task reading = ReadSignsOfLifeAsync(socket, buffer, life, ended.Token);
@@ -121,7 +121,7 @@ internal sealed class PeerDialler(
             if (sender.IsBusy && sender.ProgressAt > lastTick)
                 life.HeardNow();
             lastTick = clock.GetTimestamp();
-            TimeSpan silence = life.SilenceSince(life.HeardAt);
+            TimeSpan silence = life.Tick();
             if (silence > options.SilenceMax)
             {
                 throw new TimeoutException(
@@ -171,15 +171,3 @@ internal sealed class PeerDialler(
 
 /// <summary>The peer closed a connection in the regular way.</summary>
 internal sealed class PeerClosedException(string message) : Exception(message);
-
-/// <summary>The time at which a connection last received bytes.</summary>
-internal sealed class Liveness(TimeProvider clock)
-{
-    private long _heardAt = clock.GetTimestamp();
-
-    public long HeardAt => Volatile.Read(ref _heardAt);
-
-    public void HeardNow() => Volatile.Write(ref _heardAt, clock.GetTimestamp());
-
-    public TimeSpan SilenceSince(long timestamp) => clock.GetElapsedTime(timestamp);
-}

@@ -313,10 +313,7 @@ internal sealed class PeerListener(
         lock (_gate)
         {
             foreach (InboundConnection connection in _all)
-            {
-                if (connection.IsOverdue())
-                    connection.Close();
-            }
+                connection.Tick();
         }
     }
 }

@@ -79,6 +79,28 @@ public sealed class PeerConnectionTests
         Array.ForEach(inbound, socket => socket.Dispose());
     }
 
+    // 1. The process gets no processor for longer than a peer may be silent. 2. Its timers fire before it has read anything.
+    // 3. It closed all of its connections, and the requests on them failed.
+    [Fact]
+    public async Task A_pause_of_the_node_itself_closes_no_connection()
+    {
+        using var peer = new RawPeer();
+        var clock = new JumpingClock();
+        await using var node = new TestNode(
+            "a", ["b"], options => options with { PingInterval = TimeSpan.FromMilliseconds(20) }, clock: clock);
+        node.Runtime.SetPeerEndpoint(new NodeId("b"), "127.0.0.1", peer.Port);
+        node.Runtime.Start();
+        Socket[] outbound = await peer.AcceptAllAsync("b");
+        Socket[] inbound = await RawPeer.DialAllAsync(node.Runtime.BoundTo!, "b", "a");
+        await node.ConnectedAsync("b");
+
+        clock.Jump(TimeSpan.FromMinutes(1));
+
+        await Task.WhenAll(outbound.Select(socket => RawPeer.ReadSignsOfLifeAsync(socket, 20)));
+        node.Runtime.PeerStatuses()[0].Connected.ShouldBeTrue();
+        Array.ForEach([.. outbound, .. inbound], socket => socket.Dispose());
+    }
+
     [Fact]
     public async Task A_peer_that_could_not_answer_yet_is_not_connected()
     {

@@ -98,6 +98,9 @@ internal sealed class RawPeer : IDisposable
         }
     }
 
+    /// <summary>Reads so many signs of life from a connection that carries nothing else.</summary>
+    public static Task ReadSignsOfLifeAsync(Socket socket, int count) => ReadExactlyAsync(socket, count * FrameCodec.HeaderBytes);
+
     /// <summary>Reads until the other side closes, however it does.</summary>
     public static async Task UntilClosedAsync(Socket socket)
     {

@@ -23,7 +23,8 @@ internal sealed class TestNode : IAsyncDisposable
         Func<RuntimeOptions, RuntimeOptions>? configure = null,
         Func<LoopPort, ILoopService>? store = null,
         IMessageCodec? codec = null,
-        Func<RuntimeHooks, RuntimeHooks>? hook = null)
+        Func<RuntimeHooks, RuntimeHooks>? hook = null,
+        TimeProvider? clock = null)
     {
         Id = new NodeId(name);
         var options = new RuntimeOptions
@@ -46,7 +47,7 @@ internal sealed class TestNode : IAsyncDisposable
         };
         options = configure?.Invoke(options) ?? options;
         hooks = hook?.Invoke(hooks) ?? hooks;
-        Runtime = new NodeRuntime(options, hooks, codec ?? new TestCodec(), TimeProvider.System, NodeRuntime.DrawSeed());
+        Runtime = new NodeRuntime(options, hooks, codec ?? new TestCodec(), clock ?? TimeProvider.System, NodeRuntime.DrawSeed());
     }
 
     public NodeId Id { get; }
