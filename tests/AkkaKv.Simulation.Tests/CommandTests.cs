@@ -30,6 +30,9 @@ public sealed class CommandTests
         Parse("--minutes 1.5").ShouldSatisfyAllConditions(
             options => options.Seeds.ShouldBe(long.MaxValue),
             options => options.Minutes.ShouldBe(1.5));
+        Parse("--processor-minutes 2").ShouldSatisfyAllConditions(
+            options => options.Seeds.ShouldBe(long.MaxValue),
+            options => options.ProcessorMinutes.ShouldBe(2));
         Parse("--minutes 1 --seeds 7").Seeds.ShouldBe(7);
         Parse("--first 18446744073709551615").FirstSeed.ShouldBe(ulong.MaxValue);
     }

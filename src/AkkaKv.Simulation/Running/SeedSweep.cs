@@ -77,6 +77,7 @@ internal sealed class SeedSweep(SweepOptions options)
         long index = Interlocked.Increment(ref _next) - 1;
         seed = options.FirstSeed + (ulong)index;
         return index < options.Seeds && !Volatile.Read(ref _stopping)
-            && (options.Minutes is not { } minutes || _watch.Elapsed.TotalMinutes < minutes);
+            && (options.Minutes is not { } minutes || _watch.Elapsed.TotalMinutes < minutes)
+            && (options.ProcessorMinutes is not { } each || Environment.CpuUsage.TotalTime.TotalMinutes < each * options.Workers);
     }
 }

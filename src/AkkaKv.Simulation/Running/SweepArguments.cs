@@ -14,12 +14,9 @@ internal sealed class SweepArguments
     private readonly Option<long> _seeds = CheckedOption.Whole("--seeds", "N", "How many seeds to run.", 1, long.MaxValue, SeedsDefault);
     private readonly Option<ulong?> _first = Seed("--first", "The first seed. Default: 1.");
 
-    private readonly Option<double?> _minutes = CheckedOption.Of<double?>(
-        "--minutes",
-        "M",
-        "Stop after so many minutes, however many seeds that is.",
-        "a positive number",
-        text => double.TryParse(text, CultureInfo.InvariantCulture, out double minutes) && minutes > 0 ? minutes : null);
+    private readonly Option<double?> _minutes = Minutes("--minutes", "Stop after so many minutes, however many seeds that is.");
+    private readonly Option<double?> _processorMinutes =
+        Minutes("--processor-minutes", "Stop after so many minutes of processor time for each worker, however busy the machine is.");
 
     private readonly Option<bool> _soak = CheckedOption.Flag("--soak", "Run until stopped; report failures and continue.");
     private readonly Option<long> _nodes = CheckedOption.Whole("--nodes", "S", "The nodes of each cluster, 1 to 32.", 1, 32, 5);
@@ -55,8 +52,8 @@ internal sealed class SweepArguments
     {
         Option[] all =
         [
-            _seeds, _first, _minutes, _soak, _nodes, _operations, _faults, _changes, _ids, _without, _workers, _twiceEvery,
-            _noShrink, _replay, _tell,
+            _seeds, _first, _minutes, _processorMinutes, _soak, _nodes, _operations, _faults, _changes, _ids, _without, _workers,
+            _twiceEvery, _noShrink, _replay, _tell,
         ];
         foreach (Option option in all)
             command.Options.Add(option);
@@ -64,12 +61,13 @@ internal sealed class SweepArguments
 
     public SweepOptions Read(ParseResult parse)
     {
-        bool isEndless = parse.GetValue(_soak) || parse.GetValue(_minutes) is not null;
+        bool isEndless = parse.GetValue(_soak) || parse.IsGiven(_minutes) || parse.IsGiven(_processorMinutes);
         return new SweepOptions
         {
             FirstSeed = parse.GetValue(_first) ?? 1,
             Seeds = isEndless && !parse.IsGiven(_seeds) ? long.MaxValue : parse.GetValue(_seeds),
             Minutes = parse.GetValue(_minutes),
+            ProcessorMinutes = parse.GetValue(_processorMinutes),
             Soak = parse.GetValue(_soak),
             Workers = (int)parse.GetValue(_workers),
             Replay = parse.GetValue(_replay),
@@ -92,6 +90,13 @@ internal sealed class SweepArguments
         // An array option that is not given has an empty value, which would mean no faults.
         return parse.IsGiven(_faults) ? run with { Faults = parse.GetValue(_faults)! } : run;
     }
+
+    private static Option<double?> Minutes(string name, string description) => CheckedOption.Of<double?>(
+        name,
+        "M",
+        description,
+        "a positive number",
+        text => double.TryParse(text, CultureInfo.InvariantCulture, out double minutes) && minutes > 0 ? minutes : null);
 
     private static Option<ulong?> Seed(string name, string description) => CheckedOption.Of<ulong?>(
         name,

@@ -9,6 +9,9 @@ internal sealed record SweepOptions
 
     public double? Minutes { get; init; }
 
+    /// <summary>The limit of the process's processor time, for each worker.</summary>
+    public double? ProcessorMinutes { get; init; }
+
     /// <summary>Runs until stopped, and continues after a failure.</summary>
     public bool Soak { get; init; }
 
