@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -108,6 +109,10 @@ internal sealed class TestServer : IAsyncDisposable
         return length >= 0 && length < end
             && answer.Length - end - 4 >= int.Parse(answer.AsSpan(length + Name.Length, answer.IndexOf('\r', length) - length - Name.Length));
     }
+
+    /// <summary>A request keeps its place until its response is written, so a client may have the response a moment earlier.</summary>
+    public void WaitUntilPlacesAreFree() =>
+        SpinWait.SpinUntil(() => RequestGate.Of(Node).Requests == 0, TimeSpan.FromMinutes(1)).ShouldBeTrue("a request kept its place");
 
     /// <summary>Completes when every request has ended.</summary>
     public Task StopAsync() => app.StopAsync();
