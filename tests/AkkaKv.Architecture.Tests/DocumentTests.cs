@@ -54,6 +54,18 @@ public sealed partial class DocumentTests
             rows.Sum(row => row.Split($"]({page})").Length - 1).ShouldBe(page == "ARCHITECTURE.md" ? 0 : 1, page);
     }
 
+    // Pages once contradicted each other about these subjects. A line about one must name the setting or the command that decides it.
+    [Theory]
+    [InlineData(@"[Hh]ints (live|wait)\b[^.|]*\b(\d+ ?h|age)\b", "`Hints:LifetimeSeconds`")]
+    [InlineData(@"move a node to another address|where it moved|members are fixed", "`akkakv cluster move ")]
+    public void Advice_to_operators_names_what_decides_the_matter(string subject, string decider)
+    {
+        string[] lines = [.. SourceTree.Lines("docs/operations.md").Where(line => Regex.IsMatch(line, subject))];
+
+        lines.ShouldNotBeEmpty();
+        lines.ShouldAllBe(line => line.Contains(decider, StringComparison.Ordinal));
+    }
+
     private static string TextOf(string document) => string.Join('\n', SourceTree.Lines(document));
 
     // As GitHub makes them: lower case, without punctuation, hyphens for spaces.
