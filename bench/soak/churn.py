@@ -34,8 +34,7 @@ PHASES = [("uniform", True), ("zipf", True), ("zipf", False), ("uniform", False)
 def publish():
     """As native code: with a restart every 30 s, the run would otherwise measure the compiler."""
     for name in ("Server", "Cli"):
-        subprocess.run(["dotnet", "publish", f"{node_processes.CHECKOUT}/src/AkkaKv.{name}", "-o", f"{PROGRAMS}/{name}", "--use-current-runtime",
-                        "-p:PublishReadyToRun=true"], check=True)
+        subprocess.run(["dotnet", "publish", f"{node_processes.CHECKOUT}/src/AkkaKv.{name}", "-o", f"{PROGRAMS}/{name}"], check=True)
 
 
 async def bench(options, nodes, seconds, *arguments):

@@ -103,7 +103,7 @@ public sealed record RuntimeOptions
     /// <summary>The interval between signs of life on a connection. Default 500 ms.</summary>
     public TimeSpan PingInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>A connection without a sign of life for this long is closed. Default 3 s: six pings.</summary>
+    /// <summary>A connection without a sign of life for this long, not counting own pauses, is closed. Default 3 s: six pings.</summary>
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>

@@ -96,7 +96,7 @@ public sealed class PeerConnectionTests
 
         clock.Jump(TimeSpan.FromMinutes(1));
 
-        await Task.WhenAll(outbound.Select(socket => RawPeer.ReadSignsOfLifeAsync(socket, 20)));
+        await Task.WhenAll(outbound.Select(socket => RawPeer.AwaitSignsOfLifeAsync(socket, 5)));
         node.Runtime.PeerStatuses()[0].Connected.ShouldBeTrue();
         Array.ForEach([.. outbound, .. inbound], socket => socket.Dispose());
     }

@@ -98,8 +98,9 @@ internal sealed class RawPeer : IDisposable
         }
     }
 
-    /// <summary>Reads so many signs of life from a connection that carries nothing else.</summary>
-    public static Task ReadSignsOfLifeAsync(Socket socket, int count) => ReadExactlyAsync(socket, count * FrameCodec.HeaderBytes);
+    /// <summary>Waits for so many new signs of life, on a connection that carries nothing else.</summary>
+    public static Task AwaitSignsOfLifeAsync(Socket socket, int count) =>
+        ReadExactlyAsync(socket, socket.Available + (count * FrameCodec.HeaderBytes));
 
     /// <summary>Reads until the other side closes, however it does.</summary>
     public static async Task UntilClosedAsync(Socket socket)
