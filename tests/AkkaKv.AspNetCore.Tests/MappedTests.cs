@@ -98,10 +98,10 @@ public class MappedTests
         await using var program = await TestServer.StartProgramAsync(app => app.MapAkkaKv(), node);
 
         await (await program.PutAsync("/kv/b/k", "12345678901")).ProblemAsync(413, "value-too-large");
-        program.WaitUntilPlacesAreFree();
+        await program.UntilPlacesAreFreeAsync();
         node.Error = NodeErrors.Stopped("node-1", KvOutcome.NotAttempted);
         await (await program.GetAsync("/kv/b/k")).ProblemAsync(503, "not-ready");
-        program.WaitUntilPlacesAreFree();
+        await program.UntilPlacesAreFreeAsync();
         node.Error = null;
         var (inside, release) = (new TaskCompletionSource(), new TaskCompletionSource());
         node.Before = _ =>

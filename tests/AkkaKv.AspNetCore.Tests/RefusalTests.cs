@@ -184,7 +184,7 @@ public class RefusalTests
         var answer = await server.RawAsync("PUT /kv/b/k HTTP/1.1\r\nHost: h\r\nContent-Length: 10\r\n\r\nabc");
         answer.ShouldStartWith("HTTP/1.1 408");
         answer.ShouldContain("urn:akkakv:problem:body-timeout");
-        server.WaitUntilPlacesAreFree();
+        await server.UntilPlacesAreFreeAsync();
         (await server.PutAsync("/kv/b/k", "v")).StatusCode.ShouldBe(HttpStatusCode.NoContent);
     }
 
@@ -207,7 +207,7 @@ public class RefusalTests
         (await server.GetAsync("/alive")).StatusCode.ShouldBe(HttpStatusCode.OK);
         release.SetResult();
         (await held).StatusCode.ShouldBe(HttpStatusCode.NotFound);
-        server.WaitUntilPlacesAreFree();
+        await server.UntilPlacesAreFreeAsync();
         (await server.GetAsync("/kv/b/k")).StatusCode.ShouldBe(HttpStatusCode.NotFound);
     }
 
@@ -281,7 +281,7 @@ public class RefusalTests
         await Should.ThrowAsync<OperationCanceledException>(request);
         await cancelled.Task;
         server.Node.Before = _ => Task.CompletedTask;
-        server.WaitUntilPlacesAreFree();
+        await server.UntilPlacesAreFreeAsync();
         (await server.GetAsync("/kv/b/k")).StatusCode.ShouldBe(HttpStatusCode.NotFound);
     }
 

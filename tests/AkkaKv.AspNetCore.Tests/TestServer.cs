@@ -111,8 +111,13 @@ internal sealed class TestServer : IAsyncDisposable
     }
 
     /// <summary>A request keeps its place until its response is written, so a client may have the response a moment earlier.</summary>
-    public void WaitUntilPlacesAreFree() =>
-        SpinWait.SpinUntil(() => RequestGate.Of(Node).Requests == 0, TimeSpan.FromMinutes(1)).ShouldBeTrue("a request kept its place");
+    public async Task UntilPlacesAreFreeAsync()
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(1));
+        while (RequestGate.Of(Node).Requests > 0)
+            await ticks.WaitForNextTickAsync(limit.Token);
+    }
 
     /// <summary>Completes when every request has ended.</summary>
     public Task StopAsync() => app.StopAsync();
