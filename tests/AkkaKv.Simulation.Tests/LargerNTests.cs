@@ -32,8 +32,10 @@ public sealed class LargerNTests(ITestOutputHelper output)
         int stayed = 0;
         ulong seeds = Setting("AKKAKV_SIMULATION_SEEDS") ?? 40;
         ulong first = Setting("AKKAKV_SIMULATION_FIRST") ?? (ulong)Random.Shared.Next();
-        output.WriteLine($"seeds {first} to {first + seeds - 1}");
-        for (ulong seed = first; seed < first + seeds; seed++)
+        output.WriteLine($"seeds from {first}");
+
+        // The number of kept keys varies (only 22 in the 40 seeds from 418799252), so further seeds run until it is high enough.
+        for (ulong seed = first; seed < first + seeds || (stayed <= (int)seeds && seed < first + (10 * seeds)); seed++)
         {
             var seen = new SeesWhatStays();
             RunResult result = SimulationRun.Of(new SimulationOptions(seed) { Changes = Occurrence.Always }, Seams(seen));
