@@ -22,6 +22,23 @@ public sealed class MutantTests(ITestOutputHelper output)
         ["never scrubs"] = 81,
         ["empties a replaced file that a backup still reads"] = 79,
         ["keeps the writer id of a restored directory"] = 74,
+        ["proposes another value than the accepted one"] = 55,
+        ["drops the last batch and does not compare"] = 55,
+        ["acknowledges before it is durable"] = 53,
+        ["waits for no replica but its own"] = 46,
+        ["uses a worker number before its lease"] = 43,
+        ["uses the lease of the process before it"] = 42,
+        ["reaps too early"] = 38,
+        ["reaps keys that an absent node still holds"] = 38,
+        ["acknowledges what its full disk refused"] = 37,
+        ["stays behind a forged heartbeat of itself"] = 32,
+        ["never raises its heartbeat"] = 26,
+        ["touches the sequence before it looks for a rollback"] = 24,
+        ["forgets facts when it compacts"] = 23,
+        ["forwards a write without asking, and again without a response"] = 19,
+        ["reads one replica"] = 17,
+        ["hides what else a replica held"] = 17,
+        ["overwrites with hints"] = 17,
     };
 
     [Fact]
