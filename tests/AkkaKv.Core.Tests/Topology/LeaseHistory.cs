@@ -21,13 +21,8 @@ internal sealed class LeaseHistory
             Take(lease);
     }
 
-    /// <summary>
-    /// Whether the directory held the number at that time. A lease that was given up lasts until its end, and its holder may not have
-    /// heard of the decision yet (TOPOLOGY_SEED=440331724884).
-    /// </summary>
-    public bool Covers(WorkerLease held, long millis) => _all.Exists(lease =>
-        (lease.Worker, lease.Node, lease.StoreId) == (held.Worker, held.Node, held.StoreId)
-        && lease.FromMillis < millis && millis <= lease.UntilMillis);
+    /// <summary>The leases that no decision has ended.</summary>
+    public List<WorkerLease> Held() => _all.FindAll(lease => !lease.IsGivenUp);
 
     private void Take(WorkerLease lease)
     {

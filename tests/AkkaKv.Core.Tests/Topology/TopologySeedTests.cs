@@ -26,31 +26,51 @@ public sealed class TopologySeedTests(ITestOutputHelper output)
     public void Under_random_faults_no_two_holders_of_a_worker_number_share_a_timestamp(int workers)
     {
         int moves = 0;
-        int seeds = Sweep((seed, random) => new TopologyWorld(seed, 3 + random.Next(3), 0.1, workers), world =>
+        int seeds = Sweep(WithWorkers(workers), world =>
         {
             moves += world.Leases.Moves;
-            ClusterConfiguration last = world.History.Values.Last();
-
-            // When half of the members or more lost their disks, nothing can be decided or renewed.
-            if (last.Members.Count(member => member.StoreId == world.DiskOf(member.Node).StoreId) <= last.Members.Count / 2)
-                return;
-            foreach (RingMember member in last.Members)
-            {
-                // A clock that is far ahead of all others gets no lease.
-                DateTimeOffset wall = world.WallOf(member.Node);
-                if (last.Members.All(other => other == member || wall - world.WallOf(other.Node) > TimeSpan.FromMinutes(9)))
-                    continue;
-                WorkerLeaseResponse told = world.AskNow<WorkerLeaseResponse>(member.Node, to => new WorkerLeaseRequest(7, to));
-                long now = world.WallOf(member.Node).ToUnixTimeMilliseconds();
-                if (workers > 5)
-                    told.Lease.ShouldNotBeNull(told.Reason.Text);
-                if (told.Lease is { } lease && lease.FromMillis < now)
-                    world.Leases.Covers(lease, now).ShouldBeTrue($"{lease} covers {now}; {told.Reason}");
-            }
+            CheckLeases(world, workers);
         });
         output.WriteLine($"{moves} times a number changed its holder");
         (workers > 5 && moves > 0).ShouldBeFalse("numbers change holders only when there are few of them");
         (workers == 5 && seeds > 1 && moves == 0).ShouldBeFalse("few numbers change holders");
+    }
+
+    [Theory]
+    [InlineData(64)]
+    [InlineData(5)]
+    public void A_lease_may_be_given_up_while_its_holder_is_asked(int workers) =>
+        Run(440331724884, WithWorkers(workers), world => CheckLeases(world, workers));
+
+    private static Func<ulong, RandomSource, TopologyWorld> WithWorkers(int workers) =>
+        (seed, random) => new TopologyWorld(seed, 3 + random.Next(3), 0.1, workers);
+
+    private static void CheckLeases(TopologyWorld world, int workers)
+    {
+        ClusterConfiguration last = world.History.Values.Last();
+
+        // When half of the members or more lost their disks, nothing can be decided or renewed.
+        if (last.Members.Count(member => member.StoreId == world.DiskOf(member.Node).StoreId) <= last.Members.Count / 2)
+            return;
+        foreach (RingMember member in last.Members)
+        {
+            // A clock that is far ahead of all others gets no lease.
+            DateTimeOffset wall = world.WallOf(member.Node);
+            if (last.Members.All(other => other == member || wall - world.WallOf(other.Node) > TimeSpan.FromMinutes(9)))
+                continue;
+
+            // A lease may be decided or given up while its holder is asked, so it must be held before or after the request.
+            List<WorkerLease> held = world.Leases.Held();
+            WorkerLeaseResponse told = world.AskNow<WorkerLeaseResponse>(member.Node, to => new WorkerLeaseRequest(7, to));
+            held.AddRange(world.Leases.Held());
+            long now = world.WallOf(member.Node).ToUnixTimeMilliseconds();
+            if (workers > 5)
+                told.Lease.ShouldNotBeNull(told.Reason.Text);
+            if (told.Lease is not { } lease || lease.FromMillis >= now)
+                continue;
+            held.Exists(decided => decided.Worker == lease.Worker && decided.IsOf(lease.Node, lease.StoreId)
+                && decided.FromMillis < now && now <= decided.UntilMillis).ShouldBeTrue($"{lease} covers {now}; {told.Reason}");
+        }
     }
 
     /// <returns>The number of seeds.</returns>
