@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
+using AkkaKv.Cluster.Tests.Processes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 
@@ -30,7 +31,7 @@ public class RequestBodyTests
         using Socket stalled = await SendAsync(server, ValueBytes - 1);
         // A write before the server has read the stalled body could take the memory, and get that body refused at once.
         RequestGate gate = server.Services.GetRequiredService<RequestGate>();
-        SpinWait.SpinUntil(() => gate.Bytes >= ValueBytes - 1, TimeSpan.FromMinutes(1)).ShouldBeTrue();
+        await Wait.UntilAsync("the server has read the stalled body", () => gate.Bytes >= ValueBytes - 1);
         (await PutAsync(server, ValueBytes / 2)).ShouldBe(HttpStatusCode.TooManyRequests);
 
         clock.Advance(TimeSpan.FromSeconds(3));

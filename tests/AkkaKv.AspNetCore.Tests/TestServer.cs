@@ -5,6 +5,7 @@ using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore;
+using AkkaKv.Cluster.Tests.Processes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -111,13 +112,7 @@ internal sealed class TestServer : IAsyncDisposable
     }
 
     /// <summary>A request keeps its place until its response is written, so a client may have the response a moment earlier.</summary>
-    public async Task UntilPlacesAreFreeAsync()
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(1));
-        while (RequestGate.Of(Node).Requests > 0)
-            await ticks.WaitForNextTickAsync(limit.Token);
-    }
+    public Task UntilPlacesAreFreeAsync() => Wait.UntilAsync("no request holds a place", () => RequestGate.Of(Node).Requests == 0);
 
     /// <summary>Completes when every request has ended.</summary>
     public Task StopAsync() => app.StopAsync();
