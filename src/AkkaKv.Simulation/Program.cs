@@ -45,6 +45,8 @@ static int Sweep(SweepOptions options)
     };
     sweep.Run(Console.WriteLine, failure => Console.Write(FailureReport.Of(failure)));
     Console.Write(sweep.Summary.Report());
+    if (sweep.WasStarved)
+        Console.WriteLine("warning: --minutes ended the run before --processor-minutes, so fewer seeds ran. Repeat it on an idle machine.");
     if (sweep.Failures.Count == 0)
         return 0;
     if (options.Shrinks)

@@ -37,6 +37,17 @@ public sealed class CommandTests
         Parse("--first 18446744073709551615").FirstSeed.ShouldBe(ulong.MaxValue);
     }
 
+    [Theory]
+    [InlineData("--seeds 2 --processor-minutes 0.000001", false)]
+    [InlineData("--seeds 2 --processor-minutes 100000 --minutes 0.000000000001", true)]
+    public void A_sweep_ends_at_its_first_limit_and_reports_missing_processor_time(string line, bool isStarved)
+    {
+        var sweep = new SeedSweep(Parse(line));
+        sweep.Run(static _ => { }, static _ => { });
+        sweep.Summary.Report().ShouldStartWith("0 seeds");
+        sweep.WasStarved.ShouldBe(isStarved);
+    }
+
     [Fact]
     public void Every_fault_is_injected_unless_some_are_named()
     {

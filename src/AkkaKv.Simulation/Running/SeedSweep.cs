@@ -16,6 +16,14 @@ internal sealed class SeedSweep(SweepOptions options)
 
     public SweepSummary Summary => _summary;
 
+    /// <summary>Whether the limit of real time ended the sweep before it had had its processor time.</summary>
+    public bool WasStarved => options.ProcessorMinutes is not null && HasProcessorTime && !HasRealTime;
+
+    private bool HasRealTime => options.Minutes is not { } minutes || _watch.Elapsed.TotalMinutes < minutes;
+
+    private bool HasProcessorTime =>
+        options.ProcessorMinutes is not { } each || Environment.CpuUsage.TotalTime.TotalMinutes < each * options.Workers;
+
     public void Stop() => Volatile.Write(ref _stopping, true);
 
     /// <summary>Runs until done, and reports the progress at intervals.</summary>
@@ -76,8 +84,6 @@ internal sealed class SeedSweep(SweepOptions options)
     {
         long index = Interlocked.Increment(ref _next) - 1;
         seed = options.FirstSeed + (ulong)index;
-        return index < options.Seeds && !Volatile.Read(ref _stopping)
-            && (options.Minutes is not { } minutes || _watch.Elapsed.TotalMinutes < minutes)
-            && (options.ProcessorMinutes is not { } each || Environment.CpuUsage.TotalTime.TotalMinutes < each * options.Workers);
+        return index < options.Seeds && !Volatile.Read(ref _stopping) && HasRealTime && HasProcessorTime;
     }
 }
