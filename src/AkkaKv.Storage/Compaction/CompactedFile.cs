@@ -17,20 +17,20 @@ internal sealed class CompactedFile : IDisposable
     private readonly uint _number;
     private readonly LogPosition _start;
     private readonly IStoreFile _file;
-    private byte[] _buffer = [];
+    private byte[] _buffer;
     private int _buffered;
     private long _written = SegmentHeader.Bytes;
     private uint _digest = RecordFormat.EmptyDigest;
     private bool _isPublished;
 
     /// <param name="number">Larger than that of every other compacted file.</param>
-    public CompactedFile(IStoreDisk disk, ulong storeId, uint number)
+    public CompactedFile(CompactionScope scope, uint number)
     {
-        (_disk, _storeId, _number) = (disk, storeId, number);
-        _seed = RecordFormat.StoreSeed(storeId);
+        (_disk, _storeId, _number, _buffer) = (scope.Disk, scope.StoreId, number, scope.WriteBuffer);
+        _seed = RecordFormat.StoreSeed(_storeId);
         _start = new LogPosition(LogFileName.Compacted(1, 1, number).Id, SegmentHeader.Bytes);
-        DeleteUnfinished(disk);
-        _file = disk.Create(UnfinishedName);
+        DeleteUnfinished(_disk);
+        _file = _disk.Create(UnfinishedName);
     }
 
     /// <summary>The length of the file so far.</summary>

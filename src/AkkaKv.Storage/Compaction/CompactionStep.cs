@@ -19,6 +19,10 @@ internal readonly record struct CompactionStep(
     IReadOnlyList<StoreRecordDamaged>? Notices = null);
 
 /// <summary>What a compaction works on.</summary>
+/// <remarks>
+/// One file is read at a time and one is written, so all files share two buffers. New ones for each file would be large objects, and a few
+/// megabytes of those start a full garbage collection, which stops the commits.
+/// </remarks>
 /// <param name="PieceBytes">The bytes that are read, written and synced at once.</param>
 internal sealed record CompactionScope(
     Disk.IStoreDisk Disk,
@@ -31,6 +35,11 @@ internal sealed record CompactionScope(
 {
     /// <summary>Returns the position before which the log is durable.</summary>
     public required Func<Log.LogPosition> Floor { get; init; }
+
+    public byte[] ReadBuffer => field ??= new byte[PieceBytes];
+
+    /// <summary>An index is written once it has a piece's bytes, so it may have nearly twice as many.</summary>
+    public byte[] WriteBuffer => field ??= new byte[2 * PieceBytes];
 }
 
 /// <summary>The damage of a file that is replaced, and the store's own state, which the damaged records may have held.</summary>

@@ -14,7 +14,7 @@ internal sealed class FileCheck(CompactionScope scope, LogFile file)
 
     public IEnumerable<CompactionStep> Steps()
     {
-        var reader = new RecordReader(file, RecordFormat.StoreSeed(scope.StoreId), scope.PieceBytes) { End = DurableEnd() };
+        var reader = new RecordReader(scope, file) { End = DurableEnd() };
         if (!reader.HasValidHeader())
             Add(0, SegmentHeader.Bytes);
         while (true)

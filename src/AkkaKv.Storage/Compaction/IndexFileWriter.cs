@@ -30,8 +30,8 @@ internal sealed class IndexFileWriter : IDisposable
     public IndexFileWriter(CompactionScope scope, LogFile data)
     {
         (_disk, _data, _pieceBytes) = (scope.Disk, data, scope.PieceBytes);
-        _records = new RecordReader(data, RecordFormat.StoreSeed(scope.StoreId), scope.PieceBytes);
-        _buffer = new byte[scope.PieceBytes];
+        _records = new RecordReader(scope, data);
+        _buffer = scope.WriteBuffer;
         if (_disk.List().Contains(UnfinishedName, StringComparer.Ordinal))
             _disk.Delete(UnfinishedName);
         _file = _disk.Create(UnfinishedName);

@@ -14,16 +14,17 @@ internal record struct FoundRecord(RecordType Type, LogPosition At, int Start, i
 }
 
 /// <summary>
-/// Reads the records of a sealed or compacted file, one piece after the other. A piece is valid until the next one is read; several
-/// threads may read it.
+/// Reads the records of a sealed or compacted file, one piece after the other. A piece is valid until any reader of the scope reads
+/// another one; several threads may read it.
 /// </summary>
-internal sealed class RecordReader(LogFile file, uint storeSeed, int pieceBytes)
+internal sealed class RecordReader(CompactionScope scope, LogFile file)
 {
     // The unit in which the system fails to read a file.
     private const int PageBytes = 4096;
 
     private readonly List<FoundRecord> _records = [];
-    private byte[] _buffer = new byte[pieceBytes];
+    private readonly uint _seed = RecordFormat.StoreSeed(scope.StoreId);
+    private byte[] _buffer = scope.ReadBuffer;
     private uint _offset = SegmentHeader.Bytes;
     private bool _isAtEnd;
 
@@ -91,7 +92,7 @@ internal sealed class RecordReader(LogFile file, uint storeSeed, int pieceBytes)
             return false;
         if (size > _buffer.Length)
             _buffer = new byte[size];
-        return RecordFormat.TryRead(_buffer.AsSpan(0, Read(at.Offset, _buffer.AsSpan(0, size))), storeSeed, at, out _);
+        return RecordFormat.TryRead(_buffer.AsSpan(0, Read(at.Offset, _buffer.AsSpan(0, size))), _seed, at, out _);
     }
 
     // A page that cannot be read is filled with ones, which are invalid as a header and as padding: only its own records count as damaged.
@@ -129,7 +130,7 @@ internal sealed class RecordReader(LogFile file, uint storeSeed, int pieceBytes)
     private bool TryRead(int start, int end, out int bytes)
     {
         var at = new LogPosition(file.Name.Id, _offset + (uint)start);
-        bool isValid = RecordFormat.TryRead(_buffer.AsSpan(start, end - start), storeSeed, at, out RecordView record);
+        bool isValid = RecordFormat.TryRead(_buffer.AsSpan(start, end - start), _seed, at, out RecordView record);
         bytes = record.Bytes;
         if (!isValid)
             return false;

@@ -19,8 +19,6 @@ internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> r
 {
     private const long PiecesFreedAtOnce = 8;
 
-    private readonly uint _seed = RecordFormat.StoreSeed(scope.StoreId);
-
     /// <summary>The disk space that is free again at the end: that of the new file, and later that of the old ones.</summary>
     public long TemporaryBytes { get; private set; }
 
@@ -39,7 +37,7 @@ internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> r
     public IEnumerable<CompactionStep> Steps()
     {
         uint number = 1 + scope.Segments.Files.Max(file => file.Name.IsCompacted ? file.Name.CompactedNumber : 0);
-        using var target = new CompactedFile(scope.Disk, scope.StoreId, number);
+        using var target = new CompactedFile(scope, number);
         var needed = new NeededRecords(scope, run[0].Name.First == 1, target);
         IEnumerable<LogFile> older = salvage is null ? [] : scope.Segments.Files.TakeWhile(file => file != run[0]);
         foreach (CompactionStep step in older.SelectMany(file => Copy(file, target, needed.MarkRemoved, needed.RepeatRemovals)))
@@ -109,7 +107,7 @@ internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> r
     private IEnumerable<CompactionStep> Copy(
         LogFile file, CompactedFile target, Action<RecordReader, int, LoopIndex> mark, Action<RecordReader> copy)
     {
-        var piece = new RecordReader(file, _seed, scope.PieceBytes);
+        var piece = new RecordReader(scope, file);
         while (Damage is null && Next(piece, file))
         {
             yield return new CompactionStep(OnLoops: (loop, index) => mark(piece, loop, index));
@@ -144,7 +142,7 @@ internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> r
     private IEnumerable<CompactionStep> MoveIndexes(LogFile complete)
     {
         HashSet<uint> from = [.. Replaced.Select(file => file.Name.Id)];
-        var piece = new RecordReader(complete, _seed, scope.PieceBytes);
+        var piece = new RecordReader(scope, complete);
         while (piece.Next())
         {
             MoveFacts(piece, from);

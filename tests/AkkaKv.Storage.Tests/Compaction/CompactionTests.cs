@@ -33,6 +33,22 @@ public class CompactionTests
     }
 
     [Fact]
+    public void Compaction_allocates_its_buffers_once_and_not_for_each_file()
+    {
+        const int PieceBytes = 1 << 20;
+        var driver = new StoreDriver(new FakeDisk(), StoreDriver.Options() with { CompactionPieceBytes = PieceBytes });
+        for (int i = 0; i < 200; i++)
+            driver.Write("key-" + (i % 3), Value(i));
+        driver.Store.Status.Segments.ShouldBeGreaterThan(10);
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        driver.Compact();
+
+        (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(5 * PieceBytes);
+        driver.Store.Status.Segments.ShouldBeLessThan(5);
+    }
+
+    [Fact]
     public void A_store_without_garbage_is_left_alone()
     {
         var driver = new StoreDriver(new FakeDisk());
