@@ -28,8 +28,7 @@ internal sealed class StandaloneNodeHost(NodeSettings settings, IAkkaKvNode faca
     public async Task StartAsync(CancellationToken cancellation)
     {
         KvNode node = _node = await OpenAsync(cancellation);
-        // A quiet node would keep the tables that the index outgrew while it was loaded. No request waits for this pause yet.
-        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        SettleHeap();
         RequestGate.Of(facade).ShareWith(node);
         node.Start();
         _ = WatchAsync(node);
@@ -50,6 +49,15 @@ internal sealed class StandaloneNodeHost(NodeSettings settings, IAkkaKvNode faca
             if (_node is not null)
                 await _node.DisposeAsync();
         }
+    }
+
+    // No request waits for these pauses yet. The first collections move the index to the oldest generation, so that none has to while
+    // the node serves. The last one returns the tables that the index outgrew while it was loaded, which a quiet node would keep.
+    private static void SettleHeap()
+    {
+        for (int generation = 0; generation < GC.MaxGeneration; generation++)
+            GC.Collect();
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
     }
 
     private async Task<KvNode> OpenAsync(CancellationToken cancellation)
