@@ -66,6 +66,32 @@ public sealed partial class DocumentTests
         lines.ShouldAllBe(line => line.Contains(decider, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void The_files_that_the_readme_loads_exist()
+    {
+        string[] files = [.. SourceTree.Lines("README.md").Where(line => line.StartsWith("akkakv load ", StringComparison.Ordinal))
+            .Select(line => line.Split(' ')[2])];
+
+        files.ShouldNotBeEmpty();
+        files.ShouldAllBe(file => File.Exists(Path.Combine(SourceTree.Root, file)));
+    }
+
+    [Theory]
+    [InlineData(@"You need Linux")]
+    [InlineData(@"first build takes")]
+    [InlineData(@"tests take")]
+    [InlineData(@"(?s)cluster leave node-4.*Then stop it")]
+    public void The_readme_says_what_a_newcomer_needs_and_waits_for(string statement) => TextOf("README.md").ShouldMatch(statement);
+
+    [Theory]
+    [InlineData("three-machines")]
+    [InlineData("sizing")]
+    [InlineData("security")]
+    [InlineData("upgrades")]
+    [InlineData("backups")]
+    [InlineData("disk-space")]
+    public void Each_task_of_an_operator_has_a_section(string heading) => Documents.SelectMany(HeadingsOf).ShouldContain(heading);
+
     private static string TextOf(string document) => string.Join('\n', SourceTree.Lines(document));
 
     // As GitHub makes them: lower case, without punctuation, hyphens for spaces.
