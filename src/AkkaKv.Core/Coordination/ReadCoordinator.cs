@@ -11,7 +11,7 @@ namespace AkkaKv.Core.Coordination;
 /// other values. In a sloppy quorum, fallbacks replace owners that are down, refuse or are late. The client gets the merge of
 /// the first R replies; then the coordinator waits for the other replies and repairs the owners that were behind.
 /// </summary>
-/// <remarks>Source: Dynamo, DeCandia et al. 2007, sections 4.5, 4.6 and 5 (read repair).</remarks>
+/// <remarks>Source: Dynamo, DeCandia et al. 2007, sections 4.5, 4.6 and 5 (read repair). Digests: ADR 52.</remarks>
 public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
 {
     private readonly long _beganUnder = plan.Epoch;
@@ -28,6 +28,10 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
     private int _silent;
     private int _silentOwners;
     private int _repairsUnderWay;
+    private DigestReplies? _digests;
+
+    // True until an owner replies with anything but a digest, or the first one is late. Digests are not compared before that.
+    private bool _awaitsObject;
 
     public override void Start(IActorContext context)
     {
@@ -58,6 +62,7 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
         }
 
         bool asksAll = context.Random.Next(policy.AskAllOneIn) == 0;
+        _awaitsObject = HasTimeFor(context, policy.SpeculationDelay);
         Ask(context, asksAll ? _plan.Owners.Count : _plan.Quorum.R, atLeast: _plan.Quorum.R);
         WaitForLate(context, policy.SpeculationDelay);
     }
@@ -84,10 +89,16 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
         _asked[rank] = true;
         _silent++;
         _silentOwners++;
+        SendRead(context, rank, digestAboveBytes: _awaitsObject && _silentOwners > 1 ? policy.DigestAboveBytes : 0);
+    }
+
+    private void SendRead(IActorContext context, int rank, int digestAboveBytes)
+    {
         var read = new ReplicaReadRequest(_plan.Key, _firstTicket + (ulong)rank, context.Self, _plan.Epoch)
         {
             ObjectBytesMax = policy.ObjectBytesMax,
             WithoutValues = policy.WithoutValues,
+            DigestAboveBytes = digestAboveBytes,
         };
         context.Send(_plan.ReplicaOf(rank), read);
     }
@@ -110,27 +121,65 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
         int slot = (int)(done.Ticket - _firstTicket);
         if (_tally.IsOwner(slot) && !_asked[slot])
             return; // Reply to a different request; ignore.
-        _silent--;
-        _silentOwners -= _tally.IsOwner(slot) ? 1 : 0;
-        Count(slot, done);
-        if (_phase == CoordinationPhase.Repairing)
-        {
-            RepairWhenAllReplied(context);
-            return;
-        }
+        if (done is not { Outcome: ReplicaOutcome.Done, Digest: { } digest })
+            OnObject(context, slot, done);
+        else if (_tally.IsOwner(slot))
+            OnDigest(context, slot, digest);
+    }
 
-        if (done.Outcome == ReplicaOutcome.ObjectTooLarge)
+    private void OnObject(IActorContext context, int slot, ReplicaReadResponse done)
+    {
+        Count(slot, done.Outcome, done.Object);
+        if (_phase != CoordinationPhase.Repairing && done.Outcome == ReplicaOutcome.ObjectTooLarge)
         {
             // The caller decides whether to read it, before any replica sends it.
             Fail(context, RequestErrors.ObjectTooLarge(done.ObjectBytes, policy.ObjectBytesMax));
             return;
         }
 
-        if (done.Outcome == ReplicaOutcome.OlderRing && _tally.IsOwner(slot))
+        CompareDigests(context);
+        if (_phase != CoordinationPhase.Repairing && !_tally.HasAnswered(slot))
+            Replace(context, slot, done.Outcome);
+        Proceed(context);
+    }
+
+    private void Replace(IActorContext context, int slot, ReplicaOutcome refusal)
+    {
+        if (refusal == ReplicaOutcome.OlderRing && _tally.IsOwner(slot))
             _newerRing.Ask(context, _plan, _plan.Owners[slot]);
-        else if (!_tally.HasAnswered(slot))
+        else
             Ask(context, 1, atLeast: 1);
-        if (_tally.IsReached && !AwaitsSecondOwner(context))
+    }
+
+    private void OnDigest(IActorContext context, int rank, ulong digest)
+    {
+        (_digests ??= new DigestReplies(_plan.Owners.Count)).Add(rank, digest);
+        if (_awaitsObject)
+            return;
+        CompareDigests(context);
+        Proceed(context);
+    }
+
+    // An owner that is asked again still counts as silent. Its digest may match an object that arrives before its own.
+    private void CompareDigests(IActorContext context)
+    {
+        _awaitsObject = false;
+        for (int rank = 0; _digests is not null && rank < _plan.Owners.Count; rank++)
+        {
+            if (_digests.Of(rank) is not { } digest || !_tally.IsOpen((ulong)rank))
+                continue;
+            if (!_tally.IsNothing && digest == StableHash.Of(_tally.MergedBytes.Span))
+                Count(rank, ReplicaOutcome.Done, _tally.MergedBytes);
+            else if (_digests.TryAskAgain(rank))
+                SendRead(context, rank, digestAboveBytes: 0);
+        }
+    }
+
+    private void Proceed(IActorContext context)
+    {
+        if (_phase == CoordinationPhase.Repairing)
+            RepairWhenAllReplied(context);
+        else if (_tally.IsReached && !AwaitsSecondOwner(context))
             Answer(context);
         else if (IsHopeless)
             Fail(context, NotReached(context, QuorumObstacle.Refused, rank => _tally.HasRefused(rank) || !_plan.IsReachable(rank)));
@@ -152,11 +201,13 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
     private bool IsShort =>
         _tally.Got + _silent < _plan.Quorum.R || (_tally.Owners == 0 && _silentOwners == 0);
 
-    private void Count(int slot, ReplicaReadResponse done)
+    private void Count(int slot, ReplicaOutcome outcome, ReadOnlyMemory<byte> found)
     {
-        if (done.Outcome == ReplicaOutcome.Done)
-            _tally.Add(slot, done.Object);
-        else if (done.Outcome == ReplicaOutcome.Corrupt)
+        _silent--;
+        _silentOwners -= _tally.IsOwner(slot) ? 1 : 0;
+        if (outcome == ReplicaOutcome.Done)
+            _tally.Add(slot, found);
+        else if (outcome == ReplicaOutcome.Corrupt)
             _tally.FailCorrupt(slot);
         else
             _tally.Fail(slot);
@@ -194,7 +245,9 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
     {
         if (_phase != CoordinationPhase.Speculating)
             return;
-        if (_tally.IsReached)
+        CompareDigests(context);
+        int expected = _digests?.TakeRecent(_tally) ?? 0;
+        if (_tally.IsReached && expected == 0)
         {
             Answer(context);
             return;
@@ -202,17 +255,19 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
 
         int asked = Ask(context, _plan.Owners.Count, atLeast: 0);
         if (asked == 0)
-            asked = Ask(context, 0, atLeast: _plan.Quorum.R - Math.Min(_tally.Got, _plan.Quorum.R - 1));
+            asked = Ask(context, 0, atLeast: _plan.Quorum.R - Math.Min(_tally.Got, _plan.Quorum.R - 1) - expected);
         context.Count(Counter.SpeculativeReads, asked);
-        if (asked > 0)
+        if (asked + expected > 0)
             WaitForLate(context, policy.SpeculationDelay);
         else
             WaitForDeadline(context);
     }
 
+    private bool HasTimeFor(IActorContext context, TimeSpan delay) => context.Now - _startedAt + delay < _plan.Quorum.Timeout;
+
     private void WaitForLate(IActorContext context, TimeSpan delay)
     {
-        if (context.Now - _startedAt + delay < _plan.Quorum.Timeout)
+        if (HasTimeFor(context, delay))
             _timer = context.StartTimer(delay, new CoordinatorTimeout(CoordinationPhase.Speculating));
         else
             WaitForDeadline(context);
@@ -277,6 +332,7 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
         _tally = new ReadTally(_plan.Quorum.R, _plan.Owners.Count, policy.WithoutValues);
         _fallbacks = new FallbackWalk(_plan);
         _asked = new bool[_plan.Owners.Count];
+        _digests = null;
         _silent = 0;
         _silentOwners = 0;
         _phase = CoordinationPhase.Speculating;

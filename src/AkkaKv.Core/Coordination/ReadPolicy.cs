@@ -8,8 +8,9 @@ namespace AkkaKv.Core.Coordination;
 /// <param name="ObjectBytesMax">As in <see cref="Api.RequestOptions"/>; 0 for any.</param>
 /// <param name="WithoutValues">As in <see cref="Api.RequestOptions"/>. Such a read repairs nothing.</param>
 /// <param name="WithoutContext">As in <see cref="Api.RequestOptions"/>.</param>
-public sealed record ReadPolicy(
-    TimeSpan SpeculationDelay, int AskAllOneIn, long ObjectBytesMax = 0, bool WithoutValues = false, bool WithoutContext = false);
+/// <param name="DigestAboveBytes">All but the first owner send only a digest of a larger object; 0 for no digests.</param>
+public readonly record struct ReadPolicy(
+    TimeSpan SpeculationDelay, int AskAllOneIn, long ObjectBytesMax, bool WithoutValues, bool WithoutContext, int DigestAboveBytes);
 
 /// <summary>
 /// The time after which a node that has not replied counts as late: the latency that 99 of 100 recent requests did not exceed,

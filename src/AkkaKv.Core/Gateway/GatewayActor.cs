@@ -75,8 +75,13 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             Begin(context, new ReadCoordinator(PlanOf(context, key!, quorum, get.ReplyTo), PolicyOf(get.Options)));
     }
 
-    private ReadPolicy PolicyOf(RequestOptions read) =>
-        new(_readsLate, options.ReadsAskAllOneIn, read.ObjectBytesMax, read.WithoutValues, read.WithoutContext);
+    private ReadPolicy PolicyOf(RequestOptions read) => new(
+        _readsLate,
+        options.ReadsAskAllOneIn,
+        read.ObjectBytesMax,
+        read.WithoutValues,
+        read.WithoutContext,
+        read.WithoutValues ? 0 : options.DigestAboveBytes);
 
     private void OnScan(IActorContext context, GatewayScanRequest scan)
     {

@@ -30,6 +30,12 @@ public sealed record GatewayOptions
     /// </summary>
     public int ReadsAskAllOneIn { get; init; } = 10;
 
+    /// <summary>
+    /// A read gets a larger object from one owner and its digest from the others; 0 for no digests. Default 1 KiB: the digest of a smaller
+    /// object saves almost nothing, and a difference costs a second round.
+    /// </summary>
+    public int DigestAboveBytes { get; init; } = 1 << 10;
+
     /// <summary>Settings that decide when a node is late, so that others are asked as well.</summary>
     public LatenessOptions Lateness { get; init; } = LatenessOptions.Default;
 

@@ -147,9 +147,11 @@ public sealed class ReplicaActor : Actor
 
         _bound.Leave();
         ReadOnlyMemory<byte> found = read.WithoutValues ? SiblingSetCodec.Summarize(done.Object) : done.Object;
-        context.Send(read.ReplyTo, new ReplicaReadResponse(read.Ticket, ReplicaOutcomes.Of(done.Outcome), found)
+        bool sendsDigest = read.DigestAboveBytes > 0 && found.Length > read.DigestAboveBytes;
+        context.Send(read.ReplyTo, new ReplicaReadResponse(read.Ticket, ReplicaOutcomes.Of(done.Outcome), sendsDigest ? default : found)
         {
             ObjectBytes = done.ObjectBytes,
+            Digest = sendsDigest ? StableHash.Of(found.Span) : null,
         });
         if (done.Outcome == StoreOutcome.Corrupt)
             _writes.Heal(context, read.Key, isInTree: false);

@@ -60,6 +60,9 @@ public sealed record ReplicaReadRequest(StoreKey Key, ulong Ticket, Address Repl
 
     /// <summary>The sender takes a summary of the object. A replica of an earlier release sends all of it.</summary>
     public bool WithoutValues { get; init; }
+
+    /// <summary>The sender takes the digest of a larger object; 0 for none. A replica of an earlier release sends the object.</summary>
+    public int DigestAboveBytes { get; init; }
 }
 
 /// <param name="Object">The encoded <see cref="SiblingSet"/>, or its summary; empty when the key was never written here.</param>
@@ -67,6 +70,9 @@ public sealed record ReplicaReadResponse(ulong Ticket, ReplicaOutcome Outcome, R
 {
     /// <summary>The size of an object that was not read because it is too large; else 0.</summary>
     public long ObjectBytes { get; init; }
+
+    /// <summary>The <see cref="StableHash"/> of an object that was left out; null when the response has the object.</summary>
+    public ulong? Digest { get; init; }
 }
 
 /// <summary>

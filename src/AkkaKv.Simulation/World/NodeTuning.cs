@@ -8,6 +8,7 @@ using AkkaKv.Core.Replica;
 using AkkaKv.Core.Topology;
 using AkkaKv.Core.Transfer;
 using AkkaKv.Core.Trees;
+using AkkaKv.Simulation.Seeds;
 
 namespace AkkaKv.Simulation.World;
 
@@ -28,6 +29,7 @@ internal static class NodeTuning
                 Places = [],
                 Quorum = new QuorumDefaults(shape.Replicas, Math.Min(2, shape.Replicas), Math.Min(2, shape.Replicas)),
                 Gateways = loops,
+                DigestAboveBytes = world.Streams.Of("digests").Of(0, 0, 0, 0, 1, 80),
             },
             new ReplicaOptions(shape.SiblingsMax, shape.UnderWayMax)
             {

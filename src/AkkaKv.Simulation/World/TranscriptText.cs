@@ -30,6 +30,7 @@ internal static class TranscriptText
             $"write {Name(put.Key)} = {Value(put.Content)}, context {put.Context}{(put.LastWriteWins ? ", last write wins" : "")}",
         ReplicaPutResponse done => $"write {done.Outcome}, dot {done.Dot}: {Object(done.Object)}",
         ReplicaReadRequest read => $"read {Name(read.Key)}",
+        ReplicaReadResponse { Digest: { } digest } => $"read digest {digest:x16}",
         ReplicaReadResponse done => $"read {done.Outcome}: {Object(done.Object)}",
         ReplicaMergeRequest merge => $"merge {Name(merge.Key)}: {Object(merge.Object)}",
         ReplicaMergeResponse done => $"merge {done.Outcome} at rank {done.Ticket}",

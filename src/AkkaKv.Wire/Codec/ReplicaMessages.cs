@@ -65,6 +65,7 @@ internal static class ReplicaMessages
         Epoch = read.Epoch,
         ObjectBytesMax = read.ObjectBytesMax,
         WithoutValues = read.WithoutValues,
+        DigestAboveBytes = (uint)read.DigestAboveBytes,
     };
 
     public static ReplicaReadRequest FromProto(V1.ReplicaReadRequest read, NodeId sender) =>
@@ -72,18 +73,29 @@ internal static class ReplicaMessages
         {
             ObjectBytesMax = Fields.BytesOf(read.ObjectBytesMax),
             WithoutValues = read.WithoutValues,
+            DigestAboveBytes = int.CreateSaturating(read.DigestAboveBytes),
         };
 
-    public static V1.ReplicaReadResponse ToProto(ReplicaReadResponse done) => new()
+    public static V1.ReplicaReadResponse ToProto(ReplicaReadResponse done)
     {
-        Ticket = done.Ticket,
-        Outcome = (uint)done.Outcome,
-        Object = Fields.Opaque(done.Object),
-        ObjectBytes = done.ObjectBytes,
-    };
+        var response = new V1.ReplicaReadResponse
+        {
+            Ticket = done.Ticket,
+            Outcome = (uint)done.Outcome,
+            Object = Fields.Opaque(done.Object),
+            ObjectBytes = done.ObjectBytes,
+        };
+        if (done.Digest is { } digest)
+            response.Digest = digest;
+        return response;
+    }
 
     public static ReplicaReadResponse FromProto(V1.ReplicaReadResponse done) =>
-        new(done.Ticket, OutcomeOf(done.Outcome), done.Object.Memory) { ObjectBytes = Fields.BytesOf(done.ObjectBytes) };
+        new(done.Ticket, OutcomeOf(done.Outcome), done.Object.Memory)
+        {
+            ObjectBytes = Fields.BytesOf(done.ObjectBytes),
+            Digest = done.HasDigest ? done.Digest : null,
+        };
 
     public static V1.ReplicaMergeRequest ToProto(ReplicaMergeRequest merge, NodeId sender) => new()
     {

@@ -42,6 +42,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         OfRead("hides a sibling that its context covers", Acknowledged, () => new HidesSibling()),
         OfActor("waits for one acknowledgement too few", Overlap, ActorRole.Gateway, () => new CountsOneTooFew()),
         OfActor("reads one replica", Overlap, ActorRole.Gateway, () => new ReadsOneReplica()),
+        OfRead("believes every digest", Overlap, () => new BelievesEveryDigest()),
         OfActor("hides what else a replica held", OverwriteChecker.Replaced, ActorRole.Replica, () => new HidesWhatElseItHeld()),
         OfWrite("denies a write that it sent", "no read returns a value that was never written or whose write was not attempted",
             () => new DeniesWhatItSent()),

@@ -27,6 +27,20 @@ internal sealed class ReadsOneReplica : Mutation
         message is GatewayGetRequest get ? get with { Options = get.Options with { R = 1 } } : message;
 }
 
+/// <summary>Takes every digest for that of the object that it has received.</summary>
+internal sealed class BelievesEveryDigest : Mutation
+{
+    private ReadOnlyMemory<byte> _received;
+
+    public override Message? In(IActorContext context, Message message)
+    {
+        if (message is ReplicaReadResponse { Digest: not null } digest)
+            return digest with { Digest = StableHash.Of(_received.Span) };
+        _received = (message as ReplicaReadResponse)?.Object ?? _received;
+        return message;
+    }
+}
+
 /// <summary>Drops the context before it reaches the coordinator.</summary>
 internal sealed class ForgetsContext : Mutation
 {

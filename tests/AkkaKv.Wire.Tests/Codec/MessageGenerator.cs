@@ -23,8 +23,14 @@ internal sealed class MessageGenerator(ulong seed)
 {
     private static readonly Func<MessageGenerator, Message>[] Kinds =
     [
-        g => new ReplicaReadRequest(g.Key(), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { ObjectBytesMax = g.Random.Next(1 << 30), WithoutValues = g.Random.Next(2) == 0 },
-        g => new ReplicaReadResponse(g.Random.NextUInt64(), g.Outcome(), g.Bytes(3000)) { ObjectBytes = g.Random.Next(1 << 30) },
+        g => new ReplicaReadRequest(g.Key(), g.Random.NextUInt64(), g.Reply(), g.Epoch())
+        {
+            ObjectBytesMax = g.Random.Next(1 << 30), WithoutValues = g.Flip(), DigestAboveBytes = g.Random.Next(1 << 30),
+        },
+        g => new ReplicaReadResponse(g.Random.NextUInt64(), g.Outcome(), g.Bytes(3000))
+        {
+            ObjectBytes = g.Random.Next(1 << 30), Digest = g.Flip() ? (ulong)g.Random.Next(2) * g.Random.NextUInt64() : null,
+        },
         g => new ReplicaMergeRequest(g.Key(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { IfHeld = g.Flip() },
         g => new ReplicaMergeResponse(g.Random.NextUInt64(), g.Outcome()) { HeldNothingElse = g.Flip() },
         g => new GatewayForwardedPutRequest(g.Key(), g.Vector(), g.Content(), g.Flip(), 1 + g.Random.Next(15), g.Random.Next(16), 1 + g.Random.Next(15), g.Flip(), g.Random.Next(60_001), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { ReplacesOlder = g.Flip() },
