@@ -69,7 +69,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     {
         if (Shed(context) is { } busy)
             context.Send(get.ReplyTo, new GetResponse(busy));
-        else if (!TryResolve(get.Key, get.Options, out StoreKey? key, out Quorum quorum, out KvError? error))
+        else if (!TryResolve(get, out StoreKey? key, out Quorum quorum, out KvError? error))
             context.Send(get.ReplyTo, new GetResponse(error!));
         else
             Begin(context, new ReadCoordinator(PlanOf(context, key!, quorum, get.ReplyTo), PolicyOf(get.Options)));
@@ -115,7 +115,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             context.WallNow.ToUnixTimeMilliseconds(),
             put.Put.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0);
         bool lastWriteWins = put.Put.LastWriteWins ?? BucketOf(put.Key).LastWriteWins;
-        Write(context, put.Key, put.Put.Context, content, lastWriteWins, put.Options, put.ReplyTo);
+        Write(context, put, put.Put.Context, content, lastWriteWins);
     }
 
     // A lifetime was turned into a time by this node's clock, and all replicas keep that time.
@@ -138,37 +138,30 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     {
         var tombstone = new ValueContent(default, null, context.WallNow.ToUnixTimeMilliseconds(), IsTombstone: true);
         bool lastWriteWins = delete.Context is null || BucketOf(delete.Key).LastWriteWins;
-        Write(context, delete.Key, delete.Context, tombstone, lastWriteWins, delete.Options, delete.ReplyTo);
+        Write(context, delete, delete.Context, tombstone, lastWriteWins);
     }
 
-    private void Write(
-        IActorContext context,
-        EntryKey entry,
-        CausalContext? token,
-        ValueContent content,
-        bool lastWriteWins,
-        RequestOptions request,
-        Address replyTo)
+    private void Write(IActorContext context, GatewayKeyRequest request, CausalContext? token, ValueContent content, bool lastWriteWins)
     {
         KvError? error = Shed(context);
-        if (error is not null || !TryResolve(entry, request, out StoreKey? key, out Quorum quorum, out error))
+        if (error is not null || !TryResolve(request, out StoreKey? key, out Quorum quorum, out error))
         {
-            context.Send(replyTo, new PutResponse(error!));
+            context.Send(request.ReplyTo, new PutResponse(error!));
             return;
         }
 
         if (!_seal.TryOpen(key!, token, out VersionVector seen, out KvError? fault))
         {
-            context.Send(replyTo, new PutResponse(fault!));
+            context.Send(request.ReplyTo, new PutResponse(fault!));
             return;
         }
 
-        RequestPlan plan = PlanOf(context, key!, quorum, replyTo, content: content);
+        RequestPlan plan = PlanOf(context, key!, quorum, request.ReplyTo, content: content);
         Route(context, plan, new WriteContent(seen, content, lastWriteWins)
         {
             IsClockAhead = IsClockAhead(context, out _),
-            WithoutContext = request.WithoutContext,
-            ReplacesOlder = request.ReplacesOlder,
+            WithoutContext = request.Options.WithoutContext,
+            ReplacesOlder = request.Options.ReplacesOlder,
         });
     }
 
@@ -303,22 +296,21 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
 
     private void OnPlacement(IActorContext context, GatewayPlacementRequest placement)
     {
-        bool fits = TryResolve(placement.Key, placement.Options, out StoreKey? key, out Quorum quorum, out KvError? error);
+        bool fits = TryResolve(placement, out StoreKey? key, out Quorum quorum, out KvError? error);
         KvResult<PlacementInfo> result = fits ? View(context).Placement(placement.Key, key!, quorum.N) : error!;
         context.Send(placement.ReplyTo, new GatewayPlacementResponse(result));
     }
 
-    private bool TryResolve(EntryKey entry, RequestOptions request, out StoreKey? key, out Quorum quorum, out KvError? error)
+    private bool TryResolve(GatewayKeyRequest request, out StoreKey? key, out Quorum quorum, out KvError? error)
     {
-        quorum = default;
+        (key, quorum) = (null, default);
         // Check the key first: an invalid key is invalid on every node, and a retry would not help.
-        if (!RequestChecks.TryKey(entry, options.Limits, out key, out error))
-            return false;
-        error = NotReady() ?? NotMember();
+        error = RequestChecks.CheckKey(request.Key, options.Limits) ?? NotReady() ?? NotMember();
         if (error is not null)
             return false;
+        key = request.Hashed ?? StoreKey.Of(request.Key.Bucket, request.Key.Name.Span);
         return QuorumRules.TryResolve(
-            request, BucketOf(entry), options.Quorum, options.Timeout, Ring.MembersInOrder.Count, out quorum, out error);
+            request.Options, BucketOf(request.Key), options.Quorum, options.Timeout, Ring.MembersInOrder.Count, out quorum, out error);
     }
 
     private static readonly BucketDefaults NoBucket = new();

@@ -5,14 +5,23 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Gateway;
 
+/// <summary>A client's request for one key.</summary>
+public abstract record GatewayKeyRequest(EntryKey Key, RequestOptions Options, Address ReplyTo) : Message
+{
+    /// <summary>The same key, if the sender has hashed it to choose the gateway; else null.</summary>
+    public StoreKey? Hashed { get; init; }
+}
+
 /// <summary>A client's read, from a facade of this node. Answered by <see cref="GetResponse"/>.</summary>
-public sealed record GatewayGetRequest(EntryKey Key, RequestOptions Options, Address ReplyTo) : Message;
+public sealed record GatewayGetRequest(EntryKey Key, RequestOptions Options, Address ReplyTo) : GatewayKeyRequest(Key, Options, ReplyTo);
 
 /// <summary>A client's write, from a facade of this node. Answered by <see cref="PutResponse"/>.</summary>
-public sealed record GatewayPutRequest(EntryKey Key, PutRequest Put, RequestOptions Options, Address ReplyTo) : Message;
+public sealed record GatewayPutRequest(EntryKey Key, PutRequest Put, RequestOptions Options, Address ReplyTo)
+    : GatewayKeyRequest(Key, Options, ReplyTo);
 
 /// <summary>A client's delete, from a facade of this node. Answered by <see cref="PutResponse"/>.</summary>
-public sealed record GatewayDeleteRequest(EntryKey Key, CausalContext? Context, RequestOptions Options, Address ReplyTo) : Message;
+public sealed record GatewayDeleteRequest(EntryKey Key, CausalContext? Context, RequestOptions Options, Address ReplyTo)
+    : GatewayKeyRequest(Key, Options, ReplyTo);
 
 /// <summary>A page of a client's scan, from a facade of this node. Answered by <see cref="ScanResponse"/>.</summary>
 /// <param name="Bucket">Null for all buckets.</param>
@@ -71,7 +80,8 @@ public sealed record GatewayRingRequest(Address ReplyTo) : Message;
 public sealed record GatewayRingResponse(RingInfo Ring) : Message;
 
 /// <summary>Requests the owners and fallbacks of a key. Answered by <see cref="GatewayPlacementResponse"/>.</summary>
-public sealed record GatewayPlacementRequest(EntryKey Key, RequestOptions Options, Address ReplyTo) : Message;
+public sealed record GatewayPlacementRequest(EntryKey Key, RequestOptions Options, Address ReplyTo)
+    : GatewayKeyRequest(Key, Options, ReplyTo);
 
 public sealed record GatewayPlacementResponse(KvResult<PlacementInfo> Result) : Message;
 

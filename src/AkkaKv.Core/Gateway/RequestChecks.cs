@@ -1,21 +1,13 @@
 using AkkaKv.Api;
-using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Gateway;
 
 /// <summary>Checks the limits of a request (the design's section "Bounds") before anything is sent.</summary>
 public static class RequestChecks
 {
-    /// <returns>False, with the error, when the bucket or the name is invalid.</returns>
-    public static bool TryKey(EntryKey entry, KvLimits limits, out StoreKey? key, out KvError? error)
-    {
-        key = null;
-        error = CheckBucket(entry.Bucket) ?? CheckName(entry.Name.Length, limits.KeyBytesMax);
-        if (error is not null)
-            return false;
-        key = StoreKey.Of(entry.Bucket, entry.Name.Span);
-        return true;
-    }
+    /// <summary>The error in a key's bucket or name, or null.</summary>
+    public static KvError? CheckKey(EntryKey key, KvLimits limits) =>
+        CheckBucket(key.Bucket) ?? CheckName(key.Name.Length, limits.KeyBytesMax);
 
     /// <summary>The error in a write's value and metadata, or null.</summary>
     public static KvError? CheckPut(PutRequest put, KvLimits limits, DateTimeOffset now)

@@ -85,11 +85,11 @@ public abstract class NodeService : IAkkaKvNode
 
     private async ValueTask<KvResult<EntrySnapshot>> ReadAsync(EntryKey key, RequestOptions options, CancellationToken cancellationToken)
     {
-        var request = (key, options);
+        StoreKey? hashed = HashOf(key);
         if (!_runtime.TryAsk(
-            GatewayOf(key),
-            request,
-            static (ask, replyTo) => new GatewayGetRequest(ask.key, ask.options, replyTo),
+            GatewayOf(hashed),
+            (key, options, hashed),
+            static (ask, replyTo) => new GatewayGetRequest(ask.key, ask.options, replyTo) { Hashed = ask.hashed },
             cancellationToken,
             out var reply))
             return Busy();
@@ -113,7 +113,7 @@ public abstract class NodeService : IAkkaKvNode
             "put",
             key,
             (key, put, options: options ?? RequestOptions.Default),
-            static (ask, replyTo) => new GatewayPutRequest(ask.key, ask.put, ask.options, replyTo),
+            static (ask, hashed, replyTo) => new GatewayPutRequest(ask.key, ask.put, ask.options, replyTo) { Hashed = hashed },
             cancellationToken);
     }
 
@@ -126,7 +126,7 @@ public abstract class NodeService : IAkkaKvNode
             "delete",
             key,
             (key, context, options: options ?? RequestOptions.Default),
-            static (ask, replyTo) => new GatewayDeleteRequest(ask.key, ask.context, ask.options, replyTo),
+            static (ask, hashed, replyTo) => new GatewayDeleteRequest(ask.key, ask.context, ask.options, replyTo) { Hashed = hashed },
             cancellationToken);
     }
 
@@ -253,22 +253,28 @@ public abstract class NodeService : IAkkaKvNode
     }
 
     private ValueTask<KvResult<WriteReceipt>> WriteAsync<TAsk>(
-        string operation, EntryKey key, TAsk ask, Func<TAsk, Address, Message> make, CancellationToken cancellationToken) =>
+        string operation, EntryKey key, TAsk ask, Func<TAsk, StoreKey?, Address, Message> make, CancellationToken cancellationToken) =>
         RequestSpan.IsWanted
             ? TracedWriteAsync(operation, key, ask, make, cancellationToken)
             : WriteAsync(key, ask, make, cancellationToken);
 
     private async ValueTask<KvResult<WriteReceipt>> TracedWriteAsync<TAsk>(
-        string operation, EntryKey key, TAsk ask, Func<TAsk, Address, Message> make, CancellationToken cancellationToken)
+        string operation, EntryKey key, TAsk ask, Func<TAsk, StoreKey?, Address, Message> make, CancellationToken cancellationToken)
     {
         using var span = RequestSpan.Start(operation, key);
         return span.End(await WriteAsync(key, ask, make, cancellationToken));
     }
 
     private async ValueTask<KvResult<WriteReceipt>> WriteAsync<TAsk>(
-        EntryKey key, TAsk ask, Func<TAsk, Address, Message> make, CancellationToken cancellationToken)
+        EntryKey key, TAsk ask, Func<TAsk, StoreKey?, Address, Message> make, CancellationToken cancellationToken)
     {
-        if (!_runtime.TryAsk(GatewayOf(key), ask, make, cancellationToken, out ValueTask<Message> reply))
+        StoreKey? hashed = HashOf(key);
+        if (!_runtime.TryAsk(
+            GatewayOf(hashed),
+            (ask, hashed, make),
+            static (write, replyTo) => write.make(write.ask, write.hashed, replyTo),
+            cancellationToken,
+            out var reply))
             return Busy();
         try
         {
@@ -304,14 +310,14 @@ public abstract class NodeService : IAkkaKvNode
         }
     }
 
-    // The gateway on the loop of the key's partition, so that the request never changes loops. An invalid key is
-    // refused by any gateway.
-    private Address GatewayOf(EntryKey key)
+    // Null for an invalid key, which any gateway refuses.
+    private static StoreKey? HashOf(EntryKey key) =>
+        StoreKey.CanBe(key.Bucket, key.Name.Span) ? StoreKey.Of(key.Bucket, key.Name.Span) : null;
+
+    // The gateway on the loop of the key's partition, so that the request never changes loops.
+    private Address GatewayOf(StoreKey? key)
     {
-        if (_plan.Loops == 1 || !StoreKey.CanBe(key.Bucket, key.Name.Span))
-            return _gateway.Of(0);
-        ulong hash = StoreKey.Of(key.Bucket, key.Name.Span).Hash;
-        int partition = new Token(hash).PartitionIn(_plan.Actors.Topology.Partitions);
+        int partition = key is null ? 0 : new Token(key.Hash).PartitionIn(_plan.Actors.Topology.Partitions);
         return _gateway.Of(LoopRoute.Of(ActorRole.Replica, (ulong)partition, _plan.Loops));
     }
 
