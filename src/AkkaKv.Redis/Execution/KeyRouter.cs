@@ -35,7 +35,7 @@ internal sealed class KeyRouter(KeyStore store, KeyQueues queues, INodeRelay rel
             {
                 // Pipelines leave half of the node's places to single commands and to those that other nodes relay.
                 bool isCrowded = gate.Requests > gate.Limits.RequestsInFlightMax / 2;
-                if (window.Count == WindowMax || isCrowded || window.Exists(running => DependsOn(next, running.Operation)))
+                if (window.Count == WindowMax || isCrowded || DependsOnAny(next, window))
                     await FinishAsync(window, take);
                 ResponseLease lease = gate.Responses.Open();
                 window.Add(new Running(next, lease, RunAsync(next, lease)));
@@ -76,7 +76,16 @@ internal sealed class KeyRouter(KeyStore store, KeyQueues queues, INodeRelay rel
             : RedisException.Of(gate.Responses.Busy()).Reply;
     }
 
-    private static bool DependsOn(KeyOperation later, KeyOperation earlier) => (later.Writes || earlier.Writes) && later.Key == earlier.Key;
+    private static bool DependsOnAny(KeyOperation later, List<Running> window)
+    {
+        foreach ((KeyOperation earlier, _, _) in window)
+        {
+            if ((later.Writes || earlier.Writes) && later.Key == earlier.Key)
+                return true;
+        }
+
+        return false;
+    }
 
     private async ValueTask FinishAsync(List<Running> window, Func<Reply, ValueTask> take)
     {
@@ -103,9 +112,12 @@ internal sealed class KeyRouter(KeyStore store, KeyQueues queues, INodeRelay rel
             return RedisException.Of(gate.TooManyRequests()).Reply;
         try
         {
-            bool needsOrder = operation.Writes || operation.Keys.Length > 1;
-            Reply reply = needsOrder ? await RunAtPrimaryAsync(operation) : await ReadAsync(operation, lease);
-            return Hold(reply, lease, operation.Writes);
+            if (operation.Writes || operation.Keys.Length > 1)
+                return Hold(await RunAtPrimaryAsync(operation), lease, operation.Writes);
+            KeyReading reading = await store.ReadAsync(operation.Key, operation.Options, lease, withoutContext: !operation.IsTransaction);
+            if (operation.MayTakeLong)
+                await Task.Yield();
+            return Hold(operation.Apply(reading), lease, hadEffect: false);
         }
         catch (RedisException error)
         {
@@ -115,14 +127,6 @@ internal sealed class KeyRouter(KeyStore store, KeyQueues queues, INodeRelay rel
         {
             gate.Leave();
         }
-    }
-
-    private async ValueTask<Reply> ReadAsync(KeyOperation operation, ResponseLease lease)
-    {
-        KeyReading reading = await store.ReadAsync(operation.Key, operation.Options, lease, withoutContext: !operation.IsTransaction);
-        if (operation.MayTakeLong)
-            await Task.Yield();
-        return operation.Apply(reading);
     }
 
     // A node that starts or stops declines with an empty reply.

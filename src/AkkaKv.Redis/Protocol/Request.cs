@@ -38,7 +38,15 @@ internal sealed class Request(params byte[][] parts)
     }
 
     /// <summary>A part in lower case; empty past the end.</summary>
-    public string Keyword(int index) => index < Count ? Encoding.Latin1.GetString(Start(index)).ToLowerInvariant() : "";
+    public string Keyword(int index)
+    {
+        ReadOnlySpan<byte> start = index < Count ? Start(index) : [];
+        return string.Create(start.Length, start, static (letters, bytes) =>
+        {
+            for (int at = 0; at < letters.Length; at++)
+                letters[at] = char.ToLowerInvariant((char)bytes[at]);
+        });
+    }
 
     /// <summary>The start of a part, for an error.</summary>
     public string Shown(int index) => index < Count ? VisibleText.Of(Start(index)) : "";

@@ -9,7 +9,10 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
     private const int InlineBytesMax = 64 << 10;
     private const int HeaderBytesMax = 24;
 
-    private List<byte[]> _parts = [];
+    // A list that has grown past this is not kept, so that an idle connection stays small.
+    private const int PartsKept = 16;
+
+    private readonly List<byte[]> _parts = [];
     private long _partsMissing;
 
     public long HeldBytes { get; private set; }
@@ -54,7 +57,9 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
         }
 
         var request = new Request([.. _parts]);
-        (_parts, HeldBytes) = ([], 0);
+        _parts.Clear();
+        _parts.Capacity = Math.Min(_parts.Capacity, PartsKept);
+        HeldBytes = 0;
         return request;
     }
 
