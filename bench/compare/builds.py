@@ -1,4 +1,4 @@
-"""Measures two builds of AkkaKv in turns over HTTP, three processes each, and prints a Markdown table of the ratios.
+"""Measures two builds of AkkaKv in turns, three processes each, and prints a Markdown table of the ratios.
 
     git worktree add ../base bbe0c5a && dotnet build ../base/src/AkkaKv.Server -c Release
     dotnet build src/AkkaKv.Server -c Release && dotnet build src/AkkaKv.Cli -c Release
@@ -45,21 +45,24 @@ def resident_megabytes(pids):
     return sizes
 
 
-def start(root, name, data):
+def start(root, name, data, speaks_redis):
     port = compare.free_ports(320)
-    system = compare.System("akkakv", [f"http://127.0.0.1:{port + node}" for node in range(3)], ["--r", "2", "--w", "2"])
+    if speaks_redis:
+        system = compare.System("redis", [f"redis://127.0.0.1:{port + 5 + node}" for node in range(3)], ["--w", "1"], "akkakv")
+    else:
+        system = compare.System("akkakv", [f"http://127.0.0.1:{port + node}" for node in range(3)], ["--r", "2", "--w", "2"])
     system.build = name
     system.start(
         ["dotnet", f"{root}/src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll", "--http-port", str(port), "--peer-port", str(port + 100),
-         "--data", f"{data}/{name}", "--Store:Durability=always"],
+         "--data", f"{data}/{name}", "--Store:Durability=always", *(["--redis-port", str(port + 5)] if speaks_redis else [])],
         f"{data}/{name}.log")
     return system
 
 
-def run_round(options, system, reads, connections):
+def run_round(options, system, reads, connections, pipeline):
     pids = pids_of(system)
     before = cpu_seconds(pids)
-    report = compare.run_load(options, system, reads, connections, options.seconds, options.warmup, preload=False)
+    report = compare.run_load(options, system, reads, connections, options.seconds, options.warmup, False, options.values, [f"--pipeline={pipeline}"])
     if report is None:
         raise SystemExit(f"the build '{system.build}' stopped serving; its log is in the data directory (--data keeps it)")
     if report["isVoid"]:
@@ -80,6 +83,8 @@ def idle(system, seconds):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--base", required=True, help="root of the checkout to compare with, its server built")
+    parser.add_argument("--redis", action="store_true", help="the Redis protocol, with pipelines of 1 and 16, instead of HTTP")
+    parser.add_argument("--value-bytes", type=int, default=compare.SMALL.value_bytes)
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--seconds", type=float, default=4)
     parser.add_argument("--warmup", type=float, default=1)
@@ -88,23 +93,24 @@ def main():
     parser.add_argument("--data", help="keep the data and logs here")
     options = parser.parse_args()
     options.root = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+    options.values = compare.SMALL._replace(value_bytes=options.value_bytes)
     options.deadline = time.monotonic() + 3600
     data = options.data or tempfile.mkdtemp(prefix="akkakv-builds-")
-    systems = [start(options.base, "base", data), start(options.root, "this", data)]
+    systems = [start(options.base, "base", data, options.redis), start(options.root, "this", data, options.redis)]
     try:
         for system in systems:
-            compare.make_ready(options, system)
-        print("| workload | connections | base ops/s | this ops/s | this ÷ base | base CPU µs/op | this CPU µs/op | this ÷ base | steal max | errors |")
+            compare.make_ready(options, system, options.values)
+        print("| workload | connections × pipeline | base ops/s | this ops/s | this ÷ base | base CPU µs/op | this CPU µs/op | this ÷ base | steal max | errors |")
         print("|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|")
         for name, reads in (("put", 0.0), ("get", 1.0)):
-            for connections in (16, 64):
-                rounds = [[run_round(options, system, reads, connections) for system in systems] for _ in range(options.rounds)]
+            for connections, pipeline in [(50, 1), (50, 16)] if options.redis else [(16, 1), (64, 1)]:
+                rounds = [[run_round(options, system, reads, connections, pipeline) for system in systems] for _ in range(options.rounds)]
                 rates = [statistics.median(each[index][0] for each in rounds) for index in (0, 1)]
                 costs = [min(each[index][1] for each in rounds) for index in (0, 1)]
                 steal = max(figure[2] for each in rounds for figure in each)
                 errors = sum(figure[3] for each in rounds for figure in each)
-                print(f"| {name} | {connections} | {rates[0]:,.0f} | {rates[1]:,.0f} | {rates[1] / rates[0]:.2f} "
-                      f"| {costs[0]:.0f} | {costs[1]:.0f} | {costs[1] / costs[0]:.2f} | {steal:.1%} | {errors} |", flush=True)
+                print(f"| {name} | {connections} × {pipeline} | {rates[0]:,.0f} | {rates[1]:,.0f} | {rates[1] / rates[0]:.2f} "
+                      f"| {costs[0]:.1f} | {costs[1]:.1f} | {costs[1] / costs[0]:.2f} | {steal:.1%} | {errors} |", flush=True)
         if options.idle > 0:
             time.sleep(options.settle)
             for system in systems:
