@@ -19,6 +19,7 @@ import time
 
 import churn_page
 import nodes as node_processes
+from disk_stalls import DiskStalls
 from pauses import Pauses
 
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "compare"))
@@ -66,23 +67,24 @@ def bytes_in(directory):
             continue  # A compaction has deleted a file meanwhile.
 
 
-async def measure_slice(options, nodes, pauses, number, distribution):
+async def measure_slice(options, nodes, pauses, disk, number, distribution):
     """The first half has the kill and the restart. They would hide the cost of the compaction, so the second half is measured apart."""
     def half(seed):
         return bench(options, nodes, SLICE_SECONDS / 2 - 1, "--no-preload", "--distribution", distribution, "--seed", str(seed))
 
     restarting, restart_seconds = await asyncio.gather(half(2 * number), restart(nodes[number % 3], delay=1.5))
     pauses.take_millis()
+    disk.take()
     before = [node.store_facts() for node in nodes]
     steady = await half(2 * number + 1)
     after = [node.store_facts() for node in nodes]
     counted = {name: sum(int(new[name]) - int(old[name]) for old, new in zip(before, after)) for name in churn_page.COUNTERS}
     slow = [f"{node.name}: {new['lastSlowCommit']}" for node, old, new in zip(nodes, before, after) if new["slowCommits"] != old["slowCommits"]]
     return {"lastSlowCommits": slow, "restarting": restarting, "steady": steady, "restartSeconds": restart_seconds, "pauseMillis": pauses.take_millis(), **counted,
-            "liveBytes": max(int(facts["liveBytes"]) for facts in after), "fileBytes": max(bytes_in(node.directory) for node in nodes)}
+            "stalls": disk.take(), "liveBytes": max(int(facts["liveBytes"]) for facts in after), "fileBytes": max(bytes_in(node.directory) for node in nodes)}
 
 
-async def churn(options, nodes):
+async def churn(options, nodes, disk):
     pauses = Pauses()
     for node in nodes:
         node.start()
@@ -103,7 +105,7 @@ async def churn(options, nodes):
                 node.command.append("--Store:Compaction=false")
                 await restart(node)
         for _ in range(max(1, round(60 * options.minutes / SLICE_SECONDS / len(PHASES)))):
-            slices.append({"distribution": distribution, "compacts": compacts, **await measure_slice(options, nodes, pauses, len(slices), distribution)})
+            slices.append({"distribution": distribution, "compacts": compacts, **await measure_slice(options, nodes, pauses, disk, len(slices), distribution)})
             print(churn_page.row(slices[-1:]), flush=True)
     return slices
 
@@ -116,11 +118,11 @@ def main():
     options = parser.parse_args()
     os.makedirs(os.path.dirname(os.path.abspath(options.page)), exist_ok=True)
     publish()
-    with tempfile.TemporaryDirectory(prefix="akkakv-churn-") as data:
+    with tempfile.TemporaryDirectory(prefix="akkakv-churn-") as data, DiskStalls(data) as disk:
         port = compare.free_ports(320)
         nodes = [node_processes.Node(number, f"{PROGRAMS}/Server/AkkaKv.Server.dll", data, port) for number in range(3)]
         try:
-            slices = asyncio.run(churn(options, nodes))
+            slices = asyncio.run(churn(options, nodes, disk))
         finally:
             node_processes.stop_all(nodes)
     print(churn_page.write(options, slices))

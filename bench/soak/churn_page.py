@@ -64,16 +64,22 @@ def goals(slices):
     yield misses == 0, f"{misses} reads found no value"
 
 
+def stall_text(stall):
+    used = f"{stall.compaction_requests} requests of {stall.compaction_kilobytes:,} KiB" if stall.compaction_requests else "no request"
+    return f"{stall.millis:.0f} ms, {used} of a compaction"
+
+
 def slow_slices(slices):
-    """Shows whether slow commits come with compactions or with pauses of the machine, which pauses.py measures."""
+    """Shows whether slow commits come with compactions, with pauses of the machine (pauses.py) or with stalls of its disk (disk_stalls.py)."""
     if not total(slices, "slowCommits"):
         return
     yield f"The longest pause of a core is {statistics.median(each['pauseMillis'] for each in slices):.0f} ms in the median slice. These had slow commits:\n"
-    yield "| slice | commits over 50 ms | compactions | longest pause of a core, ms | CPU steal | last slow commits |\n|" + "---:|" * 5 + "---|"
+    yield "| slice | commits over 50 ms | compactions | longest pause of a core, ms | CPU steal | stalls of the disk | last slow commits |"
+    yield "|" + "---:|" * 5 + "---|" * 2
     for number, each in enumerate(slices, 1):
         if each["slowCommits"]:
             yield (f"| {number} | {each['slowCommits']} | {each['compactions']} | {each['pauseMillis']:.0f} | {each['steady']['stealShare']:.0%} "
-                   f"| {'; '.join(each['lastSlowCommits'])} |")
+                   f"| {'; '.join(map(stall_text, each['stalls'])) or 'none'} | {'; '.join(each['lastSlowCommits'])} |")
     yield ""
 
 
