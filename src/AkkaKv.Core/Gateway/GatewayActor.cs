@@ -141,7 +141,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         Write(context, delete, delete.Context, tombstone, lastWriteWins);
     }
 
-    private void Write(IActorContext context, GatewayKeyRequest request, CausalContext? token, ValueContent content, bool lastWriteWins)
+    private void Write(IActorContext context, IKeyRequest request, CausalContext? token, ValueContent content, bool lastWriteWins)
     {
         KvError? error = Shed(context);
         if (error is not null || !TryResolve(request, out StoreKey? key, out Quorum quorum, out error))
@@ -301,7 +301,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         context.Send(placement.ReplyTo, new GatewayPlacementResponse(result));
     }
 
-    private bool TryResolve(GatewayKeyRequest request, out StoreKey? key, out Quorum quorum, out KvError? error)
+    private bool TryResolve(IKeyRequest request, out StoreKey? key, out Quorum quorum, out KvError? error)
     {
         (key, quorum) = (null, default);
         // Check the key first: an invalid key is invalid on every node, and a retry would not help.

@@ -6,22 +6,29 @@ using AkkaKv.Core.Versions;
 namespace AkkaKv.Core.Gateway;
 
 /// <summary>A client's request for one key.</summary>
-public abstract record GatewayKeyRequest(EntryKey Key, RequestOptions Options, Address ReplyTo) : Message
+public interface IKeyRequest
 {
+    EntryKey Key { get; }
+
+    RequestOptions Options { get; }
+
+    Address ReplyTo { get; }
+
     /// <summary>The same key, if the sender has hashed it to choose the gateway; else null.</summary>
-    public StoreKey? Hashed { get; init; }
+    StoreKey? Hashed => null;
 }
 
 /// <summary>A client's read, from a facade of this node. Answered by <see cref="GetResponse"/>.</summary>
-public sealed record GatewayGetRequest(EntryKey Key, RequestOptions Options, Address ReplyTo) : GatewayKeyRequest(Key, Options, ReplyTo);
+public sealed record GatewayGetRequest(EntryKey Key, RequestOptions Options, Address ReplyTo, StoreKey? Hashed = null)
+    : Message, IKeyRequest;
 
 /// <summary>A client's write, from a facade of this node. Answered by <see cref="PutResponse"/>.</summary>
-public sealed record GatewayPutRequest(EntryKey Key, PutRequest Put, RequestOptions Options, Address ReplyTo)
-    : GatewayKeyRequest(Key, Options, ReplyTo);
+public sealed record GatewayPutRequest(EntryKey Key, PutRequest Put, RequestOptions Options, Address ReplyTo, StoreKey? Hashed = null)
+    : Message, IKeyRequest;
 
 /// <summary>A client's delete, from a facade of this node. Answered by <see cref="PutResponse"/>.</summary>
-public sealed record GatewayDeleteRequest(EntryKey Key, CausalContext? Context, RequestOptions Options, Address ReplyTo)
-    : GatewayKeyRequest(Key, Options, ReplyTo);
+public sealed record GatewayDeleteRequest(
+    EntryKey Key, CausalContext? Context, RequestOptions Options, Address ReplyTo, StoreKey? Hashed = null) : Message, IKeyRequest;
 
 /// <summary>A page of a client's scan, from a facade of this node. Answered by <see cref="ScanResponse"/>.</summary>
 /// <param name="Bucket">Null for all buckets.</param>
@@ -80,8 +87,7 @@ public sealed record GatewayRingRequest(Address ReplyTo) : Message;
 public sealed record GatewayRingResponse(RingInfo Ring) : Message;
 
 /// <summary>Requests the owners and fallbacks of a key. Answered by <see cref="GatewayPlacementResponse"/>.</summary>
-public sealed record GatewayPlacementRequest(EntryKey Key, RequestOptions Options, Address ReplyTo)
-    : GatewayKeyRequest(Key, Options, ReplyTo);
+public sealed record GatewayPlacementRequest(EntryKey Key, RequestOptions Options, Address ReplyTo) : Message, IKeyRequest;
 
 public sealed record GatewayPlacementResponse(KvResult<PlacementInfo> Result) : Message;
 

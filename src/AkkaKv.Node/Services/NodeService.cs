@@ -89,7 +89,7 @@ public abstract class NodeService : IAkkaKvNode
         if (!_runtime.TryAsk(
             GatewayOf(hashed),
             (key, options, hashed),
-            static (ask, replyTo) => new GatewayGetRequest(ask.key, ask.options, replyTo) { Hashed = ask.hashed },
+            static (ask, replyTo) => new GatewayGetRequest(ask.key, ask.options, replyTo, ask.hashed),
             cancellationToken,
             out var reply))
             return Busy();
@@ -113,7 +113,7 @@ public abstract class NodeService : IAkkaKvNode
             "put",
             key,
             (key, put, options: options ?? RequestOptions.Default),
-            static (ask, hashed, replyTo) => new GatewayPutRequest(ask.key, ask.put, ask.options, replyTo) { Hashed = hashed },
+            static (ask, hashed, replyTo) => new GatewayPutRequest(ask.key, ask.put, ask.options, replyTo, hashed),
             cancellationToken);
     }
 
@@ -126,7 +126,7 @@ public abstract class NodeService : IAkkaKvNode
             "delete",
             key,
             (key, context, options: options ?? RequestOptions.Default),
-            static (ask, hashed, replyTo) => new GatewayDeleteRequest(ask.key, ask.context, ask.options, replyTo) { Hashed = hashed },
+            static (ask, hashed, replyTo) => new GatewayDeleteRequest(ask.key, ask.context, ask.options, replyTo, hashed),
             cancellationToken);
     }
 
