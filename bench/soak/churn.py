@@ -74,14 +74,15 @@ async def measure_slice(options, nodes, pauses, disk, number, distribution):
 
     restarting, restart_seconds = await asyncio.gather(half(2 * number), restart(nodes[number % 3], delay=1.5))
     pauses.take_millis()
-    disk.take()
+    restart_stalls = disk.take()
     before = [node.store_facts() for node in nodes]
     steady = await half(2 * number + 1)
     after = [node.store_facts() for node in nodes]
     counted = {name: sum(int(new[name]) - int(old[name]) for old, new in zip(before, after)) for name in churn_page.COUNTERS}
     slow = [f"{node.name}: {new['lastSlowCommit']}" for node, old, new in zip(nodes, before, after) if new["slowCommits"] != old["slowCommits"]]
     return {"lastSlowCommits": slow, "restarting": restarting, "steady": steady, "restartSeconds": restart_seconds, "pauseMillis": pauses.take_millis(), **counted,
-            "stalls": disk.take(), "liveBytes": max(int(facts["liveBytes"]) for facts in after), "fileBytes": max(bytes_in(node.directory) for node in nodes)}
+            "restartStalls": restart_stalls, "stalls": disk.take(),
+            "liveBytes": max(int(facts["liveBytes"]) for facts in after), "fileBytes": max(bytes_in(node.directory) for node in nodes)}
 
 
 async def churn(options, nodes, disk):
@@ -99,6 +100,7 @@ async def churn(options, nodes, disk):
             break
         await bench(options, nodes, 10, "--no-preload", "--read-share", "0", "--connections", "256", "--seed", str(seed))
     slices = []
+    disk.take()
     for distribution, compacts in PHASES:
         for node in nodes:
             if not compacts and "--Store:Compaction=false" not in node.command:

@@ -65,8 +65,8 @@ def goals(slices):
 
 
 def stall_text(stall):
-    used = f"{stall.compaction_requests} requests of {stall.compaction_kilobytes:,} KiB" if stall.compaction_requests else "no request"
-    return f"{stall.millis:.0f} ms, {used} of a compaction"
+    used = f"compactions queued {stall.compaction_kilobytes:,} KiB" if stall.compaction_requests else "no request of a compaction"
+    return f"{stall.millis:.0f} ms, {used}"
 
 
 def slow_slices(slices):
@@ -80,6 +80,18 @@ def slow_slices(slices):
         if each["slowCommits"]:
             yield (f"| {number} | {each['slowCommits']} | {each['compactions']} | {each['pauseMillis']:.0f} | {each['steady']['stealShare']:.0%} "
                    f"| {'; '.join(map(stall_text, each['stalls'])) or 'none'} | {'; '.join(each['lastSlowCommits'])} |")
+    yield ""
+
+
+def all_stalls(slices):
+    """Those without compaction show what the disk does by itself."""
+    rows = [(number, each["compacts"], stall) for number, each in enumerate(slices, 1) for stall in each["restartStalls"] + each["stalls"]]
+    if not rows:
+        return
+    yield "The disk completed no request in these moments, of both halves. A compaction's requests count from 200 ms before a stall.\n"
+    yield "| slice | compaction | seconds after the first stall | stall |\n|---:|---|---:|---|"
+    for number, compacts, stall in rows:
+        yield f"| {number} | {'on' if compacts else 'off'} | {stall.began - rows[0][2].began:,.0f} | {stall_text(stall)} |"
     yield ""
 
 
@@ -128,7 +140,7 @@ def write(options, slices):
         "Latencies are milliseconds, of reads or of writes, whichever are slower.", "",
         HEADER, *(row(phase) for phase in phases(slices).values()), "",
         *(f"- {'Met' if is_met else '**Missed**'}: {text}." for is_met, text in goals(slices)), "",
-        *slow_slices(slices),
+        *slow_slices(slices), *all_stalls(slices),
         f"![Space, throughput, latency and restart times]({picture.name})", "",
     ])
     pathlib.Path(options.page).write_text(page, encoding="utf-8")

@@ -22,12 +22,12 @@ BEFORE_SECONDS = 0.2
 COMPACTOR = "akkakv-store-co"
 EVENT = re.compile(r"([\d.]+): block_bio_queue: \S+ \S+ \d+ \+ (\d+)")
 
-Stall = collections.namedtuple("Stall", "millis compaction_requests compaction_kilobytes")
+Stall = collections.namedtuple("Stall", "began millis compaction_requests compaction_kilobytes")
 
 
 def stall_of(trace, began, ended):
     sectors = [int(count) for at, count in EVENT.findall(trace) if began - BEFORE_SECONDS <= float(at) <= ended]
-    return Stall(1000 * (ended - began), len(sectors), sum(sectors) // 2)
+    return Stall(began, 1000 * (ended - began), len(sectors), sum(sectors) // 2)
 
 
 def watch(statistics, instance, stalls):
