@@ -1,4 +1,3 @@
-using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
@@ -6,6 +5,7 @@ using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Tests.Harness;
+using static AkkaKv.Core.Tests.Harness.ReadResults;
 
 namespace AkkaKv.Core.Tests.Coordination;
 
@@ -34,7 +34,7 @@ public sealed class DigestReadTests
 
         EntrySnapshot read = _world.Get(Owners[1], Key, new RequestOptions(R: 3)).Value;
 
-        ValuesOf(read).ShouldBe([New]);
+        Values(read).ShouldBe([New]);
         read.Quorum!.Got.ShouldBe(3);
         SendersOfObjects.ShouldBe([Owners[1]]);
         _world.RequestsUnderWay.ShouldBe(0);
@@ -60,7 +60,7 @@ public sealed class DigestReadTests
         byte[] current = _world.Stores[Owners[stale]].Object(Stored).ToArray();
         _world.Stores[Owners[stale]].Set(Stored, old);
 
-        ValuesOf(_world.Get(Stranger, Key).Value).ShouldBe([New]);
+        Values(_world.Get(Stranger, Key)).ShouldBe([New]);
 
         _world.Stores[Owners[stale]].Object(Stored).ToArray().ShouldBe(current);
         _world.RequestsUnderWay.ShouldBe(0);
@@ -71,7 +71,7 @@ public sealed class DigestReadTests
     {
         _world.Put(Owners[0], Key, New);
         _world.Stores[Owners[0]].Set(Stored, default);
-        ValuesOf(_world.Get(Owners[0], Key, new RequestOptions(R: 1)).Value).ShouldBe([New]);
+        Values(_world.Get(Owners[0], Key, new RequestOptions(R: 1))).ShouldBe([New]);
     }
 
     [Fact]
@@ -83,7 +83,7 @@ public sealed class DigestReadTests
 
         _world.Advance(LatenessOptions.Default.Initial);
 
-        ValuesOf(_world.Reply<GetResponse>(call)!.Result.Value).ShouldBe([New]);
+        Values(_world.Reply<GetResponse>(call)!.Result).ShouldBe([New]);
         _world.Trace.ShouldNotContain(sent => sent.Message is HintReadRequest);
     }
 
@@ -92,7 +92,7 @@ public sealed class DigestReadTests
     {
         _world.Put(Owners[0], Key, New);
         ulong call = AskWithSilentFirstOwner(new RequestOptions(Timeout: LatenessOptions.Default.Initial));
-        ValuesOf(_world.Reply<GetResponse>(call)!.Result.Value).ShouldBe([New]);
+        Values(_world.Reply<GetResponse>(call)!.Result).ShouldBe([New]);
     }
 
     [Fact]
@@ -124,7 +124,7 @@ public sealed class DigestReadTests
         _world.Advance(LatenessOptions.Default.Initial);
         Release(held[0]);
 
-        ValuesOf(_world.Reply<GetResponse>(call)!.Result.Value).ShouldBe([New]);
+        Values(_world.Reply<GetResponse>(call)!.Result).ShouldBe([New]);
     }
 
     [Fact]
@@ -149,7 +149,7 @@ public sealed class DigestReadTests
 
         _world.Advance(LatenessOptions.Default.Initial);
 
-        ValuesOf(_world.Reply<GetResponse>(call)!.Result.Value).ShouldBe([New]);
+        Values(_world.Reply<GetResponse>(call)!.Result).ShouldBe([New]);
     }
 
     private List<(Address To, Message Request)> HoldRequestsForObjects(params NodeId[] owners)
@@ -171,8 +171,6 @@ public sealed class DigestReadTests
         _world.Post(held.To, held.Request);
         _world.Run();
     }
-
-    private static IEnumerable<string> ValuesOf(EntrySnapshot read) => read.Siblings.Select(one => Encoding.UTF8.GetString(one.Value.Span));
 
     private ulong AskWithSilentFirstOwner(RequestOptions options)
     {

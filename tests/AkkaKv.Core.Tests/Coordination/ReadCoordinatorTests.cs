@@ -1,10 +1,10 @@
-using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Tests.Harness;
+using static AkkaKv.Core.Tests.Harness.ReadResults;
 
 namespace AkkaKv.Core.Tests.Coordination;
 
@@ -210,7 +210,4 @@ public sealed class ReadCoordinatorTests
         reply.Value.Found.ShouldBeFalse();
         reply.Value.Context.ShouldNotBeNull();
     }
-
-    private static string[] Values(KvResult<EntrySnapshot> reply) =>
-        reply.Value.Siblings.Select(sibling => Encoding.UTF8.GetString(sibling.Value.Span)).ToArray();
 }

@@ -1,9 +1,9 @@
-using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Versions;
+using static AkkaKv.Core.Tests.Harness.ReadResults;
 
 namespace AkkaKv.Core.Tests.Replica;
 
@@ -138,7 +138,4 @@ public sealed class DamagedRecordTests
         _world.Put(_owners[2], Key, "bread", options: All);
         Values(_world.Get(_owners[0], Key, All)).ShouldBe(["bread"]);
     }
-
-    private static string[] Values(KvResult<EntrySnapshot> reply) =>
-        [.. reply.Value.Siblings.Select(sibling => Encoding.UTF8.GetString(sibling.Value.Span))];
 }
