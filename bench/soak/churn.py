@@ -19,7 +19,8 @@ import time
 
 import churn_page
 import nodes as node_processes
-from disk_stalls import DiskStalls
+import slow_commits
+from page_reports import PageReports
 from pauses import Pauses
 
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "compare"))
@@ -67,25 +68,24 @@ def bytes_in(directory):
             continue  # A compaction has deleted a file meanwhile.
 
 
-async def measure_slice(options, nodes, pauses, disk, number, distribution):
+async def measure_slice(options, nodes, pauses, reports, number, distribution):
     """The first half has the kill and the restart. They would hide the cost of the compaction, so the second half is measured apart."""
     def half(seed):
         return bench(options, nodes, SLICE_SECONDS / 2 - 1, "--no-preload", "--distribution", distribution, "--seed", str(seed))
 
     restarting, restart_seconds = await asyncio.gather(half(2 * number), restart(nodes[number % 3], delay=1.5))
     pauses.take_millis()
-    restart_stalls = disk.take()
     before = [node.store_facts() for node in nodes]
     steady = await half(2 * number + 1)
     after = [node.store_facts() for node in nodes]
     counted = {name: sum(int(new[name]) - int(old[name]) for old, new in zip(before, after)) for name in churn_page.COUNTERS}
-    slow = [f"{node.name}: {new['lastSlowCommit']}" for node, old, new in zip(nodes, before, after) if new["slowCommits"] != old["slowCommits"]]
-    return {"lastSlowCommits": slow, "restarting": restarting, "steady": steady, "restartSeconds": restart_seconds, "pauseMillis": pauses.take_millis(), **counted,
-            "restartStalls": restart_stalls, "stalls": disk.take(),
+    reported = reports.all()
+    slow = [commit for node, old, new in zip(nodes, before, after) for commit in slow_commits.between(node.name, old, new, reported)]
+    return {"slow": slow, "restarting": restarting, "steady": steady, "restartSeconds": restart_seconds, "pauseMillis": pauses.take_millis(), **counted,
             "liveBytes": max(int(facts["liveBytes"]) for facts in after), "fileBytes": max(bytes_in(node.directory) for node in nodes)}
 
 
-async def churn(options, nodes, disk):
+async def churn(options, nodes, reports):
     pauses = Pauses()
     for node in nodes:
         node.start()
@@ -100,14 +100,13 @@ async def churn(options, nodes, disk):
             break
         await bench(options, nodes, 10, "--no-preload", "--read-share", "0", "--connections", "256", "--seed", str(seed))
     slices = []
-    disk.take()
     for distribution, compacts in PHASES:
         for node in nodes:
             if not compacts and "--Store:Compaction=false" not in node.command:
                 node.command.append("--Store:Compaction=false")
                 await restart(node)
         for _ in range(max(1, round(60 * options.minutes / SLICE_SECONDS / len(PHASES)))):
-            slices.append({"distribution": distribution, "compacts": compacts, **await measure_slice(options, nodes, pauses, disk, len(slices), distribution)})
+            slices.append({"distribution": distribution, "compacts": compacts, **await measure_slice(options, nodes, pauses, reports, len(slices), distribution)})
             print(churn_page.row(slices[-1:]), flush=True)
     return slices
 
@@ -120,11 +119,11 @@ def main():
     options = parser.parse_args()
     os.makedirs(os.path.dirname(os.path.abspath(options.page)), exist_ok=True)
     publish()
-    with tempfile.TemporaryDirectory(prefix="akkakv-churn-") as data, DiskStalls(data) as disk:
+    with tempfile.TemporaryDirectory(prefix="akkakv-churn-") as data, PageReports() as reports:
         port = compare.free_ports(320)
         nodes = [node_processes.Node(number, f"{PROGRAMS}/Server/AkkaKv.Server.dll", data, port) for number in range(3)]
         try:
-            slices = asyncio.run(churn(options, nodes, disk))
+            slices = asyncio.run(churn(options, nodes, reports))
         finally:
             node_processes.stop_all(nodes)
     print(churn_page.write(options, slices))

@@ -6,6 +6,8 @@ import os
 import pathlib
 import statistics
 
+import slow_commits
+
 COUNTERS = ["commits", "slowCommits", "compactions"]
 SEGMENT_BYTES = 64 << 20
 COLOURS = ["#0072b2", "#009e73", "#d55e00"]
@@ -56,42 +58,29 @@ def goals(slices):
         working = [each for each in phases(slices)[distribution, True] if each["compactions"]]
         ratio = median(working, "steady", "p999") / median(phases(slices)[distribution, False], "steady", "p999") if working else float("nan")
         yield ratio <= 2, f"p99.9 in the {len(working)} slices with compactions is {ratio:.2f} times that without ({distribution}); the goal is 2"
-    yield total(on, "slowCommits") == 0, \
-        f"{total(on, 'slowCommits')} commits took more than 50 ms with compaction, and {total(off, 'slowCommits')} without; the goal is 0"
+    unexplained_on, unexplained_off = (
+        total(part, "slowCommits") - sum(slow_commits.is_due_to_host(commit) for each in part for commit in each["slow"]) for part in (on, off))
+    yield unexplained_on == 0, (
+        f"apart from the time in which the host stopped the disk, {unexplained_on} commits took more than 50 ms with compaction, "
+        f"and {unexplained_off} without; the goal is 0. With that time they are {total(on, 'slowCommits')} and {total(off, 'slowCommits')}")
     share = max(each["fileBytes"] / (2 * each["liveBytes"] + 2 * SEGMENT_BYTES) for each in on)
     yield share <= 1, f"the files took at most {share:.0%} of twice the live data and two segments"
     misses = sum(report["misses"] for report in reports(slices))
     yield misses == 0, f"{misses} reads found no value"
 
 
-def stall_text(stall):
-    used = f"compactions queued {stall.compaction_kilobytes:,} KiB" if stall.compaction_requests else "no request of a compaction"
-    return f"{stall.millis:.0f} ms, {used}"
-
-
-def slow_slices(slices):
-    """Shows whether slow commits come with compactions, with pauses of the machine (pauses.py) or with stalls of its disk (disk_stalls.py)."""
+def slow_table(slices):
+    """Shows whether slow commits come with compactions, with pauses of the machine (pauses.py) or with page reports (page_reports.py)."""
     if not total(slices, "slowCommits"):
         return
-    yield f"The longest pause of a core is {statistics.median(each['pauseMillis'] for each in slices):.0f} ms in the median slice. These had slow commits:\n"
-    yield "| slice | commits over 50 ms | compactions | longest pause of a core, ms | CPU steal | stalls of the disk | last slow commits |"
-    yield "|" + "---:|" * 5 + "---|" * 2
+    yield "These are the slow commits, in milliseconds. During a page report the host takes memory back and stops the disk."
+    yield f"The longest pause of a core is {statistics.median(each['pauseMillis'] for each in slices):.0f} ms in the median slice.\n"
+    yield "| slice | compactions | longest pause of a core | node | ended | commit | in a page report | in a garbage collection |"
+    yield "|---:|---:|---:|---|---|---:|---:|---:|"
     for number, each in enumerate(slices, 1):
-        if each["slowCommits"]:
-            yield (f"| {number} | {each['slowCommits']} | {each['compactions']} | {each['pauseMillis']:.0f} | {each['steady']['stealShare']:.0%} "
-                   f"| {'; '.join(map(stall_text, each['stalls'])) or 'none'} | {'; '.join(each['lastSlowCommits'])} |")
-    yield ""
-
-
-def all_stalls(slices):
-    """Those without compaction show what the disk does by itself."""
-    rows = [(number, each["compacts"], stall) for number, each in enumerate(slices, 1) for stall in each["restartStalls"] + each["stalls"]]
-    if not rows:
-        return
-    yield "The disk completed no request in these moments, of both halves. A compaction's requests count from 200 ms before a stall.\n"
-    yield "| slice | compaction | seconds after the first stall | stall |\n|---:|---|---:|---|"
-    for number, compacts, stall in rows:
-        yield f"| {number} | {'on' if compacts else 'off'} | {stall.began - rows[0][2].began:,.0f} | {stall_text(stall)} |"
+        for commit in sorted(each["slow"], key=lambda commit: commit.ended):
+            yield (f"| {number} | {each['compactions']} | {each['pauseMillis']:.0f} | {commit.node} | {commit.ended:%H:%M:%S} "
+                   f"| {commit.millis} | {commit.report_millis:.0f} | {commit.collection_millis} |")
     yield ""
 
 
@@ -140,7 +129,7 @@ def write(options, slices):
         "Latencies are milliseconds, of reads or of writes, whichever are slower.", "",
         HEADER, *(row(phase) for phase in phases(slices).values()), "",
         *(f"- {'Met' if is_met else '**Missed**'}: {text}." for is_met, text in goals(slices)), "",
-        *slow_slices(slices), *all_stalls(slices),
+        *slow_table(slices),
         f"![Space, throughput, latency and restart times]({picture.name})", "",
     ])
     pathlib.Path(options.page).write_text(page, encoding="utf-8")

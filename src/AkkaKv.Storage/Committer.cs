@@ -44,7 +44,8 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
 
     public long SlowCommits { get; private set; }
 
-    public SlowCommit? LastSlowCommit { get; private set; }
+    /// <summary>The oldest comes first. Safe to read from any thread, because the list is replaced and never changed.</summary>
+    public IReadOnlyList<SlowCommit> LastSlowCommits { get; private set; } = [];
 
     /// <summary>The time that all commits took, in timestamps of <see cref="StoreOptions.Time"/>. Safe to read from any thread.</summary>
     public long CommitTicks => Volatile.Read(ref _commitTicks);
@@ -149,8 +150,10 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         Volatile.Write(ref _commitTicks, _commitTicks + _lastCommit - _writing);
         if (time.GetElapsedTime(_writing, _lastCommit) <= SlowCommit.Threshold)
             return;
-        LastSlowCommit = new SlowCommit(
-            time.GetElapsedTime(_writing, syncing), time.GetElapsedTime(syncing, _lastCommit), GC.GetTotalPauseDuration() - _pausedBefore);
+        var slow = new SlowCommit(
+            time.GetUtcNow(), time.GetElapsedTime(_writing, syncing), time.GetElapsedTime(syncing, _lastCommit),
+            GC.GetTotalPauseDuration() - _pausedBefore);
+        LastSlowCommits = [.. LastSlowCommits.TakeLast(SlowCommit.RememberedMax - 1), slow];
         SlowCommits++;
     }
 

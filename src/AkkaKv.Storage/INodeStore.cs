@@ -115,8 +115,8 @@ public sealed record StoreStatus(
     /// <summary>Commits whose write and sync took more than 50 ms.</summary>
     public long SlowCommits { get; init; }
 
-    /// <summary>Null before the first slow commit.</summary>
-    public SlowCommit? LastSlowCommit { get; init; }
+    /// <summary>At most <see cref="SlowCommit.RememberedMax"/>; the oldest comes first.</summary>
+    public IReadOnlyList<SlowCommit> LastSlowCommits { get; init; } = [];
 
     /// <summary>Null for a store without a log.</summary>
     public CompactionStatus? Compaction { get; init; }

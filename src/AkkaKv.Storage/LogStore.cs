@@ -70,7 +70,7 @@ public sealed class LogStore : INodeStore
         PrepareFault: _log.Engine.PrepareFault)
     {
         SlowCommits = _committer.SlowCommits,
-        LastSlowCommit = _committer.LastSlowCommit,
+        LastSlowCommits = _committer.LastSlowCommits,
         Compaction = _compactor.Status,
         Scrub = _compactor.Scrubber.Status,
         Disk = _space.Status,

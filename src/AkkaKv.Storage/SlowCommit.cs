@@ -3,17 +3,22 @@ using System.Globalization;
 namespace AkkaKv.Storage;
 
 /// <summary>Where the time of a slow commit went.</summary>
+/// <param name="Ended">When the commit was complete.</param>
 /// <param name="Write">The time to hand the records to the operating system.</param>
 /// <param name="Sync">The time until the disk had them.</param>
 /// <param name="GarbageCollection">The part of both in which the garbage collector paused the process.</param>
-public sealed record SlowCommit(TimeSpan Write, TimeSpan Sync, TimeSpan GarbageCollection)
+public sealed record SlowCommit(DateTimeOffset Ended, TimeSpan Write, TimeSpan Sync, TimeSpan GarbageCollection)
 {
+    /// <summary>How many of its latest slow commits a store remembers.</summary>
+    public const int RememberedMax = 16;
+
     /// <summary>A commit is slow if its write and its sync together take longer.</summary>
     public static TimeSpan Threshold { get; } = TimeSpan.FromMilliseconds(50);
 
     /// <inheritdoc/>
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
-        $"{Write.TotalMilliseconds:0} ms to write and {Sync.TotalMilliseconds:0} ms to sync, "
+        $"{Ended.UtcDateTime:yyyy-MM-ddTHH:mm:ss.fffZ}: "
+            + $"{Write.TotalMilliseconds:0} ms to write and {Sync.TotalMilliseconds:0} ms to sync, "
             + $"including {GarbageCollection.TotalMilliseconds:0} ms of garbage collection");
 }

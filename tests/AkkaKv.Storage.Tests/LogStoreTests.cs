@@ -27,15 +27,24 @@ public class LogStoreTests
     public void A_slow_commit_is_counted_and_shows_where_its_time_went(int millis, int slow)
     {
         using var driver = new StoreDriver(new FakeDisk());
-        driver.Stage("a", [1]);
-        driver.EndTurn();
-        driver.Store.WriteQueued();
-        driver.Time.Advance(TimeSpan.FromMilliseconds(millis));
-        driver.Store.FinishWritten();
+        CommitIn(driver, millis);
         driver.Write("b", [2]);
 
         driver.Store.Status.SlowCommits.ShouldBe(slow);
-        (driver.Store.Status.LastSlowCommit?.ToString().Split(',')[0]).ShouldBe(slow == 0 ? null : "51 ms to write and 0 ms to sync");
+        driver.Store.Status.LastSlowCommits.Select(commit => commit.ToString().Split(',')[0]).ShouldBe(
+            slow == 0 ? [] : [$"{driver.Time.GetUtcNow().UtcDateTime.ToString("O")[..23]}Z: 51 ms to write and 0 ms to sync"]);
+    }
+
+    [Fact]
+    public void Only_the_latest_slow_commits_are_remembered()
+    {
+        using var driver = new StoreDriver(new FakeDisk());
+        int[] millis = [.. Enumerable.Range(51, SlowCommit.RememberedMax + 2)];
+        foreach (int each in millis)
+            CommitIn(driver, each);
+
+        driver.Store.Status.SlowCommits.ShouldBe(millis.Length);
+        driver.Store.Status.LastSlowCommits.Select(commit => commit.Write.Milliseconds).ShouldBe(millis[2..]);
     }
 
     [Fact]
@@ -296,5 +305,14 @@ public class LogStoreTests
     {
         driver.Dispose();
         return driver.Disk;
+    }
+
+    private static void CommitIn(StoreDriver driver, int millis)
+    {
+        driver.Stage($"key-{millis}", [1]);
+        driver.EndTurn();
+        driver.Store.WriteQueued();
+        driver.Time.Advance(TimeSpan.FromMilliseconds(millis));
+        driver.Store.FinishWritten();
     }
 }

@@ -56,8 +56,8 @@ internal static class StoreFacts
                 facts[NodeHealth.DamagedLog] = folder;
         }
 
-        if (status.LastSlowCommit is { } slow)
-            facts["lastSlowCommit"] = slow.ToString();
+        if (status.LastSlowCommits.Count > 0)
+            facts["lastSlowCommits"] = string.Join("; ", status.LastSlowCommits);
         if (status.CutBytes > 0)
             facts["cutBytes"] = Number(status.CutBytes);
         if (status.PrepareFault is { } fault)
