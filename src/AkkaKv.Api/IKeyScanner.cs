@@ -17,6 +17,8 @@ public interface IKeyScanner
 /// <summary>The keys of one range of hashes.</summary>
 /// <param name="Keys">Up to about 2,000 for each owner. A page may be empty although more follow.</param>
 /// <param name="NextCursor">The first hash of the next page; null after the last page.</param>
-/// <param name="IsComplete">False when fewer than R owners responded, so that keys may be missing. Request the same page again.</param>
+/// <param name="IsComplete">
+/// False when keys may be missing: fewer than R owners responded, or only one of several reachable ones. Request the same page again.
+/// </param>
 /// <param name="MissingOwners">The owners that did not respond.</param>
 public sealed record KeyPage(IReadOnlyList<EntryKey> Keys, ulong? NextCursor, bool IsComplete, IReadOnlyList<string> MissingOwners);

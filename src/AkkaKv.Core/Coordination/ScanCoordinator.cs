@@ -91,11 +91,18 @@ public sealed class ScanCoordinator : Actor
         var page = new KeyPage(
             [.. _keys.Where(key => key.Hash >= _plan.Cursor && key.Hash <= _lastHash).Select(key => new EntryKey(key.Bucket, key.Name))],
             _lastHash == ulong.MaxValue ? null : _lastHash + 1,
-            _plan.Quorums.All(quorum => _owners.Take(quorum.N).Count(_listed.Contains) >= quorum.R),
+            _plan.Quorums.All(IsMet),
             [.. _owners.Where(owner => !_listed.Contains(owner)).Select(static owner => owner.Name)]);
         context.Send(_plan.ReplyTo, new ScanResponse(page));
         context.Send(_plan.Gateway, new RequestEnded(RequestKind.Read, Latency: null, _plan.Ring.Epoch));
         context.Stop();
+    }
+
+    // As in a read, one owner is enough only if no second one is reachable: it may have lost its disk and be refilling.
+    private bool IsMet(Quorum quorum)
+    {
+        int reachable = _owners.Take(quorum.N).Count(_plan.Reachable.Contains);
+        return _owners.Take(quorum.N).Count(_listed.Contains) >= Math.Max(quorum.R, Math.Min(2, reachable));
     }
 
     private sealed record ScanTimeout : Message;

@@ -47,6 +47,22 @@ public sealed class ScanCoordinatorTests
         _world.RequestsUnderWay.ShouldBe(0);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void One_owner_completes_a_page_only_if_no_other_is_reachable(bool isAlone)
+    {
+        var world = new TestWorld(gateway: new GatewayOptions { ContextSecret = "test"u8.ToArray(), Places = [], Quorum = new(3, 1, 1) });
+        world.Loses = (_, to, message) => message is ReplicaScanRequest && to.Node != world.Nodes[0];
+        foreach (var other in world.Nodes.Skip(1).Where(_ => isAlone))
+            world.Disconnect(world.Nodes[0], other);
+
+        ulong call = world.Ask(world.Nodes[0], caller => new GatewayScanRequest(null, 0, caller));
+        world.Advance(TimeSpan.FromSeconds(2));
+
+        world.Reply<ScanResponse>(call)!.Result.Value.IsComplete.ShouldBe(isAlone);
+    }
+
     [Fact]
     public void Owners_with_a_newer_ring_do_not_count()
     {
