@@ -25,6 +25,25 @@ public interface IKeyValueStore
     /// </summary>
     ValueTask<KvResult<WriteReceipt>> DeleteAsync(
         EntryKey key, CausalContext? context = null, RequestOptions? options = null, CancellationToken cancellationToken = default);
+
+    /// <summary>Reads up to <see cref="Batch.KeysMax"/> keys at once. The reads are independent, and are not a snapshot.</summary>
+    /// <returns>A result for each key, in the same order. If there are too many keys, each result is that error.</returns>
+    ValueTask<IReadOnlyList<KvResult<EntrySnapshot>>> GetManyAsync(
+        IReadOnlyList<EntryKey> keys, RequestOptions? options = null, CancellationToken cancellationToken = default) =>
+        Batch.RunAsync(keys, Batch.RefusalOf(keys, isWrite: false), key => GetAsync(key, options, cancellationToken));
+
+    /// <summary>Writes up to <see cref="Batch.KeysMax"/> different keys at once. Each write succeeds or fails by itself.</summary>
+    /// <returns>
+    /// A result for each key, in the same order. If there are too many keys or one is repeated, each result is that error.
+    /// </returns>
+    ValueTask<IReadOnlyList<KvResult<WriteReceipt>>> PutManyAsync(
+        IReadOnlyList<BatchPut> puts, RequestOptions? options = null, CancellationToken cancellationToken = default) =>
+        Batch.RunAsync(puts, Batch.RefusalOf(puts), put => PutAsync(put.Key, put.Put, options, cancellationToken));
+
+    /// <summary>Like <see cref="PutManyAsync"/>, for deletes.</summary>
+    ValueTask<IReadOnlyList<KvResult<WriteReceipt>>> DeleteManyAsync(
+        IReadOnlyList<BatchDelete> deletes, RequestOptions? options = null, CancellationToken cancellationToken = default) =>
+        Batch.RunAsync(deletes, Batch.RefusalOf(deletes), delete => DeleteAsync(delete.Key, delete.Context, options, cancellationToken));
 }
 
 /// <summary>The value and the metadata of a write.</summary>

@@ -71,6 +71,9 @@ public enum KvErrorCode
 
     /// <summary>The node has no such checkpoint, or it cannot make one.</summary>
     NoCheckpoint,
+
+    /// <summary>The read before a conditional write has found other values than expected. See <see cref="KvError.Tags"/>.</summary>
+    PreconditionFailed,
 }
 
 /// <summary>Whether a failed request may have had an effect.</summary>
@@ -105,6 +108,9 @@ public sealed record KvError(
 {
     /// <summary>The size of the object, where it was too large to be read; else 0.</summary>
     public long ObjectBytes { get; init; }
+
+    /// <summary>The tags of the key's values, where a precondition failed; else null.</summary>
+    public IReadOnlyList<string>? Tags { get; init; }
 
     /// <summary>The permanent name of the code: <c>quorum-not-reached</c>. It is part of public URLs.</summary>
     public string Slug => EnumText.Of(Code);

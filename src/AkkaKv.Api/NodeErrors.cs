@@ -22,6 +22,14 @@ public static class NodeErrors
     public static KvError AtLimit(string limit) => new(
         KvErrorCode.Busy, $"This node has reached its limit of {limit}. Retry in a moment, or ask another node.", Retryable: true);
 
+    /// <summary>Too few owners have listed their keys.</summary>
+    internal static KvError KeysMissing(IReadOnlyList<string> owners) => new(
+        KvErrorCode.QuorumNotReached,
+        $"Keys may be missing, because {string.Join(", ", owners)} did not list theirs. "
+        + "Retry with the same cursor. If that fails too, check that these nodes run, and have this node's release.",
+        Retryable: true,
+        Nodes: owners);
+
     /// <summary>A checkpoint or one of its files is unknown.</summary>
     public static KvError NoCheckpoint(string node) => new(
         KvErrorCode.NoCheckpoint,

@@ -45,6 +45,35 @@ public static class RequestErrors
         ObjectBytes = found,
     };
 
+    /// <summary>The read before a conditional write has found other values than expected.</summary>
+    internal static KvError PreconditionFailed(IReadOnlyList<Sibling> found)
+    {
+        string[] tags = [.. found.Select(static sibling => sibling.Tag)];
+        string values = tags.Length == 0 ? "no value" : $"the values with the tags {string.Join(", ", tags)}";
+        string detail = $"The condition of the write does not hold: a read found {values}. Nothing was changed. Read the key again.";
+        return new KvError(KvErrorCode.PreconditionFailed, detail) { Tags = tags };
+    }
+
+    /// <summary>A batch has too many keys; null when reading stopped at the limit.</summary>
+    internal static KvError BatchTooLong(int? found) => new(
+        KvErrorCode.InvalidCount,
+        $"A batch must have at most {Batch.KeysMax} keys; found {(found is { } keys ? $"{keys}" : "more")}. Send several batches.");
+
+    /// <summary>A batch writes a key twice.</summary>
+    internal static KvError RepeatedKey(int index) => new(
+        KvErrorCode.InvalidKey,
+        $"A batch must write each key once, because its writes have no order; the key at index {index} is a repetition. Remove it.");
+
+    /// <summary>An object is larger than a batch over HTTP loads.</summary>
+    internal static KvError TooLargeForBatch(long found, long max) => ObjectTooLarge(found, max) with
+    {
+        Detail = $"The key's object has {found} bytes, and a batch reads at most {max} for each key. Read this key with GET.",
+    };
+
+    /// <summary>The size of a page of keys is out of its range.</summary>
+    internal static KvError ListLimit(int found) => new(
+        KvErrorCode.InvalidCount, $"The limit of a page must be from 1 to {KeyQuery.LimitMax}; found {found}.");
+
     /// <summary>N is out of its range.</summary>
     public static KvError ReplicaCount(int found, int max) => Quorum($"N must be from 1 to {max}; found {found}.");
 

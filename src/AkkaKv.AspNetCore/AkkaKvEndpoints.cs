@@ -41,6 +41,7 @@ public static class AkkaKvEndpoints
         var entries = new Lazy<KvEndpoint>(() => EntriesOf(services, node.Value), LazyThreadSafetyMode.PublicationOnly);
         RouteGroupBuilder group = endpoints.MapGroup(prefix);
         AkkaKvRoutes.Map(group, node, static _ => { });
+        AkkaKvRoutes.MapManyKeys(group, node, entries, ClockOf(services));
         group.Map("/kv/{**entry}", context => entries.Value.AnswerAsync(context)).WithDisplayName("AkkaKv keys");
         DrainAtStop(group, services);
         return group;

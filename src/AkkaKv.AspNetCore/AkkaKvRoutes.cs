@@ -14,6 +14,9 @@ internal static class AkkaKvRoutes
     /// <summary>Concurrent requests of backups and exports. Each may hold some MiB.</summary>
     private const int BackupRequestsMax = 4;
 
+    /// <summary>Concurrent listings and counts. Each holds some MiB of keys, and has 64 reads in flight.</summary>
+    private const int ListingsMax = 4;
+
     /// <summary>Adds the routes.</summary>
     /// <param name="routes">Where to add them.</param>
     /// <param name="node">The node; read at the first request, because the actor system may start later than the routes.</param>
@@ -40,6 +43,19 @@ internal static class AkkaKvRoutes
 
         void Count() => node.Value.CountShedRequest();
     }
+
+    /// <summary>Adds the routes that concern many keys: batches, listings and counts.</summary>
+    public static void MapManyKeys(IEndpointRouteBuilder routes, Lazy<IAkkaKvNode> node, Lazy<KvEndpoint> entries, TimeProvider clock)
+    {
+        routes.MapPost("/batch/get", context => entries.Value.AnswerBatchAsync(context, KvTargetKind.BatchGet));
+        routes.MapPost("/batch/put", context => entries.Value.AnswerBatchAsync(context, KvTargetKind.BatchPut));
+        routes.MapPost("/batch/delete", context => entries.Value.AnswerBatchAsync(context, KvTargetKind.BatchDelete));
+        RouteGroupBuilder listings = routes.MapGroup("");
+        new KeyRoutes(node, clock).Map(listings);
+        new RouteGate(static () => ListingsMax, ListingLimit, () => node.Value.CountShedRequest(), isForClients: true).Guard(listings);
+    }
+
+    private static string ListingLimit() => $"{ListingsMax} listings of keys in flight, or of connections (Limits:ConnectionsMax)";
 
     private static string OperatorLimit() => $"{OperatorRequestsMax} operators' requests in flight";
 

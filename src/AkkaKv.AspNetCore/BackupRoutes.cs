@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaKv.Api;
+using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.AspNetCore;
 
@@ -27,7 +28,7 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
         }
 
         KvResult<KeyPage> page = await node.Value.ScanAsync(query["bucket"], cursor, context.RequestAborted);
-        await ReplyAsync(context, page, found => JsonReply.WriteAsync(context, 200, KeysBody.Of(found), PlainJson.Bodies.KeysBody));
+        await JsonReply.WriteAsync(context, page, KeysBody.Of, PlainJson.Bodies.KeysBody);
     }
 
     // The values of a repeated parameter are joined by commas, which are invalid in a cursor and in a bucket.
@@ -37,9 +38,9 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
         if (query.Keys.FirstOrDefault(static name => name is not ("bucket" or "cursor")) is { } unknown)
             return Problems.UnknownQuery(unknown, "bucket, cursor", null);
         string? text = query["cursor"];
-        return text is null || (text.Length == 16 && ulong.TryParse(text, NumberStyles.AllowHexSpecifier, null, out cursor))
+        return text is null || CursorText.TryParse(text, out cursor)
             ? null
-            : Problems.InvalidQuery("cursor", text, "the nextCursor of the last page", null);
+            : Problems.InvalidQuery("cursor", text, CursorText.Required, null);
     }
 
     private async Task OpenAsync(HttpContext context)
@@ -70,12 +71,12 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
         result.TryGetValue(out T? value, out KvError? error) ? write(value) : ProblemWriter.WriteAsync(context, Problems.Of(error));
 }
 
-/// <summary>A page of a scan. The cursor is hexadecimal text, because JSON numbers lose digits beyond 53 bits.</summary>
+/// <summary>A page of a scan.</summary>
 internal sealed record KeysBody(IReadOnlyList<KeyBody> Keys, string? NextCursor, bool IsComplete, IReadOnlyList<string> MissingOwners)
 {
     public static KeysBody Of(KeyPage page) => new(
         [.. page.Keys.Select(static key => new KeyBody(key.Bucket, key.Name))],
-        page.NextCursor?.ToString("x16", CultureInfo.InvariantCulture),
+        CursorText.Format(page.NextCursor),
         page.IsComplete,
         page.MissingOwners);
 }

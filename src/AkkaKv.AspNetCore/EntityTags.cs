@@ -33,9 +33,13 @@ internal static class EntityTags
             return false;
         if (ifNoneMatch.Count == 1 && ifNoneMatch[0] == etag)
             return true;
-        if (!EntityTagHeaderValue.TryParseList(ifNoneMatch, out var wanted))
-            return false;
+        return EntityTagHeaderValue.TryParseList(ifNoneMatch, out var wanted) && Contains(wanted, etag, isStrong: false);
+    }
+
+    /// <summary>Whether the list of a header has "*" or this ETag. A weak ETag never passes a strong comparison.</summary>
+    public static bool Contains(IList<EntityTagHeaderValue> wanted, string etag, bool isStrong)
+    {
         var own = new EntityTagHeaderValue(etag);
-        return wanted.Any(one => one.Equals(EntityTagHeaderValue.Any) || one.Compare(own, useStrongComparison: false));
+        return wanted.Any(one => one.Equals(EntityTagHeaderValue.Any) || one.Compare(own, isStrong));
     }
 }

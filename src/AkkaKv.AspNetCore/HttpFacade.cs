@@ -50,6 +50,7 @@ public static partial class HttpFacade
         app.Use(next => context => StatusProblems.InvokeAsync(context, next));
         app.UseRouting();
         AkkaKvRoutes.Map(app, new Lazy<IAkkaKvNode>(node), options.MapOperatorRoutes, "curl {url}/metrics");
+        AkkaKvRoutes.MapManyKeys(app, new Lazy<IAkkaKvNode>(node), new Lazy<KvEndpoint>(entries), clock);
         return app;
     }
 

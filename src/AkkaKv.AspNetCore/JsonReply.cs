@@ -1,11 +1,18 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using AkkaKv.Api;
 
 namespace AkkaKv.AspNetCore;
 
 /// <summary>Writes a response as JSON, with its length.</summary>
 internal static class JsonReply
 {
+    /// <summary>Writes the body of a result's value, or the problem of its error.</summary>
+    public static Task WriteAsync<T, TBody>(HttpContext context, KvResult<T> result, Func<T, TBody> bodyOf, JsonTypeInfo<TBody> type)
+        where T : class => result.TryGetValue(out T? value, out KvError? error)
+        ? WriteAsync(context, StatusCodes.Status200OK, bodyOf(value), type)
+        : ProblemWriter.WriteAsync(context, Problems.Of(error));
+
     public static Task WriteAsync<T>(HttpContext context, int status, T body, JsonTypeInfo<T> type)
     {
         var bytes = JsonSerializer.SerializeToUtf8Bytes(body, type);

@@ -20,6 +20,7 @@ internal sealed partial class KvEndpoint
     private readonly RequestGate gate;
     private readonly KvReads reads;
     private readonly KvWrites writes;
+    private readonly KvBatches batches;
     private readonly RefusalPace refusals;
     private readonly ILogger<KvEndpoint> log;
 
@@ -28,7 +29,10 @@ internal sealed partial class KvEndpoint
         this.gate = gate;
         reads = new KvReads(node, node, gate.Responses, clock);
         refusals = new RefusalPace(gate, clock);
-        writes = new KvWrites(node, new BodyReader(gate, bodyTimeout, clock), gate, refusals, clock);
+        var bodies = new BodyReader(gate, bodyTimeout, clock);
+        var window = new WriteWindow(node, clock);
+        writes = new KvWrites(node, bodies, gate, window, refusals, clock);
+        batches = new KvBatches(node, bodies, gate, window, refusals, clock);
         this.log = log;
     }
 
@@ -47,6 +51,9 @@ internal sealed partial class KvEndpoint
         var rawTarget = RawTargetOf(context);
         return AnswerAsync(context, KvTarget.Parse(rawTarget, context.Request.PathBase, context.Request.Path, segments), rawTarget);
     }
+
+    /// <summary>The endpoint of a batch.</summary>
+    public Task AnswerBatchAsync(HttpContext context, KvTargetKind kind) => GuardAsync(context, new KvTarget(kind, "", [], 0), "");
 
     private static string RawTargetOf(HttpContext context) => context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
 
@@ -96,6 +103,8 @@ internal sealed partial class KvEndpoint
 
     private Task DispatchAsync(HttpContext context, in KvTarget target, string rawTarget)
     {
+        if (target.Kind is not (KvTargetKind.Entry or KvTargetKind.Placement))
+            return batches.AnswerAsync(context, target.Kind);
         var method = context.Request.Method;
         if (!TryScope(method, target.Kind, out var scope))
             return MethodNotAllowedAsync(context, target.Kind);
@@ -139,6 +148,6 @@ internal sealed partial class KvEndpoint
         return ProblemWriter.WriteAsync(context, Problems.MethodNotAllowed(context.Request.Method, allowed));
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "A {Method} below /kv/ failed unexpectedly. The response was 500.")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "A {Method} of keys failed unexpectedly. The response was 500.")]
     private static partial void LogFailure(ILogger log, string method, Exception failure);
 }

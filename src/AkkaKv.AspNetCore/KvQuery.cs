@@ -9,9 +9,12 @@ internal enum KvQueryScope
     Write,
     Delete,
     Placement,
+    Batch,
+    List,
+    Count,
 }
 
-/// <summary>The parsed query of a request below /kv/.</summary>
+/// <summary>The parsed query of a request for keys.</summary>
 internal struct KvQuery
 {
     /// <summary>N, R, W, quorum mode and deadline.</summary>
@@ -28,4 +31,7 @@ internal struct KvQuery
 
     /// <summary>Whether the write replaces all values; null for the bucket's setting.</summary>
     public bool? LastWriteWins { get; set; }
+
+    /// <summary>The prefix, limit and cursor of a listing or a count, without its bucket.</summary>
+    public KeyQuery? Keys { get; set; }
 }

@@ -5,19 +5,28 @@ using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.AspNetCore;
 
-/// <summary>Parses the query of a request below /kv/. Unknown and malformed parameters are errors and never ignored.</summary>
+/// <summary>Parses the query of a request for keys. Unknown and malformed parameters are errors and never ignored.</summary>
 internal static class KvQueryParser
 {
     private static readonly string[] ReadNames = ["n", "r", "w", "quorum", "timeout", "key", "sibling"];
     private static readonly string[] WriteNames = ["n", "r", "w", "quorum", "timeout", "key", "lww", "ttl"];
     private static readonly string[] DeleteNames = ["n", "r", "w", "quorum", "timeout", "key"];
     private static readonly string[] PlacementNames = ["n", "key"];
+    private static readonly string[] BatchNames = ["n", "r", "w", "quorum", "timeout"];
+    private static readonly string[] ListNames = ["prefix", "cursor", "limit"];
+    private static readonly string[] CountNames = ["prefix", "cursor"];
+
+    /// <summary>Parses the query of a routed request.</summary>
+    public static ProblemDocument? Parse(QueryString text, KvQueryScope scope, out KvQuery query) =>
+        Parse(text.HasValue ? text.Value.AsSpan(1) : [], scope, out query);
 
     /// <summary>Parses the text after the "?".</summary>
     /// <returns>Null when the query is valid, else the problem.</returns>
     public static ProblemDocument? Parse(ReadOnlySpan<char> text, KvQueryScope scope, out KvQuery query)
     {
         query = new KvQuery { Options = scope == KvQueryScope.Read ? ResponseBudget.SmallRead : RequestOptions.Default };
+        if (scope is KvQueryScope.List or KvQueryScope.Count)
+            query.Keys = new KeyQuery("");
         var seen = 0;
         foreach (var range in text.Split('&'))
         {
@@ -48,6 +57,9 @@ internal static class KvQueryParser
         "key" => ReadKey(value, ref query),
         "sibling" => ReadSibling(value, ref query),
         "ttl" => ReadTimeToLive(value, ref query),
+        "prefix" => ReadPrefix(value, ref query),
+        "cursor" => ReadCursor(value, ref query),
+        "limit" => ReadLimit(value, ref query),
         _ => ReadLastWriteWins(value, ref query),
     };
 
@@ -91,7 +103,7 @@ internal static class KvQueryParser
     private static string? ReadKey(ReadOnlySpan<char> value, ref KvQuery query)
     {
         if (!PercentEncoding.TryDecode(value, out var key))
-            return "percent-encoded bytes: each \"%\" followed by two hexadecimal digits";
+            return PercentEncoding.Required;
         query.Key = key;
         return null;
     }
@@ -112,11 +124,38 @@ internal static class KvQueryParser
         return null;
     }
 
+    private static string? ReadPrefix(ReadOnlySpan<char> value, ref KvQuery query)
+    {
+        if (!PercentEncoding.TryDecode(value, out var prefix))
+            return PercentEncoding.Required;
+        query.Keys = query.Keys! with { Prefix = prefix };
+        return null;
+    }
+
+    private static string? ReadCursor(ReadOnlySpan<char> value, ref KvQuery query)
+    {
+        if (!CursorText.TryParse(value, out var cursor))
+            return CursorText.Required;
+        query.Keys = query.Keys! with { Cursor = cursor };
+        return null;
+    }
+
+    private static string? ReadLimit(ReadOnlySpan<char> value, ref KvQuery query)
+    {
+        if (!int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var limit))
+            return $"a whole number from 1 to {KeyQuery.LimitMax}";
+        query.Keys = query.Keys! with { Limit = limit };
+        return null;
+    }
+
     private static string[] Names(KvQueryScope scope) => scope switch
     {
         KvQueryScope.Read => ReadNames,
         KvQueryScope.Write => WriteNames,
         KvQueryScope.Delete => DeleteNames,
+        KvQueryScope.Batch => BatchNames,
+        KvQueryScope.List => ListNames,
+        KvQueryScope.Count => CountNames,
         _ => PlacementNames,
     };
 

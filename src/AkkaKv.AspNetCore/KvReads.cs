@@ -6,12 +6,6 @@ namespace AkkaKv.AspNetCore;
 /// <summary>GET and HEAD of an entry and of its placement.</summary>
 internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics, ResponseBudget budget, TimeProvider clock)
 {
-    /// <summary>
-    /// How long a client may take for a response, beside a second for each MiB. The web server's minimum rate ends clients that stop
-    /// reading; this ends those that read just fast enough to keep the memory.
-    /// </summary>
-    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(30);
-
     private readonly LargeReads largeReads = new(store, budget);
 
     // A stored page must not get this origin's rights when it is opened in a browser.
@@ -52,9 +46,7 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
     {
         using ResponseLease lease = budget.Open();
         var result = await largeReads.ReadAsync(key, options, objectBytes, lease, context.RequestAborted);
-        TimeSpan limit = ResponseTimeout + TimeSpan.FromSeconds(objectBytes >> 20);
-        await using ITimer deadline = clock.CreateTimer(
-            static late => ((HttpContext)late!).Abort(), context, limit, Timeout.InfiniteTimeSpan);
+        await using ITimer deadline = ResponseBytes.AbortLate(context, objectBytes, clock);
         await AnswerAsync(context, result, wanted);
     }
 

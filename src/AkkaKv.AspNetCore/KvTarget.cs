@@ -14,6 +14,15 @@ internal enum KvTargetKind
     /// <summary><c>/kv/{bucket}/{key}/placement</c>.</summary>
     Placement,
 
+    /// <summary><c>/batch/get</c>. Routing finds the batches, because their paths have no keys.</summary>
+    BatchGet,
+
+    /// <summary><c>/batch/put</c>.</summary>
+    BatchPut,
+
+    /// <summary><c>/batch/delete</c>.</summary>
+    BatchDelete,
+
     /// <summary>Below <c>/kv/</c>, but of no known form.</summary>
     Unknown,
 

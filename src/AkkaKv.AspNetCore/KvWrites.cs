@@ -5,13 +5,14 @@ using Microsoft.Extensions.Primitives;
 namespace AkkaKv.AspNetCore;
 
 /// <summary>PUT and DELETE of an entry.</summary>
-internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestGate gate, RefusalPace refusals, TimeProvider clock)
+internal sealed class KvWrites(
+    IKeyValueStore store, BodyReader bodies, RequestGate gate, WriteWindow window, RefusalPace refusals, TimeProvider clock)
 {
-    private readonly WriteWindow window = new(store, clock);
+    private readonly LargeReads reads = new(store, gate.Responses);
 
     public async Task PutAsync(HttpContext context, EntryKey key, KvQuery query)
     {
-        if (ReadHeaders(context.Request.Headers, query, out var seen, out var expiry) is { } problem)
+        if (ReadHeaders(context.Request.Headers, query, out var seen, out var expiry, out var condition) is { } problem)
         {
             await ProblemWriter.WriteAsync(context, problem);
             return;
@@ -34,6 +35,13 @@ internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestG
 
         try
         {
+            if (condition is not null)
+            {
+                if (await MatchAsync(context, key, condition, query.Options) is not { } read)
+                    return;
+                seen ??= read.Context;
+            }
+
             var put = new PutRequest(body.Bytes, context.Request.ContentType, seen, expiry, query.LastWriteWins);
             await PutAsync(context, key, put, query.Options);
             refusals.Apply(context, body.Bytes.Length);
@@ -46,13 +54,44 @@ internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestG
 
     public async Task DeleteAsync(HttpContext context, EntryKey key, KvQuery query)
     {
-        if (ReadHeaders(context.Request.Headers, query, out var seen, out _) is { } problem)
+        if (ReadHeaders(context.Request.Headers, query, out var seen, out _, out var condition) is { } problem)
         {
             await ProblemWriter.WriteAsync(context, problem);
             return;
         }
 
+        if (condition is not null)
+        {
+            if (await MatchAsync(context, key, condition, query.Options) is not { } read)
+                return;
+            if (!read.Found)
+            {
+                await AnswerAsync(context, ConditionalWrites.NothingDeleted(read), tagged: false);
+                return;
+            }
+
+            seen ??= read.Context;
+        }
+
         await AnswerAsync(context, await store.DeleteAsync(key, seen, query.Options, context.RequestAborted), tagged: false);
+    }
+
+    /// <summary>Reads the key of a conditional write. Null when the write must not follow; then the response has been written.</summary>
+    private async Task<EntrySnapshot?> MatchAsync(HttpContext context, EntryKey key, WriteCondition condition, RequestOptions options)
+    {
+        if ((await reads.SummaryAsync(key, options, context.RequestAborted)).TryGetValue(out EntrySnapshot? entry, out KvError? error))
+        {
+            if (condition.HoldsFor(entry.Siblings))
+                return entry;
+            error = RequestErrors.PreconditionFailed(entry.Siblings);
+            context.Response.Headers[KvHeaders.Siblings] = QuorumText.OfCount(entry.Siblings.Count);
+            if (entry.Found)
+                context.Response.Headers.ETag = EntityTags.Of(entry.Siblings);
+        }
+
+        await ProblemWriter.WriteAsync(context, Problems.Of(error));
+        refusals.Apply(context);
+        return null;
     }
 
     private async Task PutAsync(HttpContext context, EntryKey key, PutRequest put, RequestOptions options)
@@ -69,7 +108,7 @@ internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestG
         try
         {
             result = await store.PutAsync(key, put, options, context.RequestAborted);
-            isDone = result.Error is not { Code: KvErrorCode.QuorumNotReached or KvErrorCode.Busy };
+            isDone = !WriteWindow.ShowsOverload(result.Error);
         }
         finally
         {
@@ -79,8 +118,7 @@ internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestG
         await AnswerAsync(context, result, tagged: true);
     }
 
-    private Task RefuseLargeAsync(HttpContext context) => ProblemWriter.WriteAsync(
-        context, Problems.Of(gate.Shed("large writes in flight, because more would not complete within their deadline")));
+    private Task RefuseLargeAsync(HttpContext context) => ProblemWriter.WriteAsync(context, Problems.Of(gate.Shed(WriteWindow.Limit)));
 
     private static Task AnswerAsync(HttpContext context, KvResult<WriteReceipt> result, bool tagged)
     {
@@ -103,23 +141,21 @@ internal sealed class KvWrites(IKeyValueStore store, BodyReader bodies, RequestG
         return Task.CompletedTask;
     }
 
-    private ProblemDocument? ReadHeaders(IHeaderDictionary headers, KvQuery query, out CausalContext? seen, out DateTimeOffset? expiry)
+    private ProblemDocument? ReadHeaders(
+        IHeaderDictionary headers, KvQuery query, out CausalContext? seen, out DateTimeOffset? expiry, out WriteCondition? condition)
     {
-        expiry = null;
+        (expiry, condition) = (null, null);
         return ReadContext(headers, out seen)
+            ?? WriteCondition.Read(headers, out condition)
             ?? CheckHeaders(headers)
             ?? ReadExpiry(headers, query.TimeToLive, out expiry);
     }
 
-    /// <summary>Refuses headers that would have no effect: preconditions, encodings of the body, and a second content type.</summary>
+    /// <summary>Refuses headers that would have no effect: a condition on time, encodings of the body, and a second content type.</summary>
     private static ProblemDocument? CheckHeaders(IHeaderDictionary headers)
     {
         if (headers.ContentType.Count > 1)
             return Problems.InvalidHeader("Content-Type", headers.ContentType.ToString(), "given once");
-        if (headers.IfMatch.Count > 0)
-            return Problems.UnsupportedPrecondition("If-Match");
-        if (headers.IfNoneMatch.Count > 0)
-            return Problems.UnsupportedPrecondition("If-None-Match");
         if (headers.IfUnmodifiedSince.Count > 0)
             return Problems.UnsupportedPrecondition("If-Unmodified-Since");
         if (headers.ContentEncoding.Count > 0)

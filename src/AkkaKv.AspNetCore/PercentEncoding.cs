@@ -5,6 +5,9 @@ namespace AkkaKv.AspNetCore;
 /// <summary>Percent-decoding to exact bytes (RFC 3986, section 2.1): no normalization, no character set, and "+" is a plus sign.</summary>
 internal static class PercentEncoding
 {
+    /// <summary>The requirement on such text, for error messages.</summary>
+    public const string Required = "percent-encoded bytes: each \"%\" followed by two hexadecimal digits";
+
     /// <summary>Decodes ASCII text.</summary>
     /// <returns>False when a "%" is not followed by two hexadecimal digits, or a character is not ASCII.</returns>
     public static bool TryDecode(ReadOnlySpan<char> text, out byte[] bytes)

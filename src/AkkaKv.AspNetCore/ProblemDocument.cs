@@ -45,7 +45,7 @@ internal sealed record ProblemDocument
     /// <summary>The most similar known name.</summary>
     public string? Suggestion { get; init; }
 
-    /// <summary>The existing tags, when a sibling was not found.</summary>
+    /// <summary>The existing tags, when a sibling was not found or a precondition failed.</summary>
     public IReadOnlyList<string>? Tags { get; init; }
 
     /// <summary>True on the 404 of a key that was deleted.</summary>

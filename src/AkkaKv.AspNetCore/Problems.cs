@@ -19,6 +19,7 @@ internal static class Problems
         Needed = error.Needed,
         Got = error.Got,
         Nodes = error.Nodes,
+        Tags = error.Tags,
     };
 
     /// <summary>A parameter that the request does not support.</summary>
@@ -102,6 +103,18 @@ internal static class Problems
             "invalid-body", "The body is not valid", 400,
             $"The body must be a JSON object as described in docs/http.md; {found}. Correct it.");
 
+    public static ProblemDocument BatchMalformed(string found) =>
+        OrderMalformed(found) with
+        {
+            Detail = $"The body must be a JSON array of entries as described in docs/http.md; {found}. Nothing was changed. Correct it.",
+        };
+
+    public static ProblemDocument BatchTooLarge(int max) =>
+        ValueTooLarge(null, max) with
+        {
+            Detail = $"The body of a batch must have at most {max} bytes (Limits:ValueBytesMax). Send fewer keys in each batch.",
+        };
+
     public static ProblemDocument OrderIncomplete(string required) =>
         Refusal("invalid-body", "The body is not valid", 400, $"The body must have {required}. Add it.");
 
@@ -127,10 +140,9 @@ internal static class Problems
     public static ProblemDocument UnsupportedPrecondition(string header) =>
         Refusal(
             "unsupported-precondition",
-            "Preconditions of writes are not supported",
+            "The precondition is not supported",
             400,
-            $"{header} on a write would need a single agreed value, but a key may have several concurrent ones. "
-            + $"Send {KvHeaders.Context} instead: values that it does not cover are kept beside the new one.") with
+            $"{header} on a write would depend on the clocks of the nodes. Send If-Match with an ETag, or {KvHeaders.Context}.") with
         { Parameter = header };
 
     public static ProblemDocument UnsupportedEncoding(string header, int status) =>
@@ -181,6 +193,7 @@ internal static class Problems
             or KvErrorCode.InvalidTimeout or KvErrorCode.InvalidContext or KvErrorCode.InvalidCount => 400,
         KvErrorCode.TooManySiblings or KvErrorCode.TooManyWriters or KvErrorCode.ChangeRefused or KvErrorCode.NoPlan => 409,
         KvErrorCode.ValueTooLarge or KvErrorCode.ObjectTooLarge => 413,
+        KvErrorCode.PreconditionFailed => 412,
         KvErrorCode.Busy => 429,
         KvErrorCode.InsufficientStorage => 507,
         KvErrorCode.NoCheckpoint => 404,
@@ -212,6 +225,7 @@ internal static class Problems
         KvErrorCode.ObjectTooLarge => "The key's values are too large to read",
         KvErrorCode.NoPlan => "There is nothing to commit",
         KvErrorCode.NoCheckpoint => "There is no such checkpoint",
+        KvErrorCode.PreconditionFailed => "The key has other values than expected",
         _ => "The stored data is damaged",
     };
 }

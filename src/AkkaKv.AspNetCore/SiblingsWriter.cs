@@ -105,7 +105,7 @@ internal static class SiblingsWriter
         json.WriteStartArray("siblings");
         foreach (var sibling in entry.Siblings)
         {
-            WriteOne(json, sibling);
+            WriteOne(json, sibling, "value");
             await json.FlushAsync(context.RequestAborted);
             await pipe.FlushAsync(context.RequestAborted);
         }
@@ -114,7 +114,8 @@ internal static class SiblingsWriter
         json.WriteEndObject();
     }
 
-    private static void WriteOne(Utf8JsonWriter json, Sibling sibling)
+    /// <summary>Writes a sibling as a JSON object, with its value in base64.</summary>
+    public static void WriteOne(Utf8JsonWriter json, Sibling sibling, string valueName)
     {
         json.WriteStartObject();
         json.WriteString("tag", sibling.Tag);
@@ -123,7 +124,7 @@ internal static class SiblingsWriter
             json.WriteString("writtenAt", InstantText.Format(written));
         if (sibling.ExpiresAt is { } expiry)
             json.WriteString("expiresAt", InstantText.Format(expiry));
-        json.WriteBase64String("value", sibling.Value.Span);
+        json.WriteBase64String(valueName, sibling.Value.Span);
         json.WriteEndObject();
     }
 }

@@ -17,6 +17,9 @@ internal sealed class WriteWindow(IKeyValueStore node, TimeProvider clock)
     /// <summary>A larger value counts.</summary>
     public const int LargeBytes = 64 << 10;
 
+    /// <summary>The limit, for errors.</summary>
+    public const string Limit = "large writes in flight, because more would not complete within their deadline";
+
     private const long FirstBytes = 8 << 20;
 
     private readonly Lock turn = new();
@@ -36,6 +39,9 @@ internal sealed class WriteWindow(IKeyValueStore node, TimeProvider clock)
 
     // A longer time is spent in queues, where small writes wait as well.
     private TimeSpan SlowTime => node.Limits.RequestTimeout / 4;
+
+    /// <summary>True for the error of a write that did not reach its quorum in time.</summary>
+    public static bool ShowsOverload(KvError? error) => error is { Code: KvErrorCode.QuorumNotReached or KvErrorCode.Busy };
 
     /// <summary>True when a write of this size would be refused now, so that its body is not read.</summary>
     public bool IsClosedFor(long bytes)

@@ -189,8 +189,10 @@ public class EntryTests
     }
 
     [Theory]
-    [InlineData("If-Match", "\"a:1\"", 400, "unsupported-precondition")]
-    [InlineData("If-None-Match", "*", 400, "unsupported-precondition")]
+    [InlineData("If-Match", "a:1", 400, "invalid-header")]
+    [InlineData("If-Match", "\"a:1\", nonsense", 400, "invalid-header")]
+    [InlineData("If-None-Match", "", 400, "invalid-header")]
+    [InlineData("If-Unmodified-Since", "Sun, 22 Nov 2026 15:52:17 GMT", 400, "unsupported-precondition")]
     [InlineData("Content-Encoding", "gzip", 415, "unsupported-encoding")]
     [InlineData("Content-Range", "bytes 0-1/2", 400, "unsupported-encoding")]
     public async Task What_would_be_lost_or_misunderstood_is_refused(string header, string value, int status, string slug)

@@ -45,6 +45,11 @@ internal sealed class FakeAkkaKv : IAkkaKvNode
     /// <summary>Requests that were refused before they reached the node.</summary>
     public int ShedRequests => shed;
 
+    /// <summary>Makes each page of keys.</summary>
+    public Func<KeyQuery, KvResult<KeyList>> List { get; set; } = _ => new KeyList([], null);
+
+    public ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken) => new(List(query));
+
     public ValueTask<KvResult<KeyPage>> ScanAsync(string? bucket, ulong cursor, CancellationToken cancellationToken) =>
         new(new KeyPage([.. values.Keys.Where(key => bucket is null || key.Bucket == bucket)], cursor + 1, IsComplete: true, []));
 

@@ -33,6 +33,7 @@ public class RefusalTests
         { KvErrorCode.ObjectTooLarge, 413 },
         { KvErrorCode.InsufficientStorage, 507 },
         { KvErrorCode.NoCheckpoint, 404 },
+        { KvErrorCode.PreconditionFailed, 412 },
     };
 
     [Theory]

@@ -25,6 +25,21 @@ internal sealed class LargeReads(IKeyValueStore store, ResponseBudget budget)
         return result;
     }
 
+    /// <summary>The options of a read that loads only a small object, and returns no values.</summary>
+    public static RequestOptions SmallSummary(RequestOptions options) =>
+        options with { WithoutValues = true, ObjectBytesMax = ResponseBudget.SmallBytes };
+
+    /// <summary>Reads a key of any size without its values.</summary>
+    public async ValueTask<KvResult<EntrySnapshot>> SummaryAsync(EntryKey key, RequestOptions options, CancellationToken cancellation)
+    {
+        options = SmallSummary(options);
+        KvResult<EntrySnapshot> result = await store.GetAsync(key, options, cancellation);
+        if (result.Error is not { Code: KvErrorCode.ObjectTooLarge } refused)
+            return result;
+        using ResponseLease lease = budget.Open();
+        return await ReadAsync(key, options, refused.ObjectBytes, lease, cancellation);
+    }
+
     private async ValueTask<KvResult<EntrySnapshot>> ReadWithinBudgetAsync(
         EntryKey key, RequestOptions options, long objectBytes, ResponseLease lease, CancellationToken cancellation)
     {

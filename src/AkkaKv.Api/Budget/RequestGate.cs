@@ -47,6 +47,19 @@ internal sealed class RequestGate(IAkkaKvNode node)
         return false;
     }
 
+    /// <summary>Takes further places for a request of several keys. A quarter of the places is kept for single requests.</summary>
+    /// <param name="keys">The keys that the request wants to handle at once.</param>
+    /// <param name="places">For <see cref="Leave"/>; at most half of all places. One key more than this may be in flight.</param>
+    public bool TryEnterKeys(int keys, out int places)
+    {
+        int max = Limits.RequestsInFlightMax;
+        places = Math.Clamp(keys - 1, 0, max / 2);
+        if (Interlocked.Add(ref requests, places) <= max - (max / 4) || places == 0)
+            return true;
+        Leave(places);
+        return false;
+    }
+
     /// <summary>Counts a request that <see cref="TryEnter"/> has refused, and makes its error.</summary>
     public KvError TooManyRequests() => Shed(RequestLimit);
 
@@ -54,7 +67,7 @@ internal sealed class RequestGate(IAkkaKvNode node)
     public KvError TooManyBytes() => Shed($"{Limits.RequestBytesInFlightMax} bytes of requests in flight (Limits:RequestBytesInFlightMax)");
 
     /// <summary>Gives a request's place back.</summary>
-    public void Leave() => Interlocked.Decrement(ref requests);
+    public void Leave(int places = 1) => Interlocked.Add(ref requests, -places);
 
     /// <summary>Reserves bytes before they are allocated; each true is paired with one <see cref="Release"/> of as many.</summary>
     /// <param name="count">The bytes.</param>

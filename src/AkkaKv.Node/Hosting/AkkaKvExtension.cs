@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
 using AkkaKv.Api.Spelling;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Topology;
@@ -115,6 +116,7 @@ public sealed class AkkaKvExtension : IExtension
                 node.Start();
             }
 
+            RequestGate.Of(_api).ShareWith(node);
             NodeActors actors = await NodeActors.StartAsync(_system, node, _api, options.Settings, log, Gateway);
             Region = actors.Region ?? ActorRefs.Nobody;
             await node.KnowsRingAsync();

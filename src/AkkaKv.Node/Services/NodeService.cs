@@ -1,5 +1,5 @@
-using System.Text;
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hosting;
@@ -33,6 +33,7 @@ public abstract class NodeService : IAkkaKvNode
     private readonly SharedCall<NodeHealth> _health;
     private readonly GatewayCalls _gateway;
     private readonly CheckpointService _checkpoints;
+    private readonly TimeProvider _clock;
     private long _shedRequests;
 
     /// <param name="plan">The plan of the node after its store was opened.</param>
@@ -43,6 +44,7 @@ public abstract class NodeService : IAkkaKvNode
         _self = plan.Actors.Self;
         _store = store.Store;
         _runtime = runtime;
+        _clock = clock;
         Invariant.Require(plan.Actors.Gateway.Gateways == plan.Loops, "every loop has one gateway", plan.Actors.Gateway.Gateways);
         Invariant.Require(
             plan.Actors.Topology.Partitions == store.Partitions, "the store is cut by the ring's partitions", store.Partitions);
@@ -220,6 +222,14 @@ public abstract class NodeService : IAkkaKvNode
     /// <inheritdoc/>
     public async ValueTask<KvResult<NodeHealth>> HealthAsync(CancellationToken cancellationToken = default) =>
         await _health.GetAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        ArgumentNullException.ThrowIfNull(query.Bucket, nameof(query));
+        return new KeyListing(this, this, RequestGate.Of(this), query, _clock).RunAsync(cancellationToken);
+    }
 
     /// <inheritdoc/>
     public async ValueTask<KvResult<KeyPage>> ScanAsync(

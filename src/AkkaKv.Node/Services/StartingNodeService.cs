@@ -110,6 +110,9 @@ internal sealed class StartingNodeService : IAkkaKvNode
         (isStopping ? null : inner)?.HealthAsync(cancellationToken)
         ?? new(new NodeHealth(node, Ready: false, [Reason], new Dictionary<string, string>(StringComparer.Ordinal)));
 
+    public ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken) =>
+        inner?.ListKeysAsync(query, cancellationToken) ?? new(NotReady());
+
     public ValueTask<KvResult<KeyPage>> ScanAsync(string? bucket, ulong cursor, CancellationToken cancellationToken) =>
         inner?.ScanAsync(bucket, cursor, cancellationToken) ?? new(NotReady());
 

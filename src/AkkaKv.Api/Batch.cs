@@ -1,0 +1,54 @@
+namespace AkkaKv.Api;
+
+/// <summary>One write of <see cref="IKeyValueStore.PutManyAsync"/>.</summary>
+public sealed record BatchPut(EntryKey Key, PutRequest Put);
+
+/// <summary>One delete of <see cref="IKeyValueStore.DeleteManyAsync"/>.</summary>
+/// <param name="Key">The key.</param>
+/// <param name="Context">Covers the values to delete; null for those on the coordinating replica.</param>
+public sealed record BatchDelete(EntryKey Key, CausalContext? Context = null);
+
+/// <summary>The rules of a call for several keys.</summary>
+public static class Batch
+{
+    /// <summary>The most keys of one call.</summary>
+    public const int KeysMax = 128;
+
+    /// <summary>The error of a batch that must not begin, or null.</summary>
+    internal static KvError? RefusalOf(IReadOnlyList<EntryKey> keys, bool isWrite)
+    {
+        ArgumentNullException.ThrowIfNull(keys);
+        if (keys.Any(static key => key?.Bucket is null))
+            throw new ArgumentException("A batch must not contain null, or a key whose bucket is null.", nameof(keys));
+        if (keys.Count > KeysMax)
+            return RequestErrors.BatchTooLong(keys.Count);
+        if (!isWrite)
+            return null;
+        var seen = new HashSet<EntryKey>(keys.Count);
+        int distinct = keys.TakeWhile(seen.Add).Count();
+        return distinct < keys.Count ? RequestErrors.RepeatedKey(distinct) : null;
+    }
+
+    internal static KvError? RefusalOf(IReadOnlyList<BatchPut> puts)
+    {
+        ArgumentNullException.ThrowIfNull(puts);
+        return RefusalOf([.. puts.Select(static put => put?.Put is null ? null! : put.Key)], isWrite: true);
+    }
+
+    internal static KvError? RefusalOf(IReadOnlyList<BatchDelete> deletes)
+    {
+        ArgumentNullException.ThrowIfNull(deletes);
+        return RefusalOf([.. deletes.Select(static delete => delete?.Key!)], isWrite: true);
+    }
+
+    /// <summary>The same error for each key.</summary>
+    internal static KvResult<T>[] Refused<T>(int keys, KvError error)
+        where T : class => [.. Enumerable.Repeat(KvResult<T>.Failure(error), keys)];
+
+    /// <summary>Begins all calls before it waits for one, so that their messages to an owner share the writes to its socket.</summary>
+    internal static async ValueTask<IReadOnlyList<KvResult<T>>> RunAsync<TItem, T>(
+        IReadOnlyList<TItem> items, KvError? refusal, Func<TItem, ValueTask<KvResult<T>>> call)
+        where T : class => refusal is null
+        ? await Task.WhenAll(items.Select(item => call(item).AsTask())).ConfigureAwait(false)
+        : Refused<T>(items.Count, refusal);
+}
