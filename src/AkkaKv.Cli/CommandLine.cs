@@ -64,6 +64,8 @@ internal static class CommandLine
         root.Subcommands.Add(new GetCommand(terminal, connection).Build());
         root.Subcommands.Add(new PutCommand(terminal, connection).Build());
         root.Subcommands.Add(new DeleteCommand(terminal, connection).Build());
+        root.Subcommands.Add(new KeysCommand(terminal, connection).Build());
+        root.Subcommands.Add(new CountCommand(terminal, connection).Build());
         root.Subcommands.Add(new LoadCommand(terminal, connection).Build());
         root.Subcommands.Add(new ExportCommand(terminal, connection).Build());
         root.Subcommands.Add(new ImportCommand(terminal, connection).Build());

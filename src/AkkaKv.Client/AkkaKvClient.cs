@@ -1,5 +1,7 @@
 using System.Net;
+using System.Text.Json;
 using AkkaKv.Api;
+using AkkaKv.Api.Spelling;
 using AkkaKv.Client.Http;
 using AkkaKv.Client.Options;
 using AkkaKv.Client.Sending;
@@ -14,7 +16,7 @@ namespace AkkaKv.Client;
 /// sent is repeated only if it cannot take effect twice (see <see cref="AkkaKvClientOptions.RetryIndeterminate"/>).
 /// Refused requests and unreachable clusters do not throw: the result has the error.
 /// </remarks>
-public sealed class AkkaKvClient : IKeyValueStore, IKeyScanner, IDisposable
+public sealed class AkkaKvClient : IKeyValueStore, IKeyLister, IKeyScanner, IDisposable
 {
     private static readonly HttpStatusCode[] ReadAnswers = [HttpStatusCode.OK, HttpStatusCode.MultipleChoices, HttpStatusCode.NotFound];
     private static readonly HttpStatusCode[] WriteAnswers = [HttpStatusCode.NoContent, HttpStatusCode.OK, HttpStatusCode.Created];
@@ -153,6 +155,50 @@ public sealed class AkkaKvClient : IKeyValueStore, IKeyScanner, IDisposable
     }
 
     /// <inheritdoc/>
+    public async ValueTask<IReadOnlyList<KvResult<EntrySnapshot>>> GetManyAsync(
+        IReadOnlyList<EntryKey> keys, RequestOptions? options = null, CancellationToken cancellationToken = default) =>
+        Batch.RefusalOf(keys, isWrite: false) is { } refusal
+            ? Batch.Refused<EntrySnapshot>(keys.Count, refusal)
+            : await BatchOf("get", options, keys.Select(key => BatchEntries.Of(key, context: null)), KvReader.Get)
+                .RunAsync(index => GetAsync(keys[index], options, cancellationToken), cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask<IReadOnlyList<KvResult<WriteReceipt>>> PutManyAsync(
+        IReadOnlyList<BatchPut> puts, RequestOptions? options = null, CancellationToken cancellationToken = default) =>
+        Batch.RefusalOf(puts) is { } refusal
+            ? Batch.Refused<WriteReceipt>(puts.Count, refusal)
+            : await BatchOf("put", options, puts.Select(put => BatchEntries.Of(put, _time.GetUtcNow(), Limits.ValueBytesMax)), KvReader.Put)
+                .RunAsync(index => PutAsync(puts[index].Key, puts[index].Put, options, cancellationToken), cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask<IReadOnlyList<KvResult<WriteReceipt>>> DeleteManyAsync(
+        IReadOnlyList<BatchDelete> deletes, RequestOptions? options = null, CancellationToken cancellationToken = default) =>
+        Batch.RefusalOf(deletes) is { } refusal
+            ? Batch.Refused<WriteReceipt>(deletes.Count, refusal)
+            : await BatchOf("delete", options, deletes.Select(delete => BatchEntries.Of(delete.Key, delete.Context)), KvReader.Put)
+                .RunAsync(index => DeleteAsync(deletes[index].Key, deletes[index].Context, options, cancellationToken), cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        ArgumentNullException.ThrowIfNull(query.Bucket, nameof(query));
+
+        // These names would change the path instead of reaching the node's check.
+        if (query.Bucket is "" or "." or "..")
+            return query.Bucket is "" ? RequestErrors.BucketLength(0) : RequestErrors.BucketStart();
+        string target = $"/keys/{Uri.EscapeDataString(query.Bucket)}?cursor={CursorText.Format(query.Cursor)}&limit={query.Limit}"
+            + $"&prefix={RequestPath.Encode(query.Prefix.Span)}";
+
+        // A page may wait for a scan and then for reads. It often takes longer than a hedged read waits.
+        var shape = new CallShape(HttpMethod.Get, target, IsRead: true, [HttpStatusCode.OK], 2 * _options.AttemptTimeout)
+        {
+            MayHedge = false,
+        };
+        return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken), received => KvReader.Keys(received, query.Bucket));
+    }
+
+    /// <inheritdoc/>
     public async ValueTask<KvResult<KeyPage>> ScanAsync(
         string? bucket = null, ulong cursor = 0, CancellationToken cancellationToken = default)
     {
@@ -205,6 +251,19 @@ public sealed class AkkaKvClient : IKeyValueStore, IKeyScanner, IDisposable
             ContentType = put.ContentType,
             Context = put.Context?.ToString(),
         };
+    }
+
+    private BatchCall<T> BatchOf<T>(string operation, RequestOptions? options, IEnumerable<byte[]?> entries, Func<JsonElement, T> read)
+        where T : class
+    {
+        bool isRead = operation == "get";
+        string target = $"/batch/{operation}{RequestPath.QueryOf(options ?? RequestOptions.Default)}";
+        var shape = new CallShape(HttpMethod.Post, target, isRead, [HttpStatusCode.OK], AttemptTimeout(options))
+        {
+            ContentType = "application/json",
+            MayHedge = isRead,
+        };
+        return new BatchCall<T>(_sender, _options, shape, [.. entries], read);
     }
 
     private TimeSpan AttemptTimeout(RequestOptions? options)

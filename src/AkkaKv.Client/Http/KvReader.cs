@@ -2,11 +2,12 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using AkkaKv.Api;
+using AkkaKv.Api.Spelling;
 using AkkaKv.Client.Sending;
 
 namespace AkkaKv.Client.Http;
 
-/// <summary>Reads the successful responses of <c>/kv</c>.</summary>
+/// <summary>Reads the successful responses of <c>/kv</c>, <c>/batch</c> and <c>/keys</c>.</summary>
 internal static class KvReader
 {
     public static EntrySnapshot Get(Received received) => received.Status switch
@@ -23,6 +24,28 @@ internal static class KvReader
     {
         bool found = received.Status != HttpStatusCode.NotFound;
         return new EntrySummary(found, SiblingCount(received) ?? (found ? 1 : 0), Context(received), Quorum(received));
+    }
+
+    /// <summary>Reads one result of a batch.</summary>
+    public static EntrySnapshot Get(JsonElement result) => new(
+        [.. result.GetProperty("siblings").EnumerateArray()
+            .Select(static each => SiblingOf(each, each.GetProperty("valueBase64").GetBytesFromBase64()))],
+        Context(result),
+        Quorum(result));
+
+    /// <summary>Reads one result of a batch.</summary>
+    public static WriteReceipt Put(JsonElement result) =>
+        new(Text(result, "tag"), Context(result), result.GetProperty("siblingCount").GetInt32(), Quorum(result));
+
+    public static KeyList Keys(Received received, string bucket)
+    {
+        using var document = JsonDocument.Parse(received.Body);
+        EntryKey[] keys = [.. document.RootElement.GetProperty("keys").EnumerateArray().Select(each => Text(each, "key") is { } name
+            ? EntryKey.FromText(bucket, name)
+            : new EntryKey(bucket, each.GetProperty("keyBase64").GetBytesFromBase64()))];
+        if (!document.RootElement.TryGetProperty("nextCursor", out JsonElement next))
+            return new KeyList(keys, null);
+        return new KeyList(keys, CursorText.TryParse(next.GetString(), out ulong cursor) ? cursor : throw new JsonException("bad cursor"));
     }
 
     /// <summary>Reads <c>n=3 w=2 got=2 overlapping=true</c>; unknown names are ignored.</summary>
@@ -65,15 +88,22 @@ internal static class KvReader
             // Earlier releases list tombstones as well, which are not values.
             if (each.TryGetProperty("deleted", out var deleted) && deleted.ValueKind == JsonValueKind.True)
                 continue;
-            siblings.Add(new Sibling(
-                each.GetProperty("tag").GetString() ?? "",
-                Text(each, "value") is { } value ? Convert.FromBase64String(value) : ReadOnlyMemory<byte>.Empty,
-                Text(each, "contentType"),
-                Moment(Text(each, "writtenAt")),
-                Moment(Text(each, "expiresAt"))));
+            siblings.Add(SiblingOf(each, Text(each, "value") is { } value ? Convert.FromBase64String(value) : []));
         }
         return siblings;
     }
+
+    private static Sibling SiblingOf(JsonElement sibling, byte[] value) => new(
+        sibling.GetProperty("tag").GetString() ?? "",
+        value,
+        Text(sibling, "contentType"),
+        Moment(Text(sibling, "writtenAt")),
+        Moment(Text(sibling, "expiresAt")));
+
+    private static CausalContext? Context(JsonElement result) =>
+        CausalContext.TryParse(Text(result, "context"), out var context) ? context : null;
+
+    private static QuorumReport? Quorum(JsonElement result) => ParseQuorum(Text(result, "quorum"), Text(result, "coordinator"));
 
     private static string? Text(JsonElement element, string name) =>
         element.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String ? value.GetString() : null;

@@ -12,7 +12,7 @@ public sealed record AkkaKvClientOptions
     public IReadOnlyList<Uri> Endpoints { get; init; } =
         [new("http://127.0.0.1:7001"), new("http://127.0.0.1:7002"), new("http://127.0.0.1:7003")];
 
-    /// <summary>The cluster's limits, for display. The cluster checks them.</summary>
+    /// <summary>The cluster's limits. The cluster checks them; the client splits batches by the size of a value.</summary>
     public KvLimits Limits { get; init; } = new();
 
     /// <summary>The most attempts of one call. 6: each of three nodes twice.</summary>

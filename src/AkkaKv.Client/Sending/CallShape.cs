@@ -17,7 +17,7 @@ internal sealed record CallShape(
     TimeSpan AttemptTimeout,
     bool RepeatIndeterminate = false)
 {
-    /// <summary>The body; null for reads. A delete has an empty one: see <see cref="HttpExchange"/>.</summary>
+    /// <summary>The body; null for reads of one key. A delete has an empty one: see <see cref="HttpExchange"/>.</summary>
     public ReadOnlyMemory<byte>? Body { get; init; }
 
     public string? ContentType { get; init; }
@@ -26,6 +26,6 @@ internal sealed record CallShape(
 
     public string? Accept { get; init; }
 
-    /// <summary>True when the call may be sent to two nodes at the same time. A POST starts work on the node, so it may not.</summary>
-    public bool MayHedge => IsRead && (Method == HttpMethod.Get || Method == HttpMethod.Head);
+    /// <summary>True when the call may be sent to two nodes at the same time. By default a POST may not: it starts work.</summary>
+    public bool MayHedge { get; init; } = IsRead && (Method == HttpMethod.Get || Method == HttpMethod.Head);
 }

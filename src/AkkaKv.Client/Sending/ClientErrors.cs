@@ -17,6 +17,10 @@ internal static class ClientErrors
     public static KvError Timeout(Uri endpoint, TimeSpan limit, bool isRead) =>
         NodeErrors.NoResponse($"Timed out after {limit.TotalSeconds:0.###} s waiting for {endpoint}.", isRead);
 
+    /// <summary>The remaining keys of a batch were not sent.</summary>
+    public static KvError NotSent(KvError earlier) => new(
+        earlier.Code, $"This key was not sent, because an earlier request of its batch failed ({earlier.Slug}). Retry.", Retryable: true);
+
     /// <summary>A successful response that is not valid for AkkaKv.</summary>
     public static KvError NoAkkaKvAnswer(Uri endpoint, string reason) => new(
         KvErrorCode.NotReady, $"The response of {endpoint} is not valid ({reason}). Check that it is an AkkaKv node.");

@@ -18,6 +18,13 @@ internal static class ProblemReader
         return ClientErrors.OfStatus(received.Endpoint, received.Status, isRead);
     }
 
+    /// <summary>Reads the problem of one key in the response to a batch.</summary>
+    /// <exception cref="JsonException">It is not a problem of AkkaKv.</exception>
+    public static KvError Read(JsonElement problem, Received received, bool isRead) =>
+        Text(problem, "type") is { } type && type.StartsWith(TypePrefix, StringComparison.Ordinal)
+            ? Parse(problem, type[TypePrefix.Length..], received, isRead)
+            : throw new JsonException("the error of a key has no known type");
+
     private static bool TryParse(Received received, bool isRead, out KvError? error)
     {
         error = null;

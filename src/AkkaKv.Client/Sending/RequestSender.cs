@@ -5,8 +5,8 @@ using AkkaKv.Client.Options;
 namespace AkkaKv.Client.Sending;
 
 /// <summary>
-/// Sends a call until it succeeds, must not be repeated, or has used all its attempts or its time. Only this class
-/// retries requests.
+/// Sends a call until it succeeds, must not be repeated, or has used all its attempts or its time. A call that repeats only
+/// a part of its work, such as the refused keys of a batch, passes the same deadline each time.
 /// </summary>
 /// <remarks>
 /// It repeats requests that could not be sent, reads with a retryable error, and writes that were refused as

@@ -1,0 +1,43 @@
+using System.CommandLine;
+using AkkaKv.Api;
+using AkkaKv.Cli.Export;
+using AkkaKv.Cli.Output;
+using AkkaKv.Cli.Shell;
+using AkkaKv.Client.Reports;
+
+namespace AkkaKv.Cli.Commands;
+
+/// <summary><c>akkakv count</c>: the number of keys of a bucket that have a value.</summary>
+internal sealed class CountCommand(Terminal terminal, ConnectionFlags connection)
+{
+    private readonly KeyQueryFlags _query = new();
+    private readonly Option<bool> _estimate = new("--estimate") { Description = "Extrapolate from 1,000 keys instead of reading all." };
+
+    public Command Build()
+    {
+        var command = new Command("count", "Counts the keys of a bucket.");
+        _query.AddTo(command);
+        command.Options.Add(_estimate);
+        command.SetAction(RunAsync);
+        return command;
+    }
+
+    private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
+    {
+        var progress = new ProgressLine(terminal);
+        using var client = connection.Connect(parse);
+        KeyCount count = (await client.CountUntilAsync(_query.Read(parse), IsEnough, cancellation)).Value;
+        bool isExact = count.NextCursor is null;
+        if (connection.IsJson(parse))
+            JsonText.Print(terminal, new { keys = count.Estimate, isExact, counted = count.Counted });
+        else
+            await terminal.OutText.WriteLineAsync(isExact ? $"{count.Counted}" : $"about {count.Estimate}");
+        return ExitCode.Ok;
+
+        bool IsEnough(KeyCount soFar)
+        {
+            progress.Update($"counted {Shown.Count(soFar.Counted)} of about {Shown.Count(soFar.Estimate)} keys");
+            return parse.GetValue(_estimate) && soFar.Counted >= KeyLists.SampleKeys;
+        }
+    }
+}
