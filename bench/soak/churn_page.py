@@ -61,8 +61,8 @@ def goals(slices):
     unexplained_on, unexplained_off = (
         total(part, "slowCommits") - sum(slow_commits.is_due_to_host(commit) for each in part for commit in each["slow"]) for part in (on, off))
     yield unexplained_on == 0, (
-        f"apart from the time in which the host stopped the disk, {unexplained_on} commits took more than 50 ms with compaction, "
-        f"and {unexplained_off} without; the goal is 0. With that time they are {total(on, 'slowCommits')} and {total(off, 'slowCommits')}")
+        f"commits over 50 ms, not counting the time in which the host stopped the disk: {unexplained_on} with compaction and "
+        f"{unexplained_off} without; the goal is 0. Counting that time: {total(on, 'slowCommits')} and {total(off, 'slowCommits')}")
     share = max(each["fileBytes"] / (2 * each["liveBytes"] + 2 * SEGMENT_BYTES) for each in on)
     yield share <= 1, f"the files took at most {share:.0%} of twice the live data and two segments"
     misses = sum(report["misses"] for report in reports(slices))
