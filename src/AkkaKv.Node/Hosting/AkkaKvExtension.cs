@@ -79,6 +79,7 @@ public sealed class AkkaKvExtension : IExtension
                 + "directory away and start the node with Akka:Join."]);
         options = WithPersistence(options);
         Action<NodeEvent> log = options.Log ?? Write;
+        log(NodeOpening.BudgetOf(options.Settings));
         _api.Configure(options.Settings.Node.Name!, SettingsPlan.LimitsOf(options.Settings), SettingsPlan.FactsOf(options.Settings));
         var metrics = new NodeMetrics(_api, options.Settings.Node.Name!, TimeProvider.System);
         _system.RegisterOnTermination(metrics.Dispose);
@@ -109,6 +110,7 @@ public sealed class AkkaKvExtension : IExtension
         try
         {
             KvNode node = await opening;
+            RequestGate.Of(_api).ShareWith(node);
             lock (_startOrStop)
             {
                 _stopping.Token.ThrowIfCancellationRequested();
@@ -116,7 +118,6 @@ public sealed class AkkaKvExtension : IExtension
                 node.Start();
             }
 
-            RequestGate.Of(_api).ShareWith(node);
             NodeActors actors = await NodeActors.StartAsync(_system, node, _api, options.Settings, log, Gateway);
             Region = actors.Region ?? ActorRefs.Nobody;
             await node.KnowsRingAsync();

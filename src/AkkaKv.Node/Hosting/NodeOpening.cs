@@ -117,6 +117,10 @@ public static class NodeOpening
         void Say(string text) => log(new NodeEvent(NodeEventId.Admission, NodeEventLevel.Information, text));
     }
 
+    /// <summary>The first event of a start: the budget of the process, and the limits that follow from it.</summary>
+    public static NodeEvent BudgetOf(NodeSettings settings) =>
+        new(NodeEventId.Budget, NodeEventLevel.Information, NodeBudget.OfProcess.TextOf(settings.Limits));
+
     /// <summary>Logs the start of a stand-alone node and its data.</summary>
     public static void LogStart(NodeSettings settings, KvNode node, Action<NodeEvent> log)
     {

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using AkkaKv.Api;
 using AkkaKv.Api.Spelling;
 using AkkaKv.Node.Events;
+using AkkaKv.Node.Hosting;
 using AkkaKv.Node.Metrics;
 using AkkaKv.Node.Services;
 using AkkaKv.Node.Settings;
@@ -62,7 +63,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
     {
         var stopping = app.Lifetime.ApplicationStopping;
         Action<NodeEvent> log = NodeLog.Of(app.Services.GetRequiredService<ILoggerFactory>());
-        log(new NodeEvent(NodeEventId.Budget, NodeEventLevel.Information, NodeBudget.OfProcess.TextOf(options.Limits)));
+        log(NodeOpening.BudgetOf(options));
         var host = factory(options, service, log);
         service.StartsWith(() => host.Waiting);
         Task ending = EndWhenAskedAsync(signals, parentGone, app, service, log);

@@ -14,6 +14,7 @@ public sealed class RollingRestartTests(ITestOutputHelper output)
     {
         await using var cluster = new ChangingCluster(output, nodes: 3, isEmbedded);
         await cluster.StartAsync(members: 3);
+        await cluster.All[0].Life.WaitForTextAsync("Budget: ");
         Uri[] nodes = [.. cluster.All.Select(node => node.Url)];
         await using PacedClients clients = await PacedClients.StartAsync(nodes, 50, TimeSpan.FromMilliseconds(200), RequestOptions.Default);
         TimeSpan from = clients.Now;
