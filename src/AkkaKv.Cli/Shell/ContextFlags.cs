@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using AkkaKv.Api;
+using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.Cli.Shell;
 
@@ -34,7 +35,7 @@ internal sealed class ContextFlags
         {
             if (!File.Exists(given[1..]))
                 throw new UsageException($"--context {given}: there is no such file. 'akkakv get KEY --context-out FILE' writes one");
-            text = await File.ReadAllTextAsync(given[1..], cancellation);
+            text = await ReadFileAsync(given[1..], cancellation);
         }
         if (CausalContext.TryParse(text.Trim(), out var context))
             return context;
@@ -53,5 +54,14 @@ internal sealed class ContextFlags
             await terminal.Error.WriteLineAsync(
                 $"akkakv: {file} was not written, because the response has no context: the key was never written, or it holds values that "
                 + "were not read.");
+    }
+
+    // Empty for a file that is too long for a context, or is not UTF-8. It may be a device without an end.
+    private static async Task<string> ReadFileAsync(string path, CancellationToken cancellation)
+    {
+        var bytes = new byte[2 * CausalContext.TokenBytesMax];
+        await using FileStream file = File.OpenRead(path);
+        int count = await file.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellation);
+        return count < bytes.Length && StrictText.TryDecodeFile(bytes.AsSpan(0, count), out string? text, out _) ? text : "";
     }
 }

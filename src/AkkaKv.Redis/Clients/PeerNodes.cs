@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Text;
 using AkkaKv.Api;
+using AkkaKv.Api.Spelling;
 using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Clients;
@@ -50,7 +50,7 @@ internal sealed class PeerNodes(INodeRelay relay, IKeyValueStore store, DnsEndPo
     {
         bool isStopping = call.Span.StartsWith(StoppingCall.Bytes.Span), wantsEndpoint = call.Span.SequenceEqual(EndpointCall.Bytes.Span);
         if (isStopping)
-            relay.Avoid(Encoding.UTF8.GetString(RequestParser.ReadAll(call)[0][1]));
+            relay.Avoid(StrictText.TryDecode(RequestParser.ReadAll(call)[0][1], out string? name) ? name : throw RedisException.Syntax);
         reply = wantsEndpoint ? OwnEndpoint() : Reply.Ok;
         return isStopping || wantsEndpoint;
     }
@@ -61,8 +61,10 @@ internal sealed class PeerNodes(INodeRelay relay, IKeyValueStore store, DnsEndPo
     {
         foreach (Reply reply in (await CallAllAsync(EndpointCall)).Append(OwnEndpoint()))
         {
-            if (!reply.IsError && RequestParser.ReadAll(reply.Bytes) is [{ Count: 3 } one])
-                _endpoints[Encoding.UTF8.GetString(one[0])] = new DnsEndPoint(Encoding.UTF8.GetString(one[1]), (ushort)one.Integer(2));
+            if (reply.IsError || RequestParser.ReadAll(reply.Bytes) is not [{ Count: 3 } one])
+                continue;
+            if (StrictText.TryDecode(one[0], out string? name) && StrictText.TryDecode(one[1], out string? host))
+                _endpoints[name] = new DnsEndPoint(host, (ushort)one.Integer(2));
         }
     }
 }

@@ -120,6 +120,10 @@ public sealed class KeyCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_context_file_without_an_end_is_refused() =>
+        (await CliRun.AgainstAsync(_store, "put", "k", "v", "--context", "@/dev/zero")).Code.ShouldBe(ExitCode.Usage);
+
+    [Fact]
     public async Task A_sibling_that_does_not_exist_is_named_with_those_that_do()
     {
         await CliRun.AgainstAsync(_store, "put", "k", "red");
