@@ -33,9 +33,42 @@ public sealed class SmallNodeLoadTests(ITestOutputHelper output)
             await RequestReportsAsync(cluster, clients: 200);
             await WriteLargeValuesAsync(cluster, clients: 100, valuesOfEach: 3);
 
-            cluster.Nodes.ShouldAllBe(each => !each.Life.HasExited);
+            SmallNodeTests.AllFitTheContainer(cluster, output);
             await Wait.UntilAsync("the large value is read", async () => (await _other.GetAsync(Large)).Body.Length == ValueBytes);
         });
+
+    [Fact]
+    public Task Large_writes_of_one_key_without_a_context_and_its_readers_keep_no_other_client_out() =>
+        ProcessCluster.RunAsync(output, SmallNodeTests.ShapeOf(1024), async cluster =>
+        {
+            NodeProcess node = cluster.Nodes[0];
+            using HttpClient connected = KvHttp.NewClient();
+            _other = new KvHttp(connected, node.Url);
+            string value = new('w', ValueBytes);
+
+            int[] writes = await CrowdAsync(cluster, "one-key", () => node.Http.PutAsync(Large, value));
+            int[] reads = await CrowdAsync(cluster, "readers", () => node.Http.GetAsync(Large));
+
+            writes.ShouldContain(409, "the key reaches its limit");
+            writes.Concat(reads).ShouldNotContain(500);
+            await SmallNodeTests.ResolveAsync(node, Large);
+            SmallNodeTests.AllFitTheContainer(cluster, output);
+        });
+
+    /// <summary>Returns the statuses that 100 clients get for five requests each.</summary>
+    private async Task<int[]> CrowdAsync(ProcessCluster cluster, string name, Func<Task<KvAnswer>> send)
+    {
+        var statuses = new ConcurrentQueue<int>();
+        Task crowd = Task.WhenAll(Enumerable.Range(0, 100).Select(_ => Task.Run(async () =>
+        {
+            for (int number = 0; number < 5; number++)
+                statuses.Enqueue((await TryAsync(send()))?.Status ?? 0);
+        })));
+        await ServesOthersAsync(cluster, name);
+        await crowd;
+        output.WriteLine($"{name}: {string.Join(", ", statuses.CountBy(status => status))}");
+        return [.. statuses];
+    }
 
     private async Task RequestAndNeverReadAsync(ProcessCluster cluster, int clients, int requestsOfEach)
     {

@@ -10,6 +10,7 @@ namespace AkkaKv.Cluster.Tests.Faults;
 /// <summary>Nodes with the memory of a container of 512 MiB and few open files, and clients that try to use up both.</summary>
 public sealed class SmallNodeTests(ITestOutputHelper output)
 {
+    private const int ContainerBytes = 512 << 20;
     private const int HeapBytes = 384 << 20;
     private const int ValueBytes = 1 << 20;
     private const int Siblings = 5;
@@ -54,8 +55,21 @@ public sealed class SmallNodeTests(ITestOutputHelper output)
             }
 
             await ResolveAsync(cluster.Nodes[1], path);
-            cluster.Nodes.ShouldAllBe(node => !node.Life.HasExited);
+            AllFitTheContainer(cluster, output);
         });
+
+    /// <summary>The limit of the heap does not cover native memory, so this checks the most that each process has had resident.</summary>
+    internal static void AllFitTheContainer(ProcessCluster cluster, ITestOutputHelper output)
+    {
+        cluster.Nodes.ShouldAllBe(node => !node.Life.HasExited);
+        foreach (NodeProcess node in cluster.Nodes)
+        {
+            string peak = File.ReadLines($"/proc/{node.Life.Id}/status").Single(line => line.StartsWith("VmHWM", StringComparison.Ordinal));
+            long bytes = long.Parse(peak.Split(['\t', ' '], StringSplitOptions.RemoveEmptyEntries)[1]) << 10;
+            output.WriteLine($"{node.Name} had at most {bytes >> 20} MiB resident");
+            bytes.ShouldBeLessThan(ContainerBytes, node.Name);
+        }
+    }
 
     internal static async Task<Socket> ConnectAsync(NodeProcess node, string request)
     {
@@ -80,7 +94,7 @@ public sealed class SmallNodeTests(ITestOutputHelper output)
     }
 
     // A read of so many values has the node's memory for itself, so it may have to wait for another one to end.
-    private static Task ResolveAsync(NodeProcess node, string path) => Wait.UntilAsync("the key is read and resolved", async () =>
+    internal static Task ResolveAsync(NodeProcess node, string path) => Wait.UntilAsync("the key is read and resolved", async () =>
     {
         KvAnswer read = await node.Http.GetAsync(path);
         if (read.Status != 300)

@@ -1,3 +1,4 @@
+using AkkaKv.Cluster.Tests.Faults;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
 using Xunit.Abstractions;
@@ -65,6 +66,19 @@ public sealed class FailingDiskTests(ITestOutputHelper output)
                 foreach (var node in cluster.Nodes)
                     (await node.Http.GetAsync(path)).Texts.ShouldBe([healthy.Name], $"{node.Name} still reads");
             }
+
+            // The disk is repaired. The node gets the writes that it missed, and still has them when it is alone.
+            NodeProcess repaired = cluster.Nodes[0];
+            await repaired.EndInputAsync();
+            repaired.Wrapper = [];
+            await repaired.RestartAsync();
+            await cluster.WaitWholeAsync();
+            await Settling.HintsDrainAsync(cluster);
+            foreach (NodeProcess healthy in cluster.Nodes.Skip(1))
+                await healthy.KillAsync();
+            await ProcessCluster.WaitReachableAsync(repaired, 1);
+            foreach (NodeProcess healthy in cluster.Nodes.Skip(1))
+                (await repaired.Http.GetAsync(KvHttp.PathOf("healthy", healthy.Name, "?r=1"))).Texts.ShouldBe([healthy.Name]);
         });
     }
 
