@@ -22,8 +22,12 @@ internal sealed class KeyRoutes(Lazy<IAkkaKvNode> node, TimeProvider clock)
             return ProblemWriter.WriteAsync(context, problem);
         return RequestBodies.IsAnnounced(context.Request)
             ? ProblemWriter.WriteAsync(context, Problems.UnexpectedBody())
-            : answer(context, query.Keys! with { Bucket = (string)context.Request.RouteValues["bucket"]! });
+            : answer(context, query.Keys! with { Bucket = BucketOf(context.Request) });
     }
+
+    // Routing decodes all characters except the slash, so the error would name a percent sign.
+    private static string BucketOf(HttpRequest request) =>
+        ((string)request.RouteValues["bucket"]!).Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
 
     private async Task ListAsync(HttpContext context, KeyQuery query)
     {
