@@ -114,6 +114,9 @@ public sealed class NodeLogTests
     {
         using var output = new StuckWriter();
         ILoggerFactory loggers = LoggersOf(output);
+
+        // If the logger's thread took its first line later, that would free a place, and split the dropped lines into two gaps.
+        await output.Stuck.WaitAsync(TimeSpan.FromMinutes(1));
         int logged = 1 + LogMany(loggers);
         output.Release();
         string gap = await output.Seen("were dropped, because the output was not read");
@@ -193,11 +196,14 @@ public sealed class NodeLogTests
         private readonly TaskCompletionSource _isRead = new();
         private readonly Channel<string> _written = Channel.CreateUnbounded<string>();
         private readonly TaskCompletionSource _hasFailed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly TaskCompletionSource _isStuck = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         /// <summary>Whether the first write fails.</summary>
         public bool FailsFirst { get; init; }
 
         public Task Failed => _hasFailed.Task;
+
+        public Task Stuck => _isStuck.Task;
 
         public void Release() => _isRead.TrySetResult();
 
@@ -205,6 +211,7 @@ public sealed class NodeLogTests
         {
             if (FailsFirst && _hasFailed.TrySetResult())
                 throw new IOException("No space left on device");
+            _isStuck.TrySetResult();
             _isRead.Task.GetAwaiter().GetResult();
             _written.Writer.TryWrite(value ?? "");
         }
