@@ -64,11 +64,17 @@ public sealed class SmallNodeTests(ITestOutputHelper output)
         cluster.Nodes.ShouldAllBe(node => !node.Life.HasExited);
         foreach (NodeProcess node in cluster.Nodes)
         {
-            string peak = File.ReadLines($"/proc/{node.Life.Id}/status").Single(line => line.StartsWith("VmHWM", StringComparison.Ordinal));
-            long bytes = long.Parse(peak.Split(['\t', ' '], StringSplitOptions.RemoveEmptyEntries)[1]) << 10;
-            output.WriteLine($"{node.Name} had at most {bytes >> 20} MiB resident");
-            bytes.ShouldBeLessThan(ContainerBytes, node.Name);
+            // A container evicts the pages of mapped files, such as the runtime's code, before it kills a process.
+            (long peak, long files) = (BytesOf(node, "VmHWM:"), BytesOf(node, "RssFile:"));
+            output.WriteLine($"{node.Name} had at most {peak >> 20} MiB resident; {files >> 20} MiB are mapped files");
+            (peak - files).ShouldBeLessThan(ContainerBytes, node.Name);
         }
+    }
+
+    private static long BytesOf(NodeProcess node, string name)
+    {
+        string line = File.ReadLines($"/proc/{node.Life.Id}/status").Single(each => each.StartsWith(name, StringComparison.Ordinal));
+        return long.Parse(line.Split(['\t', ' '], StringSplitOptions.RemoveEmptyEntries)[1]) << 10;
     }
 
     internal static async Task<Socket> ConnectAsync(NodeProcess node, string request)
