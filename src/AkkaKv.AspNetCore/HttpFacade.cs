@@ -3,7 +3,6 @@ using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
 namespace AkkaKv.AspNetCore;
 
@@ -15,7 +14,6 @@ public static partial class HttpFacade
     private const int RequestLineBytesMax = 8 << 10;
     private const double BodyBytesPerSecondMin = 1024;
     private const double ResponseBytesPerSecondMin = 16 << 10;
-    private const int UnreadBytesMax = 64 << 10;
 
     /// <summary>Makes the web application. It listens when it is started, and ignores signals.</summary>
     public static WebApplication Build(HttpFacadeOptions options, IAkkaKvNode node, TimeProvider clock)
@@ -36,11 +34,7 @@ public static partial class HttpFacade
 
         // The web server takes the last one.
         builder.Services.AddSingleton<IConnectionListenerFactory>(services => new ClientListenerFactory(
-            Sockets,
-            services.GetRequiredService<ConnectionTable>(),
-            services.GetRequiredService<IMemoryPoolFactory<byte>>(),
-            services.GetRequiredService<ILogger<ClientListenerFactory>>(),
-            clock));
+            options.Poller, services.GetRequiredService<ConnectionTable>(), services.GetRequiredService<IMemoryPoolFactory<byte>>(), clock));
         builder.WebHost.ConfigureKestrel(kestrel => ConfigureKestrel(kestrel, options, node.Limits));
         var app = builder.Build();
         var entries = new KvEndpoint(node, gate, options.BodyTimeout, clock, app.Services.GetRequiredService<ILogger<KvEndpoint>>());
@@ -64,20 +58,6 @@ public static partial class HttpFacade
 
     private static ConnectionTable TableOf(HttpFacadeOptions options, TimeProvider clock, ILogger log) =>
         new(new ConnectionLimits(options.ConnectionsMax, options.DescriptorMax), clock, text => LogLimit(log, text));
-
-    private static SocketConnectionFactoryOptions Sockets => new()
-    {
-        // The thread that reads a request also starts it, and the thread that completes the reply writes it. This is safe
-        // because no handler blocks; docs/PERFORMANCE.md shows the gain.
-        UnsafePreferInlineScheduling = true,
-
-        // Waiting without a buffer would save 4 KiB for each idle connection, but cost a system call for each request.
-        // Connections are bounded.
-        WaitForDataBeforeAllocatingBuffer = false,
-
-        // Bytes that a client has sent and the node has not read. More stay in the kernel and with the client.
-        MaxReadBufferSize = UnreadBytesMax,
-    };
 
     [LoggerMessage(EventId = 1011, EventName = "ConnectionLimit", Level = LogLevel.Warning, Message = "{Text}")]
     private static partial void LogLimit(ILogger log, string text);

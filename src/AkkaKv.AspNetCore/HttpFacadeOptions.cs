@@ -1,4 +1,5 @@
 using System.Net;
+using AkkaKv.Api;
 using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.AspNetCore;
@@ -32,4 +33,7 @@ public sealed record HttpFacadeOptions
 
     /// <summary>Configures the log; by default there is none.</summary>
     public Action<ILoggingBuilder> Log { get; init; } = static _ => { };
+
+    /// <summary>The event loops that read new connections; null until they run.</summary>
+    internal Func<ISocketPoller?> Poller { get; init; } = static () => null;
 }

@@ -41,6 +41,10 @@ internal sealed class KvBatches(
         {
             if (problem is not null)
                 return problem.Status == StatusCodes.Status413PayloadTooLarge ? Problems.BatchTooLarge(gate.Limits.ValueBytesMax) : problem;
+
+            // This may be an event loop.
+            if (body.Length > ResponseBudget.SmallBytes)
+                await Task.Yield();
             return Parse(context, kind, body, options, out Func<Task<ProblemDocument?>> run) ?? await run();
         }
         finally

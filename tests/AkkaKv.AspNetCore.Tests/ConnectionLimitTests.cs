@@ -97,12 +97,7 @@ public class ConnectionLimitTests
         listening.Bind(new IPEndPoint(IPAddress.IPv6Loopback, 0));
         listening.Listen();
         int attempts = 0;
-        await using var listener = new ClientListener(
-            listening,
-            new SocketConnectionContextFactory(new SocketConnectionFactoryOptions(), NullLogger.Instance),
-            MemoryPool<byte>.Shared,
-            table,
-            clock)
+        await using var listener = new ClientListener(listening, static () => null, MemoryPool<byte>.Shared, table, clock)
         {
             Accept = cancellation => ++attempts < 3
                 ? ValueTask.FromException<Socket>(new SocketException((int)SocketError.TooManyOpenSockets))

@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
+using AkkaKv.Api;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
 namespace AkkaKv.AspNetCore.Connections;
 
@@ -12,12 +12,12 @@ namespace AkkaKv.AspNetCore.Connections;
 /// own listener would try again without a pause.
 /// </summary>
 /// <param name="listening">The socket that listens.</param>
-/// <param name="connections">Makes the connections of the web server.</param>
+/// <param name="poller">The node's event loops; null until they run.</param>
 /// <param name="pool">The memory in which the web server writes responses. The shared pool, its default, returns empty blocks.</param>
 /// <param name="table">The limits.</param>
 /// <param name="clock">Measures the pauses.</param>
 internal sealed class ClientListener(
-    Socket listening, SocketConnectionContextFactory connections, MemoryPool<byte> pool, ConnectionTable table, TimeProvider clock)
+    Socket listening, Func<ISocketPoller?> poller, MemoryPool<byte> pool, ConnectionTable table, TimeProvider clock)
     : IConnectionListener, IMemoryPoolFeature
 {
     private static readonly TimeSpan ShortageDelay = TimeSpan.FromMilliseconds(100);
@@ -56,7 +56,7 @@ internal sealed class ClientListener(
 
             // Descriptors are small numbers except on Windows, which has no such limit.
             int descriptor = OperatingSystem.IsWindows() ? 0 : (int)socket.Handle;
-            ConnectionContext connection = connections.Create(socket);
+            var connection = new ClientConnection(socket, poller());
             connection.Features.Set<IMemoryPoolFeature>(this);
             if (table.TryAdd(connection, descriptor))
                 return connection;
@@ -77,7 +77,6 @@ internal sealed class ClientListener(
     public async ValueTask DisposeAsync()
     {
         await UnbindAsync();
-        connections.Dispose();
         pool.Dispose();
     }
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using AkkaKv.Api;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
@@ -7,11 +8,7 @@ namespace AkkaKv.AspNetCore.Connections;
 
 /// <summary>The web server's listeners, whose connections keep to the limits of a <see cref="ConnectionTable"/>.</summary>
 internal sealed class ClientListenerFactory(
-    SocketConnectionFactoryOptions options,
-    ConnectionTable table,
-    IMemoryPoolFactory<byte> pools,
-    ILogger<ClientListenerFactory> log,
-    TimeProvider clock)
+    Func<ISocketPoller?> poller, ConnectionTable table, IMemoryPoolFactory<byte> pools, TimeProvider clock)
     : IConnectionListenerFactory
 {
     /// <summary>Clients that wait in the queue of the system.</summary>
@@ -33,7 +30,6 @@ internal sealed class ClientListenerFactory(
         // Accepted sockets inherit it.
         listening.NoDelay = true;
         listening.Listen(WaitingMax);
-        var connections = new SocketConnectionContextFactory(options, log);
-        return new(new ClientListener(listening, connections, pools.Create(), table, clock));
+        return new(new ClientListener(listening, poller, pools.Create(), table, clock));
     }
 }

@@ -184,6 +184,7 @@ public static class NodeOpening
         Listen = settings.Node.PeerListen!,
         Peers = SettingsPlan.PeersOf(settings),
         Loops = plan.Loops,
+        LoopsPollSockets = plan.Loops <= NodeBudget.OfProcess.PollingLoopsMax,
         CallsMax = SettingsPlan.CallsMaxOf(settings),
         PeerBytesOutstandingMax = NodeBudget.OfProcess.PeerBytes,
         InboundConnectionsMax = NodeBudget.OfProcess.PeerConnections,

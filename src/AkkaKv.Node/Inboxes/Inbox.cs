@@ -4,12 +4,10 @@ namespace AkkaKv.Node.Inboxes;
 /// Many threads post, and one loop takes everything at once. A short lock guards two lists that swap places. The limit
 /// applies to entries that were posted and not yet taken.
 /// </summary>
-#pragma warning disable CA1001 // The event is left to its finalizer: posters may set it for as long as they know the inbox.
-internal sealed class Inbox(int messagesMax)
-#pragma warning restore CA1001
+/// <param name="wake">Wakes the loop after <see cref="TryPark"/>; called from any thread.</param>
+internal sealed class Inbox(int messagesMax, Action wake)
 {
     private readonly Lock _gate = new();
-    private readonly AutoResetEvent _wake = new(initialState: false);
     private DeliveryBatch _filling = new();
     private DeliveryBatch _spare = new();
     private volatile int _waiting;
@@ -39,7 +37,7 @@ internal sealed class Inbox(int messagesMax)
         }
 
         if (wakes)
-            _wake.Set();
+            wake();
         return room;
     }
 
@@ -72,22 +70,19 @@ internal sealed class Inbox(int messagesMax)
         _spare = batch;
     }
 
-    /// <summary>Sleeps until an entry is posted, the inbox is closed, or the time has passed.</summary>
-    public void Park(int timeoutMillis)
+    /// <summary>Announces that the loop will sleep, so that the next post wakes it.</summary>
+    /// <returns>False when there are entries or the inbox is closed: the loop must not sleep.</returns>
+    public bool TryPark()
     {
         lock (_gate)
-        {
-            if (_filling.Count > 0 || _closed)
-                return;
-            _parked = true;
-        }
+            return _parked = _filling.Count == 0 && !_closed;
+    }
 
-        // The thread that wakes the loop has reset the parked flag. A late wake-up after a timeout costs one turn without work.
-        if (!_wake.WaitOne(timeoutMillis))
-        {
-            lock (_gate)
-                _parked = false;
-        }
+    /// <summary>Announces that the loop runs again. A wake-up that was already due costs one turn without work.</summary>
+    public void Unpark()
+    {
+        lock (_gate)
+            _parked = false;
     }
 
     /// <summary>Refuses all entries from now on, and wakes the loop.</summary>
@@ -101,7 +96,7 @@ internal sealed class Inbox(int messagesMax)
         }
 
         if (wakes)
-            _wake.Set();
+            wake();
     }
 
     private bool Post(in Delivery delivery, int countMax)
@@ -116,7 +111,7 @@ internal sealed class Inbox(int messagesMax)
         }
 
         if (wakes)
-            _wake.Set();
+            wake();
         return true;
     }
 

@@ -5,13 +5,14 @@ using AkkaKv.Node.Events;
 using AkkaKv.Node.Inboxes;
 using AkkaKv.Node.Options;
 using AkkaKv.Node.Peers;
+using AkkaKv.Node.Polling;
 
 namespace AkkaKv.Node.Loops;
 
 /// <summary>
-/// One thread that owns a set of actors and runs them to completion. A turn: take the inbox, run its handlers, fire due
-/// timers, run what the actors of this loop sent each other, end the turn of the service (which hands the turn's writes
-/// to the store as one batch), hand what goes elsewhere to each other loop and each peer connection as one, then give the
+/// One thread that owns a set of actors and sockets, and runs them to completion. A turn: read the sockets, take the inbox, run its
+/// handlers, fire due timers, run what the actors of this loop sent each other, end the turn of the service (which hands the turn's
+/// writes to the store as one batch), hand what goes elsewhere to each other loop and each peer connection as one, then give the
 /// callers outside their replies.
 /// </summary>
 internal sealed class EventLoop : IActorHost
@@ -26,7 +27,6 @@ internal sealed class EventLoop : IActorHost
     private readonly List<(ulong Call, Message Reply)> _replies = [];
     private readonly List<ActorCell> _unstarted = [];
     private readonly ILoopService? _store;
-    private readonly LoopParking _parking;
     private readonly Thread _thread;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -40,18 +40,20 @@ internal sealed class EventLoop : IActorHost
         _options = options;
         _world = world;
         Random = new RandomSource(seed);
-        Inbox = new Inbox(options.InboxMessagesMax);
+        Poller = new LoopPoller(options.LoopsPollSockets ? Epoll.TryOpen() : null);
+        Inbox = new Inbox(options.InboxMessagesMax, Poller.Wake);
         _toLoops = new DeliveryBatch[options.Loops];
         for (int i = 0; i < _toLoops.Length; i++)
             _toLoops[i] = new DeliveryBatch();
         _peers = new PeerTurn(world.Peers);
-        _parking = new LoopParking(Inbox, options.SpinRoundsMax);
         _actors = new ActorTable(options.Self, index, ActorNumbers.From(Random, options.Loops), Timers, this);
         _store = world.MakeStore?.Invoke(new LoopPort(index, Send, Inbox.PostCompletion));
         _thread = new Thread(Run) { Name = $"{options.Self.Name}-loop-{index}", IsBackground = true };
     }
 
     public Inbox Inbox { get; }
+
+    public LoopPoller Poller { get; }
 
     public TimerHeap Timers { get; } = new();
 
@@ -73,8 +75,10 @@ internal sealed class EventLoop : IActorHost
     {
         _stopping = true;
         Inbox.Close();
-        if (_thread.ThreadState.HasFlag(ThreadState.Unstarted))
-            _ended.TrySetResult();
+        if (!_thread.ThreadState.HasFlag(ThreadState.Unstarted))
+            return;
+        Poller.Dispose();
+        _ended.TrySetResult();
     }
 
     /// <summary>Runs an Akka mailbox on this loop; from any thread.</summary>
@@ -149,8 +153,7 @@ internal sealed class EventLoop : IActorHost
             while (!_stopping)
             {
                 RunTurn();
-                if (_taken is null && _local.Count == 0)
-                    _parking.Rest(Timers, _world, Counters);
+                Poll();
             }
         }
 #pragma warning disable CA1031 // Nothing is swallowed: after any exception of a handler the node stops and logs it.
@@ -162,9 +165,33 @@ internal sealed class EventLoop : IActorHost
         finally
         {
             Inbox.Close();
+            Poller.Dispose();
             RunMailboxesElsewhere();
             _ended.TrySetResult();
         }
+    }
+
+    // Sleeps only without work. The readers post to the inbox, so the next turn handles the input of all sockets together.
+    private void Poll()
+    {
+        int millis = _taken is null && _local.Count == 0 ? MillisUntil(Timers.NextDue) : 0;
+        bool parks = millis != 0 && Inbox.TryPark();
+        Poller.Wait(parks ? millis : 0);
+        if (parks)
+        {
+            Counters.Parked++;
+            Inbox.Unpark();
+        }
+
+        Poller.RunReaders();
+    }
+
+    private int MillisUntil(long dueTicks)
+    {
+        if (dueTicks == long.MaxValue)
+            return Timeout.Infinite;
+        long millis = (dueTicks - _world.NowTicks() + TimeSpan.TicksPerMillisecond - 1) / TimeSpan.TicksPerMillisecond;
+        return (int)Math.Clamp(millis, 0, int.MaxValue);
     }
 
     // The actor system outlives the loop and waits for its actors to stop: a mailbox that is scheduled here must still run.

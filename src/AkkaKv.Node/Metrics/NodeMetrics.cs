@@ -56,7 +56,8 @@ internal sealed class NodeMetrics : IDisposable
         (Seen Figures, T Text)? last = null;
         return async cancellation =>
         {
-            Seen seen = await SeeAsync(cancellation);
+            // This may be an event loop, and reading an instrument may wait for that loop.
+            Seen seen = await SeeAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             lock (turn)
             {
                 if (last is not { } made || !made.Figures.HasFiguresOf(seen))

@@ -50,10 +50,8 @@ public sealed record RuntimeOptions
     /// </summary>
     public int TurnMessagesMax { get; init; } = 1_024;
 
-    /// <summary>
-    /// Checks of the inbox before a loop sleeps. Default 20, a few microseconds: more would take the core from other threads.
-    /// </summary>
-    public int SpinRoundsMax { get; init; } = 20;
+    /// <summary>On Linux, the loops wait for sockets themselves, which takes two descriptors each. Default true.</summary>
+    public bool LoopsPollSockets { get; init; } = true;
 
     /// <summary>Callers waiting for a reply. Default 65,536. Further requests get the error "busy".</summary>
     public int CallsMax { get; init; } = 65_536;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using AkkaKv.Api;
 using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Inboxes;
@@ -21,6 +22,7 @@ internal sealed class InboundConnection(
     private readonly Liveness _life = new(options.PingInterval);
     private readonly string _from = socket.RemoteEndPoint?.ToString() ?? "an unknown address";
     private readonly DeliveryBatch[] _groups = MakeGroups(options.Loops);
+    private volatile ISocketReadiness? _readiness;
     private volatile bool _hasAgreed;
     private NodeId _peer;
 
@@ -39,15 +41,26 @@ internal sealed class InboundConnection(
     /// <summary>Closes the connection if its handshake or its silence has taken too long. Call it once in each ping interval.</summary>
     public void Tick()
     {
-        if (_life.Tick() > (_hasAgreed ? options.SilenceMax : options.ConnectTimeout))
+        TimeSpan silence = _life.Tick();
+        if (silence > (_hasAgreed ? options.SilenceMax : options.ConnectTimeout))
             Close();
+
+        // A loop that waits for its disk must not cost the connections of the whole node.
+        else if (silence > options.PingInterval && HasUnreadBytes())
+            _readiness?.EndWait();
     }
 
-    public void Close() => socket.Dispose();
+    public void Close()
+    {
+        _readiness?.Dispose();
+        socket.Dispose();
+    }
 
     public async Task RunAsync()
     {
-        using var buffer = new ReceiveBuffer(HandshakeCodec.BodyBytesMax);
+        // From the handshake on, because the runtime's own thread never stops polling a socket that has once waited there.
+        _readiness = listener.Poller.Register(socket);
+        using var buffer = new ReceiveBuffer(HandshakeCodec.BodyBytesMax, _readiness);
         try
         {
             socket.NoDelay = true;
@@ -64,9 +77,21 @@ internal sealed class InboundConnection(
         }
         finally
         {
-            socket.Dispose();
+            Close();
             listener.Forget(this);
             _ended.TrySetResult();
+        }
+    }
+
+    private bool HasUnreadBytes()
+    {
+        try
+        {
+            return socket.Available > 0;
+        }
+        catch (Exception cause) when (cause is SocketException or ObjectDisposedException)
+        {
+            return false;
         }
     }
 
@@ -95,7 +120,16 @@ internal sealed class InboundConnection(
     {
         if (!await listener.TakeOverAsync(this, _peer, hello.Class))
             return;
-        using var buffer = new ReceiveBuffer(options.BufferBytesKept);
+
+        // Large objects must not delay a loop, and a busy loop must not delay heartbeats.
+        if (hello.Class != MessageClass.Data && _readiness is { } loop)
+        {
+            _readiness = null;
+            loop.Dispose();
+            await Task.Yield();
+        }
+
+        using var buffer = new ReceiveBuffer(options.BufferBytesKept, _readiness);
         buffer.Append(handshakeRest.Unread);
         const int ReadsPerTurn = 16;
         int readsWithoutWait = 0;

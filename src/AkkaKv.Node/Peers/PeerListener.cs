@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Inboxes;
@@ -26,6 +27,8 @@ internal sealed class PeerListener(
     private bool _isClosed;
 
     public InboundCounters Counters { get; } = new();
+
+    public ISocketPoller Poller => inboxes.Poller;
 
     /// <summary>0 while unknown.</summary>
     public ulong ClusterId => peers.ClusterId;

@@ -58,6 +58,9 @@ public sealed class KvNode : NodeService, IAsyncDisposable
     /// <summary>The node's event loops.</summary>
     internal IReadOnlyList<EventLoop> Loops => _runtime.Loops;
 
+    /// <inheritdoc cref="NodeRuntime.Poller"/>
+    internal ISocketPoller Poller => _runtime.Poller;
+
     /// <summary>Opens the store: about a second for three million keys.</summary>
     /// <exception cref="StoreOpenException">The directory cannot be used.</exception>
     public static KvNode Open(KvNodePlan plan, TimeProvider clock) => Open(plan, NodeStore.Open(plan.Node), clock);

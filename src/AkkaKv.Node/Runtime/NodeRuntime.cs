@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
+using AkkaKv.Api;
 using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
@@ -10,6 +11,7 @@ using AkkaKv.Node.Inboxes;
 using AkkaKv.Node.Loops;
 using AkkaKv.Node.Options;
 using AkkaKv.Node.Peers;
+using AkkaKv.Node.Polling;
 using AkkaKv.Wire.Codec;
 
 namespace AkkaKv.Node.Runtime;
@@ -51,13 +53,18 @@ public sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
         for (int i = 0; i < _loops.Length; i++)
             _loops[i] = new EventLoop(i, options, world, _seeds.NextUInt64());
         world.Loops = _loops;
-        _listener = new PeerListener(options, hooks, new NodeInboxes([.. _loops.Select(loop => loop.Inbox)], _calls), _peers, codec, clock);
+        Poller = new RoundRobinPoller([.. _loops.Select(loop => loop.Poller)]);
+        var inboxes = new NodeInboxes([.. _loops.Select(loop => loop.Inbox)], _calls, Poller);
+        _listener = new PeerListener(options, hooks, inboxes, _peers, codec, clock);
         _network.Closed = _listener.CloseOf;
         world.Network = TryTakeForNetwork;
     }
 
     /// <summary>The node's event loops.</summary>
     internal IReadOnlyList<EventLoop> Loops => _loops;
+
+    /// <summary>Assigns sockets to the loops. Their readers wait until the node has started.</summary>
+    internal ISocketPoller Poller { get; }
 
     /// <summary>The newest ring that the ring manager has published to <see cref="ActorRole.Network"/>; null before the first.</summary>
     internal RingSnapshot? Ring

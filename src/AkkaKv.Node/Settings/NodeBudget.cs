@@ -65,6 +65,9 @@ public sealed record NodeBudget(long MemoryBytes, long Files)
     public int Connections =>
         (int)Math.Clamp(Files - Reserve - FilesOfIdleNode - (IsShortOfFiles ? 0 : FilesOfAssemblies), 16, IsShortOfFiles ? 128 : 1024);
 
+    /// <summary>The most event loops that may poll sockets themselves. Each takes two descriptors.</summary>
+    public long PollingLoopsMax => Files / 32;
+
     /// <summary>The runtime would use half of the files for assemblies, so the server loads these into memory.</summary>
     public bool IsShortOfFiles => Files < 512;
 

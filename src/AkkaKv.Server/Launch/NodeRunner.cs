@@ -5,6 +5,7 @@ using AkkaKv.Api.Spelling;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Hosting;
 using AkkaKv.Node.Metrics;
+using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Services;
 using AkkaKv.Node.Settings;
 using AkkaKv.AspNetCore;
@@ -21,6 +22,7 @@ namespace AkkaKv.Server.Launch;
 internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, TextWriter errors)
 {
     private readonly RedisFacade _redis = new(options.Node.RedisClusterEndpoint);
+    private volatile ISocketPoller? _poller;
 
     /// <summary>Runs until a signal, or until <paramref name="parentGone"/> completes.</summary>
     /// <returns>The exit code.</returns>
@@ -70,6 +72,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         try
         {
             await host.StartAsync(stopping);
+            _poller = (host.Node as KvNode)?.Poller;
             if (ClientPorts().Any())
                 _redis.Open(host.Node, host.Relay, app.Services, TimeProvider.System);
             service.Open(host.Node);
@@ -193,6 +196,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
     {
         Listen = options.Node.HttpListen!,
         OtherProtocols = [.. ClientPorts().Select(static port => (port.Address, port.Serve))],
+        Poller = () => _poller,
         ConnectionsMax = options.Limits.ConnectionsMax,
         DescriptorMax = NodeBudget.OfProcess.ClientDescriptorMax,
         MapOperatorRoutes = routes => MetricsRoute.Map(routes, metrics),

@@ -64,6 +64,26 @@ public sealed class PeerTrafficTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task A_peer_is_still_read_while_the_loop_of_its_connection_is_stuck()
+    {
+        using var release = new ManualResetEventSlim();
+        await using var a = new TestNode("a", ["b"]);
+        await using var b = new TestNode("b", ["a"]);
+        a.Runtime.Spawn(ActorRole.Gateway, 0, () => new ScriptActor((context, message) => context.Send(((Question)message).ReplyTo, new Answer(42))));
+        b.Runtime.Spawn(ActorRole.Gateway, 0, () => new ScriptActor((context, message) =>
+        {
+            a.Runtime.TryPost(a.At(ActorRole.Gateway, 0), message);
+            release.Wait(Waiting.Max * 2);
+        }));
+        await TestCluster.StartAsync(a, b);
+
+        b.Runtime.TryAsk(b.At(ActorRole.Gateway, 0), 0, (number, replyTo) => new Question(number, replyTo), default, out ValueTask<Message> reply);
+
+        (await reply.AsTask().WaitAsync(Waiting.Max)).ShouldBe(new Answer(42));
+        release.Set();
+    }
+
+    [Fact]
     public async Task A_large_object_arrives_whole()
     {
         await using var a = new TestNode("a", ["b"]);

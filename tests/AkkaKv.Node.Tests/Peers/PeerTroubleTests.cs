@@ -4,6 +4,7 @@ using AkkaKv.Node.Callers;
 using AkkaKv.Node.Inboxes;
 using AkkaKv.Node.Options;
 using AkkaKv.Node.Peers;
+using AkkaKv.Node.Polling;
 using AkkaKv.Node.Tests.Support;
 using AkkaKv.Wire.Codec;
 
@@ -55,7 +56,7 @@ public sealed class PeerTroubleTests
         // address got the socket's exception, and the failure was not logged.
         var options = new RuntimeOptions { Self = new NodeId("a"), Cluster = "test", RingPartitions = 64 };
         var hooks = new RuntimeHooks();
-        var inboxes = new NodeInboxes([], new CallTable(1, true, 1));
+        var inboxes = new NodeInboxes([], new CallTable(1, true, 1), new LoopPoller(epoll: null));
         await using var listener = new PeerListener(options, hooks, inboxes, new PeerTable(), new TestCodec(), TimeProvider.System);
         using var listening = new Socket(SocketType.Stream, ProtocolType.Tcp);
         listening.Bind(options.Listen);

@@ -1,0 +1,77 @@
+using System.Collections.Concurrent;
+using System.Net.Sockets;
+using AkkaKv.Api;
+
+namespace AkkaKv.Node.Polling;
+
+/// <summary>
+/// Where one event loop waits: for a wake-up, for its next timer, and on Linux for its sockets. Only the loop calls <see cref="Wait"/>
+/// and <see cref="RunReaders"/>.
+/// </summary>
+internal sealed class LoopPoller : ISocketPoller, IDisposable
+{
+    private readonly Epoll? _epoll;
+    private readonly ConcurrentDictionary<uint, SocketReadiness> _sockets = new();
+
+    // For systems without epoll. It has no handle to dispose of.
+    private readonly SemaphoreSlim _wakeUps = new(0);
+    private uint _lastId;
+    private int _events;
+
+    /// <param name="epoll">Owned by the poller. With null, the runtime's own thread polls the sockets.</param>
+    public LoopPoller(Epoll? epoll) => _epoll = epoll;
+
+    /// <inheritdoc/>
+    public ISocketReadiness? Register(Socket socket)
+    {
+        while (_epoll is { IsOpen: true })
+        {
+            // The ids wrap around.
+            uint id = Interlocked.Increment(ref _lastId);
+            var readiness = new SocketReadiness(_epoll, socket.SafeHandle, id, _sockets);
+            if (id != Epoll.WakeId && _sockets.TryAdd(id, readiness))
+                return readiness;
+        }
+
+        return null;
+    }
+
+    /// <summary>Ends the current or the next wait.</summary>
+    public void Wake()
+    {
+        if (_epoll is null)
+            _wakeUps.Release();
+        else
+            _epoll.Wake();
+    }
+
+    /// <param name="timeoutMillis">0 only looks for readable sockets; -1 waits without a limit.</param>
+    public void Wait(int timeoutMillis)
+    {
+        if (_epoll is null)
+            _wakeUps.Wait(timeoutMillis);
+        else
+            _events = _epoll.Wait(timeoutMillis);
+    }
+
+    /// <summary>Continues the readers of the sockets that the last wait has found readable.</summary>
+    public void RunReaders()
+    {
+        for (int index = 0; index < _events; index++)
+        {
+            if (_sockets.TryGetValue(_epoll!.IdAt(index), out SocketReadiness? readiness))
+                readiness.OnReadable();
+        }
+
+        _events = 0;
+    }
+
+    /// <summary>Leaves all sockets to the runtime's own thread. They stay open, so that a failed node still answers its clients.</summary>
+    public void Dispose()
+    {
+        // First, so that a socket that is registered during the enumeration cannot begin to wait.
+        _epoll?.Dispose();
+        foreach (SocketReadiness readiness in _sockets.Values)
+            readiness.Dispose();
+    }
+}
