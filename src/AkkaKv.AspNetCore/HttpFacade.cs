@@ -34,7 +34,10 @@ public static partial class HttpFacade
 
         // The web server takes the last one.
         builder.Services.AddSingleton<IConnectionListenerFactory>(services => new ClientListenerFactory(
-            options.Poller, services.GetRequiredService<ConnectionTable>(), services.GetRequiredService<IMemoryPoolFactory<byte>>(), clock));
+            options.Poller,
+            services.GetRequiredService<ConnectionTable>(),
+            services.GetRequiredService<IMemoryPoolFactory<byte>>(),
+            clock));
         builder.WebHost.ConfigureKestrel(kestrel => ConfigureKestrel(kestrel, options, node.Limits));
         var app = builder.Build();
         var entries = new KvEndpoint(node, gate, options.BodyTimeout, clock, app.Services.GetRequiredService<ILogger<KvEndpoint>>());

@@ -42,13 +42,13 @@ public sealed class ClientConnectionTests : IAsyncLifetime, IDisposable
     public async Task A_client_that_has_stopped_sending_gets_all_of_a_large_response_and_then_the_end()
     {
         byte[] response = [.. Enumerable.Range(0, 8 << 20).Select(static index => (byte)(index % 251))];
+        await using var stream = new NetworkStream(_client);
         _client.Shutdown(SocketShutdown.Send);
         _poller.Turn();
         (await _connection.Transport.Input.ReadAsync().AsTask().WaitAsync(Patience)).IsCompleted.ShouldBeTrue();
 
         Task<FlushResult> writing = _connection.Transport.Output.WriteAsync(response).AsTask();
         using var got = new MemoryStream();
-        await using var stream = new NetworkStream(_client);
         Task copying = stream.CopyToAsync(got);
         await writing.WaitAsync(Patience);
         await _connection.Transport.Output.CompleteAsync();

@@ -22,11 +22,11 @@ internal sealed partial class Epoll : IDisposable
     private const int Interrupted = 4;
 
     // An event is 32 bits of flags and 64 bits of data. Only x86 has no padding between them.
-    private static readonly int EventWords = RuntimeInformation.ProcessArchitecture is Architecture.X64 or Architecture.X86 ? 3 : 4;
+    private static readonly int IntsPerEvent = RuntimeInformation.ProcessArchitecture is Architecture.X64 or Architecture.X86 ? 3 : 4;
 
     private readonly SafeFileHandle _epoll = new(epoll_create1(CloseOnExec), ownsHandle: true);
     private readonly SafeFileHandle _wake = new(eventfd(0, CloseOnExec), ownsHandle: true);
-    private readonly uint[] _events = new uint[EventsMax * EventWords];
+    private readonly uint[] _events = new uint[EventsMax * IntsPerEvent];
 
     private Epoll()
     {
@@ -65,7 +65,7 @@ internal sealed partial class Epoll : IDisposable
         return error == Interrupted ? 0 : throw new Win32Exception(error);
     }
 
-    public uint IdAt(int index) => _events[((index + 1) * EventWords) - 2];
+    public uint IdAt(int index) => _events[((index + 1) * IntsPerEvent) - 2];
 
     /// <summary>Ends the current or the next wait.</summary>
     public void Wake()
@@ -89,7 +89,7 @@ internal sealed partial class Epoll : IDisposable
     private bool TryControl(int operation, SafeHandle watched, uint flags, uint id)
     {
         Span<uint> entry = [flags, 0, 0, 0];
-        entry[EventWords - 2] = id;
+        entry[IntsPerEvent - 2] = id;
         try
         {
             return epoll_ctl(_epoll, operation, watched, entry) == 0;
