@@ -32,7 +32,8 @@ public static class Batch
     internal static KvError? RefusalOf(IReadOnlyList<BatchPut> puts)
     {
         ArgumentNullException.ThrowIfNull(puts);
-        return RefusalOf([.. puts.Select(static put => put?.Put is null ? null! : put.Key)], isWrite: true);
+        return RefusalOf([.. puts.Select(static put => put?.Put is null ? null! : put.Key)], isWrite: true)
+            ?? (puts.Any(static put => put.Put.ContentType == ContentTypes.Update) ? RequestErrors.UpdateInBatch() : null);
     }
 
     internal static KvError? RefusalOf(IReadOnlyList<BatchDelete> deletes)

@@ -44,7 +44,7 @@ public sealed record EntrySnapshot(IReadOnlyList<Sibling> Siblings, CausalContex
 public sealed record EntrySummary(bool Found, int Siblings, CausalContext? Context, QuorumReport? Quorum);
 
 /// <summary>An acknowledged write or delete.</summary>
-/// <param name="Tag">The tag of the written value; null when the node did not report it, as for a delete over HTTP.</param>
+/// <param name="Tag">The tag of the written value; null when the node did not report it, as for a delete over HTTP or an update.</param>
 /// <param name="Context">
 /// For the writer's next write. Null when the write left concurrent values beside its own: the key must be read first,
 /// or the next write would replace values that its writer has not read.
@@ -60,4 +60,7 @@ public sealed record WriteReceipt(string? Tag, CausalContext? Context, int Sibli
     /// false, the key may have other values beside it.
     /// </summary>
     public bool ReplacedAll { get; init; }
+
+    /// <summary>After an update: a JSON array in UTF-8 with a result for each operation. Empty for other writes.</summary>
+    public ReadOnlyMemory<byte> Results { get; init; }
 }

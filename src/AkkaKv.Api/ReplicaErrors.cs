@@ -77,6 +77,12 @@ public static class ReplicaErrors
         $"A context must have {min} to {CausalContext.TokenBytesMax} bytes; found {found}. "
             + "Send the context of your last read of this key, unchanged.");
 
+    /// <summary>The token of a structured write was sent with a put or a delete.</summary>
+    public static KvError ContextOfUpdate() => new(
+        KvErrorCode.InvalidContext,
+        "The context comes from a write of a structured value, and serves only updates: it may cover changes that you have not read. "
+            + "Read the key and send that context.");
+
     /// <summary>The token of a context was not issued for this key.</summary>
     public static KvError ForeignContext() => new(
         KvErrorCode.InvalidContext,

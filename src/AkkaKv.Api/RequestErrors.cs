@@ -59,6 +59,10 @@ public static class RequestErrors
         KvErrorCode.InvalidCount,
         $"A batch must have at most {Batch.KeysMax} keys; found {(found is { } keys ? $"{keys}" : "more")}. Send several batches.");
 
+    /// <summary>A batch has no place for the results of an update.</summary>
+    internal static KvError UpdateInBatch() =>
+        new(KvErrorCode.InvalidUpdate, "A batch cannot contain an update, because it returns no results. Send each update by itself.");
+
     /// <summary>A batch writes a key twice.</summary>
     internal static KvError RepeatedKey(int index) => new(
         KvErrorCode.InvalidKey,

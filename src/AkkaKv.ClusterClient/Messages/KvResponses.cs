@@ -43,6 +43,9 @@ public sealed record KvGetResponse(
 public sealed record KvWriteResponse(
     string? Tag, CausalContext? Context, int Siblings, QuorumReport? Quorum, KvError? Error = null) : IKvMessage
 {
+    /// <summary>As in <see cref="WriteReceipt"/>.</summary>
+    public ReadOnlyMemory<byte> Results { get; init; }
+
     /// <summary>A failed write.</summary>
     public static KvWriteResponse Failed(KvError error) => new(null, null, 0, null, error);
 }

@@ -31,6 +31,7 @@ internal static class ResponseParts
         var proto = new V1.WriteResponse
         {
             Siblings = response.Siblings,
+            Results = Parts.Opaque(response.Results),
             Quorum = Parts.ToProto(response.Quorum),
             Error = Parts.ToProto(response.Error),
         };
@@ -49,7 +50,10 @@ internal static class ResponseParts
             Parts.ContextOf(response.HasContext, response.Context),
             response.Siblings,
             Parts.FromProto(response.Quorum),
-            Parts.FromProto(response.Error));
+            Parts.FromProto(response.Error))
+        {
+            Results = response.Results.IsEmpty ? default : response.Results.Memory,
+        };
     }
 
     public static void Write(KvIdsResponse response, V1.Envelope envelope)

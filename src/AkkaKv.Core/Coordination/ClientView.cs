@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Coordination;
@@ -6,12 +7,18 @@ namespace AkkaKv.Core.Coordination;
 /// <summary>The reply to a client for a sibling set.</summary>
 internal static class ClientView
 {
-    public static EntrySnapshot Of(SiblingSet set, RequestPlan plan, QuorumReport report, DateTimeOffset now, bool withoutContext)
+    public static EntrySnapshot Of(SiblingSet set, RequestPlan plan, QuorumReport report, DateTimeOffset now, ReadPolicy policy)
     {
         if (set.Seen.IsEmpty)
             return new EntrySnapshot([], null, report);
-        CausalContext? context = withoutContext ? null : plan.Seal.Seal(plan.Key, set.Seen);
-        return new EntrySnapshot(Siblings(set, now.ToUnixTimeMilliseconds()), context, report);
+        CausalContext? context = policy.WithoutContext ? null : plan.Seal.Seal(plan.Key, set.Seen);
+        Sibling[] plain = Siblings(set.WithoutEntries(), now.ToUnixTimeMilliseconds());
+        if (!set.HasPaths || StructuredValue.Read(set, now.ToUnixTimeMilliseconds()) is not { } structured)
+            return new EntrySnapshot(plain, context, report);
+        string tag = StructuredValue.TagOf(structured);
+        if (policy.WithoutValues)
+            structured = structured with { Payload = default, OmittedBytes = structured.Payload.Length };
+        return new EntrySnapshot([.. plain, Show(tag, structured)], context, report);
     }
 
     private static Sibling[] Siblings(SiblingSet set, long nowMillis)
@@ -21,19 +28,19 @@ internal static class ClientView
         foreach (VersionedValue value in set.Values)
         {
             if (value.Content.IsVisibleAt(nowMillis))
-                siblings[next++] = Show(value);
+                siblings[next++] = Show(value.Dot.ToString(), value.Content);
         }
 
         return siblings;
     }
 
-    private static Sibling Show(VersionedValue value) => new(
-        value.Dot.ToString(),
-        value.Content.Payload,
-        value.Content.ContentType,
-        DateTimeOffset.FromUnixTimeMilliseconds(value.Content.WrittenAtMillis),
-        value.Content.ExpiresAtMillis == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(value.Content.ExpiresAtMillis))
+    private static Sibling Show(string tag, ValueContent content) => new(
+        tag,
+        content.Payload,
+        content.ContentType,
+        DateTimeOffset.FromUnixTimeMilliseconds(content.WrittenAtMillis),
+        content.ExpiresAtMillis == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(content.ExpiresAtMillis))
     {
-        OmittedBytes = value.Content.OmittedBytes,
+        OmittedBytes = content.OmittedBytes,
     };
 }

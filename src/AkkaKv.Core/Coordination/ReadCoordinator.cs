@@ -216,7 +216,7 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
     private void Answer(IActorContext context)
     {
         QuorumReport report = _plan.Report(_plan.Quorum.R, _tally.Got, context.Self.Node);
-        context.Send(_plan.ReplyTo, new GetResponse(ClientView.Of(_tally.Merged, _plan, report, context.WallNow, policy.WithoutContext)));
+        context.Send(_plan.ReplyTo, new GetResponse(ClientView.Of(_tally.Merged, _plan, report, context.WallNow, policy)));
         _latency = context.Now - _startedAt;
         if (policy.WithoutValues)
         {

@@ -82,6 +82,9 @@ public sealed class RequestPlan
 
     public int ReachableOwners => CountReachable(Owners);
 
+    /// <summary>True when no reachable owner comes before the node.</summary>
+    public bool IsFirstReachableOwner(NodeId node) => Owners.Contains(node) && !Owners.Take(Owners.RankOf(node)).Any(IsReachable);
+
     public Address ReplicaOf(int rank) => new(Targets[rank], ActorRole.Replica, (ulong)Partition);
 
     public Address HintsOf(NodeId node) => new(node, ActorRole.Hints, (ulong)Partition);

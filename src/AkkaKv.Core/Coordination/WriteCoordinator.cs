@@ -22,6 +22,9 @@ public sealed record WriteContent(
 
     /// <summary>As in <see cref="RequestOptions"/>.</summary>
     public bool ReplacesOlder { get; init; }
+
+    /// <summary>The write is an update or a structured value.</summary>
+    public bool IsStructured => ContentTypes.IsStructured(Value.ContentType);
 }
 
 /// <summary>
@@ -252,10 +255,17 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
     {
         // The vector covers all earlier writes of its writer ids, siblings included that the client never read. So the client gets
         // a context only if its value is the only one; otherwise it must read the siblings before it writes again.
-        CausalContext? token = _put!.Siblings == 1 && !write.WithoutContext ? _plan.Seal.Seal(_plan.Key, _put.Context) : null;
+        // A structured value includes the writes of others, so its context serves only later updates, and its dot is not its tag.
+        CausalContext? token = (_put!.Siblings == 1 || write.IsStructured) && !write.WithoutContext
+            ? _plan.Seal.Seal(_plan.Key, _put.Context, onlyForUpdates: write.IsStructured)
+            : null;
         QuorumReport report = _plan.Report(_plan.Quorum.W, _tally.Got, context.Self.Node);
         int values = write.Value.IsTombstone ? _put.Siblings - 1 : _put.Siblings;
-        var receipt = new WriteReceipt(_put.Dot.ToString(), token, values, report) { ReplacedAll = HasReplacedAll };
+        var receipt = new WriteReceipt(write.IsStructured ? null : _put.Dot.ToString(), token, values, report)
+        {
+            ReplacedAll = HasReplacedAll,
+            Results = _put.Results,
+        };
         context.Send(_plan.ReplyTo, new PutResponse(receipt, _plan.ReplyTicket));
         _answered = true;
         _latency = context.Now - _startedAt;
@@ -290,8 +300,8 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
         // A node that knows its disk to be full does not count itself.
         int own = _plan.IsReachable(context.Self.Node) ? 1 : 0;
         bool isElsewherePossible = _plan.ReachableOwners > own
-            && done.Outcome is ReplicaOutcome.Busy or ReplicaOutcome.ReadOnly or ReplicaOutcome.InsufficientStorage
-                or ReplicaOutcome.Corrupt or ReplicaOutcome.TooManyWriters;
+            && (done.Refusal is { Retryable: true } || done.Outcome is ReplicaOutcome.Busy or ReplicaOutcome.ReadOnly
+                or ReplicaOutcome.InsufficientStorage or ReplicaOutcome.Corrupt or ReplicaOutcome.TooManyWriters);
         if (isElsewherePossible && !write.IsForwarded)
             context.Send(_plan.Gateway, new WriteHandBack(_plan, write, context.Now - _startedAt, IsElsewhere: true));
         else

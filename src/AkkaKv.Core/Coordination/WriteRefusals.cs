@@ -20,6 +20,7 @@ internal static class WriteRefusals
         ReplicaOutcome.TooManyWriters => ReplicaErrors.TooManyWriters(node.Name, VersionVector.WritersOfWritesMax),
         ReplicaOutcome.ContextAhead => ReplicaErrors.ContextAhead(node.Name),
         ReplicaOutcome.OlderRing => QuorumErrors.OlderRing(node.Name),
+        ReplicaOutcome.StructureRefused => done.Refusal!,
         _ => throw new InvariantException($"A refusal has a reason; found {done.Outcome}"),
     };
 }

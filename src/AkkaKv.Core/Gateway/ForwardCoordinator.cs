@@ -6,7 +6,8 @@ using AkkaKv.Core.Ring;
 namespace AkkaKv.Core.Gateway;
 
 /// <summary>
-/// Forwards a write to an owner of its key, because this node is not an owner or its own store does not accept the write.
+/// Forwards a write to an owner of its key, because this node is not an owner or its own store does not accept the write. A
+/// structured write is forwarded to the first owner that accepts it, which may be this node.
 /// </summary>
 /// <remarks>
 /// The write itself must be sent to one owner at a time, because each owner would add a value with a dot of its own. So each
@@ -72,7 +73,7 @@ public sealed class ForwardCoordinator(RequestPlan plan, WriteContent write, Tim
     {
         for (int rank = 0; rank < plan.Owners.Count; rank++)
         {
-            if (_asked[rank] || plan.Owners[rank] == context.Self.Node || !plan.IsReachable(rank))
+            if (_asked[rank] || (plan.Owners[rank] == context.Self.Node && !write.IsStructured) || !plan.IsReachable(rank))
                 continue;
             _asked[rank] = true;
             _offered[rank] = true;

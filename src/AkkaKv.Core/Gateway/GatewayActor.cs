@@ -114,7 +114,11 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             put.Put.ContentType,
             context.WallNow.ToUnixTimeMilliseconds(),
             put.Put.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0);
-        bool lastWriteWins = put.Put.LastWriteWins ?? BucketOf(put.Key).LastWriteWins;
+
+        // An update may remove all that the owner holds, unless its client has read the key.
+        bool lastWriteWins = content.ContentType == ContentTypes.Update
+            ? put.Put.Context is null || ContextSeal.IsOnlyForUpdates(put.Put.Context)
+            : put.Put.LastWriteWins ?? BucketOf(put.Key).LastWriteWins;
         Write(context, put, put.Put.Context, content, lastWriteWins);
     }
 
@@ -150,9 +154,10 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             return;
         }
 
-        if (!_seal.TryOpen(key!, token, out VersionVector seen, out KvError? fault))
+        if (!_seal.TryOpen(key!, token, out VersionVector seen, out KvError? fault)
+            || (ContextSeal.IsOnlyForUpdates(token) && content.ContentType != ContentTypes.Update))
         {
-            context.Send(request.ReplyTo, new PutResponse(fault!));
+            context.Send(request.ReplyTo, new PutResponse(fault ?? ReplicaErrors.ContextOfUpdate()));
             return;
         }
 
@@ -167,10 +172,12 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
 
     private void Route(IActorContext context, RequestPlan plan, WriteContent write)
     {
-        if (plan.Owners.Contains(context.Self.Node))
+        // While the nodes agree on who is reachable, one replica runs all updates of a key, and each sees the ones before it.
+        NodeId self = context.Self.Node;
+        if (write is { IsStructured: true, IsForwarded: false } ? plan.IsFirstReachableOwner(self) : plan.Owners.Contains(self))
             Begin(context, new WriteCoordinator(plan, write, _writesLate));
         else if (write.IsForwarded)
-            context.Send(plan.ReplyTo, NotOwner.Of(plan, write.PassedOnBy, context.Self.Node));
+            context.Send(plan.ReplyTo, NotOwner.Of(plan, write.PassedOnBy, self));
         else
             Forward(context, plan, write);
     }

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 
 namespace AkkaKv.Core.Gateway;
 
@@ -16,6 +17,8 @@ public static class RequestChecks
             return RequestErrors.ValueTooLarge(put.Value.Length, limits.ValueBytesMax);
         if (put.ContentType is { } contentType && !IsVisibleAscii(contentType))
             return RequestErrors.ContentType(contentType.Length, PutRequest.ContentTypeCharsMax);
+        if (put.ContentType is { } spelled && ContentTypes.IsMisspelled(spelled))
+            return UpdateErrors.Spelling(spelled);
         return put.ExpiresAt is { } expiresAt && expiresAt <= now ? RequestErrors.Expired(expiresAt, now) : null;
     }
 

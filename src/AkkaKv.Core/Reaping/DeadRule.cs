@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Reaping;
@@ -12,26 +13,26 @@ internal static class DeadRule
         if (set.Count == 0)
             return false;
         long nowMillis = now.ToUnixTimeMilliseconds();
-        foreach (VersionedValue value in set.Values)
+        foreach (VersionedValue value in set.WithoutEntries().Values)
         {
             bool expired = value.Content.ExpiresAtMillis != 0 && nowMillis - value.Content.ExpiresAtMillis > (long)grace.TotalMilliseconds;
             if (!value.Content.IsTombstone && !expired)
                 return false;
         }
 
-        return true;
+        return !StructuredValue.ExistsAt(set, nowMillis - (long)grace.TotalMilliseconds - 1);
     }
 
     /// <summary>True when each value is a tombstone or has an expiry: the object is dead or will be.</summary>
     public static bool IsMortal(SiblingSet set)
     {
-        foreach (VersionedValue value in set.Values)
+        foreach (VersionedValue value in set.WithoutEntries().Values)
         {
             if (!value.Content.IsTombstone && value.Content.ExpiresAtMillis == 0)
                 return false;
         }
 
-        return set.Count > 0;
+        return set.Count > 0 && !StructuredValue.ExistsAt(set, ValueContent.LastMillis);
     }
 
     public static ulong VersionOf(ReadOnlyMemory<byte> encoded) => StableHash.Of(encoded.Span);

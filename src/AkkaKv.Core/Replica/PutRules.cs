@@ -1,3 +1,4 @@
+using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Replica;
@@ -19,9 +20,30 @@ internal static class PutRules
         return staged.Seen.Join(put.Context).HasRoomFor(dot.Writer, writersMax) ? null : ReplicaOutcome.TooManyWriters;
     }
 
+    /// <summary>The set after a write that <see cref="RefusalOf"/> has not refused.</summary>
+    /// <param name="visible">The replica's set without tombstones and expired values.</param>
+    /// <param name="nowMillis">The wall clock, Unix milliseconds.</param>
+    public static WriteEffect EffectOf(
+        SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long nowMillis, ReplicaOptions options)
+    {
+        bool replacesAll = ReplacesAll(visible, put);
+        if (StructuredWrite.Concerns(staged, put.Content))
+        {
+            return new StructuredWrite(put.Content, put.Context, replacesAll, dot, nowMillis)
+            {
+                IsClockAhead = put.IsClockAhead,
+                UpdatedBytesMax = options.StructureBytesMax,
+                WrittenBytesMax = options.ShareBytesMax,
+            }.ApplyTo(staged);
+        }
+
+        SiblingSet changed = visible.Put(replacesAll ? staged.Seen.Join(put.Context) : put.Context, dot, put.Content);
+        return new WriteEffect(changed, changed.Count);
+    }
+
     /// <summary>True when the write replaces every value of the replica, whatever its context covers.</summary>
     /// <param name="visible">The replica's set without tombstones and expired values.</param>
-    public static bool ReplacesAll(SiblingSet visible, ReplicaPutRequest put)
+    private static bool ReplacesAll(SiblingSet visible, ReplicaPutRequest put)
     {
         if (put.LastWriteWins || !put.ReplacesOlder)
             return put.LastWriteWins;

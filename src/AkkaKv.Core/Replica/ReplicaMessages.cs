@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Versions;
 
@@ -45,6 +46,9 @@ public enum ReplicaOutcome : byte
 
     /// <summary>Refused, and never stored: the node's disk is nearly full. Deletes are still accepted.</summary>
     InsufficientStorage = 11,
+
+    /// <summary>Refused, with the reason in <see cref="ReplicaPutResponse.Refusal"/>. Only client writes get this outcome.</summary>
+    StructureRefused = 12,
 }
 
 /// <summary>Reads the durable object of a key. Answered by <see cref="ReplicaReadResponse"/>.</summary>
@@ -88,7 +92,7 @@ public sealed record ReplicaPutRequest(
     /// <summary>The node's wall clock is far ahead of every other member's: no value may be treated as expired.</summary>
     public bool IsClockAhead { get; init; }
 
-    /// <summary>As in <see cref="Api.RequestOptions"/>.</summary>
+    /// <summary>As in <see cref="RequestOptions"/>.</summary>
     public bool ReplacesOlder { get; init; }
 }
 
@@ -104,6 +108,12 @@ public sealed record ReplicaPutResponse(
     VersionVector Context,
     int Siblings) : Message
 {
+    /// <summary>As in <see cref="WriteReceipt"/>.</summary>
+    public ReadOnlyMemory<byte> Results { get; init; }
+
+    /// <summary>The error of <see cref="ReplicaOutcome.StructureRefused"/>.</summary>
+    public KvError? Refusal { get; init; }
+
     /// <summary>The response to a write that was refused before a dot was made.</summary>
     public static ReplicaPutResponse Refused(ulong ticket, ReplicaOutcome outcome, int siblings = 0) =>
         new(ticket, outcome, default, default, VersionVector.Empty, siblings);

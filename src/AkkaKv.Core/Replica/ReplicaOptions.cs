@@ -23,6 +23,9 @@ public sealed record ReplicaOptions(int SiblingsMax = 100, int UnderWayMax = 16_
     /// </summary>
     public int ShareBytesMax { get; init; } = ObjectBounds.ShareOf(1 << 20);
 
+    /// <summary>The size, with its metadata, past which an update may not enlarge a structured value. Default 1 MiB.</summary>
+    public int StructureBytesMax { get; init; } = 1 << 20;
+
     /// <summary>Damaged records that a partition remembers, to try again those that could not be healed.</summary>
     public int DamagedKeysMax { get; init; } = 1_024;
 

@@ -1,5 +1,7 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Structures;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
 
@@ -139,7 +141,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     {
         foreach (VersionedValue value in record.Values)
         {
-            if (!value.Content.IsTombstone && work.Durable?.Holds(value.Dot) is not true)
+            if (!value.Content.IsTombstone && work.Durable?.Seen.Covers(value.Dot) is not true)
                 return false;
         }
 
@@ -209,21 +211,32 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
 
         // A write also replaces what no reader can see, because nothing is lost with it: tombstones and expired values.
         // By a clock that is far ahead, valid values would have expired.
-        SiblingSet visible = staged.WithoutHidden(put.IsClockAhead ? 0 : context.WallNow.ToUnixTimeMilliseconds());
-        VersionVector replaces = PutRules.ReplacesAll(visible, put) ? staged.Seen.Join(put.Context) : put.Context;
-        SiblingSet changed = visible.Put(replaces, dot, put.Content);
-        bool tooMany = changed.Count > _options.SiblingsMax || (changed.Count > 1 && changed.BytesOf(dot.Writer) > _options.ShareBytesMax);
-        ReadOnlyMemory<byte> encoded = tooMany ? default : SiblingSetCodec.Encode(changed);
-        if (tooMany || (changed.Count > 1 && encoded.Length > _options.ObjectBytesMax))
+        long now = context.WallNow.ToUnixTimeMilliseconds();
+        SiblingSet visible = staged.WithoutHidden(put.IsClockAhead ? 0 : now);
+        (SiblingSet changed, int siblings, ReadOnlyMemory<byte> results, KvError? error) =
+            PutRules.EffectOf(staged, visible, put, dot, now, _options);
+        if (error is not null)
         {
-            Refuse(context, put, ReplicaOutcome.TooManySiblings, visible.Count);
+            _bound.Leave();
+            context.Send(put.ReplyTo, ReplicaPutResponse.Refused(put.Ticket, ReplicaOutcome.StructureRefused) with { Refusal = error });
+            return;
+        }
+
+        bool tooMany = siblings > _options.SiblingsMax || (siblings > 1 && changed.BytesOf(dot.Writer) > _options.ShareBytesMax);
+        ReadOnlyMemory<byte> encoded = tooMany ? default : SiblingSetCodec.Encode(changed);
+        if (tooMany || (siblings > 1 && encoded.Length > _options.ObjectBytesMax))
+        {
+            Refuse(context, put, ReplicaOutcome.TooManySiblings, visible.WithoutEntries().Count + (visible.HasPaths ? 1 : 0));
             return;
         }
 
         _dots.Take();
-        if (put.LastWriteWins && !put.Content.IsTombstone)
-            context.Count(Counter.SiblingsDiscarded, visible.CountUnseenBy(put.Context));
-        change.Response = new ReplicaPutResponse(put.Ticket, ReplicaOutcome.Done, dot, encoded, changed.Seen, changed.Count);
+        if (put.LastWriteWins && !put.Content.IsTombstone && results.IsEmpty)
+            context.Count(Counter.SiblingsDiscarded, visible.WithoutEntries().CountUnseenBy(put.Context));
+        change.Response = new ReplicaPutResponse(put.Ticket, ReplicaOutcome.Done, dot, encoded, changed.Seen, siblings)
+        {
+            Results = results,
+        };
         _records.Write(context, work, changed, encoded, change);
     }
 
@@ -265,7 +278,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         ReplicaForgetRequest forget = change.Request;
         bool isAgreed = work.WritesUnderWay == 0
             && work.Staged!.Count > 0
-            && work.Staged.VisibleAt(context.WallNow.ToUnixTimeMilliseconds()) == 0
+            && !StructuredValue.HasAnyValue(work.Staged, context.WallNow.ToUnixTimeMilliseconds())
             && StableHash.Of(SiblingSetCodec.Encode(work.Staged).Span) == forget.Version;
         ClearVerdict verdict = isAgreed ? ClearVerdict.Goes : ClearVerdict.Waits;
         if (forget.ClearStamp is { } stamp)

@@ -6,7 +6,7 @@ namespace AkkaKv.Core.Trees;
 
 /// <summary>
 /// The version of an object in a Merkle tree: a hash of its version vector and of the dots of its values, without the payloads.
-/// A dot names one value permanently, so replicas with the same hash hold the same object.
+/// A dot and a path name one value permanently, so replicas with the same hash hold the same object.
 /// </summary>
 public static class VersionHash
 {
@@ -18,7 +18,7 @@ public static class VersionHash
 
     private const int DotBytes = 16;
 
-    /// <summary>XXH64 over the number of writers, the vector's dots and the values' dots, each as writer and counter.</summary>
+    /// <summary>XXH64 over the number of writers, the vector's dots and the values' dots. The hash of the paths is its seed.</summary>
     public static ulong Of(SiblingSet set)
     {
         if (set.Seen.IsEmpty && set.Count == 0)
@@ -29,9 +29,14 @@ public static class VersionHash
         int at = 8;
         foreach (Dot dot in set.Seen.Newest)
             Write(bytes, ref at, dot);
+        ulong paths = 0;
         foreach (VersionedValue value in set.Values)
+        {
             Write(bytes, ref at, value.Dot);
-        ulong hash = StableHash.Of(bytes);
+            paths = value.Path.IsEmpty ? paths : StableHash.Of(value.Path.Span, paths);
+        }
+
+        ulong hash = StableHash.Of(bytes, paths);
         return hash is Absent or Damaged ? hash + 2 : hash;
     }
 

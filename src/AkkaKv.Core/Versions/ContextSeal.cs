@@ -9,23 +9,26 @@ namespace AkkaKv.Core.Versions;
 /// client could otherwise forge a vector that covers writes it has not read, and so delete values of others.
 /// </summary>
 /// <remarks>
-/// Layout: format byte 1; the vector; 16 bytes of HMAC-SHA-256 over format, vector and key. The secret is the same on
-/// all members. Without a configured secret it is derived from the cluster's name, which protects against corruption and
-/// mistakes but not against forgery. Not safe for several threads: a gateway shares its seal only with the coordinators of its loop.
+/// Layout: format byte 1, or 2 for a token that only updates accept; the vector; 16 bytes of HMAC-SHA-256 over format, vector and key.
+/// The secret is the same on all members. Without a configured secret it is derived from the cluster's name, which protects against
+/// corruption and mistakes but not against forgery. Not safe for several threads: a gateway shares its seal only with the coordinators of
+/// its loop.
 /// </remarks>
 public sealed class ContextSeal(ReadOnlySpan<byte> secret)
 {
     private const byte Format = 1;
+    private const byte FormatOfUpdates = 2;
     private const int SealBytes = 16;
 
     // Every response has a token, and setting up a key costs more than the hash itself.
     private readonly IncrementalHash _hmac = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, SHA256.HashData(secret));
 
     /// <summary>The token of a vector for a key.</summary>
-    public CausalContext Seal(StoreKey key, VersionVector vector)
+    /// <param name="onlyForUpdates">The client has not read the values that the vector covers, so the token must not replace them.</param>
+    public CausalContext Seal(StoreKey key, VersionVector vector, bool onlyForUpdates = false)
     {
         var writer = new ByteWriter(1 + 2 + (vector.Newest.Length * 18) + SealBytes);
-        writer.Byte(Format);
+        writer.Byte(onlyForUpdates ? FormatOfUpdates : Format);
         SiblingSetCodec.WriteVector(ref writer, vector);
         Span<byte> mac = stackalloc byte[HMACSHA256.HashSizeInBytes];
         Sign(key, writer.Written.Span, mac);
@@ -53,12 +56,16 @@ public sealed class ContextSeal(ReadOnlySpan<byte> secret)
         Sign(key, body.Span, mac);
         var reader = new ByteReader(body);
         bool sealedByUs = CryptographicOperations.FixedTimeEquals(mac[..SealBytes], token.Span[^SealBytes..]);
-        if (sealedByUs && reader.Byte() == Format && SiblingSetCodec.TryReadVector(ref reader, out vector) && reader.IsComplete)
+        if (sealedByUs && reader.Byte() is Format or FormatOfUpdates && SiblingSetCodec.TryReadVector(ref reader, out vector)
+            && reader.IsComplete)
             return true;
         vector = VersionVector.Empty;
         fault = ReplicaErrors.ForeignContext();
         return false;
     }
+
+    /// <summary>Whether a token that could be opened was sealed only for updates.</summary>
+    public static bool IsOnlyForUpdates(CausalContext? context) => context is { Token.Span: [FormatOfUpdates, ..] };
 
     private void Sign(StoreKey key, ReadOnlySpan<byte> body, Span<byte> mac)
     {

@@ -6,10 +6,12 @@ namespace AkkaKv.Core.Versions;
 /// A replica's state of one key: the writes that it has seen, and the values that none of these writes has replaced.
 /// </summary>
 /// <remarks>
-/// Invariants: the seen vector covers every value's dot; values are in strictly increasing order of dot. A dot that is
-/// covered but not among the values was overwritten and never returns: <see cref="Merge"/> follows from this rule.
-/// Merge is commutative, associative and idempotent. Source: Almeida, Baquero, Gonçalves, Preguiça and Fonte,
-/// "Scalable and Accurate Causality Tracking for Eventually Consistent Stores", 2014 (dotted version vector sets).
+/// Invariants: the seen vector covers every value's dot; values are in strictly increasing <see cref="VersionedValue.Order"/>. A value
+/// whose dot is covered but that is not held was overwritten and never returns: <see cref="Merge"/> follows from this rule. Merge is
+/// commutative, associative and idempotent. Source: Almeida, Baquero, Gonçalves, Preguiça and Fonte, "Scalable and Accurate Causality
+/// Tracking for Eventually Consistent Stores", 2014 (dotted version vector sets).
+/// Values with paths are a nested map of names to dot stores, in flat form. The same rule is its join, so it merges every structured type.
+/// Source: Almeida, Shoker and Baquero, "Delta State Replicated Data Types", 2018.
 /// </remarks>
 public sealed class SiblingSet
 {
@@ -27,10 +29,21 @@ public sealed class SiblingSet
     /// <summary>All writes seen, including overwritten ones. Clients get it as the context.</summary>
     public VersionVector Seen { get; }
 
-    /// <summary>The concurrent values, including tombstones, ordered by dot.</summary>
+    /// <summary>The concurrent values, including tombstones, and then the entries with paths.</summary>
     public ReadOnlySpan<VersionedValue> Values => _values;
 
     public int Count => _values.Length;
+
+    /// <summary>True when there are entries of a structured value, or of its bookkeeping.</summary>
+    public bool HasPaths => _values is [.., { Path.IsEmpty: false }];
+
+    /// <summary>The values with paths.</summary>
+    internal ArraySegment<VersionedValue> Entries => new ArraySegment<VersionedValue>(_values)[PlainCount..];
+
+    private int PlainCount => HasPaths ? Array.FindIndex(_values, static value => !value.Path.IsEmpty) : _values.Length;
+
+    /// <summary>The plain values alone, for readers. Stored, it would remove the entries.</summary>
+    public SiblingSet WithoutEntries() => HasPaths ? new SiblingSet(Seen, _values[..PlainCount]) : this;
 
     /// <summary>
     /// Drops the values that the context covers and adds one with a new dot. The context is joined into <see cref="Seen"/>, so
@@ -41,6 +54,7 @@ public sealed class SiblingSet
     {
         Invariant.Require(!Seen.Covers(dot), "a new dot is one that the set has not seen", dot);
         Invariant.Require(!context.Covers(dot), "a new dot is one that the context does not cover", dot);
+        Invariant.Require(!HasPaths, "a set with paths is changed by a structured write", dot);
         var kept = new List<VersionedValue>(_values.Length + 1);
         foreach (VersionedValue value in _values)
         {
@@ -61,8 +75,8 @@ public sealed class SiblingSet
         ? this
         : new SiblingSet(Seen, Array.FindAll(_values, value => value.Content.IsVisibleAt(nowMillis)));
 
-    /// <summary>This set with the sizes of the payloads in their place.</summary>
-    public SiblingSet WithoutPayloads() => new(Seen, Array.ConvertAll(_values, static value => value with
+    /// <summary>This set with the sizes of the plain values in their place. The size of a structured one depends on its entries.</summary>
+    public SiblingSet WithoutPayloads() => new(Seen, Array.ConvertAll(_values, static value => !value.Path.IsEmpty ? value : value with
     {
         Content = value.Content with { Payload = default, OmittedBytes = value.Content.Payload.Length + value.Content.OmittedBytes },
     }));
@@ -100,16 +114,20 @@ public sealed class SiblingSet
             return false;
 
         // The merge would drop a value that the other set has seen overwritten.
-        foreach (VersionedValue value in _values)
+        int right = 0;
+        for (int left = 0; left < _values.Length; left++)
         {
-            if (other.Seen.Covers(value.Dot) && !other.Holds(value.Dot))
+            int order;
+            while ((order = Order(left, other, right)) > 0)
+                right++;
+            if (order < 0 && other.Seen.Covers(_values[left].Dot))
                 return false;
         }
 
         return true;
     }
 
-    /// <summary>True when the value with this dot is among the siblings.</summary>
+    /// <summary>True when the value with this dot is among the siblings. It looks at every value.</summary>
     public bool Holds(Dot dot)
     {
         foreach (VersionedValue value in _values)
@@ -154,7 +172,7 @@ public sealed class SiblingSet
     {
         if (left == _values.Length)
             return 1;
-        return right == other._values.Length ? -1 : _values[left].Dot.CompareTo(other._values[right].Dot);
+        return right == other._values.Length ? -1 : VersionedValue.Compare(_values[left], other._values[right]);
     }
 
     private static void KeepUnseen(VersionedValue value, VersionVector seenByOther, List<VersionedValue> kept)

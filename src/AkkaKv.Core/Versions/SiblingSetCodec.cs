@@ -10,14 +10,20 @@ namespace AkkaKv.Core.Versions;
 /// Layout (varints are LEB128): format byte 1; number of writers; for each writer its id (8 bytes, little-endian) and its
 /// newest counter; number of values; for each value the index of its writer, its counter, a flags byte (1 tombstone,
 /// 2 expiry, 4 content type), written-at, [expires-at], [content type as length and UTF-8], length and payload.
-/// Times are Unix milliseconds as 8 bytes.
+/// Times are Unix milliseconds as 8 bytes. A set with paths has format byte 2, and flag 16 adds a length and a path after the flags.
 /// A summary is a set without payloads, for readers that need none: flag 8 marks a payload of which only the length is there. It is
 /// refused wherever a set is stored or merged.
 /// </remarks>
 public static class SiblingSetCodec
 {
-    /// <summary>The format that this release writes.</summary>
+    /// <summary>The format of a set without paths, which all releases read.</summary>
     public const byte Format = 1;
+
+    /// <summary>The format of a set with paths.</summary>
+    public const byte FormatWithPaths = 2;
+
+    /// <summary>The maximum length of a path in bytes.</summary>
+    public const int PathBytesMax = 8 << 10;
 
     /// <summary>The maximum length of a content type in bytes.</summary>
     public const int ContentTypeBytesMax = 255;
@@ -29,15 +35,16 @@ public static class SiblingSetCodec
     private const byte ExpiryFlag = 2;
     private const byte ContentTypeFlag = 4;
     private const byte OmittedFlag = 8;
+    private const byte PathFlag = 16;
 
     /// <summary>The canonical bytes of a set.</summary>
     public static ReadOnlyMemory<byte> Encode(SiblingSet set)
     {
         int payload = 0;
         foreach (VersionedValue value in set.Values)
-            payload += value.Content.Payload.Length + 64;
+            payload += value.Content.Payload.Length + (value.Path.IsEmpty ? 64 : value.Path.Length + 20);
         var writer = new ByteWriter(16 + (set.Seen.Newest.Length * 18) + payload);
-        writer.Byte(Format);
+        writer.Byte(set.HasPaths ? FormatWithPaths : Format);
         WriteVector(ref writer, set.Seen);
         writer.VarInt((ulong)set.Count);
         foreach (VersionedValue value in set.Values)
@@ -48,11 +55,11 @@ public static class SiblingSetCodec
     /// <summary>Decodes a set. Payloads are views into the memory, which must not change. Empty bytes give the empty set.</summary>
     /// <returns>False when the bytes are not a canonical set of a known format.</returns>
     public static bool TryDecode(ReadOnlyMemory<byte> bytes, out SiblingSet set) =>
-        TryDecode(bytes, TombstoneFlag | ExpiryFlag | ContentTypeFlag, out set);
+        TryDecode(bytes, TombstoneFlag | ExpiryFlag | ContentTypeFlag | PathFlag, out set);
 
     /// <summary>As <see cref="TryDecode(ReadOnlyMemory{byte}, out SiblingSet)"/>, for a summary or a whole set.</summary>
     public static bool TryDecodeSummary(ReadOnlyMemory<byte> bytes, out SiblingSet set) =>
-        TryDecode(bytes, TombstoneFlag | ExpiryFlag | ContentTypeFlag | OmittedFlag, out set);
+        TryDecode(bytes, TombstoneFlag | ExpiryFlag | ContentTypeFlag | PathFlag | OmittedFlag, out set);
 
     /// <summary>The summary of an encoded set; a summary and bytes that are no set are returned as they are.</summary>
     public static ReadOnlyMemory<byte> Summarize(ReadOnlyMemory<byte> bytes) =>
@@ -64,7 +71,8 @@ public static class SiblingSetCodec
         if (bytes.IsEmpty)
             return true;
         var reader = new ByteReader(bytes);
-        if (reader.Byte() != Format || !TryReadVector(ref reader, out VersionVector seen))
+        byte format = reader.Byte();
+        if (format is not (Format or FormatWithPaths) || !TryReadVector(ref reader, out VersionVector seen))
             return false;
 
         // The number of values is limited only by the bytes present: merges are never refused, so any number of values that
@@ -72,11 +80,12 @@ public static class SiblingSetCodec
         var values = new VersionedValue[reader.Count(reader.Left / ValueBytesMin)];
         for (int i = 0; i < values.Length; i++)
         {
-            if (!TryReadValue(ref reader, seen, knownFlags, out values[i]) || (i > 0 && values[i - 1].Dot >= values[i].Dot))
+            if (!TryReadValue(ref reader, seen, knownFlags, out values[i])
+                || (i > 0 && VersionedValue.Compare(values[i - 1], values[i]) >= 0))
                 return false;
         }
 
-        if (!reader.IsComplete)
+        if (!reader.IsComplete || (format == FormatWithPaths) != (values is [.., { Path.IsEmpty: false }]))
             return false;
         set = new SiblingSet(seen, values);
         return true;
@@ -121,7 +130,10 @@ public static class SiblingSetCodec
         writer.Byte((byte)((content.IsTombstone ? TombstoneFlag : 0)
             | (content.ExpiresAtMillis != 0 ? ExpiryFlag : 0)
             | (content.ContentType is not null ? ContentTypeFlag : 0)
-            | (content.OmittedBytes != 0 ? OmittedFlag : 0)));
+            | (content.OmittedBytes != 0 ? OmittedFlag : 0)
+            | (value.Path.IsEmpty ? 0 : PathFlag)));
+        if (!value.Path.IsEmpty)
+            writer.Block(value.Path.Span);
         writer.UInt64((ulong)content.WrittenAtMillis);
         if (content.ExpiresAtMillis != 0)
             writer.UInt64((ulong)content.ExpiresAtMillis);
@@ -142,20 +154,21 @@ public static class SiblingSetCodec
         if (reader.Failed || writerIndex >= seen.Newest.Length || (flags & ~knownFlags) != 0)
             return false;
         var dot = new Dot(seen.Newest[writerIndex].Writer, counter);
+        ReadOnlyMemory<byte> path = (flags & PathFlag) != 0 ? reader.Block(PathBytesMax) : default;
         long writtenAt = (long)reader.UInt64();
         long expiresAt = (flags & ExpiryFlag) != 0 ? (long)reader.UInt64() : 0;
         string? contentType = (flags & ContentTypeFlag) != 0 ? reader.Text(ContentTypeBytesMax) : null;
         bool isOmitted = (flags & OmittedFlag) != 0;
         int omittedBytes = isOmitted ? reader.Count(int.MaxValue) : 0;
         ReadOnlyMemory<byte> payload = isOmitted ? default : reader.Block(int.MaxValue);
-        bool canonical = (expiresAt != 0 || (flags & ExpiryFlag) == 0) && (omittedBytes != 0 || !isOmitted);
+        bool canonical = (expiresAt != 0 || (flags & ExpiryFlag) == 0) && (omittedBytes != 0 || !isOmitted)
+            && path.IsEmpty == ((flags & PathFlag) == 0);
         if (reader.Failed || !canonical || counter == 0 || !seen.Covers(dot))
             return false;
-        value = new VersionedValue(dot, new ValueContent(payload, contentType, writtenAt, expiresAt, (flags & TombstoneFlag) != 0)
-        {
-            OmittedBytes = omittedBytes,
-        });
-        return value.Content.HasCalendarTimes;
+        bool isTombstone = (flags & TombstoneFlag) != 0;
+        var content = new ValueContent(payload, contentType, writtenAt, expiresAt, isTombstone) { OmittedBytes = omittedBytes };
+        value = new VersionedValue(dot, content) { Path = path };
+        return content.HasCalendarTimes;
     }
 
     private static int WriterIndex(VersionVector seen, ulong writer)

@@ -15,6 +15,9 @@ public sealed record ValueContent(
     long ExpiresAtMillis = 0,
     bool IsTombstone = false)
 {
+    /// <summary>The latest time that a value can have.</summary>
+    public const long LastMillis = YearTenThousandMillis - 1;
+
     private const long YearOneMillis = -62_135_596_800_000;
     private const long YearTenThousandMillis = 253_402_300_800_000;
 
@@ -30,5 +33,16 @@ public sealed record ValueContent(
     private static bool IsCalendarTime(long millis) => millis is >= YearOneMillis and < YearTenThousandMillis;
 }
 
-/// <summary>One of a key's concurrent values with its dot.</summary>
-public sealed record VersionedValue(Dot Dot, ValueContent Content);
+/// <summary>One of a key's concurrent plain values, or one entry of its structured value. A dot and a path name it permanently.</summary>
+public sealed record VersionedValue(Dot Dot, ValueContent Content)
+{
+    /// <summary>By path, then by dot. So the plain values come first.</summary>
+    public static Comparer<VersionedValue> Order { get; } = Comparer<VersionedValue>.Create(Compare);
+
+    /// <summary>The names that lead to an entry; empty for a plain value.</summary>
+    public ReadOnlyMemory<byte> Path { get; init; }
+
+    /// <inheritdoc cref="Order"/>
+    public static int Compare(VersionedValue left, VersionedValue right) =>
+        left.Path.Span.SequenceCompareTo(right.Path.Span) is not 0 and var order ? order : left.Dot.CompareTo(right.Dot);
+}

@@ -131,7 +131,7 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
 
     private static KvWriteResponse ResponseOf(KvResult<WriteReceipt> result) =>
         result.TryGetValue(out WriteReceipt? receipt, out KvError? error)
-            ? new KvWriteResponse(receipt.Tag, receipt.Context, receipt.Siblings, receipt.Quorum)
+            ? new KvWriteResponse(receipt.Tag, receipt.Context, receipt.Siblings, receipt.Quorum) { Results = receipt.Results }
             : KvWriteResponse.Failed(error);
 
     private static KvError ErrorOf(Exception cause) => new(

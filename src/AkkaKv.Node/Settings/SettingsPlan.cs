@@ -167,6 +167,7 @@ internal static class SettingsPlan
     // Two of the largest values can always be concurrent.
     private static ReplicaOptions ReplicaOf(LimitsOptions limits) => new(limits.SiblingsMax)
     {
+        StructureBytesMax = limits.ValueBytesMax,
         ShareBytesMax = ObjectBounds.ShareOf(limits.ValueBytesMax),
         ObjectBytesMax = Math.Max((limits.ValueBytesMax * 2) + (64 << 10), NodeBudget.OfProcess.ObjectBytes),
     };

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Api;
 using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Values;
@@ -46,6 +47,8 @@ internal sealed class ItemCall(KeyState key, Request request)
     {
         if (item == Item)
             return;
+        if (item is not null && key.Value?.ContentType == ContentTypes.Structured)
+            throw RedisException.WrongType;
         key.Set(item?.Bytes.Length > key.ValueBytesMax ? throw MemcachedText.TooLarge : item?.Stored);
         Item = item;
     }

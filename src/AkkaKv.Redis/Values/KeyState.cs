@@ -1,17 +1,18 @@
+using AkkaKv.Api;
 using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Values;
 
-/// <summary>The value of a key. Hashes and lists are RESP arrays with a content type of their own; all other values are strings.</summary>
+/// <summary>A key's value. Hashes and lists are RESP arrays with a content type of their own; other plain values are strings.</summary>
 /// <param name="ExpiresAt">Unix milliseconds; null for never.</param>
 internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentType = null, long? ExpiresAt = null)
 {
     public const string Hash = "application/vnd.akkakv.redis-hash.v1";
     public const string List = "application/vnd.akkakv.redis-list.v1";
 
-    public bool IsString => ContentType is not (Hash or List);
+    public bool IsString => ContentType is not (Hash or List or ContentTypes.Structured);
 
-    public string TypeName => IsString ? "string" : ContentType == Hash ? "hash" : "list";
+    public string TypeName => ContentType switch { Hash => "hash", List => "list", ContentTypes.Structured => "structure", _ => "string" };
 }
 
 /// <summary>One key in memory, between its read and its write. A command that fails leaves it unchanged.</summary>
@@ -41,6 +42,9 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     /// <summary>Null, or a value that has expired, deletes the key.</summary>
     public void Set(StoredValue? value)
     {
+        // Writing a structured value back would undo concurrent removals from it.
+        if (value?.ContentType == ContentTypes.Structured)
+            throw RedisException.WrongType;
         RequireSize(value?.Bytes.Length ?? 0);
         IsChanged |= value is not null || Value is not null;
         Value = value?.ExpiresAt <= now ? null : value;

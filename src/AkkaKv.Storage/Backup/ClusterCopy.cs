@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Inspection;
@@ -33,19 +34,21 @@ public sealed class ClusterCopy : IDisposable
     {
         StoreKey key = StoreKey.Of(bucket, name);
         SiblingSet merged = Sources.Aggregate(SiblingSet.Empty, (set, source) => set.Merge(source.Node.Read(key, source.Space)));
-        var values = new List<CopiedValue>();
-        foreach (VersionedValue value in merged.Values)
-        {
-            ValueContent content = value.Content;
-            DateTimeOffset? expiry = content.ExpiresAtMillis == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(content.ExpiresAtMillis);
-            if (!content.IsTombstone)
-                values.Add(new CopiedValue(content.Payload, content.ContentType, expiry));
-        }
+        List<ValueContent> values = [.. merged.WithoutEntries().Values.ToArray().Select(static value => value.Content)];
 
-        return values;
+        // Read at the time of its last write, because the copy does not know the time of the restore.
+        if (merged.HasPaths
+            && StructuredValue.Read(merged, merged.Values.ToArray().Max(static value => value.Content.WrittenAtMillis)) is { } structured)
+            values.Add(structured);
+        return [.. values.Where(static content => !content.IsTombstone).Select(CopyOf)];
     }
 
     public void Dispose() => _nodes.ForEach(static node => node.Dispose());
+
+    private static CopiedValue CopyOf(ValueContent content) => new(
+        content.Payload,
+        content.ContentType,
+        content.ExpiresAtMillis == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(content.ExpiresAtMillis));
 }
 
 /// <summary>A value in a backup.</summary>

@@ -29,7 +29,7 @@ internal static class GatewayMessages
             Case = BodyCase.PutResponse,
             Version = 1,
             TakenBy = [ActorRole.Request],
-            Class = ClassRules.Data,
+            Class = done => ClassRules.BySize(done.Result.ValueOrDefault?.Results.Length ?? 0),
             Response = null,
             PartitionKey = null,
             ToProto = (envelope, put, _) => envelope.PutResponse = ToProto(put),
@@ -129,6 +129,7 @@ internal static class GatewayMessages
 
         proto.Siblings = (uint)receipt.Siblings;
         proto.ReplacedAll = receipt.ReplacedAll;
+        proto.Results = Fields.Opaque(receipt.Results);
         if (receipt.Tag is not null)
             proto.Tag = receipt.Tag;
         if (receipt.Context is not null)
@@ -149,6 +150,7 @@ internal static class GatewayMessages
             done.Quorum is null ? null : FromProto(done.Quorum))
         {
             ReplacedAll = done.ReplacedAll,
+            Results = done.Results.IsEmpty ? default : done.Results.Memory,
         };
         KvResult<WriteReceipt> result = done.Error is null ? receipt : FromProto(done.Error);
         return new PutResponse(result, done.Ticket, Fields.EpochOf(done.NewerEpoch));

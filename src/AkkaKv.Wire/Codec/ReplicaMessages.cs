@@ -55,7 +55,7 @@ internal static class ReplicaMessages
         },
     ];
 
-    private const ReplicaOutcome OutcomeMax = ReplicaOutcome.InsufficientStorage;
+    private const ReplicaOutcome OutcomeMax = ReplicaOutcome.StructureRefused;
 
     public static V1.ReplicaReadRequest ToProto(ReplicaReadRequest read, NodeId sender) => new()
     {

@@ -1,4 +1,6 @@
 using System.Buffers;
+using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using Google.Protobuf;
 
@@ -10,6 +12,8 @@ public sealed class WireCodec : IMessageCodec
     /// <summary>Larger objects use the bulk connection, so that small requests do not wait behind them.</summary>
     public const int BulkObjectBytes = 64 * 1024;
 
+    private const int VersionOfStructures = 5;
+
     /// <summary>The codec has no state, so one instance serves all.</summary>
     public static WireCodec Instance { get; } = new();
 
@@ -17,7 +21,10 @@ public sealed class WireCodec : IMessageCodec
     public MessageClass ClassOf(Message message) => MessageRegistry.Of(message).ClassOf(message);
 
     /// <inheritdoc/>
-    public int VersionOf(Message message) => MessageRegistry.Of(message).Version;
+    /// <remarks>An earlier release would store a structured write as bytes.</remarks>
+    public int VersionOf(Message message) => message is GatewayForwardedPutRequest put && ContentTypes.IsStructured(put.Content.ContentType)
+        ? VersionOfStructures
+        : MessageRegistry.Of(message).Version;
 
     /// <inheritdoc/>
     public void Encode(NodeId sender, ActorRole role, ulong number, Message message, IBufferWriter<byte> output)

@@ -24,8 +24,10 @@ public sealed record Hello(
     /// <summary>Drawn by the process at its start, so that two processes with one name are told apart; 0 while unknown.</summary>
     public ulong Process { get; init; }
 
-    /// <summary>The newest protocol version of this release: 2 knows changes of the members, 3 scans, 4 calls between facades.</summary>
-    public const int ProtocolVersion = 4;
+    /// <summary>
+    /// The newest protocol version of this release: 2 knows changes of the members, 3 scans, 4 calls between facades, 5 structured values.
+    /// </summary>
+    public const int ProtocolVersion = 5;
 
     /// <summary>The oldest that it speaks, so that a cluster can be upgraded node by node.</summary>
     public const int ProtocolVersionMin = 1;

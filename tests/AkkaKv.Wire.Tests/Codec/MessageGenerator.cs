@@ -36,7 +36,7 @@ internal sealed class MessageGenerator(ulong seed)
         g => new GatewayForwardedPutRequest(g.Key(), g.Vector(), g.Content(), g.Flip(), 1 + g.Random.Next(15), g.Random.Next(16), 1 + g.Random.Next(15), g.Flip(), g.Random.Next(60_001), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { ReplacesOlder = g.Flip() },
         g => new PutResponse(g.Flip() ? g.Error() : new WriteReceipt(
             g.Maybe(() => g.Text(40)), g.Maybe(() => new CausalContext(g.Bytes(g.Random.Next(20) == 0 ? CausalContext.TokenBytesMax : 200))), g.Random.Next(101),
-            g.Maybe(g.Quorum)) { ReplacedAll = g.Flip() }, g.Random.NextUInt64(), g.Epoch()),
+            g.Maybe(g.Quorum)) { ReplacedAll = g.Flip(), Results = g.Bytes(100) }, g.Random.NextUInt64(), g.Epoch()),
         g => new GatewayOfferRequest(g.Random.NextUInt64(), g.Reply()),
         g => new GatewayOfferResponse(g.Random.NextUInt64()),
         g => new HintStoreRequest(new NodeId(g.Name()), g.Key(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply()) { IsHandedOver = g.Flip() },

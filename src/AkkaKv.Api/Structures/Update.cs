@@ -1,0 +1,121 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using AkkaKv.Api.Spelling;
+
+namespace AkkaKv.Api.Structures;
+
+/// <summary>Operations on the structured value of one key. They take effect together or not at all. See docs/structures.md.</summary>
+/// <remarks>
+/// A path is a JSON Pointer (RFC 6901): "" for the whole value, "/items/0" for a part. Each method adds an operation and returns this
+/// update. Not for several threads.
+/// </remarks>
+public sealed class Update
+{
+    /// <summary>The most operations of an update.</summary>
+    public const int OperationsMax = 128;
+
+    /// <summary>The longest <see cref="Id"/>.</summary>
+    public const int IdCharsMax = 64;
+
+    private readonly JsonArray _operations = [];
+
+    /// <summary>How long a key remembers the <see cref="Id"/> of an update, at least.</summary>
+    public static TimeSpan IdLifetime { get; } = TimeSpan.FromMinutes(10);
+
+    /// <summary>Names the update among those of its key, so that it can be repeated after an unknown outcome. Null for none.</summary>
+    public string? Id { get; init; }
+
+    /// <summary>
+    /// The context of a read or of an earlier update; the update runs after all writes that it covers. With that of a read, it removes and
+    /// replaces only what the read has shown. Null runs it against what the owner holds.
+    /// </summary>
+    public CausalContext? Context { get; init; }
+
+    /// <summary>Replaces a value, and creates the maps that lead to it.</summary>
+    public Update Set(string path, JsonNode? value) => With("set", path, ("value", value?.DeepClone()));
+
+    /// <summary>Removes a field or an element, if it exists.</summary>
+    public Update Unset(string path) => With("unset", path);
+
+    /// <summary>Applies a JSON Merge Patch (RFC 7396).</summary>
+    public Update Merge(string path, JsonNode? patch) => With("merge", path, ("value", patch?.DeepClone()));
+
+    /// <summary>Refuses the update unless the owner holds this value.</summary>
+    public Update Test(string path, JsonNode? value) => With("test", path, ("value", value?.DeepClone()));
+
+    /// <summary>Adds to a counter. The result is its new value at the owner.</summary>
+    public Update Increment(string path, long by = 1) => With("increment", path, ("by", by));
+
+    /// <summary>Removes the increments that the owner holds.</summary>
+    public Update Reset(string path) => With("reset", path);
+
+    /// <summary>Adds members to a set. The result is the number of new ones.</summary>
+    public Update Include(string path, params IEnumerable<string> members) => With("include", path, ("values", ArrayOf(members)));
+
+    /// <summary>Removes members from a set; a concurrent addition wins. The result is the number of removed ones.</summary>
+    public Update Exclude(string path, params IEnumerable<string> members) => With("exclude", path, ("values", ArrayOf(members)));
+
+    /// <summary>Switches a flag on. That wins against a concurrent <see cref="Disable"/>.</summary>
+    public Update Enable(string path) => With("enable", path);
+
+    /// <summary>Switches a flag off.</summary>
+    public Update Disable(string path) => With("disable", path);
+
+    /// <summary>Adds an element at an end of a list. The result is the list's new length.</summary>
+    public Update Push(string path, JsonNode? value, bool front = false) =>
+        With("push", path, ("values", new JsonArray(value?.DeepClone())), ("front", front));
+
+    /// <summary>Removes the element at an end of a list. The result is an array with that element, or an empty one.</summary>
+    public Update Pop(string path, bool front = false) => With("pop", path, ("front", front));
+
+    /// <summary>Inserts an element into a list that exists. The path ends with the element's index.</summary>
+    public Update Insert(string path, JsonNode? value) => With("add", path, ("value", value?.DeepClone()));
+
+    /// <summary>Moves a value. Within one list, it keeps concurrent changes of the element.</summary>
+    public Update Move(string from, string path) => With("move", path, ("from", from));
+
+    /// <summary>Lets a value expire after this time; null keeps it.</summary>
+    public Update Expire(string path, TimeSpan? timeToLive) =>
+        With("expire", path, ("ttl", timeToLive is { } life ? DurationText.Format(life) : null));
+
+    /// <summary>The update as a write, for the cluster client.</summary>
+    public PutRequest ToPut() => new(Notation.Write(WriteTo), ContentTypes.Update, Context);
+
+    /// <summary>True when a write that runs twice has no hidden effect: it has a plain value, or is an update with an id.</summary>
+    internal static bool MayRepeat(PutRequest put)
+    {
+        if (put.ContentType != ContentTypes.Update)
+            return put.ContentType != ContentTypes.Structured;
+        try
+        {
+            using JsonDocument body = Notation.Parse(put.Value);
+            return body.RootElement.ValueKind == JsonValueKind.Object && body.RootElement.TryGetProperty("id", out _);
+        }
+        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException)
+        {
+            return false;
+        }
+    }
+
+    private static JsonArray ArrayOf(IEnumerable<string> members) => [.. members.Select(static member => (JsonNode)member)];
+
+    private void WriteTo(Utf8JsonWriter json)
+    {
+        json.WriteStartObject();
+        if (Id is not null)
+            json.WriteString("id", Id);
+        json.WritePropertyName("operations");
+        _operations.WriteTo(json);
+        json.WriteEndObject();
+    }
+
+    private Update With(string name, string path, params ReadOnlySpan<(string Name, JsonNode? Value)> members)
+    {
+        ArgumentNullException.ThrowIfNull(path);
+        var operation = new JsonObject { ["op"] = name, ["path"] = path };
+        foreach ((string member, JsonNode? value) in members)
+            operation[member] = value;
+        _operations.Add((JsonNode)operation);
+        return this;
+    }
+}

@@ -1,0 +1,116 @@
+using AkkaKv.Api.Spelling;
+
+namespace AkkaKv.Api.Structures;
+
+/// <summary>Errors of updates and of structured values. Operations are counted from 0, as in a JSON Pointer.</summary>
+internal static class UpdateErrors
+{
+    private const string Unchanged = "Nothing was changed.";
+    private const int ShownCharsMax = 100;
+
+    private static readonly string[] Names =
+    [
+        "add", "remove", "replace", "move", "copy", "test", "set", "unset", "merge", "increment", "reset", "include", "exclude", "enable",
+        "disable", "push", "pop", "expire",
+    ];
+
+    public static KvError Json(string reason) => Invalid($"The body must be JSON without repeated names. {Shown(reason, 300)}");
+
+    public static KvError NotUtf8() => Invalid("The body must be JSON in UTF-8; found other bytes.");
+
+    public static KvError Body() => Invalid(
+        $"An update must be an array of at most {Update.OperationsMax} operations, or an object with that array as \"operations\" and "
+            + $"optionally an \"id\" of 1 to {Update.IdCharsMax} characters.");
+
+    /// <summary>The error for a member with this JSON, or with null for a missing one.</summary>
+    public static KvError Member(int index, string member, string? found)
+    {
+        string required = member switch
+        {
+            "op" => $"one of {string.Join(", ", Names)}",
+            "path" or "from" =>
+                $"a JSON Pointer of at most {Structures.Notation.DepthMax} names, such as \"/a/b\", or \"\" for the whole value",
+            "values" => "an array; for a set, of strings",
+            "by" => "a whole number of 64 bits",
+            "front" => "true or false",
+            "ttl" => $"null or {DurationText.Required}",
+            _ => "given",
+        };
+        return Invalid($"Operation {index}: \"{member}\" must be {required}; found {(found is null ? "nothing" : Shown(found))}.");
+    }
+
+    public static KvError UnknownMember(int index, string member, string[] known) =>
+        Invalid($"Operation {index} may have only {string.Join(", ", ["op", "path", .. known])}; found \"{Shown(member)}\".");
+
+    public static KvError Notation(string name) => Invalid(
+        $"An object with \"{name}\" must be one of {{\"$counter\": 1}}, {{\"$set\": [\"a\"]}}, {{\"$flag\": true}}, "
+            + """{"$conflict": [1, 2]} and {"$expires": "2030-01-01T00:00:00Z", "$value": 1}. """
+            + $"For a field of this name, write \"${name}\".");
+
+    public static KvError TooDeep() => Invalid($"A value may be inside at most {Structures.Notation.DepthMax} maps and lists.");
+
+    public static KvError MovesIntoItself(int index, string path) =>
+        Invalid($"Operation {index} moves a value into itself, to \"{Shown(path)}\".");
+
+    public static KvError NoSuchPath(int index, string path) =>
+        Failed($"Operation {index}: the key's structured value has no \"{Shown(path)}\". {Unchanged} Read the key to see its value.");
+
+    public static KvError TestFailed(int index, string path) =>
+        Failed($"Operation {index}: \"{Shown(path)}\" has another value than the test expects. {Unchanged} Read the key again.");
+
+    public static KvError Overflow(int index, string path) =>
+        Failed($"Operation {index}: the counter at \"{Shown(path)}\" would exceed 64 bits. {Unchanged} Reset it.");
+
+    public static KvError Behind() => Failed(
+        $"No reachable owner has received all writes that the context covers. {Unchanged} Try again, or read the key and use the new "
+            + "context.") with { Retryable = true };
+
+    public static KvError ValueChanged() => Failed(
+        $"The key has a structured value with changes that the context does not cover. {Unchanged} Send an update, write with the "
+            + "context of a new read, or replace the value with last-write-wins.");
+
+    public static KvError CounterChanged() => Failed(
+        $"A counter has changed since the read of this context, so the part that was read cannot be removed alone. {Unchanged} Read the "
+            + "key again, or send no context to remove all increments.");
+
+    public static KvError TooManyIds(int bytesMax) => new(
+        KvErrorCode.Busy,
+        $"The ids of the key's updates in the last {Update.IdLifetime.TotalMinutes} minutes take more than {bytesMax} bytes. "
+            + $"{Unchanged} Try again later, send no id, or spread the updates over several keys.");
+
+    public static KvError Spelling(string found) => new(
+        KvErrorCode.InvalidMetadata,
+        $"The content type must be {ContentTypes.Structured} or {ContentTypes.Update}, in lower case and without parameters; "
+            + $"found {found}.");
+
+    public static KvError ClockAhead() => new(
+        KvErrorCode.NotReady,
+        $"The owner's clock is far ahead of the other nodes', so it sets no expiry. {Unchanged} Correct its clock.",
+        Retryable: true);
+
+    public static KvError OtherType(EntryKey key, string wanted) =>
+        Failed($"{key} has a value that is no {wanted}. Read it with GetAsync, and replace it with the context of that read.");
+
+    public static KvError TooLarge(long bytes, long max) => Large(
+        $"The structured value would take {bytes} bytes with its metadata; the limit is {max} (Limits:ValueBytesMax). {Unchanged} Remove "
+            + "elements, or spread them over several keys.");
+
+    public static KvError AddsTooMuch(long max) =>
+        Large($"The write would add more than {max} bytes with its metadata. {Unchanged} Spread the value over several keys.");
+
+    public static KvError TooMuchWork(int operations) =>
+        Large($"An update of a value of this size may have {operations} operations. {Unchanged} Send several updates.");
+
+    public static KvError PathTooLong(int max) => Large(
+        $"The names and list positions that lead to an element would exceed {max} bytes. {Unchanged} Use shorter names. After hundreds of "
+            + "insertions at one place in a list, write the list again as a whole.");
+
+    private static KvError Invalid(string text) => new(KvErrorCode.InvalidUpdate, $"{text} {Unchanged}");
+
+    private static KvError Failed(string text) => new(KvErrorCode.UpdateFailed, text);
+
+    private static KvError Large(string text) => new(KvErrorCode.ValueTooLarge, text);
+
+    private static string Shown(string text, int charsMax = ShownCharsMax) =>
+        VisibleText.Of(text.Length <= charsMax ? text : string.Concat(text.EnumerateRunes().Take(charsMax)) + "…");
+}

@@ -1,0 +1,56 @@
+using System.Text.Json;
+using AkkaKv.Api;
+using AkkaKv.Api.Structures;
+
+namespace AkkaKv.Core.Structures;
+
+/// <summary>The members of one operation of an update. Each method refuses the write when its member is not valid.</summary>
+/// <param name="index">Its index in the update, for errors.</param>
+internal readonly struct Operation(JsonElement json, int index)
+{
+    public string Name => Text("op");
+
+    public JsonElement Value => Member("value") ?? throw Invalid("value");
+
+    public JsonElement Values => Member("values") is { ValueKind: JsonValueKind.Array } values ? values : throw Invalid("values");
+
+    public string[] Members => ValueWriter.MembersOf(Values) ?? throw Invalid("values");
+
+    public long Amount => Member("by") switch
+    {
+        null => 1,
+        { ValueKind: JsonValueKind.Number } by when by.TryGetInt64(out long amount) => amount,
+        _ => throw Invalid("by"),
+    };
+
+    public bool IsAtFront => Member("front")?.ValueKind switch
+    {
+        null or JsonValueKind.False => false,
+        JsonValueKind.True => true,
+        _ => throw Invalid("front"),
+    };
+
+    public JsonElement? Member(string name) => json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out JsonElement member)
+        ? member
+        : null;
+
+    public string Text(string name) => Member(name) is { ValueKind: JsonValueKind.String } text ? text.GetString()! : throw Invalid(name);
+
+    public string[] Pointer(string name) =>
+        Location.TokensOf(Text(name)) is { Length: <= Notation.DepthMax } tokens ? tokens : throw Invalid(name);
+
+    /// <summary>Refuses misspelled members, which would be ignored otherwise.</summary>
+    public void RequireOnly(params string[] members)
+    {
+        foreach (JsonProperty member in json.EnumerateObject())
+        {
+            if (member.Name is not ("op" or "path") && !members.Contains(member.Name))
+                throw new RefusedException(UpdateErrors.UnknownMember(index, member.Name, members));
+        }
+    }
+
+    public RefusedException Invalid(string member) => new(UpdateErrors.Member(index, member, Member(member)?.GetRawText()));
+
+    /// <param name="member">The member with the pointer.</param>
+    public RefusedException Failed(Func<int, string, KvError> error, string member = "path") => new(error(index, Text(member)));
+}

@@ -1,0 +1,47 @@
+namespace AkkaKv.Core.Structures;
+
+/// <summary>
+/// The names below a slot, which is the root, a field of a map or an element of a list. The numbers are stored: never reuse one.
+/// </summary>
+/// <remarks>
+/// Each type has a name of its own, so concurrent writes of different types are all kept. An entry directly at a type's name keeps an empty
+/// container in existence. Bookkeeping entries are tombstones: they keep nothing in existence. See docs/storage-format.md.
+/// </remarks>
+internal enum Part : byte
+{
+    /// <summary>A JSON scalar. An import of a conflict has several under one dot, so these have a further name.</summary>
+    Register = (byte)'r',
+
+    /// <summary>Enabled while it has the name <see cref="Enabled"/>.</summary>
+    Flag = (byte)'f',
+
+    /// <summary>See <see cref="Counters"/>.</summary>
+    Counter = (byte)'c',
+
+    /// <summary>Has a name for each member.</summary>
+    Set = (byte)'s',
+
+    /// <summary>Has a slot for each field.</summary>
+    Map = (byte)'m',
+
+    /// <summary>Has a slot for each element, named by the position at which it was inserted.</summary>
+    List = (byte)'l',
+
+    /// <summary>Bookkeeping: the position of an element that was moved.</summary>
+    Position = (byte)'p',
+
+    /// <summary>Bookkeeping: at its expiry, the slot's entries that were written earlier are gone.</summary>
+    Expiry = (byte)'x',
+
+    /// <summary>Bookkeeping: has a name for each id of a recent update. Below the root and below a counter.</summary>
+    UpdateIds = (byte)'i',
+
+    /// <summary>Below a flag.</summary>
+    Enabled = (byte)'e',
+
+    /// <summary>Below a counter.</summary>
+    Totals = (byte)'t',
+
+    /// <summary>Bookkeeping below a counter.</summary>
+    Resets = (byte)'z',
+}

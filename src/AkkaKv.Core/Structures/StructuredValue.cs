@@ -1,0 +1,37 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Structures;
+
+/// <summary>The entries of an object as readers see them: one value beside the plain ones.</summary>
+public static class StructuredValue
+{
+    /// <summary>The value as JSON.</summary>
+    /// <param name="nowMillis">Unix milliseconds.</param>
+    /// <returns>Null when the object has no such value at that time.</returns>
+    public static ValueContent? Read(SiblingSet set, long nowMillis) => VisibleOf(set, nowMillis) is { Exists: true } root
+        ? new ValueContent(
+            ValueReader.Read(root),
+            ContentTypes.Structured,
+            root.All.Max(static entry => entry.Content.WrittenAtMillis),
+            Slots.ExpiryOf(root))
+        : null;
+
+    /// <summary>The tag of a value that was read. It has many dots, so the tag is a hash of its content.</summary>
+    public static string TagOf(ValueContent value) => $"s-{StableHash.Of(value.Payload.Span, (ulong)value.ExpiresAtMillis):x16}";
+
+    /// <summary>True when a reader sees a structured value at that time, in Unix milliseconds.</summary>
+    public static bool ExistsAt(SiblingSet set, long millis) => set.HasPaths && VisibleOf(set, millis).Exists;
+
+    /// <summary>True when a reader sees a plain or a structured value at that time.</summary>
+    public static bool HasAnyValue(SiblingSet set, long nowMillis) =>
+        set.WithoutEntries().VisibleAt(nowMillis) > 0 || ExistsAt(set, nowMillis);
+
+    private static DotView VisibleOf(SiblingSet set, long nowMillis)
+    {
+        var draft = new Draft(set.Entries, dot: default, nowMillis, addedBytesMax: long.MaxValue);
+        Slots.Sweep(draft);
+        return draft.Root;
+    }
+}

@@ -1,0 +1,162 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Unicode;
+using AkkaKv.Api;
+using AkkaKv.Api.Structures;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Structures;
+
+/// <summary>The object after a client's write.</summary>
+/// <param name="Siblings">Its plain values, with the write's own tombstone, and 1 for a structured value.</param>
+/// <param name="Results">The JSON array with the results of an update; else empty.</param>
+/// <param name="Refusal">Why the write changes nothing; null when it is accepted.</param>
+public readonly record struct WriteEffect(SiblingSet Set, int Siblings, ReadOnlyMemory<byte> Results = default, KvError? Refusal = null);
+
+/// <summary>A client's write that has a structured value or an update, or that meets a structured value. See ADR 55.</summary>
+/// <param name="Context">What the client has seen.</param>
+/// <param name="ReplacesAll">The write may remove all that the replica holds, not only what the context covers.</param>
+/// <param name="Dot">New, as for <see cref="SiblingSet.Put"/>.</param>
+/// <param name="NowMillis">The replica's wall clock, Unix milliseconds.</param>
+public sealed record StructuredWrite(ValueContent Content, VersionVector Context, bool ReplacesAll, Dot Dot, long NowMillis)
+{
+    // Each operation goes through the whole value, on an event loop.
+    private const int PassesOverLargestMax = 16;
+
+    // 16 KiB by default, or some hundred ids.
+    private const int ShareOfOldIds = 64;
+
+    /// <summary>The clock is far ahead of every other member's: nothing counts as expired.</summary>
+    public bool IsClockAhead { get; init; }
+
+    /// <summary>The size past which an update may not enlarge a structured value.</summary>
+    public int UpdatedBytesMax { get; init; } = 1 << 20;
+
+    /// <summary>The size of a value that is written whole, and that of an updated one with its bookkeeping.</summary>
+    public int WrittenBytesMax { get; init; } = 3 << 20;
+
+    /// <summary>True when a write needs this class instead of <see cref="SiblingSet.Put"/>.</summary>
+    public static bool Concerns(SiblingSet held, ValueContent content) => held.HasPaths || ContentTypes.IsStructured(content.ContentType);
+
+    /// <summary>Never throws for the client's bytes.</summary>
+    public WriteEffect ApplyTo(SiblingSet held)
+    {
+        try
+        {
+            var draft = new Draft(held.Entries, Dot, NowMillis, WrittenBytesMax) { IsClockAhead = IsClockAhead };
+            draft.ForgetsIds = draft.BytesOf(isTombstone: true) > UpdatedBytesMax / ShareOfOldIds;
+            Slots.Sweep(draft);
+            draft.Read = ReplacesAll ? null : Context;
+
+            // Joining the context would also remove the bookkeeping that it covers and this replica has not received.
+            if (!held.Seen.Covers(Context) && (held.HasPaths || Content.ContentType == ContentTypes.Update))
+                throw new RefusedException(UpdateErrors.Behind());
+            return Content.ContentType == ContentTypes.Update ? RunUpdate(held, draft) : Replace(held, draft);
+        }
+        catch (RefusedException refused)
+        {
+            return new WriteEffect(held, 0, Refusal: refused.Error);
+        }
+        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or ArgumentOutOfRangeException)
+        {
+            // The JSON library throws the last two for a lone surrogate, and for an exponent that it cannot compare.
+            return new WriteEffect(held, 0, Refusal: UpdateErrors.Json(malformed.Message));
+        }
+    }
+
+    private WriteEffect Replace(SiblingSet held, Draft draft)
+    {
+        VersionVector replaces = ReplacesAll ? held.Seen.Join(Context) : Context;
+        bool isPlain = Content.ContentType != ContentTypes.Structured;
+
+        // Two whole values would be merged unnoticed: their counters added, and their lists joined.
+        if (!isPlain && draft.Root.All.Any(entry => !entry.Content.IsTombstone && !replaces.Covers(entry.Dot)))
+            throw new RefusedException(UpdateErrors.ValueChanged());
+        Slots.Clear(draft, draft.Root, entry => replaces.Covers(entry.Dot));
+        draft.Commit();
+        SiblingSet plain = VisiblePlainOf(held).Put(replaces, Dot, Content);
+        if (isPlain)
+            return EffectOf(plain.Seen, [.. plain.Values], draft);
+        using JsonDocument value = Parse();
+        ValueWriter.Write(draft, draft.Root, value.RootElement, depth: 0);
+        Finish(draft);
+        return EffectOf(plain.Seen, [.. plain.Values.ToArray().Where(other => other.Dot != Dot)], draft);
+    }
+
+    private WriteEffect RunUpdate(SiblingSet held, Draft draft)
+    {
+        using JsonDocument body = Parse();
+        JsonElement operations = OperationsOf(body.RootElement, out string? id);
+        (long valueBytes, long bookkeepingBytes) = (draft.BytesOf(isTombstone: false), draft.BytesOf(isTombstone: true));
+        draft.UpdateId = id is null ? default : Encoding.UTF8.GetBytes(id);
+        VersionedValue? earlier = id is null ? null : UpdateIds.LatestOf(draft.Root[Part.UpdateIds][draft.UpdateId.Span]);
+        if (id is not null && earlier is null && bookkeepingBytes > UpdatedBytesMax)
+            throw new RefusedException(UpdateErrors.TooManyIds(UpdatedBytesMax));
+        ReadOnlyMemory<byte> results = earlier?.Content.Payload ?? Run(draft, operations);
+        if (draft.BytesOf(isTombstone: false) > Math.Max(UpdatedBytesMax, valueBytes))
+            throw new RefusedException(UpdateErrors.TooLarge(draft.BytesOf(isTombstone: false), UpdatedBytesMax));
+        if (draft.Bytes > Math.Max(WrittenBytesMax, valueBytes + bookkeepingBytes))
+            throw new RefusedException(UpdateErrors.TooLarge(draft.Bytes, WrittenBytesMax));
+        return EffectOf(held.Seen.With(Dot), [.. VisiblePlainOf(held).Values], draft) with { Results = results };
+    }
+
+    // Without any value, a tombstone lets the key be reaped.
+    private WriteEffect EffectOf(VersionVector seen, VersionedValue[] plain, Draft draft)
+    {
+        int siblings = plain.Length + (draft.Root.Exists ? 1 : 0);
+        VersionedValue[] kept = siblings > 0 ? plain : [new(Dot, new ValueContent(default, null, NowMillis, IsTombstone: true))];
+        return new WriteEffect(new SiblingSet(seen, [.. kept, .. draft.Root.All]), siblings);
+    }
+
+    private ReadOnlyMemory<byte> Run(Draft draft, JsonElement operations)
+    {
+        ReadOnlyMemory<byte> results = Notation.Write(json =>
+        {
+            var runner = new Operations(draft, entry => ReplacesAll || entry.Dot == Dot || Context.Covers(entry.Dot), json);
+            long work = 0;
+            json.WriteStartArray();
+            foreach ((int index, JsonElement operation) in operations.EnumerateArray().Index())
+            {
+                if ((work += draft.Bytes) > PassesOverLargestMax * (long)UpdatedBytesMax && index > 0)
+                    throw new RefusedException(UpdateErrors.TooMuchWork(index));
+                runner.Run(new Operation(operation, index));
+            }
+
+            json.WriteEndArray();
+        });
+        if (!draft.UpdateId.IsEmpty)
+            draft.AddBookkeeping(draft.Root[Part.UpdateIds][draft.UpdateId.Span], results);
+        Finish(draft);
+        return results;
+    }
+
+    private void Finish(Draft draft)
+    {
+        draft.Commit();
+        if (Content.ExpiresAtMillis != 0 && draft.Root.Exists)
+            Slots.Expire(draft, draft.Root, Content.ExpiresAtMillis);
+        draft.Commit();
+    }
+
+    private JsonDocument Parse() => Utf8.IsValid(Content.Payload.Span)
+        ? Notation.Parse(Content.Payload)
+        : throw new RefusedException(UpdateErrors.NotUtf8());
+
+    private SiblingSet VisiblePlainOf(SiblingSet held) => held.WithoutEntries().WithoutHidden(IsClockAhead ? 0 : NowMillis);
+
+    private static JsonElement OperationsOf(JsonElement body, out string? id)
+    {
+        id = null;
+        if (body.ValueKind == JsonValueKind.Object)
+        {
+            bool hasId = body.TryGetProperty("id", out JsonElement text);
+            id = text.ValueKind == JsonValueKind.String ? text.GetString() : null;
+            bool isValid = (!hasId || id is { Length: > 0 and <= Update.IdCharsMax }) && body.GetPropertyCount() == (hasId ? 2 : 1);
+            body = isValid && body.TryGetProperty("operations", out JsonElement operations) ? operations : default;
+        }
+
+        return body.ValueKind == JsonValueKind.Array && body.GetArrayLength() <= Update.OperationsMax
+            ? body
+            : throw new RefusedException(UpdateErrors.Body());
+    }
+}
