@@ -14,7 +14,7 @@ internal sealed partial class KvEndpoint
     // The segments of its route: "kv" and the rest.
     private const int OwnSegments = 2;
 
-    private const string EntryMethods = "GET, HEAD, PUT, DELETE";
+    private const string EntryMethods = "GET, HEAD, PUT, POST, DELETE";
     private const string PlacementMethods = "GET, HEAD";
 
     private readonly RequestGate gate;
@@ -110,7 +110,7 @@ internal sealed partial class KvEndpoint
             return MethodNotAllowedAsync(context, target.Kind);
         if (KvQueryParser.Parse(rawTarget.AsSpan(target.QueryStart), scope, out var query) is { } problem)
             return ProblemWriter.WriteAsync(context, problem);
-        if (scope != KvQueryScope.Write && RequestBodies.IsAnnounced(context.Request))
+        if (scope is not (KvQueryScope.Write or KvQueryScope.Update) && RequestBodies.IsAnnounced(context.Request))
             return ProblemWriter.WriteAsync(context, Problems.UnexpectedBody());
         if (query.Key is not null && target.Key.Length > 0)
         {
@@ -122,7 +122,7 @@ internal sealed partial class KvEndpoint
         return scope switch
         {
             KvQueryScope.Read => reads.GetAsync(context, key, query),
-            KvQueryScope.Write => writes.PutAsync(context, key, query),
+            KvQueryScope.Write or KvQueryScope.Update => writes.PutAsync(context, key, query),
             KvQueryScope.Delete => writes.DeleteAsync(context, key, query),
             _ => reads.PlacementAsync(context, key, query),
         };
@@ -137,7 +137,8 @@ internal sealed partial class KvEndpoint
             return reading;
         }
 
-        scope = reading ? KvQueryScope.Read : HttpMethods.IsPut(method) ? KvQueryScope.Write : KvQueryScope.Delete;
+        scope = reading ? KvQueryScope.Read : HttpMethods.IsPut(method) ? KvQueryScope.Write
+            : HttpMethods.IsPost(method) ? KvQueryScope.Update : KvQueryScope.Delete;
         return scope != KvQueryScope.Delete || HttpMethods.IsDelete(method);
     }
 

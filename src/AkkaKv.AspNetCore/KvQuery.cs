@@ -7,6 +7,7 @@ internal enum KvQueryScope
 {
     Read,
     Write,
+    Update,
     Delete,
     Placement,
     Batch,
@@ -31,6 +32,9 @@ internal struct KvQuery
 
     /// <summary>Whether the write replaces all values; null for the bucket's setting.</summary>
     public bool? LastWriteWins { get; set; }
+
+    /// <summary>The body is a structured value.</summary>
+    public bool MergesJson { get; set; }
 
     /// <summary>The prefix, limit and cursor of a listing or a count, without its bucket.</summary>
     public KeyQuery? Keys { get; set; }

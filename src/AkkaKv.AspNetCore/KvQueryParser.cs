@@ -9,7 +9,8 @@ namespace AkkaKv.AspNetCore;
 internal static class KvQueryParser
 {
     private static readonly string[] ReadNames = ["n", "r", "w", "quorum", "timeout", "key", "sibling"];
-    private static readonly string[] WriteNames = ["n", "r", "w", "quorum", "timeout", "key", "lww", "ttl"];
+    private static readonly string[] WriteNames = ["n", "r", "w", "quorum", "timeout", "key", "lww", "ttl", "merge"];
+    private static readonly string[] UpdateNames = ["n", "r", "w", "quorum", "timeout", "key", "ttl"];
     private static readonly string[] DeleteNames = ["n", "r", "w", "quorum", "timeout", "key"];
     private static readonly string[] PlacementNames = ["n", "key"];
     private static readonly string[] BatchNames = ["n", "r", "w", "quorum", "timeout"];
@@ -57,6 +58,7 @@ internal static class KvQueryParser
         "key" => ReadKey(value, ref query),
         "sibling" => ReadSibling(value, ref query),
         "ttl" => ReadTimeToLive(value, ref query),
+        "merge" => (query.MergesJson = value is "json") ? null : "\"json\"",
         "prefix" => ReadPrefix(value, ref query),
         "cursor" => ReadCursor(value, ref query),
         "limit" => ReadLimit(value, ref query),
@@ -152,6 +154,7 @@ internal static class KvQueryParser
     {
         KvQueryScope.Read => ReadNames,
         KvQueryScope.Write => WriteNames,
+        KvQueryScope.Update => UpdateNames,
         KvQueryScope.Delete => DeleteNames,
         KvQueryScope.Batch => BatchNames,
         KvQueryScope.List => ListNames,

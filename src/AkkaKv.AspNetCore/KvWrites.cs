@@ -4,7 +4,7 @@ using Microsoft.Extensions.Primitives;
 
 namespace AkkaKv.AspNetCore;
 
-/// <summary>PUT and DELETE of an entry.</summary>
+/// <summary>PUT, POST and DELETE of an entry.</summary>
 internal sealed class KvWrites(
     IKeyValueStore store, BodyReader bodies, RequestGate gate, WriteWindow window, RefusalPace refusals, TimeProvider clock)
 {
@@ -12,7 +12,9 @@ internal sealed class KvWrites(
 
     public async Task PutAsync(HttpContext context, EntryKey key, KvQuery query)
     {
-        if (ReadHeaders(context.Request.Headers, query, out var seen, out var expiry, out var condition) is { } problem)
+        var problem = ReadHeaders(context.Request.Headers, query, out var seen, out var expiry, out var condition)
+            ?? StructuredBodies.ProblemOf(context.Request, query);
+        if (problem is not null)
         {
             await ProblemWriter.WriteAsync(context, problem);
             return;
@@ -43,7 +45,10 @@ internal sealed class KvWrites(
             }
 
             var put = new PutRequest(body.Bytes, context.Request.ContentType, seen, expiry, query.LastWriteWins);
-            await PutAsync(context, key, put, query.Options);
+            if (StructuredBodies.Adapt(context.Request, query, put).TryGetValue(out PutRequest? adapted, out KvError? malformed))
+                await PutAsync(context, key, adapted, query.Options);
+            else
+                await ProblemWriter.WriteAsync(context, Problems.Of(malformed));
             refusals.Apply(context, body.Bytes.Length);
         }
         finally
@@ -138,7 +143,11 @@ internal sealed class KvWrites(
             headers[KvHeaders.Coordinator] = quorum.Coordinator;
         }
 
-        return Task.CompletedTask;
+        if (receipt.Results.IsEmpty)
+            return Task.CompletedTask;
+        response.StatusCode = StatusCodes.Status200OK;
+        (response.ContentType, response.ContentLength) = ("application/json", receipt.Results.Length);
+        return response.BodyWriter.WriteAsync(receipt.Results, context.RequestAborted).AsTask();
     }
 
     private ProblemDocument? ReadHeaders(

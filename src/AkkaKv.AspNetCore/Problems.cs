@@ -190,8 +190,9 @@ internal static class Problems
     private static int Status(KvErrorCode code) => code switch
     {
         KvErrorCode.InvalidBucket or KvErrorCode.InvalidKey or KvErrorCode.InvalidMetadata or KvErrorCode.InvalidQuorum
-            or KvErrorCode.InvalidTimeout or KvErrorCode.InvalidContext or KvErrorCode.InvalidCount => 400,
-        KvErrorCode.TooManySiblings or KvErrorCode.TooManyWriters or KvErrorCode.ChangeRefused or KvErrorCode.NoPlan => 409,
+            or KvErrorCode.InvalidTimeout or KvErrorCode.InvalidContext or KvErrorCode.InvalidCount or KvErrorCode.InvalidUpdate => 400,
+        KvErrorCode.TooManySiblings or KvErrorCode.TooManyWriters or KvErrorCode.ChangeRefused or KvErrorCode.NoPlan
+            or KvErrorCode.UpdateFailed => 409,
         KvErrorCode.ValueTooLarge or KvErrorCode.ObjectTooLarge => 413,
         KvErrorCode.PreconditionFailed => 412,
         KvErrorCode.Busy => 429,
@@ -226,6 +227,8 @@ internal static class Problems
         KvErrorCode.NoPlan => "There is nothing to commit",
         KvErrorCode.NoCheckpoint => "There is no such checkpoint",
         KvErrorCode.PreconditionFailed => "The key has other values than expected",
+        KvErrorCode.InvalidUpdate => "The update or the structured value is not valid",
+        KvErrorCode.UpdateFailed => "The update does not fit the key's value",
         _ => "The stored data is damaged",
     };
 }

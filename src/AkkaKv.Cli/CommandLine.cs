@@ -63,6 +63,7 @@ internal static class CommandLine
         connection.AddTo(root);
         root.Subcommands.Add(new GetCommand(terminal, connection).Build());
         root.Subcommands.Add(new PutCommand(terminal, connection).Build());
+        root.Subcommands.Add(new UpdateCommand(terminal, connection).Build());
         root.Subcommands.Add(new DeleteCommand(terminal, connection).Build());
         root.Subcommands.Add(new KeysCommand(terminal, connection).Build());
         root.Subcommands.Add(new CountCommand(terminal, connection).Build());

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Api.Spelling;
+using AkkaKv.Api.Structures;
 using AkkaKv.Client.Http;
 using AkkaKv.Client.Options;
 using AkkaKv.Client.Sending;
@@ -98,7 +99,7 @@ public sealed class AkkaKvClient : IKeyValueStore, IKeyLister, IKeyScanner, IDis
         ArgumentNullException.ThrowIfNull(put);
         if (RefusalOf(put) is { } refusal)
             return refusal;
-        var shape = PutShape(key, put, options, _options.RetryIndeterminate);
+        var shape = PutShape(key, put, options, _options.RetryIndeterminate && Update.MayRepeat(put));
         return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken), KvReader.Put);
     }
 
@@ -130,7 +131,7 @@ public sealed class AkkaKvClient : IKeyValueStore, IKeyLister, IKeyScanner, IDis
             if (written.Error is { } failed && unknown is not null)
                 written = written with { Error = failed with { Outcome = KvOutcome.Indeterminate } };
             bool isUnknown = written.Error is { Outcome: KvOutcome.Indeterminate };
-            if (!isUnknown || !_options.RetryIndeterminate || round >= _options.AttemptsMax)
+            if (!isUnknown || !_options.RetryIndeterminate || !Update.MayRepeat(put) || round >= _options.AttemptsMax)
                 return AnswerReader.Read(written, KvReader.Put);
             unknown = written.Error;
             if (!await _sender.PauseAsync(round, written.RetryAfter, deadline, cancellationToken))
@@ -243,9 +244,11 @@ public sealed class AkkaKvClient : IKeyValueStore, IKeyLister, IKeyScanner, IDis
     private CallShape PutShape(EntryKey key, PutRequest put, RequestOptions? options, bool repeat)
     {
         string? ttl = put.ExpiresAt is { } moment ? "ttl=" + RequestPath.Milliseconds(moment - _time.GetUtcNow()) : null;
-        string? lastWriteWins = put.LastWriteWins is { } wins ? wins ? "lww=true" : "lww=false" : null;
+        bool isUpdate = put.ContentType == ContentTypes.Update;
+        string? lastWriteWins = put.LastWriteWins is { } wins && !isUpdate ? wins ? "lww=true" : "lww=false" : null;
         string target = RequestPath.Of(key, "", options ?? RequestOptions.Default, ttl, lastWriteWins);
-        return new CallShape(HttpMethod.Put, target, IsRead: false, WriteAnswers, AttemptTimeout(options), repeat)
+        HttpMethod method = isUpdate ? HttpMethod.Post : HttpMethod.Put;
+        return new CallShape(method, target, IsRead: false, WriteAnswers, AttemptTimeout(options), repeat)
         {
             Body = put.Value,
             ContentType = put.ContentType,

@@ -34,6 +34,8 @@ public class RefusalTests
         { KvErrorCode.InsufficientStorage, 507 },
         { KvErrorCode.NoCheckpoint, 404 },
         { KvErrorCode.PreconditionFailed, 412 },
+        { KvErrorCode.InvalidUpdate, 400 },
+        { KvErrorCode.UpdateFailed, 409 },
     };
 
     [Theory]
@@ -139,9 +141,9 @@ public class RefusalTests
     public async Task A_wrong_method_says_which_are_right()
     {
         await using var server = await TestServer.StartAsync();
-        var post = await server.SendAsync("POST", "/kv/b/k", null);
-        (await post.ProblemAsync(405, "method-not-allowed")).GetProperty("allowed").GetString().ShouldBe("GET, HEAD, PUT, DELETE");
-        post.Content.Headers.Allow.ShouldBe(["GET", "HEAD", "PUT", "DELETE"]);
+        var patch = await server.SendAsync("PATCH", "/kv/b/k", null);
+        (await patch.ProblemAsync(405, "method-not-allowed")).GetProperty("allowed").GetString().ShouldBe("GET, HEAD, PUT, POST, DELETE");
+        patch.Content.Headers.Allow.ShouldBe(["GET", "HEAD", "PUT", "POST", "DELETE"]);
         await (await server.SendAsync("DELETE", "/kv/b/k/placement", null)).ProblemAsync(405, "method-not-allowed");
         (await (await server.SendAsync("PUT", "/ready", null)).ProblemAsync(405, "method-not-allowed")).GetProperty("allowed").GetString()!.ShouldContain("GET");
     }

@@ -1,4 +1,6 @@
+using System.Text.Json;
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 
@@ -15,6 +17,24 @@ internal sealed class WriteReport(Terminal terminal, bool json)
     public int PrintDelete(EntryKey key, KvResult<WriteReceipt> result) => Print("deleted", key, result, receipt => receipt.Context is null
         ? "still has a value that the delete did not cover. Read the key ('akkakv get KEY'), then delete it again."
         : null);
+
+    public int PrintUpdate(EntryKey key, KvResult<WriteReceipt> result)
+    {
+        if (!result.TryGetValue(out WriteReceipt? receipt, out KvError? error))
+            return new ErrorPrinter(terminal, json).Print(error);
+        using JsonDocument results = Notation.Parse(receipt.Results);
+        if (json)
+        {
+            JsonText.Print(terminal, new { results = results.RootElement, context = receipt.Context?.ToString(), quorum = receipt.Quorum });
+            return ExitCode.Ok;
+        }
+
+        foreach (JsonElement one in results.RootElement.EnumerateArray().Where(static one => one.ValueKind != JsonValueKind.Null))
+            terminal.OutText.WriteLine($"result: {JsonText.LineOf(one)}");
+        return Print("updated", key, result, static receipt => receipt.Siblings > 1
+            ? "has a plain value beside its structured one. Read it ('akkakv get KEY'), and replace both ('akkakv put --replace')."
+            : null);
+    }
 
     private int Print(string verb, EntryKey key, KvResult<WriteReceipt> result, Func<WriteReceipt, string?> warningOf)
     {

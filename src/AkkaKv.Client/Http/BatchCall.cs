@@ -90,7 +90,7 @@ internal sealed class BatchCall<T>(
     // An error without a quorum concerns the nodes and not a key. Each further request would wait for its whole deadline.
     private void NoteFailure(KvError? error)
     {
-        if (error is { Retryable: true, Needed: null })
+        if (error is { Retryable: true, Needed: null, Code: not KvErrorCode.UpdateFailed })
             _unreachable ??= ClientErrors.NotSent(error);
     }
 

@@ -18,7 +18,10 @@ internal static class KvReader
     };
 
     public static WriteReceipt Put(Received received) =>
-        new(Tag(received), Context(received), SiblingCount(received) ?? 1, Quorum(received));
+        new(Tag(received), Context(received), SiblingCount(received) ?? 1, Quorum(received))
+        {
+            Results = received.Body.IsEmpty ? default : received.Body,
+        };
 
     public static EntrySummary Head(Received received)
     {
