@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
@@ -27,7 +28,8 @@ internal sealed class DotChecker(SimWorld world) : IWorldObserver
 
     public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
     {
-        if (message is ReplicaPutRequest put)
+        // An update has no single value that its dot could name.
+        if (message is ReplicaPutRequest { Content.ContentType: not ContentTypes.Update } put)
         {
             var asked = new Asked(operation, put, to.Node, MillisOf(process.Node));
             _asked[put.ReplyTo] = asked;

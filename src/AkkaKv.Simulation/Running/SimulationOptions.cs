@@ -20,6 +20,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Whether clients request unique ids; "sometimes" is two seeds of five.</summary>
     public Occurrence Ids { get; init; }
 
+    /// <summary>Whether further clients update structured values.</summary>
+    public bool Structures { get; init; }
+
     /// <summary>Planned faults to leave out, by their index in the seed's schedule.</summary>
     public IReadOnlyCollection<int> Without { get; init; } = [];
 
@@ -36,6 +39,8 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
                 command += $" --changes {Changes.ToString().ToLowerInvariant()}";
             if (Ids != Occurrence.Sometimes)
                 command += $" --ids {Ids.ToString().ToLowerInvariant()}";
+            if (Structures)
+                command += " --structures";
             return Without.Count == 0 ? command : $"{command} --without {string.Join(',', Without)}";
         }
     }

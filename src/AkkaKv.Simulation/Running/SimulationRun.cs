@@ -29,6 +29,7 @@ public sealed class SimulationRun
     private readonly OperatorSession[] _operators;
     private readonly HealedCluster _healed;
     private readonly IdSession[] _idSessions;
+    private readonly StructureWorkload? _structures;
 
     private SimulationRun(SimulationOptions options, WorldSeams seams)
     {
@@ -53,6 +54,7 @@ public sealed class SimulationRun
         _schedule.RemoveAll(fault => options.Without.Contains(fault.Index));
         _operators = shape.Changes ? [new OperatorSession(_world, _network, 0), new OperatorSession(_world, _network, 1)] : [];
         _healed = new HealedCluster(_world, _network, _checkers.Reachability, _plan, _clients, _history);
+        _structures = options.Structures ? new StructureWorkload(_world, _plan.FaultTicks) : null;
         _idSessions =
             shape.Ids is { } ids ? [.. Enumerable.Range(0, ids.Sessions).Select(number => new IdSession(_world, ids, number))] : [];
     }
@@ -101,6 +103,7 @@ public sealed class SimulationRun
                     break;
             }
 
+            _structures?.Check();
             new IdRevival(_world).Run();
             new SilenceDrill(_world, _network, _checkers.Reachability).Run();
             new DeclaredDeadDrill(_world).Run();
@@ -139,9 +142,11 @@ public sealed class SimulationRun
             one.Start();
         foreach (IdSession session in _idSessions)
             session.Start();
+        _structures?.Start();
         long end = _world.Now + _plan.FaultTicks;
         long deadline = end + (3_600 * Second);
-        bool areOver = _world.RunUntil(() => Array.TrueForAll(_sessions, session => session.IsOver), deadline);
+        bool areOver = _world.RunUntil(
+            () => Array.TrueForAll(_sessions, session => session.IsOver) && _structures?.IsOver is not false, deadline);
         Require(areOver, "every session ends", "clients were still at work after an hour");
         _world.RunUntil(static () => false, Math.Max(end, _world.Now));
         foreach (OperatorSession one in _operators)

@@ -35,6 +35,8 @@ internal sealed class SweepArguments
     private readonly Option<Occurrence?> _ids =
         When("--ids", "Whether clients ask for unique ids: always, never or sometimes (the default).");
 
+    private readonly Option<bool> _structures = CheckedOption.Flag("--structures", "Further clients update structured values.");
+
     private readonly Option<int[]?> _without = CheckedOption.Of(
         "--without", "I,J", "Leave out planned faults by their index.", "whole numbers separated by commas", IndexesOf);
 
@@ -52,8 +54,8 @@ internal sealed class SweepArguments
     {
         Option[] all =
         [
-            _seeds, _first, _minutes, _processorMinutes, _soak, _nodes, _operations, _faults, _changes, _ids, _without, _workers,
-            _twiceEvery, _noShrink, _replay, _tell,
+            _seeds, _first, _minutes, _processorMinutes, _soak, _nodes, _operations, _faults, _changes, _ids, _structures, _without,
+            _workers, _twiceEvery, _noShrink, _replay, _tell,
         ];
         foreach (Option option in all)
             command.Options.Add(option);
@@ -84,6 +86,7 @@ internal sealed class SweepArguments
         {
             Changes = parse.GetValue(_changes) ?? Occurrence.Sometimes,
             Ids = parse.GetValue(_ids) ?? Occurrence.Sometimes,
+            Structures = parse.GetValue(_structures),
             Without = parse.GetValue(_without) ?? [],
         };
 

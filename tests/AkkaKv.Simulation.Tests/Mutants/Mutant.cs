@@ -138,7 +138,16 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         new("forgets removals in its indexes", Store,
             new WorldSeams { Disk = disk => new ForgetsInIndexes(disk), ActorPlans = StoreExerciser.ActorPlans }),
         new("uses an index although its data file has changed", Store, new WorldSeams { Disk = disk => new KeepsItsFirstIndex(disk) }),
+        OfStructure("merges no structured values", StructureChecker.Agreement, () => new MergesNoStructures()),
+        OfStructure("ignores the id of a structured update", StructureChecker.Once, ChangesUpdates.IgnoresIds),
+        OfStructure("overwrites a structured counter", StructureChecker.Increments, () => ChangesUpdates.Overwrites("/counter", "$counter")),
+        OfStructure("overwrites a structured set", StructureChecker.Additions, () => ChangesUpdates.Overwrites("/set", "$set")),
+        OfStructure("removes a structured member before it has arrived", StructureChecker.Removals, ChangesUpdates.IgnoresContexts),
+        OfStructure("pushes a structured element before the earlier one has arrived", StructureChecker.Order, ChangesUpdates.IgnoresContexts),
     ];
+
+    /// <summary>Whether clients update structured values in the seeds that search for it.</summary>
+    public bool Structures { get; init; }
 
     /// <summary>Whether the members change in the seeds that search for it.</summary>
     public Occurrence Changes { get; init; }
@@ -189,6 +198,9 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
 
     private static Mutant OfActor(string name, string promise, ActorRole role, Func<Mutation> make) =>
         new(name, promise, Changing(role, make));
+
+    private static Mutant OfStructure(string name, string promise, Func<Mutation> make) =>
+        OfActor(name, promise, ActorRole.Replica, make) with { Structures = true };
 
     private static Mutant OfChange(string name, string promise, ActorRole role, Func<Mutation> make) =>
         OfActor(name, promise, role, make) with { Changes = Occurrence.Always };
