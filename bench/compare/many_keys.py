@@ -127,19 +127,25 @@ def listings(connection, keys):
         raise SystemExit("The measurement is void: a listing or the count is wrong.")
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--keys", type=int, default=1_000_000)
-    keys, port = parser.parse_args().keys, compare.free_ports(320)
-    program = f"{node_processes.CHECKOUT}/src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll"
-    with tempfile.TemporaryDirectory(prefix="akkakv-many-keys-") as data, contextlib.ExitStack() as stack:
+@contextlib.contextmanager
+def three_nodes():
+    port, program = compare.free_ports(320), f"{node_processes.CHECKOUT}/src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll"
+    with tempfile.TemporaryDirectory(prefix="akkakv-bench-") as data, contextlib.ExitStack() as stack:
         nodes = [node_processes.Node(number, program, data, port) for number in range(3)]
         stack.callback(node_processes.stop_all, nodes)
         for node in nodes:
             node.start()
         for node in nodes:
             asyncio.run(node.wait_ready())
-        connections = [http.client.HTTPConnection("127.0.0.1", port, timeout=60) for _ in range(KEYS_AT_ONCE)]
+        yield nodes
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--keys", type=int, default=1_000_000)
+    keys = parser.parse_args().keys
+    with three_nodes() as nodes:
+        connections = [http.client.HTTPConnection("127.0.0.1", nodes[0].port, timeout=60) for _ in range(KEYS_AT_ONCE)]
         print(f"Writing {keys:,} keys of 100 bytes.", file=sys.stderr)
         load(connections[:3], keys)
         reads(nodes, connections, keys)
