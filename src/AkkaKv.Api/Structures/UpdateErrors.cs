@@ -75,7 +75,7 @@ internal static class UpdateErrors
 
     public static KvError TooManyIds(int bytesMax) => new(
         KvErrorCode.Busy,
-        $"The ids of the key's updates in the last {Update.IdLifetime.TotalMinutes} minutes take more than {bytesMax} bytes. "
+        $"The ids and results of the key's updates in the last {Update.IdLifetime.TotalMinutes} minutes exceed {bytesMax} bytes. "
             + $"{Unchanged} Try again later, send no id, or spread the updates over several keys.");
 
     public static KvError Spelling(string found) => new(

@@ -12,7 +12,8 @@ namespace AkkaKv.Cli.Commands;
 /// <summary><c>akkakv update</c>.</summary>
 internal sealed class UpdateCommand(Terminal terminal, ConnectionFlags connection)
 {
-    private const string Names = "increment, decrement, reset, include, exclude, enable, disable, push, pop, set, unset, merge, expire, or json";
+    private const string Names =
+        "increment, decrement, reset, include, exclude, enable, disable, push, pop, set, unset, merge, expire, or json";
 
     private readonly KeyFlags _key = new();
     private readonly QuorumFlags _quorum = new();

@@ -142,7 +142,10 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
             KvResult<EntrySummary> present = await _reads.HeadAsync(key, cancellation);
             if ((present.Error ?? await write(present.Value)) is not { } error)
                 return true;
-            if (ErrorPrinter.CodeOf(error) == ExitCode.Refused || error.Code == KvErrorCode.DataCorrupt)
+
+            // A structured value may have changed between the read and the write.
+            bool needsNewContext = error.Code == KvErrorCode.UpdateFailed && attempt < AttemptsMax;
+            if ((ErrorPrinter.CodeOf(error) == ExitCode.Refused && !needsNewContext) || error.Code == KvErrorCode.DataCorrupt)
             {
                 progress.Announce($"akkakv: {key} lacks some or all of its values: {error.Detail}");
                 Interlocked.Increment(ref _failed);

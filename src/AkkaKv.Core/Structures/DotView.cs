@@ -9,6 +9,9 @@ namespace AkkaKv.Core.Structures;
 /// </remarks>
 internal readonly struct DotView(ArraySegment<VersionedValue> entries, ReadOnlyMemory<byte> path)
 {
+    /// <summary>The dot, the flags, the time and two lengths.</summary>
+    public const int EntryOverheadBytes = 16;
+
     public ReadOnlyMemory<byte> Path => path;
 
     public ArraySegment<VersionedValue> All => entries;
@@ -29,6 +32,18 @@ internal readonly struct DotView(ArraySegment<VersionedValue> entries, ReadOnlyM
     public bool Exists => Has(isTombstone: false);
 
     public bool HasBookkeeping => Has(isTombstone: true);
+
+    /// <summary>The time of the latest entry that is not bookkeeping, in Unix milliseconds. The view must exist.</summary>
+    public long WrittenAtMillis => entries.Where(static one => !one.Content.IsTombstone).Max(static one => one.Content.WrittenAtMillis);
+
+    /// <summary>About the encoded size of the entries that are bookkeeping, or of those that are not.</summary>
+    public long BytesOf(bool isTombstone)
+    {
+        long bytes = 0;
+        foreach (VersionedValue entry in entries.AsSpan())
+            bytes += entry.Content.IsTombstone == isTombstone ? EntryOverheadBytes + entry.Path.Length + entry.Content.Payload.Length : 0;
+        return bytes;
+    }
 
     public DotView this[Part part] => this[[(byte)part]];
 

@@ -18,9 +18,6 @@ internal sealed class RefusedException(KvError error) : Exception(error.Detail)
 /// <param name="addedBytesMax">Bounds the memory of a write whose value is refused in the end.</param>
 internal sealed class Draft(ArraySegment<VersionedValue> entries, Dot dot, long nowMillis, long addedBytesMax)
 {
-    // The dot, the flags, the time and two lengths.
-    private const int EntryOverheadBytes = 16;
-
     private readonly HashSet<VersionedValue> _dropped = new(ReferenceEqualityComparer.Instance);
     private readonly List<VersionedValue> _added = [];
     private ArraySegment<VersionedValue> _entries = entries;
@@ -38,7 +35,7 @@ internal sealed class Draft(ArraySegment<VersionedValue> entries, Dot dot, long 
     /// <summary>The clock is far ahead of every other member's: nothing counts as expired, and no expiry may depend on it.</summary>
     public bool IsClockAhead { get; init; }
 
-    /// <summary>Old ids are dropped only to save space, because a clock that has jumped makes new ones look old.</summary>
+    /// <summary>Old ids are dropped only where that saves much, because a clock that has jumped makes new ones look old.</summary>
     public bool ForgetsIds { get; set; }
 
     /// <summary>What the client has read, if the write may remove only that.</summary>
@@ -47,16 +44,7 @@ internal sealed class Draft(ArraySegment<VersionedValue> entries, Dot dot, long 
     public DotView Root => new(_entries, default);
 
     /// <summary>About the size of the encoded entries.</summary>
-    public long Bytes => BytesOf(isTombstone: false) + BytesOf(isTombstone: true);
-
-    /// <summary>The part of <see cref="Bytes"/> that is bookkeeping, or the part that is not.</summary>
-    public long BytesOf(bool isTombstone)
-    {
-        long bytes = 0;
-        foreach (VersionedValue entry in _entries.AsSpan())
-            bytes += entry.Content.IsTombstone == isTombstone ? EntryOverheadBytes + entry.Path.Length + entry.Content.Payload.Length : 0;
-        return bytes;
-    }
+    public long Bytes => Root.BytesOf(isTombstone: false) + Root.BytesOf(isTombstone: true);
 
     /// <summary>The time, for a decision about an expiry.</summary>
     public long TrustedNowMillis => IsClockAhead ? throw new RefusedException(UpdateErrors.ClockAhead()) : nowMillis;
@@ -124,7 +112,8 @@ internal sealed class Draft(ArraySegment<VersionedValue> entries, Dot dot, long 
         // Bookkeeping is never refused, because reads and deletes make some. It has about the size of the entries that it is for.
         if (!content.IsTombstone && place.Path.Length > SiblingSetCodec.PathBytesMax / 2)
             throw new RefusedException(UpdateErrors.PathTooLong(SiblingSetCodec.PathBytesMax / 2));
-        if (!content.IsTombstone && (_addedBytes += EntryOverheadBytes + place.Path.Length + content.Payload.Length) > addedBytesMax)
+        _addedBytes += content.IsTombstone ? 0 : DotView.EntryOverheadBytes + place.Path.Length + content.Payload.Length;
+        if (_addedBytes > addedBytesMax)
             throw new RefusedException(UpdateErrors.AddsTooMuch(addedBytesMax));
         if (place.Path.Length <= SiblingSetCodec.PathBytesMax)
             _added.Add(new VersionedValue(dot, content) { Path = place.Path });

@@ -22,7 +22,7 @@ internal static class Slots
             return;
 
         // An expiry removes only earlier entries, and their times may come from a faster clock.
-        long afterAll = Math.Min(slot.All.Max(static entry => entry.Content.WrittenAtMillis) + 1, ValueContent.LastMillis);
+        long afterAll = Math.Min(slot.WrittenAtMillis + 1, ValueContent.LastMillis);
         draft.AddBookkeeping(slot[Part.Expiry], default, Math.Max(atMillis, afterAll));
     }
 

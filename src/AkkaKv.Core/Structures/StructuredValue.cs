@@ -11,11 +11,7 @@ public static class StructuredValue
     /// <param name="nowMillis">Unix milliseconds.</param>
     /// <returns>Null when the object has no such value at that time.</returns>
     public static ValueContent? Read(SiblingSet set, long nowMillis) => VisibleOf(set, nowMillis) is { Exists: true } root
-        ? new ValueContent(
-            ValueReader.Read(root),
-            ContentTypes.Structured,
-            root.All.Max(static entry => entry.Content.WrittenAtMillis),
-            Slots.ExpiryOf(root))
+        ? new ValueContent(ValueReader.Read(root), ContentTypes.Structured, root.WrittenAtMillis, Slots.ExpiryOf(root))
         : null;
 
     /// <summary>The tag of a value that was read. It has many dots, so the tag is a hash of its content.</summary>

@@ -44,12 +44,12 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         try
         {
             var draft = new Draft(held.Entries, Dot, NowMillis, WrittenBytesMax) { IsClockAhead = IsClockAhead };
-            draft.ForgetsIds = draft.BytesOf(isTombstone: true) > UpdatedBytesMax / ShareOfOldIds;
+            draft.ForgetsIds = !draft.Root.Exists || draft.Root.BytesOf(isTombstone: true) > UpdatedBytesMax / ShareOfOldIds;
             Slots.Sweep(draft);
             draft.Read = ReplacesAll ? null : Context;
 
             // Joining the context would also remove the bookkeeping that it covers and this replica has not received.
-            if (!held.Seen.Covers(Context) && (held.HasPaths || Content.ContentType == ContentTypes.Update))
+            if (!held.Seen.Covers(Context) && Concerns(held, Content))
                 throw new RefusedException(UpdateErrors.Behind());
             return Content.ContentType == ContentTypes.Update ? RunUpdate(held, draft) : Replace(held, draft);
         }
@@ -87,25 +87,26 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     {
         using JsonDocument body = Parse();
         JsonElement operations = OperationsOf(body.RootElement, out string? id);
-        (long valueBytes, long bookkeepingBytes) = (draft.BytesOf(isTombstone: false), draft.BytesOf(isTombstone: true));
+        (long valueBytes, long allBytes) = (draft.Root.BytesOf(isTombstone: false), draft.Bytes);
         draft.UpdateId = id is null ? default : Encoding.UTF8.GetBytes(id);
         VersionedValue? earlier = id is null ? null : UpdateIds.LatestOf(draft.Root[Part.UpdateIds][draft.UpdateId.Span]);
-        if (id is not null && earlier is null && bookkeepingBytes > UpdatedBytesMax)
-            throw new RefusedException(UpdateErrors.TooManyIds(UpdatedBytesMax));
+        if (id is not null && earlier is null && draft.Root[Part.UpdateIds].BytesOf(isTombstone: true) > UpdatedBytesMax / 2)
+            throw new RefusedException(UpdateErrors.TooManyIds(UpdatedBytesMax / 2));
         ReadOnlyMemory<byte> results = earlier?.Content.Payload ?? Run(draft, operations);
-        if (draft.BytesOf(isTombstone: false) > Math.Max(UpdatedBytesMax, valueBytes))
-            throw new RefusedException(UpdateErrors.TooLarge(draft.BytesOf(isTombstone: false), UpdatedBytesMax));
-        if (draft.Bytes > Math.Max(WrittenBytesMax, valueBytes + bookkeepingBytes))
+        if (draft.Root.BytesOf(isTombstone: false) > Math.Max(UpdatedBytesMax, valueBytes))
+            throw new RefusedException(UpdateErrors.TooLarge(draft.Root.BytesOf(isTombstone: false), UpdatedBytesMax));
+        if (draft.Bytes > Math.Max(WrittenBytesMax, allBytes))
             throw new RefusedException(UpdateErrors.TooLarge(draft.Bytes, WrittenBytesMax));
         return EffectOf(held.Seen.With(Dot), [.. VisiblePlainOf(held).Values], draft) with { Results = results };
     }
 
-    // Without any value, a tombstone lets the key be reaped.
+    // A write that has only removed leaves a tombstone. So no merge is empty, and a key without a value can be reaped.
     private WriteEffect EffectOf(VersionVector seen, VersionedValue[] plain, Draft draft)
     {
         int siblings = plain.Length + (draft.Root.Exists ? 1 : 0);
-        VersionedValue[] kept = siblings > 0 ? plain : [new(Dot, new ValueContent(default, null, NowMillis, IsTombstone: true))];
-        return new WriteEffect(new SiblingSet(seen, [.. kept, .. draft.Root.All]), siblings);
+        if (!plain.Concat(draft.Root.All).Any(value => value.Dot == Dot))
+            plain = [.. plain.Append(new(Dot, new ValueContent(default, null, NowMillis, IsTombstone: true))).Order(VersionedValue.Order)];
+        return new WriteEffect(new SiblingSet(seen, [.. plain, .. draft.Root.All]), siblings);
     }
 
     private ReadOnlyMemory<byte> Run(Draft draft, JsonElement operations)
@@ -134,7 +135,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     {
         draft.Commit();
         if (Content.ExpiresAtMillis != 0 && draft.Root.Exists)
-            Slots.Expire(draft, draft.Root, Content.ExpiresAtMillis);
+            Slots.Expire(draft, draft.Root, Math.Max(Content.ExpiresAtMillis, draft.TrustedNowMillis));
         draft.Commit();
     }
 

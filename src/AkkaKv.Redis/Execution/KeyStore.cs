@@ -78,8 +78,11 @@ internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, Time
     /// <summary>Replaces the values that were read.</summary>
     public async ValueTask WriteAsync(EntryKey key, RequestOptions options, KeyReading reading)
     {
-        if (await PutAsync(key, options, reading.Entry.Context, reading.State.Value) is null)
-            RedisException.Unless(await store.DeleteAsync(key, reading.Entry.Context, options));
+        // A context cannot remove a counter that has changed since the read, and a Redis client has no other way.
+        bool replacesAll = reading.Entry.Siblings is [.., { ContentType: ContentTypes.Structured }];
+        CausalContext? context = replacesAll ? null : reading.Entry.Context;
+        if (await PutAsync(key, options, context, reading.State.Value, replacesAll) is null)
+            RedisException.Unless(await store.DeleteAsync(key, context, options));
         if (reading.Entry is { Siblings.Count: > 1 } conflict)
             Interlocked.Add(ref _siblingsReplaced, conflict.Siblings.Count - 1);
     }
@@ -100,12 +103,13 @@ internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, Time
     }
 
     // Null when there is no value, when it has expired meanwhile, or when it would be one sibling too many without a context.
-    private async ValueTask<WriteReceipt?> PutAsync(EntryKey key, RequestOptions options, CausalContext? context, StoredValue? value)
+    private async ValueTask<WriteReceipt?> PutAsync(
+        EntryKey key, RequestOptions options, CausalContext? context, StoredValue? value, bool replacesAll = false)
     {
         if (value is null)
             return null;
         DateTimeOffset? expiry = value.ExpiresAt is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : null;
-        var put = new PutRequest(value.Bytes, value.ContentType, context, expiry);
+        var put = new PutRequest(value.Bytes, value.ContentType, context, expiry, replacesAll ? true : null);
         KvResult<WriteReceipt> result = await store.PutAsync(key, put, options with { WithoutContext = true });
         return result.Error?.Code switch
         {

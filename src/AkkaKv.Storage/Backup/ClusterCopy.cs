@@ -37,8 +37,9 @@ public sealed class ClusterCopy : IDisposable
         List<ValueContent> values = [.. merged.WithoutEntries().Values.ToArray().Select(static value => value.Content)];
 
         // Read at the time of its last write, because the copy does not know the time of the restore.
-        if (merged.HasPaths
-            && StructuredValue.Read(merged, merged.Values.ToArray().Max(static value => value.Content.WrittenAtMillis)) is { } structured)
+        long writtenAt = merged.Values.ToArray().Select(static value => value.Content.IsTombstone ? 0 : value.Content.WrittenAtMillis)
+            .DefaultIfEmpty().Max();
+        if (StructuredValue.Read(merged, writtenAt) is { } structured)
             values.Add(structured);
         return [.. values.Where(static content => !content.IsTombstone).Select(CopyOf)];
     }

@@ -54,6 +54,14 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
         first.Ask($"kv.set cart both context {read[2][1..]}").ShouldEndWith("$siblings :1");
         (await cluster.Nodes[2].Http.GetAsync(KvHttp.PathOf("db0", "cart"))).Texts.ShouldBe(["both"]);
 
+        foreach (string command in (string[])["del counter", "set counter plain xx"])
+        {
+            await cluster.Nodes[2].Http.PutAsync("/kv/db0/counter?merge=json", """{"$counter":1}"""u8.ToArray(), "application/json", null);
+            first.Pipeline("get counter", "expire counter 9").ShouldAllBe(reply => reply.StartsWith("-WRONGTYPE", StringComparison.Ordinal));
+            first.Pipeline("type counter", command).ShouldBe(["+structure", command == "del counter" ? ":1" : "+OK"]);
+        }
+
+        second.Ask("get counter").ShouldBe("$plain");
         second.Ask("subscribe news").ShouldBe("*3 $subscribe $news :1");
         first.Pipeline("publish news 1", "publish other 2", "publish news 3").ShouldBe([":1", ":0", ":1"]);
         (second.Read(), second.Read()).ShouldBe(("*3 $message $news $1", "*3 $message $news $3"));

@@ -197,6 +197,29 @@ public sealed class StructuredWriteTests
     }
 
     [Fact]
+    public void A_key_that_two_removals_have_emptied_together_can_be_reaped()
+    {
+        _a.Run(new Update().Include("", "a"));
+        _b.Run(new Update().Include("", "b"));
+        (VersionVector ofA, VersionVector ofB) = (_a.Set.Seen, _b.Set.Seen);
+        Owner.Sync(_a, _b);
+        _a.Run(new Update().Set("", 1).Unset(""), ofA);
+        _b.Run(new Update().Set("", 1).Unset(""), ofB);
+
+        (Owner.Sync(_a, _b), IsDead(_a)).ShouldBe((null, true));
+    }
+
+    [Fact]
+    public void A_key_returns_to_format_1_when_a_plain_value_has_outlived_its_ids()
+    {
+        _a.Run(new Update { Id = "1" }.Increment(""));
+        _a.Write(new PutRequest("one"u8.ToArray()), null);
+        _a.Now += 3_600_000;
+
+        _a.Write(new PutRequest("two"u8.ToArray()), null).Set.HasPaths.ShouldBeFalse();
+    }
+
+    [Fact]
     public void A_moved_field_keeps_its_expiry()
     {
         _a.Run(new Update().Set("/a", 1).Expire("/a", Minute).Move("/a", "/b"));
