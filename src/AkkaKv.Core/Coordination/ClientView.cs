@@ -39,7 +39,7 @@ internal static class ClientView
         content.Payload,
         content.ContentType,
         DateTimeOffset.FromUnixTimeMilliseconds(content.WrittenAtMillis),
-        content.ExpiresAtMillis == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(content.ExpiresAtMillis))
+        content.ExpiryTime())
     {
         OmittedBytes = content.OmittedBytes,
     };

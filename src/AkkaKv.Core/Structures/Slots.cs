@@ -60,8 +60,9 @@ internal static class Slots
     {
         if (expiredBefore is null && !slot.HasBookkeeping)
             return;
-        bool hasExpired = ExpiryOf(slot) is not 0 and var expiry && expiry <= draft.NowMillis;
-        long? before = hasExpired ? Math.Max(expiredBefore ?? long.MinValue, ExpiryOf(slot)) : expiredBefore;
+        long expiry = ExpiryOf(slot);
+        bool hasExpired = expiry != 0 && expiry <= draft.NowMillis;
+        long? before = hasExpired ? Math.Max(expiredBefore ?? long.MinValue, expiry) : expiredBefore;
         Func<VersionedValue, bool> isExpired = entry => entry.Content.WrittenAtMillis < before;
         foreach ((Part part, DotView view) in slot.Parts())
         {

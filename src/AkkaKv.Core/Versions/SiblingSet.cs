@@ -127,18 +127,6 @@ public sealed class SiblingSet
         return true;
     }
 
-    /// <summary>True when the value with this dot is among the siblings. It looks at every value.</summary>
-    public bool Holds(Dot dot)
-    {
-        foreach (VersionedValue value in _values)
-        {
-            if (value.Dot == dot)
-                return true;
-        }
-
-        return false;
-    }
-
     /// <summary>The number of values that the context does not cover.</summary>
     public int CountUnseenBy(VersionVector context)
     {

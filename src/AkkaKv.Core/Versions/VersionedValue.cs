@@ -30,6 +30,10 @@ public sealed record ValueContent(
     /// <summary>True when the value is visible to clients at this wall-clock time.</summary>
     public bool IsVisibleAt(long nowMillis) => !IsTombstone && (ExpiresAtMillis == 0 || nowMillis < ExpiresAtMillis);
 
+    /// <summary>When the value expires; null for never.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The time is not in the years 1 to 9999.</exception>
+    public DateTimeOffset? ExpiryTime() => ExpiresAtMillis == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(ExpiresAtMillis);
+
     private static bool IsCalendarTime(long millis) => millis is >= YearOneMillis and < YearTenThousandMillis;
 }
 

@@ -1,3 +1,4 @@
+using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
@@ -132,19 +133,24 @@ internal sealed class RunEvidence
     }
 
     /// <summary>The number of disks lost in an interval.</summary>
-    public int DisksLost(long from, long to)
-    {
-        int lost = 0;
-        foreach (long at in _world.Disks.Losses)
-            lost += at >= from && at <= to ? 1 : 0;
-        return lost;
-    }
+    public int DisksLost(long from, long to) => DisksLost(_world, from, to);
 
     /// <summary>
     /// The number of copies of a write that do not count by then: on lost disks, in damaged records, and on nodes declared dead.
     /// </summary>
-    public int CopiesLost(Operation write, long to) =>
-        DisksLost(write.InvokedAt, to) + Damaged(write, to) + _world.LivingDead.HowMany(write.InvokedAt, to);
+    public int CopiesLost(Operation write, long to) => CopiesLost(_world, write.Key.Store, write.InvokedAt, to);
+
+    /// <inheritdoc cref="CopiesLost(Operation, long)"/>
+    public static int CopiesLost(SimWorld world, StoreKey key, long from, long to) =>
+        DisksLost(world, from, to) + world.Damaged.HowMany(key, from, to) + world.LivingDead.HowMany(from, to);
+
+    private static int DisksLost(SimWorld world, long from, long to)
+    {
+        int lost = 0;
+        foreach (long at in world.Disks.Losses)
+            lost += at >= from && at <= to ? 1 : 0;
+        return lost;
+    }
 
     private int Damaged(Operation write, long to) => _world.Damaged.HowMany(write.Key.Store, write.InvokedAt, to);
 

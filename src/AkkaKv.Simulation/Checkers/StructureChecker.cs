@@ -31,14 +31,14 @@ internal sealed class StructureChecker(SimWorld world, EntryKey key, IReadOnlyLi
 
     public void Check(SiblingSet agreed)
     {
-        // No value expires, and at this time no id is old.
+        // No value expires, so any time will do.
         JsonNode? value = StructuredValue.Read(agreed, nowMillis: 0) is { } read ? JsonNode.Parse(read.Payload.Span) : null;
         List<int> list = [.. (value?["list"]?.AsArray() ?? []).Select(static number => (int)number!)];
         HashSet<int> members = [.. (value?["set"]?["$set"]?.AsArray() ?? []).Select(static number => int.Parse((string)number!))];
         foreach (StructureUpdate update in updates)
         {
             int times = list.Count(number => number == update.Number);
-            bool mustAppear = update.IsAcknowledged && CopiesLost(update) < update.W;
+            bool mustAppear = update.IsAcknowledged && RunEvidence.CopiesLost(world, _stored, update.InvokedAt, long.MaxValue) < update.W;
             if (times > Math.Min(1, update.Attempts) || (times == 0 && mustAppear))
                 world.Fail(Once, $"{update} is {times} times in {value?.ToJsonString()}");
             if (times == 1)
@@ -60,7 +60,4 @@ internal sealed class StructureChecker(SimWorld world, EntryKey key, IReadOnlyLi
         if (update.After is { Attempts: 1 } before && !list.Take(list.IndexOf(update.Number)).Contains(before.Number))
             world.Fail(Order, $"{update} does not follow {before} in {string.Join(", ", list)}");
     }
-
-    private int CopiesLost(StructureUpdate update) => world.Disks.Losses.Count(at => at >= update.InvokedAt)
-        + world.Damaged.HowMany(_stored, update.InvokedAt, long.MaxValue) + world.LivingDead.HowMany(update.InvokedAt, long.MaxValue);
 }

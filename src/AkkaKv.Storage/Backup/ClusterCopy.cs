@@ -35,21 +35,18 @@ public sealed class ClusterCopy : IDisposable
         StoreKey key = StoreKey.Of(bucket, name);
         SiblingSet merged = Sources.Aggregate(SiblingSet.Empty, (set, source) => set.Merge(source.Node.Read(key, source.Space)));
         List<ValueContent> values = [.. merged.WithoutEntries().Values.ToArray().Select(static value => value.Content)];
-
-        // Read at the time of its last write, because the copy does not know the time of the restore.
-        long writtenAt = merged.Values.ToArray().Select(static value => value.Content.IsTombstone ? 0 : value.Content.WrittenAtMillis)
-            .DefaultIfEmpty().Max();
-        if (StructuredValue.Read(merged, writtenAt) is { } structured)
+        if (merged.HasPaths && StructuredValue.Read(merged, LastWriteOf(merged)) is { } structured)
             values.Add(structured);
         return [.. values.Where(static content => !content.IsTombstone).Select(CopyOf)];
     }
 
     public void Dispose() => _nodes.ForEach(static node => node.Dispose());
 
-    private static CopiedValue CopyOf(ValueContent content) => new(
-        content.Payload,
-        content.ContentType,
-        content.ExpiresAtMillis == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(content.ExpiresAtMillis));
+    // A structured value is read at this time, because the copy does not know the time of the restore.
+    private static long LastWriteOf(SiblingSet set) =>
+        set.Values.ToArray().Max(static value => value.Content.IsTombstone ? 0 : value.Content.WrittenAtMillis);
+
+    private static CopiedValue CopyOf(ValueContent content) => new(content.Payload, content.ContentType, content.ExpiryTime());
 }
 
 /// <summary>A value in a backup.</summary>

@@ -22,14 +22,14 @@ public sealed class SiblingSetLawTests
     {
         SiblingSet merged = a.Merge(b);
         return merged.Values.ToArray().All(value =>
-            (a.Holds(value.Dot) || !a.Seen.Covers(value.Dot)) && (b.Holds(value.Dot) || !b.Seen.Covers(value.Dot)));
+            (Holds(a, value.Dot) || !a.Seen.Covers(value.Dot)) && (Holds(b, value.Dot) || !b.Seen.Covers(value.Dot)));
     });
 
     [Fact]
     public void Merge_loses_no_concurrent_write() => ForTriples((a, b, _) =>
     {
         SiblingSet merged = a.Merge(b);
-        return a.Values.ToArray().All(value => merged.Holds(value.Dot) || (b.Seen.Covers(value.Dot) && !b.Holds(value.Dot)));
+        return a.Values.ToArray().All(value => Holds(merged, value.Dot) || (b.Seen.Covers(value.Dot) && !Holds(b, value.Dot)));
     });
 
     [Fact]
@@ -46,6 +46,8 @@ public sealed class SiblingSetLawTests
         SiblingSet set = SiblingSet.Empty.Put(VersionVector.Empty, new Dot(1, 5), Content(1));
         Should.Throw<InvariantException>(() => set.Put(set.Seen, new Dot(1, 5), Content(2))).Message.ShouldContain("0000000000000001-5");
     }
+
+    private static bool Holds(SiblingSet set, Dot dot) => set.Values.ToArray().Any(value => value.Dot == dot);
 
     private static void ForTriples(Func<SiblingSet, SiblingSet, SiblingSet, bool> law)
     {
