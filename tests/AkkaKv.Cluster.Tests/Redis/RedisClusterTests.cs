@@ -62,6 +62,7 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
         }
 
         second.Ask("get counter").ShouldBe("$plain");
+        second.Ask("del counter").ShouldBe(":1");
         second.Ask("subscribe news").ShouldBe("*3 $subscribe $news :1");
         first.Pipeline("publish news 1", "publish other 2", "publish news 3").ShouldBe([":1", ":0", ":1"]);
         (second.Read(), second.Read()).ShouldBe(("*3 $message $news $1", "*3 $message $news $3"));
