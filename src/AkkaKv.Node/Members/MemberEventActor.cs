@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
+using Akka.Event;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Events;
@@ -130,7 +131,7 @@ internal sealed class MemberEventActor : UntypedActor, IWithTimers
         _lastLogged = made.Detail;
     }
 
-    private sealed class MembersTick : INoSerializationVerificationNeeded
+    private sealed class MembersTick : INoSerializationVerificationNeeded, IDeadLetterSuppression
     {
         public static MembersTick Instance { get; } = new();
     }

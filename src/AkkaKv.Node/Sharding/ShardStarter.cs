@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
+using Akka.Event;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Members;
 
@@ -49,7 +50,7 @@ internal sealed class ShardStarter(NodeId self, IActorRef region, ShardPlacement
         }
     }
 
-    private sealed class StartTick : INotInfluenceReceiveTimeout, INoSerializationVerificationNeeded
+    private sealed class StartTick : INotInfluenceReceiveTimeout, INoSerializationVerificationNeeded, IDeadLetterSuppression
     {
         public static StartTick Instance { get; } = new();
     }

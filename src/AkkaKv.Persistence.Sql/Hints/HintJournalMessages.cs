@@ -1,3 +1,4 @@
+using Akka.Event;
 using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Persistence.Sql.Hints;
@@ -21,7 +22,7 @@ internal sealed record HintsRecovered(Dictionary<StoreKey, ReadOnlyMemory<byte>>
 internal sealed record HintsFailed(string Reason);
 
 /// <summary>A journal that has ended may be opened again.</summary>
-internal sealed class HintsReopenRequest
+internal sealed class HintsReopenRequest : IDeadLetterSuppression
 {
     public static HintsReopenRequest Instance { get; } = new();
 }

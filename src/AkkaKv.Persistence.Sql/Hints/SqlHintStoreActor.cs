@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
 
@@ -110,9 +111,9 @@ internal sealed class SqlHintStoreActor(SqlHintStore hints, Action<Exception> fa
     }
 
     /// <param name="Failure">Null when the database answered.</param>
-    private sealed record DatabaseAnswer(bool IsMarked, string? Failure);
+    private sealed record DatabaseAnswer(bool IsMarked, string? Failure) : IDeadLetterSuppression;
 
-    private sealed class AskTick
+    private sealed class AskTick : IDeadLetterSuppression
     {
         public static AskTick Instance { get; } = new();
     }
