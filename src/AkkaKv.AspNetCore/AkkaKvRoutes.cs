@@ -33,7 +33,7 @@ internal static class AkkaKvRoutes
         new ChangeRoutes(node).Map(operators);
         new JoinRoute(node).Map(operators);
         mapMore(operators);
-        new RouteGate(static () => OperatorRequestsMax, OperatorLimit, Count, isForClients: false).Guard(operators);
+        new RouteGate(static () => OperatorRequestsMax, OperatorLimit, Count, isForClients: false) { AdmitsReserve = true }.Guard(operators);
         RouteGroupBuilder backups = routes.MapGroup("");
         new BackupRoutes(node).Map(backups);
         new RouteGate(static () => BackupRequestsMax, BackupLimit, Count, isForClients: false).Guard(backups);

@@ -11,6 +11,9 @@ internal sealed class RouteGate(Func<int> max, Func<string> limit, Action count,
 {
     private int requests;
 
+    /// <summary>Reserved connections are admitted past the limit, which clients on the other connections may have used up.</summary>
+    public bool AdmitsReserve { get; init; }
+
     /// <summary>Puts routes behind the gate.</summary>
     public void Guard(IEndpointConventionBuilder routes) => routes.Add(endpoint =>
     {
@@ -22,7 +25,8 @@ internal sealed class RouteGate(Func<int> max, Func<string> limit, Action count,
     {
         var connection = context.Features.Get<OpenConnection>();
         int requestsMax = max();
-        bool isAdmitted = Interlocked.Increment(ref requests) <= requestsMax && !(isForClients && connection is { IsReserved: true });
+        bool hasRoom = Interlocked.Increment(ref requests) <= requestsMax;
+        bool isAdmitted = connection is { IsReserved: true } ? !isForClients && (hasRoom || AdmitsReserve) : hasRoom;
         connection?.Begin();
         try
         {

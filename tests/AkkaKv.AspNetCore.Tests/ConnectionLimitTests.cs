@@ -59,6 +59,31 @@ public class ConnectionLimitTests
     }
 
     [Fact]
+    public async Task While_the_reserve_is_full_of_requests_a_new_connection_waits_for_its_turn()
+    {
+        var clock = new FakeTimeProvider();
+        var table = new ConnectionTable(new ConnectionLimits(ConnectionsMax: 0, DescriptorMax: 192), clock, _ => { });
+        using var ended = new CancellationTokenSource();
+        var first = new DefaultConnectionContext { ConnectionClosed = ended.Token };
+        table.TryAdd(first, 10, hasRequest: true).ShouldBeTrue();
+        for (int others = 1; others < ConnectionLimits.ReservedMax; others++)
+            table.TryAdd(new DefaultConnectionContext(), 10, hasRequest: true).ShouldBeTrue();
+
+        table.IsPastLimits(10, out Task? place).ShouldBeTrue();
+        place.ShouldNotBeNull().IsCompleted.ShouldBeFalse();
+        await ended.CancelAsync();
+        place.IsCompleted.ShouldBeTrue();
+
+        IsReserved(table, 10).ShouldBe(true);
+        table.IsPastLimits(10, out place);
+        (place is null).ShouldBeTrue("the last one has sent nothing, so it makes way");
+        table.TryAdd(new DefaultConnectionContext(), 10, hasRequest: true).ShouldBeTrue();
+        clock.Advance(TimeSpan.FromSeconds(2));
+        table.IsPastLimits(10, out place);
+        (place is null).ShouldBeTrue("the reserve does not move");
+    }
+
+    [Fact]
     public void Descriptors_past_the_clients_share_are_left_to_operators_peers_and_the_store()
     {
         var clock = new FakeTimeProvider();

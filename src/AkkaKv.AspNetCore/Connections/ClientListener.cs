@@ -20,6 +20,8 @@ internal sealed class ClientListener(
     Socket listening, Func<ISocketPoller?> poller, MemoryPool<byte> pool, ConnectionTable table, TimeProvider clock)
     : IConnectionListener, IMemoryPoolFeature
 {
+    private const int HeadBytesMax = 2 << 10;
+
     private static readonly TimeSpan ShortageDelay = TimeSpan.FromMilliseconds(100);
 
     private volatile bool isUnbound;
@@ -56,9 +58,13 @@ internal sealed class ClientListener(
 
             // Descriptors are small numbers except on Windows, which has no such limit.
             int descriptor = OperatingSystem.IsWindows() ? 0 : (int)socket.Handle;
+            bool isPastLimits;
+            while ((isPastLimits = table.IsPastLimits(descriptor, out Task? place)) && place is not null && !isUnbound)
+                await place.WaitAsync(ShortageDelay, clock, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            bool hasRequest = isPastLimits && HasRequest(socket);
             var connection = new ClientConnection(socket, poller());
             connection.Features.Set<IMemoryPoolFeature>(this);
-            if (table.TryAdd(connection, descriptor))
+            if (table.TryAdd(connection, descriptor, hasRequest))
                 return connection;
             connection.Abort(new ConnectionAbortedException("The node has as many connections as it may have."));
             await connection.DisposeAsync();
@@ -90,6 +96,20 @@ internal sealed class ClientListener(
         catch (Exception failure) when (failure is SocketException or ObjectDisposedException)
         {
             return null;
+        }
+    }
+
+    // A client that sends only a part of a request counts as silent.
+    private static bool HasRequest(Socket socket)
+    {
+        Span<byte> head = stackalloc byte[HeadBytesMax];
+        try
+        {
+            return socket.Available > 0 && head[..socket.Receive(head, SocketFlags.Peek)].IndexOf("\r\n\r\n"u8) >= 0;
+        }
+        catch (SocketException)
+        {
+            return false;
         }
     }
 

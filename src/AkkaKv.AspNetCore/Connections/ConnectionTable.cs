@@ -4,12 +4,16 @@ namespace AkkaKv.AspNetCore.Connections;
 
 /// <summary>
 /// The clients' connections, within their limits. At a limit the connection that has been silent for longest is closed for the new one.
-/// Where none is silent, the new one is accepted into a small reserve that serves operators and probes alone.
+/// Where none is silent, the new one is accepted into a small reserve that serves operators and probes alone. While the reserve is
+/// full of requests, new connections wait in their order: refusing them would give each free place to the client that retries fastest.
 /// </summary>
 internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider clock, Action<string> warn)
 {
     /// <summary>A client that pauses between requests keeps its connection.</summary>
     private static readonly TimeSpan SilentTime = TimeSpan.FromSeconds(10);
+
+    /// <summary>The time that a request in the reserve may take before new connections are refused instead of waiting for it.</summary>
+    private static readonly TimeSpan TurnTime = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
 
@@ -19,6 +23,8 @@ internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider cloc
     private long closedSilent;
     private long refused;
     private long? warnedAt;
+    private long reservedAt;
+    private TaskCompletionSource? freed;
 
     /// <summary>
     /// True when even an operator's connection would take a descriptor that the peers and the store need, and no silent connection could
@@ -36,19 +42,36 @@ internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider cloc
         }
     }
 
+    /// <summary>Tells whether a new connection is past the limits, and whether it must wait for a place in the reserve.</summary>
+    /// <param name="descriptor">The number of its socket.</param>
+    /// <param name="place">Completes when a connection has ended; null when there is no need to wait.</param>
+    public bool IsPastLimits(int descriptor, out Task? place)
+    {
+        lock (turn)
+        {
+            bool isPast = !HasOrdinaryRoom(descriptor);
+            bool waits = isPast && reserved == ConnectionLimits.ReservedMax && clock.GetElapsedTime(reservedAt) < TurnTime
+                && LongestSilent(SilentTime, ofReserve: false) is null && LongestSilent(TimeSpan.Zero, ofReserve: true) is null;
+            place = waits ? (freed ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task : null;
+            return isPast;
+        }
+    }
+
     /// <summary>Adds an accepted connection until it is closed; false when there is no room for it.</summary>
     /// <param name="connection">The connection.</param>
     /// <param name="descriptor">The number of its socket.</param>
-    public bool TryAdd(ConnectionContext connection, int descriptor)
+    /// <param name="hasRequest">A request has arrived, so the connection is not silent although the web server has not read it.</param>
+    public bool TryAdd(ConnectionContext connection, int descriptor, bool hasRequest = false)
     {
         OpenConnection added;
         lock (turn)
         {
             if (!TryMakeRoom(descriptor, out bool isReserved))
                 return false;
-            added = new OpenConnection(connection, isReserved, clock);
+            added = new OpenConnection(connection, isReserved, clock) { HasArrivedWithRequest = hasRequest };
             open.Add(added);
-            reserved += isReserved ? 1 : 0;
+            if (isReserved)
+                (reserved, reservedAt) = (reserved + 1, added.LastUsed);
         }
 
         connection.Features.Set(added);
@@ -75,10 +98,12 @@ internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider cloc
     // would keep that thread, and the node would serve neither its peers nor other clients.
     private static async Task YieldAsync(Task response) => await response.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 
+    private bool HasOrdinaryRoom(int descriptor) => open.Count - reserved < limits.ConnectionsMax && descriptor <= limits.DescriptorMax;
+
     private bool TryMakeRoom(int descriptor, out bool isReserved)
     {
         isReserved = false;
-        if (open.Count - reserved < limits.ConnectionsMax && descriptor <= limits.DescriptorMax)
+        if (HasOrdinaryRoom(descriptor))
             return true;
         if (TryCloseSilent(SilentTime, ofReserve: false))
         {
@@ -100,19 +125,28 @@ internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider cloc
         {
             if (open.Remove(closed) && closed.IsReserved)
                 reserved--;
+            freed?.SetResult();
+            freed = null;
         }
     }
 
-    private bool TryCloseSilent(TimeSpan silentTime, bool ofReserve)
+    private OpenConnection? LongestSilent(TimeSpan silentTime, bool ofReserve)
     {
         OpenConnection? longest = null;
         foreach (OpenConnection each in open)
         {
-            if (each.IsReserved == ofReserve && !each.IsBusy && (longest is null || each.LastUsed < longest.LastUsed))
+            bool isSilent = each.IsReserved == ofReserve && !each.IsBusy
+                && !(each.HasArrivedWithRequest && clock.GetElapsedTime(each.LastUsed) < TurnTime);
+            if (isSilent && (longest is null || each.LastUsed < longest.LastUsed))
                 longest = each;
         }
 
-        if (longest is null || clock.GetElapsedTime(longest.LastUsed) < silentTime)
+        return longest is null || clock.GetElapsedTime(longest.LastUsed) < silentTime ? null : longest;
+    }
+
+    private bool TryCloseSilent(TimeSpan silentTime, bool ofReserve)
+    {
+        if (LongestSilent(silentTime, ofReserve) is not { } longest)
             return false;
         Remove(longest);
         longest.Close();
