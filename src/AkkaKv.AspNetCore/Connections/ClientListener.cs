@@ -99,13 +99,13 @@ internal sealed class ClientListener(
         }
     }
 
-    // A client that sends only a part of a request counts as silent.
+    // A client that sends only empty lines or a part of a request counts as silent.
     private static bool HasRequest(Socket socket)
     {
         Span<byte> head = stackalloc byte[HeadBytesMax];
         try
         {
-            return socket.Available > 0 && head[..socket.Receive(head, SocketFlags.Peek)].IndexOf("\r\n\r\n"u8) >= 0;
+            return socket.Available > 0 && head[..socket.Receive(head, SocketFlags.Peek)].TrimStart("\r\n"u8).IndexOf("\r\n\r\n"u8) >= 0;
         }
         catch (SocketException)
         {
