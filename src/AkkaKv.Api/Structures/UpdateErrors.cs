@@ -11,7 +11,7 @@ internal static class UpdateErrors
     private static readonly string[] Names =
     [
         "add", "remove", "replace", "move", "copy", "test", "set", "unset", "merge", "increment", "reset", "include", "exclude", "enable",
-        "disable", "push", "pop", "expire",
+        "disable", "push", "pop", "splice", "expire",
     ];
 
     public static KvError Json(string reason) => Invalid($"The body must be JSON without repeated names. {Shown(reason, 300)}");
@@ -32,6 +32,9 @@ internal static class UpdateErrors
                 $"a JSON Pointer of at most {Structures.Notation.DepthMax} names, such as \"/a/b\", or \"\" for the whole value",
             "values" => "an array; for a set, of strings",
             "by" => "a whole number of 64 bits",
+            "length" => "the number of elements that the list had when it was read",
+            "ranges" => "an array of [index, count to remove, values to insert…] within the length, ascending and not touching",
+            "at" => "a time such as \"2030-01-01T00:00:00Z\"",
             "front" => "true or false",
             "ttl" => $"null or {DurationText.Required}",
             _ => "given",
@@ -57,6 +60,13 @@ internal static class UpdateErrors
 
     public static KvError TestFailed(int index, string path) =>
         Failed($"Operation {index}: \"{Shown(path)}\" has another value than the test expects. {Unchanged} Read the key again.");
+
+    public static KvError ListChanged(int index, string path) => Failed(
+        $"Operation {index}: \"{Shown(path)}\" is no list of this length, or elements were removed or moved since the read. {Unchanged} "
+            + "Read the key again.");
+
+    public static KvError OlderPeer(string node) => new(
+        KvErrorCode.NotReady, $"{node} runs a release without structured values. {Unchanged} Upgrade all nodes first.");
 
     public static KvError Overflow(int index, string path) =>
         Failed($"Operation {index}: the counter at \"{Shown(path)}\" would exceed 64 bits. {Unchanged} Reset it.");

@@ -4,6 +4,9 @@ using AkkaKv.Api.Structures;
 
 namespace AkkaKv.Core.Structures;
 
+/// <summary>Removes elements of a list from an index on, and inserts values in their place.</summary>
+internal readonly record struct SpliceRange(int Start, int Removed, JsonElement[] Values);
+
 /// <summary>The members of one operation of an update. Each method refuses the write when its member is not valid.</summary>
 /// <param name="index">Its index in the update, for errors.</param>
 internal readonly struct Operation(JsonElement json, int index)
@@ -29,6 +32,32 @@ internal readonly struct Operation(JsonElement json, int index)
         JsonValueKind.True => true,
         _ => throw Invalid("front"),
     };
+
+    /// <summary>The ranges are ascending, do not touch, and lie within the length.</summary>
+    public (int Length, SpliceRange[] Ranges) Splice
+    {
+        get
+        {
+            int length = IndexOf(Member("length")) ?? throw Invalid("length");
+            if (Member("ranges") is not { ValueKind: JsonValueKind.Array } given)
+                throw Invalid("ranges");
+            var ranges = new List<SpliceRange>();
+            foreach (JsonElement range in given.EnumerateArray())
+            {
+                JsonElement[] parts = range.ValueKind == JsonValueKind.Array ? [.. range.EnumerateArray()] : [];
+                int end = ranges is [.., var last] ? last.Start + last.Removed : -1;
+                if (parts.Length < 2 || (IndexOf(parts[0]), IndexOf(parts[1])) is not ({ } start, { } removed)
+                    || start <= end || removed > length - start)
+                    throw Invalid("ranges");
+                ranges.Add(new SpliceRange(start, removed, parts[2..]));
+            }
+
+            return (length, [.. ranges]);
+
+            static int? IndexOf(JsonElement? json) =>
+                json is { ValueKind: JsonValueKind.Number } number && number.TryGetInt32(out int value) && value >= 0 ? value : null;
+        }
+    }
 
     public JsonElement? Member(string name) => json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out JsonElement member)
         ? member

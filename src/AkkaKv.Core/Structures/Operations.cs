@@ -47,6 +47,7 @@ internal sealed class Operations(Draft draft, Func<VersionedValue, bool> isSeen,
             case "unset": Unset(operation); break;
             case "reset": Reset(operation); break;
             case "enable" or "disable": Switch(operation); break;
+            case "splice": Splice(operation); break;
             case "expire": Expire(operation); break;
             default: throw operation.Invalid("op");
         }
@@ -151,11 +152,39 @@ internal sealed class Operations(Draft draft, Func<VersionedValue, bool> isSeen,
         results.WriteEndArray();
     }
 
+    // The indexes are those of the client's read. Elements that others have inserted since do not count, and stay.
+    private void Splice(Operation operation)
+    {
+        (int length, SpliceRange[] ranges) = operation.Splice;
+        Location at = Find(operation, "length", "ranges") ?? throw operation.Failed(UpdateErrors.NoSuchPath);
+        DotView list = at.Slot[Part.List];
+        List<Element> elements = Lists.ElementsOf(list);
+        int[] read = [.. Enumerable.Range(0, elements.Count).Where(index => WasRead(elements[index].Slot))];
+        if (!list.Exists || read.Length != length)
+            throw operation.Failed(UpdateErrors.ListChanged);
+        draft.Create(list);
+        foreach ((int start, int removed, JsonElement[] values) in ranges)
+        {
+            foreach (int index in read.AsSpan(start, removed))
+                Slots.Clear(draft, elements[index].Slot, isSeen);
+            Lists.Insert(draft, list, elements, start + removed < length ? read[start + removed] : elements.Count, values, at.Depth);
+        }
+
+        bool WasRead(DotView slot) => slot.All.Any(entry => !entry.Content.IsTombstone && isSeen(entry))
+            && (!slot.HasBookkeeping || slot[Part.Position].All.All(isSeen));
+    }
+
     private void Expire(Operation operation)
     {
-        operation.RequireOnly("ttl");
+        bool hasTime = operation.Member("at") is not null;
+        operation.RequireOnly(hasTime ? "at" : "ttl");
         long atMillis = 0;
-        if (operation.Member("ttl")?.ValueKind != JsonValueKind.Null)
+        if (hasTime)
+        {
+            atMillis = Notation.TryParseTime(operation.Text("at"), out long at) ? at : throw operation.Invalid("at");
+            atMillis = Math.Max(atMillis, draft.TrustedNowMillis);
+        }
+        else if (operation.Member("ttl")?.ValueKind != JsonValueKind.Null)
         {
             bool isDuration = DurationText.TryParse(operation.Text("ttl"), out TimeSpan life) && life >= TimeSpan.FromMilliseconds(1);
             atMillis = draft.TrustedNowMillis + (life.Ticks / TimeSpan.TicksPerMillisecond);
