@@ -9,6 +9,9 @@ public interface INodeRelay
     /// <summary>The other nodes that this one reaches now.</summary>
     IReadOnlyList<string> ReachablePeers { get; }
 
+    /// <summary>True while a member is known to run a release without structured values. The node refuses to write them then.</summary>
+    bool HasPeerWithoutStructures { get; }
+
     /// <summary>
     /// Serves the calls of other nodes; null declines them. It starts on an event loop, so it must not block. An exception stops the node.
     /// </summary>

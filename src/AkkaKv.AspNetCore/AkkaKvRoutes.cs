@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.AspNetCore.Connections;
 
 namespace AkkaKv.AspNetCore;
 
@@ -33,7 +34,8 @@ internal static class AkkaKvRoutes
         new ChangeRoutes(node).Map(operators);
         new JoinRoute(node).Map(operators);
         mapMore(operators);
-        new RouteGate(static () => OperatorRequestsMax, OperatorLimit, Count, isForClients: false) { AdmitsReserve = true }.Guard(operators);
+        new RouteGate(static () => OperatorRequestsMax, OperatorLimit, Count, isForClients: false) { AdmitsReserve = true }
+            .Guard(operators);
         RouteGroupBuilder backups = routes.MapGroup("");
         new BackupRoutes(node).Map(backups);
         new RouteGate(static () => BackupRequestsMax, BackupLimit, Count, isForClients: false).Guard(backups);
@@ -44,7 +46,7 @@ internal static class AkkaKvRoutes
         void Count() => node.Value.CountShedRequest();
     }
 
-    /// <summary>Adds the routes that concern many keys: batches, listings and counts.</summary>
+    /// <summary>Adds the routes that concern many keys: batches, listings, counts and watches.</summary>
     public static void MapManyKeys(IEndpointRouteBuilder routes, Lazy<IAkkaKvNode> node, Lazy<KvEndpoint> entries, TimeProvider clock)
     {
         routes.MapPost("/batch/get", context => entries.Value.AnswerBatchAsync(context, KvTargetKind.BatchGet));
@@ -53,9 +55,18 @@ internal static class AkkaKvRoutes
         RouteGroupBuilder listings = routes.MapGroup("");
         new KeyRoutes(node, clock).Map(listings);
         new RouteGate(static () => ListingsMax, ListingLimit, () => node.Value.CountShedRequest(), isForClients: true).Guard(listings);
+
+        // A watcher's connection is never closed for another client, so watchers leave a quarter of the connections.
+        int connections = routes.ServiceProvider.GetService<ConnectionTable>()?.Limits.ConnectionsMax ?? int.MaxValue;
+        int watchersMax = connections - (connections / 4);
+        RouteGroupBuilder watches = routes.MapGroup("");
+        new WatchRoutes(node, routes.ServiceProvider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping).Map(watches);
+        new RouteGate(() => watchersMax, WatcherLimit, () => node.Value.CountShedRequest(), isForClients: true).Guard(watches);
     }
 
     private static string ListingLimit() => $"{ListingsMax} listings of keys in flight, or of connections (Limits:ConnectionsMax)";
+
+    private static string WatcherLimit() => "watchers, which may have three quarters of the connections (Limits:ConnectionsMax)";
 
     private static string OperatorLimit() => $"{OperatorRequestsMax} operators' requests in flight";
 

@@ -44,6 +44,7 @@ internal sealed record WelcomeBody(string Product, string Version, IReadOnlyList
 [JsonSerializable(typeof(KeysBody))]
 [JsonSerializable(typeof(KeyListBody))]
 [JsonSerializable(typeof(KeyCountBody))]
+[JsonSerializable(typeof(KeyEventPageBody))]
 [JsonSerializable(typeof(BatchEntry))]
 [JsonSerializable(typeof(CheckpointInfo))]
 [JsonSerializable(typeof(RingInfo))]

@@ -25,8 +25,8 @@ internal sealed class KeyRoutes(Lazy<IAkkaKvNode> node, TimeProvider clock)
             : answer(context, query.Keys! with { Bucket = BucketOf(context.Request) });
     }
 
-    // Routing decodes all characters except the slash, so the error would name a percent sign.
-    private static string BucketOf(HttpRequest request) =>
+    /// <summary>Routing decodes all characters except the slash, so the error would name a percent sign.</summary>
+    public static string BucketOf(HttpRequest request) =>
         ((string)request.RouteValues["bucket"]!).Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
 
     private async Task ListAsync(HttpContext context, KeyQuery query)

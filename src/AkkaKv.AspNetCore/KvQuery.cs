@@ -13,6 +13,7 @@ internal enum KvQueryScope
     Batch,
     List,
     Count,
+    Watch,
 }
 
 /// <summary>The parsed query of a request for keys.</summary>
@@ -38,4 +39,7 @@ internal struct KvQuery
 
     /// <summary>The prefix, limit and cursor of a listing or a count, without its bucket.</summary>
     public KeyQuery? Keys { get; set; }
+
+    /// <summary>The cursor and the wait of a watch.</summary>
+    public WatchQuery? Watch { get; set; }
 }

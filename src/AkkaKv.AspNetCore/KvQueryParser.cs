@@ -16,6 +16,7 @@ internal static class KvQueryParser
     private static readonly string[] BatchNames = ["n", "r", "w", "quorum", "timeout"];
     private static readonly string[] ListNames = ["prefix", "cursor", "limit"];
     private static readonly string[] CountNames = ["prefix", "cursor"];
+    private static readonly string[] WatchNames = ["key", "prefix", "cursor", "wait"];
 
     /// <summary>Parses the query of a routed request.</summary>
     public static ProblemDocument? Parse(QueryString text, KvQueryScope scope, out KvQuery query) =>
@@ -26,8 +27,10 @@ internal static class KvQueryParser
     public static ProblemDocument? Parse(ReadOnlySpan<char> text, KvQueryScope scope, out KvQuery query)
     {
         query = new KvQuery { Options = scope == KvQueryScope.Read ? ResponseBudget.SmallRead : RequestOptions.Default };
-        if (scope is KvQueryScope.List or KvQueryScope.Count)
+        if (scope is KvQueryScope.List or KvQueryScope.Count or KvQueryScope.Watch)
             query.Keys = new KeyQuery("");
+        if (scope == KvQueryScope.Watch)
+            query.Watch = new WatchQuery(null);
         var seen = 0;
         foreach (var range in text.Split('&'))
         {
@@ -60,6 +63,8 @@ internal static class KvQueryParser
         "ttl" => ReadTimeToLive(value, ref query),
         "merge" => (query.MergesJson = value is "json") ? null : "\"json\"",
         "prefix" => ReadPrefix(value, ref query),
+        "cursor" when query.Watch is { } watch => (query.Watch = watch with { Cursor = value.ToString() }).Cursor is "" ? "a cursor" : null,
+        "wait" => ReadWait(value, ref query),
         "cursor" => ReadCursor(value, ref query),
         "limit" => ReadLimit(value, ref query),
         _ => ReadLastWriteWins(value, ref query),
@@ -142,6 +147,14 @@ internal static class KvQueryParser
         return null;
     }
 
+    private static string? ReadWait(ReadOnlySpan<char> value, ref KvQuery query)
+    {
+        if (!DurationText.TryParse(value, out var wait))
+            return DurationText.Required;
+        query.Watch = query.Watch! with { Wait = wait };
+        return null;
+    }
+
     private static string? ReadLimit(ReadOnlySpan<char> value, ref KvQuery query)
     {
         if (!int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var limit))
@@ -159,6 +172,7 @@ internal static class KvQueryParser
         KvQueryScope.Batch => BatchNames,
         KvQueryScope.List => ListNames,
         KvQueryScope.Count => CountNames,
+        KvQueryScope.Watch => WatchNames,
         _ => PlacementNames,
     };
 

@@ -66,6 +66,7 @@ internal static class CommandLine
         root.Subcommands.Add(new UpdateCommand(terminal, connection).Build());
         root.Subcommands.Add(new DeleteCommand(terminal, connection).Build());
         root.Subcommands.Add(new KeysCommand(terminal, connection).Build());
+        root.Subcommands.Add(new WatchCommand(terminal, connection).Build());
         root.Subcommands.Add(new CountCommand(terminal, connection).Build());
         root.Subcommands.Add(new LoadCommand(terminal, connection).Build());
         root.Subcommands.Add(new ExportCommand(terminal, connection).Build());

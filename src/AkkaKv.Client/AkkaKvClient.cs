@@ -17,7 +17,7 @@ namespace AkkaKv.Client;
 /// sent is repeated only if it cannot take effect twice (see <see cref="AkkaKvClientOptions.RetryIndeterminate"/>).
 /// Refused requests and unreachable clusters do not throw: the result has the error.
 /// </remarks>
-public sealed class AkkaKvClient : IKeyValueStore, IKeyLister, IKeyScanner, IDisposable
+public sealed class AkkaKvClient : IKeyValueStore, IKeyLister, IKeyWatcher, IKeyScanner, IDisposable
 {
     private static readonly HttpStatusCode[] ReadAnswers = [HttpStatusCode.OK, HttpStatusCode.MultipleChoices, HttpStatusCode.NotFound];
     private static readonly HttpStatusCode[] WriteAnswers = [HttpStatusCode.NoContent, HttpStatusCode.OK, HttpStatusCode.Created];
@@ -184,10 +184,8 @@ public sealed class AkkaKvClient : IKeyValueStore, IKeyLister, IKeyScanner, IDis
     {
         ArgumentNullException.ThrowIfNull(query);
         ArgumentNullException.ThrowIfNull(query.Bucket, nameof(query));
-
-        // These names would change the path instead of reaching the node's check.
-        if (query.Bucket is "" or "." or "..")
-            return query.Bucket is "" ? RequestErrors.BucketLength(0) : RequestErrors.BucketStart();
+        if (PathErrorOf(query.Bucket) is { } error)
+            return error;
         string target = $"/keys/{Uri.EscapeDataString(query.Bucket)}?cursor={CursorText.Format(query.Cursor)}&limit={query.Limit}"
             + $"&prefix={RequestPath.Encode(query.Prefix.Span)}";
 
@@ -198,6 +196,35 @@ public sealed class AkkaKvClient : IKeyValueStore, IKeyLister, IKeyScanner, IDis
         };
         return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken), received => KvReader.Keys(received, query.Bucket));
     }
+
+    /// <inheritdoc/>
+    public async ValueTask<KvResult<KeyEventPage>> PollEventsAsync(WatchQuery query, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        if (query.Wait < TimeSpan.Zero || query.Wait > WatchQuery.WaitMax)
+            return WatchErrors.Wait(query.Wait);
+        if (PathErrorOf(query.Bucket) is { } error)
+            return error;
+        string target = $"/watch/{Uri.EscapeDataString(query.Bucket ?? "")}" + RequestPath.QueryOf(
+            RequestOptions.Default,
+            $"{(query.IsExact ? "key" : "prefix")}={RequestPath.Encode(query.Prefix.Span)}",
+            $"wait={RequestPath.Milliseconds(query.Wait)}",
+            query.Cursor is null ? null : $"cursor={Uri.EscapeDataString(query.Cursor)}");
+
+        // A node's first poll also waits until it has asked all members.
+        var shape = new CallShape(HttpMethod.Get, target, IsRead: true, [HttpStatusCode.OK], query.Wait + (2 * _options.AttemptTimeout))
+        {
+            MayHedge = false,
+        };
+
+        // When a node fails at the end of the wait, the next one needs all of it again.
+        var deadline = new Deadline(_options.Deadline + (2 * shape.AttemptTimeout), _time);
+        return AnswerReader.Read(await _sender.SendAsync(shape, deadline, cancellationToken), EventReader.Page);
+    }
+
+    // These names would change the path instead of reaching the node's check.
+    private static KvError? PathErrorOf(string? bucket) =>
+        bucket switch { "" => RequestErrors.BucketLength(0), "." or ".." => RequestErrors.BucketStart(), _ => null };
 
     /// <inheritdoc/>
     public async ValueTask<KvResult<KeyPage>> ScanAsync(

@@ -17,15 +17,16 @@ namespace AkkaKv.Redis;
 public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
 {
     private volatile RedisNode? _node;
-    private CancellationToken _stopping;
     private long _lastId;
 
     /// <summary>Begins to serve clients, and the commands that other nodes relay.</summary>
     /// <param name="services">The services of the application that <see cref="HttpFacade.Build"/> made.</param>
     public void Open(IAkkaKvNode node, INodeRelay relay, IServiceProvider services, TimeProvider clock)
     {
-        _stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
-        _node = new RedisNode(node, relay, services.GetRequiredService<RequestGate>(), clock, clusterEndpoint);
+        _node = new RedisNode(node, relay, services.GetRequiredService<RequestGate>(), clock, clusterEndpoint)
+        {
+            Stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping,
+        };
         relay.Handler = _node.ServeAsync;
     }
 
@@ -53,7 +54,7 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
         Task sending = client.Output.RunAsync();
         try
         {
-            await new RedisConnection(client, protocol, connection.Transport.Input, place).RunAsync(_stopping);
+            await new RedisConnection(client, protocol, connection.Transport.Input, place).RunAsync(node.Stopping);
         }
         catch (RedisException fatal)
         {

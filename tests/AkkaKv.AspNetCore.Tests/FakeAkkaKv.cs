@@ -48,6 +48,12 @@ internal sealed class FakeAkkaKv : IAkkaKvNode
     /// <summary>Makes each page of keys.</summary>
     public Func<KeyQuery, KvResult<KeyList>> List { get; set; } = _ => new KeyList([], null);
 
+    public Func<WatchQuery, CancellationToken, Task<KvResult<KeyEventPage>>> Poll { get; set; } =
+        static (_, _) => Task.FromResult<KvResult<KeyEventPage>>(new KeyEventPage([], "c", []));
+
+    public ValueTask<KvResult<KeyEventPage>> PollEventsAsync(WatchQuery query, CancellationToken cancellationToken) =>
+        new(Poll(query, cancellationToken));
+
     public ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken) => new(List(query));
 
     public ValueTask<KvResult<KeyPage>> ScanAsync(string? bucket, ulong cursor, CancellationToken cancellationToken) =>

@@ -26,6 +26,8 @@ internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider cloc
     private long reservedAt;
     private TaskCompletionSource? freed;
 
+    public ConnectionLimits Limits => limits;
+
     /// <summary>
     /// True when even an operator's connection would take a descriptor that the peers and the store need, and no silent connection could
     /// be closed for it.

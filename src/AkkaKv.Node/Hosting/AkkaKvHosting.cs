@@ -25,7 +25,7 @@ public static class AkkaKvHosting
     private const string ShutdownHocon = "akka.coordinated-shutdown.run-by-clr-shutdown-hook = off";
 
     /// <summary>
-    /// Registers the node in the program's actor system as <see cref="IAkkaKvNode"/> and as its three narrow interfaces:
+    /// Registers the node in the program's actor system as <see cref="IAkkaKvNode"/> and as its narrow interfaces, such as
     /// <see cref="IKeyValueStore"/>, <see cref="IClusterAdmin"/> and <see cref="INodeDiagnostics"/>.
     /// </summary>
     public static IServiceCollection AddAkkaKv(this IServiceCollection services)
@@ -35,6 +35,7 @@ public static class AkkaKvHosting
             .AddSingleton(static provider => AkkaKvExtension.Of(provider.GetRequiredService<ActorSystem>()).Api)
             .AddSingleton<IKeyValueStore>(static provider => provider.GetRequiredService<IAkkaKvNode>())
             .AddSingleton<IKeyLister>(static provider => provider.GetRequiredService<IAkkaKvNode>())
+            .AddSingleton<IKeyWatcher>(static provider => provider.GetRequiredService<IAkkaKvNode>())
             .AddSingleton<IClusterAdmin>(static provider => provider.GetRequiredService<IAkkaKvNode>())
             .AddSingleton<INodeDiagnostics>(static provider => provider.GetRequiredService<IAkkaKvNode>());
     }

@@ -25,6 +25,7 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
     private readonly DropLog _drops = new(hooks.Log, clock);
     private readonly string?[] _troubles = new string?[Classes];
     private readonly string?[] _reported = new string?[Classes];
+    private volatile int _version;
     private volatile PeerEndpoint _endpoint = endpoint;
     private volatile TaskCompletionSource _dialNow = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -34,6 +35,9 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
     public int Index { get; } = index;
 
     public PeerCounters Counters { get; } = new();
+
+    /// <summary>The protocol version of the last connection; null before the first.</summary>
+    public int? Version => _version == 0 ? null : _version;
 
     public PeerEndpoint Endpoint => _endpoint;
 
@@ -117,6 +121,7 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
             _troubles[(int)group] = _reported[(int)group] = null;
             Volatile.Write(ref _senders[(int)group], sender);
             _processes[(int)group] = process;
+            _version = (int)sender.Version;
             TellLocked(wasConnected);
         }
     }

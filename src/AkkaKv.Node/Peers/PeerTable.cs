@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Collections.Immutable;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Wire.Codec;
 
@@ -28,6 +29,20 @@ internal sealed class PeerTable
     }
 
     public UnsentBytes UnsentOf(MessageClass group) => _unsent[(int)group];
+
+    public ImmutableArray<string> Names => _byName.Keys;
+
+    /// <summary>A peer whose last connection had an earlier version of the protocol; null for none.</summary>
+    public string? OlderThan(int version)
+    {
+        foreach (PeerLink link in _byName.Values)
+        {
+            if (link.Version < version)
+                return link.Node.Name;
+        }
+
+        return null;
+    }
 
     public PeerLink? Find(NodeId node) => _byName.GetValueOrDefault(node.Name);
 

@@ -8,6 +8,7 @@ using AkkaKv.Node.Loops;
 using AkkaKv.Node.Options;
 using AkkaKv.Node.Services;
 using AkkaKv.Node.Stores;
+using AkkaKv.Node.Watching;
 using AkkaKv.Storage;
 using AkkaKv.Wire.Codec;
 
@@ -35,9 +36,10 @@ public sealed class KvNode : NodeService, IAsyncDisposable
         _runtime = runtime;
         foreach (ActorPlan actor in actors)
             _runtime.Spawn(actor.Role, actor.Number, actor.Make);
-        var relay = new NodeRelay(runtime, Self);
+        var relay = new NodeRelay(runtime, Self, Events);
         _runtime.Spawn(ActorRole.Relay, 0, () => new RelayActor(relay));
         Relay = relay;
+        Feed = new EventFeed(new EventCluster(runtime, relay, Events, Limits), clock);
     }
 
     /// <summary>Calls between a facade of this node and those of other nodes.</summary>
@@ -60,6 +62,8 @@ public sealed class KvNode : NodeService, IAsyncDisposable
 
     /// <inheritdoc cref="NodeRuntime.Poller"/>
     internal ISocketPoller Poller => _runtime.Poller;
+
+    private protected override EventFeed Feed { get; }
 
     /// <summary>Opens the store: about a second for three million keys.</summary>
     /// <exception cref="StoreOpenException">The directory cannot be used.</exception>

@@ -4,11 +4,12 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Ring;
 using AkkaKv.Node.Events;
+using AkkaKv.Node.Watching;
 
 namespace AkkaKv.Node.Runtime;
 
 /// <inheritdoc/>
-internal sealed class NodeRelay(NodeRuntime runtime, NodeId self) : INodeRelay
+internal sealed class NodeRelay(NodeRuntime runtime, NodeId self, EventLog events) : INodeRelay
 {
     private readonly Address _actor = new(self, ActorRole.Relay, 0);
     private volatile ReachabilitySnapshot? _reachability;
@@ -20,6 +21,8 @@ internal sealed class NodeRelay(NodeRuntime runtime, NodeId self) : INodeRelay
 
     public IReadOnlyList<string> ReachablePeers =>
         [.. _reachability?.Reachable.Where(node => node != self && IsAvailable(node)).Select(static node => node.Name) ?? []];
+
+    public bool HasPeerWithoutStructures => runtime.PeerWithoutStructures is not null;
 
     public Func<ReadOnlyMemory<byte>, Task<ReadOnlyMemory<byte>>>? Handler { get; set; }
 
@@ -69,7 +72,9 @@ internal sealed class NodeRelay(NodeRuntime runtime, NodeId self) : INodeRelay
     {
         try
         {
-            ReadOnlyMemory<byte> response = Handler is { } serve ? await serve(request.Payload) : default;
+            ReadOnlyMemory<byte> response = EventCodec.DecodePull(request.Payload) is { } position
+                ? EventCodec.Encode(await events.PullAsync(position))
+                : Handler is { } serve ? await serve(request.Payload) : default;
             runtime.TryPost(_actor, new RelayServed(request.ReplyTo, request.Ticket, response));
         }
         catch (Exception cause)

@@ -165,6 +165,12 @@ public sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
         " ",
         PeerStatuses().Where(peer => !peer.Connected).Select(peer => $"{peer.Node} at {peer.Endpoint}: {peer.Trouble ?? "connecting"}."));
 
+    /// <inheritdoc/>
+    public IReadOnlyList<string> PeerNames => _peers.Names;
+
+    /// <inheritdoc/>
+    public string? PeerWithoutStructures => _peers.OlderThan(WireCodec.VersionOfStructures);
+
     /// <summary>The status of the connections to each peer.</summary>
     public IReadOnlyList<PeerStatus> PeerStatuses() => [.. _peers.Links.Select(link => link.Status())];
 

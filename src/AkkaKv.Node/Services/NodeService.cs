@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
+using AkkaKv.Api.Structures;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hosting;
@@ -7,10 +8,11 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Node;
 using AkkaKv.Core.Ring;
 using AkkaKv.Node.Callers;
-using AkkaKv.Node.Metrics;
 using AkkaKv.Node.Events;
+using AkkaKv.Node.Metrics;
 using AkkaKv.Node.Stores;
 using AkkaKv.Node.Tracing;
+using AkkaKv.Node.Watching;
 using AkkaKv.Storage;
 
 namespace AkkaKv.Node.Services;
@@ -20,6 +22,8 @@ namespace AkkaKv.Node.Services;
 public abstract class NodeService : IAkkaKvNode
 #pragma warning restore CA1001
 {
+    private const int ResponseShareOfEvents = 8;
+
     private static readonly TimeSpan RingWait = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan SharedCallPause = TimeSpan.FromMilliseconds(50);
 
@@ -51,6 +55,9 @@ public abstract class NodeService : IAkkaKvNode
         Ids = new IdService(runtime, _self, plan.Actors.Ids, clock);
         _topology = new TopologyService(runtime, _self, clock, isThere: actors.Any(actor => actor.Role == ActorRole.Topology));
         _reports = new SharedCall<NodeReport>(() => MakeReportAsync(startsRepair: false), SharedCallPause, clock);
+
+        // The log and the copies of all members' logs share it.
+        Events = new EventLog(() => Limits.ResponseBytesInFlightMax / ResponseShareOfEvents / (runtime.PeerNames.Count + 2), clock);
         _gateway = new GatewayCalls(runtime, _self);
         _checkpoints = new CheckpointService(_store, clock);
         var health = new HealthService(runtime, plan, _store, _gateway, _topology);
@@ -68,6 +75,10 @@ public abstract class NodeService : IAkkaKvNode
 
     /// <summary>The identity of the store.</summary>
     public StoreIdentity StoreIdentity => _store.Identity;
+
+    private protected EventLog Events { get; }
+
+    private protected abstract EventFeed Feed { get; }
 
     /// <inheritdoc/>
     public ValueTask<KvResult<EntrySnapshot>> GetAsync(
@@ -111,10 +122,12 @@ public abstract class NodeService : IAkkaKvNode
     {
         Require(key);
         ArgumentNullException.ThrowIfNull(put);
+        if (ContentTypes.IsStructured(put.ContentType) && _runtime.PeerWithoutStructures is { } older)
+            return new(UpdateErrors.OlderPeer(older));
         return WriteAsync(
-            "put",
+            put.ContentType == ContentTypes.Update ? KeyEventKind.Update : KeyEventKind.Put,
             key,
-            (key, put, options: options ?? RequestOptions.Default),
+            (key, put, options: ForWrite(options)),
             static (ask, hashed, replyTo) => new GatewayPutRequest(ask.key, ask.put, ask.options, replyTo, hashed),
             cancellationToken);
     }
@@ -125,9 +138,9 @@ public abstract class NodeService : IAkkaKvNode
     {
         Require(key);
         return WriteAsync(
-            "delete",
+            KeyEventKind.Delete,
             key,
-            (key, context, options: options ?? RequestOptions.Default),
+            (key, context, options: ForWrite(options)),
             static (ask, hashed, replyTo) => new GatewayDeleteRequest(ask.key, ask.context, ask.options, replyTo, hashed),
             cancellationToken);
     }
@@ -232,6 +245,21 @@ public abstract class NodeService : IAkkaKvNode
     }
 
     /// <inheritdoc/>
+    public async ValueTask<KvResult<KeyEventPage>> PollEventsAsync(WatchQuery query, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        if (query.Wait < TimeSpan.Zero || query.Wait > WatchQuery.WaitMax)
+            return WatchErrors.Wait(query.Wait);
+
+        // The errors are those of a read: of a key with these bytes, and of a node that is no member or has stopped.
+        var example = new EntryKey(query.Bucket ?? "any", query is { IsExact: false, Prefix.IsEmpty: true } ? new byte[1] : query.Prefix);
+        return RequestChecks.CheckKey(example, Limits)
+            ?? await Feed.PollAsync(query, cancellationToken)
+            ?? (await GetAsync(example, new RequestOptions { WithoutValues = true }, cancellationToken)).Error
+            ?? NodeErrors.NoRing();
+    }
+
+    /// <inheritdoc/>
     public async ValueTask<KvResult<KeyPage>> ScanAsync(
         string? bucket = null, ulong cursor = 0, CancellationToken cancellationToken = default)
     {
@@ -262,21 +290,31 @@ public abstract class NodeService : IAkkaKvNode
         ArgumentNullException.ThrowIfNull(key.Bucket, nameof(key));
     }
 
-    private ValueTask<KvResult<WriteReceipt>> WriteAsync<TAsk>(
-        string operation, EntryKey key, TAsk ask, Func<TAsk, StoreKey?, Address, Message> make, CancellationToken cancellationToken) =>
-        RequestSpan.IsWanted
-            ? TracedWriteAsync(operation, key, ask, make, cancellationToken)
-            : WriteAsync(key, ask, make, cancellationToken);
+    // An event has the context of its write.
+    private RequestOptions ForWrite(RequestOptions? options) => options is { WithoutContext: true } && Events.IsActive
+        ? options with { WithoutContext = false }
+        : options ?? RequestOptions.Default;
 
-    private async ValueTask<KvResult<WriteReceipt>> TracedWriteAsync<TAsk>(
-        string operation, EntryKey key, TAsk ask, Func<TAsk, StoreKey?, Address, Message> make, CancellationToken cancellationToken)
+    private ValueTask<KvResult<WriteReceipt>> WriteAsync<TAsk>(
+        KeyEventKind kind, EntryKey key, TAsk ask, Func<TAsk, StoreKey?, Address, Message> make, CancellationToken cancellationToken)
     {
-        using var span = RequestSpan.Start(operation, key);
-        return span.End(await WriteAsync(key, ask, make, cancellationToken));
+        // A write takes effect although its caller has stopped waiting, so it still needs its event.
+        bool outlivesCaller = Events.IsActive && cancellationToken is { CanBeCanceled: true, IsCancellationRequested: false };
+        CancellationToken own = outlivesCaller ? default : cancellationToken;
+        ValueTask<KvResult<WriteReceipt>> write =
+            RequestSpan.IsWanted ? TracedWriteAsync(kind, key, ask, make, own) : SendWriteAsync(kind, key, ask, make, own);
+        return outlivesCaller ? new(write.AsTask().WaitAsync(cancellationToken)) : write;
     }
 
-    private async ValueTask<KvResult<WriteReceipt>> WriteAsync<TAsk>(
-        EntryKey key, TAsk ask, Func<TAsk, StoreKey?, Address, Message> make, CancellationToken cancellationToken)
+    private async ValueTask<KvResult<WriteReceipt>> TracedWriteAsync<TAsk>(
+        KeyEventKind kind, EntryKey key, TAsk ask, Func<TAsk, StoreKey?, Address, Message> make, CancellationToken cancellationToken)
+    {
+        using var span = RequestSpan.Start(kind == KeyEventKind.Delete ? "delete" : "put", key);
+        return span.End(await SendWriteAsync(kind, key, ask, make, cancellationToken));
+    }
+
+    private async ValueTask<KvResult<WriteReceipt>> SendWriteAsync<TAsk>(
+        KeyEventKind kind, EntryKey key, TAsk ask, Func<TAsk, StoreKey?, Address, Message> make, CancellationToken cancellationToken)
     {
         StoreKey? hashed = HashOf(key);
         if (!_runtime.TryAsk(
@@ -289,6 +327,7 @@ public abstract class NodeService : IAkkaKvNode
         try
         {
             KvResult<WriteReceipt> result = ((PutResponse)await reply).Result;
+            Events.Record(kind, key, result);
             if (result.ValueOrDefault is { } receipt && receipt.Siblings == _plan.SiblingsWarn)
                 WarnOfSiblings(key, receipt.Siblings);
             return result;
@@ -296,6 +335,11 @@ public abstract class NodeService : IAkkaKvNode
         catch (NodeStoppedException)
         {
             return NodeErrors.Stopped(_self.Name, KvOutcome.Indeterminate);
+        }
+        catch (OperationCanceledException)
+        {
+            Events.Record(kind, key, NodeErrors.NoResponse("The caller has stopped waiting.", isRead: false));
+            throw;
         }
     }
 

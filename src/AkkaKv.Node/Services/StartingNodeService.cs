@@ -113,6 +113,9 @@ internal sealed class StartingNodeService : IAkkaKvNode
     public ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken) =>
         inner?.ListKeysAsync(query, cancellationToken) ?? new(NotReady());
 
+    public ValueTask<KvResult<KeyEventPage>> PollEventsAsync(WatchQuery query, CancellationToken cancellationToken) =>
+        inner?.PollEventsAsync(query, cancellationToken) ?? new(NotReady());
+
     public ValueTask<KvResult<KeyPage>> ScanAsync(string? bucket, ulong cursor, CancellationToken cancellationToken) =>
         inner?.ScanAsync(bucket, cursor, cancellationToken) ?? new(NotReady());
 

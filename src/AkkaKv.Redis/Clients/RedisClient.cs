@@ -29,7 +29,7 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
 
     public Transaction Transaction { get; } = new(node);
 
-    public ISet<byte[]> Channels { get; } = new HashSet<byte[]>(BytesComparer.Instance);
+    public HashSet<Topic> Channels { get; } = [];
 
     public RequestMemory ChannelMemory { get; } = new(node.Gate, node.LastingBytes);
 
@@ -66,6 +66,16 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
     public KeyOperation OperationOf(Request request, string? bucket = null) =>
         new([new UsedKey(new EntryKey(bucket ?? Bucket, request[KeyCommand.ByName[request.Name].Keys.First]))], Options, Resp, [request]);
 
+    /// <param name="request">A request of a command with <see cref="KeyCommand.RunOnAll"/>.</param>
+    /// <exception cref="RedisException">It has too many keys.</exception>
+    public KeyOperation OperationOnAllOf(Request request)
+    {
+        byte[][] names = [.. KeyCommand.ByName[request.Name].KeysOf(request)];
+        return names.Length <= KeyOperation.KeysMax
+            ? new([.. names.Distinct(BytesComparer.Instance).Select(name => new UsedKey(KeyOf(name)))], Options, Resp, [request])
+            : throw new RedisException($"ERR '{request.Name}' must have at most {KeyOperation.KeysMax} keys; found {names.Length}");
+    }
+
     /// <param name="keys">May include keys that the client has watched in another database.</param>
     public KeyOperation TransactionOf(IEnumerable<UsedKey> keys, IEnumerable<Request> requests) =>
         new([.. keys.OrderBy(used => used.Key.Bucket != Bucket)], Options, Resp, [.. requests]) { IsTransaction = true };
@@ -74,8 +84,8 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
     public void Reset()
     {
         Transaction.Dispose();
-        foreach (byte[] channel in Channels.ToArray())
-            node.Subscriptions.Remove(this, channel);
+        foreach (Topic topic in Channels.ToArray())
+            node.Subscriptions.Remove(this, topic);
         (Resp, Database, Options, Name, RepliesToSkip) = (default, 0, RequestOptions.Default, "", 0);
     }
 

@@ -16,11 +16,13 @@ internal sealed class RedisNode
     public RedisNode(IAkkaKvNode api, INodeRelay relay, RequestGate gate, TimeProvider clock, DnsEndPoint? clusterEndpoint)
     {
         (Api, Relay, Gate, Clock, StartedAt) = (api, relay, gate, clock, clock.GetTimestamp());
-        Store = new KeyStore(api, gate.Responses, clock);
+        Store = new KeyStore(api, relay, gate.Responses, clock);
         _queues = new KeyQueues(Store, gate, clock);
         Router = new KeyRouter(Store, _queues, relay, gate);
         SlowLog = new SlowLog(clock);
         Peers = new PeerNodes(relay, api, clusterEndpoint);
+        Blocked = new BlockedClients(api, clock);
+        Notifier = new KeyspaceNotifier(api, relay, Subscriptions);
         IsCluster = clusterEndpoint is not null;
     }
 
@@ -48,6 +50,13 @@ internal sealed class RedisNode
     public SlowLog SlowLog { get; }
 
     public Subscriptions Subscriptions { get; } = new();
+
+    public KeyspaceNotifier Notifier { get; }
+
+    public BlockedClients Blocked { get; }
+
+    /// <summary>Cancelled when the node stops.</summary>
+    public CancellationToken Stopping { get; init; }
 
     public ConcurrentDictionary<long, RedisClient> Clients { get; } = new();
 

@@ -1,60 +1,109 @@
-using System.Collections.Immutable;
 using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Clients;
 
-/// <summary>The channels to which the clients of this node subscribe.</summary>
+/// <summary>A channel, or a pattern of channels.</summary>
+internal readonly record struct Topic(byte[] Name, bool IsPattern)
+{
+    /// <summary>Only these topics start keyspace notifications, so that the pattern * does not.</summary>
+    public bool IsKeyspace => Name.StartsWith("__key"u8);
+
+    public bool Equals(Topic other) => IsPattern == other.IsPattern && Name.SequenceEqual(other.Name);
+
+    public override int GetHashCode() => BytesComparer.Instance.GetHashCode(Name);
+}
+
+/// <summary>The topics to which the clients of this node subscribe.</summary>
 internal sealed class Subscriptions
 {
-    private const int ChannelOverheadBytes = 256;
+    private const int TopicOverheadBytes = 256;
+
+    // Each message is compared with all patterns under the lock, in a time of up to the product of these two.
+    private const int PatternBytesMax = 32 << 10;
+    private const int ChannelBytesMax = 2 << 10;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<byte[], ImmutableHashSet<RedisClient>> _clients = new(BytesComparer.Instance);
+    private readonly Dictionary<Topic, HashSet<RedisClient>> _clients = [];
+    private readonly HashSet<Topic> _patterns = [];
+    private int _keyspaceTopics;
+
+    public bool HasKeyspace => Volatile.Read(ref _keyspaceTopics) > 0;
 
     /// <summary>Subscribes, and confirms it under the lock: no message precedes the confirmation, and none after it is missed.</summary>
-    /// <exception cref="RedisException">The client or the node has no memory for another channel.</exception>
-    public void Add(RedisClient client, byte[] channel)
+    /// <exception cref="RedisException">The client or the node has no room for another topic.</exception>
+    public void Add(RedisClient client, Topic topic)
     {
-        long bytes = client.ChannelMemory.Bytes + (client.Channels.Contains(channel) ? 0 : channel.Length + ChannelOverheadBytes);
+        long bytes = client.ChannelMemory.Bytes + (client.Channels.Contains(topic) ? 0 : topic.Name.Length + TopicOverheadBytes);
         if (bytes > client.Node.RequestBytesMax)
             throw new RedisException("ERR this connection has too many channels. Unsubscribe from some, or use another connection.");
-        client.ChannelMemory.Resize(bytes);
-        client.Channels.Add(channel);
+        if (topic.IsPattern)
+            Glob.RequireLength(topic.Name);
         lock (_lock)
         {
-            _clients[channel] = _clients.GetValueOrDefault(channel, []).Add(client);
-            client.Output.Push(client.Resp.Push("subscribe", Reply.Bulk(channel), client.Channels.Count));
+            if (topic.IsPattern && !_patterns.Contains(topic) && _patterns.Append(topic).Sum(one => one.Name.Length) > PatternBytesMax)
+                throw new RedisException($"ERR the patterns of a node's clients may have {PatternBytesMax} bytes. Use another node.");
+            client.ChannelMemory.Resize(bytes);
+            client.Channels.Add(topic);
+            _keyspaceTopics += _clients.TryAdd(topic, []) && topic.IsKeyspace ? 1 : 0;
+            _clients[topic].Add(client);
+            if (topic.IsPattern)
+                _patterns.Add(topic);
+            string kind = topic.IsPattern ? "psubscribe" : "subscribe";
+            client.Output.Push(client.Resp.Push(kind, Reply.Bulk(topic.Name), client.Channels.Count));
         }
     }
 
-    public void Remove(RedisClient client, byte[] channel)
+    public void Remove(RedisClient client, Topic topic)
     {
-        if (!client.Channels.Remove(channel))
+        if (!client.Channels.Remove(topic))
             return;
-        client.ChannelMemory.Resize(client.ChannelMemory.Bytes - channel.Length - ChannelOverheadBytes);
+        client.ChannelMemory.Resize(client.ChannelMemory.Bytes - topic.Name.Length - TopicOverheadBytes);
         lock (_lock)
         {
-            if ((_clients[channel] = _clients[channel].Remove(client)).IsEmpty)
-                _clients.Remove(channel);
+            _clients[topic].Remove(client);
+            if (_clients[topic].Count > 0)
+                return;
+            _clients.Remove(topic);
+            _patterns.Remove(topic);
+            _keyspaceTopics -= topic.IsKeyspace ? 1 : 0;
         }
     }
 
     /// <summary>Delivers under the lock, so that no message follows the end of a subscription.</summary>
-    /// <returns>The number of subscribers.</returns>
-    public int Deliver(byte[] channel, byte[] message)
+    /// <returns>The number of subscriptions that got the message.</returns>
+    /// <param name="isKeyspace">Only for the topics whose subscribers are disconnected at a gap.</param>
+    /// <exception cref="RedisException">The channel is too long.</exception>
+    public int Deliver(byte[] channel, byte[] message, bool isKeyspace = false)
     {
-        Reply[] parts = ["message", Reply.Bulk(channel), Reply.Bulk(message)];
-        (Reply? ofTwo, Reply? ofThree) = (default, default);
+        if (channel.Length > ChannelBytesMax && !isKeyspace)
+            throw new RedisException($"ERR a channel must have at most {ChannelBytesMax} bytes; found {channel.Length}");
+        (Reply name, Reply body) = (Reply.Bulk(channel), Reply.Bulk(message));
         lock (_lock)
         {
-            ImmutableHashSet<RedisClient> clients = _clients.GetValueOrDefault(channel, []);
-            foreach (RedisClient client in clients)
-            {
-                RespVersion resp = client.Resp;
-                client.Output.Push(resp.IsThree ? ofThree ??= resp.Push(parts) : ofTwo ??= resp.Push(parts));
-            }
-
-            return clients.Count;
+            return Push(new Topic(channel, IsPattern: false), "message", name, body) + _patterns
+                .Where(pattern => (pattern.IsKeyspace || !isKeyspace) && Glob.Matches(pattern.Name, channel))
+                .Sum(pattern => Push(pattern, "pmessage", Reply.Bulk(pattern.Name), name, body));
         }
+    }
+
+    public void DisconnectKeyspace()
+    {
+        RedisClient[] clients;
+        lock (_lock)
+            clients = [.. _clients.Where(static one => one.Key.IsKeyspace).SelectMany(static one => one.Value)];
+        Array.ForEach(clients, static client => client.Output.Abort());
+    }
+
+    private int Push(Topic topic, params Reply[] parts)
+    {
+        (Reply? ofTwo, Reply? ofThree) = (default, default);
+        RedisClient[] clients = [.. _clients.GetValueOrDefault(topic) ?? []];
+        foreach (RedisClient client in clients)
+        {
+            RespVersion resp = client.Resp;
+            client.Output.Push(resp.IsThree ? ofThree ??= resp.Push(parts) : ofTwo ??= resp.Push(parts));
+        }
+
+        return clients.Length;
     }
 }

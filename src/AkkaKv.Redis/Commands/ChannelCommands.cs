@@ -8,28 +8,45 @@ internal static class ChannelCommands
 {
     public static NodeCommand[] All =>
     [
-        NodeCommand.Immediate("subscribe", -2, Subscribe),
+        new("subscribe", -2, SubscribeAsync),
+        new("psubscribe", -2, SubscribeAsync),
         NodeCommand.Immediate("unsubscribe", -1, Unsubscribe),
+        NodeCommand.Immediate("punsubscribe", -1, Unsubscribe),
         new("publish", 3, PublishAsync),
     ];
 
-    private static Reply Subscribe(RedisClient client, Request request)
+    /// <summary>True for the commands that a subscriber may send in RESP2.</summary>
+    public static bool IsForSubscribers(Request request) =>
+        request.Name is "subscribe" or "psubscribe" or "unsubscribe" or "punsubscribe" or "ping" or "quit" or "reset";
+
+    private static IEnumerable<Topic> TopicsOf(Request request) =>
+        request.Parts.Skip(1).Select(name => new Topic(name, IsPattern: request.Name[0] == 'p'));
+
+    private static async ValueTask<Reply> SubscribeAsync(RedisClient client, Request request)
     {
-        foreach (byte[] channel in request.Parts.Skip(1))
-            client.Node.Subscriptions.Add(client, channel);
+        foreach (Topic topic in TopicsOf(request))
+        {
+            if (topic.IsKeyspace)
+                await client.Node.Notifier.SubscribeAsync(() => client.Node.Subscriptions.Add(client, topic));
+            else
+                client.Node.Subscriptions.Add(client, topic);
+        }
+
         return Reply.None;
     }
 
     private static Reply Unsubscribe(RedisClient client, Request request)
     {
         var replies = new List<Reply>();
-        foreach (byte[] channel in request.Count > 1 ? request.Parts[1..] : [.. client.Channels])
+        Topic[] topics =
+            [.. request.Count > 1 ? TopicsOf(request) : client.Channels.Where(one => one.IsPattern == (request.Name[0] == 'p'))];
+        foreach (Topic topic in topics)
         {
-            client.Node.Subscriptions.Remove(client, channel);
-            replies.Add(client.Resp.Push("unsubscribe", Reply.Bulk(channel), client.Channels.Count));
+            client.Node.Subscriptions.Remove(client, topic);
+            replies.Add(client.Resp.Push(request.Name, Reply.Bulk(topic.Name), client.Channels.Count));
         }
 
-        return replies.Count > 0 ? Reply.Join(replies) : client.Resp.Push("unsubscribe", client.Resp.Null, 0);
+        return replies.Count > 0 ? Reply.Join(replies) : client.Resp.Push(request.Name, client.Resp.Null, client.Channels.Count);
     }
 
     // Waiting for the other nodes keeps a publisher's messages in order, and bounds them.

@@ -42,7 +42,7 @@ internal static class CommandTable
         };
     }
 
-    private static Reply KeysOf(Request request) => Find(request) is { Keys.First: > 0 } command
+    private static Reply KeysOf(Request request) => Find(request) is { HasKeys: true } command
         ? Reply.Bulks(command.KeysOf(request))
         : Reply.Error("ERR The command has no key arguments");
 
@@ -54,5 +54,5 @@ internal static class CommandTable
     ]);
 
     private static Reply[] DocsOf(Command command, RespVersion resp) =>
-        [command.Name, resp.Map("summary", "See docs/REDIS.md of AkkaKv.", "group", command.Keys.First > 0 ? "generic" : "server")];
+        [command.Name, resp.Map("summary", "See docs/REDIS.md of AkkaKv.", "group", command.HasKeys ? "generic" : "server")];
 }

@@ -30,7 +30,12 @@ internal sealed class Dispatcher(RedisClient client)
             Request request = requests[next++];
             Reply alone = await RunAloneAsync(request);
             using ResponseLease lease = client.Node.Gate.Responses.Open();
-            await ReplyAsync(request, client.Node.Router.Hold(alone, lease, request.Name is "exec" or "unsubscribe"), startedAt);
+            Command? command = CommandTable.ByName.GetValueOrDefault(request.Name);
+            bool hadEffect = request.Name is "exec" or "unsubscribe" or "punsubscribe" || command is { Writes: true };
+            // The wait of a blocked command is not for the slow log.
+            if (command is KeyCommand { TimeoutIndex: not 0 })
+                startedAt = client.Node.Clock.GetTimestamp();
+            await ReplyAsync(request, client.Node.Router.Hold(alone, lease, hadEffect), startedAt);
         }
 
         await _replies.FlushAsync();
@@ -51,17 +56,21 @@ internal sealed class Dispatcher(RedisClient client)
                 await Task.Yield();
             if (isQueued)
                 return Queue(command, request);
-            if (client.IsOnlySubscriber && request.Name is not ("subscribe" or "unsubscribe" or "ping" or "quit" or "reset"))
-                return Reply.Error($"ERR Can't execute '{request.Name}': only (UN)SUBSCRIBE / PING / QUIT / RESET are allowed now");
+            if (client.IsOnlySubscriber && !ChannelCommands.IsForSubscribers(request))
+                return Reply.Error($"ERR Can't execute '{request.Name}': only (P)(UN)SUBSCRIBE / PING / QUIT / RESET are allowed now");
             // The others may take long or wait for a lock, and this may be an event loop or the thread that polls all sockets.
             if (request.Name is not ("ping" or "select" or "multi" or "exec"))
                 await Task.Yield();
-            // Its confirmations go directly to the output.
-            if (request.Name == "subscribe")
+            // Confirmations go directly to the output, and earlier replies must not wait with a blocked command.
+            if (request.Name is "subscribe" or "psubscribe" || command is KeyCommand { TimeoutIndex: not 0 })
                 await _replies.FlushAsync();
-            return command is NodeCommand own
-                ? await own.RunAsync(client, request)
-                : await MultiKeyCommands.RunForEachKeyAsync(client, (KeyCommand)command, request);
+            return await (command switch
+            {
+                KeyCommand { Attempts: not null } pop => BlockingCommands.RunAsync(client, pop, request),
+                KeyCommand { Run: null } => client.Node.Router.RunAsync(client.OperationOnAllOf(request)),
+                KeyCommand each => MultiKeyCommands.RunForEachKeyAsync(client, each, request),
+                _ => ((NodeCommand)command).RunAsync(client, request),
+            });
         }
         catch (RedisException error)
         {
@@ -74,6 +83,8 @@ internal sealed class Dispatcher(RedisClient client)
     {
         if (command is not KeyCommand)
             throw new RedisException($"ERR '{request.Name}' is not allowed inside a transaction of AkkaKv. Send it before or after.");
+        if (command is KeyCommand { Run: null })
+            _ = client.OperationOnAllOf(request);
         foreach (byte[] name in command.KeysOf(request).Distinct(BytesComparer.Instance))
             client.Transaction.Use(client.KeyOf(name));
         client.Transaction.Add(request);

@@ -8,6 +8,7 @@ namespace AkkaKv.Redis.Commands;
 internal static class ServerCommands
 {
     private const string SlowThreshold = "slowlog-log-slower-than";
+    private const string KeyspaceEvents = "notify-keyspace-events";
 
     public static NodeCommand[] All =>
     [
@@ -53,6 +54,10 @@ internal static class ServerCommands
             case ("set", 4) when request.Keyword(2) == SlowThreshold:
                 client.Node.SlowLog.ThresholdMicros = request.Integer(3);
                 return Reply.Ok;
+            case ("set", 4) when request.Keyword(2) == KeyspaceEvents:
+                return !request[3].All(static flag => "KEAg$lshz"u8.Contains(flag))
+                    ? Reply.Error("ERR AkkaKv reports writes and deletes, but no expiries, evictions, misses or new keys. Use KEA.")
+                    : Reply.Ok;
             case ("set", _):
                 return Reply.Error($"ERR Unknown option or number of arguments for CONFIG SET - '{request.Shown(2)}'");
             default:
@@ -64,7 +69,7 @@ internal static class ServerCommands
     [
         ("databases", RedisClient.Buckets.Count), ("timeout", 0), ("save", ""), ("appendonly", "yes"), ("maxmemory", 0),
         ("maxmemory-policy", "noeviction"), ("proto-max-bulk-len", node.Api.Limits.ValueBytesMax),
-        (SlowThreshold, node.SlowLog.ThresholdMicros), ("slowlog-max-len", SlowLog.EntriesMax),
+        (SlowThreshold, node.SlowLog.ThresholdMicros), ("slowlog-max-len", SlowLog.EntriesMax), (KeyspaceEvents, "KEg$lshz"),
     ];
 
     private static Reply Time(RedisClient client, Request request)

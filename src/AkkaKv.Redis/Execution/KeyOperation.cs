@@ -16,7 +16,7 @@ internal readonly record struct UsedKey(EntryKey Key, string? Watched = null)
     }
 }
 
-/// <summary>One command on one key, or a transaction on keys of one slot, with the settings of its connection.</summary>
+/// <summary>One command, or a transaction on keys of one slot, with the settings of its connection.</summary>
 /// <param name="Keys">Distinct. The requests name keys in the bucket of the first one.</param>
 internal sealed record KeyOperation(UsedKey[] Keys, RequestOptions Options, RespVersion Resp, Request[] Requests)
 {
@@ -39,7 +39,9 @@ internal sealed record KeyOperation(UsedKey[] Keys, RequestOptions Options, Resp
     public bool Overwrites => !IsTransaction && KeyCommand.ByName[Requests[0].Name].Overwrites(Requests[0]);
 
     /// <summary>It must not run on an event loop, where a read ends.</summary>
-    public bool MayTakeLong => Requests is not [{ Count: < 64 }];
+    public bool MayTakeLong => Requests is not [{ Count: < 64 } only]
+        || only.Name is "hrandfield" or "srandmember" or "zrandmember" or "hscan" or "sscan" or "zscan"
+        || only is { Name: "pfadd" or "kv.store", Bytes: > 4 << 10 };
 
     /// <exception cref="RedisException">The message is not one of <see cref="Encode"/>.</exception>
     public static KeyOperation Decode(IReadOnlyList<Request> message)
@@ -52,7 +54,7 @@ internal sealed record KeyOperation(UsedKey[] Keys, RequestOptions Options, Resp
         for (int index = 0; index < count; index++)
             keys[index] = KeyAt(index == 0 ? 1 : SettingParts + (KeyParts * index));
         bool isTransaction = head.Integer(8) == 1;
-        if (isTransaction ? keys.DistinctBy(static used => used.Key).Count() < count : requests.Length != 1)
+        if ((count > 1 && keys.DistinctBy(static used => used.Key).Count() < count) || (!isTransaction && requests.Length != 1))
             throw RedisException.OtherRelease;
         var options = new RequestOptions(R: Optional(4), W: Optional(5), Mode: head.Integer(6) == 1 ? QuorumMode.Strict : null);
         return new(keys, options, new RespVersion(head.Integer(7) == 3), requests) { IsTransaction = isTransaction };
@@ -93,7 +95,9 @@ internal sealed record KeyOperation(UsedKey[] Keys, RequestOptions Options, Resp
                 return Resp.NullArray;
         }
 
-        return IsTransaction ? ApplyAll([.. readings]) : KeyCommand.ByName[Requests[0].Name].Apply(readings[0].State, Requests[0]);
+        if (IsTransaction || Keys.Length > 1)
+            return ApplyAll([.. readings]);
+        return KeyCommand.ByName[Requests[0].Name].Apply(readings[0].State, Requests[0]);
     }
 
     private Reply ApplyAll(KeyReading[] readings)
@@ -103,7 +107,8 @@ internal sealed record KeyOperation(UsedKey[] Keys, RequestOptions Options, Resp
         long valueBytes = 0;
         try
         {
-            return readings[0].State.BoundedArray(Requests.Select(request => ApplyCommand(KeyCommand.ByName[request.Name], request)));
+            IEnumerable<Reply> replies = Requests.Select(request => ApplyCommand(KeyCommand.ByName[request.Name], request));
+            return IsTransaction ? readings[0].State.BoundedArray(replies) : replies.Single();
         }
         catch (RedisException tooLarge)
         {
@@ -111,19 +116,23 @@ internal sealed record KeyOperation(UsedKey[] Keys, RequestOptions Options, Resp
             return tooLarge.Reply;
         }
 
-        Reply ApplyCommand(KeyCommand command, Request request) => command.HasOneKey(request)
-            ? ApplyToKey(command, request)
-            : command.Combine([.. command.Split(request).Select(part => ApplyToKey(command, part).UnlessError())]);
+        Reply ApplyCommand(KeyCommand command, Request request) => command.Run is null || command.HasOneKey(request)
+            ? ApplyPart(command, request)
+            : command.Combine([.. command.Split(request).Select(part => ApplyPart(command, part).UnlessError())]);
 
-        // Each command goes through the whole value.
-        Reply ApplyToKey(KeyCommand command, Request request)
+        // Each command goes through its whole values.
+        Reply ApplyPart(KeyCommand command, Request request)
         {
-            KeyState key = states.GetValueOrDefault(Key with { Name = request[command.Keys.First] }) ?? throw RedisException.OtherRelease;
-            int bytesBefore = key.Value?.Bytes.Length ?? 0;
-            Reply reply = command.Apply(key, request);
-            return (valueBytes += Math.Max(bytesBefore, key.Value?.Bytes.Length ?? 0)) <= 4 * key.ReplyBytesMax
+            KeyState[] used = [.. command.KeysOf(request).Select(StateOf)];
+            long bytesBefore = SizeOf(used);
+            Reply reply = command.Run is null ? command.Apply(StateOf, request) : command.Apply(used[0], request);
+            return (valueBytes += Math.Max(bytesBefore, SizeOf(used))) <= 4 * used[0].ReplyBytesMax || !IsTransaction
                 ? reply
                 : throw new RedisException("ERR the transaction has too many commands for a value of this size, so nothing was changed");
         }
+
+        KeyState StateOf(byte[] name) => states.GetValueOrDefault(Key with { Name = name }) ?? throw RedisException.OtherRelease;
+
+        static long SizeOf(KeyState[] keys) => keys.Sum(static key => key.Value?.Size ?? 0);
     }
 }

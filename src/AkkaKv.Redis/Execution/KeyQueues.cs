@@ -16,11 +16,16 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
 {
     private const int BatchOperationsMax = 256;
 
+    // A command may add two operations to the update. A longer one would be written as a whole value, which does not merge.
+    private const int StructuredBatchOperationsMax = 63;
+
     // The bytes of values that the commands of a batch go through. It bounds their time and their replies.
     private const int BatchBytesMax = 1 << 20;
 
     // A large value takes three times its size while it is read.
     private const int ConcurrentReadsMax = 4;
+
+    private const int RunsAloneMax = 3;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<EntryKey, Queue<Pending>> _queues = [];
@@ -69,12 +74,42 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
             {
                 RequireTime(first, gate.Limits.RequestTimeout);
                 if (_closed is null)
-                    await (first.Operation.Keys.Length == 1 ? RunBatchAsync(batch) : RunOnSeveralKeysAsync(first));
+                    await RunAsync(batch, BatchOperationsMax);
                 batch.ForEach(static pending => pending.SetResult(pending.Reply));
+            }
+            catch (RedisException error) when (MayPassAlone(error, batch.Count))
+            {
+                foreach (Pending pending in batch)
+                    await RunAloneAsync(pending);
             }
             catch (Exception failure)
             {
                 batch.ForEach(pending => pending.TrySetException(failure));
+            }
+        }
+    }
+
+    // The owner has refused the write: another client has changed what it relies on, or one operation has made it too large for all.
+    private static bool MayPassAlone(RedisException error, int operations) =>
+        error.Refusal == KvErrorCode.UpdateFailed || (error.Refusal == KvErrorCode.ValueTooLarge && operations > 1);
+
+    private ValueTask RunAsync(List<Pending> batch, int operationsMax) =>
+        batch[0].Operation.Keys.Length == 1 ? RunBatchAsync(batch, operationsMax) : RunOnSeveralKeysAsync(batch[0]);
+
+    private async ValueTask RunAloneAsync(Pending pending)
+    {
+        for (int runs = 1; !pending.Task.IsCompleted; runs++)
+        {
+            try
+            {
+                RequireTimeToWrite(pending);
+                await RunAsync([pending], operationsMax: 1);
+                pending.SetResult(pending.Reply);
+            }
+            catch (Exception failure)
+            {
+                if (runs == RunsAloneMax || failure is not RedisException error || !MayPassAlone(error, operations: 1))
+                    pending.TrySetException(failure);
             }
         }
     }
@@ -100,7 +135,7 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
         return ready;
     }
 
-    private async ValueTask RunBatchAsync(List<Pending> batch)
+    private async ValueTask RunBatchAsync(List<Pending> batch, int operationsMax)
     {
         KeyOperation first = batch[0].Operation;
         using ResponseLease lease = gate.Responses.Open();
@@ -116,9 +151,11 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
             // The command was refused, so later ones need the stored value.
             if (isUnread && !reading.State.IsChanged)
                 return;
-            bytes += pending.Reply.Bytes.Length + (reading.State.Value?.Bytes.Length ?? 0);
+            if (reading.State.Value is { IsStructured: true })
+                operationsMax = Math.Min(operationsMax, StructuredBatchOperationsMax);
+            bytes += pending.Reply.Bytes.Length + (reading.State.Value?.Size ?? 0);
         }
-        while (bytes < BatchBytesMax && batch.Count < BatchOperationsMax && TryExtend(batch));
+        while (bytes < BatchBytesMax && batch.Count < operationsMax && TryExtend(batch));
 
         RequireTimeToWrite(batch[0]);
         if (isUnread)
@@ -170,10 +207,10 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
 
             await Task.Yield();
             pending.Reply = pending.Operation.Apply([.. readings]);
-            if (!readings.Zip(leases).All(static one => one.Second.TryHold(one.First.State.Value?.Bytes.Length ?? 0)))
+            if (!readings.Zip(leases).All(static one => one.Second.TryHold(one.First.State.Value?.Size ?? 0)))
                 throw RedisException.Of(gate.Responses.Busy());
             RequireTimeToWrite(pending);
-            await store.WriteAllAsync(keys.Select(static used => used.Key).Zip(readings), options);
+            await store.WriteAllAsync(ChangedOf(keys, readings), options, isMove: !pending.Operation.IsTransaction);
         }
         finally
         {
@@ -183,6 +220,13 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
                 gate.Leave();
             }
         }
+    }
+
+    private static (EntryKey, KeyReading)[] ChangedOf(UsedKey[] keys, List<KeyReading> readings)
+    {
+        int slot = HashSlot.Of(keys[0].Key.Name.Span);
+        return [.. keys.Zip(readings).Where(static one => one.Second.State.IsChanged)
+            .Select(one => (one.First.Key, one.Second with { IsOfOtherSlot = HashSlot.Of(one.First.Key.Name.Span) != slot }))];
     }
 
     // The node that relayed the operation stops waiting after three timeouts, and the write may take one.

@@ -1,5 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
+using AkkaKv.Api.Structures;
+using AkkaKv.Redis.Collections;
 using AkkaKv.Redis.Protocol;
 using AkkaKv.Redis.Values;
 
@@ -8,6 +10,9 @@ namespace AkkaKv.Redis.Execution;
 /// <summary>A key as it was read.</summary>
 internal sealed record KeyReading(KeyState State, EntrySnapshot Entry)
 {
+    /// <summary>Another node may order the commands of this key.</summary>
+    public bool IsOfOtherSlot { get; init; }
+
     /// <summary>A text that changes with each write, and when the value expires.</summary>
     public string Version => $"{Entry.Siblings.Count}:{Entry.Context}";
 
@@ -24,10 +29,12 @@ internal sealed record KeyReading(KeyState State, EntrySnapshot Entry)
 }
 
 /// <summary>Reads and writes the single values of Redis in a store with siblings. Each failure is a <see cref="RedisException"/>.</summary>
-internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, TimeProvider clock)
+internal sealed class KeyStore(IKeyValueStore store, INodeRelay relay, ResponseBudget budget, TimeProvider clock)
 {
     // A read ends on an event loop of the node. Commands on larger values would delay its other work.
     private const int InlineBytesMax = 4 << 10;
+
+    private const int ClockSkewMillisMax = 1000;
 
     private static readonly EntrySnapshot NoEntry = new([], null, null);
 
@@ -52,21 +59,21 @@ internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, Time
 
         // Siblings are ordered by their tags, so every node chooses the same one when their times are equal.
         Sibling? newest = entry.Siblings is [var only] ? only : entry.Siblings.MaxBy(static sibling => sibling.WrittenAt);
-        StoredValue? value = newest is not null
-            ? new StoredValue(newest.Value, newest.ContentType, newest.ExpiresAt?.ToUnixTimeMilliseconds())
-            : null;
-        if (value?.Bytes.Length > InlineBytesMax)
+        if (options.WithoutValues && newest?.ContentType == ContentTypes.Structured)
+            return await ReadAsync(key, options with { WithoutValues = false }, lease, withoutContext);
+        if (newest?.Value.Length > InlineBytesMax || entry.Siblings.Count > 1)
             await Task.Yield();
-        return new KeyReading(new KeyState(value, Now, store.Limits.ValueBytesMax), entry);
+        StoredValue? value = newest is null ? null : ValueOf(newest, entry.Siblings);
+        return new KeyReading(StateOf(value, hasRemains: value is null && newest is not null), entry);
     }
 
     /// <summary>A key that was not read, for a command that overwrites it.</summary>
-    public KeyReading Unread() => new(new KeyState(null, Now, store.Limits.ValueBytesMax), NoEntry);
+    public KeyReading Unread() => new(StateOf(null, hasRemains: false), NoEntry);
 
     /// <summary>Writes a key that was not read.</summary>
     /// <returns>Null when nothing was written, because that needs the key's context.</returns>
     public ValueTask<WriteReceipt?> OverwriteAsync(EntryKey key, RequestOptions options, StoredValue? value) =>
-        PutAsync(key, options with { ReplacesOlder = true }, context: null, value);
+        value is { IsStructured: false } ? PutAsync(key, options with { ReplacesOlder = true }, WholePutOf(value, null)) : default;
 
     /// <summary>Reads a key after an overwrite. One owner is not enough: it may have lost its disk and hold only the new value.</summary>
     public async ValueTask<EntrySnapshot> ReadBackAsync(EntryKey key, RequestOptions options, ResponseLease lease)
@@ -75,45 +82,101 @@ internal sealed class KeyStore(IKeyValueStore store, ResponseBudget budget, Time
         return found.Quorum is { Overlapping: true, Got: 1, N: > 1 } ? (await ReadAsync(key, options with { R = 2 }, lease)).Entry : found;
     }
 
-    /// <summary>Replaces the values that were read.</summary>
+    /// <summary>Replaces the values that were read, or updates the structured one.</summary>
     public async ValueTask WriteAsync(EntryKey key, RequestOptions options, KeyReading reading)
     {
-        // A context cannot remove a counter that has changed since the read, and a Redis client has no other way.
-        bool replacesAll = reading.Entry.Siblings is [.., { ContentType: ContentTypes.Structured }];
-        CausalContext? context = replacesAll ? null : reading.Entry.Context;
-        if (await PutAsync(key, options, context, reading.State.Value, replacesAll) is null)
-            RedisException.Unless(await store.DeleteAsync(key, context, options));
+        try
+        {
+            // Without a context there is nothing to delete, and a delete would remove what others have written since the read.
+            WriteReceipt? written = reading.State.Value is { } value ? await PutAsync(key, options, value, reading) : null;
+            if (written is null && reading.Entry.Context is { } context)
+                RedisException.Unless(await store.DeleteAsync(key, context, options));
+        }
+        catch (RedisException error) when (error.Refusal == KvErrorCode.UpdateFailed)
+        {
+            // The owner may hold a change that has not reached a quorum. An empty update spreads it, so that the next read finds it.
+            await store.PutAsync(key, new Update().ToPut(), options);
+            throw;
+        }
+
         if (reading.Entry is { Siblings.Count: > 1 } conflict)
             Interlocked.Add(ref _siblingsReplaced, conflict.Siblings.Count - 1);
     }
 
-    /// <summary>Writes the keys that have changed, each by itself.</summary>
-    public async ValueTask WriteAllAsync(IEnumerable<(EntryKey Key, KeyReading Reading)> keys, RequestOptions options)
+    /// <summary>Writes several keys, each by itself.</summary>
+    /// <param name="isMove">The first key is written last, so a failure leaves a moved element in both keys rather than in none.</param>
+    public async ValueTask WriteAllAsync((EntryKey Key, KeyReading Reading)[] keys, RequestOptions options, bool isMove)
     {
-        Task[] writes =
-            [.. keys.Where(static one => one.Reading.State.IsChanged).Select(one => WriteAsync(one.Key, options, one.Reading).AsTask())];
+        int first = isMove && keys.Length > 1 ? 1 : 0;
+        await WriteTogetherAsync(keys[first..], options, hasOthers: keys.Length - first > 1);
+        await WriteTogetherAsync(keys[..first], options, hasOthers: true);
+    }
+
+    private async ValueTask WriteTogetherAsync((EntryKey Key, KeyReading Reading)[] keys, RequestOptions options, bool hasOthers)
+    {
         try
         {
-            await Task.WhenAll(writes);
+            await Task.WhenAll(keys.Select(one => WriteAsync(one.Key, options, one.Reading).AsTask()));
         }
-        catch (RedisException error) when (writes.Length > 1)
+        catch (RedisException error) when (hasOthers)
         {
             throw RedisException.OfStep(error);
         }
     }
 
-    // Null when there is no value, when it has expired meanwhile, or when it would be one sibling too many without a context.
-    private async ValueTask<WriteReceipt?> PutAsync(
-        EntryKey key, RequestOptions options, CausalContext? context, StoredValue? value, bool replacesAll = false)
+    // Concurrent HyperLogLogs have a join. Of other values, the newest counts.
+    private static StoredValue? ValueOf(Sibling newest, IReadOnlyList<Sibling> all)
     {
-        if (value is null)
-            return null;
-        DateTimeOffset? expiry = value.ExpiresAt is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : null;
-        var put = new PutRequest(value.Bytes, value.ContentType, context, expiry, replacesAll ? true : null);
+        ReadOnlyMemory<byte> bytes = newest.Value;
+        if (all.Count > 1 && HyperLogLog.Decode(bytes.Span) is { } sketch)
+            bytes = all.Aggregate(sketch, static (join, one) => join.Join(HyperLogLog.Decode(one.Value.Span) ?? join)).Encode();
+        return StoredValue.Of(bytes, newest.ContentType, newest.ExpiresAt?.ToUnixTimeMilliseconds());
+    }
+
+    private KeyState StateOf(StoredValue? value, bool hasRemains) =>
+        new(value, Now, store.Limits.ValueBytesMax) { HasRemains = hasRemains, HasOlderPeer = relay.HasPeerWithoutStructures };
+
+    private static PutRequest WholePutOf(StoredValue value, CausalContext? context)
+    {
+        (ReadOnlyMemory<byte> bytes, string? contentType) = value.AsWhole();
+        return new PutRequest(bytes, contentType, context, ExpiryOf(value));
+    }
+
+    private static DateTimeOffset? ExpiryOf(StoredValue value) =>
+        value.ExpiresAt is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : null;
+
+    private async ValueTask<WriteReceipt?> PutAsync(EntryKey key, RequestOptions options, StoredValue value, KeyReading reading)
+    {
+        (StoredValue? read, CausalContext? context) = (reading.State.Read, reading.Entry.Context);
+        bool mayUpdate = value.IsStructured && reading.Entry.Siblings.Count == (read is null ? 0 : 1);
+        if (value.IsStructured && value.Size > InlineBytesMax)
+            await Task.Yield();
+        if (mayUpdate && value.UpdateFrom(read, context is not null, store.Limits.ValueBytesMax) is { } update)
+        {
+            // If the key expires before the update arrives, it must not come back as a lasting one. So the update repeats the expiry,
+            // unless that could undo a change by another primary.
+            var put = new PutRequest(update, ContentTypes.Update, context, reading.IsOfOtherSlot ? null : ExpiryOf(value));
+            try
+            {
+                return await PutAsync(key, options, put);
+            }
+            catch (RedisException error) when (error.Refusal == KvErrorCode.UpdateFailed
+                && read?.ExpiresAt is { } end && end < Now + ClockSkewMillisMax && end != value.ExpiresAt)
+            {
+                // The value has just expired by the owner's clock, but the command has prolonged it in time by this one.
+            }
+        }
+
+        return await PutAsync(key, options, WholePutOf(value, context));
+    }
+
+    // Null when the value has expired meanwhile, or when it would be one sibling too many without a context.
+    private async ValueTask<WriteReceipt?> PutAsync(EntryKey key, RequestOptions options, PutRequest put)
+    {
         KvResult<WriteReceipt> result = await store.PutAsync(key, put, options with { WithoutContext = true });
         return result.Error?.Code switch
         {
-            KvErrorCode.InvalidMetadata when value.ExpiresAt <= Now => null,
+            KvErrorCode.InvalidMetadata when put.ExpiresAt?.ToUnixTimeMilliseconds() <= Now => null,
             KvErrorCode.TooManySiblings when options.ReplacesOlder => null,
             _ => RedisException.Unless(result),
         };

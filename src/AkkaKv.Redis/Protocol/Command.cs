@@ -6,13 +6,23 @@ internal abstract record Command(string Name, int Arity)
 {
     public bool Writes { get; init; }
 
-    /// <summary>The positions of the keys. The first is 0 without keys; the last is -1 when they continue to the end.</summary>
+    /// <summary>The positions of the keys. The first is 0 without keys; a negative last one counts from the end.</summary>
     public (int First, int Last, int Step) Keys { get; init; }
+
+    /// <summary>The position of a number of further keys, which follow it; 0 for none.</summary>
+    public int KeyCountIndex { get; init; }
+
+    public bool HasKeys => Keys.First > 0 || KeyCountIndex > 0;
 
     public bool Fits(Request request) =>
         (Arity > 0 ? request.Count == Arity : request.Count >= -Arity) && (Keys.Step != 2 || request.Count % 2 == 1);
 
-    public IEnumerable<byte[]> KeysOf(Request request) => Keys.First == 0
-        ? []
-        : request.Parts[Keys.First..(Keys.Last < 0 ? request.Count : Keys.Last + 1)].Where((_, index) => index % Keys.Step == 0);
+    /// <exception cref="RedisException">The number of keys is wrong.</exception>
+    public IEnumerable<byte[]> KeysOf(Request request)
+    {
+        IEnumerable<byte[]> placed = Keys.First == 0
+            ? []
+            : request.Parts[Keys.First..(Keys.Last + 1 + (Keys.Last < 0 ? request.Count : 0))].Where((_, index) => index % Keys.Step == 0);
+        return KeyCountIndex == 0 ? placed : placed.Concat(request.Counted(KeyCountIndex));
+    }
 }

@@ -9,8 +9,7 @@ internal static class Glob
     /// <exception cref="RedisException">The pattern is too long.</exception>
     public static bool Matches(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text)
     {
-        if (pattern.Length > PatternBytesMax)
-            throw new RedisException($"ERR a pattern must have at most {PatternBytesMax} bytes; found {pattern.Length}");
+        RequireLength(pattern);
         (int at, int read, int afterStar, int readAtStar) = (0, 0, -1, 0);
         while (read < text.Length)
         {
@@ -25,6 +24,12 @@ internal static class Glob
         }
 
         return !pattern[at..].ContainsAnyExcept((byte)'*');
+    }
+
+    public static void RequireLength(ReadOnlySpan<byte> pattern)
+    {
+        if (pattern.Length > PatternBytesMax)
+            throw new RedisException($"ERR a pattern must have at most {PatternBytesMax} bytes; found {pattern.Length}");
     }
 
     private static bool MatchesOne(ReadOnlySpan<byte> pattern, ref int at, byte value) => pattern[at++] switch

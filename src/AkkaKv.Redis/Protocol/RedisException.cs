@@ -17,6 +17,9 @@ internal sealed class RedisException(string message) : Exception(message)
     public static RedisException NoPrimary =>
         new("LOADING This node is starting or stopping, and reaches no other one that serves these clients.");
 
+    /// <summary>The reason for which the store has refused a request without any effect; null for all other errors.</summary>
+    public KvErrorCode? Refusal { get; private init; }
+
     public Reply Reply => Reply.Error(Message);
 
     public static RedisException Arity(string command) => new($"ERR wrong number of arguments for '{command}' command");
@@ -30,7 +33,8 @@ internal sealed class RedisException(string message) : Exception(message)
     public static RedisException OfStep(RedisException cause) =>
         new($"INDETERMINATE The command may have changed some of its keys. One step failed: {cause.Message}");
 
-    public static RedisException Of(KvError error) => new($"{KindOf(error)} {error.Detail}");
+    public static RedisException Of(KvError error) =>
+        new($"{KindOf(error)} {error.Detail}") { Refusal = error.Outcome == KvOutcome.Indeterminate ? null : error.Code };
 
     /// <summary>The value of a call to the node.</summary>
     /// <exception cref="RedisException">The call has failed.</exception>
@@ -43,7 +47,7 @@ internal sealed class RedisException(string message) : Exception(message)
         { Code: KvErrorCode.Busy } => "BUSY",
         { Code: KvErrorCode.NotReady } => "LOADING",
         { Code: KvErrorCode.InsufficientStorage } => "OOM",
-        { Retryable: true } => "TRYAGAIN",
+        { Retryable: true } or { Code: KvErrorCode.UpdateFailed } => "TRYAGAIN",
         _ => "ERR",
     };
 }

@@ -16,6 +16,8 @@ internal readonly struct Reply(ReadOnlyMemory<byte> bytes)
 
     public bool IsError => bytes.Span.StartsWith("-"u8);
 
+    public bool IsNull => bytes.Span is [(byte)'_', ..] or [(byte)'$' or (byte)'*', (byte)'-', ..];
+
     public bool IsBusy => bytes.Span.StartsWith("-BUSY "u8);
 
     /// <summary>The text of a status or an error.</summary>

@@ -59,6 +59,16 @@ internal sealed class Request(params byte[][] parts)
         return TryParseInteger(parts[index], out long number) ? number : throw RedisException.NotInteger;
     }
 
+    /// <exception cref="RedisException">The part is no integer of at least <paramref name="min"/>.</exception>
+    public long Natural(int index, string error = "ERR value is out of range, must be positive", int min = 0) =>
+        TryParseInteger(parts[index], out long number) && number >= min ? number : throw new RedisException(error);
+
+    /// <summary>The keys that follow their number.</summary>
+    /// <exception cref="RedisException">The number is wrong.</exception>
+    public byte[][] Counted(int index) => Natural(index, "ERR numkeys should be greater than 0", min: 1) is var keys && keys < Count - index
+        ? parts[(index + 1)..(index + 1 + (int)keys)]
+        : throw RedisException.Syntax;
+
     private static long BytesOf(byte[][] parts)
     {
         long bytes = 0;

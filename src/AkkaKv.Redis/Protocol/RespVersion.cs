@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace AkkaKv.Redis.Protocol;
 
 /// <summary>The replies that differ between RESP2, the default, and RESP3.</summary>
@@ -13,6 +15,12 @@ internal readonly record struct RespVersion(bool IsThree)
     public Reply NullArray => IsThree ? NullOfThree : Reply.Header('*', -1);
 
     public Reply BulkOrNull(byte[]? value) => value is null ? Null : Reply.Bulk(value);
+
+    public Reply Double(double number) =>
+        IsThree ? new Reply(Encoding.ASCII.GetBytes($",{Score.Format(number)}\r\n")) : Score.Format(number);
+
+    /// <param name="array">An array without repetitions.</param>
+    public Reply Set(Reply array) => IsThree ? new((byte[])[(byte)'~', .. array.Bytes.Span[1..]]) : array;
 
     /// <param name="items">Keys and values in turn.</param>
     public Reply Map(params IReadOnlyList<Reply> items) =>

@@ -24,8 +24,17 @@ internal static class ExpiryCommands
     public static long PositiveTimeOf(KeyState key, Request request, int index, string unit) =>
         request.Integer(index) > 0 ? TimeOf(key, request, index, unit) : throw InvalidTime(request);
 
-    // The store's times end with the year 9999. Clients use later ones for "never".
-    private static long TimeOf(KeyState key, Request request, int index, string unit)
+    /// <summary>Whether the condition nx, xx, gt or lt lets an expiry replace the present one.</summary>
+    public static bool Holds(string condition, long? present, long end) => condition switch
+    {
+        "nx" => present is null,
+        "xx" => present is not null,
+        "gt" => end > present,
+        _ => present is null || end < present,
+    };
+
+    /// <summary>The store's times end with the year 9999. Clients use later ones for "never".</summary>
+    public static long TimeOf(KeyState key, Request request, int index, string unit)
     {
         Int128 millis = ((Int128)request.Integer(index) * (unit is "ex" or "exat" ? 1000 : 1)) + (unit is "ex" or "px" ? key.Now : 0);
         return millis == (long)millis ? Math.Min((long)millis, LatestMillis) : throw InvalidTime(request);
@@ -44,15 +53,7 @@ internal static class ExpiryCommands
     {
         HashSet<string> conditions = ConditionsOf(request);
         long end = TimeOf(key, request, 2, unit);
-        long? present = key.Value?.ExpiresAt;
-        bool applies = key.Value is not null && conditions.All(condition => condition switch
-        {
-            "nx" => present is null,
-            "xx" => present is not null,
-            "gt" => end > present,
-            _ => present is null || end < present,
-        });
-        return applies ? SetExpiry(key, end) : 0;
+        return key.Value is { } value && conditions.All(condition => Holds(condition, value.ExpiresAt, end)) ? SetExpiry(key, end) : 0;
     }
 
     private static HashSet<string> ConditionsOf(Request request)

@@ -34,7 +34,7 @@ internal static class GenericCommands
         if (key.Value is not null && request.Integer(5) == 0)
             return 0;
         long? expiresAt = request.Integer(4) == 0 ? null : ExpiryCommands.PositiveTimeOf(key, request, 4, "pxat");
-        key.Set(new StoredValue(request[2], request[3].Length == 0 ? null : Encoding.Latin1.GetString(request[3]), expiresAt));
+        key.Set(StoredValue.Of(request[2], request[3].Length == 0 ? null : Encoding.Latin1.GetString(request[3]), expiresAt));
         return 1;
     }
 
@@ -54,7 +54,7 @@ internal static class GenericCommands
             ("object", "encoding", 3) => key.Value is { IsString: true } ? "raw" : "listpack",
             ("object", "refcount", 3) => 1,
             ("memory", "usage", var count) when count == 3 || (count == 5 && request.Keyword(3) == "samples" && request.Integer(4) >= 0) =>
-                request[2].Length + (key.Value?.Bytes.Length ?? 0),
+                request[2].Length + (key.Value?.Size ?? 0),
             _ => throw RedisException.Subcommand(request),
         };
         return key.Value is null ? key.Resp.Null : reply;

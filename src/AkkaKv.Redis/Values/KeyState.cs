@@ -1,28 +1,25 @@
-using AkkaKv.Api;
+using AkkaKv.Redis.Collections;
 using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Values;
-
-/// <summary>A key's value. Hashes and lists are RESP arrays with a content type of their own; other plain values are strings.</summary>
-/// <param name="ExpiresAt">Unix milliseconds; null for never.</param>
-internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentType = null, long? ExpiresAt = null)
-{
-    public const string Hash = "application/vnd.akkakv.redis-hash.v1";
-    public const string List = "application/vnd.akkakv.redis-list.v1";
-
-    public bool IsString => ContentType is not (Hash or List or ContentTypes.Structured);
-
-    public string TypeName => ContentType switch { Hash => "hash", List => "list", ContentTypes.Structured => "structure", _ => "string" };
-}
 
 /// <summary>One key in memory, between its read and its write. A command that fails leaves it unchanged.</summary>
 /// <param name="now">Unix milliseconds.</param>
 internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
 {
+    /// <summary>The value before all commands.</summary>
+    public StoredValue? Read { get; } = read;
+
     /// <summary>Null when the key is absent.</summary>
     public StoredValue? Value { get; private set; } = read;
 
     public bool IsChanged { get; private set; }
+
+    /// <summary>The key counts as absent, but the store has an empty collection, which a delete removes.</summary>
+    public bool HasRemains { get; init; }
+
+    /// <summary>A node runs a release without structured values, so new hashes, lists and numbers are plain ones.</summary>
+    public bool HasOlderPeer { get; init; }
 
     public long Now => now;
 
@@ -42,11 +39,10 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     /// <summary>Null, or a value that has expired, deletes the key.</summary>
     public void Set(StoredValue? value)
     {
-        // Writing a structured value back would undo concurrent removals from it.
-        if (value?.ContentType == ContentTypes.Structured)
-            throw RedisException.WrongType;
-        RequireSize(value?.Bytes.Length ?? 0);
-        IsChanged |= value is not null || Value is not null;
+        // A merge may have made a value too large, and removals must still work.
+        if (value?.Size > (Value?.Size ?? 0))
+            RequireSize(value.Size);
+        IsChanged |= value is not null || Value is not null || HasRemains;
         Value = value?.ExpiresAt <= now ? null : value;
     }
 
@@ -63,19 +59,28 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
         return copy;
     }
 
-    /// <summary>The items of a hash or a list; none when the key is absent.</summary>
-    public byte[][] Items(string contentType)
+    /// <summary>The key's collection; an empty one when the key is absent.</summary>
+    public Collection As(CollectionType type)
     {
         if (Value is null)
-            return [];
-        // A client of the HTTP API may have written anything with this content type.
-        return Value.ContentType == contentType && RequestParser.ReadAll(Value.Bytes) is [var array]
-            && (contentType == StoredValue.List || array.Count % 2 == 0) ? array.Parts : throw RedisException.WrongType;
+            return new Collection(type) { IsWhole = HasOlderPeer && type is CollectionType.Hash or CollectionType.List };
+        return Value.AsCollection() is { } found && found.Type == type ? found : throw RedisException.WrongType;
     }
 
-    /// <summary>Keeps the expiry. Without items the key is deleted.</summary>
-    public void SetItems(string contentType, byte[][] items) =>
-        Set(items.Length == 0 ? null : new StoredValue(Reply.Bulks(items).Bytes, contentType, Value?.ExpiresAt));
+    /// <summary>Keeps the expiry. An empty collection deletes the key.</summary>
+    /// <returns>The number of its items.</returns>
+    public int Store(Collection collection)
+    {
+        Set(StoredValue.Of(collection, Value?.ExpiresAt));
+        return collection.Count;
+    }
+
+    /// <summary>Removes members, and returns how many of them existed.</summary>
+    public int Remove(CollectionType type, IEnumerable<byte[]> names)
+    {
+        Collection before = As(type), after = before.Without(names);
+        return after.Count == before.Count ? 0 : before.Count - Store(after);
+    }
 
     /// <summary>Returns to an earlier value.</summary>
     public void Undo(StoredValue? value, bool wasChanged) => (Value, IsChanged) = (value, wasChanged);
@@ -89,6 +94,11 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
             ? Reply.Array(taken)
             : throw new RedisException($"ERR the reply would exceed {ReplyBytesMax} bytes, so nothing was changed. Request less at once.");
     }
+
+    /// <summary>Pairs as arrays of two in RESP3, and in one flat array in RESP2.</summary>
+    public Reply Pairs(IEnumerable<(Reply First, Reply Second)> pairs) => BoundedArray(Resp.IsThree
+        ? pairs.Select(static pair => Reply.Array(pair.First, pair.Second))
+        : pairs.SelectMany(static pair => new[] { pair.First, pair.Second }));
 
     private void RequireSize(long bytes)
     {

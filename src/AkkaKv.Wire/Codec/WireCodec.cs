@@ -12,7 +12,8 @@ public sealed class WireCodec : IMessageCodec
     /// <summary>Larger objects use the bulk connection, so that small requests do not wait behind them.</summary>
     public const int BulkObjectBytes = 64 * 1024;
 
-    private const int VersionOfStructures = 5;
+    /// <summary>The first version of the peer protocol with structured values.</summary>
+    public const int VersionOfStructures = 5;
 
     /// <summary>The codec has no state, so one instance serves all.</summary>
     public static WireCodec Instance { get; } = new();

@@ -41,7 +41,7 @@ internal sealed class RawClient : IDisposable
     public string Read()
     {
         string line = ReadLine();
-        if (line[0] is not ('$' or '*' or '%' or '>') || int.Parse(line[1..], CultureInfo.InvariantCulture) is not (>= 0 and var count))
+        if (line[0] is not ('$' or '*' or '%' or '>' or '~') || int.Parse(line[1..], CultureInfo.InvariantCulture) is not (>= 0 and var count))
             return line;
         if (line[0] != '$')
             return string.Join(' ', Enumerable.Range(0, line[0] == '%' ? 2 * count : count).Select(_ => Read()).Prepend(line));

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using AkkaKv.Cluster.Tests.Processes;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.AspNetCore.Session;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
@@ -33,6 +34,15 @@ public sealed class RedisClientTests(ITestOutputHelper output)
 
             await writer.GetRequiredService<HybridCache>().SetAsync($"hybrid-{phase}", phase);
             (await reader.GetRequiredService<HybridCache>().GetOrCreateAsync<string>($"hybrid-{phase}", _ => new("miss"))).ShouldBe(phase);
+
+            IOutputCacheStore pages = reader.GetRequiredService<IOutputCacheStore>();
+            await writer.GetRequiredService<IOutputCacheStore>().SetAsync("page", [0, 255], ["tag"], TimeSpan.FromHours(1), default);
+            (await pages.GetAsync("page", default)).ShouldBe([0, 255]);
+            await Wait.UntilAsync("the page is evicted by its tag", async () =>
+            {
+                await pages.EvictByTagAsync("tag", default);
+                return await pages.GetAsync("page", default) is null;
+            });
 
             ISession session = await SessionOfAsync(writer);
             session.SetString("phase", phase);
@@ -146,6 +156,8 @@ public sealed class RedisClientTests(ITestOutputHelper output)
         IServiceCollection services = new ServiceCollection().AddLogging().AddSession()
             .AddStackExchangeRedisCache(cache =>
                 cache.ConnectionMultiplexerFactory = () => Task.FromResult<IConnectionMultiplexer>(connection));
+        services.AddStackExchangeRedisOutputCache(cache =>
+            cache.ConnectionMultiplexerFactory = () => Task.FromResult<IConnectionMultiplexer>(connection));
         services.AddHybridCache();
         services.AddDataProtection().PersistKeysToStackExchangeRedis(connection, "key-ring");
         return services.BuildServiceProvider();

@@ -56,8 +56,9 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
 
         foreach (string command in (string[])["del counter", "set counter plain xx"])
         {
-            await cluster.Nodes[2].Http.PutAsync("/kv/db0/counter?merge=json", """{"$counter":1}"""u8.ToArray(), "application/json", null);
-            first.Pipeline("get counter", "expire counter 9").ShouldAllBe(reply => reply.StartsWith("-WRONGTYPE", StringComparison.Ordinal));
+            await cluster.Nodes[2].Http.PutAsync("/kv/db0/counter?merge=json", """{"$flag":true}"""u8.ToArray(), "application/json", null);
+            first.Ask("get counter").ShouldStartWith("-WRONGTYPE");
+            first.Pipeline("expire counter 900", "persist counter", "ttl counter").ShouldBe([":1", ":1", ":-1"]);
             first.Pipeline("type counter", command).ShouldBe(["+structure", command == "del counter" ? ":1" : "+OK"]);
         }
 

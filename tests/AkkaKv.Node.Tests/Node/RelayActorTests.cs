@@ -2,6 +2,7 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Node.Runtime;
+using AkkaKv.Node.Watching;
 
 namespace AkkaKv.Node.Tests.Node;
 
@@ -51,7 +52,7 @@ public sealed class RelayActorTests
         public Side(string name)
         {
             Self = new Address(new NodeId(name), ActorRole.Relay, 0);
-            _actor = new RelayActor(new NodeRelay(runtime: null!, Self.Node) { Handler = ServeWithoutEnd });
+            _actor = new RelayActor(new NodeRelay(runtime: null!, Self.Node, new EventLog(() => 0, TimeProvider.System)) { Handler = ServeWithoutEnd });
         }
 
         public Address Self { get; }

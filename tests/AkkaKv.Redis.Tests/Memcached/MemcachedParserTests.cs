@@ -57,7 +57,7 @@ public sealed class MemcachedParserTests
         if (ItemRequest.Of(request) is not { } item)
             return;
         StoredValue? before = key.Value;
-        item.Show(item.Command.Run(key, item.For(item.Keys[0])));
+        item.Show(item.Command.Run!(key, item.For(item.Keys[0])));
         (item.Command.Writes || key.Value == before).ShouldBeTrue("a read has changed the item");
     }
 }

@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Protocol;
+using AkkaKv.Redis.Tests.Collections;
 using AkkaKv.Redis.Values;
 
 namespace AkkaKv.Redis.Tests.Values;
@@ -11,22 +12,31 @@ public sealed class KeyCommandTests
     private static readonly byte[][] Arguments =
     [
         .. ("|0|1|-1|7|9223372036854775807|-9223372036854775808|2147483647|-2147483648|4294967295|1e308|1e-400|0e999999999999|Infinity|NaN"
-            + "|ex|pxat|nx|get|bit|gt|usage|encoding|*1\r\n$1\r\na\r\n|*2\r\n$1\r\na\r\n$1\r\n1\r\n|*9\r\n|*0\r\n")
+            + "|ex|pxat|nx|get|bit|gt|usage|encoding|left|min|fields|rank|count|limit|weights|byscore|(1|[a|-|+|HYLL"
+            + "|*1\r\n$1\r\na\r\n|*2\r\n$1\r\na\r\n$1\r\n1\r\n|*9\r\n|*0\r\n")
             .Split('|').Select(Encoding.ASCII.GetBytes),
+    ];
+
+    private static readonly StoredValue?[] Structures =
+    [
+        null,
+        .. """["0","1",7] {"$set":["0","7"]} {"$sorted":{"0":1,"1":"inf"}} {"0":"7","1":{"$counter":1}} {"$counter":7} true""".Split(' ')
+            .Select(json => StoredValue.Of(Encoding.ASCII.GetBytes(json), ContentTypes.Structured, null)),
     ];
 
     [Fact]
     public void Extreme_arguments_and_foreign_values_give_replies_and_a_failed_command_changes_nothing()
     {
         KeyCommand[] commands = [.. KeyCommand.ByName.Values.OrderBy(command => command.Name, StringComparer.Ordinal)];
-        for (int seed = 0; seed < 150_000; seed++)
+        for (int seed = 0; seed < 200_000; seed++)
         {
             var random = new Random(seed);
             KeyCommand command = commands[seed % commands.Length];
             int count = command.Arity > 0 ? command.Arity : random.Next(4) - command.Arity;
             var request = Request.Of(command.Name, random.GetItems(Arguments, count - 1));
             string? type = random.GetItems([null, null, StoredValue.Hash, StoredValue.List], 1)[0];
-            var key = new KeyState(random.Next(5) == 0 ? null : new(random.GetItems(Arguments, 1)[0], type), now: 1000, valueBytesMax: 64);
+            StoredValue? read = random.Next(2) == 0 ? random.GetItems(Structures, 1)[0] : new(random.GetItems(Arguments, 1)[0], type);
+            var key = new KeyState(read, now: 1000, valueBytesMax: 128);
 
             Reply reply = Should.NotThrow(() => command.Apply(key, request), $"seed {seed}");
 
@@ -51,11 +61,16 @@ public sealed class KeyCommandTests
         (key.IsChanged, key.Value).ShouldBe((false, null));
     }
 
-    [Fact]
-    public void A_stored_hash_keeps_its_format()
+    [Theory]
+    [InlineData(null)]
+    [InlineData("*2\r\n$4\r\nname\r\n$3\r\nBob\r\n")]
+    public void A_hash_of_an_earlier_release_or_beside_one_keeps_its_format(string? stored)
     {
-        Run("hset k name Ada", out KeyState key);
-        key.Value!.ContentType.ShouldBe("application/vnd.akkakv.redis-hash.v1");
+        const string Type = "application/vnd.akkakv.redis-hash.v1";
+        StoredValue? read = stored is null ? null : new(Encoding.ASCII.GetBytes(stored), Type);
+        var key = new KeyState(read, now: 1000, valueBytesMax: 64) { HasOlderPeer = stored is null };
+        key.Send("hset k name Ada");
+        key.Value!.ContentType.ShouldBe(Type);
         key.Value.Bytes.ToArray().ShouldBe("*2\r\n$4\r\nname\r\n$3\r\nAda\r\n"u8.ToArray());
     }
 

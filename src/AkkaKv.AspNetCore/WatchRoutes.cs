@@ -1,0 +1,79 @@
+using System.Net.ServerSentEvents;
+using System.Text.Json;
+using AkkaKv.Api;
+
+namespace AkkaKv.AspNetCore;
+
+/// <summary>The routes that report writes, as a long poll or as server-sent events. See docs/watching.md.</summary>
+/// <param name="node">The node.</param>
+/// <param name="stopping">Ends all waits, so that they do not delay the stop of the program.</param>
+internal sealed class WatchRoutes(Lazy<IAkkaKvNode> node, CancellationToken stopping)
+{
+    private const string EventStream = "text/event-stream";
+
+    /// <summary>Adds the routes.</summary>
+    public void Map(IEndpointRouteBuilder routes) => routes.MapMethods("/watch/{bucket?}", [HttpMethods.Get], AnswerAsync);
+
+    private static ProblemDocument? Parse(HttpRequest request, out WatchQuery watch)
+    {
+        ProblemDocument? problem = KvQueryParser.Parse(request.QueryString, KvQueryScope.Watch, out KvQuery query);
+        watch = query.Watch! with
+        {
+            Bucket = request.RouteValues["bucket"] is null ? null : KeyRoutes.BucketOf(request),
+            Prefix = query.Key ?? query.Keys!.Prefix,
+            IsExact = query.Key is not null,
+
+            // A browser that reconnects keeps the first URL.
+            Cursor = request.Headers["Last-Event-ID"] is { Count: > 0 } last ? last.ToString() : query.Watch!.Cursor,
+        };
+        if (query is { Key: not null, Keys.Prefix.IsEmpty: false })
+            problem ??= Problems.InvalidQuery("prefix", "given with a key", "left out then", null);
+        return problem ?? (RequestBodies.IsAnnounced(request) ? Problems.UnexpectedBody() : null);
+    }
+
+    private async Task AnswerAsync(HttpContext context)
+    {
+        if (Parse(context.Request, out WatchQuery query) is { } problem)
+        {
+            await ProblemWriter.WriteAsync(context, problem);
+            return;
+        }
+
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);
+        context.Response.Headers.CacheControl = "no-store";
+        try
+        {
+            bool isStream = context.Request.GetTypedHeaders().Accept.Any(static type => type.MediaType == EventStream);
+            await (isStream ? StreamAsync(context, query, ended.Token) : PollAsync(context, query, ended.Token));
+        }
+        catch (Exception failure) when (failure is AkkaKvException or OperationCanceledException)
+        {
+            // A stream just ends. Its client connects again, and gets the error then.
+            KvError error = (failure as AkkaKvException)?.Error ?? NodeErrors.Stopped("This node", KvOutcome.NotAttempted);
+            if (!context.Response.HasStarted)
+                await ProblemWriter.WriteAsync(context, Problems.Of(error));
+        }
+    }
+
+    // The body is written in pieces, so that clients that do not read hold little memory.
+    private async Task PollAsync(HttpContext context, WatchQuery query, CancellationToken ended)
+    {
+        KeyEventPage page = (await node.Value.PollEventsAsync(query, ended)).Value;
+        context.Response.ContentType = "application/json";
+        var body = new KeyEventPageBody(page.Events.Select(KeyEventBody.Of), page.Cursor, page.MissingNodes);
+        await JsonSerializer.SerializeAsync(context.Response.Body, body, PlainJson.Bodies.KeyEventPageBody, context.RequestAborted);
+    }
+
+    private Task StreamAsync(HttpContext context, WatchQuery query, CancellationToken ended)
+    {
+        if (query.Wait == TimeSpan.Zero)
+            return ProblemWriter.WriteAsync(context, Problems.InvalidQuery("wait", "0", "more than zero for a stream", null));
+        context.Response.ContentType = EventStream;
+        IAsyncEnumerable<SseItem<string>> items = node.Value.WatchAsync(query, ended).Select(static one =>
+            new SseItem<string>(JsonSerializer.Serialize(KeyEventBody.Of(one), PlainJson.Bodies.KeyEventBody)) { EventId = one.Cursor });
+        return SseFormatter.WriteAsync(items, context.Response.Body, context.RequestAborted);
+    }
+}
+
+/// <summary>The response of a long poll.</summary>
+internal sealed record KeyEventPageBody(IEnumerable<KeyEventBody> Events, string Cursor, IReadOnlyList<string> MissingNodes);

@@ -1,0 +1,77 @@
+using System.CommandLine;
+using AkkaKv.Api;
+using AkkaKv.Api.Spelling;
+using AkkaKv.Cli.Output;
+using AkkaKv.Cli.Shell;
+
+namespace AkkaKv.Cli.Commands;
+
+/// <summary><c>akkakv watch</c>: the writes of a key, a prefix or a bucket, one on each line.</summary>
+internal sealed class WatchCommand(Terminal terminal, ConnectionFlags connection)
+{
+    private readonly KeyQueryFlags _query = new();
+    private readonly Argument<string?> _key = new("key") { Description = "Only this key.", Arity = ArgumentArity.ZeroOrOne };
+    private readonly Option<long?> _limit = new("--limit") { Description = "Stop after this many writes. Default: never.", HelpName = "N" };
+    private readonly Option<string?> _cursor = new("--cursor") { Description = "Continue an earlier watch.", HelpName = "CURSOR" };
+
+    public Command Build()
+    {
+        var command = new Command("watch", "Prints the writes of a key, a prefix or a bucket as they happen.") { _key };
+        _query.AddTo(command);
+        command.Options.Add(_limit);
+        command.Options.Add(_cursor);
+        command.SetAction(RunAsync);
+        return command;
+    }
+
+    private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
+    {
+        long left = parse.GetValue(_limit) ?? long.MaxValue;
+        if (left < 1)
+            throw new UsageException($"--limit must be at least 1; found {left}");
+        (WatchQuery query, string? cursor, string? state) = (QueryOf(parse), null, null);
+        using var client = connection.Connect(parse);
+        try
+        {
+            await foreach (KeyEvent one in client.WatchAsync(query, cancellation))
+            {
+                if (one.Kind != KeyEventKind.Progress)
+                    await PrintAsync(one, connection.IsJson(parse), cancellation);
+                else if (StateOf(one) != state)
+                    await terminal.Error.WriteLineAsync(state = StateOf(one));
+                cursor = one.Cursor;
+                if (one.Key is not null && --left == 0)
+                    break;
+            }
+        }
+        finally
+        {
+            if (cursor is not null)
+                await terminal.Error.WriteLineAsync($"akkakv: continue with --cursor {cursor}");
+        }
+
+        return ExitCode.Ok;
+    }
+
+    private static string StateOf(KeyEvent progress) => progress.MissingNodes.Count == 0
+        ? "akkakv: waiting for writes"
+        : $"akkakv: waiting for writes; those through {string.Join(", ", progress.MissingNodes)} are delayed until it responds";
+
+    private WatchQuery QueryOf(ParseResult parse)
+    {
+        (KeyQuery keys, string? key) = (_query.Read(parse), parse.GetValue(_key));
+        if (key is not null && !keys.Prefix.IsEmpty)
+            throw new UsageException("give a key or --prefix, not both");
+        ReadOnlyMemory<byte> prefix = key is null ? keys.Prefix : StrictText.Encode(key);
+        return new WatchQuery(keys.Bucket) { Prefix = prefix, IsExact = key is not null, Cursor = parse.GetValue(_cursor) };
+    }
+
+    private Task PrintAsync(KeyEvent one, bool isJson, CancellationToken cancellation)
+    {
+        string subject = one.Key?.NameText ?? "Events may have been lost. Read the keys again.";
+        terminal.OutText.WriteLine(isJson
+            ? JsonText.LineOf(KeyEventBody.Of(one))
+            : $"{KeyEventBody.NameOf(one.Kind)}{(one.IsIndeterminate ? " (indeterminate)" : "")} {subject}");
+        return terminal.OutText.FlushAsync(cancellation);
+    }
+}

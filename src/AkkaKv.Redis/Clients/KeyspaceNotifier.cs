@@ -1,0 +1,80 @@
+using System.Text;
+using AkkaKv.Api;
+using AkkaKv.Redis.Protocol;
+
+namespace AkkaKv.Redis.Clients;
+
+/// <summary>Publishes the writes of the whole cluster to this node's subscribers of keyspace notifications, while it has some.</summary>
+/// <remarks>
+/// Redis has no message for a gap. A subscriber expects one only after a disconnection, so it is disconnected when events are lost, and
+/// when a node stops responding.
+/// </remarks>
+internal sealed class KeyspaceNotifier(IKeyWatcher watcher, INodeRelay relay, Subscriptions subscriptions)
+{
+    private readonly Lock _lock = new();
+    private Task<KvResult<KeyEventPage>>? _start;
+
+    /// <summary>Subscribes once the watch has begun, so that no later write is missed.</summary>
+    /// <exception cref="RedisException">The watch cannot begin.</exception>
+    public async ValueTask SubscribeAsync(Action subscribe)
+    {
+        if (relay.HasPeerWithoutStructures)
+            throw new RedisException("ERR a node runs a release without keyspace notifications. Upgrade all nodes first.");
+        while (true)
+        {
+            Task<KvResult<KeyEventPage>> start;
+            lock (_lock)
+            {
+                bool isNew = _start is null;
+                start = _start ??= watcher.PollEventsAsync(new WatchQuery(null)).AsTask();
+                if (isNew)
+                    _ = PublishAllAsync(start);
+            }
+
+            RedisException.Unless(await start);
+            lock (_lock)
+            {
+                if (_start != start)
+                    continue;
+                subscribe();
+                return;
+            }
+        }
+    }
+
+    private async Task PublishAllAsync(Task<KvResult<KeyEventPage>> start)
+    {
+        KeyEventPage? page = (await start.ConfigureAwait(ConfigureAwaitOptions.ForceYielding)).ValueOrDefault;
+        while (true)
+        {
+            IReadOnlyList<string> missing = page?.MissingNodes ?? [];
+            if (page is not null)
+                page = (await watcher.PollEventsAsync(new WatchQuery(null) { Cursor = page.Cursor })).ValueOrDefault;
+            lock (_lock)
+            {
+                if (page is null or { Events: [{ Kind: KeyEventKind.Lost }, ..] } || page.MissingNodes.Except(missing).Any()
+                    || !subscriptions.HasKeyspace)
+                {
+                    _start = null;
+                    subscriptions.DisconnectKeyspace();
+                    return;
+                }
+            }
+
+            foreach (KeyEvent one in page.Events)
+                Publish(one);
+        }
+    }
+
+    // The store does not know the command of a write.
+    private void Publish(KeyEvent one)
+    {
+        if (!RedisClient.Buckets.Contains(one.Key!.Bucket))
+            return;
+        string database = one.Key.Bucket["db".Length..];
+        string name = one.Kind switch { KeyEventKind.Put => "set", KeyEventKind.Delete => "del", _ => "update" };
+        byte[] key = one.Key.Name.ToArray(), prefix = Encoding.ASCII.GetBytes($"__keyspace@{database}__:");
+        subscriptions.Deliver([.. prefix, .. key], Encoding.ASCII.GetBytes(name), isKeyspace: true);
+        subscriptions.Deliver(Encoding.ASCII.GetBytes($"__keyevent@{database}__:{name}"), key, isKeyspace: true);
+    }
+}

@@ -1,0 +1,72 @@
+using AkkaKv.Api;
+using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Execution;
+using AkkaKv.Redis.Protocol;
+using AkkaKv.Redis.Values;
+
+namespace AkkaKv.Redis.Commands;
+
+/// <summary>Runs the <see cref="PopCommands"/> outside of a transaction: key by key, and again until there is an element.</summary>
+internal static class BlockingCommands
+{
+    // The longest time of a timer.
+    private const double SecondsMax = 4_000_000;
+
+    // The queue, the poll and the place in the index of one key.
+    private const int KeyOverheadBytes = 2048;
+
+    public static async ValueTask<Reply> RunAsync(RedisClient client, KeyCommand command, Request request)
+    {
+        TimeSpan timeout = command.TimeoutIndex == 0 ? default : TimeoutOf(request[(request.Count + command.TimeoutIndex) % request.Count]);
+        _ = client.OperationOnAllOf(request);
+        KeyOperation[] attempts = [.. command.Attempts!(request).Select(client.OperationOnAllOf)];
+        Reply first = await FirstOfAsync(client, attempts);
+        if (!first.IsNull || command.TimeoutIndex == 0)
+            return first;
+
+        using var memory = new RequestMemory(client.Node.Gate, client.Node.LastingBytes);
+        memory.Resize(attempts.Length * KeyOverheadBytes);
+        using var timer = new CancellationTokenSource(timeout, client.Node.Clock);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, client.Closed, client.Node.Stopping);
+        EntryKey[] keys = [.. attempts.Select(static attempt => attempt.Key).Distinct()];
+        if (await client.Node.Blocked.WaitAsync(keys, () => AgainAsync(client, attempts), ended.Token) is { } reply)
+            return reply;
+
+        // The client has left, or the node stops: the commands after this one must not run as if it had timed out.
+        return timer.IsCancellationRequested ? client.Resp.NullArray : throw new OperationCanceledException();
+    }
+
+    private static TimeSpan TimeoutOf(byte[] text) => Score.Parse(text, "ERR timeout is not a float or out of range") switch
+    {
+        < 0 => throw new RedisException("ERR timeout is negative"),
+        0 or > SecondsMax => Timeout.InfiniteTimeSpan,
+        var seconds => TimeSpan.FromSeconds(seconds),
+    };
+
+    private static async ValueTask<Reply> FirstOfAsync(RedisClient client, KeyOperation[] attempts)
+    {
+        Reply reply = default;
+        foreach (KeyOperation attempt in attempts)
+        {
+            // An element that is taken for a client that has left is lost.
+            client.Closed.ThrowIfCancellationRequested();
+            if (!(reply = await client.Node.Router.RunAsync(attempt)).IsNull)
+                break;
+        }
+
+        return reply;
+    }
+
+    // After an error without an effect, the command keeps waiting.
+    private static async ValueTask<Reply?> AgainAsync(RedisClient client, KeyOperation[] attempts)
+    {
+        try
+        {
+            return await FirstOfAsync(client, attempts) is { IsNull: false } reply ? reply : default(Reply?);
+        }
+        catch (RedisException error) when (error.Message.Split(' ', 2)[0] is "BUSY" or "TRYAGAIN" or "LOADING")
+        {
+            return null;
+        }
+    }
+}
