@@ -10,6 +10,7 @@ Writers use the first node and watchers the second. A missing event or a loss vo
 import http.client
 import itertools
 import json
+import os
 import resource
 import socket
 import statistics
@@ -89,6 +90,7 @@ def write_cost(nodes, connection):
 
 def main():
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    os.environ["AKKAKV__Limits__ConnectionsMax"] = str(WATCHERS * 3 // 2)
     with many_keys.three_nodes() as nodes:
         connection = http.client.HTTPConnection("127.0.0.1", nodes[0].port, timeout=PATIENCE_SECONDS)
         # A log outlives its watchers by minutes, so the two cannot take turns. The first rounds let the runtime compile the paths.
