@@ -23,6 +23,10 @@ public interface INodeRelay
     /// <summary>Leaves a stopping node out of both lists until it returns. Only for <see cref="Handler"/>, before it awaits.</summary>
     void Avoid(string node);
 
+    /// <summary>Lets other owners take the writes that would be forwarded to this node, before it stops. It cannot be undone.</summary>
+    /// <returns>True when the node coordinates no request now.</returns>
+    Task<bool> DeclineForwardsAsync(CancellationToken cancellationToken);
+
     /// <summary>Sends a call once.</summary>
     /// <returns>
     /// The response; empty when the node has certainly not served the call. After the timeout, or when the node becomes unreachable, the

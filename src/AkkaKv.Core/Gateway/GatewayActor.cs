@@ -28,6 +28,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private TimeSpan _readsLate = options.Lateness.Initial;
     private TimeSpan _writesLate = options.Lateness.Initial;
     private int _ended;
+    private bool _isDraining;
 
     public override void Start(IActorContext context)
     {
@@ -47,6 +48,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             case GatewayScanRequest scan: OnScan(context, scan); break;
             case GatewayForwardedPutRequest forwarded: OnForwardedPut(context, forwarded); break;
             case GatewayOfferRequest offer: OnOffer(context, offer); break;
+            case GatewayDrainRequest drain: OnDrain(context, drain); break;
             case WriteHandBack back: OnHandBack(context, back); break;
             case DiskWasFull full: _full.Note(full.Node, context.Now); break;
             case StoreRecordDamaged damaged: OnDamaged(context, damaged); break;
@@ -216,8 +218,14 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
 
     private void OnOffer(IActorContext context, GatewayOfferRequest offer)
     {
-        if (NotReady() is null && _adoption.UnderWay < options.RequestsMax)
+        if (!_isDraining && NotReady() is null && _adoption.UnderWay < options.RequestsMax)
             context.Send(offer.ReplyTo, new GatewayOfferResponse(offer.Ticket));
+    }
+
+    private void OnDrain(IActorContext context, GatewayDrainRequest drain)
+    {
+        _isDraining = true;
+        context.Send(drain.ReplyTo, new GatewayDrainResponse(_adoption.UnderWay));
     }
 
     private void OnForwardedPut(IActorContext context, GatewayForwardedPutRequest forwarded)

@@ -4,6 +4,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Ring;
 using AkkaKv.Node.Events;
+using AkkaKv.Node.Services;
 using AkkaKv.Node.Watching;
 
 namespace AkkaKv.Node.Runtime;
@@ -41,6 +42,18 @@ internal sealed class NodeRelay(NodeRuntime runtime, NodeId self, EventLog event
     }
 
     public void Avoid(string node) => _avoided = [.. _avoided.Union([new NodeId(node)]).Where(Reaches)];
+
+    public async Task<bool> DeclineForwardsAsync(CancellationToken cancellationToken)
+    {
+        (GatewayCalls gateways, bool isIdle) = (new(runtime, self), true);
+        for (int loop = 0; loop < runtime.Loops.Count; loop++)
+        {
+            var done = await gateways.AskAsync<GatewayDrainResponse>(static to => new GatewayDrainRequest(to), cancellationToken, loop);
+            isIdle &= done is { UnderWay: 0 };
+        }
+
+        return isIdle;
+    }
 
     public async Task<KvResult<byte[]>> CallAsync(string node, ReadOnlyMemory<byte> request, TimeSpan timeout)
     {

@@ -72,6 +72,8 @@ internal static class Primary
 
         public IEnumerable<string> ReachableMembersAt(ulong token) => throw new NotSupportedException();
 
+        public Task<bool> DeclineForwardsAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+
         public void Avoid(string node) => throw new NotSupportedException();
 
         public Task<KvResult<byte[]>> CallAsync(string node, ReadOnlyMemory<byte> request, TimeSpan timeout) => throw new NotSupportedException();

@@ -34,6 +34,7 @@ public sealed class WireCodecTests(ITestOutputHelper output)
         typeof(RequestEnded), typeof(DiskWasFull), typeof(WriteHandBack), typeof(RingNewer), typeof(RingConfirmed), typeof(RingAdoptedByAll),
         typeof(ReplicaPutRequest), typeof(ReplicaPutResponse),
         typeof(GatewayGetRequest), typeof(GetResponse), typeof(CoordinatorTimeout), typeof(GatewayPutRequest), typeof(GatewayDeleteRequest),
+        typeof(GatewayDrainRequest), typeof(GatewayDrainResponse),
         typeof(GatewayMembersRequest), typeof(GatewayMembersResponse), typeof(GatewayRingRequest), typeof(GatewayRingResponse),
         typeof(GatewayPlacementRequest), typeof(GatewayPlacementResponse), typeof(GatewayReportRequest), typeof(GatewayReportResponse),
         typeof(PeerConnected), typeof(PeerDisconnected), typeof(ReachabilityChanged), typeof(SubscribeReachability),
