@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AkkaKv.AspNetCore.Tests;
@@ -32,6 +33,24 @@ public class ResponseBudgetTests
         }
 
         (await StatusAsync(server, HttpStatusCode.OK)).ShouldBe(HttpStatusCode.OK);
+    }
+
+    [Fact]
+    public async Task A_large_read_that_waits_for_a_silent_owner_does_not_keep_the_next_one_out()
+    {
+        await using var server = await LargeAsync(budget: 8L * ValueBytes);
+        var reads = new LargeReads(server.Node, new ResponseBudget(server.Node));
+        var (key, patient) = (EntryKey.FromText("b", "k"), new RequestOptions(Timeout: TimeSpan.FromMinutes(1)));
+        var silence = new TaskCompletionSource();
+        using ResponseLease first = new ResponseBudget(server.Node).Open(), second = new ResponseBudget(server.Node).Open();
+        server.Node.Before = _ => silence.Task;
+        var stalled = reads.ReadAsync(key, patient, ValueBytes, first, default);
+        server.Node.Before = _ => Task.CompletedTask;
+
+        (await reads.ReadAsync(key, patient, ValueBytes, second, default)).IsSuccess.ShouldBeTrue();
+
+        silence.SetResult();
+        (await stalled).IsSuccess.ShouldBeTrue();
     }
 
     [Fact]

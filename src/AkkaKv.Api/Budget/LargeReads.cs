@@ -47,7 +47,7 @@ internal sealed class LargeReads(IKeyValueStore store, ResponseBudget budget)
         int copies = options.WithoutValues ? 1 : CopiesWhileRead;
         for (int round = 0; round < RoundsMax && lease.TryHold(objectBytes * copies); round++)
         {
-            KvResult<EntrySnapshot> result = await store.GetAsync(key, options with { ObjectBytesMax = objectBytes }, cancellation);
+            KvResult<EntrySnapshot> result = await LoadAsync(key, options with { ObjectBytesMax = objectBytes }, cancellation);
             if (result.TryGetValue(out EntrySnapshot? entry, out KvError? error))
                 return lease.TryHold(entry.Siblings.Sum(sibling => (long)sibling.Value.Length)) ? result : budget.Busy();
             if (error.Code != KvErrorCode.ObjectTooLarge)
@@ -56,5 +56,25 @@ internal sealed class LargeReads(IKeyValueStore store, ResponseBudget budget)
         }
 
         return budget.Busy();
+    }
+
+    private async ValueTask<KvResult<EntrySnapshot>> LoadAsync(EntryKey key, RequestOptions options, CancellationToken cancellation)
+    {
+        if (!await budget.Loading.TryEnterAsync(options.ObjectBytesMax, options.Timeout ?? store.Limits.RequestTimeout, cancellation))
+            return budget.Busy();
+        Task<KvResult<EntrySnapshot>> read;
+        try
+        {
+            // A read that takes longer waits for a silent owner, and must not keep the reads of other keys waiting.
+            read = store.GetAsync(key, options, cancellation).AsTask();
+            await ((Task)read).WaitAsync(store.Limits.RequestTimeout / 4, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        finally
+        {
+            budget.Loading.Leave(options.ObjectBytesMax);
+        }
+
+        return await read;
     }
 }

@@ -10,6 +10,9 @@ internal sealed class ResponseBudget(IAkkaKvNode node)
     /// <summary>An object of up to this size is read without a reservation; the number of requests bounds them.</summary>
     public const long SmallBytes = 64 << 10;
 
+    // 2 MiB on a node with 512 MiB, and 11 MiB on a large one.
+    private const int LoadingShare = 22;
+
     private long bytes;
     private int largeHeld;
 
@@ -18,6 +21,9 @@ internal sealed class ResponseBudget(IAkkaKvNode node)
 
     /// <summary>Bytes held.</summary>
     public long Bytes => Volatile.Read(ref bytes);
+
+    /// <summary>Orders the reads that hold a reservation.</summary>
+    public LoadingQueue Loading { get; } = new(() => node.Limits.ResponseBytesInFlightMax / LoadingShare);
 
     private long BytesMax => node.Limits.ResponseBytesInFlightMax;
 
