@@ -48,6 +48,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             case GatewayScanRequest scan: OnScan(context, scan); break;
             case GatewayForwardedPutRequest forwarded: OnForwardedPut(context, forwarded); break;
             case GatewayOfferRequest offer: OnOffer(context, offer); break;
+            case OfferDue due: Accept(context, due.Offer); break;
             case GatewayDrainRequest drain: OnDrain(context, drain); break;
             case WriteHandBack back: OnHandBack(context, back); break;
             case DiskWasFull full: _full.Note(full.Node, context.Now); break;
@@ -176,7 +177,8 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     {
         // While the nodes agree on who is reachable, one replica runs all updates of a key, and each sees the ones before it.
         NodeId self = context.Self.Node;
-        if (write is { IsStructured: true, IsForwarded: false } ? plan.IsFirstReachableOwner(self) : plan.Owners.Contains(self))
+        bool choosesOwner = write is { IsStructured: true, IsForwarded: false };
+        if (choosesOwner ? !_isDraining && plan.IsFirstReachableOwner(self) : plan.Owners.Contains(self))
             Begin(context, new WriteCoordinator(plan, write, _writesLate));
         else if (write.IsForwarded)
             context.Send(plan.ReplyTo, NotOwner.Of(plan, write.PassedOnBy, self));
@@ -194,7 +196,9 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             return;
         }
 
-        Begin(context, new ForwardCoordinator(plan, write, options.Lateness.Initial));
+        // A second owner would run updates concurrently with the first, so a short pause of the first must not be enough.
+        TimeSpan patience = TimeSpan.FromTicks(Math.Min(UpdatePatienceMax.Ticks, plan.Quorum.Timeout.Ticks / 4));
+        Begin(context, new ForwardCoordinator(plan, write, write.IsStructured ? patience : options.Lateness.Initial));
     }
 
     private void OnHandBack(IActorContext context, WriteHandBack back)
@@ -216,9 +220,18 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             context.Send(new Address(context.Self.Node, role, (ulong)ring.PartitionOf(damaged.Key)), damaged);
     }
 
+    // A node that stops soon lets the other owners accept first. It may be the only one, so it still accepts.
     private void OnOffer(IActorContext context, GatewayOfferRequest offer)
     {
-        if (!_isDraining && NotReady() is null && _adoption.UnderWay < options.RequestsMax)
+        if (_isDraining)
+            context.StartTimer(DrainDelay, new OfferDue(offer));
+        else
+            Accept(context, offer);
+    }
+
+    private void Accept(IActorContext context, GatewayOfferRequest offer)
+    {
+        if (NotReady() is null && _adoption.UnderWay < options.RequestsMax)
             context.Send(offer.ReplyTo, new GatewayOfferResponse(offer.Ticket));
     }
 
@@ -328,6 +341,8 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             request.Options, BucketOf(request.Key), options.Quorum, options.Timeout, Ring.MembersInOrder.Count, out quorum, out error);
     }
 
+    private static readonly TimeSpan UpdatePatienceMax = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan DrainDelay = TimeSpan.FromMilliseconds(500);
     private static readonly BucketDefaults NoBucket = new();
 
     private BucketDefaults BucketOf(EntryKey entry) => options.Buckets.GetValueOrDefault(entry.Bucket) ?? NoBucket;

@@ -81,11 +81,14 @@ public sealed record GatewayMembersResponse(IReadOnlyList<MemberInfo> Members) :
     public TimeSpan ClockAhead { get; init; }
 }
 
-/// <summary>The node stops soon: its gateway accepts no further offer. Answered by <see cref="GatewayDrainResponse"/>.</summary>
+/// <summary>The node stops soon: its gateway accepts offers only after a delay. Answered by <see cref="GatewayDrainResponse"/>.</summary>
 public sealed record GatewayDrainRequest(Address ReplyTo) : Message;
 
 /// <param name="UnderWay">The requests that the gateway still coordinates.</param>
 public sealed record GatewayDrainResponse(int UnderWay) : Message;
+
+/// <summary>The delay of an offer to a node that stops soon has ended.</summary>
+internal sealed record OfferDue(GatewayOfferRequest Offer) : Message;
 
 /// <summary>Requests the ring. Answered by <see cref="GatewayRingResponse"/>.</summary>
 public sealed record GatewayRingRequest(Address ReplyTo) : Message;

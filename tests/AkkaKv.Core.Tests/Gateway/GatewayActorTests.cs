@@ -130,19 +130,6 @@ public sealed class GatewayActorTests
     }
 
     [Fact]
-    public void An_owner_that_stops_soon_gets_no_forwarded_write()
-    {
-        var world = new TestWorld(nodes: 5);
-        NodeId[] owners = world.OwnersOf(Key);
-        world.Reply<GatewayDrainResponse>(world.Ask(owners[0], caller => new GatewayDrainRequest(caller)))!.UnderWay.ShouldBe(0);
-
-        ulong call = world.StartPut(world.Nodes.First(node => !owners.Contains(node)), Key, "v");
-        world.Advance(TimeSpan.FromMilliseconds(500));
-
-        world.Reply<PutResponse>(call)!.Result.Value.Quorum!.Coordinator.ShouldBe(owners[1].Name);
-    }
-
-    [Fact]
     public void A_ring_is_confirmed_once_no_request_of_an_older_one_is_in_flight()
     {
         NodeId node = _world.Nodes[0];
