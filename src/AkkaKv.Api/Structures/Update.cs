@@ -71,10 +71,20 @@ public sealed class Update
     /// <summary>Inserts an element into a list that exists. The path ends with the element's index.</summary>
     public Update Insert(string path, JsonNode? value) => With("add", path, ("value", value?.DeepClone()));
 
+    /// <summary>
+    /// Replaces elements of a list from an index on. The index refers to the list that the <see cref="Context"/> has read, which had this
+    /// length. The update is refused if one of its elements was removed or moved since.
+    /// </summary>
+    public Update Splice(string path, int length, int index, int removed, params IEnumerable<JsonNode?> values)
+    {
+        JsonArray range = [(JsonNode)index, (JsonNode)removed, .. values.Select(static value => value?.DeepClone())];
+        return With("splice", path, ("length", length), ("ranges", new JsonArray(range)));
+    }
+
     /// <summary>Moves a value. Within one list, it keeps concurrent changes of the element.</summary>
     public Update Move(string from, string path) => With("move", path, ("from", from));
 
-    /// <summary>Lets a value expire after this time; null keeps it.</summary>
+    /// <summary>Lets a value expire after this time; null keeps it. With the path "", this works on a plain value too.</summary>
     public Update Expire(string path, TimeSpan? timeToLive) =>
         With("expire", path, ("ttl", timeToLive is { } life ? DurationText.Format(life) : null));
 
@@ -82,16 +92,23 @@ public sealed class Update
     public PutRequest ToPut() => new(Notation.Write(WriteTo), ContentTypes.Update, Context);
 
     /// <summary>True when a write that runs twice has no hidden effect: it has a plain value, or is an update with an id.</summary>
-    internal static bool MayRepeat(PutRequest put)
+    internal static bool MayRepeat(PutRequest put) => put.ContentType == ContentTypes.Update
+        ? BodyHolds(put, static body => body.ValueKind == JsonValueKind.Object && body.TryGetProperty("id", out _))
+        : put.ContentType != ContentTypes.Structured;
+
+    /// <summary>True when an update changes nothing but the expiry of its key.</summary>
+    internal static bool IsOnlyExpiry(PutRequest put) => BodyHolds(put, static body =>
+        (body.ValueKind == JsonValueKind.Object ? body.GetProperty("operations") : body).EnumerateArray()
+        .All(static one => one.GetProperty("op").ValueEquals("expire") && one.GetProperty("path").ValueEquals("")));
+
+    private static bool BodyHolds(PutRequest put, Func<JsonElement, bool> holds)
     {
-        if (put.ContentType != ContentTypes.Update)
-            return put.ContentType != ContentTypes.Structured;
         try
         {
             using JsonDocument body = Notation.Parse(put.Value);
-            return body.RootElement.ValueKind == JsonValueKind.Object && body.RootElement.TryGetProperty("id", out _);
+            return holds(body.RootElement);
         }
-        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException)
+        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or KeyNotFoundException)
         {
             return false;
         }

@@ -14,7 +14,7 @@ internal static class UpdateErrors
         "disable", "push", "pop", "splice", "expire",
     ];
 
-    public static KvError Json(string reason) => Invalid($"The body must be JSON without repeated names. {Shown(reason, 300)}");
+    public static KvError Json(string reason) => Invalid($"The body must be JSON, and must not repeat names. {Shown(reason, 300)}");
 
     public static KvError NotUtf8() => Invalid("The body must be JSON in UTF-8; found other bytes.");
 
@@ -78,6 +78,15 @@ internal static class UpdateErrors
     public static KvError ValueChanged() => Failed(
         $"The key has a structured value with changes that the context does not cover. {Unchanged} Send an update, write with the "
             + "context of a new read, or replace the value with last-write-wins.");
+
+    public static KvError NothingToExpire() => Failed($"The key has no value that could expire. {Unchanged} Write one first.");
+
+    public static KvError ExpiryWithoutRead() => Failed(
+        $"The key has a plain value. {Unchanged} Change its expiry in an update without other operations, or send the context of a read.");
+
+    public static KvError ExpiryOfSiblings(int count) => Failed(
+        $"The key has {count} concurrent values, and an expiry can be changed only for one. {Unchanged} Read the key, and write one "
+            + "value with the context of that read.");
 
     public static KvError CounterChanged() => Failed(
         $"A counter has changed since the read of this context, so the part that was read cannot be removed alone. {Unchanged} Read the "

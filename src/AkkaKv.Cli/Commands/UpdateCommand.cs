@@ -84,6 +84,7 @@ internal sealed class UpdateCommand(Terminal terminal, ConnectionFlags connectio
             ("merge", [var patch]) => update.Merge(path, JsonOf(patch)),
             ("expire", ["never"]) => update.Expire(path, null),
             ("expire", [var ttl]) when DurationText.TryParse(ttl, out TimeSpan life) => update.Expire(path, life),
+            ("expire", [var ttl]) => throw new UsageException($"The time to live must be 'never' or {DurationText.Required}; found {ttl}"),
             _ => throw new UsageException(
                 $"'{string.Join(' ', [name, .. values])}' is no operation. Examples: 'increment 5', 'include red green', 'push 42', 'pop', "
                 + "'set true --path /paid', 'expire 30s'. The operation 'json' takes a whole update, and neither --path nor --id"),

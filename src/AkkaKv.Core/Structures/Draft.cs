@@ -41,6 +41,12 @@ internal sealed class Draft(ArraySegment<VersionedValue> entries, Dot dot, long 
     /// <summary>What the client has read, if the write may remove only that.</summary>
     public VersionVector? Read { get; set; }
 
+    /// <summary>True when the key has a visible plain value.</summary>
+    public bool HasPlainValue { get; set; }
+
+    /// <summary>The new expiry of the plain value in Unix milliseconds, or 0 for none; null keeps it.</summary>
+    public long? PlainExpiryMillis { get; set; }
+
     public DotView Root => new(_entries, default);
 
     /// <summary>About the size of the encoded entries.</summary>

@@ -192,7 +192,10 @@ internal sealed class Operations(Draft draft, Func<VersionedValue, bool> isSeen,
                 throw operation.Invalid("ttl");
         }
 
-        Slots.Expire(draft, _patch.Existing(operation, "path").Slot, atMillis);
+        if (draft is { HasPlainValue: true, Root.Exists: false } && operation.Pointer("path") is [])
+            draft.PlainExpiryMillis = atMillis;
+        else
+            Slots.Expire(draft, _patch.Existing(operation, "path").Slot, atMillis);
     }
 
     /// <param name="members">Those that the operation may have.</param>

@@ -92,12 +92,25 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         VersionedValue? earlier = id is null ? null : UpdateIds.LatestOf(draft.Root[Part.UpdateIds][draft.UpdateId.Span]);
         if (id is not null && earlier is null && draft.Root[Part.UpdateIds].BytesOf(isTombstone: true) > UpdatedBytesMax / 2)
             throw new RefusedException(UpdateErrors.TooManyIds(UpdatedBytesMax / 2));
+        SiblingSet plain = VisiblePlainOf(held);
+        draft.HasPlainValue = plain.Count > 0;
         ReadOnlyMemory<byte> results = earlier?.Content.Payload ?? Run(draft, operations);
         if (draft.Root.BytesOf(isTombstone: false) > Math.Max(UpdatedBytesMax, valueBytes))
             throw new RefusedException(UpdateErrors.TooLarge(draft.Root.BytesOf(isTombstone: false), UpdatedBytesMax));
         if (draft.Bytes > Math.Max(WrittenBytesMax, allBytes))
             throw new RefusedException(UpdateErrors.TooLarge(draft.Bytes, WrittenBytesMax));
-        return EffectOf(held.Seen.With(Dot), [.. VisiblePlainOf(held).Values], draft) with { Results = results };
+        VersionedValue[] kept = draft.PlainExpiryMillis is { } atMillis ? [WithExpiry(plain, atMillis)] : [.. plain.Values];
+        return EffectOf(held.Seen.With(Dot), kept, draft) with { Results = results };
+    }
+
+    // A dot names one content, so the value needs a new one. Only the context of a read shows that this owner's value is not outdated.
+    private VersionedValue WithExpiry(SiblingSet plain, long atMillis)
+    {
+        if (plain.Values is not [var value])
+            throw new RefusedException(UpdateErrors.ExpiryOfSiblings(plain.Count));
+        return ReplacesAll
+            ? throw new RefusedException(UpdateErrors.ExpiryWithoutRead())
+            : new VersionedValue(Dot, value.Content with { ExpiresAtMillis = atMillis });
     }
 
     // A write that has only removed leaves a tombstone. So no merge is empty, and a key without a value can be reaped.
@@ -125,7 +138,15 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
 
             json.WriteEndArray();
         });
-        if (!draft.UpdateId.IsEmpty)
+        if (Content.ExpiresAtMillis != 0 && operations.GetArrayLength() == 0 && !draft.Root.Exists)
+        {
+            draft.PlainExpiryMillis = draft.HasPlainValue
+                ? Math.Max(Content.ExpiresAtMillis, draft.TrustedNowMillis)
+                : throw new RefusedException(UpdateErrors.NothingToExpire());
+        }
+
+        // With an id, the key would no longer be plain, and an owner that is behind would refuse writes with a context.
+        if (!draft.UpdateId.IsEmpty && (draft.PlainExpiryMillis is null || draft.Root.Exists))
             draft.AddBookkeeping(draft.Root[Part.UpdateIds][draft.UpdateId.Span], results);
         Finish(draft);
         return results;

@@ -124,12 +124,13 @@ public abstract class NodeService : IAkkaKvNode
         ArgumentNullException.ThrowIfNull(put);
         if (ContentTypes.IsStructured(put.ContentType) && _runtime.PeerWithoutStructures is { } older)
             return new(UpdateErrors.OlderPeer(older));
-        return WriteAsync(
+        ValueTask<KvResult<WriteReceipt>> write = WriteAsync(
             put.ContentType == ContentTypes.Update ? KeyEventKind.Update : KeyEventKind.Put,
             key,
             (key, put, options: ForWrite(options)),
             static (ask, hashed, replyTo) => new GatewayPutRequest(ask.key, ask.put, ask.options, replyTo, hashed),
             cancellationToken);
+        return PlainExpiry.MayConcern(put) ? PlainExpiry.CompleteAsync(write, this, key, put, options, cancellationToken) : write;
     }
 
     /// <inheritdoc/>

@@ -177,6 +177,14 @@ public sealed class StructuredWriteTests
     }
 
     [Fact]
+    public void A_clock_that_jumps_forward_does_not_drop_the_few_ids_of_a_key()
+    {
+        _a.Run(new Update { Id = "x" }.Increment(""));
+        _a.Now += 86_400_000;
+        _a.Run(new Update { Id = "x" }.Increment("")).ShouldBe("[1]");
+    }
+
+    [Fact]
     public void A_lagging_owner_declines_a_write_that_would_erase_an_id()
     {
         (Owner a, Owner b, _) = Owner.Three("{}");

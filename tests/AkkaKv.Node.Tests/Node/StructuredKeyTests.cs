@@ -82,6 +82,39 @@ public sealed class StructuredKeyTests : IAsyncLifetime
         (await ((IKeyValueStore)_node).PutManyAsync([new(Key, update)])).Single().Error!.Code.ShouldBe(KvErrorCode.InvalidUpdate);
     }
 
+    [Theory]
+    [InlineData(5)]
+    [InlineData(500_000)]
+    public async Task The_expiry_of_a_plain_value_is_set_and_removed_without_sending_the_value(int bytes)
+    {
+        Update hour = new Update { Id = "hour" }.Expire("", TimeSpan.FromHours(1));
+        var later = new DateTimeOffset(2200, 1, 1, 0, 0, 0, TimeSpan.Zero);
+        (await _node.UpdateAsync(Key, hour)).Error!.Detail.ShouldContain("no value");
+        await _node.PutAsync(Key, new PutRequest(new byte[bytes], "a/b"));
+
+        CausalContext? context = (await _node.UpdateAsync(Key, hour)).Value.Context;
+        (await OnlyAsync()).ExpiresAt!.Value.ShouldBeGreaterThan(DateTimeOffset.UtcNow.AddMinutes(30));
+        await _node.PutAsync(Key, new Update { Context = context }.ToPut() with { ExpiresAt = later });
+        (await OnlyAsync()).ExpiresAt.ShouldBe(later);
+        (await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => _node.UpdateAsync(Key, new Update().Expire("", null)).AsTask())))
+            .ShouldAllBe(result => result.IsSuccess);
+        Sibling kept = await OnlyAsync();
+        (kept.ExpiresAt, kept.ContentType, kept.Value.Length).ShouldBe((null, "a/b", bytes));
+
+        await _node.PutAsync(Key, new PutRequest("concurrent"u8.ToArray()));
+        (await _node.UpdateAsync(Key, new Update().Expire("", null))).Error!.Detail.ShouldContain("2 concurrent values");
+
+        async Task<Sibling> OnlyAsync() => (await _node.GetAsync(Key)).Value.Siblings.ShouldHaveSingleItem();
+    }
+
+    [Fact]
+    public async Task A_watch_of_a_node_that_has_stopped_is_refused()
+    {
+        await _node.DisposeAsync();
+
+        (await _node.PollEventsAsync(new WatchQuery("b"))).Error!.Detail.ShouldContain("stopped");
+    }
+
     [Fact]
     public async Task A_read_without_values_has_the_tag_and_the_size_of_a_whole_one()
     {
