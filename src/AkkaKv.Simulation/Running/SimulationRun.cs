@@ -54,7 +54,7 @@ public sealed class SimulationRun
         _schedule.RemoveAll(fault => options.Without.Contains(fault.Index));
         _operators = shape.Changes ? [new OperatorSession(_world, _network, 0), new OperatorSession(_world, _network, 1)] : [];
         _healed = new HealedCluster(_world, _network, _checkers.Reachability, _plan, _clients, _history);
-        _structures = options.Structures ? new StructureWorkload(_world, _plan.FaultTicks) : null;
+        _structures = options.Structures ? new StructureWorkload(_world, _plan.FaultTicks, isVaried: options.Seed % 2 == 1) : null;
         _idSessions =
             shape.Ids is { } ids ? [.. Enumerable.Range(0, ids.Sessions).Select(number => new IdSession(_world, ids, number))] : [];
     }

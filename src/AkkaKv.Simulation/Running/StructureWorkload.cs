@@ -15,17 +15,24 @@ internal sealed class StructureWorkload
     private readonly SimWorld _world;
     private readonly List<StructureUpdate> _updates = [];
     private readonly StructureSession[] _sessions;
+    private readonly long? _drainTicks;
 
-    public StructureWorkload(SimWorld world, long durationTicks)
+    /// <param name="isVaried">Clients also splice, and one gateway of each key drains as before a stop.</param>
+    public StructureWorkload(SimWorld world, long durationTicks, bool isVaried)
     {
-        _world = world;
+        (_world, _drainTicks) = (world, isVaried ? durationTicks / 3 : null);
         _sessions = [.. Enumerable.Range(0, 3 * StructureSession.Keys.Length)
-            .Select(one => new StructureSession(world, _updates, one, durationTicks))];
+            .Select(one => new StructureSession(world, _updates, one, durationTicks) { Splices = isVaried })];
     }
 
     public bool IsOver => Array.TrueForAll(_sessions, static session => session.IsOver);
 
-    public void Start() => Array.ForEach(_sessions, static session => session.Start());
+    public void Start()
+    {
+        Array.ForEach(_sessions, static session => session.Start());
+        if (_drainTicks is { } ticks)
+            _world.After(1 + ticks, Drain);
+    }
 
     public void Check()
     {
@@ -39,6 +46,15 @@ internal sealed class StructureWorkload
                 _world.Fail(StructureChecker.Agreement, $"the owners of {key} differ");
             else
                 checker.Check(agreed);
+        }
+    }
+
+    private void Drain()
+    {
+        foreach ((int index, EntryKey key) in StructureSession.Keys.Index())
+        {
+            SimNode node = _world.Streams.Of("structure-drain", index).Of<SimNode>([.. _world.Deployed]);
+            StructureSession.Ask(_world, node, key, static replyTo => new GatewayDrainRequest(replyTo), static _ => { });
         }
     }
 

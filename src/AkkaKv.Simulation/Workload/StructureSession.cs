@@ -41,6 +41,9 @@ internal sealed class StructureSession(SimWorld world, List<StructureUpdate> all
     /// <summary>Three sessions share each.</summary>
     public static EntryKey[] Keys { get; } = [EntryKey.FromText(Bucket, "cart-1"), EntryKey.FromText(Bucket, "cart-2")];
 
+    /// <summary>An update after a read inserts anywhere in the list that was read, instead of at the end.</summary>
+    public bool Splices { get; init; }
+
     public bool IsOver { get; private set; }
 
     public static void Ask(SimWorld world, SimNode node, EntryKey key, Func<Address, Message> request, Action<Message?> answered)
@@ -65,19 +68,28 @@ internal sealed class StructureSession(SimWorld world, List<StructureUpdate> all
     private void ReadAndRemove() => Ask(world, DrawNode(), _key, replyTo => new GatewayGetRequest(_key, DrawOptions(), replyTo), reply =>
     {
         if ((reply as GetResponse)?.Result.ValueOrDefault is { Siblings: [var value] } read
-            && JsonNode.Parse(value.Value.Span)!["set"]?["$set"] is JsonArray { Count: > 0 } members)
-            Begin(read.Context, after: null, removes: all[int.Parse((string)members[_random.Next(members.Count)]!) - 1]);
+            && JsonNode.Parse(value.Value.Span) is { } cart && cart["set"]?["$set"] is JsonArray { Count: > 0 } members)
+        {
+            StructureUpdate removes = all[int.Parse((string)members[_random.Next(members.Count)]!) - 1];
+            Begin(read.Context, after: null, removes, Splices ? (cart["list"] as JsonArray)?.Count : null);
+        }
         else
+        {
             Start();
+        }
     });
 
-    private void Begin(CausalContext? context, StructureUpdate? after, StructureUpdate? removes)
+    private void Begin(CausalContext? context, StructureUpdate? after, StructureUpdate? removes, int? lengthRead = null)
     {
         RequestOptions options = DrawOptions();
         var known = new StructureUpdate(all.Count + 1, _key, options.W!.Value, world.Now, after, removes);
         all.Add(known);
         Update update = new Update { Id = $"{known.Number}", Context = context }
-            .Increment("/counter", known.Number).Include("/set", $"{known.Number}").Push("/list", known.Number);
+            .Increment("/counter", known.Number).Include("/set", $"{known.Number}");
+        if (lengthRead is { } length)
+            update.Splice("/list", length, _random.Between(0, length), removed: 0, known.Number);
+        else
+            update.Push("/list", known.Number);
         Send(known, (removes is null ? update : update.Exclude("/set", $"{removes.Number}")).ToPut(), options, tries: 1);
     }
 
