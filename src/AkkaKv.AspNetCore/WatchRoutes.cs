@@ -27,7 +27,7 @@ internal sealed class WatchRoutes(Lazy<IAkkaKvNode> node, CancellationToken stop
             Cursor = request.Headers["Last-Event-ID"] is { Count: > 0 } last ? last.ToString() : query.Watch!.Cursor,
         };
         if (query is { Key: not null, Keys.Prefix.IsEmpty: false })
-            problem ??= Problems.InvalidQuery("prefix", "given with a key", "left out then", null);
+            problem ??= Problems.InvalidQuery("prefix", $"{request.Query["prefix"]}", "left out when a key is given", null);
         return problem ?? (RequestBodies.IsAnnounced(request) ? Problems.UnexpectedBody() : null);
     }
 

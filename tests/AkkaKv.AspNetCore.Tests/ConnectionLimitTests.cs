@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using AkkaKv.Api;
 using AkkaKv.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
@@ -29,6 +30,28 @@ public class ConnectionLimitTests
         (await IsClosedAsync(silent)).ShouldBeTrue();
         await AskAsync(used);
         await AskAsync(added);
+    }
+
+    [Fact]
+    public async Task Watchers_leave_a_quarter_of_the_connections_to_other_clients()
+    {
+        await using var server = await TestServer.StartAsync(options => options with { ConnectionsMax = 8 });
+        using var waiting = new SemaphoreSlim(0);
+        var page = new TaskCompletionSource<KvResult<KeyEventPage>>();
+        server.Node.Poll = (_, _) =>
+        {
+            waiting.Release();
+            return page.Task;
+        };
+        Task<HttpResponseMessage>[] watchers = [.. Enumerable.Range(0, 6).Select(_ => server.GetAsync("/watch/b"))];
+        foreach (Task _ in watchers)
+            (await waiting.WaitAsync(TimeSpan.FromMinutes(1))).ShouldBeTrue();
+
+        (await server.GetAsync("/watch/b")).StatusCode.ShouldBe(HttpStatusCode.TooManyRequests);
+        (await server.PutAsync("/kv/b/k", "v")).StatusCode.ShouldBe(HttpStatusCode.NoContent);
+
+        page.SetResult(new KeyEventPage([], "cursor", []));
+        (await Task.WhenAll(watchers)).ShouldAllBe(response => response.IsSuccessStatusCode);
     }
 
     [Fact]
