@@ -201,6 +201,7 @@ public sealed class LauncherTests : IDisposable
         parent.SetResult();
         (await run).ShouldBe(ExitCodes.Ok);
         host.Disposed.ShouldBeTrue();
+        ((IdleRelay)host.Relay).DeclinesForwards.ShouldBeTrue();
     }
 
     [Fact]
@@ -251,7 +252,7 @@ public sealed class LauncherTests : IDisposable
 
     private sealed class FakeHost : INodeHost
     {
-        public INodeRelay Relay => throw new InvalidOperationException("These nodes have no port for Redis clients.");
+        public INodeRelay Relay { get; } = new IdleRelay();
 
         public TaskCompletionSource Starting { get; } = new();
 

@@ -1,0 +1,25 @@
+using AkkaKv.Api;
+
+namespace AkkaKv.Server.Tests.Launch;
+
+/// <summary>The relay of a node without peers and without requests.</summary>
+internal sealed class IdleRelay : INodeRelay
+{
+    public bool DeclinesForwards { get; private set; }
+
+    public string Self => "a";
+
+    public IReadOnlyList<string> ReachablePeers => [];
+
+    public bool HasPeerWithoutStructures => false;
+
+    public Func<ReadOnlyMemory<byte>, Task<ReadOnlyMemory<byte>>>? Handler { get; set; }
+
+    public IEnumerable<string> ReachableMembersAt(ulong token) => [Self];
+
+    public void Avoid(string node) => throw new NotSupportedException();
+
+    public Task<bool> DeclineForwardsAsync(CancellationToken cancellationToken) => Task.FromResult(DeclinesForwards = true);
+
+    public Task<KvResult<byte[]>> CallAsync(string node, ReadOnlyMemory<byte> request, TimeSpan timeout) => throw new NotSupportedException();
+}
