@@ -19,5 +19,10 @@ public sealed class StructureTests
     [Fact]
     public void A_clock_that_jumps_does_not_let_an_update_run_twice() => SimulationRun.Of(OptionsOf(356)).Violation.ShouldBeNull();
 
+    // A member missed the end of the change that replaced the only old member, and asked only that one to confirm the later epochs.
+    [Fact]
+    public void A_member_catches_up_when_all_old_members_have_left() =>
+        SimulationRun.Of(new SimulationOptions(9860) { Structures = true }).Violation.ShouldBeNull();
+
     private static SimulationOptions OptionsOf(int seed) => new((ulong)seed, Operations: 100) { Structures = true };
 }

@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
@@ -6,7 +7,8 @@ namespace AkkaKv.Core.Topology;
 
 /// <summary>
 /// Judges the configurations that peers send as decided. A faulty peer may send any, so one that is far ahead needs a confirmation: a
-/// quorum of the members has decided the next epoch, so no more members than a quorum can spare may be behind.
+/// quorum of the members has decided the latest epochs, so no more members than a quorum can spare may be behind. During a change, these
+/// may be the members before or after it.
 /// </summary>
 internal sealed class ConfigurationNews(TopologyOptions options)
 {
@@ -33,7 +35,7 @@ internal sealed class ConfigurationNews(TopologyOptions options)
     {
         Reason? problem = ConfigurationRules.WhyNotAdopt(current, news);
         bool isFar = news.Epoch - current.Epoch > options.UnconfirmedEpochsMax;
-        if (problem is null && isFar && !IsConfirmed(current, news, own, statuses, now))
+        if (problem is null && isFar && !VotersSince(current).Any(voters => Confirm(voters, current, news, own, statuses, now)))
         {
             _needsConfirmation = true;
             problem = ConfigurationReasons.Unconfirmed(news.Epoch - current.Epoch);
@@ -44,14 +46,25 @@ internal sealed class ConfigurationNews(TopologyOptions options)
         return problem is null;
     }
 
+    // A change ends without this node only if the node has confirmed its ring for reads, and no further one changes the members without it.
+    private static IReadOnlyList<RingMember>[] VotersSince(ClusterConfiguration current) =>
+        current is { Next: { } next, IsTakenBack: false, Phase: TopologyPhase.WriteBothReadNew or TopologyPhase.WriteNew }
+            ? [current.Members, next]
+            : [current.Members];
+
     // Members that lie, members that are down and members that lost their data directories are together fewer than a quorum. The latter two
     // prove nothing. One that has not reported yet counts as behind until it has been unreachable for a while.
-    private bool IsConfirmed(
-        ClusterConfiguration current, ClusterConfiguration news, TopologyPollResponse own, MemberStatuses statuses, TimeSpan now)
+    private bool Confirm(
+        IReadOnlyList<RingMember> voters,
+        ClusterConfiguration current,
+        ClusterConfiguration news,
+        TopologyPollResponse own,
+        MemberStatuses statuses,
+        TimeSpan now)
     {
         int near = 0;
         int behind = 0;
-        foreach (RingMember member in current.Members)
+        foreach (RingMember member in voters)
         {
             TopologyPollResponse? status = member.Node == own.From ? own : statuses.Of(member.Node);
             bool isDown = statuses.UnreachableSince(member.Node) is { } since && now - since >= options.MemoryPatience;
@@ -61,8 +74,8 @@ internal sealed class ConfigurationNews(TopologyOptions options)
                 behind++;
         }
 
-        int quorum = (current.Members.Count / 2) + 1;
-        return near > 0 && behind <= current.Members.Count - quorum;
+        int quorum = (voters.Count / 2) + 1;
+        return near > 0 && behind <= voters.Count - quorum;
     }
 
     private static bool HasForgotten(ClusterConfiguration current, NodeId member, TopologyPollResponse? status) =>

@@ -50,9 +50,11 @@ internal static class ForgedMessages
     }
 
     // A faulty member is tolerated as long as more than half of the members are well and remember what was decided. A member that the node
-    // has not seen for a while cannot contradict.
+    // has not seen for a while cannot contradict, and neither can anyone contradict the only voter before or after a change.
     private static bool MayBeContradicted(SimWorld world, Func<SimNode, bool> isSeen)
     {
+        if (world.Line.Newest is { Members.Count: 1 } or { Next.Count: 1 })
+            return false;
         IReadOnlyList<RingMember> members = world.Line.Newest.Everyone;
         SimNode[] witnesses = [.. world.Deployed.Where(node => node.Life is not null && isSeen(node))];
         return members.Count > 2 && members.All(member => member.StoreId != 0

@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Agreement;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 using static AkkaKv.Core.Tests.Topology.TopologyWorld;
 
@@ -167,6 +168,51 @@ public sealed class FaultyPeerTests
         world.Start(Named(3));
         world.Until(() => world.IsSettled(40), "entered by all");
         world.View(Named(3)).Configuration.Epoch.ShouldBe(world.History.Keys.Last());
+    }
+
+    // Its old members cannot confirm: there is none but itself, or too few are left that could spare it.
+    [Theory]
+    [InlineData(1, 1, TopologyPhase.WriteNew)]
+    [InlineData(1, 2, TopologyPhase.WriteBothReadNew)]
+    [InlineData(1, 2, TopologyPhase.WriteNew)]
+    [InlineData(2, 2, TopologyPhase.WriteNew)]
+    [InlineData(3, 4, TopologyPhase.WriteNew)]
+    public void The_new_members_confirm_to_a_member_that_missed_the_end_of_a_change(int old, int self, TopologyPhase phase)
+    {
+        ClusterConfiguration current = Changing(old, phase, [self, 5, 6]);
+
+        Takes(current, self, ahead: [5, 6]).ShouldBeTrue();
+        Takes(current, self, ahead: [5], behind: [6]).ShouldBeFalse();
+    }
+
+    [Fact]
+    public void Nodes_that_cannot_have_become_members_confirm_nothing()
+    {
+        Takes(Changing(1, TopologyPhase.WriteBothReadOld, [1, 5, 6]), 1, ahead: [5, 6]).ShouldBeFalse();
+        Takes(Changing(1, TopologyPhase.WriteNew, [1, 5, 6]) with { IsTakenBack = true }, 1, ahead: [5, 6]).ShouldBeFalse();
+    }
+
+    private static ClusterConfiguration Changing(int old, TopologyPhase phase, int[] next) =>
+        new(8, 7, 8, 1, [.. Enumerable.Range(1, old).Select(Identified)]) { Phase = phase, RingEpoch = 8, Next = [.. next.Select(Identified)] };
+
+    private static RingMember Identified(int number) => Joiner(number) with { StoreId = (ulong)number };
+
+    // All other members have been down for an hour.
+    private static bool Takes(ClusterConfiguration current, int self, int[] ahead, int[]? behind = null)
+    {
+        ClusterConfiguration news = new(100, 7, 8, 1, current.Next!) { RingEpoch = 90 };
+        behind = [self, .. behind ?? []];
+        var statuses = new MemberStatuses();
+        statuses.Watch([.. current.Everyone.ExceptBy(ahead.Concat(behind).Select(Named), member => member.Node)], TimeSpan.Zero);
+        foreach (int member in ahead.Concat(behind))
+            statuses.Take(StatusOf(member), TimeSpan.Zero);
+        return new ConfigurationNews(new TopologyOptions()).Takes(current, news, StatusOf(self), statuses, TimeSpan.FromHours(1));
+
+        TopologyPollResponse StatusOf(int member)
+        {
+            long epoch = ahead.Contains(member) ? news.Epoch : current.Epoch;
+            return new(Named(member), epoch, epoch, (ulong)member, new EpochWork(0, false, 0, 0, 0, 0, 0, Reason.None));
+        }
     }
 
     private static Address Unread => new(Named(3), ActorRole.Request, 0);
