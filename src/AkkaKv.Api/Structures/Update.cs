@@ -91,9 +91,12 @@ public sealed class Update
     /// <summary>The update as a write, for the cluster client.</summary>
     public PutRequest ToPut() => new(Notation.Write(WriteTo), ContentTypes.Update, Context);
 
-    /// <summary>True when a write that runs twice has no hidden effect: it has a plain value, or is an update with an id.</summary>
+    /// <summary>
+    /// True when a write that runs twice has no hidden effect: it has a plain value, or is an update with an id. An update of only the
+    /// expiry may meet a plain value, which stores no ids.
+    /// </summary>
     internal static bool MayRepeat(PutRequest put) => put.ContentType == ContentTypes.Update
-        ? BodyHolds(put, static body => body.ValueKind == JsonValueKind.Object && body.TryGetProperty("id", out _))
+        ? BodyHolds(put, static body => body.ValueKind == JsonValueKind.Object && body.TryGetProperty("id", out _)) && !IsOnlyExpiry(put)
         : put.ContentType != ContentTypes.Structured;
 
     /// <summary>True when an update changes nothing but the expiry of its key.</summary>

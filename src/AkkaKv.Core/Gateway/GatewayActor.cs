@@ -120,7 +120,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
 
         // An update may remove all that the owner holds, unless its client has read the key.
         bool lastWriteWins = content.ContentType == ContentTypes.Update
-            ? put.Put.Context is null || ContextSeal.IsOnlyForUpdates(put.Put.Context)
+            ? !ContextSeal.IsOfRead(put.Put.Context)
             : put.Put.LastWriteWins ?? BucketOf(put.Key).LastWriteWins;
         Write(context, put, put.Put.Context, content, lastWriteWins);
     }

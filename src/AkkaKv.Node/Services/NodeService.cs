@@ -7,6 +7,7 @@ using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Node;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Versions;
 using AkkaKv.Node.Callers;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Metrics;
@@ -124,14 +125,19 @@ public abstract class NodeService : IAkkaKvNode
         ArgumentNullException.ThrowIfNull(put);
         if (ContentTypes.IsStructured(put.ContentType) && _runtime.PeerWithoutStructures is { } older)
             return new(UpdateErrors.OlderPeer(older));
-        ValueTask<KvResult<WriteReceipt>> write = WriteAsync(
-            put.ContentType == ContentTypes.Update ? KeyEventKind.Update : KeyEventKind.Put,
-            key,
-            (key, put, options: ForWrite(options)),
-            static (ask, hashed, replyTo) => new GatewayPutRequest(ask.key, ask.put, ask.options, replyTo, hashed),
-            cancellationToken);
-        return PlainExpiry.MayConcern(put) ? PlainExpiry.CompleteAsync(write, this, key, put, options, cancellationToken) : write;
+        return put.ContentType == ContentTypes.Update && !ContextSeal.IsOfRead(put.Context)
+            ? PlainExpiry.UpdateAsync(this, key, put, options, cancellationToken)
+            : SendPutAsync(key, put, options, cancellationToken);
     }
+
+    /// <summary>Sends a put that has been checked, as it is.</summary>
+    public ValueTask<KvResult<WriteReceipt>> SendPutAsync(
+        EntryKey key, PutRequest put, RequestOptions? options, CancellationToken cancellationToken) => WriteAsync(
+        put.ContentType == ContentTypes.Update ? KeyEventKind.Update : KeyEventKind.Put,
+        key,
+        (key, put, options: ForWrite(options)),
+        static (ask, hashed, replyTo) => new GatewayPutRequest(ask.key, ask.put, ask.options, replyTo, hashed),
+        cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<KvResult<WriteReceipt>> DeleteAsync(

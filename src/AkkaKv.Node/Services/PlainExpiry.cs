@@ -1,7 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
 using AkkaKv.Api.Structures;
-using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Node.Services;
 
@@ -11,16 +10,14 @@ namespace AkkaKv.Node.Services;
 /// </summary>
 internal static class PlainExpiry
 {
-    /// <summary>If an update that only changes the key's expiry was refused, reads a summary and repeats it with that context.</summary>
-    public static async ValueTask<KvResult<WriteReceipt>> CompleteAsync(
-        ValueTask<KvResult<WriteReceipt>> first,
-        IAkkaKvNode node,
-        EntryKey key,
-        PutRequest put,
-        RequestOptions? options,
-        CancellationToken cancellation)
+    /// <summary>
+    /// Sends an update that has no context of a read. If it only changes the key's expiry and is refused, reads a summary and sends it once
+    /// more with that context.
+    /// </summary>
+    public static async ValueTask<KvResult<WriteReceipt>> UpdateAsync(
+        NodeService node, EntryKey key, PutRequest put, RequestOptions? options, CancellationToken cancellation)
     {
-        KvResult<WriteReceipt> result = await first;
+        KvResult<WriteReceipt> result = await node.SendPutAsync(key, put, options, cancellation);
         if (result.Error is not { Code: KvErrorCode.UpdateFailed, Retryable: false } || !Update.IsOnlyExpiry(put))
             return result;
         RequestOptions read = (options ?? RequestOptions.Default) with { WithoutContext = false };
@@ -28,11 +25,7 @@ internal static class PlainExpiry
         if (!found.TryGetValue(out EntrySnapshot? entry, out KvError? error))
             return error;
         return entry.Found
-            ? await node.PutAsync(key, put with { Context = entry.Context }, options, cancellation)
+            ? await node.SendPutAsync(key, put with { Context = entry.Context }, options, cancellation)
             : UpdateErrors.NothingToExpire();
     }
-
-    /// <summary>True for an update without the context of a read.</summary>
-    public static bool MayConcern(PutRequest put) =>
-        put.ContentType == ContentTypes.Update && (put.Context is null || ContextSeal.IsOnlyForUpdates(put.Context));
 }

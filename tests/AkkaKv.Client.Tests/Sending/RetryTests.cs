@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Client.Options;
 using AkkaKv.Fakes;
 
@@ -144,6 +145,20 @@ public sealed class RetryTests : IDisposable
         using var client = Client(options => options with { RetryIndeterminate = true });
 
         (await client.PutAsync(Key, Value, Plain, CancellationToken.None)).Error.ShouldBeNull();
+    }
+
+    [Theory]
+    [InlineData("", 1)]
+    [InlineData("/field", 2)]
+    public async Task An_unknown_change_of_only_a_keys_expiry_is_not_repeated_despite_its_id(string path, int attempts)
+    {
+        _store.Before = _ => FakeAnswer.Problem(503, "quorum-not-reached", "indeterminate", retryable: true);
+        using var client = Client(options => options with { RetryIndeterminate = true, AttemptsMax = 2 });
+        PutRequest expire = new Update { Id = "id" }.Expire(path, TimeSpan.FromHours(1)).ToPut();
+
+        (await client.PutAsync(Key, expire, Plain, CancellationToken.None)).Error!.Outcome.ShouldBe(KvOutcome.Indeterminate);
+
+        _store.Node.Requests.Count.ShouldBe(attempts);
     }
 
     [Fact]
