@@ -7,8 +7,8 @@ namespace AkkaKv.Core.Topology;
 
 /// <summary>
 /// Judges the configurations that peers send as decided. A faulty peer may send any, so one that is far ahead needs a confirmation: a
-/// quorum of the members has decided the latest epochs, so no more members than a quorum can spare may be behind. During a change, these
-/// may be the members before or after it.
+/// quorum of the members has decided the latest epochs, so no more members than a quorum can spare may be behind. Once a change may
+/// have ended, these are the members before or those after it.
 /// </summary>
 internal sealed class ConfigurationNews(TopologyOptions options)
 {
@@ -35,7 +35,7 @@ internal sealed class ConfigurationNews(TopologyOptions options)
     {
         Reason? problem = ConfigurationRules.WhyNotAdopt(current, news);
         bool isFar = news.Epoch - current.Epoch > options.UnconfirmedEpochsMax;
-        if (problem is null && isFar && !VotersSince(current).Any(voters => Confirm(voters, current, news, own, statuses, now)))
+        if (problem is null && isFar && !VotersSince(current, own.From).Any(voters => Confirm(voters, current, news, own, statuses, now)))
         {
             _needsConfirmation = true;
             problem = ConfigurationReasons.Unconfirmed(news.Epoch - current.Epoch);
@@ -46,14 +46,17 @@ internal sealed class ConfigurationNews(TopologyOptions options)
         return problem is null;
     }
 
-    // A change ends without this node only if the node has confirmed its ring for reads, and no further one changes the members without it.
-    private static IReadOnlyList<RingMember>[] VotersSince(ClusterConfiguration current) =>
+    // A change waits for a member that stays until it has entered WriteBothReadNew, and so does the next change. A node that leaves needs no
+    // later epoch, so the new members, who may be few, cannot overrule the old ones there.
+    private static IReadOnlyList<RingMember>[] VotersSince(ClusterConfiguration current, NodeId self) =>
         current is { Next: { } next, IsTakenBack: false, Phase: TopologyPhase.WriteBothReadNew or TopologyPhase.WriteNew }
+        && StagedChanges.Has(next, self)
             ? [current.Members, next]
             : [current.Members];
 
     // Members that lie, members that are down and members that lost their data directories are together fewer than a quorum. The latter two
-    // prove nothing. One that has not reported yet counts as behind until it has been unreachable for a while.
+    // prove nothing. One that has not reported yet counts as behind until it has been unreachable for a while. One that is declared dead
+    // is not asked, so it counts as down.
     private bool Confirm(
         IReadOnlyList<RingMember> voters,
         ClusterConfiguration current,
@@ -67,7 +70,8 @@ internal sealed class ConfigurationNews(TopologyOptions options)
         foreach (RingMember member in voters)
         {
             TopologyPollResponse? status = member.Node == own.From ? own : statuses.Of(member.Node);
-            bool isDown = statuses.UnreachableSince(member.Node) is { } since && now - since >= options.MemoryPatience;
+            bool isDown = (member.Node != own.From && current.Gone.Contains(member.Node))
+                || (statuses.UnreachableSince(member.Node) is { } since && now - since >= options.MemoryPatience);
             if (status?.Epoch >= news.Epoch - options.UnconfirmedEpochsMax)
                 near++;
             else if (!isDown && !HasForgotten(current, member.Node, status))

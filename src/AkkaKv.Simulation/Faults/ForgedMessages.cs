@@ -24,7 +24,8 @@ internal static class ForgedMessages
         if (node == peer || peer.Life is not { } life || !network.Link(peer.Index, node.Index).IsConnected)
             return false;
         (ActorRole role, Message message) = Draw(world, peer, fault.Number);
-        if (message is TopologyNews { Configuration: { } forged } && MayBeContradicted(world, other => other == node || sees(node, other)))
+        if (message is TopologyNews { Configuration: { } forged }
+            && MayBeContradicted(world, peer, other => other == node || sees(node, other)))
             network.Send(life, new Address(node.Id, role, 0), StatusOf(peer.Id, forged), 0);
         network.Send(life, new Address(node.Id, role, 0), message, 0);
         return true;
@@ -50,10 +51,10 @@ internal static class ForgedMessages
     }
 
     // A faulty member is tolerated as long as more than half of the members are well and remember what was decided. A member that the node
-    // has not seen for a while cannot contradict, and neither can anyone contradict the only voter before or after a change.
-    private static bool MayBeContradicted(SimWorld world, Func<SimNode, bool> isSeen)
+    // has not seen for a while cannot contradict, and no node can contradict the only voter.
+    private static bool MayBeContradicted(SimWorld world, SimNode peer, Func<SimNode, bool> isSeen)
     {
-        if (world.Line.Newest is { Members.Count: 1 } or { Next.Count: 1 })
+        if (world.Line.Newest.Members is [var only] && only.Node == peer.Id)
             return false;
         IReadOnlyList<RingMember> members = world.Line.Newest.Everyone;
         SimNode[] witnesses = [.. world.Deployed.Where(node => node.Life is not null && isSeen(node))];

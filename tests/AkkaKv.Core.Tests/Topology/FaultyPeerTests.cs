@@ -192,6 +192,17 @@ public sealed class FaultyPeerTests
         Takes(Changing(1, TopologyPhase.WriteNew, [1, 5, 6]) with { IsTakenBack = true }, 1, ahead: [5, 6]).ShouldBeFalse();
     }
 
+    [Fact]
+    public void The_only_new_member_cannot_overrule_the_old_ones() =>
+        Takes(Changing(3, TopologyPhase.WriteNew, [1]), 2, ahead: [1], behind: [3]).ShouldBeFalse();
+
+    [Fact]
+    public void A_member_that_is_declared_dead_does_not_count_as_behind()
+    {
+        Takes(Changing(1, TopologyPhase.WriteNew, [4, 5, 6]) with { Gone = [Named(5)] }, 4, ahead: [6]).ShouldBeTrue();
+        Takes(Changing(3, TopologyPhase.WriteNew, [1, 2]) with { Gone = [Named(3)], IsTakenBack = true }, 2, ahead: [1]).ShouldBeTrue();
+    }
+
     private static ClusterConfiguration Changing(int old, TopologyPhase phase, int[] next) =>
         new(8, 7, 8, 1, [.. Enumerable.Range(1, old).Select(Identified)]) { Phase = phase, RingEpoch = 8, Next = [.. next.Select(Identified)] };
 
