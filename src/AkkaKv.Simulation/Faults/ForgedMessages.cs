@@ -25,7 +25,8 @@ internal static class ForgedMessages
             return false;
         (ActorRole role, Message message) = Draw(world, peer, fault.Number);
         if (message is TopologyNews { Configuration: { } forged }
-            && MayBeContradicted(world, peer, other => other == node || sees(node, other)))
+            && MayBeContradicted(world, other => other == node || sees(node, other))
+            && IsOutvoted(peer.Id, node.Id, world.Line.Newest) && IsOutvoted(peer.Id, node.Id, world.Line.EnteredBy(node)))
             network.Send(life, new Address(node.Id, role, 0), StatusOf(peer.Id, forged), 0);
         network.Send(life, new Address(node.Id, role, 0), message, 0);
         return true;
@@ -51,15 +52,23 @@ internal static class ForgedMessages
     }
 
     // A faulty member is tolerated as long as more than half of the members are well and remember what was decided. A member that the node
-    // has not seen for a while cannot contradict, and no node can contradict the only voter.
-    private static bool MayBeContradicted(SimWorld world, SimNode peer, Func<SimNode, bool> isSeen)
+    // has not seen for a while cannot contradict.
+    private static bool MayBeContradicted(SimWorld world, Func<SimNode, bool> isSeen)
     {
-        if (world.Line.Newest.Members is [var only] && only.Node == peer.Id)
-            return false;
         IReadOnlyList<RingMember> members = world.Line.Newest.Everyone;
         SimNode[] witnesses = [.. world.Deployed.Where(node => node.Life is not null && isSeen(node))];
         return members.Count > 2 && members.All(member => member.StoreId != 0
             && Array.Exists(witnesses, node => node.Id == member.Node && node.StoreId == member.StoreId));
+    }
+
+    // The peer and the members that are declared dead must be fewer than a quorum, before a change and, for a node that stays, after it.
+    private static bool IsOutvoted(NodeId peer, NodeId node, ClusterConfiguration? configuration)
+    {
+        return configuration is null || (IsOutvotedIn(configuration.Members)
+            && (configuration.Next is not { } next || next.All(member => member.Node != node) || IsOutvotedIn(next)));
+
+        bool IsOutvotedIn(IReadOnlyList<RingMember> voters) =>
+            voters.Count(voter => voter.Node == peer || configuration.Gone.Contains(voter.Node)) <= voters.Count / 2;
     }
 
     // A peer that is wrong about the configuration confirms it as well.
