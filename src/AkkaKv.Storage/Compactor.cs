@@ -192,7 +192,7 @@ internal sealed class Compactor
             .. _scope.Segments.Files.TakeWhile(file => file.Name.Last <= last)
                 .Select(file => new FileNeed(file, staying.Contains(file) ? TooMuch(file) : live.GetValueOrDefault(file.Name.Id))),
         ];
-        _isUrgent = files.Sum(file => file.File.Bytes) > (2 * files.Sum(file => file.LiveBytes)) + _options.SegmentBytes;
+        _isUrgent = IsShort || files.Sum(file => file.File.Bytes) > (2 * files.Sum(file => file.LiveBytes)) + _options.SegmentBytes;
         double gainMin = IsShort ? RunChoice.GainWhileFull : _pace.IsIdle ? RunChoice.GainWhileIdle : RunChoice.GainWhileBusy;
         (int filesMax, long copyBytesMax) = _isCramped ? (1, _space.ForCompaction) : (RunChoice.FilesMax, long.MaxValue);
         _isCramped = false;
