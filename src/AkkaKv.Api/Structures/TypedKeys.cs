@@ -46,7 +46,8 @@ public sealed class SetKey(DocumentKey key)
     private static bool HasChanged(JsonElement results) => results[0].GetInt32() > 0;
 }
 
-/// <summary>A key with a list. A read of another type is <see cref="KvErrorCode.UpdateFailed"/>.</summary>
+/// <summary>A key with a list. A read of another type, or an index outside the list, is <see cref="KvErrorCode.UpdateFailed"/>.</summary>
+/// <remarks>An index starts at 0, and refers to the list that the owner holds when the update runs.</remarks>
 public sealed class ListKey(DocumentKey key)
 {
     /// <summary>Reads the elements.</summary>
@@ -56,15 +57,34 @@ public sealed class ListKey(DocumentKey key)
     /// <summary>Adds an element at the end, and returns the new length at the owner.</summary>
     /// <param name="value">The element.</param>
     /// <param name="context">See <see cref="Update.Context"/>.</param>
+    /// <param name="id">See <see cref="Update.Id"/>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     public ValueTask<KvResult<Observed<int>>> PushAsync(
-        JsonNode? value, CausalContext? context = null, CancellationToken cancellationToken = default) =>
-        key.RunAsync(new Update { Context = context }.Push("", value), static results => results[0].GetInt32(), cancellationToken);
+        JsonNode? value, CausalContext? context = null, string? id = null, CancellationToken cancellationToken = default) =>
+        key.RunAsync(new Update { Context = context, Id = id }.Push("", value), static results => results[0].GetInt32(), cancellationToken);
+
+    /// <summary>Inserts an element into a list that exists, and returns its index.</summary>
+    public ValueTask<KvResult<Observed<int>>> InsertAsync(int index, JsonNode? value, CancellationToken cancellationToken = default) =>
+        key.RunAsync(new Update().Insert(PathOf(index), value), _ => index, cancellationToken);
+
+    /// <summary>Replaces an element, and returns its index.</summary>
+    public ValueTask<KvResult<Observed<int>>> SetAsync(int index, JsonNode? value, CancellationToken cancellationToken = default) =>
+        key.RunAsync(new Update().Replace(PathOf(index), value), _ => index, cancellationToken);
+
+    /// <summary>Moves an element, and returns its new index.</summary>
+    public ValueTask<KvResult<Observed<int>>> MoveAsync(int from, int to, CancellationToken cancellationToken = default) =>
+        key.RunAsync(new Update().Move(PathOf(from), PathOf(to)), _ => to, cancellationToken);
+
+    /// <summary>Removes an element, and returns the index that it had.</summary>
+    public ValueTask<KvResult<Observed<int>>> RemoveAtAsync(int index, CancellationToken cancellationToken = default) =>
+        key.RunAsync(new Update().Remove(PathOf(index)), _ => index, cancellationToken);
 
     /// <summary>Removes an element, and returns an array with it; an empty one for an empty list.</summary>
     /// <remarks>While the owners are cut off from each other, two clients may get the same element.</remarks>
     public ValueTask<KvResult<Observed<JsonArray>>> PopAsync(bool front = false, CancellationToken cancellationToken = default) =>
         key.RunAsync(new Update().Pop("", front), static results => ArrayOf(results[0]), cancellationToken);
+
+    private static string PathOf(int index) => FormattableString.Invariant($"/{index}");
 
     private static JsonArray ArrayOf(JsonElement value) => DocumentKey.NodeOf(value)!.AsArray();
 }

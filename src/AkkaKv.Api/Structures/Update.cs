@@ -37,6 +37,12 @@ public sealed class Update
     /// <summary>Removes a field or an element, if it exists.</summary>
     public Update Unset(string path) => With("unset", path);
 
+    /// <summary>Replaces a field or an element. The update is refused if it does not exist.</summary>
+    public Update Replace(string path, JsonNode? value) => With("replace", path, ("value", value?.DeepClone()));
+
+    /// <summary>Removes a field or an element. The update is refused if it does not exist.</summary>
+    public Update Remove(string path) => With("remove", path);
+
     /// <summary>Applies a JSON Merge Patch (RFC 7396).</summary>
     public Update Merge(string path, JsonNode? patch) => With("merge", path, ("value", patch?.DeepClone()));
 

@@ -47,6 +47,23 @@ public sealed class StructuredKeyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_list_is_changed_by_position()
+    {
+        ListKey list = Bucket.List("l");
+        (await list.SetAsync(0, "x")).Error!.Code.ShouldBe(KvErrorCode.UpdateFailed);
+        await list.PushAsync("a", id: "once");
+        await list.PushAsync("a", id: "once");
+        await list.InsertAsync(0, "b");
+        await list.InsertAsync(2, "c");
+        await list.SetAsync(1, "d");
+        await list.MoveAsync(0, 2);
+        await list.RemoveAtAsync(1);
+
+        (await list.RemoveAtAsync(2)).Error!.Code.ShouldBe(KvErrorCode.UpdateFailed);
+        (await list.GetAsync()).Value.Value.ToJsonString().ShouldBe("""["d","b"]""");
+    }
+
+    [Fact]
     public async Task Lists_flags_and_documents_are_read_as_their_types()
     {
         await Bucket.List("l").PushAsync("a");
