@@ -23,9 +23,11 @@ public sealed class StructuredValueTests(ITestOutputHelper output)
     private const int UpdatesPerFault = 200;
 
     private static readonly RequestOptions AllOwners = new(R: 3, Mode: QuorumMode.Strict);
+    private static readonly RequestOptions OwnReplica = new(R: 1, Mode: QuorumMode.Strict);
 
     private readonly ConcurrentDictionary<int, bool> _isAcknowledged = new();
     private readonly ConcurrentDictionary<int, int> _removedBy = new();
+    private readonly ConcurrentDictionary<int, int> _runsAfter = new();
     private int _lastNumber;
     private int _acknowledged;
 
@@ -50,6 +52,7 @@ public sealed class StructuredValueTests(ITestOutputHelper output)
             output.WriteLine($"{_acknowledged} of {_lastNumber} updates acknowledged in {clock.Elapsed.TotalSeconds:0} s");
             foreach (int[] numbers in _isAcknowledged.Keys.GroupBy(number => number / UpdatesPerKey).Select(same => same.ToArray()))
                 await CheckAsync(nodes, numbers);
+            _removedBy.Values.ShouldContain(number => _isAcknowledged[number] && _runsAfter.ContainsKey(number));
             await UseCommandLineAsync(cluster, nodes[0]);
             Array.ForEach(nodes, node => node.Dispose());
         });
@@ -57,8 +60,8 @@ public sealed class StructuredValueTests(ITestOutputHelper output)
 
     private static EntryKey KeyOf(int number) => EntryKey.FromText("carts", $"{number / UpdatesPerKey}");
 
-    private static async Task<string> ReadAsync(AkkaKvClient node, EntryKey key) => Encoding.UTF8.GetString(
-        (await Wait.ForAsync($"all owners answer for {key}", async () => (await node.GetAsync(key, AllOwners)).ValueOrDefault))
+    private static async Task<string> ReadAsync(AkkaKvClient node, EntryKey key, RequestOptions options) => Encoding.UTF8.GetString(
+        (await Wait.ForAsync($"the owners answer for {key}", async () => (await node.GetAsync(key, options)).ValueOrDefault))
         .Siblings.ShouldHaveSingleItem().Value.Span);
 
     private static async Task UseCommandLineAsync(ProcessCluster cluster, AkkaKvClient client)
@@ -73,7 +76,8 @@ public sealed class StructuredValueTests(ITestOutputHelper output)
         {
             await RunAsync("update cart reset --path /n -b cli");
             await RunAsync(undo);
-            (await ReadAsync(client, EntryKey.FromText("cli", "cart"))).ShouldBe("""{"n":{"$counter":-5},"tags":{"$set":["green","red"]}}""");
+            (await ReadAsync(client, EntryKey.FromText("cli", "cart"), AllOwners))
+                .ShouldBe("""{"n":{"$counter":-5},"tags":{"$set":["green","red"]}}""");
         }
 
         async Task<string> RunAsync(string arguments, int expected = 0)
@@ -110,16 +114,29 @@ public sealed class StructuredValueTests(ITestOutputHelper output)
     private async Task UpdateAsync(AkkaKvClient[] nodes, Random random, CancellationToken stop)
     {
         await Task.Yield();
+        CausalContext? ofPrevious = null;
         for (int previous = 0; !stop.IsCancellationRequested;)
         {
             int number = Interlocked.Increment(ref _lastNumber);
-            Update update = new Update { Id = $"{number}" }.Increment("/sum", number).Include("/set", $"{number}").Push("/list", number);
-            if (KeyOf(previous) == KeyOf(number) && random.Next(3) == 0 && _removedBy.TryAdd(previous, number))
+            bool isSameKey = previous > 0 && KeyOf(previous) == KeyOf(number);
+            CausalContext? context = isSameKey && random.Next(2) == 0 ? ofPrevious : null;
+            if (context is not null)
+                _runsAfter[number] = previous;
+            Update update = new Update { Id = $"{number}", Context = context }
+                .Increment("/sum", number).Include("/set", $"{number}").Push("/list", number);
+            if (isSameKey && random.Next(3) == 0 && _removedBy.TryAdd(previous, number))
                 update.Exclude("/set", $"{previous}");
             var options = new RequestOptions(W: random.Next(1, 3), Timeout: TimeSpan.FromMilliseconds(500));
             _isAcknowledged[number] = false;
             for (int tries = 0; tries < 5 && !_isAcknowledged[number]; tries++)
-                _isAcknowledged[number] = (await nodes[random.Next(3)].UpdateAsync(KeyOf(number), update, options, default)).IsSuccess;
+            {
+                KvResult<WriteReceipt> result = await nodes[random.Next(3)].UpdateAsync(KeyOf(number), update, options, default);
+                _isAcknowledged[number] = result.IsSuccess;
+
+                // The context of a later attempt need not cover what an earlier one has written.
+                ofPrevious = tries == 0 ? result.ValueOrDefault?.Context : null;
+            }
+
             Interlocked.Add(ref _acknowledged, _isAcknowledged[number] ? 1 : 0);
             previous = number;
         }
@@ -127,15 +144,22 @@ public sealed class StructuredValueTests(ITestOutputHelper output)
 
     private async Task CheckAsync(AkkaKvClient[] nodes, int[] numbers)
     {
-        string[] values = await Task.WhenAll(nodes.Select(node => ReadAsync(node, KeyOf(numbers[0]))));
-        JsonNode value = JsonNode.Parse(values.Distinct().ShouldHaveSingleItem())!;
+        EntryKey key = KeyOf(numbers[0]);
+        await Wait.UntilAsync($"all replicas of {key} have one value", async () =>
+            (await Task.WhenAll(nodes.Select(node => node.GetAsync(key, OwnReplica).AsTask())))
+            .Select(read => read.ValueOrDefault?.Siblings is [var only] ? Encoding.UTF8.GetString(only.Value.Span) : null)
+            .Distinct().ToArray() is [not null]);
+        JsonNode value = JsonNode.Parse(await ReadAsync(nodes[0], key, OwnReplica))!;
         int[] list = [.. value["list"]!.AsArray().Select(number => (int)number!)];
         int[] members = [.. value["set"]!["$set"]!.AsArray().Select(number => int.Parse((string)number!))];
+        int[] ordered = [.. list.Where(_runsAfter.ContainsKey)];
 
         list.ShouldBeUnique();
         numbers.Where(number => _isAcknowledged[number]).Except(list).ShouldBeEmpty();
         ((long)value["sum"]!["$counter"]!).ShouldBe(list.Sum(number => (long)number));
-        list.Except(_removedBy.Keys).Except(members).ShouldBeEmpty();
+        list.Except(members).Where(missing => !list.Contains(_removedBy.GetValueOrDefault(missing, -1))).ShouldBeEmpty("lost additions");
+        members.Where(member => ordered.Contains(_removedBy.GetValueOrDefault(member, -1))).ShouldBeEmpty("removed members");
         members.Except(list).ShouldBeEmpty();
+        ordered.Where(later => Array.IndexOf(list, _runsAfter[later]) > Array.IndexOf(list, later)).ShouldBeEmpty("pushes out of order");
     }
 }

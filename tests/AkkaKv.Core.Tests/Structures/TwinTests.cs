@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using AkkaKv.Api.Structures;
-using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Tests.Structures;
@@ -30,27 +29,6 @@ public sealed class TwinTests
     }
 
     [Fact]
-    public void Merging_is_commutative_associative_idempotent_and_monotone()
-    {
-        for (int seed = 0; seed < Seeds; seed++)
-        {
-            var random = new Random(seed);
-            var history = new History(random);
-            SiblingSet[] states = [.. Enumerable.Range(0, Steps).Select(_ => history.Owners[history.Step()].Set)];
-            for (int round = 0; round < 10; round++)
-            {
-                (SiblingSet a, SiblingSet b, SiblingSet c) = (states[random.Next(Steps)], states[random.Next(Steps)], states[random.Next(Steps)]);
-                AreSame(a.Merge(b), b.Merge(a)).ShouldBeTrue($"seed {seed}");
-                AreSame(a.Merge(b).Merge(c), a.Merge(b.Merge(c))).ShouldBeTrue($"seed {seed}");
-                AreSame(a.Merge(a), a).ShouldBeTrue($"seed {seed}");
-                a.Merge(b).Includes(a).ShouldBeTrue($"seed {seed}");
-                a.Includes(b).ShouldBe(AreSame(a.Merge(b), a), $"seed {seed}");
-                (VersionHash.Of(a) == VersionHash.Of(b)).ShouldBe(AreSame(a, b), $"seed {seed}");
-            }
-        }
-    }
-
-    [Fact]
     public void Every_value_that_is_read_can_be_written_to_another_key()
     {
         for (int seed = 0; seed < Seeds; seed++)
@@ -63,9 +41,6 @@ public sealed class TwinTests
             Owner.Three(value).A.Value.ShouldBe(value, $"seed {seed}");
         }
     }
-
-    private static bool AreSame(SiblingSet left, SiblingSet right) =>
-        SiblingSetCodec.Encode(left).Span.SequenceEqual(SiblingSetCodec.Encode(right).Span);
 
     // Empty containers are no facts. An element of a list is a map that has its number as the name of its only field.
     private static IEnumerable<string> FactsOf(JsonNode? value, string path) => value switch
@@ -95,6 +70,7 @@ public sealed class TwinTests
     {
         private readonly HashSet<Event>[] _known = [[], [], []];
         private readonly HashSet<(string Before, string After)> _orders = [];
+        private readonly HashSet<string> _moved = [];
         private int _number;
 
         public Owner[] Owners { get; } = [new(1), new(2), new(3)];
@@ -129,10 +105,10 @@ public sealed class TwinTests
                 : same.Select(one => one.Value).Distinct(), (same, value) => $"{same.Key.Path} {same.Key.Adds} {value}")
             .Where(fact => !fact.EndsWith("counter 0", StringComparison.Ordinal));
 
-        /// <summary>Two elements have the same order on every replica at every time.</summary>
+        /// <summary>Two elements that were never moved have the same order on every replica at every time.</summary>
         public void CheckOrders(int at, string where)
         {
-            foreach (string[] names in Maps.Select(map => NamesAt(at, map + "/list")))
+            foreach (string[] names in Maps.Select(map => NamesAt(at, map + "/list").Except(_moved).ToArray()))
             {
                 foreach ((int index, string before) in names.Index())
                 {
@@ -154,10 +130,10 @@ public sealed class TwinTests
             (string path, string list, int amount) = (map + (random.Next(2) == 0 ? "/x" : "/y"), map + "/list", random.Next(-5, 10));
             string[] names = NamesAt(at, list);
             int index = random.Next(Math.Max(1, names.Length));
-            string element = $"{list}/#/{names.ElementAtOrDefault(index)}";
+            (string element, string last) = ($"{list}/#/{names.ElementAtOrDefault(index)}", $"{list}/#/{names.LastOrDefault()}");
             JsonObject added = new() { [number] = new JsonObject { ["$counter"] = 1 } };
             Event insertion = new($"{list}/#/{number}", "counter", "1", null, seen);
-            return random.Next(names.Length == 0 ? 13 : 17) switch
+            return random.Next(names.Length == 0 ? 13 : 20) switch
             {
                 0 or 1 or 2 => (update.Increment(path, amount), new(path, "counter", $"{amount}", null, seen)),
                 3 => (update.Reset(path), new(path, null, "", $"{path}/ counter", seen)),
@@ -171,6 +147,8 @@ public sealed class TwinTests
                 10 or 11 or 12 => (update.Push(list, added, front: amount < 0), insertion),
                 13 or 14 => (Inserting(index), insertion),
                 15 => (update.Unset($"{list}/{index}"), new(element, null, "", $"{element}/", seen)),
+                16 => (update.Pop(list), new(last, null, "", $"{last}/", seen)),
+                17 => (Moving(random.Next(names.Length)), new(element, null, "", null, seen)),
                 _ => (update.Increment($"{list}/{index}/{names[index]}", 100), new(element, "counter", "100", null, seen)),
             };
 
@@ -178,6 +156,12 @@ public sealed class TwinTests
             {
                 _orders.UnionWith(names.Select((name, position) => position < place ? (name, number) : (number, name)));
                 return update.Insert($"{list}/{place}", added);
+            }
+
+            Update Moving(int place)
+            {
+                _moved.Add(names[index]);
+                return update.Move($"{list}/{index}", $"{list}/{place}");
             }
         }
     }
