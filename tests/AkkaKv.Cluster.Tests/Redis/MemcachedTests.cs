@@ -69,6 +69,9 @@ public sealed class MemcachedTests(ITestOutputHelper output)
             Ask(second, $"get {key}").ShouldBe($"VALUE {key} 5 3;200;END");
             (await cluster.Nodes[0].Http.GetAsync(KvHttp.PathOf("memcached", key))).Texts.ShouldBe(["200"]);
 
+            Ask(first, $"gats 0 {key}").ShouldMatch($@"^VALUE {key} 5 3 \d+;200;END$");
+            Ask(first, $"me {key};me absent").ShouldMatch($"^ME {key} exp=-1 .*;EN$");
+
             string version = Ask(first, $"mg {key} c")["HD c".Length..];
             Ask(first, $"md {key};ms {key} 3;200;ms {key} 1 C{version};x").ShouldBe("HD;HD;EX");
             Ask(first, $"ms {key} 1 I C{version};x;mg {key};mg {key}").ShouldBe("HD;HD X W;HD Z X");

@@ -59,6 +59,7 @@ public sealed class RedisClientTests(ITestOutputHelper output)
         ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
         {
             await using ConnectionMultiplexer connection = await ConnectAsync(cluster.Nodes[0], "resp3");
+            await using ConnectionMultiplexer atKilled = await ConnectAsync(cluster.Nodes[2], "resp3");
             IDatabase database = connection.GetDatabase();
             var acknowledged = new ConcurrentQueue<string>();
             Task faults = cluster.AcrossKillAsync(phase =>
@@ -68,8 +69,10 @@ public sealed class RedisClientTests(ITestOutputHelper output)
             });
             await Task.WhenAll(faults, WriteAsync("first"), WriteAsync("second"));
 
+            await Wait.UntilAsync("the client of the killed node has reconnected", async () =>
+                await Record.ExceptionAsync(() => atKilled.GetDatabase().StringGetAsync("any")) is null);
             foreach (string[] keys in acknowledged.Chunk(100))
-                (await database.StringGetAsync([.. keys])).ToStringArray().ShouldBe(keys);
+                (await atKilled.GetDatabase().StringGetAsync([.. keys])).ToStringArray().ShouldBe(keys);
 
             async Task WriteAsync(string writer)
             {

@@ -124,6 +124,20 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
             client.Ask($"client kill id {other.Ask("client id")[1..]}").ShouldBe(":1");
             Should.Throw<IOException>(other.Read);
             client.Ask("client kill 127.0.0.1:1").ShouldBe("-ERR No such client");
+
+            client.Pipeline("client getname", "client setname me", "client getname", "client setinfo lib-name raw", "client no-evict on", "client no-touch on")
+                .ShouldBe(["$-1", "+OK", "$me", "+OK", "+OK", "+OK"]);
+            client.Ask("client info").ShouldMatch(" name=me .* lib-name=raw ");
+            client.Ask("command count")[1..].ShouldBe(client.Ask("command list").Split(' ')[0][1..]);
+            client.Ask("command info get unknown").ShouldMatch(@"^\*2 \*10 \$get :2 \*1 \+readonly :1 :1 :1 .* \$-1$");
+            client.Ask("command docs get").ShouldStartWith("*2 $get *4 $summary ");
+            client.Pipeline("set text v", "object encoding text", "config get databases")[1..].ShouldBe(["$raw", "*2 $databases $16"]);
+            client.Ask("config set slowlog-log-slower-than 0").ShouldBe("+OK");
+            client.Ask("slowlog len").ShouldMatch("^:[1-9]");
+            client.Pipeline("config set slowlog-log-slower-than -1", "slowlog reset", "slowlog len")[1..].ShouldBe(["+OK", ":0"]);
+            client.Pipeline("subscribe news", "unsubscribe news", "publish news late")
+                .ShouldBe(["*3 $subscribe $news :1", "*3 $unsubscribe $news :0", ":0"]);
+            SendOddArguments(client);
             return Task.CompletedTask;
         });
 
@@ -169,4 +183,16 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
                 () => client.Pipeline([.. Enumerable.Repeat("get large", 20)]).All(reply => reply.Length == 1_000_001));
             cluster.Nodes.ShouldAllBe(node => !node.Life.HasExited && !node.Text.Contains("OutOfMemory", StringComparison.Ordinal));
         });
+
+    // A fault in a command would close the connection.
+    private static void SendOddArguments(RawClient client)
+    {
+        string[] names = ("scan,keys,copy,rename,lcs,msetnx,select,info,command,command info,command getkeys,config get,config set,slowlog get,"
+            + "client setinfo,client list,cluster keyslot,object,memory usage,publish,kv.get,kv.set,kv.quorum,id.next").Split(',');
+        string[] arguments = "'' 0 1 -1 7 2147483648 9223372036854775807 -9223372036854775808 text * [ match count type db idx context get \"\\xff\"".Split(' ');
+        var random = new Random(1);
+        for (int round = 0; round < 3000; round++)
+            client.Ask(string.Join(' ', random.GetItems(arguments, random.Next(5)).Prepend(random.GetItems(names, 1)[0])));
+        client.Ask("ping").ShouldBe("+PONG");
+    }
 }

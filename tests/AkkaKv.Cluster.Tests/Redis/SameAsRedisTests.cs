@@ -34,6 +34,8 @@ public sealed class SameAsRedisTests(ITestOutputHelper output)
         zrange Z Q Q byscore J E, zrange Z Q Q byscore rev J, zrangebyscore Z Q Q E J, zrevrangebyscore Z Q Q J, zrangestore Z Z N N,
         zremrangebyrank Z N N, zremrangebyscore Z Q Q, zpopmin Z, zpopmax Z N, zmpop 2 Z Z max count N, zadd z1 1 F;bzpopmin Z z1 1,
         zunion 2 Z Z R E, zinter 2 Z Z R E, zdiff 2 Z Z E, zunionstore Z 2 Z M R, zinterstore Z 2 Z Z R, zdiffstore Z 2 Z M,
+        rpush i2 F;brpoplpush i2 I 1, zadd z2 2 F;bzpopmax Z z2 1, zadd z1 1 F;bzmpop 1 2 Z z1 min count N, zrange lex X X bylex J,
+        del z4;zadd z4 P F;zrandmember z4;zrandmember z4 N E, watch a;set a V;unwatch;multi;get a;exec,
         zintercard 2 Z Z, zadd lex 0 F 0 V, zrangebylex lex X X J, zrevrangebylex lex X X, zlexcount lex X X, zremrangebylex lex X X,
         pfadd p1 V F N, pfadd p2 T, pfcount p1 p2, pfmerge p3 p1;pfcount p3, type H, type I, type M, type Z, del K, expireat Z T,
         expiretime Z, expireat M T;expiretime M, rename M M, copy Z Z replace, copy I I, set K V, incr K, type K,

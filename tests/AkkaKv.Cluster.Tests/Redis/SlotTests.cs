@@ -76,6 +76,8 @@ public sealed class SlotTests(ITestOutputHelper output)
         {
             await using ConnectionMultiplexer connection = await RedisClientTests.ConnectAsync(cluster.Nodes[1], "resp3");
             connection.GetServers().Count(server => server.ServerType == ServerType.Cluster).ShouldBe(nodes);
+            raw.Ask("cluster info").ShouldContain($"cluster_known_nodes:{nodes}");
+            raw.Ask("cluster nodes").ShouldMatch($"{raw.Ask("cluster myid")[1..]} [^ ]+ myself,");
             raw.Ask("cluster shards").ShouldStartWith($"*{nodes} *4 $slots");
             foreach (string key in new[] { "123456789", "{user}:a", "a{}{b}", "a{{b}}c", "a{b}{c}", "a}b{", "{" })
             {

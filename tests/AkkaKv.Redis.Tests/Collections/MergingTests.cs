@@ -148,6 +148,8 @@ public sealed class MergingTests
             .ShouldBe(":3 *2 :1 :-2 *2 :0 :0 *1 :2 *3 :10 :-1 :-2");
         owner.Now += 10_000;
         owner.Send("hkeys k;hexpire k 9 fields 1 b;hset k b 4;hpersist k fields 1 b").ShouldBe("*1 $1 b *1 :1 :0 *1 :-1");
+        owner.Send("hexpireat k 1800000020 fields 1 b;hpttl k fields 1 b;hpexpireat k 1800000030000 fields 1 b;hexpiretime k fields 1 b")
+            .ShouldBe("*1 :1 *1 :10000 *1 :1 *1 :1800000030");
     }
 
     [Theory]

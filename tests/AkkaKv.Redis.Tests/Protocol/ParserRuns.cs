@@ -29,7 +29,7 @@ internal sealed class ParserRuns(Func<IRequestParser> create, int heldBytesMax)
         {
             foreach (byte[] piece in input.Chunk(pieceBytes))
             {
-                rest = new ReadOnlySequence<byte>([.. rest.ToArray(), .. piece]);
+                rest = Segment.Join(rest.ToArray(), piece);
                 while (parser.Next(ref rest) is { } request)
                     text.AppendJoin('|', request.Parts.Select(Encoding.Latin1.GetString)).Append(';');
                 parser.HeldBytes.ShouldBeLessThanOrEqualTo(heldBytesMax);
@@ -41,5 +41,15 @@ internal sealed class ParserRuns(Func<IRequestParser> create, int heldBytesMax)
         }
 
         return text.ToString();
+    }
+
+    /// <summary>A pipe's buffer may end anywhere in a request.</summary>
+    private sealed class Segment : ReadOnlySequenceSegment<byte>
+    {
+        public static ReadOnlySequence<byte> Join(byte[] first, byte[] second)
+        {
+            var last = new Segment { Memory = second, RunningIndex = first.Length };
+            return first.Length == 0 ? new(second) : new(new Segment { Memory = first, Next = last }, 0, last, second.Length);
+        }
     }
 }
