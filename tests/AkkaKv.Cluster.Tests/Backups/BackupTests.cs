@@ -72,6 +72,10 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         (await RunAsync(cluster, "import all.jsonl", Incomplete)).ShouldContain("imported 22 keys; 1 failed");
         await CheckSpecialKeysAsync(cluster);
 
+        await File.WriteAllLinesAsync(_work.Of("two.jsonl"), [LineOf("done"), LineOf("left")]);
+        (await RunAsync(cluster, "import two.jsonl --skip 1")).ShouldContain("imported 1 keys");
+        ((await http.GetAsync("/kv/b/done")).Status, (await http.GetAsync("/kv/b/left")).Status).ShouldBe((404, 200));
+
         await SpoilAsync(http);
         (await http.PutAsync("/kv/special/deleted", "again")).Status.ShouldBe(204);
         string file = Path.Combine(Directory.GetDirectories(_work.Of("backups")).Single(), "node-1", "segment-0000000001.log");
@@ -80,9 +84,11 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         (await RunAsync(cluster, "restore backups", Damaged)).ShouldContain("--without node-1");
         (await RunAsync(cluster, "restore backups --skip 1", Usage)).ShouldContain("give the backup that the interrupted restore read");
         (await RunAsync(cluster, "restore backups --without node-1 --without node-2 --delete-others", Usage)).ShouldContain("may lack keys");
-        (await RunAsync(cluster, "restore backups --without node-1 --delete-others")).ShouldContain("1 others were deleted");
+        (await RunAsync(cluster, "restore backups --without node-1 --delete-others")).ShouldContain("2 others were deleted");
         await CheckSpecialKeysAsync(cluster);
     });
+
+    private static string LineOf(string key) => $$"""{"bucket":"b","key":"{{key}}","siblings":[{"value":"dg=="}]}""";
 
     private static async Task SpoilAsync(KvHttp http)
     {

@@ -32,6 +32,37 @@ public class CompactionTests
         }
     }
 
+    [Theory]
+    [InlineData(100, false)]
+    [InlineData(100, true)]
+    [InlineData(1000, false)]
+    [InlineData(1000, true)]
+    public void The_log_stays_within_its_bounds_of_space(int valueBytes, bool isSkewed)
+    {
+        const int SegmentBytes = 32 << 10;
+        var driver = new StoreDriver(new FakeDisk(), StoreDriver.Options() with { SegmentBytes = SegmentBytes });
+        (int keys, var random) = (32 * SegmentBytes / valueBytes, new Random(1));
+        for (int write = 0; write < 5 * keys; write++)
+        {
+            driver.Stage($"key-{(write < keys ? write : random.Next(isSkewed ? random.Next(keys) : keys))}", new byte[valueBytes]);
+            if (write % (keys / 64) != 0)
+                continue;
+            driver.Commit();
+            driver.Time.Advance(TimeSpan.FromSeconds(1));
+            do
+                BytesBesideIndexes().ShouldBeLessThanOrEqualTo((2 * driver.Store.Status.LiveBytes) + (2 * SegmentBytes));
+            while (driver.CompactionStep());
+        }
+
+        driver.Commit();
+        driver.Store.Status.LogBytes.ShouldBeGreaterThan((long)(1.3 * driver.Store.Status.LiveBytes));
+        driver.Compact();
+        BytesBesideIndexes().ShouldBeLessThanOrEqualTo((long)(1.3 * driver.Store.Status.LiveBytes) + (2 * SegmentBytes));
+
+        long BytesBesideIndexes() => driver.Disk.List()
+            .Where(name => !name.EndsWith(IndexHeader.Extension, StringComparison.Ordinal)).Sum(name => driver.Disk.Open(name).Length);
+    }
+
     [Fact]
     public void Compaction_allocates_its_buffers_once_and_not_for_each_file()
     {

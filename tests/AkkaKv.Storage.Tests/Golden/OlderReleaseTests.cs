@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Text;
+using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Tests.Disk;
 using AkkaKv.Storage.Tests.Faults;
@@ -65,14 +66,22 @@ public class OlderReleaseTests
             driver.Write("garbage", new byte[100_000]);
         }
 
-        driver.Compact();
-        disk.Content("manifest")[8].ShouldBe((byte)2);
-        disk.List().ShouldNotContain("segment-0000000001.log");
-        using var reopened = new StoreDriver(disk.Restart(Survival.Nothing));
-        reopened.Store.Status.Keys.ShouldBe(4);
-        Encoding.ASCII.GetString(reopened.Value("key-1")!).ShouldContain("value-1");
-        Encoding.ASCII.GetString(reopened.Value("key-2")!).ShouldContain("value-2");
-        (reopened.Fact("topology").Length > 0).ShouldBe(release == "release-2");
+        // The power fails in each call of the conversion, and at last in none.
+        StoreOptions inFewCalls = StoreDriver.Options() with { CompactionPieceBytes = 4 << 20 };
+        for ((int calls, bool isOver) = (1, false); !isOver; calls++)
+        {
+            var converting = new StoreDriver(disk.Restart(Survival.All), inFewCalls);
+            converting.Disk.CallsUntilPowerCut = calls;
+            isOver = Record.Exception(converting.Compact)?.ShouldBeOfType<PowerCutException>() is null;
+            using var reopened = new StoreDriver(converting.Disk.Restart(Survival.AnyPieces, new RandomSource((ulong)calls)), inFewCalls);
+            reopened.Compact();
+            reopened.Disk.Content("manifest")[8].ShouldBe((byte)2);
+            reopened.Disk.List().ShouldNotContain("segment-0000000001.log");
+            reopened.Store.Status.Keys.ShouldBe(4);
+            Encoding.ASCII.GetString(reopened.Value("key-1")!).ShouldContain("value-1");
+            Encoding.ASCII.GetString(reopened.Value("key-2")!).ShouldContain("value-2");
+            (reopened.Fact("topology").Length > 0).ShouldBe(release == "release-2");
+        }
     }
 
     private static LogStore Open(string directory) =>
