@@ -28,6 +28,7 @@ import compare  # noqa: E402
 
 PROGRAMS = f"{node_processes.CHECKOUT}/artifacts/churn"
 SLICE_SECONDS = 30
+SAMPLE_SECONDS = 0.2
 
 # Compaction comes first: after a time without it, it would have a backlog that normal operation never has.
 PHASES = [("uniform", True), ("zipf", True), ("zipf", False), ("uniform", False)]
@@ -73,16 +74,30 @@ async def measure_slice(options, nodes, pauses, reports, number, distribution):
     def half(seed):
         return bench(options, nodes, SLICE_SECONDS / 2 - 1, "--no-preload", "--distribution", distribution, "--seed", str(seed))
 
-    restarting, restart_seconds = await asyncio.gather(half(2 * number), restart(nodes[number % 3], delay=1.5))
+    async def counting(watched, work):
+        before = [node.store_facts() for node in watched]
+        result = await work
+        facts.extend(zip(watched, before, [node.store_facts() for node in watched]))
+        return result
+
+    async def sample_files():
+        while True:
+            file_bytes.extend(bytes_in(node.directory) for node in nodes)
+            await asyncio.sleep(SAMPLE_SECONDS)
+
+    # The counters of the killed node start again, so its commits count from the second half on.
+    killed, facts, file_bytes = nodes[number % 3], [], []
+    sampling = asyncio.create_task(sample_files())
     pauses.take_millis()
-    before = [node.store_facts() for node in nodes]
-    steady = await half(2 * number + 1)
-    after = [node.store_facts() for node in nodes]
-    counted = {name: sum(int(new[name]) - int(old[name]) for old, new in zip(before, after)) for name in churn_page.COUNTERS}
+    restarting, restart_seconds = await counting([node for node in nodes if node is not killed], asyncio.gather(half(2 * number), restart(killed, delay=1.5)))
+    steady = await counting(nodes, half(2 * number + 1))
+    sampling.cancel()
+    counted = {name: sum(int(new[name]) - int(old[name]) for _, old, new in facts) for name in churn_page.COUNTERS}
+    steady_compactions = sum(int(new["compactions"]) - int(old["compactions"]) for _, old, new in facts[-len(nodes):])
     reported = reports.all()
-    slow = [commit for node, old, new in zip(nodes, before, after) for commit in slow_commits.between(node.name, old, new, reported)]
+    slow = [commit for node, old, new in facts for commit in slow_commits.between(node.name, old, new, reported)]
     return {"slow": slow, "restarting": restarting, "steady": steady, "restartSeconds": restart_seconds, "pauseMillis": pauses.take_millis(), **counted,
-            "liveBytes": max(int(facts["liveBytes"]) for facts in after), "fileBytes": max(bytes_in(node.directory) for node in nodes)}
+            "steadyCompactions": steady_compactions, "liveBytes": max(int(new["liveBytes"]) for _, _, new in facts), "fileBytes": max(file_bytes)}
 
 
 async def churn(options, nodes, reports):

@@ -55,7 +55,7 @@ def goals(slices):
     """Whether each goal is met, and its figures."""
     on, off = ([each for each in slices if each["compacts"] == compacts] for compacts in (True, False))
     for distribution in ("uniform", "zipf"):
-        working = [each for each in phases(slices)[distribution, True] if each["compactions"]]
+        working = [each for each in phases(slices)[distribution, True] if each["steadyCompactions"]]
         ratio = median(working, "steady", "p999") / median(phases(slices)[distribution, False], "steady", "p999") if working else float("nan")
         yield ratio <= 2, f"p99.9 in the {len(working)} slices with compactions is {ratio:.2f} times that without ({distribution}); the goal is 2"
     unexplained_on, unexplained_off = (
@@ -80,7 +80,7 @@ def slow_table(slices):
     for number, each in enumerate(slices, 1):
         for commit in sorted(each["slow"], key=lambda commit: commit.ended):
             yield (f"| {number} | {each['compactions']} | {each['pauseMillis']:.0f} | {commit.node} | {commit.ended:%H:%M:%S} "
-                   f"| {commit.millis} | {commit.report_millis:.0f} | {commit.collection_millis} |")
+                   f"| {commit.millis} | {commit.report_millis:.0f} | {commit.collection_millis}{', full' * commit.had_full_collection} |")
     yield ""
 
 
@@ -126,6 +126,7 @@ def write(options, slices):
         f"Three nodes and 32 clients share {os.cpu_count()} cores. Values have 1 KiB; half of the requests are reads and half are overwrites.",
         "Each slice of 30 s has a kill and a restart in its first half; requests that the killed node was handling fail.",
         "Figures are medians of the slices, from their second halves unless they name the restart.",
+        "Space is sampled five times a second. Commits and compactions count in both halves, except on the node that restarts.",
         "Latencies are milliseconds, of reads or of writes, whichever are slower.", "",
         HEADER, *(row(phase) for phase in phases(slices).values()), "",
         *(f"- {'Met' if is_met else '**Missed**'}: {text}." for is_met, text in goals(slices)), "",

@@ -25,6 +25,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     private long _floorSaved = options.Time.GetTimestamp();
     private long _writing;
     private TimeSpan _pausedBefore;
+    private int _fullCollectionsBefore;
     private long _commitTicks;
     private volatile string? _fault;
 
@@ -77,7 +78,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     public void Write(List<StoreCompletion> batches) => Guard("writing", () =>
     {
         _writing = options.Time.GetTimestamp();
-        _pausedBefore = GC.GetTotalPauseDuration();
+        (_pausedBefore, _fullCollectionsBefore) = (GC.GetTotalPauseDuration(), GC.CollectionCount(GC.MaxGeneration));
         foreach (StoreCompletion batch in batches)
         {
             _mustSync |= batch.MustSync;
@@ -152,7 +153,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
             return;
         var slow = new SlowCommit(
             time.GetUtcNow(), time.GetElapsedTime(_writing, syncing), time.GetElapsedTime(syncing, _lastCommit),
-            GC.GetTotalPauseDuration() - _pausedBefore);
+            GC.GetTotalPauseDuration() - _pausedBefore, GC.CollectionCount(GC.MaxGeneration) > _fullCollectionsBefore);
         LastSlowCommits = [.. LastSlowCommits.TakeLast(SlowCommit.RememberedMax - 1), slow];
         SlowCommits++;
     }

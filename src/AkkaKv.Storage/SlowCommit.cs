@@ -7,7 +7,8 @@ namespace AkkaKv.Storage;
 /// <param name="Write">The time to hand the records to the operating system.</param>
 /// <param name="Sync">The time until the disk had them.</param>
 /// <param name="GarbageCollection">The part of both in which the garbage collector paused the process.</param>
-public sealed record SlowCommit(DateTimeOffset Ended, TimeSpan Write, TimeSpan Sync, TimeSpan GarbageCollection)
+/// <param name="HadFullCollection">Whether it collected the whole heap, and not only the young objects.</param>
+public sealed record SlowCommit(DateTimeOffset Ended, TimeSpan Write, TimeSpan Sync, TimeSpan GarbageCollection, bool HadFullCollection)
 {
     /// <summary>How many of its latest slow commits a store remembers.</summary>
     public const int RememberedMax = 16;
@@ -20,5 +21,5 @@ public sealed record SlowCommit(DateTimeOffset Ended, TimeSpan Write, TimeSpan S
         CultureInfo.InvariantCulture,
         $"{Ended.UtcDateTime:yyyy-MM-ddTHH:mm:ss.fffZ}: "
             + $"{Write.TotalMilliseconds:0} ms to write and {Sync.TotalMilliseconds:0} ms to sync, "
-            + $"including {GarbageCollection.TotalMilliseconds:0} ms of garbage collection");
+            + $"including {GarbageCollection.TotalMilliseconds:0} ms of garbage collection{(HadFullCollection ? " (full)" : "")}");
 }
