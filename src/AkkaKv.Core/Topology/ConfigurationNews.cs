@@ -46,8 +46,8 @@ internal sealed class ConfigurationNews(TopologyOptions options)
         return problem is null;
     }
 
-    // A change waits for a member that stays until it has entered WriteBothReadNew, and so does the next change. A node that leaves needs no
-    // later epoch, so the new members, who may be few, cannot overrule the old ones there.
+    // A change waits for a member that stays until it has entered WriteBothReadNew, and so does the next change. A node that leaves needs
+    // no later epoch, so the new members, who may be few, cannot overrule the old ones there.
     private static IReadOnlyList<RingMember>[] VotersSince(ClusterConfiguration current, NodeId self) =>
         current is { Next: { } next, IsTakenBack: false, Phase: TopologyPhase.WriteBothReadNew or TopologyPhase.WriteNew }
         && StagedChanges.Has(next, self)

@@ -67,7 +67,7 @@ public sealed class ContextSeal(ReadOnlySpan<byte> secret)
     /// <summary>Whether a token that could be opened was sealed only for updates.</summary>
     public static bool IsOnlyForUpdates(CausalContext? context) => context is { Token.Span: [FormatOfUpdates, ..] };
 
-    /// <summary>Whether there is a context, and it stands for values that the client has seen.</summary>
+    /// <summary>Whether there is a context, and it comes from a read or from a plain write.</summary>
     public static bool IsOfRead(CausalContext? context) => context is not null && !IsOnlyForUpdates(context);
 
     private void Sign(StoreKey key, ReadOnlySpan<byte> body, Span<byte> mac)
