@@ -60,8 +60,8 @@ public sealed class StructuredValueTests(ITestOutputHelper output)
 
     private static EntryKey KeyOf(int number) => EntryKey.FromText("carts", $"{number / UpdatesPerKey}");
 
-    private static async Task<string> ReadAsync(AkkaKvClient node, EntryKey key, RequestOptions options) => Encoding.UTF8.GetString(
-        (await Wait.ForAsync($"the owners answer for {key}", async () => (await node.GetAsync(key, options)).ValueOrDefault))
+    private static async Task<string> ReadAsync(AkkaKvClient node, EntryKey key) => Encoding.UTF8.GetString(
+        (await Wait.ForAsync($"all owners answer for {key}", async () => (await node.GetAsync(key, AllOwners)).ValueOrDefault))
         .Siblings.ShouldHaveSingleItem().Value.Span);
 
     private static async Task UseCommandLineAsync(ProcessCluster cluster, AkkaKvClient client)
@@ -76,8 +76,7 @@ public sealed class StructuredValueTests(ITestOutputHelper output)
         {
             await RunAsync("update cart reset --path /n -b cli");
             await RunAsync(undo);
-            (await ReadAsync(client, EntryKey.FromText("cli", "cart"), AllOwners))
-                .ShouldBe("""{"n":{"$counter":-5},"tags":{"$set":["green","red"]}}""");
+            (await ReadAsync(client, EntryKey.FromText("cli", "cart"))).ShouldBe("""{"n":{"$counter":-5},"tags":{"$set":["green","red"]}}""");
         }
 
         async Task<string> RunAsync(string arguments, int expected = 0)
@@ -144,12 +143,13 @@ public sealed class StructuredValueTests(ITestOutputHelper output)
 
     private async Task CheckAsync(AkkaKvClient[] nodes, int[] numbers)
     {
+        // A read of all owners would merge their values, so it comes second.
         EntryKey key = KeyOf(numbers[0]);
         await Wait.UntilAsync($"all replicas of {key} have one value", async () =>
             (await Task.WhenAll(nodes.Select(node => node.GetAsync(key, OwnReplica).AsTask())))
             .Select(read => read.ValueOrDefault?.Siblings is [var only] ? Encoding.UTF8.GetString(only.Value.Span) : null)
             .Distinct().ToArray() is [not null]);
-        JsonNode value = JsonNode.Parse(await ReadAsync(nodes[0], key, OwnReplica))!;
+        JsonNode value = JsonNode.Parse(await ReadAsync(nodes[0], key))!;
         int[] list = [.. value["list"]!.AsArray().Select(number => (int)number!)];
         int[] members = [.. value["set"]!["$set"]!.AsArray().Select(number => int.Parse((string)number!))];
         int[] ordered = [.. list.Where(_runsAfter.ContainsKey)];
