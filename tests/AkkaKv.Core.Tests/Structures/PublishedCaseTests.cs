@@ -72,6 +72,42 @@ public sealed class PublishedCaseTests
         _a.Value.ShouldBe("{'$set':['a']}");
     }
 
+    // riak_dt_pncounter, value_test and query_test: each string has the changes of one actor.
+    [Theory]
+    [InlineData(4, "1", "13 -10", "1", "-1")]
+    [InlineData(0, "3 -3", "1 -1", "1 -1")]
+    [InlineData(75, "50", "50", "-15", "-10")]
+    public void A_counter_is_the_sum_of_the_changes_of_all_actors(int sum, params string[] actors)
+    {
+        Owner[] owners = [.. actors.Select((_, index) => new Owner((ulong)index + 1))];
+        foreach ((Owner owner, string changes) in owners.Zip(actors))
+            Array.ForEach(changes.Split(' '), by => owner.Run(new Update().Increment("", long.Parse(by))));
+
+        Owner.Sync(owners).ShouldBe($"{{'$counter':{sum}}}");
+    }
+
+    // riak_dt_pncounter, usage_test: both sides hold an outdated total of the other.
+    [Fact]
+    public void A_merge_of_counters_takes_the_latest_total_of_each_actor()
+    {
+        (Owner third, Owner fourth, Owner fifth) = (new(3), new(4), new(5));
+        _a.Run(new Update().Increment("", 2));
+        _b.Run(new Update().Increment(""));
+        Continue(fourth, 1, _a, _b);
+        Continue(third, 3, _b);
+        Continue(_a, 1, fourth);
+        Continue(fifth, -2, _a);
+        Continue(_b, -1, third);
+
+        Owner.Sync(fifth, _b).ShouldBe("{'$counter':5}");
+
+        static void Continue(Owner actor, long by, params Owner[] after)
+        {
+            Array.ForEach(after, other => actor.Merge(other.Set));
+            actor.Run(new Update().Increment("", by));
+        }
+    }
+
     // Almeida and Baquero, "The problem with embedded CRDT counters and a solution", 2016: Riak's counter would come back as 5.
     [Fact]
     public void A_removed_counter_comes_back_with_only_the_concurrent_increment()
