@@ -9,7 +9,7 @@ namespace AkkaKv.Core.Tests.Structures;
 /// <summary>The laws of a lattice, for the states of random histories with every operation on every nesting of types.</summary>
 public sealed class MergeLawTests
 {
-    private const int Seeds = 100;
+    private const int Seeds = 200;
     private const int Steps = 120;
 
     // P is a path, V a value and N an index.

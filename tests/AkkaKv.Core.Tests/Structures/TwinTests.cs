@@ -108,7 +108,7 @@ public sealed class TwinTests
         /// <summary>Two elements that were never moved have the same order on every replica at every time.</summary>
         public void CheckOrders(int at, string where)
         {
-            foreach (string[] names in Maps.Select(map => NamesAt(at, map + "/list").Except(_moved).ToArray()))
+            foreach (string[] names in Maps.Select(map => NamesAt(at, map + "/list").Where(name => !_moved.Contains(name)).ToArray()))
             {
                 foreach ((int index, string before) in names.Index())
                 {

@@ -73,8 +73,10 @@ public class OlderReleaseTests
             var converting = new StoreDriver(disk.Restart(Survival.All), inFewCalls);
             converting.Disk.CallsUntilPowerCut = calls;
             isOver = Record.Exception(converting.Compact)?.ShouldBeOfType<PowerCutException>() is null;
-            using var reopened = new StoreDriver(converting.Disk.Restart(Survival.AnyPieces, new RandomSource((ulong)calls)), inFewCalls);
-            reopened.Compact();
+            FakeDisk left = converting.Disk.Restart(isOver ? Survival.Nothing : Survival.AnyPieces, new RandomSource((ulong)calls));
+            using var reopened = new StoreDriver(left, inFewCalls);
+            if (!isOver)
+                reopened.Compact();
             reopened.Disk.Content("manifest")[8].ShouldBe((byte)2);
             reopened.Disk.List().ShouldNotContain("segment-0000000001.log");
             reopened.Store.Status.Keys.ShouldBe(4);
