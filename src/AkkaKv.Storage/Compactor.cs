@@ -24,6 +24,7 @@ internal sealed class Compactor
     private readonly DiskSpace _space;
     private readonly CompactionScope _scope;
     private readonly CompactionPace _pace;
+    private readonly RemovalSweep _sweep;
     private readonly CompactionReport _report;
     private readonly Action<StoreCompletion>?[] _loops;
     private readonly MissingIndexes _indexes;
@@ -49,6 +50,7 @@ internal sealed class Compactor
             Floor = () => log.Engine.Floor,
         };
         _pace = new CompactionPace(options.Time, options.SegmentBytes / 64);
+        _sweep = new RemovalSweep(options.SegmentBytes);
         _report = new CompactionReport(options);
         Damaged = new DamagedFiles(log.Identity.Directory, log.Engine.Segments, options.FoundDamage);
         Scrubber = new Scrubber(_scope, options, log.Indexes.Length, Damaged, _report);
@@ -128,6 +130,8 @@ internal sealed class Compactor
 
     private bool IsShort => _space.Status.Shortage is not null;
 
+    private bool IsHeld => _scope.Segments.Files.Any(static file => file.IsHeld);
+
     private IEnumerable<CompactionStep> Run()
     {
         long looked = -1;
@@ -145,7 +149,7 @@ internal sealed class Compactor
             // Without writes since a thorough look, another one finds nothing, unless the disk has become full.
             if (_sealed > 0 && (IsShort || looked != _log.Engine.BytesWritten))
             {
-                looked = _pace.IsIdle && !_scope.Segments.Files.Any(static file => file.IsHeld) ? _log.Engine.BytesWritten : -1;
+                looked = _pace.IsIdle && !IsHeld ? _log.Engine.BytesWritten : -1;
                 uint last = TakeNotice();
                 var use = new IReadOnlyDictionary<uint, long>[_loops.Length];
                 yield return new CompactionStep(OnLoops: (loop, index) => use[loop] = index.Files.Copy());
@@ -158,7 +162,7 @@ internal sealed class Compactor
                 if (run.Count > 0)
                 {
                     looked = -1;
-                    foreach (CompactionStep step in Rewrite(run, salvage: null))
+                    foreach (CompactionStep step in Rewrite(run, salvage: null, last))
                         yield return step;
                     continue;
                 }
@@ -172,7 +176,7 @@ internal sealed class Compactor
                 continue;
             }
 
-            _report.Rest(hasDamage: Damaged.Files.Count > 0);
+            _report.Rest(hasDamage: Damaged.Files.Count > 0, IsHeld);
             _isResting = true;
             yield return default;
             _isResting = false;
@@ -196,7 +200,8 @@ internal sealed class Compactor
         double gainMin = IsShort ? RunChoice.GainWhileFull : _pace.IsIdle ? RunChoice.GainWhileIdle : RunChoice.GainWhileBusy;
         (int filesMax, long copyBytesMax) = _isCramped ? (1, _space.ForCompaction) : (RunChoice.FilesMax, long.MaxValue);
         _isCramped = false;
-        return RunChoice.Of(files, _options.SegmentBytes, gainMin, filesMax, copyBytesMax);
+        ChosenRun best = RunChoice.Of(files, _options.SegmentBytes, gainMin, filesMax, copyBytesMax);
+        return _sweep.Choose(files, best, _space.ForCompaction, IsShort);
     }
 
     // So much live data keeps a file out of every run, while the files before and after it are compacted.
@@ -208,11 +213,11 @@ internal sealed class Compactor
         if (IsShort || _isCramped)
             return [];
         if (file.Name.Last <= complete)
-            return Rewrite([file], new Salvage(check, _log.Session, _committer.DotsReserved));
+            return Rewrite([file], new Salvage(check, _log.Session, _committer.DotsReserved), complete);
         return file.Name.Last > _sealed ? [new CompactionStep(SealsSegment: true)] : [];
     }
 
-    private IEnumerable<CompactionStep> Rewrite(IReadOnlyList<LogFile> run, Salvage? salvage)
+    private IEnumerable<CompactionStep> Rewrite(IReadOnlyList<LogFile> run, Salvage? salvage, uint lastSealed)
     {
         if (_manifest.FormatVersion < Manifest.CompactedVersion)
         {
@@ -222,7 +227,7 @@ internal sealed class Compactor
         }
 
         _report.Begin(run);
-        _rewrite = new RunRewrite(_scope, run, salvage);
+        _rewrite = new RunRewrite(_scope, run, salvage, lastSealed);
         foreach (CompactionStep step in _rewrite.Steps())
         {
             if (salvage is not null && IsShort && _rewrite.Result is null)

@@ -145,6 +145,34 @@ public sealed record CompactionStatus(string State, long Runs, long BytesCopied,
 {
     /// <summary>How far the work on the current files is, 0 to 99; null while the compaction waits.</summary>
     public int? Percent { get; init; }
+
+    /// <summary>Why it waits or is slow.</summary>
+    public CompactionWait Wait { get; init; }
+}
+
+/// <summary>Why the compaction waits or is slow. The numbers are those of its metric.</summary>
+public enum CompactionWait
+{
+    /// <summary>It works at its full pace.</summary>
+    None = 0,
+
+    /// <summary>Too little of the log is superseded.</summary>
+    LittleGarbage = 1,
+
+    /// <summary>It pauses more, because commits are slow.</summary>
+    SlowCommits = 2,
+
+    /// <summary>A backup reads the files.</summary>
+    Backup = 3,
+
+    /// <summary>Damaged records must be healed first.</summary>
+    Damage = 4,
+
+    /// <summary>It is turned off.</summary>
+    TurnedOff = 5,
+
+    /// <summary>It has failed, or the store takes no more writes.</summary>
+    Failure = 6,
 }
 
 /// <summary>The state of the search for damage.</summary>

@@ -93,7 +93,7 @@ public sealed record StoreOptions
     /// <summary>Called once with each damaged place, on a loop's thread or the compaction's. Must be quick.</summary>
     public Action<string>? FoundDamage { get; init; }
 
-    /// <summary>Called with what compaction has freed, on its thread, at most once a minute.</summary>
+    /// <summary>Called on the compaction's thread with the freed space, and with its state; each at most once a minute.</summary>
     public Action<string>? Compacted { get; init; }
 
     /// <summary>Called with the reason when a compaction fails, on its thread. The store keeps working and needs more space.</summary>

@@ -40,7 +40,7 @@ public enum NodeEventId
     /// <summary>The node's limits, derived from those of its process.</summary>
     Budget = 1010,
 
-    /// <summary>The store freed the space of superseded records.</summary>
+    /// <summary>The store freed the space of superseded records, or reports why that waits.</summary>
     Compacted = 1012,
 
     /// <summary>The store cannot free the space of superseded records.</summary>

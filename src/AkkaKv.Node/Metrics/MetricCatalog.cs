@@ -62,6 +62,8 @@ internal static class MetricCatalog
         new("isFull", "store_full", "1 while the node refuses writes that need disk space, else 0."),
         new("isCompacting", "store_compacting", "1 while the node compacts, indexes or verifies files of its log, else 0."),
         new("compactionPercent", "store_compaction_percent", "How far that work is with its current files."),
+        new("compactionWait", "store_compaction_wait",
+            "Why it waits: 0 it does not, 1 little garbage, 2 slow commits, 3 a backup, 4 damage, 5 turned off, 6 a failure."),
         new("isCompactionFailing", "store_compaction_failing", "1 from a failed compaction until one succeeds, else 0."),
     ];
 

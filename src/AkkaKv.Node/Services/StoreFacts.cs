@@ -40,6 +40,7 @@ internal static class StoreFacts
             facts["compaction"] = compaction.State;
             facts["isCompacting"] = compaction.Percent is null ? "0" : "1";
             facts["compactionPercent"] = Number(compaction.Percent ?? 0);
+            facts["compactionWait"] = Number((int)compaction.Wait);
             facts["isCompactionFailing"] = compaction.Fault is null ? "0" : "1";
             facts["compactions"] = Number(compaction.Runs);
             facts["compactionBytesCopied"] = Number(compaction.BytesCopied);

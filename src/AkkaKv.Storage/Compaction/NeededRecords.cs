@@ -10,11 +10,11 @@ namespace AkkaKv.Storage.Compaction;
 /// <remarks>
 /// - Objects and hints: the record that the index refers to. All others are superseded.
 /// - Removals: needed as long as an older file may hold a record of the key. The first of a key is enough, because no later record of the
-///   run is copied when the key is absent. In a run that begins with the first segment none is needed.
+///   run is copied when the key is absent.
 /// - Facts: the same two rules.
 /// - Dots: the largest number. Sessions: the last opening; a closing matters only at the end of the log.
 /// </remarks>
-internal sealed class NeededRecords(CompactionScope scope, bool isOldest, CompactedFile target)
+internal sealed class NeededRecords(CompactionScope scope, CompactedFile target)
 {
     private readonly LoopIndex _removed = new();
     private readonly HashSet<string> _removedFacts = new(StringComparer.Ordinal);
@@ -24,6 +24,9 @@ internal sealed class NeededRecords(CompactionScope scope, bool isOldest, Compac
     /// <summary>See <see cref="SegmentHeader.RemovalBytes"/>.</summary>
     public long RemovalBytes { get; private set; }
 
+    /// <summary>Whether a file before the run may hold a record that a removal in the current file supersedes.</summary>
+    public bool KeepsRemovals { get; set; } = true;
+
     /// <summary>Marks the records of a loop's keys that are needed. Runs on that loop.</summary>
     public void Mark(RecordReader piece, int loop, LoopIndex index)
     {
@@ -32,7 +35,7 @@ internal sealed class NeededRecords(CompactionScope scope, bool isOldest, Compac
             if (SpaceOf(record.Type) is not { } space || scope.LoopOfHash(record.Hash) != loop)
                 continue;
             bool isKnown = index.Of(space).TryFind(piece.KeyOf(record), record.Hash, out LogPosition newest, out _);
-            record.IsNeeded = RecordTypes.IsRemoval(record.Type) ? !isKnown && !isOldest : isKnown && newest == record.At;
+            record.IsNeeded = RecordTypes.IsRemoval(record.Type) ? !isKnown && KeepsRemovals : isKnown && newest == record.At;
         }
     }
 
@@ -136,6 +139,6 @@ internal sealed class NeededRecords(CompactionScope scope, bool isOldest, Compac
     private bool IsFactNeeded(string name, in FoundRecord record)
     {
         bool isKnown = scope.Facts.TryFind(name, out LogPosition newest);
-        return record.ObjectBytes > 0 ? isKnown && newest == record.At : !isKnown && !isOldest && _removedFacts.Add(name);
+        return record.ObjectBytes > 0 ? isKnown && newest == record.At : !isKnown && KeepsRemovals && _removedFacts.Add(name);
     }
 }

@@ -5,6 +5,10 @@ namespace AkkaKv.Storage.Compaction;
 /// <summary>A file of the log, and the bytes of the newest records in it.</summary>
 internal readonly record struct FileNeed(LogFile File, long LiveBytes);
 
+/// <summary>Adjacent files to compact; none when nothing is worth the work.</summary>
+/// <param name="Gain">The bytes freed for each copied byte; without files, the least gain that is worth the work.</param>
+internal readonly record struct ChosenRun(IReadOnlyList<LogFile> Files, double Gain);
+
 /// <summary>Chooses the adjacent files whose compaction frees most for what it has to copy.</summary>
 /// <remarks>
 /// Source: the cost-benefit rule of log-structured file systems (Rosenblum, Ousterhout 1992), without its weight for age: a store with
@@ -31,29 +35,53 @@ internal static class RunChoice
     private const int FixedBytes = SegmentHeader.Bytes + 128;
 
     /// <param name="copyBytesMax">The disk space for the copy. A file that needs more must wait, and others free the space for it.</param>
-    /// <returns>The chosen files; none when nothing is worth the work.</returns>
-    public static IReadOnlyList<LogFile> Of(
-        IReadOnlyList<FileNeed> files, long segmentBytes, double gainMin, int filesMax, long copyBytesMax)
+    public static ChosenRun Of(IReadOnlyList<FileNeed> files, long segmentBytes, double gainMin, int filesMax, long copyBytesMax)
     {
-        // Each file costs a descriptor and time at an opening, as if it had so much garbage. So small files are merged.
-        long bytesPerFile = segmentBytes / 8;
+        long bytesPerFile = BytesPerFile(segmentBytes);
         (double Gain, int First, int Last) best = (gainMin, 0, -1);
+        uint olderCleanThrough = uint.MaxValue;
         for (int first = 0; first < files.Count; first++)
         {
             long bytes = 0;
             long needed = FixedBytes;
             for (int last = first; last < files.Count && last - first < filesMax; last++)
             {
-                bytes += files[last].File.Bytes;
-                needed += files[last].LiveBytes + (first == 0 ? 0 : files[last].File.Header.RemovalBytes);
+                LogFile file = files[last].File;
+                bytes += file.Bytes;
+                needed += files[last].LiveBytes + (file.Name.Last <= olderCleanThrough ? 0 : file.Header.RemovalBytes);
                 if (needed > copyBytesMax || (last > first && needed > segmentBytes))
                     break;
                 double gain = (double)(bytes - needed + ((last - first) * bytesPerFile)) / (needed + bytesPerFile);
                 if (gain > best.Gain)
                     best = (gain, first, last);
             }
+
+            olderCleanThrough = Math.Min(olderCleanThrough, files[first].File.CleanThrough);
         }
 
-        return [.. files.Skip(best.First).Take(best.Last - best.First + 1).Select(need => need.File)];
+        return new([.. files.Skip(best.First).Take(best.Last - best.First + 1).Select(need => need.File)], best.Gain);
     }
+
+    /// <summary>The last segment of the <see cref="RemovalSweep"/> that gains most; 0 when none gains more than the minimum.</summary>
+    public static uint EndOfSweep(IReadOnlyList<FileNeed> files, long segmentBytes, double gainMin, long copyBytesMax)
+    {
+        (double Gain, uint End) best = (gainMin, 0);
+        (long freed, long cost) = (0, BytesPerFile(segmentBytes));
+        foreach ((LogFile file, long liveBytes) in files.TakeWhile(need => CanBeCopied(need, copyBytesMax)))
+        {
+            freed += file.Bytes - liveBytes - FixedBytes;
+            cost += liveBytes + FixedBytes;
+            if (file.Header.RemovalBytes > 0 && (double)freed / cost > best.Gain)
+                best = ((double)freed / cost, file.Name.Last);
+        }
+
+        return best.End;
+    }
+
+    /// <summary>False also for a file that must stay, which is given more live bytes than it has.</summary>
+    public static bool CanBeCopied(FileNeed need, long copyBytesMax) =>
+        need.LiveBytes <= need.File.Bytes && need.LiveBytes + FixedBytes <= copyBytesMax;
+
+    // Each file costs a descriptor and time at an opening, as if it had so much garbage. So small files are merged.
+    private static long BytesPerFile(long segmentBytes) => segmentBytes / 8;
 }

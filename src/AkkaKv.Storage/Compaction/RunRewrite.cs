@@ -15,7 +15,8 @@ namespace AkkaKv.Storage.Compaction;
 /// 5. Delete the old files.
 /// </remarks>
 /// <param name="salvage">The damage to leave out of a run of one file; null when no damage is known.</param>
-internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> run, Salvage? salvage)
+/// <param name="lastSealed">The loops were sent all completions of the segments up to this one.</param>
+internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> run, Salvage? salvage, uint lastSealed)
 {
     private const long PiecesFreedAtOnce = 8;
 
@@ -38,14 +39,16 @@ internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> r
     {
         uint number = 1 + scope.Segments.Files.Max(file => file.Name.IsCompacted ? file.Name.CompactedNumber : 0);
         using var target = new CompactedFile(scope, number);
-        var needed = new NeededRecords(scope, run[0].Name.First == 1, target);
-        IEnumerable<LogFile> older = salvage is null ? [] : scope.Segments.Files.TakeWhile(file => file != run[0]);
-        foreach (CompactionStep step in older.SelectMany(file => Copy(file, target, needed.MarkRemoved, needed.RepeatRemovals)))
+        var needed = new NeededRecords(scope, target);
+        LogFile[] older = [.. scope.Segments.Files.TakeWhile(file => file != run[0])];
+        LogFile[] searched = salvage is null ? [] : older;
+        foreach (CompactionStep step in searched.SelectMany(file => Copy(file, target, needed.MarkRemoved, needed.RepeatRemovals)))
             yield return step;
         uint last = 0;
         // Kept removals may fill the file before the run ends.
         foreach (LogFile file in run.TakeWhile(file => last == 0 || target.Bytes < scope.SegmentBytes))
         {
+            needed.KeepsRemovals = Array.Exists(older, other => other.CleanThrough < file.Name.Last);
             foreach (CompactionStep step in Copy(file, target, needed.Mark, needed.Copy))
                 yield return step;
             last = file.Name.Last;
@@ -57,6 +60,7 @@ internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> r
             needed.Restore(salvage);
         needed.CopyRest();
         LogFile complete = target.Complete(run[0].Name.First, last, needed.RemovalBytes);
+        complete.CleanThrough = lastSealed;
         yield return new CompactionStep(SyncsLog: true);
 
         IsPublishing = true;

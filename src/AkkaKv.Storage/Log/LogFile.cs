@@ -22,6 +22,12 @@ internal sealed class LogFile(SegmentHeader header, IStoreFile content)
 
     public long BytesWithIndex => Bytes + IndexBytes;
 
+    /// <summary>
+    /// No record of this file is superseded by one in a segment up to this number. Only the process that compacted the file knows that; for
+    /// all other files it is 0.
+    /// </summary>
+    public uint CleanThrough { get; set; }
+
     /// <summary>Whether a checkpoint holds the file.</summary>
     public bool IsHeld => Volatile.Read(ref _holders) > 1;
 

@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Storage.Backup;
 using AkkaKv.Storage.Log;
 using AkkaKv.Storage.Tests.Faults;
 
@@ -50,17 +51,77 @@ public class CompactionTests
             driver.Commit();
             driver.Time.Advance(TimeSpan.FromSeconds(1));
             do
-                BytesBesideIndexes().ShouldBeLessThanOrEqualTo((2 * driver.Store.Status.LiveBytes) + (2 * SegmentBytes));
+                BytesBesideIndexes(driver).ShouldBeLessThanOrEqualTo((2 * driver.Store.Status.LiveBytes) + (2 * SegmentBytes));
             while (driver.CompactionStep());
         }
 
         driver.Commit();
         driver.Store.Status.LogBytes.ShouldBeGreaterThan((long)(1.3 * driver.Store.Status.LiveBytes));
         driver.Compact();
-        BytesBesideIndexes().ShouldBeLessThanOrEqualTo((long)(1.3 * driver.Store.Status.LiveBytes) + (2 * SegmentBytes));
+        BytesBesideIndexes(driver).ShouldBeLessThanOrEqualTo((long)(1.3 * driver.Store.Status.LiveBytes) + (2 * SegmentBytes));
+    }
 
-        long BytesBesideIndexes() => driver.Disk.List()
-            .Where(name => !name.EndsWith(IndexHeader.Extension, StringComparison.Ordinal)).Sum(name => driver.Disk.Open(name).Length);
+    [Theory]
+    [InlineData(1)]
+    [InlineData(200)]
+    [InlineData(5000)]
+    public void Removals_behind_data_that_never_changes_stay_within_the_bounds_of_space(int keysAtOnce)
+    {
+        const int SegmentBytes = 32 << 10;
+        var driver = new StoreDriver(new FakeDisk(), StoreDriver.Options() with { SegmentBytes = SegmentBytes });
+        for (int key = 0; key < 1000; key++)
+            driver.Write($"cold-{key}", Value(key));
+        for (int key = 0; key < 40_000; key++)
+        {
+            driver.Stage($"passing-{key}", [1]);
+            driver.StageRemoval($"passing-{key - keysAtOnce}");
+            if (key % 100 != 99)
+                continue;
+            driver.Commit();
+            driver.Time.Advance(TimeSpan.FromSeconds(1));
+            do
+                BytesBesideIndexes(driver).ShouldBeLessThanOrEqualTo((2 * driver.Store.Status.LiveBytes) + (2 * SegmentBytes));
+            while (driver.CompactionStep());
+        }
+
+        driver.Compact();
+        BytesBesideIndexes(driver).ShouldBeLessThanOrEqualTo((long)(1.3 * driver.Store.Status.LiveBytes) + (2 * SegmentBytes));
+        driver.Store.Status.Compaction!.BytesCopied.ShouldBeLessThan(2 * driver.Store.Status.Compaction.BytesFreed);
+        using var reopened = new StoreDriver(driver.Disk.Restart(Survival.Nothing));
+        reopened.Store.Status.Keys.ShouldBe(1000 + keysAtOnce);
+    }
+
+    [Fact]
+    public void Each_new_reason_for_waiting_is_logged_once()
+    {
+        var (lines, checkpoints) = (new List<string>(), new List<StoreCheckpoint>());
+        var driver = new StoreDriver(new FakeDisk(), StoreDriver.Options() with { Compacted = lines.Add });
+        PassMinute().ShouldBe(CompactionWait.LittleGarbage);
+        PassMinute().ShouldBe(CompactionWait.LittleGarbage);
+        driver.Store.TryBeginCheckpoint(checkpoints.Add).ShouldBeTrue();
+        driver.Commit();
+        using (checkpoints.Single())
+            PassMinute().ShouldBe(CompactionWait.Backup);
+        lines.ShouldBe(["The compaction waits: too little of the log is superseded.", "The compaction waits: a backup is reading its files."]);
+
+        CompactionWait PassMinute()
+        {
+            driver.Time.Advance(TimeSpan.FromMinutes(1));
+            driver.Compact();
+            return driver.Store.Status.Compaction!.Wait;
+        }
+    }
+
+    [Fact]
+    public void A_compaction_that_takes_minutes_logs_its_progress()
+    {
+        var lines = new List<string>();
+        var driver = new StoreDriver(new FakeDisk(), StoreDriver.Options() with { Compacted = lines.Add });
+        for (int i = 0; i < 50; i++)
+            driver.Write("key", Value(i));
+        while (driver.CompactionStep())
+            driver.Time.Advance(TimeSpan.FromSeconds(10));
+        lines.First().ShouldMatch(@"^The compaction replaces segments 1 to \d+: \d+ %\.$");
     }
 
     [Fact]
@@ -205,4 +266,7 @@ public class CompactionTests
     }
 
     internal static byte[] Value(int number) => [.. Enumerable.Repeat((byte)number, 300), (byte)(number >> 8)];
+
+    private static long BytesBesideIndexes(StoreDriver driver) => driver.Disk.List()
+        .Where(name => !name.EndsWith(IndexHeader.Extension, StringComparison.Ordinal)).Sum(name => driver.Disk.Open(name).Length);
 }

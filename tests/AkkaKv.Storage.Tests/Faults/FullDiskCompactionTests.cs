@@ -62,6 +62,25 @@ public class FullDiskCompactionTests
     }
 
     [Fact]
+    public void A_disk_that_removals_have_filled_behind_old_data_accepts_writes_again()
+    {
+        var driver = new StoreDriver(new FakeDisk { CapacityBytes = 24 * Segment });
+        for (int i = 0; i < 400; i++)
+            driver.Write("old-" + i, new byte[100]).ShouldBe(StoreOutcome.Done);
+        for (int i = 0; i < 3000; i++)
+        {
+            if (driver.Write("key-" + i, [1]) != StoreOutcome.Done)
+            {
+                driver.Compact();
+                driver.Rest();
+                driver.Write("key-" + i, [1]).ShouldBe(StoreOutcome.Done, $"key {i}");
+            }
+
+            driver.Remove("key-" + i).ShouldBe(StoreOutcome.Done);
+        }
+    }
+
+    [Fact]
     public void Files_that_are_too_large_to_be_copied_do_not_keep_others_from_compaction()
     {
         var disk = new FakeDisk();
