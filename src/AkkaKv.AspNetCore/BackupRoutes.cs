@@ -9,6 +9,9 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
 {
     private const string Checkpoints = "/cluster/checkpoints";
 
+    // A response has several reads of the node, which saves round trips.
+    private const int ResponseBytes = 1 << 20;
+
     /// <summary>Adds the routes.</summary>
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -57,18 +60,33 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
     private async Task ReadAsync(HttpContext context)
     {
         long offset = long.Parse(Part(context, "offset"), CultureInfo.InvariantCulture);
-        var read = await node.Value.ReadCheckpointAsync(Part(context, "id"), Part(context, "file"), offset, context.RequestAborted);
-        await ReplyAsync(context, read, bytes => Results.Bytes(bytes).ExecuteAsync(context));
+        (string id, string file) = (Part(context, "id"), Part(context, "file"));
+        (var parts, int length) = (new List<byte[]>(), 0);
+        do
+        {
+            KvResult<byte[]> read = await node.Value.ReadCheckpointAsync(id, file, offset + length, context.RequestAborted);
+            if (!read.TryGetValue(out byte[]? part, out KvError? error))
+            {
+                await ProblemWriter.WriteAsync(context, Problems.Of(error));
+                return;
+            }
+
+            parts.Add(part);
+            length += part.Length;
+        }
+        while (parts[^1].Length > 0 && length < ResponseBytes);
+
+        (context.Response.ContentType, context.Response.ContentLength) = ("application/octet-stream", length);
+        foreach (byte[] part in parts)
+            await context.Response.Body.WriteAsync(part, context.RequestAborted);
     }
 
     private static string Part(HttpContext context, string name) => (string)context.Request.RouteValues[name]!;
 
     private static Task ReplyAsync(HttpContext context, KvResult<CheckpointInfo> result) =>
-        ReplyAsync(context, result, info => JsonReply.WriteAsync(context, 200, info, PlainJson.Bodies.CheckpointInfo));
-
-    private static Task ReplyAsync<T>(HttpContext context, KvResult<T> result, Func<T, Task> write)
-        where T : class =>
-        result.TryGetValue(out T? value, out KvError? error) ? write(value) : ProblemWriter.WriteAsync(context, Problems.Of(error));
+        result.TryGetValue(out CheckpointInfo? info, out KvError? error)
+            ? JsonReply.WriteAsync(context, 200, info, PlainJson.Bodies.CheckpointInfo)
+            : ProblemWriter.WriteAsync(context, Problems.Of(error));
 }
 
 /// <summary>A page of a scan.</summary>

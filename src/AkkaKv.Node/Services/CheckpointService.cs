@@ -9,7 +9,9 @@ namespace AkkaKv.Node.Services;
 internal sealed class CheckpointService(INodeStore store, TimeProvider clock) : ICheckpoints
 {
     private const int CheckpointsMax = 4;
-    private const int ReadBytesMax = 1 << 20;
+
+    // Larger arrays would be large objects. Every few megabytes of those start a full garbage collection, which stops the commits.
+    private const int ReadBytesMax = 64 << 10;
 
     private static readonly TimeSpan IdleMax = TimeSpan.FromMinutes(2);
 

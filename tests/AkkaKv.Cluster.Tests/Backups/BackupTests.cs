@@ -3,6 +3,7 @@ using System.Text.Json;
 using AkkaKv.Cluster.Tests.Faults;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Fakes;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Backups;
@@ -13,6 +14,7 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
     private const int Usage = 2;
     private const int Incomplete = 7;
     private const int Damaged = 10;
+    private const int Interrupted = 130;
 
     private static readonly ClusterShape Small = new() { Settings = ["--Store:SegmentBytes=1048576", "--Limits:ValueBytesMax=65536"] };
 
@@ -62,6 +64,8 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         await WriteSpecialKeysAsync(cluster);
         await RunAsync(cluster, "backup create --to backups");
         (await RunAsync(cluster, "backup list backups")).ShouldContain("3 of 3");
+        await RunAsync(cluster, "repair");
+        await Wait.UntilAsync("the repair's scrub has ended", async () => await Settling.FactAsync(cluster.Nodes[0], "scrubs") == 1);
         await cluster.Nodes[2].KillAsync();
         (await RunAsync(cluster, "export all.jsonl")).ShouldContain("exported 22 keys");
         (await RunAsync(cluster, "import all.jsonl.partial", Usage)).ShouldContain("unfinished export");
@@ -87,6 +91,37 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         (await RunAsync(cluster, "restore backups --without node-1 --delete-others")).ShouldContain("2 others were deleted");
         await CheckSpecialKeysAsync(cluster);
     });
+
+    [Fact]
+    public Task An_interrupted_backup_or_export_leaves_no_result_and_can_be_completed() => ProcessCluster.RunAsync(output, Small, async cluster =>
+    {
+        await WriteSpecialKeysAsync(cluster);
+        using var proxy = new NodeProxy(cluster.Nodes[0].Url);
+        (await InterruptAsync(proxy, "backup create --to backups", ReadsLog, Signals.Terminate)).ShouldBe(Interrupted);
+        Directory.GetDirectories(_work.Of("backups")).ShouldBeEmpty();
+        proxy.Server.Requests.ShouldContain(request => request.Method == "DELETE", "the checkpoint is closed");
+
+        // The HTTP handler repeats up to three of these reads by itself.
+        int reads = 0;
+        proxy.Before = request => ReadsLog(request) && Interlocked.Increment(ref reads) <= 5 ? FakeAnswer.Abort : null;
+        (await RunAsync(cluster, "backup create --to backups", endpoint: proxy.Server.Url)).ShouldContain("is verified");
+        reads.ShouldBeGreaterThan(5);
+
+        await InterruptAsync(proxy, "export all.jsonl", static request => request.Query == "cursor=8000000000000000", Signals.Kill);
+        File.Exists(_work.Of("all.jsonl")).ShouldBeFalse();
+        await File.AppendAllTextAsync(_work.Of("all.jsonl.partial"), "half of a line");
+        proxy.Server.Requests.Clear();
+        (await RunAsync(cluster, "export all.jsonl --resume", endpoint: proxy.Server.Url)).ShouldContain("exported 22 keys");
+        proxy.Server.Requests.ShouldNotContain(request => request.Query == "cursor=0000000000000000");
+        await SpoilAsync(cluster.Nodes[0].Http);
+        (await RunAsync(cluster, "import all.jsonl")).ShouldContain("imported 22 keys");
+        await CheckSpecialKeysAsync(cluster);
+
+        static bool ReadsLog(FakeRequest request) => request.Path.Contains(".log/", StringComparison.Ordinal);
+    });
+
+    private static string[] CommandOf(string arguments, Uri endpoint) =>
+        [Programs.Dotnet, "exec", Programs.CommandLineTool, .. arguments.Split(' '), "--endpoint", endpoint.ToString()];
 
     private static string LineOf(string key) => $$"""{"bucket":"b","key":"{{key}}","siblings":[{"value":"dg=="}]}""";
 
@@ -135,11 +170,22 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         }
     }
 
-    private async Task<string> RunAsync(ProcessCluster cluster, string arguments, int expected = 0)
+    /// <summary>Sends the signal while the command waits for a response, and returns the exit code.</summary>
+    private async Task<int> InterruptAsync(NodeProxy proxy, string arguments, Func<FakeRequest, bool> hangs, int signal)
     {
-        (int code, string text) = await ChildProcess.RunAsync(
-            [Programs.Dotnet, "exec", Programs.CommandLineTool, .. arguments.Split(' '), "--endpoint", cluster.Nodes[0].Url.ToString()],
-            _work.Path);
+        proxy.Before = request => hangs(request) ? FakeAnswer.Hang : null;
+        await using var command = ChildProcess.Start(CommandOf(arguments, proxy.Server.Url), _work.Path);
+        await Wait.UntilAsync($"'{arguments}' hangs", () => proxy.Server.Requests.Any(hangs) || command.HasExited);
+        command.HasExited.ShouldBeFalse(command.Text);
+        command.Signal(signal);
+        int code = await command.WaitForExitAsync();
+        proxy.Before = static _ => null;
+        return code;
+    }
+
+    private async Task<string> RunAsync(ProcessCluster cluster, string arguments, int expected = 0, Uri? endpoint = null)
+    {
+        (int code, string text) = await ChildProcess.RunAsync(CommandOf(arguments, endpoint ?? cluster.Nodes[0].Url), _work.Path);
         output.WriteLine($"$ akkakv {arguments}\n{text}");
         code.ShouldBe(expected, text);
         return text;
