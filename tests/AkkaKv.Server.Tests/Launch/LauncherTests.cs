@@ -2,10 +2,11 @@ using System.Collections;
 using System.Net;
 using System.Net.Sockets;
 using AkkaKv.Api;
+using AkkaKv.AspNetCore.Tests;
 using AkkaKv.Node.Events;
+using AkkaKv.Node.Hosting;
 using AkkaKv.Node.Settings;
 using AkkaKv.Server.Launch;
-using AkkaKv.AspNetCore.Tests;
 
 namespace AkkaKv.Server.Tests.Launch;
 
@@ -194,6 +195,13 @@ public sealed class LauncherTests : IDisposable
         (await client.GetAsync(new Uri("/alive", UriKind.Relative))).StatusCode.ShouldBe(HttpStatusCode.OK);
         (await client.GetAsync(new Uri("/ready", UriKind.Relative))).StatusCode.ShouldBe(HttpStatusCode.ServiceUnavailable);
         await (await client.GetAsync(new Uri("/kv/b/k", UriKind.Relative))).ProblemAsync(503, "not-ready");
+
+        const string Progress = "The store is opening: it has read 3 of 4 files.";
+        var logged = new List<NodeEvent>();
+        SettingsPlan.Of(configured.Options!, NodeOpening.WithProgress(logged.Add, text => host.Waiting = text)).Store.Opening!(Progress);
+        (await (await client.GetAsync(new Uri("/ready", UriKind.Relative))).Content.ReadAsStringAsync()).ShouldContain(Progress);
+        logged.ShouldContain(line => line.Id == NodeEventId.StoreOpening && line.Text == Progress);
+
         host.Started.SetResult();
         while ((await client.GetAsync(new Uri("/ready", UriKind.Relative))).StatusCode != HttpStatusCode.OK)
             await Task.Yield();
@@ -266,7 +274,7 @@ public sealed class LauncherTests : IDisposable
 
         public Task<string> Failed => Broken.Task;
 
-        public string Waiting => "";
+        public string Waiting { get; set; } = "";
 
         public Task StartAsync(CancellationToken cancellation)
         {

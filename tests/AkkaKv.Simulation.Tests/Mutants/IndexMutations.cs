@@ -92,3 +92,14 @@ internal static class IndexFiles
         return SegmentHeader.Read(header, file.Length, disk, data, BinaryPrimitives.ReadUInt64LittleEndian(header.AsSpan(16)));
     }
 }
+
+/// <summary>A disk that deletes a file of the log once it has an index, while the store still lists it.</summary>
+internal sealed class DeletesIndexedFiles(IStoreDisk inner) : MutantDisk(inner)
+{
+    public override void Rename(string from, string to)
+    {
+        Inner.Rename(from, to);
+        if (to.EndsWith(IndexHeader.Extension, StringComparison.Ordinal))
+            Inner.Delete(Path.ChangeExtension(to, LogFileName.Extension));
+    }
+}

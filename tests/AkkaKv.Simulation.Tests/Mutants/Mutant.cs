@@ -135,6 +135,8 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         OfCompaction("forgets removals when it compacts", Store, RecordType.Removed, RecordType.HintRemoved),
         OfCompaction("loses objects when it compacts", Store, RecordType.Put),
         OfCompaction("forgets facts when it compacts", IdChecker.Durable, RecordType.Fact),
+        new("keeps a segment listed that is gone", "a store opens again after any crash",
+            new WorldSeams { Disk = disk => new DeletesIndexedFiles(disk) }),
         new("forgets removals in its indexes", Store,
             new WorldSeams { Disk = disk => new ForgetsInIndexes(disk), ActorPlans = StoreExerciser.ActorPlans }),
         new("uses an index although its data file has changed", Store, new WorldSeams { Disk = disk => new KeepsItsFirstIndex(disk) }),
