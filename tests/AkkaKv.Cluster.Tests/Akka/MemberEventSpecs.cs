@@ -18,12 +18,15 @@ public sealed class MemberEventSpecs(ITestOutputHelper output)
             NodeProcess killed = observer.Oldest[^1];
             NodeProcess[] others = [.. cluster.Nodes.Except([killed])];
             await using var load = await SteadyLoad.StartAsync(others);
-            await load.StopAsync();
 
             var watch = Stopwatch.StartNew();
+            TimeSpan before = load.Now;
             await killed.KillAsync();
+            var kill = new FaultInstant(before, load.Now);
             await TopologyView.UntilAsync(others[0], "the three others are the members", topology => topology.IsSettledAs(others));
             output.WriteLine($"{killed.Name} killed: no member {watch.Elapsed.TotalSeconds:0.0} s later");
+            await load.StopAsync();
+            OnlyWritesThatTheOwnerHadAcceptedFail(load, kill);
 
             watch.Restart();
             NodeProcess joiner = cluster.Join(at: others[1]);
@@ -33,6 +36,14 @@ public sealed class MemberEventSpecs(ITestOutputHelper output)
             await joiner.WaitReadyAsync();
             output.WriteLine($"shards: {await observer.UntilShardsFollowTheRingAsync(everyone)}");
             foreach (LoadKey key in load.Keys)
-                (await joiner.Http.GetAsync($"{key.Path}?r=3&quorum=strict")).Texts.ShouldBe([key.Acknowledged!]);
+                load.Ledger.ErrorsOfEnd(key.Name, (await joiner.Http.GetAsync($"{key.Path}?r=3&quorum=strict")).Texts).ShouldBeEmpty();
         });
+
+    // An owner that dies with a forwarded write may have stored it, so no other owner may repeat it (ADR 7). The busier the machine, the
+    // more writes are in that state at any moment.
+    private void OnlyWritesThatTheOwnerHadAcceptedFail(SteadyLoad load, FaultInstant kill)
+    {
+        LoadFigures.OnlyPendingMayFail(output, load, kill, load.Now, "one node killed and removed");
+        load.Done.Where(request => request.Failed).ShouldAllBe(request => request.IsWrite && request.Refusal!.Contains("indeterminate"));
+    }
 }

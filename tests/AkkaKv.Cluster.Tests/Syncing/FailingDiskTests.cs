@@ -52,7 +52,7 @@ public sealed class FailingDiskTests(ITestOutputHelper output)
         var shape = new ClusterShape { Wrapper = (index, _) => index == 0 ? FailingSync : [] };
         return ProcessCluster.RunAsync(output, shape, async cluster =>
         {
-            await PutUntilReadOnlyAsync(cluster.Nodes[0]);
+            (int acknowledged, KvAnswer? refusal) = await PutUntilReadOnlyAsync(cluster.Nodes[0]);
             await IsNotReadyAndSaysWhyAsync(cluster.Nodes[0]);
             var passedOn = await cluster.Nodes[0].Http.PutAsync(KvHttp.PathOf("healthy", "passed on"), "made by another owner");
             passedOn.Status.ShouldBe(204, passedOn.ToString());
@@ -74,6 +74,10 @@ public sealed class FailingDiskTests(ITestOutputHelper output)
             await repaired.RestartAsync();
             await cluster.WaitWholeAsync();
             await Settling.HintsDrainAsync(cluster);
+            for (int number = 0; number < acknowledged; number++)
+                (await repaired.Http.GetAsync(PathOf(number) + "?r=3")).Texts.ShouldBe([ValueOf(number)]);
+            if (refusal is { Outcome: not "indeterminate" })
+                (await repaired.Http.GetAsync(PathOf(acknowledged) + "?r=3")).Status.ShouldBe(404, refusal.ToString());
             foreach (NodeProcess healthy in cluster.Nodes.Skip(1))
                 await healthy.KillAsync();
             await ProcessCluster.WaitReachableAsync(repaired, 1);

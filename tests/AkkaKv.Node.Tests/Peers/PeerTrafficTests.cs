@@ -144,8 +144,14 @@ public sealed class PeerTrafficTests(ITestOutputHelper output)
     public async Task Many_peers_that_do_not_read_share_one_limit_and_leave_space_for_another_peer()
     {
         string[] names = [.. Enumerable.Range(0, 12).Select(number => $"peer-{number:00}")];
-        await using var node = new TestNode(
-            "a", names, options => options with { SilenceMax = TimeSpan.FromMinutes(10), PeerBytesOutstandingMax = 16 << 20 });
+
+        // Without pings nothing is flushed before the end of the turn, so the sockets' own buffers take none of the messages.
+        await using var node = new TestNode("a", names, options => options with
+        {
+            PingInterval = TimeSpan.FromMinutes(5),
+            SilenceMax = TimeSpan.FromMinutes(10),
+            PeerBytesOutstandingMax = 16 << 20,
+        });
         var blob = new Blob(new byte[1 << 20]);
         node.Runtime.Spawn(ActorRole.Replica, 1, () => new ScriptActor((context, _) =>
         {
@@ -167,11 +173,8 @@ public sealed class PeerTrafficTests(ITestOutputHelper output)
 
         (await RawPeer.ReadBodyAsync(last[(int)MessageClass.Bulk])).Length.ShouldBeGreaterThan(1 << 20);
 
-        // The bulk connections have 12 MiB each and 36 MiB together, so each of twelve peers gets 3 MiB. If a ping flushes a connection
-        // during the turn, the buffers of its socket take up to 5 MiB more.
-        long[] sent = [.. node.Runtime.PeerStatuses().Select(peer => peer.Sent.Messages)];
-        sent[..^1].ShouldAllBe(messages => messages >= 3 && messages <= 8);
-        sent[^1].ShouldBe(1);
+        // The bulk connections have 12 MiB each and 36 MiB together, so each of twelve peers gets 3 MiB.
+        node.Runtime.PeerStatuses().Select(peer => peer.Sent.Messages).ShouldBe([.. Enumerable.Repeat(3L, 11), 1]);
         sockets.ForEach(socket => socket.Dispose());
     }
 
