@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AkkaKv.AspNetCore.Tests;

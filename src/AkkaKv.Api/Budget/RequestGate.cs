@@ -26,6 +26,9 @@ internal sealed class RequestGate(IAkkaKvNode node)
     /// <summary>The number of current requests.</summary>
     public int Requests => Volatile.Read(ref requests);
 
+    /// <summary>More than half of the places are taken. The rest is not for further commands of a pipeline.</summary>
+    public bool IsCrowded => Requests > Limits.RequestsInFlightMax / 2;
+
     /// <summary>The limit of requests with its setting, for errors.</summary>
     public string RequestLimit => $"{Limits.RequestsInFlightMax} requests in flight (Limits:RequestsInFlightMax)";
 

@@ -37,9 +37,9 @@ internal sealed class ResponseBudget(IAkkaKvNode node)
         return NodeErrors.AtLimit($"{BytesMax} bytes of responses in flight (Limits:ResponseBytesInFlightMax)");
     }
 
-    internal bool TryAdd(long count)
+    internal bool TryAdd(long count, bool leavesHalf = false)
     {
-        if (Interlocked.Add(ref bytes, count) <= BytesMax)
+        if (Interlocked.Add(ref bytes, count) <= (leavesHalf ? BytesMax / 2 : BytesMax))
             return true;
         Interlocked.Add(ref bytes, -count);
         return false;
@@ -59,6 +59,9 @@ internal sealed class ResponseLease(ResponseBudget budget) : IDisposable
     private long held;
     private bool isLarge;
 
+    /// <summary>The lease may not use the last half of the budget, which stays for other clients.</summary>
+    public bool LeavesHalf { get; set; }
+
     /// <summary>Changes the reservation to this many bytes; false leaves it as it was.</summary>
     public bool TryHold(long count)
     {
@@ -69,7 +72,7 @@ internal sealed class ResponseLease(ResponseBudget budget) : IDisposable
         {
             budget.Remove(-more);
         }
-        else if (!budget.TryAdd(more))
+        else if (!budget.TryAdd(more, LeavesHalf))
         {
             isLarge = budget.TryHoldLarge(count);
             if (!isLarge)

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Protocol;
 using AkkaKv.Redis.Values;
@@ -31,6 +32,9 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
 
     public HashSet<Topic> Channels { get; } = [];
 
+    /// <summary>The number of patterns among <see cref="Channels"/>. Other connections read it, and must not enumerate that set.</summary>
+    public int Patterns { get; set; }
+
     public RequestMemory ChannelMemory { get; } = new(node.Gate, node.LastingBytes);
 
     public RespVersion Resp { get; set; }
@@ -61,6 +65,11 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
         number >= 0 && number < Buckets.Count ? (int)number : throw new RedisException("ERR DB index is out of range");
 
     public EntryKey KeyOf(byte[] name) => new(Bucket, name);
+
+    /// <summary>Reads a key for a command that is not a <see cref="KeyCommand"/>.</summary>
+    /// <exception cref="RedisException">The read has failed, or the node is busy.</exception>
+    public ValueTask<KeyReading> ReadAsync(EntryKey key, ResponseLease lease) =>
+        node.AdmitAsync(() => node.Store.ReadAsync(key, Options, lease));
 
     /// <param name="request">A request of a <see cref="KeyCommand"/> with one key.</param>
     public KeyOperation OperationOf(Request request, string? bucket = null) =>

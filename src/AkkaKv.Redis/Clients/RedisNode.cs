@@ -94,7 +94,7 @@ internal sealed class RedisNode
                 await Task.Yield();
             Reply reply = RequestParser.ReadAll(call) switch
             {
-                [{ Name: KeyOperation.MessageName }, ..] message => await _queues.RunAsync(KeyOperation.Decode(message)),
+                [{ Name: KeyOperation.MessageName }, ..] message => await RunRelayedAsync(KeyOperation.Decode(message)),
                 [{ Name: "publish", Count: 3 } publish] => await Task.Run(() => Subscriptions.Deliver(publish[1], publish[2])),
                 _ => Reply.None,
             };
@@ -110,4 +110,24 @@ internal sealed class RedisNode
                 Gate.Leave();
         }
     }
+
+    /// <summary>Calls the store for a command that the <see cref="Router"/> does not run, in a place of the node's gate.</summary>
+    /// <exception cref="RedisException">The node is busy.</exception>
+    public async ValueTask<T> AdmitAsync<T>(Func<ValueTask<T>> call)
+    {
+        if (!Gate.TryEnter())
+            throw RedisException.Of(Gate.TooManyRequests());
+        try
+        {
+            return await call();
+        }
+        finally
+        {
+            Gate.Leave();
+        }
+    }
+
+    // Each other node limits its clients' pipelines, but together they could take all places of this one.
+    private Task<Reply> RunRelayedAsync(KeyOperation operation) =>
+        operation.IsPipelined && Gate.IsCrowded ? throw RedisException.Of(Gate.TooManyRequests()) : _queues.RunAsync(operation);
 }

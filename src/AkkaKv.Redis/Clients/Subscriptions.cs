@@ -43,7 +43,7 @@ internal sealed class Subscriptions
             if (topic.IsPattern && !_patterns.Contains(topic) && _patterns.Append(topic).Sum(one => one.Name.Length) > PatternBytesMax)
                 throw new RedisException($"ERR the patterns of a node's clients may have {PatternBytesMax} bytes. Use another node.");
             client.ChannelMemory.Resize(bytes);
-            client.Channels.Add(topic);
+            client.Patterns += client.Channels.Add(topic) && topic.IsPattern ? 1 : 0;
             _keyspaceTopics += _clients.TryAdd(topic, []) && topic.IsKeyspace ? 1 : 0;
             _clients[topic].Add(client);
             if (topic.IsPattern)
@@ -57,6 +57,7 @@ internal sealed class Subscriptions
     {
         if (!client.Channels.Remove(topic))
             return;
+        client.Patterns -= topic.IsPattern ? 1 : 0;
         client.ChannelMemory.Resize(client.ChannelMemory.Bytes - topic.Name.Length - TopicOverheadBytes);
         lock (_lock)
         {

@@ -20,7 +20,7 @@ internal static class AkkaKvCommands
     private static async ValueTask<Reply> GetAsync(RedisClient client, Request request)
     {
         using ResponseLease lease = client.Node.Gate.Responses.Open();
-        EntrySnapshot entry = (await client.Node.Store.ReadAsync(client.KeyOf(request[1]), client.Options, lease)).Entry;
+        EntrySnapshot entry = (await client.ReadAsync(client.KeyOf(request[1]), lease)).Entry;
         Reply values = Reply.Array([.. entry.Siblings.Select(static sibling => Reply.Bulk(sibling.Value))]);
         return client.Resp.Map("context", Show(client, entry.Context), "values", values);
     }
@@ -33,8 +33,8 @@ internal static class AkkaKvCommands
         if (request.Count == 5 && !CausalContext.TryParse(Encoding.Latin1.GetString(request[4]), out context))
             return Reply.Error($"ERR the context must be one that KV.GET returned for this key; found '{request.Shown(4)}'");
         var put = new PutRequest(request[2], Context: context);
-        WriteReceipt receipt =
-            RedisException.Unless(await client.Node.Api.PutAsync(client.KeyOf(request[1]), put, client.Options, CancellationToken.None));
+        WriteReceipt receipt = RedisException.Unless(await client.Node.AdmitAsync(
+            () => client.Node.Api.PutAsync(client.KeyOf(request[1]), put, client.Options, CancellationToken.None)));
         return client.Resp.Map("context", Show(client, receipt.Context), "siblings", receipt.Siblings);
     }
 
@@ -59,7 +59,8 @@ internal static class AkkaKvCommands
         if (request.Count > 2)
             throw RedisException.Arity(request.Name);
         int count = request.Count == 1 ? 1 : int.CreateSaturating(request.Integer(1));
-        IdBatch batch = RedisException.Unless(await client.Node.Api.Ids.NextAsync(IdScheme.Snowflake, count, CancellationToken.None));
+        IdBatch batch = RedisException.Unless(
+            await client.Node.AdmitAsync(() => client.Node.Api.Ids.NextAsync(IdScheme.Snowflake, count, CancellationToken.None)));
         return request.Count == 1 ? batch.Ids[0] : Reply.Array([.. batch.Ids]);
     }
 

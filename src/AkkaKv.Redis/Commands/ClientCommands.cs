@@ -85,7 +85,8 @@ internal static class ClientCommands
         int queued = client.Transaction.IsOpen ? client.Transaction.Requests.Count : -1;
         return $"id={client.Id} addr={client.Address} laddr={client.LocalAddress} name={client.Name} age={Since(client.ConnectedAt)} "
             + $"idle={Since(client.UsedAt)} flags={(client.Channels.Count > 0 ? 'P' : 'N')} db={client.Database} "
-            + $"sub={client.Channels.Count} psub=0 multi={queued} omem={client.Output.QueuedBytes} user=default resp={client.Resp.Number} "
+            + $"sub={client.Channels.Count - client.Patterns} psub={client.Patterns} multi={queued} omem={client.Output.QueuedBytes} "
+            + $"user=default resp={client.Resp.Number} "
             + $"lib-name={client.LibraryName} lib-ver={client.LibraryVersion}\n";
 
         long Since(long timestamp) => (long)client.Node.Clock.GetElapsedTime(timestamp).TotalSeconds;

@@ -105,7 +105,7 @@ internal static class MultiKeyCommands
     }
 
     private static ValueTask<KeyReading> ReadAsync(RedisClient client, byte[] name, ResponseLease lease) =>
-        client.Node.Store.ReadAsync(client.KeyOf(name), client.Options, lease);
+        client.ReadAsync(client.KeyOf(name), lease);
 
     private static ValueTask<IReadOnlyList<Reply>> CollectAsync(RedisClient client, string command, IEnumerable<byte[][]> arguments) =>
         client.Node.Router.CollectAsync(arguments.Select(each => client.OperationOf(Request.Of(command, each))));

@@ -44,7 +44,7 @@ internal static class TransactionCommands
             // Repetitions are removed before the first read, which ends on an event loop. Use refuses the key past the limit.
             EntryKey[] keys = [.. request.Parts.Skip(1).Select(client.KeyOf).Distinct().Take(KeyOperation.KeysMax + 1)];
             foreach (EntryKey key in keys.Where(key => !transaction.Has(key)))
-                transaction.Use(key, (await client.Node.Store.ReadAsync(key, client.Options, lease)).Version);
+                transaction.Use(key, (await client.ReadAsync(key, lease)).Version);
         }
         catch (RedisException error)
         {

@@ -28,10 +28,18 @@ internal sealed record KeyOperation(UsedKey[] Keys, RequestOptions Options, Resp
     private const int SettingParts = 6;
     private const int KeyParts = 3;
 
+    // The kinds of operations in a message. Older releases take a pipelined command for a single one.
+    private const int SingleKind = 0;
+    private const int TransactionKind = 1;
+    private const int PipelinedKind = 2;
+
     public EntryKey Key => Keys[0].Key;
 
     /// <summary>The reply is an array with the replies of the requests.</summary>
     public bool IsTransaction { get; init; }
+
+    /// <summary>The client has earlier commands in flight. If this one is refused as busy, its node repeats it after them.</summary>
+    public bool IsPipelined { get; init; }
 
     public bool Writes { get; } = Array.Exists(Requests, static request => KeyCommand.ByName[request.Name].Writes);
 
@@ -53,11 +61,15 @@ internal sealed record KeyOperation(UsedKey[] Keys, RequestOptions Options, Resp
         var keys = new UsedKey[count];
         for (int index = 0; index < count; index++)
             keys[index] = KeyAt(index == 0 ? 1 : SettingParts + (KeyParts * index));
-        bool isTransaction = head.Integer(8) == 1;
+        bool isTransaction = head.Integer(8) == TransactionKind;
         if ((count > 1 && keys.DistinctBy(static used => used.Key).Count() < count) || (!isTransaction && requests.Length != 1))
             throw RedisException.OtherRelease;
         var options = new RequestOptions(R: Optional(4), W: Optional(5), Mode: head.Integer(6) == 1 ? QuorumMode.Strict : null);
-        return new(keys, options, new RespVersion(head.Integer(7) == 3), requests) { IsTransaction = isTransaction };
+        return new(keys, options, new RespVersion(head.Integer(7) == 3), requests)
+        {
+            IsTransaction = isTransaction,
+            IsPipelined = head.Integer(8) == PipelinedKind,
+        };
 
         UsedKey KeyAt(int at) => new(new EntryKey(Text(at), head[at + 1]), head[at + 2].Length == 0 ? null : Text(at + 2));
 
@@ -77,7 +89,7 @@ internal sealed record KeyOperation(UsedKey[] Keys, RequestOptions Options, Resp
         output.Bulk(Options.W ?? 0);
         output.Bulk(Options.Mode == QuorumMode.Strict ? 1 : 0);
         output.Bulk(Resp.Number);
-        output.Bulk(IsTransaction ? 1 : 0);
+        output.Bulk(IsTransaction ? TransactionKind : IsPipelined ? PipelinedKind : SingleKind);
         foreach (UsedKey other in Keys.AsSpan(1))
             other.WriteTo(output);
         foreach (Request request in Requests)

@@ -158,15 +158,22 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
         while (bytes < BatchBytesMax && batch.Count < operationsMax && TryExtend(batch));
 
         RequireTimeToWrite(batch[0]);
-        if (isUnread)
+        if (!isUnread && !reading.State.IsChanged)
+            return;
+        long valueBytes = reading.State.Value?.Size ?? 0;
+        if (!store.LargeWrites.TryEnter(valueBytes, out long began))
+            throw RedisException.Of(gate.Shed(WriteWindow.Limit));
+        try
         {
-            WriteReceipt? written = await store.OverwriteAsync(first.Key, first.Options, reading.State.Value);
-            if (written is not { ReplacedAll: true })
+            if (!isUnread)
+                await store.WriteAsync(first.Key, first.Options, reading);
+            else if (await store.OverwriteAsync(first.Key, first.Options, reading.State.Value) is var written and not { ReplacedAll: true })
                 await ReplaceOthersAsync(batch[0], reading, written, lease);
         }
-        else if (reading.State.IsChanged)
+        finally
         {
-            await store.WriteAsync(first.Key, first.Options, reading);
+            // A write that misses its deadline is slow, which narrows the window too.
+            store.LargeWrites.Leave(valueBytes, began, isDone: true);
         }
     }
 
@@ -192,12 +199,11 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
     private async ValueTask RunOnSeveralKeysAsync(Pending pending)
     {
         (UsedKey[] keys, RequestOptions options, _, _) = pending.Operation;
-        var leases = new List<ResponseLease>();
+        if (!gate.TryEnterKeys(keys.Length, out int places))
+            throw RedisException.Of(gate.TooManyRequests());
+        ResponseLease[] leases = [.. keys.Select(_ => gate.Responses.Open())];
         try
         {
-            // Each key counts as a request.
-            while (leases.Count < keys.Length)
-                leases.Add(gate.TryEnter() ? gate.Responses.Open() : throw RedisException.Of(gate.TooManyRequests()));
             var readings = new List<KeyReading>();
             foreach ((UsedKey Used, ResponseLease Lease)[] some in keys.Zip(leases).Chunk(ConcurrentReadsMax))
             {
@@ -214,11 +220,8 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
         }
         finally
         {
-            foreach (ResponseLease lease in leases)
-            {
-                lease.Dispose();
-                gate.Leave();
-            }
+            Array.ForEach(leases, static lease => lease.Dispose());
+            gate.Leave(places);
         }
     }
 

@@ -22,7 +22,7 @@ internal sealed class KeyRouter(KeyStore store, KeyQueues queues, INodeRelay rel
     public async ValueTask<Reply> RunAsync(KeyOperation operation)
     {
         using ResponseLease lease = gate.Responses.Open();
-        return (await RunAsync(operation, lease)).UnlessError();
+        return (await RunAsync(operation, lease, isPipelined: false)).UnlessError();
     }
 
     /// <summary>Runs operations, concurrently where they do not depend on each other, and passes on their replies in order.</summary>
@@ -33,12 +33,12 @@ internal sealed class KeyRouter(KeyStore store, KeyQueues queues, INodeRelay rel
         {
             foreach (KeyOperation next in operations)
             {
-                // Pipelines leave half of the node's places to single commands and to those that other nodes relay.
-                bool isCrowded = gate.Requests > gate.Limits.RequestsInFlightMax / 2;
-                if (window.Count == WindowMax || isCrowded || DependsOnAny(next, window))
+                if (window.Count == WindowMax || gate.IsCrowded || DependsOnAny(next, window))
                     await FinishAsync(window, take);
                 ResponseLease lease = gate.Responses.Open();
-                window.Add(new Running(next, lease, RunAsync(next, lease)));
+                // A read can be repeated when there is no memory for its reply; a write cannot.
+                lease.LeavesHalf = window.Count > 0 && !next.Writes;
+                window.Add(new Running(next, lease, RunAsync(next, lease, isPipelined: window.Count > 0)));
             }
 
             await FinishAsync(window, take);
@@ -96,7 +96,8 @@ internal sealed class KeyRouter(KeyStore store, KeyQueues queues, INodeRelay rel
             if (reply.IsBusy && window.Count > 1)
             {
                 await Task.WhenAll(window.Select(static other => other.Reply));
-                reply = await RunAsync(operation, lease);
+                lease.LeavesHalf = false;
+                reply = await RunAsync(operation, lease, isPipelined: false);
             }
 
             await take(reply);
@@ -106,14 +107,14 @@ internal sealed class KeyRouter(KeyStore store, KeyQueues queues, INodeRelay rel
         window.Clear();
     }
 
-    private async Task<Reply> RunAsync(KeyOperation operation, ResponseLease lease)
+    private async Task<Reply> RunAsync(KeyOperation operation, ResponseLease lease, bool isPipelined)
     {
         if (!gate.TryEnter())
             return RedisException.Of(gate.TooManyRequests()).Reply;
         try
         {
             if (operation.Writes || operation.Keys.Length > 1)
-                return Hold(await RunAtPrimaryAsync(operation), lease, operation.Writes);
+                return Hold(await RunAtPrimaryAsync(operation, isPipelined), lease, operation.Writes);
             KeyReading reading = await store.ReadAsync(operation.Key, operation.Options, lease, withoutContext: !operation.IsTransaction);
             if (operation.MayTakeLong)
                 await Task.Yield();
@@ -130,14 +131,14 @@ internal sealed class KeyRouter(KeyStore store, KeyQueues queues, INodeRelay rel
     }
 
     // A node that starts or stops declines with an empty reply.
-    private async ValueTask<Reply> RunAtPrimaryAsync(KeyOperation operation)
+    private async ValueTask<Reply> RunAtPrimaryAsync(KeyOperation operation, bool isPipelined)
     {
         TimeSpan timeout = TimeoutsPerOperation * gate.Limits.RequestTimeout;
         foreach (string node in relay.ReachableMembersAt(HashSlot.TokenOf(SlotOf(operation.Key))))
         {
             Reply reply = node == relay.Self
                 ? await queues.RunAsync(operation)
-                : ReplyOf(await relay.CallAsync(node, operation.Encode(), timeout), operation);
+                : ReplyOf(await relay.CallAsync(node, (operation with { IsPipelined = isPipelined }).Encode(), timeout), operation);
             if (!reply.Bytes.IsEmpty)
                 return reply;
         }

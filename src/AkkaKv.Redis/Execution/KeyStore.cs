@@ -44,6 +44,9 @@ internal sealed class KeyStore(IKeyValueStore store, INodeRelay relay, ResponseB
     /// <summary>Concurrent values that commands have replaced without using them.</summary>
     public long SiblingsReplaced => Interlocked.Read(ref _siblingsReplaced);
 
+    /// <summary>Admits the writes of large values of single keys.</summary>
+    public WriteWindow LargeWrites { get; } = new(store, clock);
+
     /// <summary>Unix milliseconds.</summary>
     public long Now => clock.GetUtcNow().ToUnixTimeMilliseconds();
 

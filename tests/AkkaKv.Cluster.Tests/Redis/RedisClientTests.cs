@@ -100,24 +100,11 @@ public sealed class RedisClientTests(ITestOutputHelper output)
 
     [ToolFact(Tools)]
     public Task The_clients_of_Python_and_Node_lose_no_acknowledged_write_during_a_kill() =>
-        ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
-        {
-            int port = cluster.Nodes[0].ClientPort();
-            using var watcher = new RawClient(port);
-            await Task.WhenAll(RunScriptAsync("writer.py", $"{port}"), RunScriptAsync("writers.js", $"{port}"), CauseFaultsAsync());
+        ProcessCluster.RunAsync(output, RedisCluster.Shape, cluster => WriteAcrossKillAsync(cluster, "single"));
 
-            async Task CauseFaultsAsync()
-            {
-                string[] progress = ["get python", "get ioredis", "get node-redis"];
-                await cluster.AcrossKillAsync(phase =>
-                {
-                    string[] before = watcher.Pipeline(progress);
-                    return Wait.UntilAsync($"all clients write ({phase})", () => watcher.Pipeline(progress).Zip(before)
-                        .All(count => count.First[0] == '$' && count.First != count.Second));
-                });
-                await Wait.UntilAsync("the clients are told to stop", () => watcher.Ask("set stop 1") == "+OK");
-            }
-        });
+    [ToolFact(Tools)]
+    public Task Their_cluster_clients_lose_no_acknowledged_write_during_a_kill() =>
+        ProcessCluster.RunAsync(output, RedisCluster.WithSlots, cluster => WriteAcrossKillAsync(cluster, "cluster"));
 
     [ToolFact(Tools)]
     public Task The_tools_and_clients_of_Redis_Cluster_work() => ProcessCluster.RunAsync(output, RedisCluster.WithSlots, async cluster =>
@@ -129,8 +116,29 @@ public sealed class RedisClientTests(ITestOutputHelper output)
         await RunScriptAsync("cluster.js", port);
     });
 
-    private static Task<string> RunScriptAsync(string name, string port) =>
-        RunAsync(Path.GetExtension(name) == ".py" ? "/usr/bin/python3" : "node", Path.Combine("Redis", "Scripts", name), port);
+    // Each script repeats a key until it is acknowledged, and thirty keys include slots of the killed node.
+    private static async Task WriteAcrossKillAsync(ProcessCluster cluster, string mode)
+    {
+        int port = cluster.Nodes[0].ClientPort();
+        using var watcher = new RawClient(port);
+        await Task.WhenAll(RunScriptAsync("writer.py", $"{port}", mode), RunScriptAsync("writers.js", $"{port}", mode), CauseFaultsAsync());
+
+        async Task CauseFaultsAsync()
+        {
+            await cluster.AcrossKillAsync(phase =>
+            {
+                int[] before = Progress();
+                return Wait.UntilAsync($"all clients write ({phase})", () => Progress().Zip(before).All(keys => keys.First > keys.Second + 30));
+            });
+            await Wait.UntilAsync("the clients are told to stop", () => watcher.Ask("set stop 1") == "+OK");
+        }
+
+        int[] Progress() => [.. watcher.Pipeline("get python", "get ioredis", "get node-redis")
+            .Select(static reply => int.TryParse(reply[1..], out int count) ? count : 0)];
+    }
+
+    private static Task<string> RunScriptAsync(string name, params string[] arguments) =>
+        RunAsync([Path.GetExtension(name) == ".py" ? "/usr/bin/python3" : "node", Path.Combine("Redis", "Scripts", name), .. arguments]);
 
     private static async Task<string> RunAsync(params string[] command)
     {

@@ -137,6 +137,8 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
             client.Pipeline("config set slowlog-log-slower-than -1", "slowlog reset", "slowlog len")[1..].ShouldBe(["+OK", ":0"]);
             client.Pipeline("subscribe news", "unsubscribe news", "publish news late")
                 .ShouldBe(["*3 $subscribe $news :1", "*3 $unsubscribe $news :0", ":0"]);
+            using var subscriber = new RawClient(cluster.Nodes[0].ClientPort());
+            subscriber.Pipeline("hello 3", "subscribe a", "psubscribe b*", "client info")[^1].ShouldContain(" sub=1 psub=1 ");
             SendOddArguments(client);
             return Task.CompletedTask;
         });
@@ -155,7 +157,8 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
             // The read waits for the paused owner in the node's only place.
             waiting.Send("get key");
             await Wait.UntilAsync("the read has begun", () => other.Ask("info stats").Contains("requests_in_flight:1", StringComparison.Ordinal));
-            other.Ask("set key other").ShouldMatch("^-BUSY .*Limits:RequestsInFlightMax");
+            foreach (string command in new[] { "set key other", "kv.get key", "kv.set key other", "id.next", "lcs key key", "watch key" })
+                other.Ask(command).ShouldMatch("^-BUSY .*Limits:RequestsInFlightMax", command);
             other.Ask("ping").ShouldBe("+PONG");
 
             cluster.Nodes[2].Life.Signal(Signals.Continue);

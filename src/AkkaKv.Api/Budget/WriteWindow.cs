@@ -1,6 +1,4 @@
-using AkkaKv.Api;
-
-namespace AkkaKv.AspNetCore;
+namespace AkkaKv.Api.Budget;
 
 /// <summary>
 /// Bounds the bytes of large writes in flight to what completes well within the deadline. The window grows by about one write in each

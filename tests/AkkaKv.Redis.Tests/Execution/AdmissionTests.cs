@@ -1,0 +1,140 @@
+using System.Text;
+using AkkaKv.Api;
+using AkkaKv.Api.Budget;
+using AkkaKv.AspNetCore.Tests;
+using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Execution;
+using AkkaKv.Redis.Protocol;
+
+namespace AkkaKv.Redis.Tests.Execution;
+
+/// <summary>Greedy connections leave a part of each limit to a connection with a single command.</summary>
+public sealed class AdmissionTests
+{
+    private const int Places = 16;
+
+    private readonly TaskCompletionSource _release = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private readonly FakeAkkaKv _store = new()
+    {
+        Limits = new KvLimits(ValueBytesMax: 1 << 20) { RequestsInFlightMax = Places, ResponseBytesInFlightMax = 2 << 20 },
+    };
+
+    private readonly RedisNode _primary;
+
+    public AdmissionTests() => _primary = NodeOf(_store, new Relay("primary", () => _primary!));
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Long_pipelines_leave_places_to_a_single_command_and_get_no_error(bool areRelayed)
+    {
+        _store.Before = _ => _release.Task;
+        RedisNode entry = areRelayed ? NodeOf(new FakeAkkaKv(), new Relay("entry", () => _primary)) : _primary;
+        Task<IReadOnlyList<Reply>>[] greedy = [.. Enumerable.Range(0, 3).Select(connection =>
+            entry.Router.CollectAsync(Enumerable.Range(0, 200).Select(key => OperationOf($"incr {connection}-{key}"))).AsTask())];
+        _primary.Gate.Requests.ShouldBeInRange(Places / 2, Places - 2);
+
+        Task<Reply> single = _primary.Router.RunAsync(OperationOf("incr own")).AsTask();
+        _release.SetResult();
+
+        TextOf(await single).ShouldBe(":1");
+        (await Task.WhenAll(greedy)).SelectMany(replies => replies).Select(TextOf).ShouldBe(Enumerable.Repeat(":1", 600));
+        _primary.Gate.Requests.ShouldBe(0);
+    }
+
+    [Fact]
+    public async Task Commands_of_several_keys_leave_places_to_a_single_command()
+    {
+        _store.Before = _ => _release.Task;
+        Task greedy = Task.WhenAll(Enumerable.Range(0, 4).Select(at => Record.ExceptionAsync(() =>
+            _primary.Router.RunAsync(OperationOf($"sinter a{at} b{at} c{at}", keys: 3)).AsTask())));
+
+        Task<Reply> single = _primary.Router.RunAsync(OperationOf("incr own")).AsTask();
+        _release.SetResult();
+
+        TextOf(await single).ShouldBe(":1");
+        await greedy;
+        _primary.Gate.Requests.ShouldBe(0);
+    }
+
+    [Fact]
+    public async Task Pipelines_that_are_never_read_leave_memory_for_a_single_large_reply()
+    {
+        await _primary.Router.RunAsync(OperationOf("setrange large 99999 x"));
+        var greedy = new List<Task>();
+        for (int connection = 0; connection < 4; connection++)
+        {
+            var isStuck = new TaskCompletionSource();
+            greedy.Add(_primary.Router.RunAllAsync(Enumerable.Repeat(OperationOf("get large"), 8), _ =>
+            {
+                isStuck.TrySetResult();
+                return new ValueTask(_release.Task);
+            }).AsTask());
+            await isStuck.Task;
+        }
+
+        (await _primary.Router.RunAsync(OperationOf("get large"))).Bytes.Length.ShouldBeGreaterThan(100_000);
+        _release.SetResult();
+        await Task.WhenAll(greedy);
+        _primary.Gate.Responses.Bytes.ShouldBe(0);
+    }
+
+    [Fact]
+    public async Task Large_writes_past_their_window_are_refused_at_once_and_small_ones_are_not()
+    {
+        // The fake records a put before it calls this, so reads pass and puts wait.
+        PutRequest? last = null;
+        _store.Before = _ => ReferenceEquals(Interlocked.Exchange(ref last, _store.LastPut), _store.LastPut)
+            ? Task.CompletedTask
+            : _release.Task;
+        Task<Reply>[] admitted = [.. Enumerable.Range(0, 8).Select(key => RunAsync($"setrange {key} 999999 x"))];
+
+        (await Should.ThrowAsync<RedisException>(() => RunAsync("setrange more 999999 x"))).Reply.IsBusy.ShouldBeTrue();
+        Task<Reply> small = RunAsync("incr small");
+        _release.SetResult();
+
+        TextOf(await small).ShouldBe(":1");
+        (await Task.WhenAll(admitted)).ShouldAllBe(reply => TextOf(reply) == ":1000000");
+        TextOf(await RunAsync("setrange more 999999 x")).ShouldBe(":1000000");
+
+        Task<Reply> RunAsync(string command) => _primary.Router.RunAsync(OperationOf(command)).AsTask();
+    }
+
+    private static RedisNode NodeOf(FakeAkkaKv store, Relay relay) => new(store, relay, new RequestGate(store), new FrozenClock(), null);
+
+    private static KeyOperation OperationOf(string command, int keys = 1)
+    {
+        byte[][] parts = [.. command.Split(' ').Select(Encoding.ASCII.GetBytes)];
+        UsedKey[] used = [.. parts.Skip(1).Take(keys).Select(name => new UsedKey(new EntryKey("db0", name)))];
+        return new(used, RequestOptions.Default, default, [new Request(parts)]);
+    }
+
+    private static string TextOf(Reply reply) => Encoding.ASCII.GetString(reply.Bytes.Span).TrimEnd();
+
+    private sealed class FrozenClock : TimeProvider
+    {
+        public override long GetTimestamp() => 0;
+    }
+
+    // One node is the primary of all slots.
+    private sealed class Relay(string self, Func<RedisNode> primary) : INodeRelay
+    {
+        public string Self => self;
+
+        public IReadOnlyList<string> ReachablePeers => [];
+
+        public bool HasPeerWithoutStructures => true;
+
+        public Func<ReadOnlyMemory<byte>, Task<ReadOnlyMemory<byte>>>? Handler { get; set; }
+
+        public IEnumerable<string> ReachableMembersAt(ulong token) => ["primary"];
+
+        public void Avoid(string node) => throw new NotSupportedException();
+
+        public Task<bool> DeclineForwardsAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+
+        public async Task<KvResult<byte[]>> CallAsync(string node, ReadOnlyMemory<byte> request, TimeSpan timeout) =>
+            (await primary().ServeAsync(request)).ToArray();
+    }
+}
