@@ -16,11 +16,17 @@ import tempfile
 import time
 
 import compare_page
+import memtier
 import redis_benchmark
 
 # Exit code of a measurement with failed operations or with reads that found nothing: its figures are of another workload.
 VOID = 9
 REPEATS_MAX = 2
+# No round is repeated after so many seconds with one set of data.
+REPEAT_SECONDS = 300
+
+# The load generators of others, and how to get each.
+GENERATORS = {"redis-benchmark": "apt-get install redis-tools", "memtier_benchmark": "https://github.com/RedisLabs/memtier_benchmark"}
 
 Data = collections.namedtuple("Data", "keys value_bytes")
 Workload = collections.namedtuple("Workload", "data distribution reads connections pipeline")
@@ -137,6 +143,7 @@ def start_etcd(options, name, directory):
 # By name: the function that starts a system, its program, and how to get that.
 SYSTEMS = {
     **{name: (start_akkakv, "dotnet", "see README.md") for name in ("akkakv", "akkakv-interval")},
+    "akkakv-http": (lambda *_: [], "dotnet", "the nodes of akkakv serve it"),
     **{f"redis-{mode}": (start_redis, "redis-server", "apt-get install redis-server") for mode in ("always", "everysec", "single")},
     "garnet": (start_garnet, "garnet-server", "dotnet tool install --global garnet-server"),
     "memcached": (start_memcached, "memcached", "apt-get install memcached"),
@@ -166,10 +173,15 @@ def make_ready(options, system, data=SMALL):
     """Waits until it serves, writes every key, and lets it warm up."""
     print(f"{system.name}: writing {data.keys:,} keys of {data.value_bytes} bytes", file=sys.stderr)
     until = time.monotonic() + 60
-    while (report := run_load(options, system, 0.5, 128, system.warmup_seconds, 0.1, True, data)) is None or report["isVoid"]:
+    while (report := run_load(options, system, 0.5, 16, 0.1, 0.1, True, Data(keys=100, value_bytes=100))) is None or report["isVoid"]:
         if time.monotonic() > until:
             raise SystemExit(f"{system.name} does not serve; its log is in the data directory (--data keeps it)")
         time.sleep(0.5)
+    flags = ["--pipeline=8"] if system.takes_pipelines and data.value_bytes <= 1024 else []
+    if run_load(options, system, 0.5, 64, 0.1, 0.1, True, data, flags) is None:
+        raise SystemExit(f"some keys of {system.name} were not written")
+    run_load(options, system, 0.5, 128, system.warmup_seconds, 0.1, False, data)
+    system.warmup_seconds = 1
 
 
 def measure(options, system, workload, rate=None):
@@ -187,25 +199,37 @@ def measure(options, system, workload, rate=None):
     return row
 
 
-def measure_all(options, systems):
+def workloads_of(options):
+    """Every combination of the lists, or only those that differ from their first values in one of four."""
+    axes = [options.keys, options.value_bytes, options.distributions, options.connections]
+    for point in itertools.product(*axes):
+        if not options.one_at_a_time or sum(value != axis[0] for value, axis in zip(point, axes)) <= 1:
+            keys, value_bytes, distribution, connections = point
+            for reads, pipeline in itertools.product(options.reads, options.pipelines):
+                yield Workload(Data(keys, value_bytes), distribution, reads, connections, pipeline)
+
+
+def measure_data(options, systems, data, workloads):
     """Returns the rounds by workload and system."""
     results = collections.defaultdict(lambda: collections.defaultdict(list))
-    for data in itertools.starmap(Data, itertools.product(options.keys, options.value_bytes)):
-        for system in systems:
-            make_ready(options, system, data)
-            if system.name in redis_benchmark.SYSTEMS:
-                redis_benchmark.preload(system.ports[0], data)
-        kinds = itertools.product(options.distributions, options.reads, options.connections, options.pipelines)
-        for workload, system in itertools.product([Workload(data, *kind) for kind in kinds] * options.rounds, systems):
-            # Durability does not change reads.
-            is_repetition = workload.reads == 1 and system.name in ("akkakv-interval", "redis-always", "redis-everysec")
-            if is_repetition or (workload.pipeline > 1 and not system.takes_pipelines):
-                continue
-            results[workload][system.name].append(row := measure(options, system, workload))
-            if system.name in redis_benchmark.SYSTEMS and not row["void"]:
-                row["redis-benchmark"] = redis_benchmark.measure(system.ports[0], workload, requests=round(row["rate"]))
-            if system.name == "akkakv" and workload.pipeline == 1:
-                results[workload][compare_page.PACED].append(measure(options, system, workload, round(0.7 * row["rate"])))
+    for system in systems:
+        make_ready(options, system, data)
+        if system.name in redis_benchmark.SYSTEMS and "redis-benchmark" in options.generators:
+            redis_benchmark.preload(system.ports[0], data)
+    options.deadline = time.monotonic() + REPEAT_SECONDS
+    for workload, system in itertools.product(workloads * options.rounds, systems):
+        # Durability does not change reads.
+        is_repetition = workload.reads == 1 and system.name in ("akkakv-interval", "redis-always", "redis-everysec")
+        if is_repetition or (workload.pipeline > 1 and not system.takes_pipelines):
+            continue
+        results[workload][system.name].append(row := measure(options, system, workload))
+        generators = options.generators if system.name in redis_benchmark.SYSTEMS and not row["void"] else []
+        if "redis-benchmark" in generators:
+            row["redis-benchmark"] = redis_benchmark.measure(system.ports[0], workload, requests=round(row["rate"]))
+        if "memtier_benchmark" in generators:
+            row["memtier_benchmark"] = memtier.measure(system.ports[0], workload, options.seconds)
+        if system.name == "akkakv" and workload.pipeline == 1 and compare_page.has_goals(workload):
+            results[workload][compare_page.PACED].append(measure(options, system, workload, round(0.7 * row["rate"])))
     return results
 
 
@@ -231,8 +255,10 @@ def read_options():
     parser.add_argument("--seconds", type=float, default=2)
     parser.add_argument("--warmup", type=float, default=0.5)
     for name, kind, default in [("connections", int, "50"), ("pipelines", int, "1,16"), ("reads", float, "0,1"), ("keys", int, "100000"),
-                                ("value-bytes", int, "100"), ("distributions", str, "uniform"), ("systems", str, ",".join(SYSTEMS))]:
+                                ("value-bytes", int, "100"), ("distributions", str, "uniform"), ("systems", str, ",".join(SYSTEMS)),
+                                ("generators", str, "redis-benchmark")]:
         parser.add_argument(f"--{name}", type=lambda text, kind=kind: [kind(part) for part in text.split(",")], default=default, help="a list")
+    parser.add_argument("--one-at-a-time", action="store_true", help="varies keys, values, distributions and connections separately")
     parser.add_argument("--page", default="artifacts/comparison.md", help="the page to write; its plot gets the same name with .svg")
     parser.add_argument("--data", help="keeps data and logs here instead of a temporary directory")
     options = parser.parse_args()
@@ -240,10 +266,10 @@ def read_options():
         _, program, source = SYSTEMS.get(name) or parser.error(f"{name} is none of {', '.join(SYSTEMS)}")
         if not shutil.which(program):
             parser.error(f"{program} is not installed ({source}). Or leave {name} out with --systems")
-    if not shutil.which("redis-benchmark"):
-        parser.error("redis-benchmark is not installed (apt-get install redis-tools)")
-    # Past it no round is repeated any more.
-    options.deadline = time.monotonic() + 300
+    for name in options.generators:
+        source = GENERATORS.get(name) or parser.error(f"{name} is none of {', '.join(GENERATORS)}")
+        if not shutil.which(name):
+            parser.error(f"{name} is not installed ({source}). Or leave it out with --generators")
     return options
 
 
@@ -257,8 +283,11 @@ def main():
         sync_micros = fdatasync_micros(data)
         for name in options.systems:
             systems += SYSTEMS[name][0](options, name, f"{data}/{name}")
-        results = measure_all(options, systems)
-        print(compare_page.write(options, results, sync_micros))
+        results, measured = {}, [system for system in systems if system.name in options.systems]
+        for values, workloads in itertools.groupby(workloads_of(options), lambda workload: workload.data):
+            results |= measure_data(options, measured, values, list(workloads))
+            page = compare_page.write(options, results, sync_micros)
+        print(page)
         if any(row["void"] for rounds in results.values() for rows in rounds.values() for row in rows):
             raise SystemExit("some measurements were void")
     finally:

@@ -45,22 +45,33 @@ def valid(rounds):
     return {name: rows for name, rows in rounds.items() if not any(row["void"] for row in rows)}
 
 
-def table(rounds):
-    yield "| system | operations/s | range | akkakv ÷ this | p50 ms | p99 ms | p99.9 ms | most CPU steal | by redis-benchmark |\n|---|" + "---:|" * 8
+def ratio_of(ours, others):
+    """Of the medians, with the range of the single rounds."""
+    each = sorted(our["rate"] / other["rate"] for our, other in zip(ours, others))
+    return f"{median(ours) / median(others):.2f} ({each[0]:.2f} to {each[-1]:.2f})"
+
+
+def table(rounds, generators):
+    yield f"| system | operations/s | range | akkakv ÷ this | p50 ms | p99 ms | p99.9 ms | most CPU steal | by {' | by '.join(generators)} |"
+    yield "|---|" + "---:|" * (7 + len(generators))
     for name, rows in rounds.items():
         if name not in valid(rounds):
-            yield f"| {name} | invalid: {max(row['void'] for row in rows)} |" + " |" * 7
+            yield f"| {name} | invalid: {max(row['void'] for row in rows)} |" + " |" * (6 + len(generators))
             continue
         rates, steal = sorted(row["rate"] for row in rows), max(row["steal"] for row in rows)
-        ratio = f"{median(rounds['akkakv']) / median(rows):.2f}" if "akkakv" in valid(rounds) and name not in ("akkakv", PACED) else ""
-        check = f"{median(rows, 'redis-benchmark'):,.0f}" if rows[0].get("redis-benchmark") else ""
+        ratio = ratio_of(rounds["akkakv"], rows) if "akkakv" in valid(rounds) and name not in ("akkakv", PACED) else ""
+        check = " | ".join(f"{median(rows, generator):,.0f}" if rows[0].get(generator) else "" for generator in generators)
         latencies = " | ".join(f"{median(rows, figure):.2f}" for figure in ("p50", "p99", "p999"))
         yield (f"| {name} | {median(rows):,.0f} | {rates[0]:,.0f} to {rates[-1]:,.0f} | {ratio} | {latencies} | "
                f"{steal:.0%}{', too much' if steal > STEAL_MAX else ''} | {check} |")
 
 
+def has_goals(workload):
+    return (workload.connections, workload.data.value_bytes) == (50, 100)
+
+
 def goals(workload, rounds):
-    if (workload.connections, workload.data.value_bytes) != (50, 100):
+    if not has_goals(workload):
         return
     for reads, pipeline, ours, other, least in GOALS:
         if (reads, pipeline) == (workload.reads, workload.pipeline) and {ours, other} <= rounds.keys():
@@ -99,11 +110,11 @@ def write(options, results, sync_micros):
         f"`{' '.join(['bench/compare/run.sh', *sys.argv[3:]])}` wrote this page on {datetime.date.today()}.",
         f"The systems and the load generator share {os.cpu_count()} cores; a sync takes {sync_micros:.0f} µs.",
         f"Figures are medians of {options.rounds} rounds of {options.seconds:g} s, measured in turns.",
-        f"The load average at the end was {os.getloadavg()[0]:.1f}. redis-benchmark sends all its requests to one node.", "",
+        f"The load average at the end was {os.getloadavg()[0]:.1f}. The generators in the last columns send all their requests to one node.", "",
         SYSTEMS, "", f"![Operations a second]({picture.name})",
     ]
     for workload, rounds in results.items():
-        lines += ["", f"## {title(workload)}", "", *table(rounds), "",
+        lines += ["", f"## {title(workload)}", "", *table(rounds, options.generators), "",
                   *(f"- {'Met' if is_met else '**Missed**'}: {text}." for is_met, text in goals(workload, valid(rounds)))]
     page = "\n".join([*lines, ""])
     pathlib.Path(options.page).write_text(page, encoding="utf-8")

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Measures what a request and an idle connection cost, how much one greedy client slows the others, and the goodput under
-overload. About four minutes.
+overload. About six minutes.
 
     dotnet build AkkaKv.sln -c Release
     python3 bench/compare/costs.py
@@ -14,6 +14,7 @@ import contextlib
 import pathlib
 import resource
 import socket
+import statistics
 import subprocess
 import tempfile
 
@@ -85,27 +86,31 @@ def benchmark(port, arguments):
 def neighbours(options, resp):
     port = resp.ports[0]
     modest = compare.System(resp.target, resp.endpoints[:1], resp.flags)
-    print("\n| 500 requests a second, on one node with | read p50 ms | read p99 ms | write p50 ms | write p99 ms | errors |\n|---|" + "---:|" * 5)
-    for name, neighbour in [
-        ("no other client", contextlib.nullcontext()),
-        ("one client that asks for 2 GB and never reads", slow_reader(port)),
-        ("50 clients that increment one key", benchmark(port, "-c 50 -t incr")),
-        ("one client with pipelines of 10,000 writes", benchmark(port, "-c 1 -P 10000 -r 100000 -t set")),
-        ("50 clients that write different keys", benchmark(port, "-c 50 -r 100000 -t set")),
-        ("no other client, right afterwards", contextlib.nullcontext()),
-    ]:
-        with neighbour:
-            report = compare.run_load(options, modest, 0.5, 16, SECONDS, 1, False, flags=["--rate=500"])
-        latencies = " | ".join(f"{report[kind][figure] / 1000:.1f}" for kind in ("reads", "writes") for figure in ("p50", "p99"))
-        print(f"| {name} | {latencies} | {'; '.join(report['voidBecause']) or 'none'} |")
+    kinds = {
+        "no other client": contextlib.nullcontext,
+        "one client that asks for 2 GB and never reads": lambda: slow_reader(port),
+        "50 clients that increment one key": lambda: benchmark(port, "-c 50 -t incr"),
+        "one client with pipelines of 10,000 writes": lambda: benchmark(port, "-c 1 -P 10000 -r 100000 -t set"),
+        "50 clients that write different keys": lambda: benchmark(port, "-c 50 -r 100000 -t set"),
+    }
+    rounds = collections.defaultdict(list)
+    for name in list(kinds) * 3:
+        with kinds[name]():
+            rounds[name].append(compare.run_load(options, modest, 0.5, 16, SECONDS, 1, False, flags=["--rate=500"]))
+    print("\n| 500 requests a second, on one node with | read p50 ms | read p99 ms | write p50 ms | write p99 ms | highest p99 | errors |")
+    print("|---|" + "---:|" * 6)
+    for name, reports in rounds.items():
+        figures = [[report[kind][figure] / 1000 for report in reports] for kind in ("reads", "writes") for figure in ("p50", "p99")]
+        errors = "; ".join(reason for report in reports for reason in report["voidBecause"])
+        print(f"| {name} | {' | '.join(f'{statistics.median(each):.1f}' for each in figures)} | {max(map(max, figures)):.1f} | {errors or 'none'} |")
 
 
-def goodput(options, http):
+def goodput(options, name, system):
     """Refused writes do not count. The generator retries at once, which is harder on a node than Retry-After asks."""
     rounds = {clients: [] for clients in (6, 25, 100)}
     for clients in list(rounds) * 3:
-        rounds[clients].append(compare.run_load(options, http, 0, clients, SECONDS, 2, False, compare.Data(10_000, value_bytes=1 << 20)))
-    print("\n| Clients that put 1 MiB | Acknowledged a second, median | Range | Errors |\n|---:|---:|---:|---|")
+        rounds[clients].append(compare.run_load(options, system, 0, clients, SECONDS, 2, False, compare.Data(10_000, value_bytes=1 << 20)))
+    print(f"\n| {name} clients that put 1 MiB | Acknowledged a second, median | Range | Errors |\n|---:|---:|---:|---|")
     for clients, reports in rounds.items():
         low, median, high = sorted(report["operationsPerSecond"] for report in reports)
         errors = sum((collections.Counter(report["errors"]) for report in reports), collections.Counter())
@@ -126,7 +131,8 @@ def main():
             allocations(options, resp, http)
             idle_connections(resp, http)
             neighbours(options, resp)
-            goodput(options, http)
+            goodput(options, "HTTP", http)
+            goodput(options, "RESP", resp)
         finally:
             resp.stop()
 

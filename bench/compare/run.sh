@@ -3,6 +3,7 @@
 # Everything listens on 127.0.0.1, on free ports, with its data in a temporary directory, and is stopped at the end.
 # Every combination of the lists is measured; --help shows their defaults.
 #   bench/compare/run.sh --connections 1,16,50,256 --value-bytes 100,1024,16384 --distributions uniform,zipf
+# That takes hours and much memory. With --one-at-a-time, each list is varied while the others keep their first values.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)

@@ -21,7 +21,7 @@ import churn_page
 import nodes as node_processes
 import slow_commits
 from page_reports import PageReports
-from pauses import Pauses
+from pauses import CompactionTime, Pauses
 
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "compare"))
 import compare  # noqa: E402
@@ -69,7 +69,7 @@ def bytes_in(directory):
             continue  # A compaction has deleted a file meanwhile.
 
 
-async def measure_slice(options, nodes, pauses, reports, number, distribution):
+async def measure_slice(options, nodes, pauses, compactions, reports, number, distribution):
     """The first half has the kill and the restart. They would hide the cost of the compaction, so the second half is measured apart."""
     def half(seed):
         return bench(options, nodes, SLICE_SECONDS / 2 - 1, "--no-preload", "--distribution", distribution, "--seed", str(seed))
@@ -80,6 +80,11 @@ async def measure_slice(options, nodes, pauses, reports, number, distribution):
         facts.extend(zip(watched, before, [node.store_facts() for node in watched]))
         return result
 
+    async def kill():
+        seconds = await restart(killed, delay=1.5)
+        compactions.follow()
+        return seconds
+
     async def sample_files():
         while True:
             file_bytes.extend(bytes_in(node.directory) for node in nodes)
@@ -88,20 +93,22 @@ async def measure_slice(options, nodes, pauses, reports, number, distribution):
     # The counters of the killed node start again, so its commits count from the second half on.
     killed, facts, file_bytes = nodes[number % 3], [], []
     sampling = asyncio.create_task(sample_files())
-    pauses.take_millis()
-    restarting, restart_seconds = await counting([node for node in nodes if node is not killed], asyncio.gather(half(2 * number), restart(killed, delay=1.5)))
+    pauses.take()
+    compactions.follow()
+    restarting, restart_seconds = await counting([node for node in nodes if node is not killed], asyncio.gather(half(2 * number), kill()))
     steady = await counting(nodes, half(2 * number + 1))
     sampling.cancel()
     counted = {name: sum(int(new[name]) - int(old[name]) for _, old, new in facts) for name in churn_page.COUNTERS}
     steady_compactions = sum(int(new["compactions"]) - int(old["compactions"]) for _, old, new in facts[-len(nodes):])
-    reported = reports.all()
-    slow = [commit for node, old, new in facts for commit in slow_commits.between(node.name, old, new, reported)]
-    return {"slow": slow, "restarting": restarting, "steady": steady, "restartSeconds": restart_seconds, "pauseMillis": pauses.take_millis(), **counted,
+    reported, paused, compacted = reports.all(), pauses.take(), compactions.take()
+    slow = [commit for node, old, new in facts for commit in slow_commits.between(node.name, old, new, reported, paused, compacted)]
+    return {"slow": slow, "restarting": restarting, "steady": steady, "restartSeconds": restart_seconds, **counted,
+            "compactionSeconds": sum(work.seconds for work in compacted),
             "steadyCompactions": steady_compactions, "liveBytes": max(int(new["liveBytes"]) for _, _, new in facts), "fileBytes": max(file_bytes)}
 
 
 async def churn(options, nodes, reports):
-    pauses = Pauses()
+    pauses, compactions = Pauses(), CompactionTime(nodes)
     for node in nodes:
         node.start()
     for node in nodes:
@@ -121,7 +128,8 @@ async def churn(options, nodes, reports):
                 node.command.append("--Store:Compaction=false")
                 await restart(node)
         for _ in range(max(1, round(60 * options.minutes / SLICE_SECONDS / len(PHASES)))):
-            slices.append({"distribution": distribution, "compacts": compacts, **await measure_slice(options, nodes, pauses, reports, len(slices), distribution)})
+            figures = await measure_slice(options, nodes, pauses, compactions, reports, len(slices), distribution)
+            slices.append({"distribution": distribution, "compacts": compacts, **figures})
             print(churn_page.row(slices[-1:]), flush=True)
     return slices
 

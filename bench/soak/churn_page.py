@@ -58,11 +58,12 @@ def goals(slices):
         working = [each for each in phases(slices)[distribution, True] if each["steadyCompactions"]]
         ratio = median(working, "steady", "p999") / median(phases(slices)[distribution, False], "steady", "p999") if working else float("nan")
         yield ratio <= 2, f"p99.9 in the {len(working)} slices with compactions is {ratio:.2f} times that without ({distribution}); the goal is 2"
-    unexplained_on, unexplained_off = (
-        total(part, "slowCommits") - sum(slow_commits.is_due_to_host(commit) for each in part for commit in each["slow"]) for part in (on, off))
-    yield unexplained_on == 0, (
-        f"commits over 50 ms, not counting the time in which the host stopped the disk: {unexplained_on} with compaction and "
-        f"{unexplained_off} without; the goal is 0. Counting that time: {total(on, 'slowCommits')} and {total(off, 'slowCommits')}")
+    waits = [slow_commits.wait_for_compaction(commit) for each in on for commit in each["slow"]]
+    # A store lists only its latest slow commits. The others are not explained.
+    unexplained = total(on, "slowCommits") - sum(wait <= slow_commits.THRESHOLD_MILLIS for wait in waits)
+    yield unexplained == 0, (
+        f"{unexplained} commits may have waited more than 50 ms for a compaction; the goal is 0. For any reason, "
+        f"{total(on, 'slowCommits')} took that long with compaction and {total(off, 'slowCommits')} without")
     share = max(each["fileBytes"] / (2 * each["liveBytes"] + 2 * SEGMENT_BYTES) for each in on)
     yield share <= 1, f"the files took at most {share:.0%} of twice the live data and two segments"
     misses = sum(report["misses"] for report in reports(slices))
@@ -74,13 +75,15 @@ def slow_table(slices):
     if not total(slices, "slowCommits"):
         return
     yield "These are the slow commits, in milliseconds. During a page report the host takes memory back and stops the disk."
-    yield f"The longest pause of a core is {statistics.median(each['pauseMillis'] for each in slices):.0f} ms in the median slice.\n"
-    yield "| slice | compactions | longest pause of a core | node | ended | commit | in a page report | in a garbage collection |"
-    yield "|---:|---:|---:|---|---|---:|---:|---:|"
+    yield "The last column bounds the wait for a compaction: the commit, less the longest of the three other causes, plus the processor time"
+    yield f"of all compactions during it. In the whole run they took {total(slices, 'compactionSeconds'):.0f} s of processor time.\n"
+    yield "| slice | compactions | node | ended | commit | page report | pause of a core | garbage collection | compactions on a core | at most |"
+    yield "|---:|---:|---|---|---:|---:|---:|---:|---:|---:|"
     for number, each in enumerate(slices, 1):
         for commit in sorted(each["slow"], key=lambda commit: commit.ended):
-            yield (f"| {number} | {each['compactions']} | {each['pauseMillis']:.0f} | {commit.node} | {commit.ended:%H:%M:%S} "
-                   f"| {commit.millis} | {commit.report_millis:.0f} | {commit.collection_millis}{', full' * commit.had_full_collection} |")
+            yield (f"| {number} | {each['compactions']} | {commit.node} | {commit.ended:%H:%M:%S} | {commit.millis} | {commit.report_millis:.0f} "
+                   f"| {commit.pause_millis:.0f} | {commit.collection_millis}{', full' * commit.had_full_collection} "
+                   f"| {commit.compaction_millis:.0f} | {slow_commits.wait_for_compaction(commit):.0f} |")
     yield ""
 
 

@@ -1,36 +1,95 @@
-"""Measures pauses of the machine itself, such as those in which its host runs another guest."""
+"""Records two things that can delay a commit without showing in its own times: pauses of the machine, and the compaction's use of a core."""
 
+import collections
+import glob
 import multiprocessing
 import os
+import pathlib
+import tempfile
 import time
 
 SLEEP_SECONDS = 0.005
+PAUSE_SECONDS_MIN = 0.005
+COMPACTOR = "akkakv-store-compactor"[:15]
+
+# Seconds since 1970, and the seconds that count between them.
+Span = collections.namedtuple("Span", "began ended seconds")
 
 
-def watch(parent, core, longest):
-    """A thread with real-time priority that uses no disk wakes late only if its core does not run, or is held by the kernel."""
-    os.sched_setaffinity(0, {core})
+def ticks(parent):
+    """Yields the times before and after each short sleep. With real-time priority, a thread wakes late only if its core does not run."""
     try:
         os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(1))
     except PermissionError:
-        print("Pauses of the machine are not measured, because that needs real-time priority.", flush=True)
+        print("Pauses of the machine and the compaction's time are not measured, because that needs real-time priority.", flush=True)
         return
-    last = time.monotonic()
+    last = time.time()
     while os.getppid() == parent:
         time.sleep(SLEEP_SECONDS)
-        before, last = last, time.monotonic()
-        longest.value = max(longest.value, last - before - SLEEP_SECONDS)
+        before, last = last, time.time()
+        yield before, last
 
 
-class Pauses:
+def pauses_of(parent, core):
+    os.sched_setaffinity(0, {core})
+    for before, after in ticks(parent):
+        if after - before - SLEEP_SECONDS > PAUSE_SECONDS_MIN:
+            yield Span(before + SLEEP_SECONDS, after, after - before - SLEEP_SECONDS)
+
+
+def work_of(parent, threads):
+    nanoseconds = {}
+    for before, after in ticks(parent):
+        for thread in threads:
+            try:
+                now = int(pathlib.Path(f"/proc/{thread}/task/{thread}/schedstat").read_text().split()[0])
+            except OSError:
+                continue  # The node restarts.
+            if now > nanoseconds.get(thread, now):
+                yield Span(before, after, (now - nanoseconds[thread]) / 1e9)
+            nanoseconds[thread] = now
+
+
+class Recording:
+    """Collects the spans that generators yield in processes of their own."""
+
+    def __init__(self, *generators):
+        self.file = tempfile.NamedTemporaryFile("a", buffering=1, dir="/dev/shm")
+        self.unread = open(self.file.name)
+        for spans in generators:
+            multiprocessing.get_context("fork").Process(target=self.keep, args=(spans,), daemon=True).start()
+
+    def keep(self, spans):
+        for span in spans:
+            self.file.write(" ".join(map(str, span)) + "\n")
+
+    def take(self):
+        """The spans since the last call."""
+        return [Span(*map(float, line.split())) for line in self.unread.readlines()]
+
+
+class Pauses(Recording):
+    """Pauses of any core, such as those in which the host runs another guest."""
+
     def __init__(self):
-        self.longest = {core: multiprocessing.RawValue("d") for core in os.sched_getaffinity(0)}
-        for core, longest in self.longest.items():
-            multiprocessing.get_context("fork").Process(target=watch, args=(os.getpid(), core, longest), daemon=True).start()
+        super().__init__(*(pauses_of(os.getpid(), core) for core in os.sched_getaffinity(0)))
 
-    def take_millis(self):
-        """The longest pause of any core since the last call."""
-        seconds = max(longest.value for longest in self.longest.values())
-        for longest in self.longest.values():
-            longest.value = 0
-        return 1000 * seconds
+
+class CompactionTime(Recording):
+    """The processor time of the compactions of all nodes."""
+
+    def __init__(self, nodes):
+        self.nodes, self.threads = nodes, multiprocessing.RawArray("i", len(nodes))
+        super().__init__(work_of(os.getpid(), self.threads))
+
+    def follow(self):
+        """Call it whenever a node has become ready."""
+        for number, node in enumerate(self.nodes):
+            self.threads[number] = next(int(name.split("/")[-2]) for name in glob.glob(f"/proc/{node.process.pid}/task/*/comm") if is_compactor(name))
+
+
+def is_compactor(name):
+    try:
+        return pathlib.Path(name).read_text().strip() == COMPACTOR
+    except OSError:
+        return False  # The thread has ended.

@@ -1,4 +1,4 @@
-"""Reads the slow commits from the facts of a store, and finds out how long each waited for a page report."""
+"""Reads the slow commits from the facts of a store, and finds out what each waited for."""
 
 import collections
 import datetime
@@ -7,18 +7,24 @@ import re
 THRESHOLD_MILLIS = 50
 TEXT = re.compile(r"(\S+)Z: (\d+) ms to write and (\d+) ms to sync, including (\d+) ms of garbage collection( \(full\))?")
 
-SlowCommit = collections.namedtuple("SlowCommit", "node ended millis report_millis collection_millis had_full_collection")
+SlowCommit = collections.namedtuple("SlowCommit", "node ended millis report_millis pause_millis collection_millis had_full_collection compaction_millis")
 
 
-def between(node, old_facts, new_facts, reports):
+def between(node, old_facts, new_facts, reports, pauses, compactions):
     """A store remembers only its latest slow commits, so there may be fewer than it has counted."""
     count = int(new_facts["slowCommits"]) - int(old_facts["slowCommits"])
     for time, write, sync, collection, full in TEXT.findall(new_facts["lastSlowCommits"])[-count:] if count else []:
         ended, millis = datetime.datetime.fromisoformat(f"{time}+00:00"), int(write) + int(sync)
-        overlap = sum(report.overlap(ended.timestamp() - millis / 1000, ended.timestamp()) for report in reports)
-        yield SlowCommit(node, ended, millis, 1000 * overlap, int(collection), bool(full))
+        first, last = ended.timestamp() - millis / 1000, ended.timestamp()
+        reported = sum(report.overlap(first, last) for report in reports)
+        paused = max([0, *(min(last, pause.ended) - max(first, pause.began) for pause in pauses)])
+        compacted = sum(work.seconds for work in compactions if work.ended >= first and work.began <= last)
+        yield SlowCommit(node, ended, millis, 1000 * reported, 1000 * paused, int(collection), bool(full), 1000 * compacted)
 
 
-def is_due_to_host(commit):
-    """Garbage collections and waits for a core are not excused, because a compaction may cause them."""
-    return commit.report_millis > 0 and commit.millis - commit.report_millis <= THRESHOLD_MILLIS
+def wait_for_compaction(commit):
+    """At most so many milliseconds. Only the longest of the other causes is subtracted, because they may overlap.
+
+    A garbage collection takes long when it waits for a core. So the time in which any node's compaction had one is added again.
+    """
+    return min(commit.millis, commit.millis - max(commit.report_millis, commit.pause_millis, commit.collection_millis) + commit.compaction_millis)

@@ -5,9 +5,28 @@ import io
 import unittest
 
 import clients
+import slow_commits
 import soak
 import verdict
 from history import KeyHistory
+from pauses import Span
+
+
+class SlowCommits(unittest.TestCase):
+    def wait(self, collection, pauses=(), compactions=()):
+        """Of a commit of 100 ms that ends at second 1."""
+        text = f"1970-01-01T00:00:01.000Z: 0 ms to write and 100 ms to sync, including {collection} ms of garbage collection"
+        [commit] = slow_commits.between("node", {"slowCommits": 0}, {"slowCommits": 1, "lastSlowCommits": text}, [], pauses, compactions)
+        return round(slow_commits.wait_for_compaction(commit))
+
+    def test_time_without_another_cause_counts(self):
+        self.assertEqual(100, self.wait(0, pauses=[Span(2, 3, 1)]))
+
+    def test_overlapping_causes_are_subtracted_once(self):
+        self.assertEqual(60, self.wait(40, pauses=[Span(0.96, 1, 0.04)]))
+
+    def test_a_collection_that_waited_for_a_compaction_counts(self):
+        self.assertEqual(70, self.wait(90, compactions=[Span(0.9, 1, 0.06), Span(2, 3, 1)]))
 
 
 class Writes(unittest.TestCase):
