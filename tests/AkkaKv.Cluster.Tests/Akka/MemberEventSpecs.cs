@@ -26,7 +26,7 @@ public sealed class MemberEventSpecs(ITestOutputHelper output)
             await TopologyView.UntilAsync(others[0], "the three others are the members", topology => topology.IsSettledAs(others));
             output.WriteLine($"{killed.Name} killed: no member {watch.Elapsed.TotalSeconds:0.0} s later");
             await load.StopAsync();
-            OnlyWritesThatTheOwnerHadAcceptedFail(load, kill);
+            OnlyWritesThatTheOwnerHadAcceptedFail(load, killed, kill);
 
             watch.Restart();
             NodeProcess joiner = cluster.Join(at: others[1]);
@@ -41,9 +41,16 @@ public sealed class MemberEventSpecs(ITestOutputHelper output)
 
     // An owner that dies with a forwarded write may have stored it, so no other owner may repeat it (ADR 7). The busier the machine, the
     // more writes are in that state at any moment.
-    private void OnlyWritesThatTheOwnerHadAcceptedFail(SteadyLoad load, FaultInstant kill)
+    private void OnlyWritesThatTheOwnerHadAcceptedFail(SteadyLoad load, NodeProcess killed, FaultInstant kill)
     {
-        LoadFigures.OnlyPendingMayFail(output, load, kill, load.Now, "one node killed and removed");
-        load.Done.Where(request => request.Failed).ShouldAllBe(request => request.IsWrite && request.Refusal!.Contains("indeterminate"));
+        LoadFigures.Print(output, "one node killed and removed", load.Done);
+        foreach (LoadRequest failed in load.Done.Where(request => request.Failed))
+        {
+            output.WriteLine($"  failed: {failed}");
+            (failed.StartedAt < kill.To && failed.EndedAt >= kill.From).ShouldBeTrue($"it was not pending at the kill: {failed}");
+            failed.Refusal!.ShouldMatch($"forwarded to {killed.Name}.*\"outcome\":\"indeterminate\"");
+        }
+
+        load.Errors.ShouldBeEmpty();
     }
 }

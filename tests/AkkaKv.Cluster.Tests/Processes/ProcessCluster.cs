@@ -68,7 +68,8 @@ internal sealed class ProcessCluster : IAsyncDisposable
         {
             string lines = cluster.Text;
             output.WriteLine(lines);
-            throw new ClusterTestException($"{failure.Message}\n\nLast output of the nodes:\n{Tail(lines, 4000)}", failure);
+            throw new ClusterTestException(
+                $"{failure.Message}\n\n{CoreWaits.Of(cluster.Nodes)}\nLast output of the nodes:\n{Tail(lines, 4000)}", failure);
         }
     }
 
