@@ -23,7 +23,7 @@ public class RemovalSweepTests
     {
         private readonly RandomSource _random = new(seed);
         private readonly Dictionary<string, byte[]?> _expected = [];
-        private StoreDriver _driver = new(new FakeDisk());
+        private StoreDriver _driver = Open(new FakeDisk());
 
         /// <returns>Whether the oldest segment was rewritten.</returns>
         public bool Run()
@@ -41,11 +41,13 @@ public class RemovalSweepTests
                     Set(NameOf(_random.Next(ColdKeys)), _random.Next(4) == 0 ? [(byte)step] : null);
                 Compact();
                 if (_random.Next(4) == 0)
-                    Check(new StoreDriver(_driver.Disk.Restart(Survival.AnyPieces, _random)), step);
+                    Check(Open(_driver.Disk.Restart(Survival.AnyPieces, _random)), step);
             }
 
             return !_driver.Disk.List().Contains("segment-0000000001.log");
         }
+
+        private static StoreDriver Open(FakeDisk disk) => new(disk);
 
         private static string NameOf(int key) => key % 10 == 0 ? $"fact-{key}" : key % 10 == 1 ? $"hint-{key}" : $"object-{key}";
 
@@ -72,7 +74,7 @@ public class RemovalSweepTests
             }
             catch (PowerCutException)
             {
-                _driver = new StoreDriver(_driver.Disk.Restart(Survival.AnyPieces, _random));
+                _driver = Open(_driver.Disk.Restart(Survival.AnyPieces, _random));
             }
         }
 
