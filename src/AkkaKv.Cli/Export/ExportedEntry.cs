@@ -14,6 +14,7 @@ internal sealed record ExportedEntry
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        Converters = { new ZonedTimeConverter() },
     };
 
     public required string Bucket { get; init; }
@@ -78,3 +79,13 @@ internal sealed record ExportedSibling(
     string? ContentType = null,
     DateTimeOffset? WrittenAt = null,
     DateTimeOffset? ExpiresAt = null);
+
+/// <summary>Refuses a time without a zone, which would be read in that of the importing machine.</summary>
+internal sealed class ZonedTimeConverter : JsonConverter<DateTimeOffset>
+{
+    public override DateTimeOffset Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        reader.GetDateTime().Kind == DateTimeKind.Unspecified ? throw new JsonException() : reader.GetDateTimeOffset();
+
+    public override void Write(Utf8JsonWriter writer, DateTimeOffset value, JsonSerializerOptions options) =>
+        writer.WriteStringValue(value);
+}

@@ -31,7 +31,7 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
         await using FileStream? file = path == "-" ? null : File.OpenRead(path);
         using AkkaKvClient client = connection.Connect(parse);
         var writer = new EntryWriter(client, terminal, new ProgressLine(terminal));
-        await writer.WriteAsync(Read(new ByteSource(file ?? terminal.In)), parse.GetValue(_skip), cancellation);
+        await writer.WriteAsync(Read(new ByteSource(file ?? terminal.In) { Stop = cancellation }), parse.GetValue(_skip), cancellation);
         if (connection.IsJson(parse))
             JsonText.Print(terminal, new { writer.Written, writer.Failed, writer.Expired });
         else

@@ -17,6 +17,9 @@ internal sealed class ByteSource(Stream stream, int bufferBytes = 128 * 1024)
     private long _consumed;
     private bool _started;
 
+    /// <summary>Ends the wait for a silent stream.</summary>
+    public CancellationToken Stop { get; init; }
+
     /// <summary>Bytes taken so far; may be read by another thread.</summary>
     public long Consumed => Interlocked.Read(ref _consumed);
 
@@ -65,13 +68,18 @@ internal sealed class ByteSource(Stream stream, int bufferBytes = 128 * 1024)
         _end = 0;
         if (_started)
         {
-            _end = stream.Read(_buffer);
+            _end = Read(1);
             return _end > 0;
         }
         _started = true;
-        _end = stream.ReadAtLeast(_buffer, MarkBytesMax, throwOnEndOfStream: false);
+        _end = Read(MarkBytesMax);
         if (_buffer.AsSpan(0, _end).StartsWith("\uFEFF"u8))
             _at = 3;
         return _at < _end || (_at > 0 && Fill());
     }
+
+    // A read of standard input cannot be cancelled, so it is left behind on another thread.
+    private int Read(int bytesMin) => Stop.CanBeCanceled
+        ? Task.Run(() => stream.ReadAtLeast(_buffer, bytesMin, throwOnEndOfStream: false), Stop).WaitAsync(Stop).GetAwaiter().GetResult()
+        : stream.ReadAtLeast(_buffer, bytesMin, throwOnEndOfStream: false);
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Arguments;
+using Microsoft.Win32.SafeHandles;
 
 namespace AkkaKv.Cli.Shell;
 
@@ -31,7 +32,7 @@ internal sealed class Terminal : IDisposable
 
     public static Terminal OfProcess()
     {
-        var output = Console.OpenStandardOutput();
+        Stream output = OpenOutput();
         return new Terminal
         {
             In = Console.OpenStandardInput(),
@@ -65,5 +66,17 @@ internal sealed class Terminal : IDisposable
         OutText.Dispose();
         Out.Dispose();
         In.Dispose();
+    }
+
+    // The console's stream ignores a closed pipe. Files keep it, because a FileStream would not advance the offset that they share.
+    private static Stream OpenOutput()
+    {
+        if (OperatingSystem.IsWindows() || !Console.IsOutputRedirected)
+            return Console.OpenStandardOutput();
+        var pipe = new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, bufferSize: 0);
+        if (!pipe.CanSeek)
+            return pipe;
+        pipe.Dispose();
+        return Console.OpenStandardOutput();
     }
 }

@@ -64,6 +64,8 @@ public sealed class ExportFileTests : IDisposable
     [InlineData("""{"bucket":"b","key":"\ud800","siblings":[{"value":"v"}]}""")]
     [InlineData("""{"bucket":"b","key":"k","siblings":[{"value":"v"}]} more""")]
     [InlineData("""{"bucket":"b","key":"k","siblings":[{"value":"v""")]
+    [InlineData("""{"bucket":"b","key":"k","siblings":[{"value":"v","expiresAt":"2030-01-01T00:00:00"}]}""")]
+    [InlineData("""{"bucket":"b","key":"k","siblings":[{"value":"v","expiresAt":5}]}""")]
     public void A_line_that_is_not_understood_is_refused(string line) =>
         Should.Throw<JsonException>(() => ExportedEntry.Read(Encoding.UTF8.GetBytes(line)));
 }

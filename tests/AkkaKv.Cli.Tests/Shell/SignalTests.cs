@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.IO.Pipelines;
+using AkkaKv.Cli.Load;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Fakes;
 
@@ -42,6 +44,31 @@ public sealed class SignalTests : IDisposable
         output.ShouldContain("failed         1 (of which 1 may have taken effect)");
         File.ReadAllText(acks).ShouldBe("a\n");
         File.ReadAllText(file + ".failed.jsonl").ShouldContain("\"key\":\"slow\",\"outcome\":\"indeterminate\"");
+    }
+
+    [Fact]
+    public async Task A_watch_ends_quietly_when_its_reader_has_left()
+    {
+        _store.Before = _ => FakeAnswer.Json(200, """{"events":[{"kind":"put","bucket":"b","key":"k"}],"cursor":"c","missingNodes":[]}""");
+        using var watch = ToolProcess.Start("watch", "-b", "b", "-e", _store.Url.ToString());
+        (await watch.StandardOutput.ReadLineAsync()).ShouldBe("put k");
+        watch.StandardOutput.Close();
+        watch.WaitForExit(TimeSpan.FromMinutes(1));
+        watch.Kill();
+        await watch.WaitForExitAsync();
+        watch.ExitCode.ShouldBe(ExitCode.ClosedPipe);
+    }
+
+    [Fact]
+    public async Task A_stop_ends_the_wait_for_silent_input()
+    {
+        var pipe = new Pipe();
+        using var stop = new CancellationTokenSource();
+        var source = new ByteSource(pipe.Reader.AsStream()) { Stop = stop.Token };
+        Task<Exception?> reading = Task.Run<Exception?>(() => Record.Exception(() => source.Peek()));
+        await stop.CancelAsync();
+        (await reading.WaitAsync(TimeSpan.FromMinutes(1))).ShouldBeAssignableTo<OperationCanceledException>();
+        await pipe.Writer.CompleteAsync();
     }
 
     [Theory]
