@@ -40,6 +40,7 @@ internal sealed class RedisConnection(RedisClient client, ClientProtocol protoco
             // A client must not keep the node's memory by sending only a part of a request.
             if (isTimed && _batch.Count > 0)
                 isTimed = !deadline.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            client.BatchBytes = memory.Bytes;
             ValueTask running = RunBatchAsync();
             batchesWithoutWait = running.IsCompleted ? (batchesWithoutWait % BatchesPerTurn) + 1 : 0;
             await running;

@@ -34,6 +34,7 @@ internal sealed class ClientConnection : DefaultConnectionContext
     private readonly CancellationTokenSource closed = new();
     private readonly Task running;
     private Exception? closedBecause;
+    private volatile bool isInputPaused;
 
     /// <summary>Begins to receive and to send.</summary>
     /// <param name="socket">Owned by the connection.</param>
@@ -47,6 +48,9 @@ internal sealed class ClientConnection : DefaultConnectionContext
         readiness = poller?.Register(socket);
         running = Task.WhenAll(ReceiveAllAsync(), SendAllAsync());
     }
+
+    /// <summary>The socket is not read now, so the node cannot see whether the client has left.</summary>
+    public bool IsInputPaused => isInputPaused;
 
     /// <summary>Resets the connection, so that the client cannot take a part of a response for the whole.</summary>
     public override void Abort(ConnectionAbortedException abortReason)
@@ -77,8 +81,13 @@ internal sealed class ClientConnection : DefaultConnectionContext
                 Memory<byte> buffer = received.Writer.GetMemory(bytesWanted);
                 int count = await socket.ReceiveAsync(buffer, SocketFlags.None);
                 received.Writer.Advance(count);
-                if (count == 0 || await received.Writer.FlushAsync() is { IsCompleted: true } or { IsCanceled: true })
+                if (count == 0)
                     break;
+                ValueTask<FlushResult> flush = received.Writer.FlushAsync();
+                isInputPaused = !flush.IsCompleted;
+                if (await flush is { IsCompleted: true } or { IsCanceled: true })
+                    break;
+                isInputPaused = false;
                 bytesWanted = count == buffer.Length ? LargeReadBytes : SmallReadBytes;
             }
         }

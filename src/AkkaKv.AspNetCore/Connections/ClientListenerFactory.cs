@@ -14,6 +14,9 @@ internal sealed class ClientListenerFactory(
     /// <summary>Clients that wait in the queue of the system.</summary>
     private const int WaitingMax = 512;
 
+    // As in Redis. A subscriber or a blocked client is silent, and its machine may vanish without closing the connection.
+    private const int KeepAliveSeconds = 300;
+
     /// <inheritdoc/>
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
@@ -27,8 +30,10 @@ internal sealed class ClientListenerFactory(
             throw new AddressInUseException(failure.Message, failure);
         }
 
-        // Accepted sockets inherit it.
+        // Accepted sockets inherit these.
         listening.NoDelay = true;
+        listening.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+        listening.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
         listening.Listen(WaitingMax);
         return new(new ClientListener(listening, poller, pools.Create(), table, clock));
     }

@@ -23,7 +23,8 @@ internal sealed class EventSource(string node)
 /// <summary>The copies of all members' logs, and the pages that watchers read from them. Not for several threads.</summary>
 internal sealed class EventCopies
 {
-    private const int PageEventsMax = 1000;
+    // A slow watcher keeps its page after the copies have dropped the events. The number of connections bounds these pages.
+    private const int PageBytesMax = 128 << 10;
     private const int ExaminedEventsMax = 20_000;
 
     public Dictionary<string, EventSource> Sources { get; } = [];
@@ -51,12 +52,14 @@ internal sealed class EventCopies
         {
             if (source.Buffer is not { } buffer)
                 continue;
-            (ulong next, int countMax) = (cursor.Positions[node].Next, events.Count + Math.Max(1, PageEventsMax / Sources.Count));
-            foreach (KeyEvent one in buffer.From(next).Take(ExaminedEventsMax / Sources.Count).TakeWhile(_ => events.Count < countMax))
+            (ulong next, long bytesLeft) = (cursor.Positions[node].Next, PageBytesMax / Sources.Count);
+            foreach (KeyEvent one in buffer.From(next).Take(ExaminedEventsMax / Sources.Count).TakeWhile(_ => bytesLeft > 0))
             {
                 next++;
-                if (query.Matches(one.Key!))
-                    events.Add(one);
+                if (!query.Matches(one.Key!))
+                    continue;
+                events.Add(one);
+                bytesLeft -= EventBuffer.BytesOf(one);
             }
 
             cursor.Positions[node] = buffer.End with { Next = next };

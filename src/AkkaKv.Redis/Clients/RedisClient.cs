@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
+using AkkaKv.AspNetCore.Connections;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Protocol;
 using AkkaKv.Redis.Values;
@@ -54,6 +55,9 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
     /// <summary>The number of coming replies that the client does not want.</summary>
     public long RepliesToSkip { get; set; }
 
+    /// <summary>The counted bytes of the running batch of requests. A blocked command keeps them.</summary>
+    public long BatchBytes { get; set; }
+
     /// <summary>The connection ends after the present reply.</summary>
     public bool IsQuitting { get; set; }
 
@@ -88,6 +92,13 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
     /// <param name="keys">May include keys that the client has watched in another database.</param>
     public KeyOperation TransactionOf(IEnumerable<UsedKey> keys, IEnumerable<Request> requests) =>
         new([.. keys.OrderBy(used => used.Key.Bucket != Bucket)], Options, Resp, [.. requests]) { IsTransaction = true };
+
+    /// <summary>Disconnects a client that has sent more than its connection buffers, because its leaving would go unnoticed.</summary>
+    public void AbortIfInputIsPaused()
+    {
+        if (connection is ClientConnection { IsInputPaused: true })
+            Output.Abort();
+    }
 
     /// <summary>Ends the transaction and the subscriptions, and returns to the settings of a new connection.</summary>
     public void Reset()

@@ -38,6 +38,8 @@ internal sealed class Subscriptions
             throw new RedisException("ERR this connection has too many channels. Unsubscribe from some, or use another connection.");
         if (topic.IsPattern)
             Glob.RequireLength(topic.Name);
+        else if (!topic.IsKeyspace)
+            RequireChannel(topic.Name);
         lock (_lock)
         {
             if (topic.IsPattern && !_patterns.Contains(topic) && _patterns.Append(topic).Sum(one => one.Name.Length) > PatternBytesMax)
@@ -76,8 +78,8 @@ internal sealed class Subscriptions
     /// <exception cref="RedisException">The channel is too long.</exception>
     public int Deliver(byte[] channel, byte[] message, bool isKeyspace = false)
     {
-        if (channel.Length > ChannelBytesMax && !isKeyspace)
-            throw new RedisException($"ERR a channel must have at most {ChannelBytesMax} bytes; found {channel.Length}");
+        if (!isKeyspace)
+            RequireChannel(channel);
         (Reply name, Reply body) = (Reply.Bulk(channel), Reply.Bulk(message));
         lock (_lock)
         {
@@ -85,6 +87,13 @@ internal sealed class Subscriptions
                 .Where(pattern => (pattern.IsKeyspace || !isKeyspace) && Glob.Matches(pattern.Name, channel))
                 .Sum(pattern => Push(pattern, "pmessage", Reply.Bulk(pattern.Name), name, body));
         }
+    }
+
+    /// <exception cref="RedisException">The channel is too long.</exception>
+    public static void RequireChannel(byte[] channel)
+    {
+        if (channel.Length > ChannelBytesMax)
+            throw new RedisException($"ERR a channel must have at most {ChannelBytesMax} bytes; found {channel.Length}");
     }
 
     public void DisconnectKeyspace()

@@ -15,6 +15,8 @@ internal static class BlockingCommands
     // The queue, the poll and the place in the index of one key.
     private const int KeyOverheadBytes = 2048;
 
+    private static readonly TimeSpan InputCheck = TimeSpan.FromSeconds(10);
+
     public static async ValueTask<Reply> RunAsync(RedisClient client, KeyCommand command, Request request)
     {
         TimeSpan timeout = command.TimeoutIndex == 0 ? default : TimeoutOf(request[(request.Count + command.TimeoutIndex) % request.Count]);
@@ -25,7 +27,8 @@ internal static class BlockingCommands
             return first;
 
         using var memory = new RequestMemory(client.Node.Gate, client.Node.LastingBytes);
-        memory.Resize(attempts.Length * KeyOverheadBytes);
+        memory.Resize((attempts.Length * KeyOverheadBytes) + client.BatchBytes);
+        using ITimer check = client.Node.Clock.CreateTimer(_ => client.AbortIfInputIsPaused(), null, InputCheck, InputCheck);
         using var timer = new CancellationTokenSource(timeout, client.Node.Clock);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, client.Closed, client.Node.Stopping);
         EntryKey[] keys = [.. attempts.Select(static attempt => attempt.Key).Distinct()];

@@ -52,6 +52,7 @@ internal static class ChannelCommands
     // Waiting for the other nodes keeps a publisher's messages in order, and bounds them.
     private static async ValueTask<Reply> PublishAsync(RedisClient client, Request request)
     {
+        Subscriptions.RequireChannel(request[1]);
         RedisNode node = client.Node;
         Task<Reply[]> others = node.Peers.CallAllAsync(Reply.Bulks(request.Parts));
         int own = await Task.Run(() => node.Subscriptions.Deliver(request[1], request[2]), CancellationToken.None);

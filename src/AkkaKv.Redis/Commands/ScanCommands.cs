@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Protocol;
@@ -12,6 +13,10 @@ internal static class ScanCommands
     // A cursor is the upper 53 bits of a hash, which every client can keep as a number.
     private const int CursorShift = 11;
     private const int CountMax = 10_000;
+
+    // Reserved for a page until its size is known.
+    private const int PageBytes = 2 << 20;
+    private const int KeyOverheadBytes = 256;
 
     public static NodeCommand[] All =>
     [
@@ -104,14 +109,24 @@ internal static class ScanCommands
 
     private static async IAsyncEnumerable<KeyPage> PagesAsync(RedisClient client, string bucket, ulong first)
     {
+        RedisNode node = client.Node;
+        using ResponseLease lease = node.Gate.Responses.Open();
         for (ulong? cursor = first; cursor is { } from;)
         {
             client.Closed.ThrowIfCancellationRequested();
-            KeyPage page = RedisException.Unless(await client.Node.Api.ScanAsync(bucket, from, client.Closed));
+            Hold(PageBytes);
+            KeyPage page = RedisException.Unless(await node.AdmitAsync(() => node.Api.ScanAsync(bucket, from, client.Closed)));
+            Hold(page.Keys.Sum(static key => (2L * key.Name.Length) + KeyOverheadBytes));
             if (!page.IsComplete)
                 throw new RedisException($"TRYAGAIN Keys may be missing, because {string.Join(", ", page.MissingOwners)} did not respond.");
             yield return page;
             cursor = page.NextCursor;
+        }
+
+        void Hold(long bytes)
+        {
+            if (!lease.TryHold(bytes))
+                throw RedisException.Of(node.Gate.Responses.Busy());
         }
     }
 

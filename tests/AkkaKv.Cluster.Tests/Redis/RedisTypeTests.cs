@@ -35,9 +35,10 @@ public sealed class RedisTypeTests(ITestOutputHelper output)
     public Task Blocked_workers_on_all_nodes_get_each_job_once() => ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
     {
         using var producer = new RawClient(cluster.Nodes[0].ClientPort());
-        using (var gone = new RawClient(cluster.Nodes[0].ClientPort()))
+        foreach (int laterCommands in new[] { 0, 40_000 })
         {
-            gone.Send("ping", "blpop jobs 0");
+            using var gone = new RawClient(cluster.Nodes[0].ClientPort());
+            gone.Send(["ping", "blpop jobs 0", .. Enumerable.Repeat("ping", laterCommands)]);
             gone.Read().ShouldBe("+PONG");
         }
 
@@ -51,6 +52,17 @@ public sealed class RedisTypeTests(ITestOutputHelper output)
         (await Task.WhenAll(workers)).SelectMany(done => done).ShouldBe(jobs, ignoreOrder: true);
         producer.Pipeline("exists jobs", "llen working", "blpop jobs other 0.01").ShouldBe([":0", ":6", "*-1"]);
     });
+
+    [Fact]
+    public Task A_blocked_command_cannot_keep_the_memory_of_its_pipeline() => ProcessCluster.RunAsync(
+        output, RedisCluster.Shape with { Settings = ["--Limits:RequestBytesInFlightMax=8388608"] }, cluster =>
+        {
+            using var client = new RawClient(cluster.Nodes[0].ClientPort());
+            client.Send("*2", "$3", "nop", "$3000000", new string('x', 3_000_000), "blpop q 1");
+            client.Read().ShouldStartWith("-ERR");
+            client.Read().ShouldStartWith("-BUSY");
+            return Task.CompletedTask;
+        });
 
     [Fact]
     public Task Subscribers_see_the_writes_of_all_nodes_and_are_disconnected_at_a_gap() =>

@@ -25,6 +25,17 @@ public sealed class EventFeedTests : IEventCluster, IDisposable
 
     (ulong Epoch, IReadOnlyList<string> Names) IEventCluster.Members => (1, _members);
 
+    [Fact]
+    public void A_page_of_long_keys_is_bounded_in_bytes()
+    {
+        (EventCopies copies, EventBuffer buffer) = (new(), new(new LogPosition(1, 0)));
+        copies.Sources["x"] = new EventSource("x") { Buffer = buffer, Head = buffer.End };
+        WatchCursor cursor = copies.Now();
+        for (int count = 0; count < 1000; count++)
+            buffer.Add(new KeyEvent(KeyEventKind.Put, new EntryKey("b", new byte[1024])), long.MaxValue);
+        copies.Read(All, ref cursor)!.Sum(EventBuffer.BytesOf).ShouldBeInRange(64 << 10, 130 << 10);
+    }
+
     // With small buffers, watchers fall behind. A page with a gap must then begin with the notice.
     [Theory]
     [InlineData(1, 1 << 24, false)]

@@ -3,8 +3,10 @@ using AkkaKv.Api;
 using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore.Tests;
 using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Commands;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Protocol;
+using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.Redis.Tests.Execution;
 
@@ -101,6 +103,41 @@ public sealed class AdmissionTests
         Task<Reply> RunAsync(string command) => _primary.Router.RunAsync(OperationOf(command)).AsTask();
     }
 
+    [Fact]
+    public async Task A_refused_message_is_not_sent_to_other_nodes()
+    {
+        int calls = 0;
+        var relay = new Relay("entry", CountCall) { ReachablePeers = ["primary"] };
+        using var client = new RedisClient(1, NodeOf(new FakeAkkaKv(), relay), new DefaultConnectionContext());
+        NodeCommand publish = ChannelCommands.All.Single(one => one.Name == "publish");
+
+        await publish.RunAsync(client, Request.Of("publish", new byte[2048], [1]));
+        await Should.ThrowAsync<RedisException>(() => publish.RunAsync(client, Request.Of("publish", new byte[2049], [1])).AsTask());
+
+        calls.ShouldBe(1);
+
+        RedisNode CountCall()
+        {
+            calls++;
+            return _primary;
+        }
+    }
+
+    [Fact]
+    public async Task The_page_of_a_scan_is_counted_while_its_keys_are_read()
+    {
+        await _primary.Router.RunAsync(OperationOf("incr k"));
+        _store.Before = _ => _release.Task;
+        using var client = new RedisClient(1, _primary, new DefaultConnectionContext());
+
+        Task scan = ScanCommands.All.Single(one => one.Name == "randomkey").RunAsync(client, Request.Of("randomkey")).AsTask();
+
+        _primary.Gate.Responses.Bytes.ShouldBeGreaterThan(0);
+        _release.SetResult();
+        await scan;
+        _primary.Gate.Responses.Bytes.ShouldBe(0);
+    }
+
     private static RedisNode NodeOf(FakeAkkaKv store, Relay relay) => new(store, relay, new RequestGate(store), new FrozenClock(), null);
 
     private static KeyOperation OperationOf(string command, int keys = 1)
@@ -122,7 +159,7 @@ public sealed class AdmissionTests
     {
         public string Self => self;
 
-        public IReadOnlyList<string> ReachablePeers => [];
+        public IReadOnlyList<string> ReachablePeers { get; init; } = [];
 
         public bool HasPeerWithoutStructures => true;
 
