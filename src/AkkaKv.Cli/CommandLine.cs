@@ -17,9 +17,6 @@ namespace AkkaKv.Cli;
 /// <summary>The tree of commands, and how a run of it ends.</summary>
 internal static class CommandLine
 {
-    // EPIPE. On Unix, the HResult of an IOException is the errno.
-    private const int BrokenPipe = 32;
-
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments, Terminal terminal, CancellationToken cancellation)
     {
         var connection = new ConnectionFlags(terminal);
@@ -45,10 +42,6 @@ internal static class CommandLine
         catch (AkkaKvException failure)
         {
             return new ErrorPrinter(terminal, connection.IsJson(parse)).Print(failure.Error);
-        }
-        catch (IOException failure) when (failure.HResult == BrokenPipe)
-        {
-            return ExitCode.ClosedPipe;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -35,6 +35,8 @@ internal sealed class WatchCommand(Terminal terminal, ConnectionFlags connection
         {
             await foreach (KeyEvent one in client.WatchAsync(query, cancellation))
             {
+                if (terminal.OutIsClosed())
+                    break;
                 if (one.Kind != KeyEventKind.Progress)
                     await PrintAsync(one, connection.IsJson(parse), cancellation);
                 else if (StateOf(one) != state)

@@ -15,5 +15,4 @@ internal static class ExitCode
     public const int MeasurementVoid = 9;
     public const int StoreDamaged = 10;
     public const int Interrupted = 130;
-    public const int ClosedPipe = 141;
 }

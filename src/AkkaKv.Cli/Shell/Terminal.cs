@@ -1,6 +1,5 @@
 using System.Text;
 using AkkaKv.Arguments;
-using Microsoft.Win32.SafeHandles;
 
 namespace AkkaKv.Cli.Shell;
 
@@ -24,6 +23,9 @@ internal sealed class Terminal : IDisposable
 
     public required bool ErrorIsTerminal { get; init; }
 
+    /// <summary>Whether the reader of standard output has left. A command without an end of its own has to ask.</summary>
+    public Func<bool> OutIsClosed { get; init; } = () => false;
+
     public required Func<string, string?> Environment { get; init; }
 
     public required TimeProvider Time { get; init; }
@@ -32,7 +34,7 @@ internal sealed class Terminal : IDisposable
 
     public static Terminal OfProcess()
     {
-        Stream output = OpenOutput();
+        var output = Console.OpenStandardOutput();
         return new Terminal
         {
             In = Console.OpenStandardInput(),
@@ -41,6 +43,7 @@ internal sealed class Terminal : IDisposable
             Error = new LossyWriter(Console.Error),
             OutIsTerminal = !Console.IsOutputRedirected,
             ErrorIsTerminal = !Console.IsErrorRedirected,
+            OutIsClosed = OutputPipe.IsClosed,
             Environment = System.Environment.GetEnvironmentVariable,
             Time = TimeProvider.System,
             Random = new Random(),
@@ -66,17 +69,5 @@ internal sealed class Terminal : IDisposable
         OutText.Dispose();
         Out.Dispose();
         In.Dispose();
-    }
-
-    // The console's stream ignores a closed pipe. Files keep it, because a FileStream would not advance the offset that they share.
-    private static Stream OpenOutput()
-    {
-        if (OperatingSystem.IsWindows() || !Console.IsOutputRedirected)
-            return Console.OpenStandardOutput();
-        var pipe = new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, bufferSize: 0);
-        if (!pipe.CanSeek)
-            return pipe;
-        pipe.Dispose();
-        return Console.OpenStandardOutput();
     }
 }

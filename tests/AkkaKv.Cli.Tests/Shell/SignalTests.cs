@@ -47,7 +47,7 @@ public sealed class SignalTests : IDisposable
     }
 
     [Fact]
-    public async Task A_watch_ends_quietly_when_its_reader_has_left()
+    public async Task A_watch_ends_when_its_reader_has_left()
     {
         _store.Before = _ => FakeAnswer.Json(200, """{"events":[{"kind":"put","bucket":"b","key":"k"}],"cursor":"c","missingNodes":[]}""");
         using var watch = ToolProcess.Start("watch", "-b", "b", "-e", _store.Url.ToString());
@@ -56,7 +56,7 @@ public sealed class SignalTests : IDisposable
         watch.WaitForExit(TimeSpan.FromMinutes(1));
         watch.Kill();
         await watch.WaitForExitAsync();
-        watch.ExitCode.ShouldBe(ExitCode.ClosedPipe);
+        watch.ExitCode.ShouldBe(ExitCode.Ok);
     }
 
     [Fact]
