@@ -30,7 +30,8 @@ internal static class ServerCommands
             ("Clients", [$"connected_clients:{node.Clients.Count}"]),
             ("Memory", [
                 $"used_memory:{GC.GetTotalMemory(forceFullCollection: false)}", $"used_memory_rss:{Environment.WorkingSet}",
-                $"akkakv_allocated_bytes:{GC.GetTotalAllocatedBytes()}", "maxmemory_policy:noeviction"]),
+                $"akkakv_allocated_bytes:{GC.GetTotalAllocatedBytes()}", $"akkakv_gc_collections:{GC.CollectionCount(0)}",
+                $"akkakv_gc_pause_usec:{(long)GC.GetTotalPauseDuration().TotalMicroseconds}", "maxmemory_policy:noeviction"]),
             ("Persistence", ["loading:0"]),
             ("Stats", [$"akkakv_requests_in_flight:{node.Gate.Requests}", $"akkakv_siblings_replaced:{node.Store.SiblingsReplaced}"]),
             ("Replication", ["role:master", "connected_slaves:0"]),
