@@ -151,6 +151,7 @@ public sealed class AkkaKvClient : IKeyValueStore, IKeyLister, IKeyWatcher, IKey
         {
             Body = ReadOnlyMemory<byte>.Empty,
             Context = context?.ToString(),
+            RequiredHeader = HeaderNames.Siblings,
         };
         return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken), KvReader.Put);
     }
@@ -266,7 +267,10 @@ public sealed class AkkaKvClient : IKeyValueStore, IKeyLister, IKeyWatcher, IKey
         : null;
 
     private CallShape ReadShape(HttpMethod method, EntryKey key, RequestOptions? options) => new(
-        method, RequestPath.Of(key, "", options ?? RequestOptions.Default), IsRead: true, ReadAnswers, AttemptTimeout(options));
+        method, RequestPath.Of(key, "", options ?? RequestOptions.Default), IsRead: true, ReadAnswers, AttemptTimeout(options))
+    {
+        RequiredHeader = HeaderNames.Siblings,
+    };
 
     private CallShape PutShape(EntryKey key, PutRequest put, RequestOptions? options, bool repeat)
     {
@@ -280,6 +284,7 @@ public sealed class AkkaKvClient : IKeyValueStore, IKeyLister, IKeyWatcher, IKey
             Body = put.Value,
             ContentType = put.ContentType,
             Context = put.Context?.ToString(),
+            RequiredHeader = HeaderNames.Siblings,
         };
     }
 

@@ -91,7 +91,7 @@ public sealed class AkkaKvClientTests : IDisposable
     public async Task A_tombstone_that_an_earlier_build_lists_is_no_value()
     {
         _store.Before = _ => FakeAnswer.Json(
-            300, """{"siblings":[{"tag":"t1","value":"","deleted":true},{"tag":"t2","value":"bmV3","deleted":false}]}""");
+            300, """{"siblings":[{"tag":"t1","value":"","deleted":true},{"tag":"t2","value":"bmV3","deleted":false}]}""", FakeAnswer.Siblings(2));
 
         var get = await _client.GetAsync(EntryKey.FromText("default", "k"), Plain, CancellationToken.None);
 
@@ -165,7 +165,7 @@ public sealed class AkkaKvClientTests : IDisposable
     public async Task The_time_of_a_write_is_read_or_absent(string? written, bool isKnown)
     {
         (string, string)[] headers = written is null ? [] : [("X-AkkaKv-Written-At", written)];
-        _store.Before = _ => new FakeAnswer(200, "v"u8.ToArray(), headers);
+        _store.Before = _ => new FakeAnswer(200, "v"u8.ToArray(), [FakeAnswer.Siblings(1), .. headers]);
 
         var get = await _client.GetAsync(EntryKey.FromText("b", "k"));
 
@@ -189,7 +189,7 @@ public sealed class AkkaKvClientTests : IDisposable
     [Fact]
     public async Task An_answer_that_is_not_AkkaKvs_is_an_error_and_not_a_crash()
     {
-        _store.Before = _ => new FakeAnswer(300, "<html>"u8.ToArray(), ("Content-Type", "text/html"));
+        _store.Before = _ => new FakeAnswer(300, "<html>"u8.ToArray(), ("Content-Type", "text/html"), FakeAnswer.Siblings(2));
 
         var get = await _client.GetAsync(EntryKey.FromText("b", "k"), Plain, CancellationToken.None);
 
@@ -203,7 +203,7 @@ public sealed class AkkaKvClientTests : IDisposable
         {
             "/cluster/members" => FakeAnswer.Json(200, """{"members":[{"name":"node-2","reachable":false}]}"""),
             "/kv/b/k/placement" => FakeAnswer.Json(200, """{"bucket":"b","key":"k","hash":"0x00000000000000ff","partition":0,"owners":[{"name":"node-2"}]}"""),
-            _ => new FakeAnswer(200, "v"u8.ToArray(), ("X-AkkaKv-Expires", "2026-11-22T11:00:00Z")),
+            _ => new FakeAnswer(200, "v"u8.ToArray(), ("X-AkkaKv-Expires", "2026-11-22T11:00:00Z"), FakeAnswer.Siblings(1)),
         };
         var key = EntryKey.FromText("b", "k");
 

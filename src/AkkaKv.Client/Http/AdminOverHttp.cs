@@ -57,6 +57,6 @@ internal sealed class AdminOverHttp(RequestSender sender, TimeSpan attemptTimeou
         Attempt attempt = await sender.SendAsync(shape, new Deadline(ChangeTimeout, time), cancellationToken);
         return attempt is { Error: { } error, Received.Status: HttpStatusCode.Conflict }
             ? error with { Code = KvErrorCode.ChangeRefused }
-            : AnswerReader.Read(attempt, ChangeReader.Receipt);
+            : AnswerReader.Read(attempt, ChangeReader.Receipt, isRead: false);
     }
 }

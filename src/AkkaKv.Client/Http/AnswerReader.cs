@@ -7,7 +7,7 @@ namespace AkkaKv.Client.Http;
 /// <summary>Converts an attempt to a result. An invalid response becomes an error.</summary>
 internal static class AnswerReader
 {
-    public static KvResult<T> Read<T>(Attempt attempt, Func<Received, T> read)
+    public static KvResult<T> Read<T>(Attempt attempt, Func<Received, T> read, bool isRead = true)
         where T : class
     {
         if (attempt.Error is { } error)
@@ -16,9 +16,10 @@ internal static class AnswerReader
         {
             return KvResult<T>.Success(read(attempt.Received!));
         }
-        catch (Exception failure) when (failure is JsonException or FormatException or KeyNotFoundException or InvalidOperationException)
+        catch (Exception failure) when (failure is JsonException or FormatException or OverflowException or ArgumentException
+            or KeyNotFoundException or InvalidOperationException)
         {
-            return ClientErrors.NoAkkaKvAnswer(attempt.Received!.Endpoint, failure.Message);
+            return ClientErrors.NoAkkaKvAnswer(attempt.Received!.Endpoint, failure.Message, isRead);
         }
     }
 }

@@ -68,11 +68,9 @@ internal sealed class BatchCall<T>(
             Attempt attempt = _unreachable is null
                 ? await sender.SendAsync(shape with { Body = BodyOf(part) }, deadline, cancellation)
                 : new Attempt(null, _unreachable);
-            if (!AnswerReader.Read(attempt, received => Read(received, part.Count)).TryGetValue(out var results, out KvError? error))
+            KvResult<KvResult<T>[]> response = AnswerReader.Read(attempt, received => Read(received, part.Count), shape.IsRead);
+            if (!response.TryGetValue(out KvResult<T>[]? results, out KvError? error))
             {
-                // A response that cannot be read does not show what the node has written.
-                if (attempt.Error is null && !shape.IsRead)
-                    error = error with { Outcome = KvOutcome.Indeterminate };
                 part.ForEach(index => _results[index] = error);
                 NoteFailure(error);
                 return;

@@ -91,7 +91,7 @@ internal static class KvReader
             // Earlier releases list tombstones as well, which are not values.
             if (each.TryGetProperty("deleted", out var deleted) && deleted.ValueKind == JsonValueKind.True)
                 continue;
-            siblings.Add(SiblingOf(each, Text(each, "value") is { } value ? Convert.FromBase64String(value) : []));
+            siblings.Add(SiblingOf(each, each.GetProperty("value").GetBytesFromBase64()));
         }
         return siblings;
     }

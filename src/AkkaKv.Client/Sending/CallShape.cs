@@ -26,6 +26,9 @@ internal sealed record CallShape(
 
     public string? Accept { get; init; }
 
+    /// <summary>A header of every successful response of a node. Without it, any web server could acknowledge a write.</summary>
+    public string? RequiredHeader { get; init; }
+
     /// <summary>True when the call may be sent to two nodes at the same time. By default a POST may not: it starts work.</summary>
     public bool MayHedge { get; init; } = IsRead && (Method == HttpMethod.Get || Method == HttpMethod.Head);
 }

@@ -21,9 +21,11 @@ internal static class ClientErrors
     public static KvError NotSent(KvError earlier) => new(
         earlier.Code, $"This key was not sent, because an earlier request of its batch failed ({earlier.Slug}). Retry.", Retryable: true);
 
-    /// <summary>A successful response that is not valid for AkkaKv.</summary>
-    public static KvError NoAkkaKvAnswer(Uri endpoint, string reason) => new(
-        KvErrorCode.NotReady, $"The response of {endpoint} is not valid ({reason}). Check that it is an AkkaKv node.");
+    /// <summary>A successful response that is not valid for AkkaKv. It does not show whether a write had an effect.</summary>
+    public static KvError NoAkkaKvAnswer(Uri endpoint, string reason, bool isRead) => new(
+        KvErrorCode.NotReady,
+        $"The response of {endpoint} is not valid ({reason}). Check that it is an AkkaKv node.",
+        isRead ? KvOutcome.NotAttempted : KvOutcome.Indeterminate);
 
     /// <summary>An error response without problem details. Only the status shows whether a write may have had an effect.</summary>
     public static KvError OfStatus(Uri endpoint, HttpStatusCode status, bool isRead)

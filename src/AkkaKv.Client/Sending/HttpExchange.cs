@@ -54,9 +54,7 @@ internal sealed class HttpExchange : IDisposable
             byte[] body = await message.Content.ReadAsByteArrayAsync(linked.Token);
             var received = new Received(endpoint, message.StatusCode, message, body);
             bool ends = message.Headers.ConnectionClose == true;
-            return shape.Accepted.Contains(message.StatusCode)
-                ? new Attempt(received, null, EndsConnection: ends)
-                : new Attempt(received, ProblemReader.Read(received, shape.IsRead), RetryAfter: RetryAfter(message), EndsConnection: ends);
+            return new Attempt(received, ErrorOf(received, shape), RetryAfter: RetryAfter(message), EndsConnection: ends);
         }
         catch (HttpRequestException failure) when (IsConnectFailure(failure))
         {
@@ -75,6 +73,16 @@ internal sealed class HttpExchange : IDisposable
     }
 
     public void Dispose() => _http.Dispose();
+
+    private static KvError? ErrorOf(Received received, CallShape shape)
+    {
+        if (!shape.Accepted.Contains(received.Status))
+            return ProblemReader.Read(received, shape.IsRead);
+        if (shape.RequiredHeader is not { } name || received.Message.Headers.Contains(name))
+            return null;
+        string reason = $"status {(int)received.Status} without the header {name}";
+        return ClientErrors.NoAkkaKvAnswer(received.Endpoint, reason, shape.IsRead) with { Retryable = shape.IsRead };
+    }
 
     private static bool IsConnectFailure(HttpRequestException failure) =>
         failure.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError

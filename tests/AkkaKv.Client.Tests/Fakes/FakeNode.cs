@@ -18,6 +18,9 @@ public sealed record FakeRequest(string Method, string Target, IReadOnlyDictiona
 /// <summary>An answer; or none: the connection is closed (<see cref="Abort"/>) or stays silent (<see cref="Hang"/>).</summary>
 public sealed record FakeAnswer(int Status, byte[] Body, params (string Name, string Value)[] Headers)
 {
+    /// <summary>The header that every successful response about a key has.</summary>
+    public static (string, string) Siblings(int count) => ("X-AkkaKv-Siblings", $"{count}");
+
     public static FakeAnswer Abort { get; } = new(-1, []);
 
     public static FakeAnswer Hang { get; } = new(-2, []);

@@ -87,7 +87,7 @@ public sealed class FakeStore : IDisposable
     private FakeAnswer Get(FakeRequest request)
     {
         if (!_entries.TryGetValue(request.Path, out var entries))
-            return new FakeAnswer(404, []);
+            return new FakeAnswer(404, [], FakeAnswer.Siblings(0));
         if (entries.All(entry => entry.Deleted))
             return new FakeAnswer(404, [], Headers(entries, "r"));
         entries = [.. entries.Where(entry => !entry.Deleted)];
@@ -112,7 +112,7 @@ public sealed class FakeStore : IDisposable
         ("X-AkkaKv-Context", Base64Url.EncodeToString(Encoding.ASCII.GetBytes(string.Join(',', entries.Select(entry => entry.Tag))))),
         ("X-AkkaKv-Quorum", $"n=3 {kind}=2 got=2 overlapping=true"),
         ("X-AkkaKv-Coordinator", "node-1"),
-        ("X-AkkaKv-Siblings", entries.Count(entry => !entry.Deleted).ToString()),
+        FakeAnswer.Siblings(entries.Count(entry => !entry.Deleted)),
     ];
 
     private static string[] Covered(FakeRequest request) =>

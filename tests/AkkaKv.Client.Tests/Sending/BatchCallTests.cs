@@ -47,7 +47,7 @@ public sealed class BatchCallTests
     public async Task A_large_batch_is_split_and_a_large_value_is_sent_alone()
     {
         using var node = new FakeNode(request => request.Method == "PUT"
-            ? new FakeAnswer(204, [], ("ETag", $"\"{request.Path[^1]}\""))
+            ? new FakeAnswer(204, [], ("ETag", $"\"{request.Path[^1]}\""), FakeAnswer.Siblings(1))
             : FakeAnswer.Json(200, JsonSerializer.Serialize(KeysOf(request).Select(tag => new { tag, siblingCount = 1 }))));
         using AkkaKvClient client = ClientOf(node);
 

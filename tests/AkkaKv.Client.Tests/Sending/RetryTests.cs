@@ -48,7 +48,7 @@ public sealed class RetryTests : IDisposable
     [Fact]
     public async Task An_endpoint_that_ends_its_connection_rests_while_others_are_left()
     {
-        using var leaving = new FakeNode(request => new FakeAnswer(204, [], ("X-AkkaKv-Context", "c"), ("Connection", "close")));
+        using var leaving = new FakeNode(request => new FakeAnswer(204, [], FakeAnswer.Siblings(1), ("X-AkkaKv-Context", "c"), ("Connection", "close")));
         using var client = Client(options => options with { Endpoints = [leaving.Url, _store.Url] });
 
         for (int call = 0; call < 6; call++)
