@@ -33,6 +33,10 @@ internal sealed record Item(byte[] Value)
     /// <summary>Only for a counter.</summary>
     public Item CountedTo(long number) => this with { Value = Request.Digits(number), Origin = Origin ?? this };
 
+    /// <summary>Keeps the expiry. A number of a document stays a number.</summary>
+    public Item ReplacedBy(byte[] number) =>
+        new(number) { ExpiresAt = ExpiresAt, Json = Json is [(byte)'-' or (>= (byte)'0' and <= (byte)'9'), ..] ? number : null };
+
     public Item ExpiringAt(long? millis) => this with { ExpiresAt = millis, Origin = Origin ?? this };
 }
 

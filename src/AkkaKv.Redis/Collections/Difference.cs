@@ -38,6 +38,9 @@ internal sealed class Difference
 
         List<(byte[] Name, Item? Item)> patch = [.. removed.Select(static name => (name, (Item?)null))];
         patch.AddRange(written.Where(one => !TryAdd(PathOf(one.Name), read[one.Name], one.Item!)));
+
+        // A merge would drop the nulls of a copied document, and keep the old fields of its maps.
+        IsComplete &= !patch.Exists(static one => one.Item?.Json is [(byte)'n' or (byte)'{', ..]);
         if (patch.Count > 0)
             Add("merge", "", "value", json => CollectionWriter.WriteMap(json, changed.Type, patch));
     }

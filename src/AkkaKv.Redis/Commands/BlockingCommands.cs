@@ -9,9 +9,6 @@ namespace AkkaKv.Redis.Commands;
 /// <summary>Runs the <see cref="PopCommands"/> outside of a transaction: key by key, and again until there is an element.</summary>
 internal static class BlockingCommands
 {
-    // The longest time of a timer.
-    private const double SecondsMax = 4_000_000;
-
     // The queue, the poll and the place in the index of one key.
     private const int KeyOverheadBytes = 2048;
 
@@ -19,7 +16,7 @@ internal static class BlockingCommands
 
     public static async ValueTask<Reply> RunAsync(RedisClient client, KeyCommand command, Request request)
     {
-        TimeSpan timeout = command.TimeoutIndex == 0 ? default : TimeoutOf(request[(request.Count + command.TimeoutIndex) % request.Count]);
+        TimeSpan timeout = command.TimeoutOf(request);
         _ = client.OperationOnAllOf(request);
         KeyOperation[] attempts = [.. command.Attempts!(request).Select(client.OperationOnAllOf)];
         Reply first = await FirstOfAsync(client, attempts);
@@ -38,13 +35,6 @@ internal static class BlockingCommands
         // The client has left, or the node stops: the commands after this one must not run as if it had timed out.
         return timer.IsCancellationRequested ? client.Resp.NullArray : throw new OperationCanceledException();
     }
-
-    private static TimeSpan TimeoutOf(byte[] text) => Score.Parse(text, "ERR timeout is not a float or out of range") switch
-    {
-        < 0 => throw new RedisException("ERR timeout is negative"),
-        0 or > SecondsMax => Timeout.InfiniteTimeSpan,
-        var seconds => TimeSpan.FromSeconds(seconds),
-    };
 
     private static async ValueTask<Reply> FirstOfAsync(RedisClient client, KeyOperation[] attempts)
     {

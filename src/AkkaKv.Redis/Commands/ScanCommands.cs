@@ -134,7 +134,7 @@ internal static class ScanCommands
     {
         // Matching may take long, and the page has arrived on an event loop.
         await Task.Yield();
-        byte[][] names = [.. page.Keys.Select(key => key.Name.ToArray()).Where(name => pattern is null || Glob.Matches(pattern, name))];
+        byte[][] names = [.. Glob.Filter(pattern, page.Keys.Select(static key => key.Name.ToArray()))];
         RequestOptions options = client.Options with { WithoutValues = true };
         IReadOnlyList<Reply> types = await client.Node.Router.CollectAsync(
             names.Select(name => client.OperationOf(Request.Of("type", name)) with { Options = options }));

@@ -137,7 +137,7 @@ internal sealed record KeyOperation(UsedKey[] Keys, RequestOptions Options, Resp
         {
             KeyState[] used = [.. command.KeysOf(request).Select(StateOf)];
             long bytesBefore = SizeOf(used);
-            Reply reply = command.Run is null ? command.Apply(StateOf, request) : command.Apply(used[0], request);
+            Reply reply = command.Apply(StateOf, request);
             return (valueBytes += Math.Max(bytesBefore, SizeOf(used))) <= 4 * used[0].ReplyBytesMax || !IsTransaction
                 ? reply
                 : throw new RedisException("ERR the transaction has too many commands for a value of this size, so nothing was changed");

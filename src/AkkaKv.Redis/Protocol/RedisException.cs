@@ -20,12 +20,17 @@ internal sealed class RedisException(string message) : Exception(message)
     /// <summary>The reason for which the store has refused a request without any effect; null for all other errors.</summary>
     public KvErrorCode? Refusal { get; private init; }
 
+    /// <summary>The command has used up a limit of work. That ends its transaction, which could otherwise do so many times.</summary>
+    public bool EndsTransaction { get; private init; }
+
     public Reply Reply => Reply.Error(Message);
 
     public static RedisException Arity(string command) => new($"ERR wrong number of arguments for '{command}' command");
 
     public static RedisException Subcommand(Request request) =>
         new($"ERR unknown subcommand '{request.Shown(1)}' of '{request.Name}', or wrong number of arguments. See docs/REDIS.md of AkkaKv.");
+
+    public static RedisException TooMuchWork(string reason) => new($"ERR {reason}") { EndsTransaction = true };
 
     public static RedisException Protocol(string fault) => new($"ERR Protocol error: {fault}");
 

@@ -8,13 +8,13 @@ internal static class Score
 {
     public const NumberStyles Style = NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent;
 
-    /// <summary>Accepts "inf" and "infinity" with a sign, but neither NaN nor digits that are too large.</summary>
+    /// <summary>Accepts "inf" and "infinity" with a sign, but neither NaN nor a number that is too large or too close to 0.</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out double score)
     {
         ReadOnlySpan<byte> word = text is [(byte)'+' or (byte)'-', ..] ? text[1..] : text;
         score = text is [(byte)'-', ..] ? double.NegativeInfinity : double.PositiveInfinity;
         return Ascii.EqualsIgnoreCase(word, "inf"u8) || Ascii.EqualsIgnoreCase(word, "infinity"u8)
-            || (!text.Contains((byte)0) && double.TryParse(text, Style, CultureInfo.InvariantCulture, out score) && double.IsFinite(score));
+            || (!text.Contains((byte)0) && double.TryParse(text, Style, CultureInfo.InvariantCulture, out score) && IsInRange(text, score));
     }
 
     /// <exception cref="RedisException">The text is no number.</exception>
@@ -29,4 +29,10 @@ internal static class Score
         _ when double.IsInteger(score) && Math.Abs(score) < 1e17 => score.ToString("F0", CultureInfo.InvariantCulture),
         _ => score.ToString("R", CultureInfo.InvariantCulture).Replace('E', 'e'),
     };
+
+    private static bool IsInRange(ReadOnlySpan<byte> text, double parsed)
+    {
+        ReadOnlySpan<byte> mantissa = text.IndexOfAny("eE"u8) is >= 0 and var end ? text[..end] : text;
+        return double.IsFinite(parsed) && (parsed != 0 || !mantissa.ContainsAnyInRange((byte)'1', (byte)'9'));
+    }
 }

@@ -21,13 +21,12 @@ internal static class GenericCommands
     ];
 
     /// <summary>A request that gives a key the value of another one. Its reply is 1 when it did, else 0.</summary>
-    public static Request StoreRequest(byte[] key, StoredValue value, bool replaces) => Request.Of(
-        StoreName,
-        key,
-        value.Bytes.ToArray(),
-        Encoding.ASCII.GetBytes(value.ContentType ?? ""),
-        Request.Digits(value.ExpiresAt ?? 0),
-        Request.Digits(replaces ? 1 : 0));
+    public static Request StoreRequest(byte[] key, StoredValue value, bool replaces)
+    {
+        (ReadOnlyMemory<byte> bytes, string? contentType) = value.AsWhole();
+        byte[] type = Encoding.ASCII.GetBytes(contentType ?? "");
+        return Request.Of(StoreName, key, bytes.ToArray(), type, Request.Digits(value.ExpiresAt ?? 0), Request.Digits(replaces ? 1 : 0));
+    }
 
     private static Reply Store(KeyState key, Request request)
     {

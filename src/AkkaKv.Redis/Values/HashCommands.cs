@@ -55,7 +55,7 @@ internal static class HashCommands
         {
             null => Item.CounterOf(number),
             { IsCounter: true } => present.CountedTo(number),
-            _ => new Item(Request.Digits(number)) { ExpiresAt = present.ExpiresAt },
+            _ => present.ReplacedBy(Request.Digits(number)),
         };
         key.Store(hash.With((request[2], changed)));
         return number;
@@ -68,7 +68,7 @@ internal static class HashCommands
         Item present = hash[request[2]] ?? new Item([(byte)'0']);
         _ = Score.Parse(present.Value, "ERR hash value is not a float");
         string sum = NumberCommands.AddFloats(present.Value, request[3]);
-        key.Store(hash.With((request[2], new Item(Encoding.ASCII.GetBytes(sum)) { ExpiresAt = present.ExpiresAt })));
+        key.Store(hash.With((request[2], present.ReplacedBy(Encoding.ASCII.GetBytes(sum)))));
         return sum;
     }
 }

@@ -49,7 +49,12 @@ internal sealed class ItemCall(KeyState key, Request request)
             return;
         if (item is not null && key.Value?.ContentType == ContentTypes.Structured)
             throw RedisException.WrongType;
-        key.Set(item?.Bytes.Length > key.ValueBytesMax ? throw MemcachedText.TooLarge : item?.Stored);
+        if (item?.Bytes.Length > key.ValueBytesMax)
+            throw MemcachedText.TooLarge;
+
+        // A touch keeps the type of a value that another protocol has written.
+        bool isTouch = item is not null && Item is not null && item == Item with { ExpiresAt = item.ExpiresAt };
+        key.Set(isTouch ? key.Value! with { ExpiresAt = item!.ExpiresAt } : item?.Stored);
         Item = item;
     }
 

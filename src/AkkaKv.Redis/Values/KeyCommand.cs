@@ -10,6 +10,9 @@ internal delegate KeyState KeyLookup(byte[] name);
 /// <param name="Run">Null when the command needs all its keys at once. With several keys, as DEL may have, it runs once for each.</param>
 internal sealed record KeyCommand(string Name, int Arity, Func<KeyState, Request, Reply>? Run) : Command(Name, Arity)
 {
+    // The longest time of a timer.
+    private const double TimeoutSecondsMax = 4_000_000;
+
     public static FrozenDictionary<string, KeyCommand> ByName { get; } = new[]
     {
         StringCommands.All, NumberCommands.All, BitCommands.All, GenericCommands.All, ExpiryCommands.All, HashCommands.All,
@@ -64,16 +67,29 @@ internal sealed record KeyCommand(string Name, int Arity, Func<KeyState, Request
         }
     }
 
-    /// <summary>Runs <see cref="RunOnAll"/>. Its error is a reply like any other.</summary>
+    /// <summary>Runs one of several requests, or one with several keys. Its error is a reply like any other.</summary>
+    /// <exception cref="RedisException">The error <see cref="RedisException.EndsTransaction"/>.</exception>
     public Reply Apply(KeyLookup keys, Request request)
     {
         try
         {
-            return RunOnAll!(keys, request);
+            _ = TimeoutOf(request);
+            return Run is { } run ? run(keys(KeysOf(request).First()), request) : RunOnAll!(keys, request);
         }
-        catch (RedisException error)
+        catch (RedisException error) when (!error.EndsTransaction)
         {
             return error.Reply;
         }
     }
+
+    /// <summary>The time for which a request waits for an element.</summary>
+    /// <exception cref="RedisException">The timeout is no number, or negative.</exception>
+    public TimeSpan TimeoutOf(Request request) => TimeoutIndex == 0
+        ? TimeSpan.Zero
+        : Score.Parse(request[(request.Count + TimeoutIndex) % request.Count], "ERR timeout is not a float or out of range") switch
+        {
+            < 0 => throw new RedisException("ERR timeout is negative"),
+            0 or > TimeoutSecondsMax => Timeout.InfiniteTimeSpan,
+            var seconds => TimeSpan.FromSeconds(seconds),
+        };
 }

@@ -90,9 +90,15 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     {
         long bytes = 0;
         Reply[] taken = [.. items.TakeWhile(item => (bytes += item.Bytes.Length) <= ReplyBytesMax)];
-        return bytes <= ReplyBytesMax
-            ? Reply.Array(taken)
-            : throw new RedisException($"ERR the reply would exceed {ReplyBytesMax} bytes, so nothing was changed. Request less at once.");
+        RequireReplySize(bytes);
+        return Reply.Array(taken);
+    }
+
+    /// <exception cref="RedisException">The reply is too large.</exception>
+    public void RequireReplySize(long bytes)
+    {
+        if (bytes > ReplyBytesMax)
+            throw RedisException.TooMuchWork($"the reply would exceed {ReplyBytesMax} bytes, so nothing was changed. Request less at once.");
     }
 
     /// <summary>Pairs as arrays of two in RESP3, and in one flat array in RESP2.</summary>

@@ -38,7 +38,7 @@ internal static class SamplingCommands
         IEnumerable<byte[]> names = type == CollectionType.SortedSet
             ? SortedRange.Ordered(collection).Select(static member => member.Name)
             : collection.Members.Keys;
-        return Reply.Array("0", key.BoundedArray(names.Where(name => pattern is null || Glob.Matches(pattern, name))
+        return Reply.Array("0", key.BoundedArray(Glob.Filter(pattern, names)
             .SelectMany(name => hasValues ? new[] { Reply.Bulk(name), ValueOf(collection, name, default) } : [Reply.Bulk(name)])));
     }
 
@@ -50,6 +50,8 @@ internal static class SamplingCommands
         Collection collection = key.As(type);
         byte[][] names = [.. collection.Members.Keys];
         int wanted = int.CreateSaturating(Int128.Abs(count));
+        if (count < 0 && names.Length > 0)
+            key.RequireReplySize((long)wanted * Reply.Bulk(names.MinBy(static name => name.Length)).Bytes.Length);
         IEnumerable<byte[]> drawn = count >= 0 || names.Length == 0
             ? names.Shuffle().Take(wanted)
             : Enumerable.Range(0, wanted).Select(_ => names[Random.Shared.Next(names.Length)]);

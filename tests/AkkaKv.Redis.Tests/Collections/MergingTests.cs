@@ -1,8 +1,10 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Tests.Structures;
 using AkkaKv.Redis.Collections;
+using AkkaKv.Redis.Protocol;
 using AkkaKv.Redis.Values;
 
 namespace AkkaKv.Redis.Tests.Collections;
@@ -138,6 +140,36 @@ public sealed class MergingTests
         owner.Send("hget k n;hincrby k visits 1;hset k name Ada").ShouldBe("$3 1.5 :3 :1");
 
         owner.Value.ShouldBe("{'n':1.5,'name':'Ada','tags':{'$set':['a']},'visits':{'$counter':3}}");
+    }
+
+    [Fact]
+    public void An_incremented_number_of_a_document_stays_a_number()
+    {
+        Owner owner = Owner.Three("{'a':5,'b':-1.5,'c':'7'}").A;
+
+        owner.Send("hincrby k a 1;hincrbyfloat k b 0.25;hincrby k c 1");
+
+        owner.Value.ShouldBe("{'a':6,'b':-1.25,'c':'8'}");
+    }
+
+    [Theory]
+    [InlineData(null, "{'o':{'p':null,'q':1},'x':null}")]
+    [InlineData(null, "{'x':null}")]
+    [InlineData("{'o':{'old':1}}", "{'o':{'q':1}}")]
+    [InlineData("{'o':{'$set':['old']}}", "{'o':{'$set':['new']}}")]
+    [InlineData("{'o':[1,2],'p':{'old':1}}", "{'o':[null],'p':true}")]
+    [InlineData("{'n':{'$counter':5}}", "{'n':{'$counter':3}}")]
+    [InlineData(null, "{'$counter':3}")]
+    [InlineData("{'$counter':5}", "{'$counter':3}")]
+    public void A_copy_equals_its_source(string? target, string source)
+    {
+        Owner owner = target is null ? new Owner(1) : Owner.Three(target).A;
+        StoredValue value = StoredValue.Of(Encoding.UTF8.GetBytes(source.Replace('\'', '"')), ContentTypes.Structured, null)!;
+        Request store = GenericCommands.StoreRequest("k"u8.ToArray(), value, replaces: true);
+
+        owner.Send(string.Join(' ', store.Parts.Select(static part => $"'{Encoding.UTF8.GetString(part)}'"))).ShouldBe(":1");
+
+        owner.Value.ShouldBe(source);
     }
 
     [Fact]

@@ -62,6 +62,35 @@ public sealed class KeyCommandTests
     }
 
     [Theory]
+    [InlineData("srandmember k -2147483648", "-ERR the reply would exceed")]
+    [InlineData("srandmember k -100000", "-ERR the reply would exceed")]
+    [InlineData("sscan k 0 match *[CLASS]", "-ERR the pattern takes too many steps")]
+    public void A_command_that_uses_up_a_limit_of_work_ends_its_transaction(string command, string error)
+    {
+        string member = new('a', 4000);
+        Run($"sadd k x {member};{command.Replace("CLASS", new string('b', 2000), StringComparison.Ordinal)}", out KeyState key).ShouldStartWith(error);
+        key.Value.ShouldBeNull();
+    }
+
+    [Theory]
+    [InlineData("rpush k a;blpop k soon;llen k", "*3 :1 -ERR timeout is not a float or out of range :1 ")]
+    [InlineData("rpush k a;blmpop -1 1 k left;llen k", "*3 :1 -ERR timeout is negative :1 ")]
+    [InlineData("zadd k 1e-400 a;zadd k 0.0e-400 b", "*2 -ERR value is not a valid float :1 ")]
+    public void An_argument_that_is_not_understood_changes_nothing(string commands, string expected) =>
+        Run(commands, out _).Replace("\r\n", " ", StringComparison.Ordinal).ShouldBe(expected);
+
+    [Theory]
+    [InlineData("{}", "application/json")]
+    [InlineData("""{"$counter":3}""", ContentTypes.Structured)]
+    public void A_touch_of_memcached_changes_only_the_expiry(string stored, string contentType)
+    {
+        StoredValue read = StoredValue.Of(Encoding.ASCII.GetBytes(stored), contentType, null)!;
+        var key = new KeyState(read, now: 1000, valueBytesMax: 64);
+        key.Send("item.touch k '' 0 T60");
+        key.Value.ShouldBe(read with { ExpiresAt = 61_000 });
+    }
+
+    [Theory]
     [InlineData(null)]
     [InlineData("*2\r\n$4\r\nname\r\n$3\r\nBob\r\n")]
     public void A_hash_of_an_earlier_release_or_beside_one_keeps_its_format(string? stored)
