@@ -47,7 +47,7 @@ internal static class Glob
             bool isStar = at < pattern.Length && pattern[at] == '*';
             bool isMatch = !isStar && at < pattern.Length && MatchesOne(pattern, ref at, text[read]);
             if ((stepsLeft -= Math.Max(1, at - before)) < 0)
-                throw RedisException.TooMuchWork("the pattern takes too many steps for these names, so nothing was changed. Use a simpler one.");
+                throw RedisException.TooMuchWork("the pattern takes too many steps, so nothing was changed. Use a simpler one.");
             if (isStar)
                 (afterStar, readAtStar) = (++at, read);
             else if (isMatch)
