@@ -71,11 +71,14 @@ internal static class StandaloneHocon
               # Only the cluster's own timers, of seconds, run on Akka's scheduler: a coarse tick saves most of an idle node's wake-ups.
               scheduler.tick-duration = 100ms
               remote {
-                # Several seconds without a heartbeat are no reason to end an association: the machine may be busy, or the network
-                # cut for a moment. With 1 s between heartbeats a cut that ends is noticed at once.
+                # A member sends only on connections that it has opened. Otherwise a restarted member may never hear one that was
+                # connecting to it at the same time; see CrossingConnectionTests.
+                use-passive-connections = off
                 # An address that refused a connection is tried again after this time: members start and restart within seconds of each
                 # other.
                 retry-gate-closed-for = 1s
+                # Several seconds without a heartbeat are no reason to end an association: the machine may be busy, or the network
+                # cut for a moment. With 1 s between heartbeats a cut that ends is noticed at once.
                 transport-failure-detector {
                   heartbeat-interval = 1s
                   acceptable-heartbeat-pause = 6s
