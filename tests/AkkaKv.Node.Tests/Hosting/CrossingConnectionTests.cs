@@ -85,7 +85,7 @@ public sealed class CrossingConnectionTests : IAsyncLifetime
         return (Start($"port = {port}, public-port = {((IPEndPoint)_address.LocalEndPoint!).Port}"), port);
     }
 
-    // The sender goes on until the test ends, as a member does with its heartbeats.
+    // The sender continues until the test ends, as a member does with its heartbeats.
     private async Task HearAsync(ActorSystem receiver, ActorSystem sender, string name, int messages = 1)
     {
         var heard = Channel.CreateUnbounded<string>();
