@@ -91,10 +91,14 @@ public sealed class SqlHostingTests : IDisposable
     public async Task A_directory_of_an_older_release_opens_with_its_hints_and_delivers_them()
     {
         Unpack(Path.Combine(_directory.Path, "node-1"));
+        DateTimeOffset now = DateTimeOffset.UtcNow;
         await using var programs = new SqlProgram(_directory.Path, 3, options =>
         {
             (options.N, options.R, options.W) = (2, 1, 1);
             options.ShardState = ShardStateStore.Sqlite;
+
+            // Outside its window, anti-entropy does not bring node-3 the keys that have no hint.
+            options.Settings["AntiEntropy:Window"] = FormattableString.Invariant($"{now.AddHours(6):HH:mm}-{now.AddHours(7):HH:mm}");
         });
         ProgramNode first = await programs.StartAsync(0);
         await Wait.UntilAsync("the hints are read", async () => await SqlProgram.HintsForAsync(first, "node-3") == 4);
