@@ -14,7 +14,7 @@ namespace AkkaKv.Node.Tests.Hosting;
 /// A restarted server connects to a member while that member connects to it. Akka.Remote on the member abandons its own connection
 /// without closing it, and the restarted server reads only the connection that arrived last.
 /// </summary>
-public sealed class CrossingConnectionTests : IAsyncLifetime
+public sealed class CrossingConnectionTests : IAsyncLifetime, IDisposable
 {
     private readonly CancellationTokenSource _deadline = new(TimeSpan.FromMinutes(1));
 
@@ -33,6 +33,10 @@ public sealed class CrossingConnectionTests : IAsyncLifetime
     {
         await Task.WhenAll(_systems.Select(system => system.Terminate()));
         await _deadline.CancelAsync();
+    }
+
+    public void Dispose()
+    {
         foreach (Socket socket in _sockets)
             socket.Dispose();
         _address.Dispose();
