@@ -32,12 +32,14 @@ internal sealed class RingAllocation(
     {
         var moves = ImmutableSortedSet.CreateBuilder<string>(StringComparer.Ordinal);
         IReadOnlyDictionary<IActorRef, NodeId> nodes = nodesOf(currentShardAllocations.Keys);
+
+        // Every region must confirm a hand-off, and the shard's requests wait until then.
+        if (nodes.Count < currentShardAllocations.Count)
+            return Task.FromResult<IImmutableSet<string>>(ImmutableHashSet<string>.Empty);
         Dictionary<NodeId, IActorRef> regions = RegionsOf(nodes);
         foreach ((IActorRef region, IImmutableList<string> shards) in currentShardAllocations)
         {
-            // A region that cannot be reached cannot hand a shard over: Akka reallocates when the member is removed.
-            if (!nodes.TryGetValue(region, out NodeId node))
-                continue;
+            NodeId node = nodes[region];
             foreach (string shard in shards)
             {
                 if (moves.Count + rebalanceInProgress.Count >= MovesMax)

@@ -82,19 +82,23 @@ public sealed class ProgramClusterTests : IAsyncLifetime
     {
         ProgramNode[] nodes = await StartNodesAsync(isClusteringFirst: true);
         foreach (ProgramNode node in nodes)
-        {
-            AkkaKvExtension kv = AkkaKvExtension.Of(node.System);
-            int[] expected = [.. Enumerable.Range(0, Partitions).Where(partition => kv.Node!.Ring!.OwnersOf(partition)[0] == kv.Node.Self)];
-            expected.ShouldNotBeEmpty();
-            using var over = new CancellationTokenSource(Patience);
-            int[] there = [];
-            while (!there.SequenceEqual(expected))
-            {
-                over.Token.ThrowIfCancellationRequested();
-                var state = await kv.Region.Ask<CurrentShardRegionState>(GetShardRegionState.Instance, Patience);
-                there = [.. state.Shards.SelectMany(shard => shard.EntityIds).Select(entity => PartitionShards.PartitionOf(entity, Partitions)!.Value).Order()];
-            }
-        }
+            await UntilItHasItsShardsAsync(node);
+    }
+
+    [Fact]
+    public async Task A_shard_moves_although_a_message_of_its_hand_off_is_lost()
+    {
+        AkkaKvMember[] members = MembersOf(2);
+        ProgramNode first = await StartAsync(builder => Configure(builder, members, 0, isClusteringFirst: true, seed: null));
+        ProgramNode second = await StartAsync(builder => Configure(builder, members, 1, isClusteringFirst: true, seed: null));
+        await AkkaCluster.Get(first.System).JoinAsync(first.Address);
+        await UntilItHasAsync(first, [.. Enumerable.Range(0, Partitions)]);
+        IActorRef proxy = await LossyShardProxy.RegisterAsync(first.System, Patience);
+
+        await AkkaCluster.Get(second.System).JoinAsync(first.Address);
+
+        await UntilItHasItsShardsAsync(second);
+        (await proxy.Ask<int>(new LossyShardProxy.LossesRequest(), Patience)).ShouldBePositive();
     }
 
     [Theory]
@@ -165,6 +169,28 @@ public sealed class ProgramClusterTests : IAsyncLifetime
         _programs.Add(program);
         Exception refused = await Should.ThrowAsync<Exception>(program.StartAsync);
         refused.ToString().ShouldContain("NodeName must be the name of this node");
+    }
+
+    private static async Task UntilItHasItsShardsAsync(ProgramNode node)
+    {
+        AkkaKvExtension kv = AkkaKvExtension.Of(node.System);
+        await kv.Started.WaitAsync(Patience);
+        await UntilItHasAsync(
+            node, [.. Enumerable.Range(0, Partitions).Where(partition => kv.Node!.Ring!.OwnersOf(partition)[0] == kv.Node.Self)]);
+    }
+
+    private static async Task UntilItHasAsync(ProgramNode node, int[] partitions)
+    {
+        partitions.ShouldNotBeEmpty();
+        IActorRef region = await node.RegionAsync();
+        using var over = new CancellationTokenSource(Patience);
+        int[] there = [];
+        while (!there.SequenceEqual(partitions))
+        {
+            over.Token.ThrowIfCancellationRequested();
+            var state = await region.Ask<CurrentShardRegionState>(GetShardRegionState.Instance, Patience);
+            there = [.. state.Shards.SelectMany(shard => shard.EntityIds).Select(entity => PartitionShards.PartitionOf(entity, Partitions)!.Value).Order()];
+        }
     }
 
     private async Task<ProgramNode[]> StartNodesAsync(bool isClusteringFirst, int count = 3)

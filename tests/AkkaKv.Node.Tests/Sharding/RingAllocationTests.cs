@@ -60,6 +60,18 @@ public sealed class RingAllocationTests : TestKit
     }
 
     [Fact]
+    public async Task No_shard_moves_while_a_region_cannot_confirm_the_hand_off()
+    {
+        var placed = AsTheRingNames();
+        _ring = RingOf(2, Names);
+        _unreachable.Add(Names[2]);
+        (await Strategy.Rebalance(placed, ImmutableHashSet<string>.Empty)).ShouldBeEmpty();
+
+        _unreachable.Clear();
+        (await Strategy.Rebalance(placed, ImmutableHashSet<string>.Empty)).ShouldNotBeEmpty();
+    }
+
+    [Fact]
     public async Task A_new_ring_moves_what_it_names_elsewhere_a_bounded_number_at_once()
     {
         var placed = AsTheRingNames();
