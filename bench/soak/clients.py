@@ -80,7 +80,7 @@ class ActiveClient:
     def __init__(self, number, ports, pause, fault_now):
         self.connection = Connection(ports)
         self.pause = pause
-        # Returns the latest fault, for the counts of failures.
+        # Returns the latest fault and the port of its node, for the counts of failures.
         self.fault_now = fault_now
         self.keys = [KeyHistory(f"/kv/soak/client-{number}-key-{key}") for key in range(KEYS_OF_EACH)]
         self.counts = collections.Counter()
@@ -155,7 +155,9 @@ class ActiveClient:
             return {"type": "without a document", "outcome": "unknown"}
 
     def count_failure(self, text):
-        self.counts[f"{text}, after {self.fault_now()}"] += 1
+        fault, port = self.fault_now()
+        where = "the faulty" if port == self.connection.ports[self.connection.at] else "a healthy"
+        self.counts[f"{text}, after {fault}, through {where} node"] += 1
 
     async def read_back(self):
         """Reads every key at the default quorum, then from all owners."""

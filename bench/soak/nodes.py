@@ -102,7 +102,7 @@ async def cause_faults(nodes, interval, end, tell):
         await asyncio.sleep(max(0, due - time.monotonic()))
         fault, candidates = next(faults)
         node = next(candidates)
-        tell(fault.__name__, node.name)
+        tell(fault.__name__, node)
         await fault(node)
         await node.wait_ready()
         due = max(due + interval, time.monotonic())

@@ -45,14 +45,14 @@ async def sample_memory(nodes, began, samples, deaths, stop):
 async def soak(options, nodes):
     """Returns the problems by condition."""
     began = time.monotonic()
-    faults = ["the start"]
+    faults = [("the start", None)]
 
     def tell(text):
         print(f"{time.monotonic() - began:7.1f} s  {text}", flush=True)
 
     def tell_fault(kind, node):
-        faults.append(kind)
-        tell(f"{kind} {node}")
+        faults.append((kind, node.port))
+        tell(f"{kind} {node.name}")
 
     for node in nodes:
         node.start()
