@@ -87,6 +87,35 @@ public sealed class RedisClientTests(ITestOutputHelper output)
             }
         });
 
+    [Fact]
+    public Task StackExchange_Redis_in_cluster_mode_writes_every_slot_during_a_kill() =>
+        ProcessCluster.RunAsync(output, RedisCluster.WithSlots, async cluster =>
+        {
+            await using ConnectionMultiplexer connection =
+                await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{cluster.Nodes[0].ClientPort()},connectTimeout=30000");
+            connection.GetServers().Count(server => server.ServerType == ServerType.Cluster).ShouldBe(3);
+            IDatabase database = connection.GetDatabase();
+            int written = 0;
+            Task faults = cluster.AcrossKillAsync(phase =>
+            {
+                int before = Volatile.Read(ref written);
+                return Wait.UntilAsync($"writes succeed ({phase})", () => Volatile.Read(ref written) > before + 100);
+            });
+
+            // A key is repeated until it is acknowledged, so the slots of the killed node must have moved.
+            while (!faults.IsCompleted)
+            {
+                if (await Record.ExceptionAsync(() => database.StringSetAsync($"{written}", written)) is { } failure)
+                    output.WriteLine(failure.Message);
+                else
+                    Interlocked.Increment(ref written);
+            }
+
+            await faults;
+            for (int key = 0; key < written; key++)
+                ((int?)await database.StringGetAsync($"{key}")).ShouldBe(key);
+        });
+
     [ToolFact(Tools)]
     public Task The_tools_of_Redis_and_the_clients_of_Python_and_Node_work() =>
         ProcessCluster.RunAsync(output, RedisCluster.Shape, cluster => cluster.AcrossKillAsync(async phase =>
