@@ -10,16 +10,10 @@ internal sealed class LossyShardProxy(TaskCompletionSource registered) : Untyped
 {
     private readonly HashSet<object> _lost = [];
 
-    /// <summary>Starts a proxy in the actor system of the coordinator, and waits until the coordinator knows it.</summary>
-    public static async Task<IActorRef> RegisterAsync(ActorSystem system, TimeSpan timeout)
-    {
-        var registered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        IActorRef proxy = system.ActorOf(Props.Create(() => new LossyShardProxy(registered)));
-        system.ActorSelection($"/system/sharding/{PartitionShards.TypeName}Coordinator/singleton/coordinator")
-            .Tell(MessageOf("RegisterProxy", proxy));
-        await registered.Task.WaitAsync(timeout);
-        return proxy;
-    }
+    // The coordinator must run in the same actor system.
+    protected override void PreStart() => Context
+        .ActorSelection($"/system/sharding/{PartitionShards.TypeName}Coordinator/singleton/coordinator")
+        .Tell(MessageOf("RegisterProxy", Self));
 
     protected override void OnReceive(object message)
     {

@@ -93,7 +93,9 @@ public sealed class ProgramClusterTests : IAsyncLifetime
         ProgramNode second = await StartAsync(builder => Configure(builder, members, 1, isClusteringFirst: true, seed: null));
         await AkkaCluster.Get(first.System).JoinAsync(first.Address);
         await UntilItHasAsync(first, [.. Enumerable.Range(0, Partitions)]);
-        IActorRef proxy = await LossyShardProxy.RegisterAsync(first.System, Patience);
+        var registered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        IActorRef proxy = first.System.ActorOf(Props.Create(() => new LossyShardProxy(registered)));
+        await registered.Task.WaitAsync(Patience);
 
         await AkkaCluster.Get(second.System).JoinAsync(first.Address);
 
