@@ -119,7 +119,7 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
 
     private async ValueTask<KvIdsResponse> NextIdsAsync(KvNextIds request)
     {
-        KvResult<IdBatch> result = await node.Ids.NextAsync(request.Scheme, request.Count);
+        KvResult<IdBatch> result = await AdmitAsync(bytes: 0, () => node.Ids.NextAsync(request.Scheme, request.Count));
         return result.TryGetValue(out IdBatch? batch, out KvError? error)
             ? new KvIdsResponse(batch.Ids, batch.Warning)
             : KvIdsResponse.Failed(error);

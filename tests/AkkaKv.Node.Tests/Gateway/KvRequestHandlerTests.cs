@@ -75,6 +75,18 @@ public sealed class KvRequestHandlerTests
         (RequestGate.Of(node).Requests, RequestGate.Of(node).Bytes, node.ShedRequests).ShouldBe((0, 0, 1));
     }
 
+    [Fact]
+    public async Task A_request_for_ids_needs_a_place_too()
+    {
+        var node = new FakeAkkaKv { Limits = new KvLimits { RequestsInFlightMax = 1 } };
+        var request = new KvNextIds(IdScheme.Snowflake);
+        RequestGate.Of(node).TryEnter().ShouldBeTrue();
+        (await AskAsync<KvIdsResponse>(node, request)).Error.ShouldNotBeNull().Code.ShouldBe(KvErrorCode.Busy);
+
+        RequestGate.Of(node).Leave();
+        (await AskAsync<KvIdsResponse>(node, request)).Ids.ShouldHaveSingleItem();
+    }
+
     private static Task<KvGetResponse> GetAsync(FakeAkkaKv node, int? valueBytesMax) =>
         AskAsync<KvGetResponse>(node, new KvGet(Key) { ValueBytesMax = valueBytesMax });
 
