@@ -22,6 +22,9 @@ internal sealed class AkkaMembers(Cluster cluster)
     /// <summary>The role of AkkaKv's members; null where the program has replaced the roles.</summary>
     public string? Role => cluster.SelfRoles.Contains(NodeRoles.Any) ? NodeRoles.Any : null;
 
+    /// <summary>Whether all members are reachable, including those without a node.</summary>
+    public bool AreAllReachable() => cluster.State.Unreachable.IsEmpty;
+
     /// <summary>The nodes whose members are up and reachable, by the address of their actor system.</summary>
     public IReadOnlyDictionary<Akka.Actor.Address, NodeId> Reachable()
     {

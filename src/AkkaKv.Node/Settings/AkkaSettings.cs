@@ -68,7 +68,8 @@ public sealed record AkkaSettings
                 + "waits to be admitted; without effect once its data directory has the configuration."),
         new("Akka:Hocon", null, SettingRule.Text, "A HOCON file that takes precedence over AkkaKv's own HOCON."),
         new("Akka:Sharding", "true", SettingRule.OneOf("true", "false"),
-            "Actors reach the owners of a key through a shard region; false starts none."),
+            "Actors reach the owners of a key through a shard region; false starts none. Use the same value on all nodes: the oldest "
+                + "one places the shards."),
         new("Akka:ShardState", "ddata", SettingRule.OneOf("ddata", "sqlite", "postgresql"),
             "Where the shard coordinator stores its placements: in the members' memory, or through Akka.Persistence.Sql in a "
                 + "database that all members reach."),

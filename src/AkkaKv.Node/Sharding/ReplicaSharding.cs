@@ -30,7 +30,7 @@ internal static class ReplicaSharding
     {
         var placement = new ShardPlacement(ring);
         var entities = new EntityTable(shape.Partitions);
-        var allocation = new RingAllocation(placement, members.NodesOf);
+        var allocation = new RingAllocation(placement, members.NodesOf, members.AreAllReachable);
         IActorRef region = await ClusterSharding.Get(system).StartAsync(
             PartitionShards.TypeName,
             entity => EntityOf(entity, shape, handler, entities),

@@ -12,8 +12,10 @@ namespace AkkaKv.Node.Sharding;
 /// </summary>
 /// <param name="placement">The node on which a shard belongs.</param>
 /// <param name="nodesOf">The nodes of regions, except those whose member is unreachable or leaving.</param>
+/// <param name="areAllReachable">Whether all members of the Akka cluster are reachable. Any of them may have a proxy.</param>
 internal sealed class RingAllocation(
-    ShardPlacement placement, Func<IEnumerable<IActorRef>, IReadOnlyDictionary<IActorRef, NodeId>> nodesOf) : IShardAllocationStrategy
+    ShardPlacement placement, Func<IEnumerable<IActorRef>, IReadOnlyDictionary<IActorRef, NodeId>> nodesOf, Func<bool> areAllReachable)
+    : IShardAllocationStrategy
 {
     /// <summary>Shards moved in one round. Messages for a shard wait while it moves, which takes some round trips.</summary>
     public const int MovesMax = 64;
@@ -33,8 +35,8 @@ internal sealed class RingAllocation(
         var moves = ImmutableSortedSet.CreateBuilder<string>(StringComparer.Ordinal);
         IReadOnlyDictionary<IActorRef, NodeId> nodes = nodesOf(currentShardAllocations.Keys);
 
-        // Every region must confirm a hand-off, and the shard's requests wait until then.
-        if (nodes.Count < currentShardAllocations.Count)
+        // Every region and proxy must confirm a hand-off, and the shard's requests wait until then.
+        if (nodes.Count < currentShardAllocations.Count || !areAllReachable())
             return Task.FromResult<IImmutableSet<string>>(ImmutableHashSet<string>.Empty);
         Dictionary<NodeId, IActorRef> regions = RegionsOf(nodes);
         foreach ((IActorRef region, IImmutableList<string> shards) in currentShardAllocations)

@@ -17,6 +17,7 @@ public sealed class RingAllocationTests : TestKit
     private readonly Dictionary<NodeId, IActorRef> _regions;
     private readonly HashSet<NodeId> _unreachable = [];
     private RingSnapshot _ring = RingOf(1, Names[..3]);
+    private bool _isProxyReachable = true;
 
     public RingAllocationTests()
         : base("akka { loglevel = WARNING, stdout-loglevel = OFF }") =>
@@ -24,7 +25,8 @@ public sealed class RingAllocationTests : TestKit
 
     private RingAllocation Strategy => new(
         new ShardPlacement(() => _ring),
-        regions => _regions.Where(pair => regions.Contains(pair.Value) && !_unreachable.Contains(pair.Key)).ToDictionary(pair => pair.Value, pair => pair.Key));
+        regions => _regions.Where(pair => regions.Contains(pair.Value) && !_unreachable.Contains(pair.Key)).ToDictionary(pair => pair.Value, pair => pair.Key),
+        () => _isProxyReachable);
 
     [Fact]
     public async Task Each_shard_lies_on_the_first_owner_of_the_ring()
@@ -60,7 +62,7 @@ public sealed class RingAllocationTests : TestKit
     }
 
     [Fact]
-    public async Task No_shard_moves_while_a_region_cannot_confirm_the_hand_off()
+    public async Task No_shard_moves_while_a_region_or_a_proxy_cannot_confirm_the_hand_off()
     {
         var placed = AsTheRingNames();
         _ring = RingOf(2, Names);
@@ -68,6 +70,10 @@ public sealed class RingAllocationTests : TestKit
         (await Strategy.Rebalance(placed, ImmutableHashSet<string>.Empty)).ShouldBeEmpty();
 
         _unreachable.Clear();
+        _isProxyReachable = false;
+        (await Strategy.Rebalance(placed, ImmutableHashSet<string>.Empty)).ShouldBeEmpty();
+
+        _isProxyReachable = true;
         (await Strategy.Rebalance(placed, ImmutableHashSet<string>.Empty)).ShouldNotBeEmpty();
     }
 
