@@ -188,6 +188,7 @@ public static class NodeOpening
         CallsMax = SettingsPlan.CallsMaxOf(settings),
         PeerBytesOutstandingMax = NodeBudget.OfProcess.PeerBytes,
         InboundConnectionsMax = NodeBudget.OfProcess.PeerConnections,
+        HandshakesMax = NodeBudget.OfProcess.Handshakes,
         FrameBytesMax = SettingsPlan.FrameBytesOf(settings.Limits.ValueBytesMax),
 
         // The server's callers are the HTTP service's, which wait for nothing but a ready socket or buffer: a thread of the pool in

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using AkkaKv.Api.Spelling;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Members;
+using AkkaKv.Node.Remoting;
 using AkkaKv.Node.Settings;
 
 namespace AkkaKv.Node.Hosting;
@@ -75,6 +76,9 @@ internal static class StandaloneHocon
                 acceptable-heartbeat-pause = 6s
               }
               dot-netty.tcp {
+                transport-class = "{{typeof(LimitedTransport).FullName}}, AkkaKv.Node"
+                connections-max = {{NodeBudget.OfProcess.AkkaConnections}}
+                handshakes-max = {{NodeBudget.OfProcess.Handshakes}}
                 hostname = "{{listen.Address}}"
                 port = {{port}}
                 public-hostname = "{{self.Endpoint[..colon].Trim('[', ']')}}"

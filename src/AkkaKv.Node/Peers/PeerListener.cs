@@ -15,6 +15,9 @@ internal sealed class PeerListener(
     RuntimeOptions options, RuntimeHooks hooks, NodeInboxes inboxes, PeerTable peers, IMessageCodec codec, TimeProvider clock)
     : IAsyncDisposable
 {
+    // Connections that wait in the kernel take no descriptors.
+    private const int Backlog = 512;
+
     private readonly Socket _socket = new(options.Listen.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
     private readonly Lock _gate = new();
     private readonly HashSet<InboundConnection> _all = [];
@@ -41,7 +44,7 @@ internal sealed class PeerListener(
         // .NET lets a restarted node listen on its port although old connections remain. Requesting this with the
         // socket option would also let two running nodes share the port.
         _socket.Bind(options.Listen);
-        _socket.Listen(Math.Min(options.InboundConnectionsMax, 512));
+        _socket.Listen(Backlog);
         return (IPEndPoint)_socket.LocalEndPoint!;
     }
 
@@ -269,17 +272,17 @@ internal sealed class PeerListener(
         bool isAdmitted;
         lock (_gate)
         {
-            isAdmitted = !_isClosed && _all.Count < options.InboundConnectionsMax && _all.Add(connection);
-            if (isAdmitted)
-                _agreeing.Add(connection);
-            if (_agreeing.Count > options.HandshakesMax)
+            if (_agreeing is [var oldest, ..] && (_agreeing.Count >= options.HandshakesMax || _all.Count >= options.InboundConnectionsMax))
             {
                 // Its place is free at once, because a peer may dial before the connection has ended.
-                InboundConnection oldest = _agreeing[0];
                 oldest.Close();
                 _agreeing.RemoveAt(0);
                 _all.Remove(oldest);
             }
+
+            isAdmitted = !_isClosed && _all.Count < options.InboundConnectionsMax && _all.Add(connection);
+            if (isAdmitted)
+                _agreeing.Add(connection);
         }
 
         if (isAdmitted)
@@ -288,7 +291,12 @@ internal sealed class PeerListener(
             return;
         }
 
-        Interlocked.Increment(ref Counters.RefusedConnections);
+        if (!Volatile.Read(ref _isClosed))
+        {
+            Refused("limit", $"Refused a connection at the peer port, because peers have {options.InboundConnectionsMax} open. Each needs "
+                + $"{PeerLink.Classes}. Raise the limit of open files (ulimit -n).");
+        }
+
         accepted.Dispose();
     }
 

@@ -74,13 +74,20 @@ public sealed record NodeBudget(long MemoryBytes, long Files)
     /// <summary>Connections that peers have opened.</summary>
     public int PeerConnections => (int)Math.Clamp(Files / 8, 32, 1024);
 
+    /// <summary>Connections that other actor systems have opened to a server: one for each member and cluster client.</summary>
+    public int AkkaConnections => (int)Math.Clamp(Files / 16, 16, 4096);
+
+    /// <summary>Connections without a completed handshake, at the peer port and again at the port of Akka.Remote.</summary>
+    public int Handshakes => (int)Math.Clamp(Files / 32, 8, 256);
+
     /// <summary>The reason why the node cannot run; null when it can.</summary>
     public string? Refusal => Files >= FilesMin
         ? null
         : $"A node needs at least {FilesMin} open files; this process may have {Files}. Raise the "
             + "limit: ulimit -n, LimitNOFILE of systemd, or --ulimit nofile of the container.";
 
-    private long Reserve => Math.Clamp(Files / 8, 32, 256);
+    // For operators, for the handshakes of both ports, and for new files of the store, all at once.
+    private long Reserve => Math.Clamp(Files / 8, 48, 1024);
 
     /// <summary>The value of a setting that is <see cref="Auto"/>.</summary>
     public long Of(string setting) => setting switch

@@ -271,6 +271,7 @@ public sealed class PeerConnectionTests
         await RawPeer.UntilClosedAsync(second);
 
         node.Runtime.Counters().InboundRefused.ShouldBe(1);
+        await node.LoggedAsync("Raise the limit of open files");
         first.Dispose();
     }
 

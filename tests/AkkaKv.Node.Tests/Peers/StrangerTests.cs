@@ -28,10 +28,17 @@ public sealed class StrangerTests
         node.CountLogged("Closed an inbound connection").ShouldBe(1);
     }
 
-    [Fact]
-    public async Task Silent_strangers_do_not_keep_a_peer_out()
+    [Theory]
+    [InlineData(3, 6)]
+    [InlineData(256, 3)]
+    public async Task Silent_strangers_do_not_keep_a_peer_out(int handshakes, int connections)
     {
-        await using var node = new TestNode("a", ["b"], options => options with { HandshakesMax = 2, InboundConnectionsMax = 5 });
+        await using var node = new TestNode("a", ["b"], options => options with
+        {
+            HandshakesMax = handshakes,
+            InboundConnectionsMax = connections,
+            ConnectTimeout = TimeSpan.FromHours(1),
+        });
         node.Runtime.Start();
         var strangers = new List<Socket>();
         for (int i = 0; i < 20; i++)
@@ -39,8 +46,8 @@ public sealed class StrangerTests
             var stranger = new Socket(SocketType.Stream, ProtocolType.Tcp);
             await stranger.ConnectAsync(node.Runtime.BoundTo!);
             strangers.Add(stranger);
-            if (i >= 2)
-                await RawPeer.UntilClosedAsync(strangers[i - 2]);
+            if (i >= 3)
+                await RawPeer.UntilClosedAsync(strangers[i - 3]);
         }
 
         Socket[] peer = await RawPeer.DialAllAsync(node.Runtime.BoundTo!, "b", "a");

@@ -22,7 +22,18 @@ public class NodeBudgetTests
         string refusal = (Small with { Files = 128 }).Refusal!;
         refusal.ShouldContain("at least 192");
         refusal.ShouldContain("may have 128");
-        (Small with { Files = NodeBudget.FilesMin }).Connections.ShouldBe(48);
+        (Small with { Files = NodeBudget.FilesMin }).Connections.ShouldBe(32);
+    }
+
+    [Fact]
+    public void Clients_operators_and_strangers_together_leave_descriptors_for_the_store()
+    {
+        const int Operators = 16;
+        for (int files = NodeBudget.FilesMin; files < 20_000; files++)
+        {
+            NodeBudget budget = Small with { Files = files };
+            (files - budget.ClientDescriptorMax - Operators - (2 * budget.Handshakes)).ShouldBeGreaterThanOrEqualTo(8, $"{files} files");
+        }
     }
 
     [Fact]
