@@ -21,7 +21,7 @@ public sealed class SmallNodeLoadTests(ITestOutputHelper output)
     [Theory]
     [InlineData(256)]
     [InlineData(1024)]
-    public Task Responses_that_are_not_read_reports_and_large_writes_keep_no_other_client_out(int openFiles) =>
+    public Task Stalled_clients_reports_and_large_writes_keep_no_other_client_out(int openFiles) =>
         ProcessCluster.RunAsync(output, SmallNodeTests.ShapeOf(openFiles), async cluster =>
         {
             NodeProcess node = cluster.Nodes[0];
@@ -29,7 +29,9 @@ public sealed class SmallNodeLoadTests(ITestOutputHelper output)
             _other = new KvHttp(connected, node.Url);
             (await _other.PutAsync(Large + "?w=3&timeout=20s", new string('v', ValueBytes))).Status.ShouldBe(204);
 
-            await RequestAndNeverReadAsync(cluster, clients: 300, requestsOfEach: 8);
+            string begunWrite = $"PUT {Large} HTTP/1.1\r\nHost: h\r\nContent-Length: {ValueBytes}\r\n\r\n{new string('s', 8192)}";
+            await SendAndStallAsync(cluster, "unsent", clients: 64, begunWrite);
+            await SendAndStallAsync(cluster, "unread", clients: 300, string.Concat(Enumerable.Repeat($"GET {Large} HTTP/1.1\r\nHost: h\r\n\r\n", 8)));
             await RequestReportsAsync(cluster, clients: 200);
             await WriteLargeValuesAsync(cluster, clients: 100, valuesOfEach: 3);
 
@@ -37,9 +39,11 @@ public sealed class SmallNodeLoadTests(ITestOutputHelper output)
             await Wait.UntilAsync("the large value is read", async () => (await _other.GetAsync(Large)).Body.Length == ValueBytes);
         });
 
-    [Fact]
-    public Task Large_writes_of_one_key_without_a_context_and_its_readers_keep_no_other_client_out() =>
-        ProcessCluster.RunAsync(output, SmallNodeTests.ShapeOf(1024), async cluster =>
+    [Theory]
+    [InlineData(256)]
+    [InlineData(1024)]
+    public Task Large_writes_of_one_key_without_a_context_and_its_readers_keep_no_other_client_out(int openFiles) =>
+        ProcessCluster.RunAsync(output, SmallNodeTests.ShapeOf(openFiles), async cluster =>
         {
             NodeProcess node = cluster.Nodes[0];
             using HttpClient connected = KvHttp.NewClient();
@@ -70,15 +74,14 @@ public sealed class SmallNodeLoadTests(ITestOutputHelper output)
         return [.. statuses];
     }
 
-    private async Task RequestAndNeverReadAsync(ProcessCluster cluster, int clients, int requestsOfEach)
+    private async Task SendAndStallAsync(ProcessCluster cluster, string name, int clients, string requests)
     {
-        string requests = string.Concat(Enumerable.Repeat($"GET {Large} HTTP/1.1\r\nHost: h\r\n\r\n", requestsOfEach));
         var sockets = new List<Socket>();
         try
         {
             while (sockets.Count < clients)
                 sockets.Add(await SmallNodeTests.ConnectAsync(cluster.Nodes[0], requests));
-            await ServesOthersAsync(cluster, "unread");
+            await ServesOthersAsync(cluster, name);
         }
         finally
         {

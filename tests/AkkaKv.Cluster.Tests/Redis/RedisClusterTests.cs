@@ -166,17 +166,19 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
             other.Ask("get key").ShouldBe("$value");
         });
 
-    [Fact]
-    public Task Clients_that_never_read_neither_end_a_small_node_nor_keep_others_out() => ProcessCluster.RunAsync(
-        output, RedisCluster.Shape with { Wrapper = SmallNodeTests.ShapeOf(openFiles: 1024).Wrapper }, async cluster =>
+    [Theory]
+    [InlineData(256, 60)]
+    [InlineData(1024, 80)]
+    public Task Clients_that_never_read_neither_end_a_small_node_nor_keep_others_out(int openFiles, int readers) => ProcessCluster.RunAsync(
+        output, RedisCluster.Shape with { Wrapper = SmallNodeTests.ShapeOf(openFiles).Wrapper }, async cluster =>
         {
             using var client = new RawClient(cluster.Nodes[0].ClientPort());
             client.Ask("setrange large 999999 x").ShouldBe(":1000000");
-            RawClient[] slow = [.. Enumerable.Range(0, 100).Select(_ => new RawClient(cluster.Nodes[0].ClientPort()))];
-            Array.ForEach(slow[..40], each => each.Send(Enumerable.Repeat("get large", 100)));
-            Array.ForEach(slow[40..80], each => each.Send(Enumerable.Repeat("mget large large large large large large large large", 20)));
+            RawClient[] slow = [.. Enumerable.Range(0, readers + 20).Select(_ => new RawClient(cluster.Nodes[0].ClientPort()))];
+            Array.ForEach(slow[..(readers / 2)], each => each.Send(Enumerable.Repeat("get large", 100)));
+            Array.ForEach(slow[(readers / 2)..readers], each => each.Send(Enumerable.Repeat("mget large large large large large large large large", 20)));
             string[] unfinished = ["multi", .. Enumerable.Repeat($"append key {new string('x', 60_000)}", 20)];
-            slow[80..].SelectMany(each => each.Pipeline(unfinished)).Count(reply => reply == "+QUEUED").ShouldBeLessThan(110);
+            slow[readers..].SelectMany(each => each.Pipeline(unfinished)).Count(reply => reply == "+QUEUED").ShouldBeLessThan(110);
 
             await SmallNodeTests.ServesOperatorsAsync(cluster.Nodes[0]);
             await Wait.UntilAsync("small writes succeed", () => client.Ask("incr small") is [':', _, _, _]);
