@@ -80,6 +80,9 @@ public sealed class MemcachedTests(ITestOutputHelper output)
             string large = new('x', (1 << 20) + 1);
             Ask(first, $"set {key} 0 0 {large.Length};{large}").ShouldBe("SERVER_ERROR object too large for cache");
             Ask(first, $"set {key} 0 0 {large.Length} noreply;{large};stats").ShouldMatch("^STAT .*akkakv_noreply_errors [1-3];END$");
+
+            Ask(first, $"flush_all 60;mg {key} v").ShouldMatch("^CLIENT_ERROR flush_all takes no delay .*;x$");
+            (Ask(first, "flush_all"), Ask(second, $"get {key}")).ShouldBe(("OK", "END"));
         }));
 
     [Fact]

@@ -15,6 +15,8 @@ namespace AkkaKv.Cluster.Tests.Redis;
 /// <summary>Unchanged clients of Redis, while a node is killed and returns.</summary>
 public sealed class RedisClientTests(ITestOutputHelper output)
 {
+    private const string ErrorsOfAKill = "^(INDETERMINATE|TRYAGAIN|LOADING) ";
+
     private const string Tools =
         "redis-benchmark --version && /usr/bin/python3 -c 'import redis' && node -e 'require(`ioredis`), require(`redis`)'";
 
@@ -62,11 +64,7 @@ public sealed class RedisClientTests(ITestOutputHelper output)
             await using ConnectionMultiplexer atKilled = await ConnectAsync(cluster.Nodes[2], "resp3");
             IDatabase database = connection.GetDatabase();
             var acknowledged = new ConcurrentQueue<string>();
-            Task faults = cluster.AcrossKillAsync(phase =>
-            {
-                int before = acknowledged.Count;
-                return Wait.UntilAsync($"writes succeed ({phase})", () => acknowledged.Count > before + 100);
-            });
+            Task faults = KillBetweenWritesAsync(cluster, () => acknowledged.Count);
             await Task.WhenAll(faults, WriteAsync("first"), WriteAsync("second"));
 
             await Wait.UntilAsync("the client of the killed node has reconnected", async () =>
@@ -80,7 +78,7 @@ public sealed class RedisClientTests(ITestOutputHelper output)
                 {
                     string key = $"{writer}-{number}";
                     if (await Record.ExceptionAsync(() => database.StringSetAsync(key, key)) is { } failure)
-                        failure.Message.ShouldMatch("^(INDETERMINATE|TRYAGAIN|LOADING) ");
+                        failure.Message.ShouldMatch(ErrorsOfAKill);
                     else
                         acknowledged.Enqueue(key);
                 }
@@ -96,19 +94,15 @@ public sealed class RedisClientTests(ITestOutputHelper output)
             connection.GetServers().Count(server => server.ServerType == ServerType.Cluster).ShouldBe(3);
             IDatabase database = connection.GetDatabase();
             int written = 0;
-            Task faults = cluster.AcrossKillAsync(phase =>
-            {
-                int before = Volatile.Read(ref written);
-                return Wait.UntilAsync($"writes succeed ({phase})", () => Volatile.Read(ref written) > before + 100);
-            });
+            Task faults = KillBetweenWritesAsync(cluster, () => Volatile.Read(ref written));
 
             // A key is repeated until it is acknowledged, so the slots of the killed node must have moved.
             while (!faults.IsCompleted)
             {
-                if (await Record.ExceptionAsync(() => database.StringSetAsync($"{written}", written)) is { } failure)
-                    output.WriteLine(failure.Message);
-                else
+                if (await Record.ExceptionAsync(() => database.StringSetAsync($"{written}", written)) is not { } failure)
                     Interlocked.Increment(ref written);
+                else if (failure is not (RedisConnectionException or RedisTimeoutException))
+                    failure.Message.ShouldMatch(ErrorsOfAKill);
             }
 
             await faults;
@@ -143,6 +137,12 @@ public sealed class RedisClientTests(ITestOutputHelper output)
         await RunAsync("redis-benchmark", "--cluster", "-p", port, "-q", "-n", "400", "-c", "6", "-t", "set,get");
         await RunScriptAsync("cluster.py", port);
         await RunScriptAsync("cluster.js", port);
+    });
+
+    private static Task KillBetweenWritesAsync(ProcessCluster cluster, Func<int> written) => cluster.AcrossKillAsync(phase =>
+    {
+        int before = written();
+        return Wait.UntilAsync($"writes succeed ({phase})", () => written() > before + 100);
     });
 
     // Each script repeats a key until it is acknowledged, and thirty keys include slots of the killed node.

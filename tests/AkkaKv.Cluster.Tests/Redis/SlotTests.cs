@@ -79,6 +79,9 @@ public sealed class SlotTests(ITestOutputHelper output)
             raw.Ask("cluster info").ShouldContain($"cluster_known_nodes:{nodes}");
             raw.Ask("cluster nodes").ShouldMatch($"{raw.Ask("cluster myid")[1..]} [^ ]+ myself,");
             raw.Ask("cluster shards").ShouldStartWith($"*{nodes} *4 $slots");
+            RedisResult[] ranges = ((RedisResult[]?)await connection.GetDatabase().ExecuteAsync("cluster", "slots")).ShouldNotBeNull();
+            ranges.SelectMany(range => Enumerable.Sequence((int)range[0], (int)range[1], 1)).ShouldBe(Enumerable.Range(0, 16_384));
+            ranges.Select(range => (int)range[2][1]).Distinct().ShouldBe(cluster.Nodes.Take(nodes).Select(node => node.ClientPort()), ignoreOrder: true);
             foreach (string key in new[] { "123456789", "{user}:a", "a{}{b}", "a{{b}}c", "a{b}{c}", "a}b{", "{" })
             {
                 raw.Ask($"cluster keyslot {key}").ShouldBe($":{connection.HashSlot(key)}");
