@@ -16,14 +16,14 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
     private readonly Argument<string> _backup = BackupCommand.BackupArgument();
     private readonly Option<string?> _bucket = new("--bucket", "-b") { Description = "Only this bucket. Default: all.", HelpName = "NAME" };
     private readonly Option<bool> _deleteOthers = new("--delete-others") { Description = "Also delete the keys that the backup lacks." };
-    private readonly Option<ulong> _skip = EntryWriter.SkipOption();
+    private readonly Option<string?> _resume = EntryWriter.ResumeOption();
     private readonly WithoutOption _without = new();
 
     public Command Build()
     {
         var command = new Command("restore", "Writes the keys of a backup into a running cluster. Their values replace the present ones.")
         {
-            _backup, _bucket, _deleteOthers, _without, _skip,
+            _backup, _bucket, _deleteOthers, _without, _resume,
         };
         command.SetAction(RunAsync);
         return command;
@@ -34,7 +34,7 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
         BackupFolder backup = BackupFolder.Find(parse.GetRequiredValue(_backup));
         IReadOnlyList<string> without = _without.Read(parse, [.. backup.Manifest.Nodes.Select(static node => node.Node)]);
         var progress = new ProgressLine(terminal);
-        Check(parse, backup, [.. backup.Manifest.Without.Union(without)], progress);
+        Check(parse, [.. backup.Manifest.Without.Union(without)], progress);
         using var copy = new ClusterCopy();
         foreach (CheckpointInfo node in backup.Manifest.Nodes.Where(node => !without.Contains(node.Node)))
         {
@@ -50,11 +50,8 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
         return await WriteAsync(parse, copy, progress, cancellation);
     }
 
-    private void Check(ParseResult parse, BackupFolder backup, IReadOnlyList<string> leftOut, ProgressLine progress)
+    private void Check(ParseResult parse, IReadOnlyList<string> leftOut, ProgressLine progress)
     {
-        // A backup that was made since the interruption has its keys in another order.
-        if (parse.GetValue(_skip) > 0 && backup.Folder != parse.GetValue(_backup))
-            throw new UsageException($"with --skip, give the backup that the interrupted restore read, for example {backup.Folder}");
         string nodes = string.Join(", ", leftOut);
         if (leftOut.Count > 1 && parse.GetValue(_deleteOthers))
             throw new UsageException($"without {nodes} the backup may lack keys, which --delete-others would delete. Leave that out");
@@ -71,7 +68,7 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
             throw new UsageException($"the backup has no keys{(bucket is null ? "" : $" in bucket '{bucket}'")}, so nothing was changed");
         using AkkaKvClient client = connection.Connect(parse);
         var writer = new EntryWriter(client, terminal, progress);
-        await writer.WriteAsync(entries, parse.GetValue(_skip), cancellation);
+        await writer.WriteAsync(entries, parse.GetValue(_resume), cancellation);
         long deleted = 0;
         if (parse.GetValue(_deleteOthers))
         {

@@ -41,36 +41,40 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
 
     public int Exit => Failed == 0 ? ExitCode.Ok : ExitCode.LoadIncomplete;
 
-    public static Option<ulong> SkipOption() => new("--skip")
+    public static Option<string?> ResumeOption() => new("--resume")
     {
-        Description = "Leave out the first N keys, to continue after an interruption.",
-        HelpName = "N",
+        Description = "Continue at the position that an interrupted run printed.",
+        HelpName = "POSITION",
     };
 
-    /// <summary>Writes the entries after the first <paramref name="skip"/>. After a failure it says how to continue.</summary>
+    /// <summary>Writes the entries. Its progress, and a last line after a failure, say how to continue.</summary>
+    /// <param name="resume">The text of a <see cref="WritePosition"/>; null to write all entries.</param>
+    /// <exception cref="UsageException">The position belongs to other entries or to another cluster. Nothing was written.</exception>
     /// <exception cref="AkkaKvException">The cluster stayed unavailable.</exception>
-    public async Task WriteAsync(IEnumerable<KeyValues> entries, ulong skip, CancellationToken cancellation)
+    public async Task WriteAsync(IEnumerable<KeyValues> entries, string? resume, CancellationToken cancellation)
     {
-        ulong read = 0;
-        ulong done = skip;
+        WritePosition? position = resume is null ? null : WritePosition.Parse(resume);
+        using var done = new EntryChecksum((await client.Admin.StatusAsync(cancellation)).Value.ClusterId);
+        using IEnumerator<KeyValues> remaining = entries.GetEnumerator();
+        if (position is not null)
+            SkipTo(position, remaining, done, cancellation);
         try
         {
-            foreach (IReadOnlyCollection<KeyValues> batch in Batches(entries.Where(_ => ++read > skip)))
+            foreach (IReadOnlyCollection<KeyValues> batch in Batches(remaining))
             {
                 await _reads.RefreshAsync(cancellation);
                 await Parallel.ForEachAsync(batch, AtOnce(cancellation), WriteAsync);
-                done += (ulong)batch.Count;
-                progress.Update($"wrote {Shown.Count(Written)} keys");
+                foreach (KeyValues entry in batch)
+                    done.Add(entry);
+                position = done.PositionWith(Failed);
+                progress.Update($"wrote {Shown.Count(Written)} keys; position {position}");
             }
         }
-        catch when (done > 0)
+        catch when (position is not null)
         {
-            await terminal.Error.WriteLineAsync($"akkakv: the first {done} keys are done. Repeat the command with --skip {done}");
+            progress.Announce($"akkakv: the first {position.Keys} keys are done. Repeat the command with --resume {position}");
             throw;
         }
-
-        if (read < skip)
-            throw new UsageException($"--skip must be at most the number of keys, {read}; found {skip}");
     }
 
     /// <summary>Deletes keys.</summary>
@@ -100,12 +104,13 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
         new() { MaxDegreeOfParallelism = WritesAtOnce, CancellationToken = cancellation };
 
     // A repeated key begins the next batch, so its last entry wins.
-    private static IEnumerable<IReadOnlyCollection<KeyValues>> Batches(IEnumerable<KeyValues> entries)
+    private static IEnumerable<IReadOnlyCollection<KeyValues>> Batches(IEnumerator<KeyValues> entries)
     {
-        var batch = new Dictionary<EntryKey, KeyValues>();
+        var batch = new OrderedDictionary<EntryKey, KeyValues>();
         long bytes = 0;
-        foreach (KeyValues entry in entries)
+        while (entries.MoveNext())
         {
+            KeyValues entry = entries.Current;
             if (batch.Count == BatchKeysMax || bytes >= BatchBytesMax || batch.ContainsKey(entry.Key))
             {
                 yield return batch.Values;
@@ -117,6 +122,24 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
         }
 
         yield return batch.Values;
+    }
+
+    private void SkipTo(WritePosition position, IEnumerator<KeyValues> entries, EntryChecksum done, CancellationToken cancellation)
+    {
+        progress.Announce($"checking the {Shown.Count(position.Keys)} keys that are done");
+        for (long skipped = 0; skipped < position.Keys && entries.MoveNext(); skipped++)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            done.Add(entries.Current);
+        }
+
+        if (done.PositionWith(position.Failed) != position)
+        {
+            throw new UsageException("the interrupted run wrote other keys, or wrote to another cluster. Give the same file or backup "
+                + "and the same options, or leave --resume out");
+        }
+
+        _failed = position.Failed;
     }
 
     private async ValueTask WriteAsync(KeyValues entry, CancellationToken cancellation)

@@ -33,7 +33,9 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
         using AkkaKvClient client = connection.Connect(parse);
         // An invalid bucket or an unreachable cluster leaves no file behind.
         _ = (await client.ScanAsync(bucket, ulong.MaxValue, cancellation)).Value;
-        using ExportFile? file = path == "-" ? null : new ExportFile(path, bucket, parse.GetValue(_resume));
+        string clusterId = (await client.Admin.StatusAsync(cancellation)).Value.ClusterId;
+        using IDisposable? exclusive = path == "-" ? null : ExportFile.Lock(path);
+        using ExportFile? file = path == "-" ? null : new ExportFile(path, clusterId, bucket, parse.GetValue(_resume));
         (_keys, _failed) = (file?.Start.Keys ?? 0, file?.Start.Failed ?? 0);
         try
         {

@@ -5,7 +5,8 @@ using AkkaKv.Storage.Disk;
 namespace AkkaKv.Cli.Export;
 
 /// <summary>How far an export is: all keys before the cursor are in the first bytes of its file.</summary>
-internal sealed record ExportPosition(string? Bucket, ulong Cursor, long Keys, long Failed, long Bytes);
+/// <param name="ClusterId">Null in the position of an earlier release.</param>
+internal sealed record ExportPosition(string? Bucket, ulong Cursor, long Keys, long Failed, long Bytes, string? ClusterId = null);
 
 /// <summary>The file of an export. It gets its name only when it is complete, so that a part is never taken for the whole.</summary>
 internal sealed class ExportFile : IDisposable
@@ -18,7 +19,7 @@ internal sealed class ExportFile : IDisposable
     private readonly FileStream _output;
 
     /// <exception cref="UsageException">The file exists, or its parts do not fit the options.</exception>
-    public ExportFile(string path, string? bucket, bool resumes)
+    public ExportFile(string path, string clusterId, string? bucket, bool resumes)
     {
         string partial = path + PartialExtension;
         if (Path.Exists(path))
@@ -33,7 +34,9 @@ internal sealed class ExportFile : IDisposable
         (_disk, _name) = (new LocalDisk(Path.GetDirectoryName(Path.GetFullPath(path))!), Path.GetFileName(path));
         if (!resumes)
             _disk.Delete(_name + PositionExtension);
-        Start = ReadPosition(path + PositionExtension) ?? new ExportPosition(bucket, 0, 0, 0, 0);
+        Start = ReadPosition(path + PositionExtension) ?? new ExportPosition(bucket, 0, 0, 0, 0, clusterId);
+        if ((Start.ClusterId ?? clusterId) != clusterId)
+            throw new UsageException($"{partial} is an export of cluster {Start.ClusterId}. Give an --endpoint of that one, or delete it");
         if (Start.Bucket != bucket || Start.Bytes < 0 || (resumes && new FileInfo(partial).Length < Start.Bytes))
             throw new UsageException($"{partial} was begun with another --bucket, or was shortened since. Delete it, and start again");
         _output = new FileStream(partial, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite, bufferSize: 1 << 16);
@@ -44,6 +47,21 @@ internal sealed class ExportFile : IDisposable
     public ExportPosition Start { get; }
 
     public Stream Output => _output;
+
+    /// <summary>Keeps other exports away from the file, until it is disposed or the process ends.</summary>
+    /// <exception cref="UsageException">Another export has the file.</exception>
+    public static IDisposable Lock(string path)
+    {
+        string lockPath = path + PartialExtension + ".lock";
+        try
+        {
+            return File.OpenHandle(lockPath, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, FileOptions.DeleteOnClose);
+        }
+        catch (IOException) when (File.Exists(lockPath))
+        {
+            throw new UsageException($"another export is writing {path}. Wait for it, or stop it");
+        }
+    }
 
     /// <summary>Makes the lines durable and records where to continue; without a cursor, completes the file.</summary>
     public void Save(ulong? cursor, long keys, long failed)

@@ -14,11 +14,11 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
     private const int LineBytesMax = 512 << 20;
 
     private readonly Argument<string> _file = new("FILE") { Description = "A file of 'akkakv export'; - for standard input." };
-    private readonly Option<ulong> _skip = EntryWriter.SkipOption();
+    private readonly Option<string?> _resume = EntryWriter.ResumeOption();
 
     public Command Build()
     {
-        var command = new Command("import", "Writes the keys of an export. Their values replace the present ones.") { _file, _skip };
+        var command = new Command("import", "Writes the keys of an export. Their values replace the present ones.") { _file, _resume };
         command.SetAction(RunAsync);
         return command;
     }
@@ -31,7 +31,7 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
         await using FileStream? file = path == "-" ? null : File.OpenRead(path);
         using AkkaKvClient client = connection.Connect(parse);
         var writer = new EntryWriter(client, terminal, new ProgressLine(terminal));
-        await writer.WriteAsync(Read(new ByteSource(file ?? terminal.In) { Stop = cancellation }), parse.GetValue(_skip), cancellation);
+        await writer.WriteAsync(Read(new ByteSource(file ?? terminal.In) { Stop = cancellation }), parse.GetValue(_resume), cancellation);
         if (connection.IsJson(parse))
             JsonText.Print(terminal, new { writer.Written, writer.Failed, writer.Expired });
         else

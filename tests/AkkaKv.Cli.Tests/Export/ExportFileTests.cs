@@ -17,7 +17,7 @@ public sealed class ExportFileTests : IDisposable
     public void An_interrupted_export_continues_after_its_last_complete_page()
     {
         string path = _scratch.Write("other", "x"u8.ToArray()) + ".jsonl";
-        using (var file = new ExportFile(path, "carts", resumes: false))
+        using (var file = new ExportFile(path, "c1", "carts", resumes: false))
         {
             file.Output.Write("first\n"u8);
             file.Save(cursor: 7, keys: 1, failed: 3);
@@ -25,17 +25,37 @@ public sealed class ExportFileTests : IDisposable
         }
 
         File.Exists(path).ShouldBeFalse();
-        Should.Throw<UsageException>(() => new ExportFile(path, "carts", resumes: false)).Message.ShouldContain("--resume");
-        Should.Throw<UsageException>(() => new ExportFile(path, null, resumes: true)).Message.ShouldContain("another --bucket");
-        using (var file = new ExportFile(path, "carts", resumes: true))
+        Should.Throw<UsageException>(() => new ExportFile(path, "c1", "carts", resumes: false)).Message.ShouldContain("--resume");
+        Should.Throw<UsageException>(() => new ExportFile(path, "c1", null, resumes: true)).Message.ShouldContain("another --bucket");
+        Should.Throw<UsageException>(() => new ExportFile(path, "c2", "carts", resumes: true)).Message.ShouldContain("of cluster c1");
+        using (var file = new ExportFile(path, "c1", "carts", resumes: true))
         {
-            file.Start.ShouldBe(new ExportPosition("carts", Cursor: 7, Keys: 1, Failed: 3, Bytes: 6));
+            file.Start.ShouldBe(new ExportPosition("carts", Cursor: 7, Keys: 1, Failed: 3, Bytes: 6, "c1"));
             file.Output.Write("second\n"u8);
             file.Save(cursor: null, keys: 2, failed: 3);
         }
 
         File.ReadAllText(path).ShouldBe("first\nsecond\n");
-        Should.Throw<UsageException>(() => new ExportFile(path, "carts", resumes: false)).Message.ShouldContain("exists");
+        Should.Throw<UsageException>(() => new ExportFile(path, "c1", "carts", resumes: false)).Message.ShouldContain("exists");
+    }
+
+    [Fact]
+    public void An_export_of_an_earlier_release_continues_without_the_id_of_its_cluster()
+    {
+        string partial = _scratch.Write("old.partial", "first\n"u8.ToArray());
+        _scratch.Write("old.position", """{"Bucket":null,"Cursor":7,"Keys":1,"Failed":0,"Bytes":6}"""u8.ToArray());
+        using var file = new ExportFile(Path.ChangeExtension(partial, null), "c1", null, resumes: true);
+        file.Start.Cursor.ShouldBe(7UL);
+    }
+
+    [Fact]
+    public void Only_one_export_at_a_time_has_a_file()
+    {
+        string path = _scratch.Write("other", "x"u8.ToArray()) + ".jsonl";
+        using (ExportFile.Lock(path))
+            Should.Throw<UsageException>(() => ExportFile.Lock(path)).Message.ShouldContain("another export");
+        ExportFile.Lock(path).Dispose();
+        Directory.GetFiles(Path.GetDirectoryName(path)!).ShouldHaveSingleItem();
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using AkkaKv.Cluster.Tests.Faults;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
@@ -15,6 +16,7 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
     private const int Incomplete = 7;
     private const int Damaged = 10;
     private const int Interrupted = 130;
+    private const string RefusedLine = """{"bucket":"b","key":"k","siblings":[{"value":"","contentType":"a\r\nX: y"}]}""";
 
     private static readonly ClusterShape Small = new() { Settings = ["--Store:SegmentBytes=1048576", "--Limits:ValueBytesMax=65536"] };
 
@@ -36,6 +38,7 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
             (await Settling.FactAsync(cluster.Nodes[0], "isCompactionFailing")).ShouldBe(0);
             await RunAsync(cluster, "backup create --to backups");
             before = [.. _acknowledged];
+            before.ShouldNotBeEmpty();
             string second = await RunAsync(cluster, "backup create --to backups");
             await stop.CancelAsync();
             await load;
@@ -72,12 +75,18 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         (await RunAsync(cluster, "backup create --to others --without node-3")).ShouldContain("lacks the writes that only node-3 had");
 
         await SpoilAsync(http);
-        await File.AppendAllTextAsync(_work.Of("all.jsonl"), """{"bucket":"b","key":"k","siblings":[{"value":"","contentType":"a\r\nX: y"}]}""");
+        await File.AppendAllTextAsync(_work.Of("all.jsonl"), RefusedLine);
         (await RunAsync(cluster, "import all.jsonl", Incomplete)).ShouldContain("imported 22 keys; 1 failed");
         await CheckSpecialKeysAsync(cluster);
 
-        await File.WriteAllLinesAsync(_work.Of("two.jsonl"), [LineOf("done"), LineOf("left")]);
-        (await RunAsync(cluster, "import two.jsonl --skip 1")).ShouldContain("imported 1 keys");
+        // The repeated key ends the first batch.
+        string[] lines = [LineOf("done"), RefusedLine, LineOf("left"), LineOf("left")];
+        await File.WriteAllLinesAsync(_work.Of("few.jsonl"), [.. lines, "invalid"]);
+        string resume = ResumeIn(await RunAsync(cluster, "import few.jsonl", Usage));
+        await Task.WhenAll(http.DeleteAsync("/kv/b/done", null), http.DeleteAsync("/kv/b/left", null));
+        await File.WriteAllLinesAsync(_work.Of("few.jsonl"), lines);
+        (await RunAsync(cluster, $"import all.jsonl {resume}", Usage)).ShouldContain("wrote other keys");
+        (await RunAsync(cluster, $"import few.jsonl {resume}", Incomplete)).ShouldContain("imported 1 keys; 1 failed");
         ((await http.GetAsync("/kv/b/done")).Status, (await http.GetAsync("/kv/b/left")).Status).ShouldBe((404, 200));
 
         await SpoilAsync(http);
@@ -86,7 +95,7 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         FileDamage.Flip(file, offset: 100);
         (await RunAsync(cluster, "backup verify backups", Damaged)).ShouldContain("segment-0000000001.log");
         (await RunAsync(cluster, "restore backups", Damaged)).ShouldContain("--without node-1");
-        (await RunAsync(cluster, "restore backups --skip 1", Usage)).ShouldContain("give the backup that the interrupted restore read");
+        (await RunAsync(cluster, "restore backups --without node-1 --resume 1", Usage)).ShouldContain("must be a position");
         (await RunAsync(cluster, "restore backups --without node-1 --without node-2 --delete-others", Usage)).ShouldContain("may lack keys");
         (await RunAsync(cluster, "restore backups --without node-1 --delete-others")).ShouldContain("2 others were deleted");
         await CheckSpecialKeysAsync(cluster);
@@ -97,7 +106,7 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
     {
         await WriteSpecialKeysAsync(cluster);
         using var proxy = new NodeProxy(cluster.Nodes[0].Url);
-        (await InterruptAsync(proxy, "backup create --to backups", ReadsLog, Signals.Terminate)).ShouldBe(Interrupted);
+        (await InterruptAsync(proxy, "backup create --to backups", ReadsLog, Signals.Terminate)).Code.ShouldBe(Interrupted);
         Directory.GetDirectories(_work.Of("backups")).ShouldBeEmpty();
         proxy.Server.Requests.ShouldContain(request => request.Method == "DELETE", "the checkpoint is closed");
 
@@ -119,6 +128,37 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
 
         static bool ReadsLog(FakeRequest request) => request.Path.Contains(".log/", StringComparison.Ordinal);
     });
+
+    [Fact]
+    public Task An_interrupted_restore_of_a_bucket_continues_only_with_its_own_backup() => ProcessCluster.RunAsync(output, Small, async cluster =>
+    {
+        // A batch has 70 of these values.
+        string value = new('v', 60_000);
+        string[] paths = [.. Enumerable.Range(0, 80).Select(number => $"/kv/many/{number}")];
+        KvHttp http = cluster.Nodes[0].Http;
+        await WriteSpecialKeysAsync(cluster);
+        foreach (string path in paths)
+            (await http.PutAsync(path, value)).Status.ShouldBe(204);
+        await RunAsync(cluster, "backup create --to backups");
+        string backup = Path.GetRelativePath(_work.Path, Directory.GetDirectories(_work.Of("backups")).Single());
+        foreach (string path in (string[])[.. paths, "/kv/many/later", "/kv/other/later"])
+            (await http.PutAsync(path + "?lww=true&w=3", "spoiled")).Status.ShouldBe(204);
+        await RunAsync(cluster, "backup create --to backups");
+
+        using var proxy = new NodeProxy(cluster.Nodes[0].Url);
+        string restore = $"restore {backup} -b many --delete-others";
+        string resume = ResumeIn((await InterruptAsync(proxy, restore, _ => WrittenKeys() > 70, Signals.Terminate)).Text);
+        (await RunAsync(cluster, $"restore backups -b many {resume}", Usage)).ShouldContain("wrote other keys");
+        (await RunAsync(cluster, $"{restore} {resume}")).ShouldContain("restored 10 keys; 0 failed; 0 had expired; 1 others were deleted");
+
+        foreach (string path in paths)
+            (await http.GetAsync(path)).Texts.ShouldBe([value]);
+        ((await http.GetAsync("/kv/many/later")).Status, (await http.GetAsync("/kv/other/later")).Status).ShouldBe((404, 200));
+
+        int WrittenKeys() => proxy.Server.Requests.Where(request => request.Method == "PUT").DistinctBy(request => request.Path).Count();
+    });
+
+    private static string ResumeIn(string text) => Regex.Matches(text, @"--resume \S+").ShouldHaveSingleItem(text).Value;
 
     private static string[] CommandOf(string arguments, Uri endpoint) =>
         [Programs.Dotnet, "exec", Programs.CommandLineTool, .. arguments.Split(' '), "--endpoint", endpoint.ToString()];
@@ -170,8 +210,8 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         }
     }
 
-    /// <summary>Sends the signal while the command waits for a response, and returns the exit code.</summary>
-    private async Task<int> InterruptAsync(NodeProxy proxy, string arguments, Func<FakeRequest, bool> hangs, int signal)
+    /// <summary>Sends the signal while the command waits for a response, and returns the exit code and the output.</summary>
+    private async Task<(int Code, string Text)> InterruptAsync(NodeProxy proxy, string arguments, Func<FakeRequest, bool> hangs, int signal)
     {
         proxy.Before = request => hangs(request) ? FakeAnswer.Hang : null;
         await using var command = ChildProcess.Start(CommandOf(arguments, proxy.Server.Url), _work.Path);
@@ -180,7 +220,7 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         command.Signal(signal);
         int code = await command.WaitForExitAsync();
         proxy.Before = static _ => null;
-        return code;
+        return (code, command.Text);
     }
 
     private async Task<string> RunAsync(ProcessCluster cluster, string arguments, int expected = 0, Uri? endpoint = null)

@@ -4,7 +4,7 @@ using AkkaKv.Fakes;
 
 namespace AkkaKv.Cluster.Tests.Backups;
 
-/// <summary>Forwards requests without a body to a real node. It replaces the node's URL in the members, so a backup uses it too.</summary>
+/// <summary>Forwards requests to a real node. It replaces the node's URL in the members, so a backup uses it too.</summary>
 internal sealed class NodeProxy : IDisposable
 {
     private readonly HttpClient _http = KvHttp.NewClient();
@@ -32,8 +32,13 @@ internal sealed class NodeProxy : IDisposable
         var unchanged = new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true };
         var url = new Uri($"http://{_node.Authority}{request.Target}", unchanged);
         using var message = new HttpRequestMessage(new HttpMethod(request.Method), url);
-        if (request.Header("Accept") is { } accept)
-            message.Headers.TryAddWithoutValidation("Accept", accept);
+        message.Content = request.Body.Length > 0 ? new ByteArrayContent(request.Body) : null;
+        foreach (string name in (string[])["Accept", "X-AkkaKv-Context"])
+        {
+            if (request.Header(name) is { } value)
+                message.Headers.TryAddWithoutValidation(name, value);
+        }
+
         using HttpResponseMessage response = _http.Send(message);
         using var content = new MemoryStream();
         response.Content.ReadAsStream().CopyTo(content);
