@@ -28,11 +28,14 @@ internal sealed class DiskSpace(IStoreDisk disk, LogEngine engine, StoreOptions 
     /// </summary>
     private const double SegmentsToResume = 2;
 
+    /// <summary>An elastic file system may report 8 EiB, with which the sums of this class would overflow.</summary>
+    private const long FreeBytesMax = long.MaxValue / 2;
+
     private volatile DiskSpaceStatus _status = new(0, null);
     private volatile bool _acceptsRemovals = true;
     private long _triedAt;
     private long _freeWhenTried;
-    private long _diskFreeBytes = long.MaxValue / 2;
+    private long _diskFreeBytes = FreeBytesMax;
 
     public DiskSpaceStatus Status => _status;
 
@@ -117,7 +120,7 @@ internal sealed class DiskSpace(IStoreDisk disk, LogEngine engine, StoreOptions 
     {
         try
         {
-            _diskFreeBytes = disk.FreeBytes;
+            _diskFreeBytes = Math.Min(disk.FreeBytes, FreeBytesMax);
         }
         catch (IOException)
         {

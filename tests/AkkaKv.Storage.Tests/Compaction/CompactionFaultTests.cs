@@ -40,6 +40,36 @@ public class CompactionFaultTests
         calls.ShouldBeGreaterThan(20);
     }
 
+    [Fact]
+    public void Commits_continue_while_a_compaction_hangs_in_any_change_of_the_disk()
+    {
+        FakeDisk disk = Garbage(out Dictionary<string, byte[]?> expected);
+        int calls = 0;
+        for (bool hasHung = true; hasHung; calls++)
+        {
+            var driver = new StoreDriver(disk.Restart(Survival.All));
+            int callsLeft = calls;
+            driver.Disk.OnChange = () =>
+            {
+                if (driver.IsInCompaction && callsLeft-- == 0)
+                    FillSegmentsOnAnotherThread(driver).ShouldBeTrue($"a commit waits for call {calls} of the compaction");
+            };
+            driver.Compact();
+            hasHung = callsLeft < 0;
+            driver.Store.Status.Compaction!.Fault.ShouldBeNull();
+            driver.Answers.Values.Count(outcome => outcome == StoreOutcome.Done).ShouldBe(hasHung ? 10 : 0, $"call {calls}: {driver.Store.Status}");
+            driver.Remove("meanwhile");
+            Check(driver, expected, $"call {calls}");
+        }
+
+        calls.ShouldBeGreaterThan(20);
+
+        // The compaction's own thread could enter the locks that it holds.
+        static bool FillSegmentsOnAnotherThread(StoreDriver driver) => Task.Factory.StartNew(
+            () => Enumerable.Range(0, 10).Select(_ => driver.Write("meanwhile", new byte[1000])).ToList(),
+            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).Wait(TimeSpan.FromMinutes(1));
+    }
+
     [Theory]
     [InlineData(Durability.Interval)]
     [InlineData(Durability.None)]

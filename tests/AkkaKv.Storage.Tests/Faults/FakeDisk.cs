@@ -83,6 +83,9 @@ public sealed class FakeDisk : IStoreDisk
     /// <summary>Called in each sync before it takes effect; may block.</summary>
     public Action? OnSync { get; set; }
 
+    /// <summary>Called before each call that changes the disk; may block.</summary>
+    public Action? OnChange { get; set; }
+
     public IDisposable Lock()
     {
         if (_locked)
@@ -172,6 +175,7 @@ public sealed class FakeDisk : IStoreDisk
 
     private void CountCall()
     {
+        OnChange?.Invoke();
         if (CallsUntilPowerCut > 0 && --CallsUntilPowerCut == 0)
             throw new PowerCutException();
     }

@@ -33,6 +33,9 @@ public sealed class StoreDriver : IDisposable
 
     public LogStore Store { get; }
 
+    /// <summary>Whether the work of the compaction's thread is running, rather than that of the writer or a loop.</summary>
+    public bool IsInCompaction { get; private set; }
+
     /// <summary>The outcome of every completed write, by ticket.</summary>
     public IDictionary<ulong, StoreOutcome> Answers { get; } = new Dictionary<ulong, StoreOutcome>();
 
@@ -123,7 +126,9 @@ public sealed class StoreDriver : IDisposable
     /// <returns>False when it rests.</returns>
     public bool CompactionStep()
     {
+        IsInCompaction = true;
         TimeSpan? next = Store.RunCompaction();
+        IsInCompaction = false;
         while (Store.WriteQueued())
             Store.FinishWritten();
         Complete();
