@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using AkkaKv.Cluster.Tests.Processes;
 using StackExchange.Redis;
 using Xunit.Abstractions;
@@ -79,9 +80,10 @@ public sealed class SlotTests(ITestOutputHelper output)
             raw.Ask("cluster info").ShouldContain($"cluster_known_nodes:{nodes}");
             raw.Ask("cluster nodes").ShouldMatch($"{raw.Ask("cluster myid")[1..]} [^ ]+ myself,");
             raw.Ask("cluster shards").ShouldStartWith($"*{nodes} *4 $slots");
-            RedisResult[] ranges = ((RedisResult[]?)await connection.GetDatabase().ExecuteAsync("cluster", "slots")).ShouldNotBeNull();
-            ranges.SelectMany(range => Enumerable.Sequence((int)range[0], (int)range[1], 1)).ShouldBe(Enumerable.Range(0, 16_384));
-            ranges.Select(range => (int)range[2][1]).Distinct().ShouldBe(cluster.Nodes.Take(nodes).Select(node => node.ClientPort()), ignoreOrder: true);
+            int[][] ranges = [.. Regex.Matches(raw.Ask("cluster slots"), @"\*3 :(\d+) :(\d+) \*3 \$127\.0\.0\.1 :(\d+) ")
+                .Select(range => range.Groups.Values.Skip(1).Select(part => int.Parse(part.Value, CultureInfo.InvariantCulture)).ToArray())];
+            ranges.SelectMany(range => Enumerable.Sequence(range[0], range[1], 1)).ShouldBe(Enumerable.Range(0, 16_384));
+            ranges.Select(range => range[2]).Distinct().ShouldBe(cluster.Nodes.Take(nodes).Select(node => node.ClientPort()), ignoreOrder: true);
             foreach (string key in new[] { "123456789", "{user}:a", "a{}{b}", "a{{b}}c", "a{b}{c}", "a}b{", "{" })
             {
                 raw.Ask($"cluster keyslot {key}").ShouldBe($":{connection.HashSlot(key)}");
