@@ -10,6 +10,9 @@ public interface IAkkaKvNode
     /// <summary>Unique ids.</summary>
     IIdService Ids { get; }
 
+    /// <summary>Authentication and audit for the protocols that serve the node; null for neither.</summary>
+    IAccessControl? Access => null;
+
     /// <summary>Counts a request that was refused before it reached the node, because a limit was reached.</summary>
     void CountShedRequest();
 }

@@ -80,6 +80,12 @@ public enum KvErrorCode
 
     /// <summary>The key's value does not fit the operation: a path is missing, a test failed, or the value has another type.</summary>
     UpdateFailed,
+
+    /// <summary>The credentials are missing, wrong, expired or revoked.</summary>
+    Unauthenticated,
+
+    /// <summary>The user lacks a permission.</summary>
+    Forbidden,
 }
 
 /// <summary>Whether a failed request may have had an effect.</summary>

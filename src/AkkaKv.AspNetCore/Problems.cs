@@ -199,6 +199,8 @@ internal static class Problems
             or KvErrorCode.InvalidTimeout or KvErrorCode.InvalidContext or KvErrorCode.InvalidCount or KvErrorCode.InvalidUpdate => 400,
         KvErrorCode.TooManySiblings or KvErrorCode.TooManyWriters or KvErrorCode.ChangeRefused or KvErrorCode.NoPlan
             or KvErrorCode.UpdateFailed => 409,
+        KvErrorCode.Unauthenticated => 401,
+        KvErrorCode.Forbidden => 403,
         KvErrorCode.ValueTooLarge or KvErrorCode.ObjectTooLarge => 413,
         KvErrorCode.PreconditionFailed => 412,
         KvErrorCode.Busy => 429,
@@ -235,6 +237,8 @@ internal static class Problems
         KvErrorCode.PreconditionFailed => "The key has other values than expected",
         KvErrorCode.InvalidUpdate => "The update or the structured value is not valid",
         KvErrorCode.UpdateFailed => "The update does not fit the key's value",
+        KvErrorCode.Unauthenticated => "The request needs valid credentials",
+        KvErrorCode.Forbidden => "The request is not permitted",
         _ => "The stored data is damaged",
     };
 }

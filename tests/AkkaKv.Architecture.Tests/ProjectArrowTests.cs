@@ -14,17 +14,20 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Wire"] = ["AkkaKv.Api", "AkkaKv.Core", "AkkaKv.Ids"],
         ["AkkaKv.Storage"] = ["AkkaKv.Core"],
         ["AkkaKv.Simulation"] = ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.Core", "AkkaKv.Ids", "AkkaKv.Storage", "AkkaKv.Wire"],
-        ["AkkaKv.Node"] = ["AkkaKv.Api", "AkkaKv.ClusterClient", "AkkaKv.Core", "AkkaKv.Ids", "AkkaKv.Storage", "AkkaKv.Wire"],
+        ["AkkaKv.Security"] = ["AkkaKv.Api"],
+        ["AkkaKv.Node"] =
+            ["AkkaKv.Api", "AkkaKv.ClusterClient", "AkkaKv.Core", "AkkaKv.Ids", "AkkaKv.Security", "AkkaKv.Storage", "AkkaKv.Wire"],
         ["AkkaKv.Persistence.Sql"] = ["AkkaKv.Core", "AkkaKv.Node", "AkkaKv.Storage"],
         ["AkkaKv.Client"] = ["AkkaKv.Api"],
         ["AkkaKv.ClusterClient"] = ["AkkaKv.Api"],
         ["AkkaKv.Locks"] = ["AkkaKv.Api"],
         ["AkkaKv.Coordination"] = ["AkkaKv.Api", "AkkaKv.Client"],
-        ["AkkaKv.AspNetCore"] = ["AkkaKv.Api"],
+        ["AkkaKv.AspNetCore"] = ["AkkaKv.Api", "AkkaKv.Security"],
         ["AkkaKv.Redis"] = ["AkkaKv.Api", "AkkaKv.AspNetCore"],
         ["AkkaKv.Server"] =
-            ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.AspNetCore", "AkkaKv.Node", "AkkaKv.Persistence.Sql", "AkkaKv.Redis"],
-        ["AkkaKv.Cli"] = ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.Client", "AkkaKv.Ids", "AkkaKv.Storage"],
+            ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.AspNetCore", "AkkaKv.Node", "AkkaKv.Persistence.Sql", "AkkaKv.Redis",
+                "AkkaKv.Security"],
+        ["AkkaKv.Cli"] = ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.Client", "AkkaKv.Ids", "AkkaKv.Security", "AkkaKv.Storage"],
     };
 
     [Theory]

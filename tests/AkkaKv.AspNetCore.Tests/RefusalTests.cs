@@ -36,6 +36,8 @@ public class RefusalTests
         { KvErrorCode.PreconditionFailed, 412 },
         { KvErrorCode.InvalidUpdate, 400 },
         { KvErrorCode.UpdateFailed, 409 },
+        { KvErrorCode.Unauthenticated, 401 },
+        { KvErrorCode.Forbidden, 403 },
     };
 
     [Theory]
