@@ -25,6 +25,12 @@ internal sealed class OpenConnection(ConnectionContext connection, bool isReserv
     /// <summary>The timestamp of its acceptance, or of the begin or end of its last request.</summary>
     public long LastUsed => Volatile.Read(ref lastUsed);
 
+    /// <summary>A client has logged in on this connection.</summary>
+    public bool IsAuthenticated { get; private set; }
+
+    /// <summary>A login has succeeded, so the limits on unauthenticated connections no longer apply. Idempotent.</summary>
+    public void MarkAuthenticated() => IsAuthenticated = true;
+
     /// <summary>A request has arrived.</summary>
     public void Use() => Volatile.Write(ref lastUsed, clock.GetTimestamp());
 

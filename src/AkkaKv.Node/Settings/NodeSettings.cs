@@ -18,6 +18,9 @@ public sealed record NodeSettings
 
     public required MetricsOptions Metrics { get; init; }
 
+    /// <summary>The certificates; null without TLS.</summary>
+    public TlsSettings? Tls { get; init; }
+
     /// <summary>The settings of unique ids.</summary>
     public required Core.Ids.IdOptions Ids { get; init; }
 

@@ -39,6 +39,7 @@ internal sealed class OptionsBuilder
         {
             Cluster = cluster,
             Node = Node(cluster.Members),
+            Tls = TlsSettings.Of(values),
             Store = Store(),
             Limits = Limits(),
             Upkeep = Upkeep(),
@@ -53,6 +54,7 @@ internal sealed class OptionsBuilder
             LogLevel = Enum.Parse<LogLevel>(values["Log:Level"].Text, ignoreCase: true),
         };
         errors.AddRange(OptionsChecks.Of(options));
+        errors.AddRange(TlsSettings.Faults(options, values, isEmbedded));
         errors.AddRange(IdSettings.Faults(options.Ids, values));
         return options;
     }

@@ -84,10 +84,10 @@ internal sealed partial record SettingRule(string Required, Func<string, bool> H
         return port is > 0 and <= 65_535 && Uri.CheckHostName(host) != UriHostNameType.Unknown ? (host, port) : null;
     }
 
-    /// <summary>A plain http URL without a path, or null.</summary>
+    /// <summary>An http or https URL without a path, or null.</summary>
     public static Uri? AsUrl(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url)
-            && url.Scheme == Uri.UriSchemeHttp
+            && url.Scheme is "http" or "https"
             && url.PathAndQuery == "/"
             && url.Host.Length > 0 ? url : null;
 

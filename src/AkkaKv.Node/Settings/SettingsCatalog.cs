@@ -54,6 +54,7 @@ internal static class SettingsCatalog
                 + "that cluster's configuration."),
         new("Node:LeaveOnStop", "false", SettingRule.OneOf("true", "false"),
             "On SIGTERM the node leaves the cluster permanently and hands over its data before it stops."),
+        .. TlsSettings.All,
         .. DiskSettings.All,
         new("Limits:KeyBytesMax", "1024", SettingRule.Whole(1, 1024), "The largest key."),
         new("Limits:ValueBytesMax", "1048576", SettingRule.Whole(1, 16 << 20), "The largest value."),

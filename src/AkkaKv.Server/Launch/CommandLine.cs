@@ -94,6 +94,7 @@ public sealed class CommandLine
     {
         Read(_command.Node, "Node:Name");
         Read(_command.Data, "Node:DataDirectory");
+        Read(_command.Certs, TlsSettings.DirectoryName);
         Read(_command.Join, "Node:Join");
         Read(_command.Host, RemovedSettings.Host);
         Read(_command.Bootstrap, "Node:Bootstrap");

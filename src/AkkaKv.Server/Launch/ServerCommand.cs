@@ -59,6 +59,9 @@ internal sealed class ServerCommand
     public Option<string?> Data { get; } =
         CheckedOption.Text("--data", "DIR", "The data directory. Default: data/NAME, and data for a local cluster.");
 
+    public Option<string?> Certs { get; } =
+        CheckedOption.Text("--certs", "DIR", "Use TLS on all ports, with the certificates that `akkakv cert` made in this directory.");
+
     public Option<bool> Bootstrap { get; } =
         CheckedOption.Flag("--bootstrap", "With --node: found a new cluster of this node alone; others join it.");
 
@@ -87,7 +90,7 @@ internal sealed class ServerCommand
     private Option[] All() =>
     [
         Nodes, HttpPort, PeerPort, RedisPort, MemcachedPort, Restart, Node, Member, Data, Bootstrap, Join, LeaveOnStop, RepairDamaged,
-        Config, ExitWithParent, Set, Host,
+        Certs, Config, ExitWithParent, Set, Host,
     ];
 
     private static Option<long> ClientPort(string name, string protocol) => CheckedOption.Whole(
