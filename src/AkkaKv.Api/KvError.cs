@@ -126,4 +126,7 @@ public sealed record KvError(
 
     /// <summary>The permanent name of the code: <c>quorum-not-reached</c>. It is part of public URLs.</summary>
     public string Slug => EnumText.Of(Code);
+
+    /// <summary>True when only other credentials or grants can help.</summary>
+    internal bool IsAccessDenied => Code is KvErrorCode.Unauthenticated or KvErrorCode.Forbidden;
 }

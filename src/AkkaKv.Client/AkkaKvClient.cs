@@ -32,7 +32,7 @@ public sealed class AkkaKvClient : IKeyValueStore, IStrongStore, IKeyLister, IKe
     /// <param name="options">Endpoints and limits.</param>
     /// <param name="time">The clock for deadlines and pauses: <see cref="TimeProvider.System"/> outside tests.</param>
     /// <param name="random">Draws the jitter of the pauses; used under a lock.</param>
-    /// <exception cref="ArgumentException">An option is out of range; the message names it.</exception>
+    /// <exception cref="ArgumentException">An option is out of range, or a file is missing or invalid; the message names it.</exception>
     public AkkaKvClient(AkkaKvClientOptions options, TimeProvider time, Random random)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -44,6 +44,7 @@ public sealed class AkkaKvClient : IKeyValueStore, IStrongStore, IKeyLister, IKe
         _sender = new RequestSender(options, time, random);
         Admin = new AdminOverHttp(_sender, options.AttemptTimeout, time);
         Diagnostics = new DiagnosticsOverHttp(_sender.SendAsync, options.AttemptTimeout);
+        Access = new AccessClient(_sender, time);
         Ids = new IdsOverHttp(_sender, options.AttemptTimeout);
     }
 
@@ -55,6 +56,9 @@ public sealed class AkkaKvClient : IKeyValueStore, IStrongStore, IKeyLister, IKe
 
     /// <summary>Health, report, ring and repair of the next endpoint in turn; each response comes from one node.</summary>
     public INodeDiagnostics Diagnostics { get; }
+
+    /// <summary>Users, roles, tokens and revocations.</summary>
+    public AccessClient Access { get; }
 
     /// <summary>Unique ids from the next endpoint in turn.</summary>
     public IIdService Ids { get; }
@@ -273,6 +277,10 @@ public sealed class AkkaKvClient : IKeyValueStore, IStrongStore, IKeyLister, IKe
         return new DiagnosticsOverHttp(
             (shape, cancellationToken) => _sender.OnceAsync(endpoint, shape, _sender.NewDeadline(), cancellationToken), attemptTimeout);
     }
+
+    /// <summary>Replaces the password, the token or the token file. Calls that are refused with the old one use the new one.</summary>
+    /// <param name="credentials">Null for none, or for the client's certificate.</param>
+    public void UseCredentials(Credentials? credentials) => _sender.Use(credentials);
 
     /// <summary>Closes the connections.</summary>
     public void Dispose() => _sender.Dispose();

@@ -21,7 +21,7 @@ public sealed class AkkaKvLease : Lease
     private CancellationTokenRegistration _onLost;
 
     /// <summary>Called by Akka's <see cref="LeaseProvider"/>.</summary>
-    /// <exception cref="ConfigurationException">An endpoint, the bucket or the timeout is invalid.</exception>
+    /// <exception cref="ConfigurationException">An endpoint, the bucket, the timeout or a security setting is invalid.</exception>
     public AkkaKvLease(LeaseSettings settings, ExtendedActorSystem system)
         : base(settings)
     {
@@ -49,8 +49,9 @@ public sealed class AkkaKvLease : Lease
         if (!CheckLease() && !await TryAcquireAsync())
             return false;
         _onLost.Unregister();
-        _onLost = _held!.Lost.Register(() => leaseLostCallback?.Invoke(
-            new LeaseException($"The lease {Settings.LeaseName} was not renewed in time. Check the connection to AkkaKv.")));
+        HeldLock held = _held!;
+        _onLost = held.Lost.Register(() => leaseLostCallback?.Invoke(new LeaseException(
+            $"The lease {Settings.LeaseName} was not renewed in time. {held.RenewalError?.Detail ?? "Check the connection to AkkaKv."}")));
         return true;
     });
 
@@ -91,7 +92,7 @@ public sealed class AkkaKvLease : Lease
 /// <summary>The clients that the leases of one actor system share; sharding has a lease for each shard.</summary>
 internal sealed class LeaseClients : IExtension
 {
-    private readonly ConcurrentDictionary<(string Endpoints, TimeSpan Timeout), AkkaKvClient> _clients = new();
+    private readonly ConcurrentDictionary<(string Endpoints, TimeSpan Timeout, LeaseSecurity Security), AkkaKvClient> _clients = new();
 
     // This ends the renewals without a release: the other side of a split must not get the lease early.
     public LeaseClients(ActorSystem system) =>
@@ -104,12 +105,21 @@ internal sealed class LeaseClients : IExtension
             || !urls.All(static url => Uri.TryCreate(url, UriKind.Absolute, out Uri? uri) && uri.Scheme is "http" or "https"))
             throw new ConfigurationException($"{AkkaKvLease.ConfigPath}.endpoints must list URLs such as \"http://127.0.0.1:7001\".");
         return _clients.GetOrAdd(
-            (string.Join(' ', urls), TimeoutSettings.Create(lease).OperationTimeout),
-            static (key, urls) => new AkkaKvClient(
-                new() { Endpoints = [.. urls.Select(static url => new Uri(url))], Deadline = key.Timeout },
-                TimeProvider.System,
-                new Random()),
+            (string.Join(' ', urls), TimeoutSettings.Create(lease).OperationTimeout, LeaseSecurity.Of(lease)),
+            static (key, urls) => Connect([.. urls.Select(static url => new Uri(url))], key.Timeout, key.Security),
             urls);
+    }
+
+    private static AkkaKvClient Connect(Uri[] endpoints, TimeSpan timeout, LeaseSecurity security)
+    {
+        try
+        {
+            return new(new() { Endpoints = endpoints, Deadline = timeout, Security = security.Read() }, TimeProvider.System, new Random());
+        }
+        catch (Exception invalid) when (invalid is ArgumentException or IOException or UnauthorizedAccessException)
+        {
+            throw new ConfigurationException($"{AkkaKvLease.ConfigPath} is invalid: {invalid.Message}", invalid);
+        }
     }
 }
 

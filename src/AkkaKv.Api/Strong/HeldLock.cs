@@ -31,6 +31,9 @@ public sealed class HeldLock : IAsyncDisposable
     /// <summary>Cancelled when the lock was taken away, or nine tenths of the lease passed without a renewal. Not by a release.</summary>
     public CancellationToken Lost => _lost.Token;
 
+    /// <summary>The error of the last renewal, if any. Refused credentials or a missing permission lose the lock at once.</summary>
+    public KvError? RenewalError { get; private set; }
+
     /// <summary>Whether the lease is valid now, by the clock. After a pause it is false before <see cref="Lost"/> is set.</summary>
     public bool IsHeld => !_lost.IsCancellationRequested && !_released.IsCancellationRequested && Until(TrustedShare) > TimeSpan.Zero;
 
@@ -64,7 +67,11 @@ public sealed class HeldLock : IAsyncDisposable
         {
             await Task.Delay(Until(0.25) + (_lease / 50), _clock, stop).ConfigureAwait(false);
             long sentAt = _clock.GetTimestamp();
-            if ((await _owner.SendAsync(StepKind.Renew, stop).ConfigureAwait(false)).ValueOrDefault is not { } result)
+            KvResult<StrongResult> renewal = await _owner.SendAsync(StepKind.Renew, stop).ConfigureAwait(false);
+            RenewalError = renewal.Error;
+            if (renewal.Error is { IsAccessDenied: true })
+                return;
+            if (renewal.ValueOrDefault is not { } result)
                 continue;
             if (!result.Succeeded || result.Steps[0].Version != FencingToken || !IsHeld)
                 return;

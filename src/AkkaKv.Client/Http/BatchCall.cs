@@ -90,6 +90,8 @@ internal sealed class BatchCall<T>(
     {
         if (error is { Retryable: true, Needed: null, Code: not KvErrorCode.UpdateFailed })
             _unreachable ??= ClientErrors.NotSent(error);
+        else if (error is { Code: KvErrorCode.Unauthenticated })
+            _unreachable ??= error with { Outcome = KvOutcome.NotAttempted };
     }
 
     private ReadOnlyMemory<byte> BodyOf(List<int> part)

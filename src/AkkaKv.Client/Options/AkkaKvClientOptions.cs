@@ -12,6 +12,9 @@ public sealed record AkkaKvClientOptions
     public IReadOnlyList<Uri> Endpoints { get; init; } =
         [new("http://127.0.0.1:7001"), new("http://127.0.0.1:7002"), new("http://127.0.0.1:7003")];
 
+    /// <summary>Credentials and certificates. Default: none.</summary>
+    public ClientSecurityOptions Security { get; init; } = new();
+
     /// <summary>The cluster's limits. The cluster checks them; the client splits batches by the size of a value.</summary>
     public KvLimits Limits { get; init; } = new();
 
@@ -65,9 +68,8 @@ public sealed record AkkaKvClientOptions
     {
         Require(Endpoints.Count > 0, "Endpoints must have at least one URL, such as http://127.0.0.1:7001; found none");
         foreach (var endpoint in Endpoints)
-            Require(
-                endpoint.IsAbsoluteUri && endpoint.Scheme is "http" or "https",
-                $"an endpoint must be an http or https URL; found '{endpoint}'");
+            Check(endpoint);
+        Require(Security.Credentials is null || Security.TokenFile is null, "Security must have Credentials or a TokenFile; found both");
         Require(AttemptsMax >= 1, $"{nameof(AttemptsMax)} must be at least 1; found {AttemptsMax}");
         Require(Deadline > TimeSpan.Zero, $"{nameof(Deadline)} must be more than zero; found {Deadline}");
         Require(AttemptTimeout > TimeSpan.Zero, $"{nameof(AttemptTimeout)} must be more than zero; found {AttemptTimeout}");
@@ -76,6 +78,16 @@ public sealed record AkkaKvClientOptions
         Require(HedgeAfter > TimeSpan.Zero, $"{nameof(HedgeAfter)} must be more than zero; found {HedgeAfter}");
         Require(BackoffMin > TimeSpan.Zero, $"{nameof(BackoffMin)} must be more than zero; found {BackoffMin}");
         Require(BackoffMax >= BackoffMin, $"{nameof(BackoffMax)} must be at least {nameof(BackoffMin)}; found {BackoffMax}");
+    }
+
+    private void Check(Uri endpoint)
+    {
+        Require(!endpoint.IsAbsoluteUri || endpoint.UserInfo.Length == 0, "an endpoint must not contain a user or a password");
+        Require(
+            endpoint.IsAbsoluteUri && endpoint.Scheme is "http" or "https",
+            $"an endpoint must be an http or https URL; found '{endpoint}'");
+        if (Security.PlaintextRefusalOf(endpoint) is { } refusal)
+            Require(Security is { Credentials: null, TokenFile: null }, refusal);
     }
 
     private static void Require(bool condition, string message)

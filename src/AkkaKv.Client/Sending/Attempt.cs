@@ -9,4 +9,8 @@ namespace AkkaKv.Client.Sending;
 /// <param name="RetryAfter">The pause that the node requested.</param>
 /// <param name="EndsConnection">True when the node closes the connection after its response, as a node does before it stops.</param>
 internal sealed record Attempt(
-    Received? Received, KvError? Error, bool NothingSent = false, TimeSpan? RetryAfter = null, bool EndsConnection = false);
+    Received? Received, KvError? Error, bool NothingSent = false, TimeSpan? RetryAfter = null, bool EndsConnection = false)
+{
+    /// <summary>True when the TLS handshake was refused. Another endpoint may work, but a retry of this one does not.</summary>
+    public bool IsUntrusted => NothingSent && Error is { Retryable: false };
+}

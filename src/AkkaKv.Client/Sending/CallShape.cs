@@ -26,6 +26,9 @@ internal sealed record CallShape(
 
     public string? Accept { get; init; }
 
+    /// <summary>True when the body of the request or of the response may contain a password or a token.</summary>
+    public bool HasSecret { get; init; }
+
     /// <summary>A header of every successful response of a node. Without it, any web server could acknowledge a write.</summary>
     public string? RequiredHeader { get; init; }
 

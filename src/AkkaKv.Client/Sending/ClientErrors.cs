@@ -11,8 +11,15 @@ internal static class ClientErrors
         $"No connection to {endpoint}: {reason}. Nothing was sent. Check that the node runs and that the address is correct.",
         Retryable: true);
 
-    public static KvError ConnectionClosed(Uri endpoint, string reason, bool isRead) =>
-        NodeErrors.NoResponse($"{endpoint} closed the connection without a response ({reason}).", isRead);
+    public static KvError TlsFailed(Uri endpoint, string reason) => new(
+        KvErrorCode.NotReady,
+        $"The TLS handshake with {endpoint} failed: {reason.TrimEnd('.')}. Nothing was sent. Check that the node uses TLS, that its "
+        + $"certificate is valid for {endpoint.Host}, and that the client trusts the cluster's ca.crt (AuthorityFile, or --ca).");
+
+    public static KvError ConnectionClosed(Uri endpoint, string reason, bool isRead) => NodeErrors.NoResponse(
+        $"{endpoint} closed the connection without a response ({reason})."
+        + (endpoint.Scheme == Uri.UriSchemeHttp ? " A node with TLS needs an https URL." : ""),
+        isRead);
 
     public static KvError Timeout(Uri endpoint, TimeSpan limit, bool isRead) =>
         NodeErrors.NoResponse($"Timed out after {limit.TotalSeconds:0.###} s waiting for {endpoint}.", isRead);
@@ -33,6 +40,9 @@ internal static class ClientErrors
         string detail = $"The response of {endpoint} was {(int)status} without AkkaKv's problem details. Check that it is an AkkaKv node.";
         return status switch
         {
+            HttpStatusCode.Unauthorized => new KvError(
+                KvErrorCode.Unauthenticated, $"{endpoint} refused the login. Check for missing, wrong, expired or revoked credentials."),
+            HttpStatusCode.Forbidden => new KvError(KvErrorCode.Forbidden, $"{endpoint} refused the request. Check the user's grants."),
             HttpStatusCode.TooManyRequests => new KvError(KvErrorCode.Busy, detail, Retryable: true),
             HttpStatusCode.RequestEntityTooLarge => new KvError(KvErrorCode.ValueTooLarge, detail),
             HttpStatusCode.Conflict => new KvError(KvErrorCode.TooManySiblings, detail),

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using AkkaKv.Api;
 using AkkaKv.Client.Options;
 
@@ -16,7 +17,8 @@ namespace AkkaKv.Client.Sending;
 /// </remarks>
 internal sealed class HttpExchange : IDisposable
 {
-    private readonly HttpClient _http;
+    private readonly ConnectionSource _connections;
+    private readonly ClientSecurityOptions _security;
     private readonly TimeProvider _time;
     private readonly Action<Uri> _answered;
     private readonly long _responseBytesMax;
@@ -29,26 +31,38 @@ internal sealed class HttpExchange : IDisposable
         _time = time;
         _answered = answered;
         _responseBytesMax = options.ResponseBytesMax;
-        var handler = new SocketsHttpHandler
-        {
-            AllowAutoRedirect = false,
-            UseCookies = false,
-            UseProxy = false,
-            MaxConnectionsPerServer = options.ConnectionsPerEndpointMax,
-            PooledConnectionIdleTimeout = TimeSpan.FromSeconds(60),
-            ConnectCallback = (context, cancellation) => ConnectAsync(context.DnsEndPoint, options.ConnectTimeout, cancellation),
-        };
-        _http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        _security = options.Security;
+        _connections = new ConnectionSource(options, time);
     }
 
     public async Task<Attempt> SendAsync(Uri endpoint, CallShape shape, TimeSpan limit, CancellationToken cancellation)
     {
         using var timer = new CancellationTokenSource(limit, _time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timer.Token);
-        using var request = Build(endpoint, shape);
+        using RentedPool used = _connections.Rent(reloads: false);
+        Attempt attempt = await ExchangeAsync(used, endpoint, shape, limit, timer.Token, cancellation);
+        if (!attempt.IsUntrusted && attempt.Error is not { Code: KvErrorCode.Unauthenticated, Outcome: KvOutcome.NotAttempted })
+            return attempt;
+
+        // The credentials or the authorities may have been replaced since the request began.
+        using RentedPool present = _connections.Rent(reloads: true);
+        return present == used ? attempt : await ExchangeAsync(present, endpoint, shape, limit, timer.Token, cancellation);
+    }
+
+    public void Use(Credentials? credentials) => _connections.Use(credentials);
+
+    public void Dispose() => _connections.Dispose();
+
+    private async Task<Attempt> ExchangeAsync(
+        RentedPool rented, Uri endpoint, CallShape shape, TimeSpan limit, CancellationToken timeout, CancellationToken cancellation)
+    {
+        // The options have checked their endpoints, but not the URLs that members report.
+        if ((rented.Authorization is not null || shape.HasSecret) && _security.PlaintextRefusalOf(endpoint) is { } refusal)
+            return new Attempt(null, new KvError(KvErrorCode.Unauthenticated, refusal));
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout);
+        using var request = Build(endpoint, shape, rented.Authorization);
         try
         {
-            using var message = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, linked.Token);
+            using var message = await rented.Pool.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, linked.Token);
             _answered(endpoint);
             await message.Content.LoadIntoBufferAsync(_responseBytesMax, linked.Token);
             byte[] body = await message.Content.ReadAsByteArrayAsync(linked.Token);
@@ -58,8 +72,10 @@ internal sealed class HttpExchange : IDisposable
         }
         catch (HttpRequestException failure) when (IsConnectFailure(failure))
         {
-            string why = (failure.InnerException ?? failure).Message;
-            return new Attempt(null, ClientErrors.NoConnection(endpoint, why), NothingSent: true);
+            KvError error = failure.InnerException is AuthenticationException
+                ? ClientErrors.TlsFailed(endpoint, failure.GetBaseException().Message)
+                : ClientErrors.NoConnection(endpoint, (failure.InnerException ?? failure).Message);
+            return new Attempt(null, error, NothingSent: true);
         }
         catch (Exception failure) when (failure is HttpRequestException or IOException or SocketException)
         {
@@ -68,11 +84,11 @@ internal sealed class HttpExchange : IDisposable
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
+            if (endpoint.Scheme == Uri.UriSchemeHttps && request.Content is RequestBody { HasStarted: false })
+                return new Attempt(null, ClientErrors.NoConnection(endpoint, "timed out waiting for a TLS connection"), NothingSent: true);
             return new Attempt(null, ClientErrors.Timeout(endpoint, limit, shape.IsRead));
         }
     }
-
-    public void Dispose() => _http.Dispose();
 
     private static KvError? ErrorOf(Received received, CallShape shape)
     {
@@ -88,7 +104,7 @@ internal sealed class HttpExchange : IDisposable
         failure.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError
             or HttpRequestError.SecureConnectionError;
 
-    private static HttpRequestMessage Build(Uri endpoint, CallShape shape)
+    private static HttpRequestMessage Build(Uri endpoint, CallShape shape, string? authorization)
     {
         // Uri would decode %2E and then remove dot segments, which changes the key "..". A program that serves the node may
         // use a prefix.
@@ -101,7 +117,7 @@ internal sealed class HttpExchange : IDisposable
         };
         if (shape.Body is { } body)
         {
-            request.Content = new ReadOnlyMemoryContent(body);
+            request.Content = new RequestBody(body);
             if (shape.ContentType is { } type)
                 request.Content.Headers.TryAddWithoutValidation("Content-Type", type);
         }
@@ -109,6 +125,8 @@ internal sealed class HttpExchange : IDisposable
             request.Headers.TryAddWithoutValidation(HeaderNames.Context, context);
         if (shape.Accept is { } accept)
             request.Headers.TryAddWithoutValidation("Accept", accept);
+        if (authorization is not null)
+            request.Headers.TryAddWithoutValidation("Authorization", authorization);
         return request;
     }
 
@@ -118,23 +136,4 @@ internal sealed class HttpExchange : IDisposable
         { Date: { } date } => date - _time.GetUtcNow(),
         _ => null,
     };
-
-    private async ValueTask<Stream> ConnectAsync(DnsEndPoint target, TimeSpan limit, CancellationToken cancellation)
-    {
-        using var timer = new CancellationTokenSource(limit, _time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timer.Token);
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(target, linked.Token);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch (Exception failure)
-        {
-            socket.Dispose();
-            if (failure is OperationCanceledException && !cancellation.IsCancellationRequested)
-                throw new TimeoutException($"no connection within {limit.TotalSeconds:0.###} s", failure);
-            throw;
-        }
-    }
 }

@@ -55,14 +55,15 @@ internal sealed class RequestSender : IDisposable
     public async Task<Attempt> SendAsync(CallShape shape, Deadline deadline, CancellationToken cancellation)
     {
         bool indeterminate = false;
-        int unsent = 0;
+        (int unsent, int untrusted) = (0, 0);
         for (int attempt = 1; ; attempt++)
         {
             var result = await AttemptAsync(shape, deadline, cancellation);
             if (result.Error is not { } error)
                 return result;
             indeterminate |= error.Outcome == KvOutcome.Indeterminate;
-            if (!MayRepeat(shape, result) || attempt >= _options.AttemptsMax)
+            untrusted = result.IsUntrusted ? untrusted + 1 : 0;
+            if (!MayRepeat(shape, result) || attempt >= _options.AttemptsMax || untrusted == _endpoints.Count)
                 return Final(result, indeterminate, attempt);
             unsent = IsAboutNode(result) ? unsent + 1 : 0;
             bool anotherEndpointIsFree = unsent > 0 && unsent < _endpoints.Count;
@@ -95,6 +96,8 @@ internal sealed class RequestSender : IDisposable
         await Task.Delay(pause, _time, cancellation);
         return true;
     }
+
+    public void Use(Credentials? credentials) => _exchange.Use(credentials);
 
     public void CountRetry() => Interlocked.Increment(ref _retries);
 
@@ -197,7 +200,7 @@ internal sealed class RequestSender : IDisposable
     private static bool IsAboutNode(Attempt attempt) => attempt.NothingSent || attempt.Error is { Code: KvErrorCode.NotReady };
 
     /// <summary>True when another endpoint would give the same response.</summary>
-    private static bool IsAnswer(Attempt attempt) => attempt.Error is not { Retryable: true };
+    private static bool IsAnswer(Attempt attempt) => attempt.Error is not { Retryable: true } && !attempt.IsUntrusted;
 
     private static bool MayRepeat(CallShape shape, Attempt attempt)
     {

@@ -23,7 +23,7 @@ public sealed class EnumTextTests
         "invalid-bucket", "invalid-key", "value-too-large", "invalid-metadata", "invalid-quorum", "invalid-timeout", "invalid-context",
         "too-many-siblings", "not-enough-replicas", "quorum-not-reached", "store-read-only", "busy", "not-ready", "data-corrupt",
         "ids-unavailable", "invalid-count", "too-many-actors", "change-refused", "no-plan", "object-too-large",
-        "insufficient-storage", "no-checkpoint", "precondition-failed", "invalid-update", "update-failed",
+        "insufficient-storage", "no-checkpoint", "precondition-failed", "invalid-update", "update-failed", "unauthenticated", "forbidden",
     ]);
 
     [Fact]

@@ -1,0 +1,62 @@
+using System.Net;
+using System.Net.Sockets;
+using AkkaKv.Client.Options;
+
+namespace AkkaKv.Client.Sending;
+
+/// <summary>The connections with one set of certificates. They close when its maker and all its requests have released it.</summary>
+internal sealed class ConnectionPool : IDisposable
+{
+    private readonly TimeProvider _time;
+    private int _users = 1;
+
+    /// <exception cref="ArgumentException">A file is invalid.</exception>
+    public ConnectionPool(AkkaKvClientOptions options, TlsFiles files, TimeProvider time)
+    {
+        (Files, _time) = (files, time);
+        var handler = new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            SslOptions = files.Parse(options.Security),
+            UseCookies = false,
+            UseProxy = false,
+            MaxConnectionsPerServer = options.ConnectionsPerEndpointMax,
+            PooledConnectionIdleTimeout = TimeSpan.FromSeconds(60),
+            ConnectCallback = (context, cancellation) => ConnectAsync(context.DnsEndPoint, options.ConnectTimeout, cancellation),
+        };
+        Http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+    }
+
+    public TlsFiles Files { get; }
+
+    public HttpClient Http { get; }
+
+    public void Retain() => Interlocked.Increment(ref _users);
+
+    public void Release()
+    {
+        if (Interlocked.Decrement(ref _users) == 0)
+            Dispose();
+    }
+
+    public void Dispose() => Http.Dispose();
+
+    private async ValueTask<Stream> ConnectAsync(DnsEndPoint target, TimeSpan limit, CancellationToken cancellation)
+    {
+        using var timer = new CancellationTokenSource(limit, _time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timer.Token);
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(target, linked.Token);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch (Exception failure)
+        {
+            socket.Dispose();
+            if (failure is OperationCanceledException && !cancellation.IsCancellationRequested)
+                throw new TimeoutException($"no connection within {limit.TotalSeconds:0.###} s", failure);
+            throw;
+        }
+    }
+}
