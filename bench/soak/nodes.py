@@ -24,6 +24,8 @@ class Node:
         self.log = f"{data}/{self.name}.log"
         members = [f"--member=name=node-{at + 1},endpoint={host}:{port + 100 + at},http=http://{host}:{port + at}" for at, host in enumerate(hosts)]
         self.command = ["dotnet", program, "--node", self.name, "--data", self.directory, "--exit-with-parent", *members]
+        if self.host != "127.0.0.1":
+            self.command.append("--insecure")
         self.process = None
         self.is_expected_to_run = False
 

@@ -40,9 +40,11 @@ public static class AkkaKvEndpoints
         var node = new Lazy<IAkkaKvNode>(services.GetRequiredService<IAkkaKvNode>, LazyThreadSafetyMode.PublicationOnly);
         var entries = new Lazy<KvEndpoint>(() => EntriesOf(services, node.Value), LazyThreadSafetyMode.PublicationOnly);
         RouteGroupBuilder group = endpoints.MapGroup(prefix);
-        AkkaKvRoutes.Map(group, node, static _ => { });
+        var guard = new Lazy<RequestGuard>(() => new(node.Value.Access, ownsHost: false), LazyThreadSafetyMode.PublicationOnly);
+        AkkaKvRoutes.Map(group, node, guard, static _ => { });
         AkkaKvRoutes.MapManyKeys(group, node, entries, ClockOf(services));
-        group.Map("/kv/{**entry}", context => entries.Value.AnswerAsync(context)).WithDisplayName("AkkaKv keys");
+        group.Map("/kv/{**entry}", context => entries.Value.AnswerAsync(context))
+            .WithDisplayName("AkkaKv keys").WithMetadata(RoutePermissions.ByHandler);
         DrainAtStop(group, services);
         return group;
     }

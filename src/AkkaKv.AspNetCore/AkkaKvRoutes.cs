@@ -21,19 +21,26 @@ internal static class AkkaKvRoutes
     /// <summary>Adds the routes.</summary>
     /// <param name="routes">Where to add them.</param>
     /// <param name="node">The node; read at the first request, because the actor system may start later than the routes.</param>
+    /// <param name="guard">Protects all routes of the group, including those that are added later.</param>
     /// <param name="mapMore">Adds operators' routes of the program.</param>
     /// <param name="moreIdeas">Requests that the welcome page shows beside those of this project.</param>
     public static void Map(
-        IEndpointRouteBuilder routes, Lazy<IAkkaKvNode> node, Action<IEndpointRouteBuilder> mapMore, params IReadOnlyList<string> moreIdeas)
+        RouteGroupBuilder routes,
+        Lazy<IAkkaKvNode> node,
+        Lazy<RequestGuard> guard,
+        Action<IEndpointRouteBuilder> mapMore,
+        params IReadOnlyList<string> moreIdeas)
     {
-        var cluster = new ClusterRoutes(node, moreIdeas);
+        RequestGuard.Protect(routes, guard);
+        new SecurityRoutes(node).Map(routes);
+        var cluster = new ClusterRoutes(node, guard, moreIdeas);
         cluster.MapProbes(routes);
         RouteGroupBuilder operators = routes.MapGroup("");
         cluster.Map(operators);
         new ReportRoutes(node).Map(operators);
         new ChangeRoutes(node).Map(operators);
         new JoinRoute(node).Map(operators);
-        mapMore(operators);
+        mapMore(operators.MapGroup("").WithMetadata(RoutePermissions.Operator));
         new RouteGate(static () => OperatorRequestsMax, OperatorLimit, Count, isForClients: false) { AdmitsReserve = true }
             .Guard(operators);
         RouteGroupBuilder backups = routes.MapGroup("");
@@ -49,6 +56,7 @@ internal static class AkkaKvRoutes
     /// <summary>Adds the routes that concern many keys: batches, listings, counts and watches.</summary>
     public static void MapManyKeys(IEndpointRouteBuilder routes, Lazy<IAkkaKvNode> node, Lazy<KvEndpoint> entries, TimeProvider clock)
     {
+        routes = routes.MapGroup("").WithMetadata(RoutePermissions.ByHandler);
         routes.MapPost("/batch/get", context => entries.Value.AnswerBatchAsync(context, KvTargetKind.BatchGet));
         routes.MapPost("/batch/put", context => entries.Value.AnswerBatchAsync(context, KvTargetKind.BatchPut));
         routes.MapPost("/batch/delete", context => entries.Value.AnswerBatchAsync(context, KvTargetKind.BatchDelete));

@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaKv.Api;
+using AkkaKv.Api.Security;
 using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.AspNetCore;
@@ -12,19 +13,23 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
     // A response has several reads of the node, which saves round trips.
     private const int ResponseBytes = 1 << 20;
 
+    // The files hold all keys, and the hashes of the passwords.
+    private static readonly RoutePermissions OfCheckpoints =
+        RoutePermissions.Of(Permissions.Operator | Permissions.Read | Permissions.Users);
+
     /// <summary>Adds the routes.</summary>
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapMethods("/cluster/keys", [HttpMethods.Get], KeysAsync);
-        routes.MapPlain(Checkpoints, [HttpMethods.Post], OpenAsync);
-        routes.MapPlain(Checkpoints + "/{id}", [HttpMethods.Delete], CloseAsync);
-        routes.MapPlain(Checkpoints + "/{id}/{file}/{offset:long:min(0)}", [HttpMethods.Get], ReadAsync);
+        routes.MapMethods("/cluster/keys", [HttpMethods.Get], KeysAsync).WithMetadata(RoutePermissions.ByHandler);
+        routes.MapPlain(Checkpoints, [HttpMethods.Post], OfCheckpoints, OpenAsync);
+        routes.MapPlain(Checkpoints + "/{id}", [HttpMethods.Delete], OfCheckpoints, CloseAsync);
+        routes.MapPlain(Checkpoints + "/{id}/{file}/{offset:long:min(0)}", [HttpMethods.Get], OfCheckpoints, ReadAsync);
     }
 
     private async Task KeysAsync(HttpContext context)
     {
         IQueryCollection query = context.Request.Query;
-        if (ProblemOf(query, out ulong cursor) is { } problem)
+        if ((ProblemOf(query, out ulong cursor) ?? Caller.Check(context, Permissions.Read, query["bucket"])) is { } problem)
         {
             await ProblemWriter.WriteAsync(context, problem);
             return;
@@ -48,6 +53,7 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
 
     private async Task OpenAsync(HttpContext context)
     {
+        Caller.Of(context).Audit(context, "begin a backup");
         if (RequestBodies.IsAnnounced(context.Request))
             await ProblemWriter.WriteAsync(context, Problems.UnexpectedBody());
         else

@@ -24,7 +24,8 @@ internal sealed record CommitOrder
 /// <summary>The body of an abort; optional.</summary>
 internal sealed record AbortOrder
 {
-    public IReadOnlyList<string>? Dead { get; init; } = [];
+    // With init, the serializer would replace the default by null.
+    public IReadOnlyList<string>? Dead { get; set; } = [];
 }
 
 /// <summary>The body of a join request.</summary>
@@ -101,7 +102,6 @@ internal enum JoinState
 /// <param name="Epoch">The number of the configuration.</param>
 /// <param name="Partitions">Q of the ring.</param>
 /// <param name="N">The default number of replicas.</param>
-/// <param name="SecretFingerprint">The fingerprint of the secret that seals the context tokens.</param>
 /// <param name="Configuration">The configuration in the form that nodes read, in base64.</param>
 internal sealed record JoinBody(
     JoinState State,
@@ -111,5 +111,4 @@ internal sealed record JoinBody(
     long Epoch,
     int Partitions,
     int N,
-    string SecretFingerprint,
     string Configuration);

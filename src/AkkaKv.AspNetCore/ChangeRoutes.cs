@@ -12,16 +12,18 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
     /// <summary>Adds the routes.</summary>
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapPlain("/cluster/changes", ChangesMethods, ChangesAsync);
-        routes.MapPlain("/cluster/plan", ReadMethods, PlanAsync);
-        routes.MapPlain("/cluster/commit", PostMethods, CommitAsync);
-        routes.MapPlain("/cluster/abort", PostMethods, AbortAsync);
+        routes.MapPlain("/cluster/changes", ChangesMethods, RoutePermissions.Members, ChangesAsync);
+        routes.MapPlain("/cluster/plan", ReadMethods, RoutePermissions.Members, PlanAsync);
+        routes.MapPlain("/cluster/commit", PostMethods, RoutePermissions.Members, CommitAsync);
+        routes.MapPlain("/cluster/abort", PostMethods, RoutePermissions.Members, AbortAsync);
     }
 
-    private static Task AnswerAsync(HttpContext context, KvResult<ChangeReceipt> result) =>
-        result.TryGetValue(out ChangeReceipt? receipt, out KvError? error)
-            ? JsonReply.WriteAsync(context, 200, new OrderBody(Done: true, receipt.Detail, receipt.Epoch), PlainJson.Bodies.OrderBody)
-            : ProblemWriter.WriteAsync(context, Problems.Of(error));
+    private static async Task AnswerAsync(HttpContext context, string audited, ValueTask<KvResult<ChangeReceipt>> change)
+    {
+        Caller.Of(context).Audit(context, audited);
+        await JsonReply.WriteAsync(
+            context, await change, static receipt => new OrderBody(Done: true, receipt.Detail, receipt.Epoch), PlainJson.Bodies.OrderBody);
+    }
 
     private Task ChangesAsync(HttpContext context)
     {
@@ -52,17 +54,19 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
         }
 
         var change = new ClusterChange(kind, order!.Node ?? order.Member!.Name, order.Member, order.Dead);
-        await AnswerAsync(context, await node.Value.StageAsync(change, context.RequestAborted));
+        string audited = $"stage {order.Kind} of {change.Node}{(change.Dead ? " (dead)" : "")} {change.Member}".TrimEnd();
+        await AnswerAsync(context, audited, node.Value.StageAsync(change, context.RequestAborted));
     }
 
     private async Task UnstageAsync(HttpContext context)
     {
         var (order, problem) = await OrderReader.ReadAsync(context, StrictJson.Bodies.ChangeOrder);
         problem ??= ProblemOfParts(order!);
+        string? name = order?.Node ?? order?.Member?.Name;
         if (problem is not null)
             await ProblemWriter.WriteAsync(context, problem);
         else
-            await AnswerAsync(context, await node.Value.UnstageAsync(order!.Node ?? order.Member!.Name, context.RequestAborted));
+            await AnswerAsync(context, $"unstage {name}", node.Value.UnstageAsync(name!, context.RequestAborted));
     }
 
     private static ProblemDocument? ProblemOf(ChangeOrder order) => order.Kind is null
@@ -94,17 +98,18 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
         if (problem is not null)
             await ProblemWriter.WriteAsync(context, problem);
         else
-            await AnswerAsync(context, await node.Value.CommitAsync(order!.Epoch!.Value, context.RequestAborted));
+            await AnswerAsync(context, $"commit plan {order!.Epoch}", node.Value.CommitAsync(order.Epoch!.Value, context.RequestAborted));
     }
 
     private async Task AbortAsync(HttpContext context)
     {
         var (order, problem) = await OrderReader.ReadAsync(context, StrictJson.Bodies.AbortOrder);
-        if (problem is null && order!.Dead?.All(name => !string.IsNullOrEmpty(name)) != true)
+        var dead = order?.Dead;
+        if (problem is null && dead?.All(name => !string.IsNullOrEmpty(name)) != true)
             problem = Problems.OrderIncomplete("in \"dead\" a list of members' names, which may be empty");
         if (problem is not null)
             await ProblemWriter.WriteAsync(context, problem);
         else
-            await AnswerAsync(context, await node.Value.AbortAsync(order!.Dead!, context.RequestAborted));
+            await AnswerAsync(context, $"abort, dead [{string.Join(' ', dead!)}]", node.Value.AbortAsync(dead, context.RequestAborted));
     }
 }

@@ -5,8 +5,9 @@ namespace AkkaKv.AspNetCore;
 
 /// <summary>Welcome page, probes and the ring.</summary>
 /// <param name="node">The node.</param>
+/// <param name="guard">Decides whether a probe may see the details of the node.</param>
 /// <param name="moreIdeas">Requests that the welcome page shows beside those of this project.</param>
-internal sealed class ClusterRoutes(Lazy<IAkkaKvNode> node, params IReadOnlyList<string> moreIdeas)
+internal sealed class ClusterRoutes(Lazy<IAkkaKvNode> node, Lazy<RequestGuard> guard, params IReadOnlyList<string> moreIdeas)
 {
     private static readonly string[] ReadMethods = [HttpMethods.Get, HttpMethods.Head];
     private static readonly string[] Ideas =
@@ -27,23 +28,32 @@ internal sealed class ClusterRoutes(Lazy<IAkkaKvNode> node, params IReadOnlyList
     public void MapProbes(IEndpointRouteBuilder routes)
     {
         // The program's own page at the same address takes precedence.
-        routes.MapMethods("/", ReadMethods, WelcomeAsync).WithOrder(int.MaxValue - 1);
-        routes.MapMethods("/alive", ReadMethods, AliveAsync);
-        routes.MapMethods("/ready", ReadMethods, ReadyAsync);
+        routes.MapMethods("/", ReadMethods, WelcomeAsync).WithOrder(int.MaxValue - 1).WithMetadata(RoutePermissions.Public);
+        routes.MapMethods("/alive", ReadMethods, AliveAsync).WithMetadata(RoutePermissions.Public);
+        routes.MapMethods("/ready", ReadMethods, ReadyAsync).WithMetadata(RoutePermissions.Public);
     }
 
     /// <summary>Adds the other routes.</summary>
-    public void Map(IEndpointRouteBuilder routes) => routes.MapPlain("/cluster/ring", ReadMethods, RingAsync);
+    public void Map(IEndpointRouteBuilder routes) => routes.MapPlain("/cluster/ring", ReadMethods, RoutePermissions.Operator, RingAsync);
 
     private static Task AliveAsync(HttpContext context) =>
         JsonReply.WriteAsync(context, 200, new AliveBody(Alive: true), PlainJson.Bodies.AliveBody);
 
     private async Task ReadyAsync(HttpContext context)
     {
-        if ((await node.Value.HealthAsync(context.RequestAborted)).TryGetValue(out NodeHealth? health, out KvError? error))
-            await JsonReply.WriteAsync(context, health.Ready ? 200 : 503, health, PlainJson.Bodies.NodeHealth);
-        else
+        if (!(await node.Value.HealthAsync(context.RequestAborted)).TryGetValue(out NodeHealth? health, out KvError? error))
+        {
             await ProblemWriter.WriteAsync(context, Problems.Of(error));
+            return;
+        }
+
+        if (!await guard.Value.IsOperatorAsync(context))
+        {
+            string[] reasons = health.Ready ? [] : ["The node is not ready. See its log, or ask with the permission operator."];
+            health = new NodeHealth(health.Node, health.Ready, reasons, new Dictionary<string, string>(StringComparer.Ordinal));
+        }
+
+        await JsonReply.WriteAsync(context, health.Ready ? 200 : 503, health, PlainJson.Bodies.NodeHealth);
     }
 
     private async Task RingAsync(HttpContext context)

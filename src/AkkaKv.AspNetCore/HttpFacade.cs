@@ -21,7 +21,7 @@ public static partial class HttpFacade
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(node);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddRoutingCore();
+        builder.Services.AddRoutingCore().AddCors();
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = options.DrainTimeout);
         builder.Services.AddSingleton<IHostLifetime, PassiveLifetime>();
         var drain = new ConnectionDrain(clock);
@@ -43,11 +43,15 @@ public static partial class HttpFacade
         var entries = new KvEndpoint(node, gate, options.BodyTimeout, clock, app.Services.GetRequiredService<ILogger<KvEndpoint>>());
         app.Use(drain.Track);
         app.Use(ConnectionTable.Track);
-        app.Use(next => context => entries.InvokeAsync(context, next));
+        var guard = new RequestGuard(node.Access, ownsHost: true);
+        if (guard.AllowedOrigins.Count > 0)
+            app.UseCors(cors => cors.WithOrigins([.. guard.AllowedOrigins]).AllowAnyMethod().AllowAnyHeader().WithExposedHeaders("*"));
+        app.Use(next => context => entries.InvokeAsync(context, guard, next));
         app.Use(next => context => StatusProblems.InvokeAsync(context, next));
         app.UseRouting();
-        AkkaKvRoutes.Map(app, new Lazy<IAkkaKvNode>(node), options.MapOperatorRoutes, "curl {url}/metrics");
-        AkkaKvRoutes.MapManyKeys(app, new Lazy<IAkkaKvNode>(node), new Lazy<KvEndpoint>(entries), clock);
+        RouteGroupBuilder routes = app.MapGroup("");
+        AkkaKvRoutes.Map(routes, new Lazy<IAkkaKvNode>(node), new(guard), options.MapOperatorRoutes, "curl {url}/metrics");
+        AkkaKvRoutes.MapManyKeys(routes, new Lazy<IAkkaKvNode>(node), new Lazy<KvEndpoint>(entries), clock);
         return app;
     }
 

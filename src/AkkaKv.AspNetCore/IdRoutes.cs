@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaKv.Api;
+using AkkaKv.Api.Security;
 using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.AspNetCore;
@@ -14,8 +15,8 @@ internal sealed class IdRoutes(Lazy<IAkkaKvNode> node)
     /// <summary>Adds the routes.</summary>
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapMethods("/ids/{scheme}", [HttpMethods.Get], NextAsync);
-        routes.MapPlain("/ids/snowflake/{id}", [HttpMethods.Get], DecodeAsync);
+        routes.MapMethods("/ids/{scheme}", [HttpMethods.Get], NextAsync).WithMetadata(RoutePermissions.Of(Permissions.Ids));
+        routes.MapPlain("/ids/snowflake/{id}", [HttpMethods.Get], RoutePermissions.Of(Permissions.Ids), DecodeAsync);
     }
 
     private async Task NextAsync(HttpContext context)

@@ -11,7 +11,7 @@ internal sealed class JoinRoute(Lazy<IAkkaKvNode> node)
     private static readonly string[] PostMethods = [HttpMethods.Post];
 
     /// <summary>Adds the route.</summary>
-    public void Map(IEndpointRouteBuilder routes) => routes.MapPlain("/cluster/join", PostMethods, JoinAsync);
+    public void Map(IEndpointRouteBuilder routes) => routes.MapPlain("/cluster/join", PostMethods, RoutePermissions.Members, JoinAsync);
 
     private async Task JoinAsync(HttpContext context)
     {
@@ -70,6 +70,7 @@ internal sealed class JoinRoute(Lazy<IAkkaKvNode> node)
 
     private async Task StageAsync(HttpContext context, ClusterFacts facts, ClusterMember member)
     {
+        Caller.Of(context).Audit(context, $"stage join of {member.Name} at {member.Endpoint}");
         var staging = await node.Value.StageAsync(new ClusterChange(ChangeKind.Join, member.Name, member), context.RequestAborted);
         if (staging.Error is { } refused)
         {
@@ -110,8 +111,7 @@ internal sealed class JoinRoute(Lazy<IAkkaKvNode> node)
             ? null
             : Problems.JoinRefused(
                 "wrong-secret",
-                $"Cluster:ContextSecret must be the same on every member; that of {order.Member.Name} differs from this node's "
-                + $"(fingerprints {order.SecretFingerprint} and {facts.SecretFingerprint}). Correct it.");
+                $"Cluster:ContextSecret must be the same on every member; that of {order.Member.Name} differs from this node's. Correct it.");
     }
 
     // A node that has lost its disk may return with its name and an empty directory, but not while another node uses
@@ -142,7 +142,6 @@ internal sealed class JoinRoute(Lazy<IAkkaKvNode> node)
             info.Epoch,
             info.Partitions,
             info.N,
-            facts.SecretFingerprint,
             Convert.ToBase64String(info.Encoded.Span));
         return JsonReply.WriteAsync(context, 200, body, PlainJson.Bodies.JoinBody);
     }

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Security;
 using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.AspNetCore;
@@ -20,9 +21,12 @@ internal sealed class KeyRoutes(Lazy<IAkkaKvNode> node, TimeProvider clock)
     {
         if (KvQueryParser.Parse(context.Request.QueryString, scope, out KvQuery query) is { } problem)
             return ProblemWriter.WriteAsync(context, problem);
+        KeyQuery keys = query.Keys! with { Bucket = BucketOf(context.Request) };
+        if (Caller.Check(context, Permissions.Read, keys.Bucket, keys.Prefix.Span) is { } refusal)
+            return ProblemWriter.WriteAsync(context, refusal);
         return RequestBodies.IsAnnounced(context.Request)
             ? ProblemWriter.WriteAsync(context, Problems.UnexpectedBody())
-            : answer(context, query.Keys! with { Bucket = BucketOf(context.Request) });
+            : answer(context, keys);
     }
 
     /// <summary>Routing decodes all characters except the slash, so the error would name a percent sign.</summary>

@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
+using AkkaKv.Api.Security;
 
 namespace AkkaKv.AspNetCore;
 
@@ -71,16 +72,16 @@ internal sealed class KvBatches(
             case KvTargetKind.BatchGet:
                 malformed = BatchBody.Read(body, static entry => entry.ToGet(), out List<EntryKey> keys);
                 run = () => GetAsync(context, keys, options with { ObjectBytesMax = ResponseBudget.SmallBytes });
-                return malformed;
+                return malformed ?? FirstOf(context, keys, AuthorizeGet);
             case KvTargetKind.BatchPut:
                 malformed = BatchBody.Read(body, entry => entry.ToPut(now), out List<BatchPut> puts);
                 run = () => WriteAsync(
                     context, puts, some => PutAsync(some, bytes / puts.Count * some.Length, options, context.RequestAborted));
-                return malformed ?? ProblemOf(Batch.RefusalOf(puts));
+                return malformed ?? FirstOf(context, puts, AuthorizePut) ?? ProblemOf(Batch.RefusalOf(puts));
             default:
                 malformed = BatchBody.Read(body, static entry => entry.ToDelete(), out List<BatchDelete> deletes);
                 run = () => WriteAsync(context, deletes, some => store.DeleteManyAsync(some, options, context.RequestAborted));
-                return malformed ?? ProblemOf(Batch.RefusalOf(deletes));
+                return malformed ?? FirstOf(context, deletes, AuthorizeDelete) ?? ProblemOf(Batch.RefusalOf(deletes));
         }
     }
 
@@ -150,6 +151,19 @@ internal sealed class KvBatches(
             ? first
             : results;
     }
+
+    // One forbidden key refuses the whole batch.
+    private static ProblemDocument? FirstOf<T>(HttpContext context, List<T> items, Func<HttpContext, T, ProblemDocument?> authorize) =>
+        items.Select(item => authorize(context, item)).FirstOrDefault(static problem => problem is not null);
+
+    private static ProblemDocument? AuthorizeGet(HttpContext context, EntryKey key) =>
+        Caller.Check(context, Permissions.Read, key.Bucket, key.Name.Span);
+
+    private static ProblemDocument? AuthorizePut(HttpContext context, BatchPut put) =>
+        Caller.CheckWrite(context, Permissions.Write, put.Key, showsValue: put.Put.ContentType == ContentTypes.Update);
+
+    private static ProblemDocument? AuthorizeDelete(HttpContext context, BatchDelete delete) =>
+        Caller.CheckWrite(context, Permissions.Delete, delete.Key, showsValue: false);
 
     private static bool IsAboutAllKeys(KvError? error, KvErrorCode code) => error?.Code == code
         && error.Outcome == KvOutcome.NotAttempted

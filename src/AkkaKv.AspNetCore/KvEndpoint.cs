@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
+using AkkaKv.Api.Security;
 using AkkaKv.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -37,11 +38,18 @@ internal sealed partial class KvEndpoint
     }
 
     /// <summary>Middleware: answers requests below <c>/kv/</c> of the root and passes the others on.</summary>
-    public Task InvokeAsync(HttpContext context, RequestDelegate next)
+    public Task InvokeAsync(HttpContext context, RequestGuard guard, RequestDelegate next)
     {
         var rawTarget = RawTargetOf(context);
         var target = KvTarget.Parse(rawTarget);
-        return target.Kind == KvTargetKind.Elsewhere ? next(context) : AnswerAsync(context, target, rawTarget);
+        if (target.Kind == KvTargetKind.Elsewhere)
+            return next(context);
+
+        // Without an await, an admitted request needs no further state machine.
+        Task<ProblemDocument?> admission = guard.AdmitAsync(context).AsTask();
+        return admission is { IsCompletedSuccessfully: true, Result: null }
+            ? AnswerAsync(context, target, rawTarget)
+            : AnswerAfterAsync(admission, context, target, rawTarget);
     }
 
     /// <summary>The endpoint of a route that ends with <c>kv/{**entry}</c>, behind any prefix.</summary>
@@ -63,6 +71,9 @@ internal sealed partial class KvEndpoint
         KvTargetKind.Entry or KvTargetKind.Placement => GuardAsync(context, target, rawTarget),
         _ => ProblemWriter.WriteAsync(context, Problems.UnknownRoute(context.Request.Method, context.Request.Path)),
     };
+
+    private async Task AnswerAfterAsync(Task<ProblemDocument?> admission, HttpContext context, KvTarget target, string rawTarget) =>
+        await (await admission is { } refusal ? ProblemWriter.WriteAsync(context, refusal) : AnswerAsync(context, target, rawTarget));
 
     private async Task GuardAsync(HttpContext context, KvTarget target, string rawTarget)
     {
@@ -119,6 +130,8 @@ internal sealed partial class KvEndpoint
         }
 
         var key = new EntryKey(target.Bucket, query.Key ?? target.Key);
+        if (Authorize(context, scope, key) is { } refusal)
+            return ProblemWriter.WriteAsync(context, refusal);
         return scope switch
         {
             KvQueryScope.Read => reads.GetAsync(context, key, query),
@@ -126,6 +139,16 @@ internal sealed partial class KvEndpoint
             KvQueryScope.Delete => writes.DeleteAsync(context, key, query),
             _ => reads.PlacementAsync(context, key, query),
         };
+    }
+
+    private static ProblemDocument? Authorize(HttpContext context, KvQueryScope scope, EntryKey key)
+    {
+        if (scope == KvQueryScope.Placement && Caller.Of(context).Principal?.Has(Permissions.Operator) == true)
+            return null;
+        if (scope is KvQueryScope.Read or KvQueryScope.Placement)
+            return Caller.Check(context, Permissions.Read, key.Bucket, key.Name.Span);
+        Permissions needed = scope == KvQueryScope.Delete ? Permissions.Delete : Permissions.Write;
+        return Caller.CheckWrite(context, needed, key, showsValue: scope == KvQueryScope.Update);
     }
 
     private static bool TryScope(string method, KvTargetKind kind, out KvQueryScope scope)

@@ -13,7 +13,7 @@ internal static class OrderReader
 
     /// <summary>Reads the body; an empty one is a request without any properties.</summary>
     public static async Task<(T? Order, ProblemDocument? Problem)> ReadAsync<T>(HttpContext context, JsonTypeInfo<T> type)
-        where T : class, new()
+        where T : class
     {
         var bytes = new byte[BytesMax + 1];
         int count;
@@ -28,11 +28,9 @@ internal static class OrderReader
 
         if (count > BytesMax)
             return (null, Problems.OrderMalformed($"it has more than {BytesMax} bytes"));
-        if (count == 0)
-            return (new T(), null);
         try
         {
-            return JsonSerializer.Deserialize(bytes.AsSpan(0, count), type) is { } order
+            return JsonSerializer.Deserialize(count == 0 ? "{}"u8 : bytes.AsSpan(0, count), type) is { } order
                 ? (order, null)
                 : (null, Problems.OrderMalformed("it is null"));
         }

@@ -4,8 +4,9 @@ namespace AkkaKv.AspNetCore;
 internal static class PlainRoutes
 {
     /// <summary>Maps a route that refuses all query parameters instead of ignoring them.</summary>
-    public static void MapPlain(this IEndpointRouteBuilder routes, string path, IEnumerable<string> methods, RequestDelegate answer) =>
+    public static void MapPlain(
+        this IEndpointRouteBuilder routes, string path, IEnumerable<string> methods, RoutePermissions needed, RequestDelegate answer) =>
         routes.MapMethods(path, methods, context => context.Request.Query.Keys.FirstOrDefault() is { } name
             ? ProblemWriter.WriteAsync(context, Problems.NoQuery(name))
-            : answer(context));
+            : answer(context)).WithMetadata(needed);
 }

@@ -15,6 +15,8 @@ internal static class ProblemWriter
         var response = context.Response;
         if (problem.Retryable && problem.Status is 429 or 503)
             response.Headers.RetryAfter = "1";
+        if (problem.Status is 401)
+            response.Headers.WWWAuthenticate = new(["Bearer realm=\"AkkaKv\"", "Basic realm=\"AkkaKv\", charset=\"UTF-8\""]);
         if (problem.Status is 408 or 413)
             response.Headers.Connection = "close";
         return WriteAsync(context, problem.Status, Encode(problem));

@@ -12,11 +12,11 @@ internal sealed class ReportRoutes(Lazy<IAkkaKvNode> node)
     /// <summary>Adds the routes.</summary>
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapPlain("/cluster/members", ReadMethods, MembersAsync);
-        routes.MapPlain("/cluster/hints", ReadMethods, HintsAsync);
-        routes.MapPlain("/cluster/tombstones", ReadMethods, TombstonesAsync);
-        routes.MapPlain("/cluster/report", ReadMethods, ReportAsync);
-        routes.MapPlain("/cluster/repair", RepairMethods, RepairAsync);
+        routes.MapPlain("/cluster/members", ReadMethods, RoutePermissions.Operator, MembersAsync);
+        routes.MapPlain("/cluster/hints", ReadMethods, RoutePermissions.Operator, HintsAsync);
+        routes.MapPlain("/cluster/tombstones", ReadMethods, RoutePermissions.Operator, TombstonesAsync);
+        routes.MapPlain("/cluster/report", ReadMethods, RoutePermissions.Operator, ReportAsync);
+        routes.MapPlain("/cluster/repair", RepairMethods, RoutePermissions.Operator, RepairAsync);
     }
 
     private Task MembersAsync(HttpContext context) => WriteReportAsync(

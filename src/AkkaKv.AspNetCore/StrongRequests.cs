@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
+using AkkaKv.Api.Security;
 using AkkaKv.Api.Strong;
 
 namespace AkkaKv.AspNetCore;
@@ -18,7 +19,7 @@ internal sealed class StrongRequests(IStrongStore store, RequestGate gate, Write
         try
         {
             request = StrongRequestBody.Read(body, clock.GetUtcNow()) with { Timeout = options.Timeout };
-            return StrongKeys.HasQuorum(options) ? Problems.Of(StrongErrors.Quorum()) : null;
+            return StrongKeys.HasQuorum(options) ? Problems.Of(StrongErrors.Quorum()) : Authorize(context, request);
         }
         catch (JsonException malformed)
         {
@@ -43,6 +44,18 @@ internal sealed class StrongRequests(IStrongStore store, RequestGate gate, Write
         else
             await ProblemWriter.WriteAsync(context, ConflictOf(context, result.Steps[0]));
     }
+
+    // A failed request shows the value of each of its keys. The keys of a tag may have any prefix.
+    private static ProblemDocument? Authorize(HttpContext context, StrongRequest request) => request.Steps
+        .Select(step => Caller.Check(context, PermissionsOf(step.Kind), request.Bucket, step.Kind == StepKind.Keys ? [] : step.Key.Span))
+        .FirstOrDefault(static problem => problem is not null);
+
+    private static Permissions PermissionsOf(StepKind kind) => kind switch
+    {
+        StepKind.Get or StepKind.Keys or StepKind.Inspect => Permissions.Read,
+        StepKind.Delete => Permissions.Read | Permissions.Delete,
+        _ => Permissions.Read | Permissions.Write,
+    };
 
     private static ProblemDocument ConflictOf(HttpContext context, StepResult current)
     {

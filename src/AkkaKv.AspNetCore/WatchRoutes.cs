@@ -1,6 +1,7 @@
 using System.Net.ServerSentEvents;
 using System.Text.Json;
 using AkkaKv.Api;
+using AkkaKv.Api.Security;
 
 namespace AkkaKv.AspNetCore;
 
@@ -31,9 +32,13 @@ internal sealed class WatchRoutes(Lazy<IAkkaKvNode> node, CancellationToken stop
         return problem ?? (RequestBodies.IsAnnounced(request) ? Problems.UnexpectedBody() : null);
     }
 
+    // A watch is checked again before it shows events, because it may outlast its permission.
+    private static ProblemDocument? Authorize(HttpContext context, WatchQuery query) =>
+        Caller.Check(context, Permissions.Read, query.Bucket, query.Prefix.Span);
+
     private async Task AnswerAsync(HttpContext context)
     {
-        if (Parse(context.Request, out WatchQuery query) is { } problem)
+        if ((Parse(context.Request, out WatchQuery query) ?? Authorize(context, query)) is { } problem)
         {
             await ProblemWriter.WriteAsync(context, problem);
             return;
@@ -59,6 +64,12 @@ internal sealed class WatchRoutes(Lazy<IAkkaKvNode> node, CancellationToken stop
     private async Task PollAsync(HttpContext context, WatchQuery query, CancellationToken ended)
     {
         KeyEventPage page = (await node.Value.PollEventsAsync(query, ended)).Value;
+        if (Authorize(context, query) is { } refusal)
+        {
+            await ProblemWriter.WriteAsync(context, refusal);
+            return;
+        }
+
         context.Response.ContentType = "application/json";
         var body = new KeyEventPageBody(page.Events.Select(KeyEventBody.Of), page.Cursor, page.MissingNodes);
         await JsonSerializer.SerializeAsync(context.Response.Body, body, PlainJson.Bodies.KeyEventPageBody, context.RequestAborted);
@@ -69,7 +80,8 @@ internal sealed class WatchRoutes(Lazy<IAkkaKvNode> node, CancellationToken stop
         if (query.Wait == TimeSpan.Zero)
             return ProblemWriter.WriteAsync(context, Problems.InvalidQuery("wait", "0", "more than zero for a stream", null));
         context.Response.ContentType = EventStream;
-        IAsyncEnumerable<SseItem<string>> items = node.Value.WatchAsync(query, ended).Select(static one =>
+        IAsyncEnumerable<KeyEvent> events = node.Value.WatchAsync(query, ended).TakeWhile(_ => Authorize(context, query) is null);
+        IAsyncEnumerable<SseItem<string>> items = events.Select(static one =>
             new SseItem<string>(JsonSerializer.Serialize(KeyEventBody.Of(one), PlainJson.Bodies.KeyEventBody)) { EventId = one.Cursor });
         return SseFormatter.WriteAsync(items, context.Response.Body, context.RequestAborted);
     }

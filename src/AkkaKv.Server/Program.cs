@@ -10,5 +10,8 @@ static async Task<int> RunAsync(string[] arguments)
     SocketThreads.AvoidBufferPools();
     using ITimer? trimming = NativeHeap.TrimRegularly(TimeProvider.System);
     return await Entry.RunAsync(
-        arguments, (settings, facade, log) => new StandaloneNodeHost(settings, facade, log), Console.Out, new LossyWriter(Console.Error));
+        arguments,
+        (settings, facade, security, log) => new StandaloneNodeHost(settings, facade, security, log),
+        Console.Out,
+        new LossyWriter(Console.Error));
 }

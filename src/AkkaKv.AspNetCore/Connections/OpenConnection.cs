@@ -16,6 +16,9 @@ internal sealed class OpenConnection(ConnectionContext connection, bool isReserv
 
     public bool IsReserved => isReserved;
 
+    /// <summary>The last login by HTTP; null before the first.</summary>
+    public ConnectionLogin? Login { get; set; }
+
     /// <summary>The head of a request had arrived when it was accepted past the limits.</summary>
     public bool HasArrivedWithRequest { get; init; }
 

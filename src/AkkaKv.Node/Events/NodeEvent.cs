@@ -111,6 +111,27 @@ public enum NodeEventId
 
     /// <summary>An error of Akka.NET.</summary>
     AkkaError = 1405,
+
+    /// <summary>The node listens beyond loopback without TLS or logins.</summary>
+    Insecure = 1501,
+
+    /// <summary>The one-time token of the user admin.</summary>
+    AdminToken = 1502,
+
+    /// <summary>A user has changed members, users or settings.</summary>
+    Audited = 1503,
+
+    /// <summary>A connection, a login or a request was refused.</summary>
+    AccessRefused = 1504,
+
+    /// <summary>The node cannot read the users, or cannot write their copy or the audit file.</summary>
+    SecurityImpaired = 1505,
+
+    /// <summary>The node has loaded its certificates.</summary>
+    CertificatesLoaded = 1506,
+
+    /// <summary>A certificate expires soon, or its new file cannot be used.</summary>
+    CertificateWarning = 1507,
 }
 
 /// <summary>An event for the operator.</summary>

@@ -8,6 +8,7 @@ using AkkaKv.Core.Topology;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Metrics;
 using AkkaKv.Node.Runtime;
+using AkkaKv.Node.Security;
 using AkkaKv.Node.Services;
 using AkkaKv.Node.Settings;
 using AkkaKv.Node.Stores;
@@ -25,6 +26,7 @@ public sealed class AkkaKvExtension : IExtension
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _startOrStop = new();
     private Task<KvNode>? _opening;
+    private NodeSecurity? _security;
     private int _isStarted;
 
     internal AkkaKvExtension(ExtendedActorSystem system) => _system = system;
@@ -79,13 +81,18 @@ public sealed class AkkaKvExtension : IExtension
                 + "directory away and start the node with Akka:Join."]);
         options = WithPersistence(options);
         Action<NodeEvent> log = options.Log ?? Write;
+        _security = NodeOpening.OpenSecurity(options.Settings, _api);
+        _api.Access = _security.Access;
         log(NodeOpening.BudgetOf(options.Settings));
+        _security.Start(log);
         _api.Configure(options.Settings.Node.Name!, SettingsPlan.LimitsOf(options.Settings), SettingsPlan.FactsOf(options.Settings));
         var metrics = new NodeMetrics(_api, options.Settings.Node.Name!, TimeProvider.System);
+        metrics.Add(_security);
         _system.RegisterOnTermination(metrics.Dispose);
         Gateway = NodeActors.StartGateway(_system, _api, options.Settings);
         _opening = NodeOpening.OpenAsync(
             options.Settings,
+            _security,
             options.Persistence,
             NodeOpening.WithProgress(log, progress => _api.StartsWith(() => progress)),
             isInProgram: true,
@@ -161,6 +168,7 @@ public sealed class AkkaKvExtension : IExtension
         await ((Task)opening).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (opening.IsCompletedSuccessfully)
             await (await opening).DisposeAsync();
+        await _security!.DisposeAsync();
         return Akka.Done.Instance;
     }
 

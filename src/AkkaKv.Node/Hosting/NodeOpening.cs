@@ -1,9 +1,12 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Topology;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Options;
 using AkkaKv.Node.Runtime;
+using AkkaKv.Node.Security;
 using AkkaKv.Node.Settings;
 using AkkaKv.Node.Stores;
+using AkkaKv.Security.Certificates;
 using AkkaKv.Storage;
 using AkkaKv.Storage.Disk;
 
@@ -15,6 +18,29 @@ public delegate Task<(ClusterConfiguration? Configuration, bool IsJoining)> Node
 /// <summary>Makes a node from its settings: opens the store, chooses the configuration, and builds the node without starting it.</summary>
 public static class NodeOpening
 {
+    /// <summary>Loads a node's certificates and its copy of the users. This comes before any port is opened.</summary>
+    /// <param name="store">The node's API. It may refuse requests until the node runs.</param>
+    /// <exception cref="AkkaKvConfigurationException">A port would be unprotected, or a certificate cannot be used.</exception>
+    public static NodeSecurity OpenSecurity(NodeSettings settings, IStrongStore store)
+    {
+        SecurityPlan plan = SecuritySettings.PlanOf(settings);
+        if (plan.Exposure is { } exposure && !settings.Security.Insecure)
+        {
+            string remedy = settings.Tls is null ? "Run 'akkakv cert init' and add --certs DIR (Security:Certificates)" : "Turn logins on";
+            throw new AkkaKvConfigurationException(
+                [$"{exposure} {remedy}, or accept the risk with --insecure ({SecuritySettings.Insecure}). See docs/SECURITY.md."]);
+        }
+
+        try
+        {
+            return new NodeSecurity(plan, store, TimeProvider.System);
+        }
+        catch (CertificateException unusable)
+        {
+            throw new AkkaKvConfigurationException([unusable.Message]);
+        }
+    }
+
     /// <summary>Opens a node and binds its peer port.</summary>
     /// <param name="persistence">Keeps hints outside of the log; null where the program has no package for it.</param>
     /// <param name="isInProgram">The API's callers are a program's own code, which must not run on an event loop.</param>
@@ -22,12 +48,17 @@ public static class NodeOpening
     /// <exception cref="AkkaKvConfigurationException">The settings contradict the cluster.</exception>
     /// <exception cref="System.Net.Sockets.SocketException">The peer port cannot be taken.</exception>
     public static async Task<KvNode> OpenAsync(
-        NodeSettings settings, INodePersistence? persistence, Action<NodeEvent> log, bool isInProgram, NodeAdmission admit)
+        NodeSettings settings,
+        NodeSecurity security,
+        INodePersistence? persistence,
+        Action<NodeEvent> log,
+        bool isInProgram,
+        NodeAdmission admit)
     {
         RequirePackage(settings, persistence);
         if (!OperatingSystem.IsLinux())
             log(new NodeEvent(NodeEventId.UntestedSystem, NodeEventLevel.Warning, "Use Linux in production: no other system is tested."));
-        NodePlan plan = SettingsPlan.Of(settings, log) with { KeepsHintsElsewhere = persistence is not null };
+        NodePlan plan = SettingsPlan.Of(settings, log) with { KeepsHintsElsewhere = persistence is not null, Security = security };
 
         // Opening takes seconds when there are many keys, so it runs on a thread of its own.
         NodeStore store = await Task.Run(() => NodeStore.Open(plan));
@@ -67,6 +98,7 @@ public static class NodeOpening
     /// <exception cref="System.Net.Sockets.SocketException">The peer port cannot be taken.</exception>
     public static async Task<KvNode> OpenStandaloneAsync(
         NodeSettings settings,
+        NodeSecurity security,
         INodePersistence? persistence,
         IClusterContact cluster,
         Action<NodeEvent> log,
@@ -91,7 +123,7 @@ public static class NodeOpening
         {
             try
             {
-                return await OpenAsync(settings, persistence, WithProgress(log, waits), isInProgram: false, AdmitAsync);
+                return await OpenAsync(settings, security, persistence, WithProgress(log, waits), isInProgram: false, AdmitAsync);
             }
             catch (StoreOpenException refused) when (mayRepair && refused.Damage is { } damage)
             {

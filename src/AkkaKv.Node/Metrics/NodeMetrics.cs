@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using AkkaKv.Api;
+using AkkaKv.Node.Security;
 
 namespace AkkaKv.Node.Metrics;
 
@@ -69,6 +70,19 @@ internal sealed class NodeMetrics : IDisposable
                 return made.Text;
             }
         };
+    }
+
+    /// <summary>Adds the figures of access control.</summary>
+    public void Add(NodeSecurity security)
+    {
+        Meter.CreateObservableCounter(
+            NameOf("access_refusals"),
+            () => security.AuditLog.Refusals.Select(static count =>
+                new Measurement<long>(count.Value, new KeyValuePair<string, object?>("protocol", count.Key))),
+            unit: null,
+            "Connections, logins and requests that were refused for their credentials, their permissions or their origin.");
+        Meter.CreateObservableCounter(
+            NameOf("audit_events_dropped"), () => security.AuditLog.Dropped, unit: null, "Audit events that found their queue full.");
     }
 
     public void Dispose() => Meter.Dispose();

@@ -125,6 +125,7 @@ public sealed class KvNode : NodeService, IAsyncDisposable
             PeerConnected = peer => TellMembership(new PeerConnected(peer)),
             PeerDisconnected = peer => TellMembership(new PeerDisconnected(peer)),
             Log = plan.Node.Log,
+            Security = plan.Node.Security,
         };
         return runtime = new NodeRuntime(plan.Runtime, hooks, WireCodec.Instance, clock, NodeRuntime.DrawSeed());
 

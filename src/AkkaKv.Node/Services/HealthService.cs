@@ -40,6 +40,8 @@ internal sealed class HealthService(
         int reachable = known?.Members.Count(member => member.Reachable) ?? needed;
         if (reachable < needed)
             reasons.Add($"A default quorum needs {needed} reachable members; this node reaches {reachable}. {runtime.PeerProblems}");
+        if (plan.Security?.NotReadyBecause is { } noUsers)
+            reasons.Add(noUsers);
         return new NodeHealth(_self.Name, reasons.Count == 0, reasons, StoreFacts.Of(stored, store.Identity))
         {
             Warnings = await WarningsAsync(known),
@@ -49,6 +51,7 @@ internal sealed class HealthService(
     private async Task<List<string>> WarningsAsync(GatewayMembersResponse? known)
     {
         List<string> warnings = known is { ClockAhead.Ticks: > 0 } ? [ClockAhead(known.ClockAhead)] : [];
+        warnings.AddRange(plan.Security?.Warnings ?? []);
         var recovery = new Address(_self, ActorRole.Recovery, 0);
         if (plan.Actors.Votes
             && await gateway.AskAsync<RecoveryStatusResponse>(recovery, static to => new RecoveryStatusRequest(to), default)

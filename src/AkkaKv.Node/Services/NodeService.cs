@@ -10,6 +10,7 @@ using AkkaKv.Core.Versions;
 using AkkaKv.Node.Callers;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Metrics;
+using AkkaKv.Node.Security;
 using AkkaKv.Node.Stores;
 using AkkaKv.Node.Tracing;
 using AkkaKv.Node.Watching;
@@ -69,6 +70,11 @@ public abstract class NodeService : IAkkaKvNode
 
     /// <inheritdoc/>
     public IIdService Ids { get; }
+
+    /// <inheritdoc/>
+    public IAccessControl? Access => Security?.Access;
+
+    internal NodeSecurity? Security => _plan.Security;
 
     /// <summary>Completes when the node has stopped: null when it was disposed, else why it stopped itself.</summary>
     public Task<NodeFailure?> Stopped => _runtime.Stopped;
@@ -282,7 +288,7 @@ public abstract class NodeService : IAkkaKvNode
         string? bucket = null, ulong cursor = 0, CancellationToken cancellationToken = default)
     {
         var done = await _gateway.AskAsync<ScanResponse>(replyTo => new GatewayScanRequest(bucket, cursor, replyTo), cancellationToken);
-        if (done?.Result.ValueOrDefault is { IsComplete: true } page)
+        if (done?.Result.ValueOrDefault is { } page)
             return await _strong.ExpandAsync(page, cancellationToken);
         return done is null ? _gateway.Busy() : done.Result;
     }

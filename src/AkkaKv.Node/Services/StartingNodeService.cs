@@ -22,6 +22,9 @@ internal sealed class StartingNodeService : IAkkaKvNode
 
     public IIdService Ids => inner?.Ids ?? new ClosedIds(NotReady());
 
+    /// <summary>Set before the first request.</summary>
+    public IAccessControl? Access { get; set; }
+
     public bool IsOpen => inner is not null;
 
     /// <summary>Sets the facts that are known from the settings before the node is open.</summary>

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Security;
 using AkkaKv.Api.Strong;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
@@ -31,10 +32,12 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
         return new(RunAsync(request).WaitAsync(cancellationToken));
     }
 
-    /// <summary>Replaces the registers of tags in a page of a scan by their keys. The page may end earlier.</summary>
+    /// <summary>Replaces the registers of tags in a page of a scan by their keys, and hides the users. The page may end earlier.</summary>
     public async ValueTask<KvResult<KeyPage>> ExpandAsync(KeyPage page, CancellationToken cancellation)
     {
-        if (!page.Keys.Any(IsTag))
+        if (page.Keys.Any(IsReserved))
+            page = page with { Keys = [.. page.Keys.Where(static key => !IsReserved(key))] };
+        if (!page.IsComplete || !page.Keys.Any(IsTag))
             return page;
         (long began, List<EntryKey> keys) = (clock.GetTimestamp(), []);
         foreach ((int index, EntryKey key) in page.Keys.Index())
@@ -58,6 +61,8 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
         return page with { Keys = keys };
     }
 
+    private static bool IsReserved(EntryKey key) => key.Bucket == Principal.ReservedBucket;
+
     private static bool IsTag(EntryKey key) => StrongNames.IsStrong(key.Bucket) && !StrongNames.TagOf(key.Name.Span).IsEmpty;
 
     private static StrongStep CopyOf(StrongStep step)
@@ -69,7 +74,7 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
     private async Task<KvResult<StrongResult>> RunAsync(StrongRequest request)
     {
         var key = new EntryKey(request.Bucket, request.Steps[0].Key);
-        using RequestSpan? span = RequestSpan.IsWanted ? RequestSpan.Start("execute", key) : null;
+        using RequestSpan? span = RequestSpan.IsWanted && !IsReserved(key) ? RequestSpan.Start("execute", key) : null;
         StoreKey? hashed = GatewayCalls.HashOf(key);
         KvResult<StrongResult> result;
         try
@@ -87,7 +92,7 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
             result = gateways.Stopped(request.IsRead ? KvOutcome.NotAttempted : KvOutcome.Indeterminate);
         }
 
-        if (events.IsActive && result.ValueOrDefault is not { Succeeded: false })
+        if (events.IsActive && !IsReserved(key) && result.ValueOrDefault is not { Succeeded: false })
             Record(request, result);
         span?.End(result);
         return result;

@@ -75,12 +75,13 @@ public sealed record AkkaSettings
                 + "database that all members reach."),
         new("Akka:ShardDatabase", null, SettingRule.Text,
             "The connection string of that database; when unset, a SQLite file in the data directory, for a cluster of one machine "
-                + "and one node."),
+                + "and one node.") { Secret = true },
         new("Akka:Hints", "log", SettingRule.OneOf("log", "sqlite", "postgresql"),
             "Where the node stores hints: in its own log, or through Akka.Persistence.Sql in a database. The other store must hold "
                 + "none."),
         new("Akka:HintDatabase", null, SettingRule.Text,
-            "The connection string of the hints' database; when unset, a SQLite file in the data directory. Nodes may share one."),
+            "The connection string of the hints' database; when unset, a SQLite file in the data directory. Nodes may share one.")
+        { Secret = true },
         new("Akka:MemberEvents", "stage", SettingRule.OneOf("ignore", "stage", "commit"),
             "What member events of the Akka cluster do to the topology: a member that is up is staged to join, a removed one is "
                 + "staged to leave; commit also commits these changes without an operator."),

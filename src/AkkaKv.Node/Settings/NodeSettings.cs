@@ -1,4 +1,5 @@
 using System.Net;
+using AkkaKv.Node.Security;
 using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Node.Settings;
@@ -29,6 +30,9 @@ public sealed record NodeSettings
 
     /// <summary>Defaults of single buckets, by bucket name.</summary>
     public required IReadOnlyDictionary<string, BucketOptions> Buckets { get; init; }
+
+    /// <summary>The settings of access control.</summary>
+    public SecurityOptions Security { get; init; } = new();
 
     public required LogLevel LogLevel { get; init; }
 

@@ -50,12 +50,14 @@ internal sealed class OptionsBuilder
             },
             Ids = IdSettings.Of(values),
             Akka = AkkaSettings.Of(values),
+            Security = SecuritySettings.Of(values, cluster),
             Buckets = Buckets(),
             LogLevel = Enum.Parse<LogLevel>(values["Log:Level"].Text, ignoreCase: true),
         };
         errors.AddRange(OptionsChecks.Of(options));
         errors.AddRange(TlsSettings.Faults(options, values, isEmbedded));
         errors.AddRange(IdSettings.Faults(options.Ids, values));
+        errors.AddRange(SecuritySettings.Faults(options.Security));
         return options;
     }
 

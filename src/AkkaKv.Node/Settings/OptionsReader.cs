@@ -54,7 +54,9 @@ public static class OptionsReader
         }
 
         var value = setting with { Name = known.Name };
-        if (!(known.Definition.Secret ? StrictText.IsIntact(value.Text) : StrictText.IsName(value.Text)))
+        if (known.Definition.Secret && SecretFile.Resolve(ref value) is { } unreadable)
+            errors.Add(unreadable);
+        else if (!(known.Definition.Secret ? StrictText.IsIntact(value.Text) : StrictText.IsName(value.Text)))
             errors.Add($"{known.Name} must be {StrictText.Required} without control characters ({value.Origin}). Correct it there.");
         else if (!known.Definition.Rule.Holds(value.Text))
             errors.Add($"{known.Name} must be {known.Definition.Rule.Required}; found {Shown(known.Definition, value)} "
@@ -96,7 +98,7 @@ public static class OptionsReader
     }
 
     private static string Shown(SettingDefinition definition, SettingValue value) =>
-        definition.Secret ? "something shorter" : value.Text.Length == 0 ? "nothing" : $"\"{value.Text}\"";
+        definition.Secret ? "another text, which is not shown" : value.Text.Length == 0 ? "nothing" : $"\"{value.Text}\"";
 
     private static string DefaultOf(SettingDefinition definition) =>
         definition.Default is { Length: > 0 } text ? $"the default {text}" : "no value";

@@ -7,8 +7,8 @@ namespace AkkaKv.Node.Settings;
 /// <param name="Reason">The purpose of the setting, and the reason for its default.</param>
 internal sealed record SettingDefinition(string Name, string? Default, SettingRule Rule, string Reason)
 {
-    /// <summary>True when its value must not be shown.</summary>
-    public bool Secret => Name == SettingsCatalog.ContextSecret;
+    /// <summary>True when its value must not be shown, and may come from a <see cref="SecretFile"/>.</summary>
+    public bool Secret { get; init; }
 
     /// <summary>True when the name holds a part of the user's own.</summary>
     public bool Open => Name.Contains('*', StringComparison.Ordinal);
@@ -31,7 +31,7 @@ internal static class SettingsCatalog
         new("Cluster:R", "2", SettingRule.Whole(1, 15), "Responses that a read waits for; with R + W > N reads meet writes."),
         new("Cluster:W", "2", SettingRule.Whole(1, 15), "Acknowledgements that a write waits for."),
         new(ContextSecret, null, SettingRule.Secret,
-            "Seals the context tokens; the same on every member. Set it where clients are not trusted."),
+            "Seals the context tokens; the same on every member. Set it where clients are not trusted.") { Secret = true },
         new("Cluster:Members:*:Name", null, SettingRule.Name, "A member's name, unique in the cluster."),
         new("Cluster:Members:*:Endpoint", null, SettingRule.HostPort, "Where the other nodes reach it."),
         new("Cluster:Members:*:Http", null, SettingRule.HttpUrl, "Where clients reach it."),
@@ -55,6 +55,7 @@ internal static class SettingsCatalog
         new("Node:LeaveOnStop", "false", SettingRule.OneOf("true", "false"),
             "On SIGTERM the node leaves the cluster permanently and hands over its data before it stops."),
         .. TlsSettings.All,
+        .. SecuritySettings.All,
         .. DiskSettings.All,
         new("Limits:KeyBytesMax", "1024", SettingRule.Whole(1, 1024), "The largest key."),
         new("Limits:ValueBytesMax", "1048576", SettingRule.Whole(1, 16 << 20), "The largest value."),

@@ -4,6 +4,7 @@ using AkkaKv.Core.Node;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 using AkkaKv.Node.Events;
+using AkkaKv.Node.Security;
 using AkkaKv.Storage;
 
 namespace AkkaKv.Node.Stores;
@@ -25,6 +26,9 @@ public sealed record NodePlan(
 {
     /// <summary>The node has received a cluster's configuration, and requests to join.</summary>
     public bool IsJoining { get; init; }
+
+    /// <summary>Certificates, users and audit log; null for none of them.</summary>
+    public NodeSecurity? Security { get; init; }
 
     /// <summary>A package may keep the hints in a database, and checks where they are.</summary>
     public bool KeepsHintsElsewhere { get; init; }

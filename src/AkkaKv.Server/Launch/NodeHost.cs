@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Node.Events;
+using AkkaKv.Node.Security;
 using AkkaKv.Node.Settings;
 
 namespace AkkaKv.Server.Launch;
@@ -26,7 +27,7 @@ public interface INodeHost : IAsyncDisposable
 
 /// <summary>Makes a host that has not started.</summary>
 /// <param name="facade">The API that the web server uses. The node's actors share its limits of requests.</param>
-public delegate INodeHost NodeHostFactory(NodeSettings options, IAkkaKvNode facade, Action<NodeEvent> log);
+public delegate INodeHost NodeHostFactory(NodeSettings options, IAkkaKvNode facade, NodeSecurity security, Action<NodeEvent> log);
 
 /// <summary>A node cannot start, for a reason that the operator can correct.</summary>
 public sealed class NodeStartException(int exitCode, string message, Exception? cause = null) : Exception(message, cause)

@@ -6,6 +6,7 @@ using AkkaKv.Node.Events;
 using AkkaKv.Node.Hosting;
 using AkkaKv.Node.Metrics;
 using AkkaKv.Node.Runtime;
+using AkkaKv.Node.Security;
 using AkkaKv.Node.Services;
 using AkkaKv.Node.Settings;
 using AkkaKv.AspNetCore;
@@ -41,16 +42,20 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         {
             if (NodeBudget.OfProcess.Refusal is { } refusal)
                 throw new NodeStartException(ExitCodes.BadConfiguration, refusal);
+            await using NodeSecurity security = OpenSecurity(service);
+            service.Access = security.Access;
             PrepareDirectory();
             using var metrics = new NodeMetrics(service, options.Node.Name!, TimeProvider.System);
+            metrics.Add(security);
             await using var app = HttpFacade.Build(FacadeOptions(metrics), service, TimeProvider.System);
+            security.Start(LogOf(app));
             await StartHttpAsync(app);
             await using var export = options.Metrics.OtlpEndpoint is { } collector
                 ? OtlpExport.Start(
                     metrics, new OtlpTarget(collector, options.Metrics.OtlpInterval, options.Node.Name!), TimeProvider.System)
                 : null;
             app.Lifetime.ApplicationStopping.Register(service.Close);
-            return await RunHostAsync(app, service, signals, parentGone);
+            return await RunHostAsync(app, service, security, signals, parentGone);
         }
         catch (NodeStartException refused)
         {
@@ -67,12 +72,13 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
     // These texts may have several lines: reasons, or a stack trace.
     private Task WriteErrorAsync(string text) => errors.TryWriteLineAsync(VisibleText.OfLines(text));
 
-    private async Task<int> RunHostAsync(WebApplication app, StartingNodeService service, StopSignals signals, Task parentGone)
+    private async Task<int> RunHostAsync(
+        WebApplication app, StartingNodeService service, NodeSecurity security, StopSignals signals, Task parentGone)
     {
         var stopping = app.Lifetime.ApplicationStopping;
-        Action<NodeEvent> log = NodeLog.Of(app.Services.GetRequiredService<ILoggerFactory>());
+        Action<NodeEvent> log = LogOf(app);
         log(NodeOpening.BudgetOf(options));
-        var host = factory(options, service, log);
+        var host = factory(options, service, security, log);
         service.StartsWith(() => host.Waiting);
         Task ending = EndWhenAskedAsync(signals, parentGone, app, service, log);
         try
@@ -173,6 +179,20 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         }
 
         void Say(string text) => log(new NodeEvent(NodeEventId.Leaving, NodeEventLevel.Information, text));
+    }
+
+    private static Action<NodeEvent> LogOf(WebApplication app) => NodeLog.Of(app.Services.GetRequiredService<ILoggerFactory>());
+
+    private NodeSecurity OpenSecurity(IStrongStore store)
+    {
+        try
+        {
+            return NodeOpening.OpenSecurity(options, store);
+        }
+        catch (AkkaKvConfigurationException refused)
+        {
+            throw new NodeStartException(ExitCodes.BadConfiguration, refused.Message, refused);
+        }
     }
 
     private async Task StartHttpAsync(WebApplication app)

@@ -62,6 +62,9 @@ internal sealed class ServerCommand
     public Option<string?> Certs { get; } =
         CheckedOption.Text("--certs", "DIR", "Use TLS on all ports, with the certificates that `akkakv cert` made in this directory.");
 
+    public Option<bool> Insecure { get; } =
+        CheckedOption.Flag("--insecure", "Listen on addresses other than loopback without TLS or logins.");
+
     public Option<bool> Bootstrap { get; } =
         CheckedOption.Flag("--bootstrap", "With --node: found a new cluster of this node alone; others join it.");
 
@@ -90,7 +93,7 @@ internal sealed class ServerCommand
     private Option[] All() =>
     [
         Nodes, HttpPort, PeerPort, RedisPort, MemcachedPort, Restart, Node, Member, Data, Bootstrap, Join, LeaveOnStop, RepairDamaged,
-        Certs, Config, ExitWithParent, Set, Host,
+        Certs, Insecure, Config, ExitWithParent, Set, Host,
     ];
 
     private static Option<long> ClientPort(string name, string protocol) => CheckedOption.Whole(

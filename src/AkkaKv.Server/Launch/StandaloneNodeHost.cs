@@ -4,12 +4,14 @@ using AkkaKv.Api.Budget;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Hosting;
 using AkkaKv.Node.Runtime;
+using AkkaKv.Node.Security;
 using AkkaKv.Node.Settings;
 
 namespace AkkaKv.Server.Launch;
 
 /// <summary>Runs a node: first its store, then its actor system, which joins the Akka cluster of the other members.</summary>
-internal sealed class StandaloneNodeHost(NodeSettings settings, IAkkaKvNode facade, Action<NodeEvent> log) : INodeHost
+internal sealed class StandaloneNodeHost(NodeSettings settings, IAkkaKvNode facade, NodeSecurity security, Action<NodeEvent> log)
+    : INodeHost
 {
     private readonly INodePersistence? _persistence = SqlPackage.Load();
     private readonly TaskCompletionSource<string> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -66,7 +68,7 @@ internal sealed class StandaloneNodeHost(NodeSettings settings, IAkkaKvNode faca
         {
             using var http = ClusterHttp.NewClient(TimeSpan.FromSeconds(20));
             return await NodeOpening.OpenStandaloneAsync(
-                settings, _persistence, new JoinClient(http), log, text => _waiting = text, cancellation);
+                settings, security, _persistence, new JoinClient(http), log, text => _waiting = text, cancellation);
         }
         catch (NodeRefusedException refused)
         {

@@ -13,10 +13,12 @@ internal sealed class KvHttp(HttpClient client, Uri node)
 
     public const string ContextHeader = "X-AkkaKv-Context";
 
-    public static HttpClient NewClient() => new(new SocketsHttpHandler { UseProxy = false, ConnectTimeout = TimeSpan.FromSeconds(5) })
+    public static HttpClient NewClient(Action<SocketsHttpHandler>? configure = null)
     {
-        Timeout = TimeSpan.FromSeconds(30),
-    };
+        var handler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = TimeSpan.FromSeconds(5) };
+        configure?.Invoke(handler);
+        return new HttpClient(handler) { Timeout = TimeSpan.FromSeconds(30) };
+    }
 
     public static string PathOf(string bucket, string key, string query = "") => $"/kv/{bucket}/{Uri.EscapeDataString(key)}{query}";
 

@@ -29,12 +29,14 @@ internal sealed class NodeProcess(
     /// <summary>The address of the node's actor system, as a seed.</summary>
     public string Seed => $"{host}:{AkkaPort}";
 
-    public Uri Url { get; } = new($"http://{host}:{httpPort}{prefix}");
+    public string Scheme { get; init; } = "http";
+
+    public Uri Url => new($"{Scheme}://{host}:{httpPort}{prefix}");
 
     public string DataDirectory { get; set; } = Path.Combine(workDirectory, name);
 
     /// <summary>The node's entry in the member list on the command line.</summary>
-    public string Member => $"name={name},endpoint={host}:{peerPort},http=http://{host}:{httpPort}";
+    public string Member => $"name={name},endpoint={host}:{peerPort},http={Scheme}://{host}:{httpPort}";
 
     /// <summary>The settings for the next start.</summary>
     public IReadOnlyList<string> Arguments { get; set; } = [];
@@ -43,9 +45,9 @@ internal sealed class NodeProcess(
     public IReadOnlyList<string> Wrapper { get; set; } = [];
 
     /// <summary>The entry for a node that reaches this one through another loopback port.</summary>
-    public string MemberAt(int port) => $"name={name},endpoint=127.0.0.1:{port},http=http://{host}:{httpPort}";
+    public string MemberAt(int port) => $"name={name},endpoint=127.0.0.1:{port},http={Scheme}://{host}:{httpPort}";
 
-    public KvHttp Http { get; } = new(http, new Uri($"http://{host}:{httpPort}{prefix}"));
+    public KvHttp Http => new(http, Url);
 
     public ChildProcess Life => _lives[^1];
 

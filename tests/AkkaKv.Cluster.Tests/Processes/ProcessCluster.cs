@@ -1,5 +1,6 @@
 using System.Text.Json;
 using AkkaKv.Cluster.Tests.Http;
+using AkkaKv.Cluster.Tests.Security;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Processes;
@@ -8,6 +9,9 @@ namespace AkkaKv.Cluster.Tests.Processes;
 internal sealed record ClusterShape
 {
     public int Nodes { get; init; } = 3;
+
+    /// <summary>The nodes get certificates; see <see cref="SecureCluster"/>.</summary>
+    public bool IsSecure { get; init; }
 
     /// <summary>Flags of every node. Small segments by default, because a test is not a disk benchmark.</summary>
     public IReadOnlyList<string> Settings { get; init; } = ["--Store:SegmentBytes=4194304"];
@@ -34,13 +38,20 @@ internal sealed class ProcessCluster : IAsyncDisposable
     // HTTP, the peer protocol and Akka.Remote.
     private const int PortsPerNode = 3;
 
-    private readonly HttpClient _http = KvHttp.NewClient();
+    private readonly HttpClient _http;
     private readonly ClusterShape _shape;
     private readonly List<NodeProcess> _nodes = [];
 
     private ProcessCluster(ClusterShape shape)
     {
         _shape = shape;
+        _http = shape.IsSecure ? SecureCluster.NewClient(this.Certificates()) : KvHttp.NewClient();
+        if (shape.IsSecure)
+        {
+            this.Certificates().Init();
+            this.Certificates().IssueClient("admin");
+        }
+
         int[] ports = FreePorts.Take(PortsPerNode * shape.Nodes);
         foreach (int[] own in ports.Chunk(PortsPerNode))
             Add(own);
@@ -51,6 +62,8 @@ internal sealed class ProcessCluster : IAsyncDisposable
     public IReadOnlyList<NodeProcess> Nodes => _nodes;
 
     public TempDirectory Work { get; } = new();
+
+    public string CertificatePath => Path.Combine(Work.Path, "certs");
 
     private string Text => string.Join('\n', Nodes.Select(node => $"=== {node.Name} ===\n{node.Text}"));
 
@@ -144,7 +157,12 @@ internal sealed class ProcessCluster : IAsyncDisposable
     private NodeProcess Add(int[] ports)
     {
         var node = new NodeProcess(
-            $"node-{_nodes.Count + 1}", _shape.HostOf(_nodes.Count), ports[0], ports[1], Work.Path, _http, akkaPort: ports[2]);
+            $"node-{_nodes.Count + 1}", _shape.HostOf(_nodes.Count), ports[0], ports[1], Work.Path, _http, akkaPort: ports[2])
+        {
+            Scheme = _shape.IsSecure ? "https" : "http",
+        };
+        if (_shape.IsSecure)
+            this.Certificates().IssueNode(node.Name, [node.Url.Host]);
         _nodes.Add(node);
         return node;
     }
@@ -152,7 +170,8 @@ internal sealed class ProcessCluster : IAsyncDisposable
     private void Prepare(NodeProcess node, IReadOnlyList<string> members)
     {
         string seeds = string.Join(',', _nodes.Select(member => member.Seed));
-        node.Arguments = [.. members, $"--Akka:Port={node.AkkaPort}", $"--Akka:Seeds={seeds}", .. _shape.Settings];
+        string[] security = _shape.IsSecure ? [$"--certs={CertificatePath}"] : node.Url.IsLoopback ? [] : ["--insecure"];
+        node.Arguments = [.. members, .. security, $"--Akka:Port={node.AkkaPort}", $"--Akka:Seeds={seeds}", .. _shape.Settings];
         node.Wrapper = _shape.Wrapper(_nodes.IndexOf(node), Work);
         _shape.Prepare(node);
     }

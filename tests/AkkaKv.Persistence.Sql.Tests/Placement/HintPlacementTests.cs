@@ -108,7 +108,8 @@ public sealed class HintPlacementTests : IDisposable
         var settings = _directory.OptionsOf(Sqlite).Settings;
         settings = settings with { Node = settings.Node with { PeerListen = (System.Net.IPEndPoint)held.LocalEndPoint! } };
         await Should.ThrowAsync<System.Net.Sockets.SocketException>(() => NodeOpening.OpenAsync(
-            settings, new Sql.Hosting.SqlNodePersistence(), _directory.Write, isInProgram: true, store => Task.FromResult((store.Configuration, false))));
+            settings, SoloNode.SecurityOf(settings), new Sql.Hosting.SqlNodePersistence(), _directory.Write, isInProgram: true,
+            store => Task.FromResult((store.Configuration, false))));
         await RunAsync(Sqlite);
     }
 

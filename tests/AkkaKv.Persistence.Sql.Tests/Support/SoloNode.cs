@@ -3,6 +3,8 @@ using AkkaKv.Api;
 using AkkaKv.Core.Topology;
 using AkkaKv.Node.Hosting;
 using AkkaKv.Node.Runtime;
+using AkkaKv.Node.Security;
+using AkkaKv.Node.Services;
 using AkkaKv.Node.Settings;
 using AkkaKv.Persistence.Sql.Hosting;
 
@@ -25,8 +27,11 @@ internal static class SoloNode
         NodeSettings settings = directory.OptionsOf(more).Settings;
         settings = settings with { Node = settings.Node with { PeerListen = new IPEndPoint(IPAddress.Loopback, 0) } };
         return NodeOpening.OpenAsync(
-            settings, persistence, directory.Write, isInProgram: true, store => Task.FromResult((store.Configuration, false)));
+            settings, SecurityOf(settings), persistence, directory.Write, isInProgram: true,
+            store => Task.FromResult((store.Configuration, false)));
     }
+
+    public static NodeSecurity SecurityOf(NodeSettings settings) => NodeOpening.OpenSecurity(settings, new StartingNodeService());
 
     /// <summary>Writes a key as soon as the node serves.</summary>
     public static async Task PutAsync(IKeyValueStore store, string value)

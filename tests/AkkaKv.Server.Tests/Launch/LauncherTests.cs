@@ -189,7 +189,7 @@ public sealed class LauncherTests : IDisposable
         line.Errors.ShouldBeEmpty();
         var host = new FakeHost();
         var parent = new TaskCompletionSource();
-        var run = new NodeRunner(configured.Options!, (_, _, _) => host, TextWriter.Null).RunAsync(parent.Task);
+        var run = new NodeRunner(configured.Options!, (_, _, _, _) => host, TextWriter.Null).RunAsync(parent.Task);
         await host.Starting.Task;
         using var client = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{port}") };
         (await client.GetAsync(new Uri("/alive", UriKind.Relative))).StatusCode.ShouldBe(HttpStatusCode.OK);

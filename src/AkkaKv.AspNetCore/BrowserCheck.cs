@@ -1,0 +1,46 @@
+using System.Net;
+using AkkaKv.Api;
+
+namespace AkkaKv.AspNetCore;
+
+/// <summary>Refuses the requests that another site makes a visitor's browser send. A page cannot forge the headers used here.</summary>
+/// <param name="origins">Security:AllowedOrigins.</param>
+/// <param name="hosts">Security:AllowedHosts.</param>
+/// <param name="ownsHost">The server is AkkaKv's. A program's own server has its own list of hosts.</param>
+internal sealed class BrowserCheck(IReadOnlyList<string> origins, IReadOnlyList<string> hosts, bool ownsHost)
+{
+    public KvError? RefusalOf(HttpRequest request, bool requiresLogin)
+    {
+        string? site = request.Headers["Sec-Fetch-Site"];
+        string? origin = request.Headers.Origin;
+
+        // Browsers send this header only over HTTPS or to loopback, where a name cannot be rebound.
+        if (site is "same-origin" or "none" || (origin is not null && origins.Contains(origin, StringComparer.OrdinalIgnoreCase)))
+            return null;
+        string host = request.Headers.Host.ToString();
+        if (site is null ? origin is not null && !IsSame(origin, request.Scheme, host) : !IsLink(request))
+        {
+            return new KvError(
+                KvErrorCode.Forbidden, "A page of another site sent this request. If it is yours, add it to Security:AllowedOrigins.");
+        }
+
+        // After DNS rebinding a page has the node's origin under the attacker's name. It has no certificate and no credentials.
+        bool mayBeRebound = !request.IsHttps && !requiresLogin && (ownsHost || origin is not null);
+        return mayBeRebound && !IsKnown(host)
+            ? new KvError(KvErrorCode.Forbidden, $"The node does not serve the name {host}. Add it to Security:AllowedHosts.")
+            : null;
+    }
+
+    private static bool IsSame(string origin, string scheme, string host) =>
+        origin.Equals($"{scheme}://{host}", StringComparison.OrdinalIgnoreCase);
+
+    private static bool IsLink(HttpRequest request) => HttpMethods.IsGet(request.Method) && request.Headers["Sec-Fetch-Dest"] == "document";
+
+    // Public DNS has no name without a dot, such as localhost or that of a container.
+    private bool IsKnown(ReadOnlySpan<char> host)
+    {
+        ReadOnlySpan<char> name = host.IndexOf(':') is >= 0 and var colon ? host[..colon] : host;
+        return !name.Contains('.') || IPAddress.IsValid(name)
+            || hosts.Contains("*", StringComparer.Ordinal) || hosts.Contains(name.ToString(), StringComparer.OrdinalIgnoreCase);
+    }
+}

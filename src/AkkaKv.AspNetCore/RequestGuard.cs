@@ -1,0 +1,99 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Security;
+using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Security.Access;
+
+namespace AkkaKv.AspNetCore;
+
+/// <summary>Checks the origin and the credentials of a request, before it takes a place or its body is read.</summary>
+internal sealed class RequestGuard
+{
+    private static readonly KvError Malformed = AccessErrors.Unauthenticated(
+        "The header Authorization must be \"Bearer TOKEN\", or \"Basic\" and the base64 of USER:PASSWORD, and be given once.");
+
+    private readonly IAccessControl? access;
+    private readonly Caller anonymous;
+    private readonly BrowserCheck browsers;
+
+    public RequestGuard(IAccessControl? access, bool ownsHost)
+    {
+        this.access = access;
+        anonymous = new Caller(access, login: null);
+        AccessOptions? options = (access as AccessControl)?.Options;
+        AllowedOrigins = options?.AllowedOrigins ?? [];
+        browsers = new BrowserCheck(AllowedOrigins, options?.AllowedHosts ?? [], ownsHost);
+    }
+
+    public IReadOnlyList<string> AllowedOrigins { get; }
+
+    /// <summary>Puts routes behind a guard and their <see cref="RoutePermissions"/>. No route is served if one lacks them.</summary>
+    public static void Protect(IEndpointConventionBuilder routes, Lazy<RequestGuard> guard) => routes.Finally(endpoint =>
+    {
+        RoutePermissions needed = endpoint.Metadata.OfType<RoutePermissions>().LastOrDefault()
+            ?? throw new InvalidOperationException($"The route {endpoint.DisplayName} has no {nameof(RoutePermissions)}. Add them.");
+        if (needed.IsPublic || endpoint.RequestDelegate is not { } answer)
+            return;
+        endpoint.RequestDelegate = async context =>
+        {
+            if ((await guard.Value.AdmitAsync(context) ?? Caller.Check(context, needed.For(context.Request.Method))) is { } problem)
+                await ProblemWriter.WriteAsync(context, problem);
+            else
+                await answer(context);
+        };
+    });
+
+    /// <summary>Sets the request's <see cref="Caller"/>, or returns the refusal. Synchronous after a connection's first login.</summary>
+    public ValueTask<ProblemDocument?> AdmitAsync(HttpContext context)
+    {
+        bool requiresLogin = access is { RequiresLogin: true };
+        if (browsers.RefusalOf(context.Request, requiresLogin) is { } refusal)
+            return new(Problems.Of(anonymous.Refuse(context, user: null, refusal)));
+        if (!requiresLogin)
+        {
+            context.Features.Set(anonymous);
+            return default;
+        }
+
+        string header = context.Request.Headers.Authorization.ToString();
+        if (context.Features.Get<OpenConnection>()?.Login?.For(header) is not { } login)
+            return new(AdmitNewAsync(context, header));
+        context.Features.Set(new Caller(access, login));
+        return default;
+    }
+
+    /// <summary>For a public route with details for operators. Missing credentials are no refusal here.</summary>
+    public async ValueTask<bool> IsOperatorAsync(HttpContext context) => access is not { RequiresLogin: true }
+        || ((context.Request.Headers.Authorization.Count > 0 || context.Connection.ClientCertificate is not null)
+            && await AdmitAsync(context) is null
+            && Caller.Of(context).Principal?.Has(Permissions.Operator) == true);
+
+    private async Task<ProblemDocument?> AdmitNewAsync(HttpContext context, string header)
+    {
+        // This may be an event loop, which a client without credentials must not occupy.
+        await Task.Yield();
+        if (!(await LoginAsync(context, header)).TryGetValue(out ILogin? login, out KvError? error))
+            return Problems.Of(error);
+        if (context.Features.Get<OpenConnection>() is { } connection)
+        {
+            connection.Login = new ConnectionLogin(header, login);
+            connection.MarkAuthenticated();
+        }
+
+        context.Features.Set(new Caller(access, login));
+        return null;
+    }
+
+    private async ValueTask<KvResult<ILogin>> LoginAsync(HttpContext context, string header)
+    {
+        if (header.Length > 0)
+        {
+            return AuthorizationHeader.TryParse(header, out string? user, out string? secret)
+                ? await access!.LoginAsync(user, secret, Caller.SourceOf(context), context.RequestAborted)
+                : anonymous.Refuse(context, user: null, Malformed);
+        }
+
+        return context.Connection.ClientCertificate is { } certificate
+            ? access!.Login(certificate, Caller.SourceOf(context))
+            : anonymous.Refuse(context, user: null, AccessErrors.NoCredentials);
+    }
+}

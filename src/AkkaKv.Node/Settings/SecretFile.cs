@@ -1,0 +1,32 @@
+using AkkaKv.Api.Spelling;
+
+namespace AkkaKv.Node.Settings;
+
+/// <summary>A secret setting with the value <c>file:PATH</c>, for the secrets of Docker, Kubernetes and systemd.</summary>
+internal static class SecretFile
+{
+    private const string Prefix = "file:";
+    private const int BytesMax = 4096;
+
+    /// <summary>Replaces such a value by the file's text without its last line break, and leaves others unchanged.</summary>
+    /// <returns>Null, or the error.</returns>
+    public static string? Resolve(ref SettingValue value)
+    {
+        if (!value.Text.StartsWith(Prefix, StringComparison.Ordinal))
+            return null;
+        try
+        {
+            using FileStream file = File.OpenRead(value.Text[Prefix.Length..]);
+            var bytes = new byte[BytesMax + 1];
+            int count = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
+            if (count > BytesMax || !StrictText.TryDecode(bytes.AsSpan(0, count), out string? text))
+                return $"The file of {value.Name} must have at most {BytesMax} bytes of UTF-8 ({value.Origin}). Correct it.";
+            value = value with { Text = text.TrimStart('\uFEFF').TrimEnd('\r', '\n') };
+            return null;
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return $"The file of {value.Name} cannot be read ({value.Origin}): {unreadable.Message} Correct its path or its permissions.";
+        }
+    }
+}

@@ -1,0 +1,146 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Security;
+using AkkaKv.Security.Logins;
+using AkkaKv.Security.Users;
+
+namespace AkkaKv.Security.Access;
+
+/// <summary>Changes users, roles, tokens and revocations. Each change needs a majority of the document's owners, and is audited.</summary>
+public sealed class AccessAdmin
+{
+    // Half of the default limit of a value. The other half is for revocations, which must not fail for lack of room.
+    private const int DocumentBytesMax = 512 << 10;
+
+    private static readonly TimeSpan SetupLifetime = TimeSpan.FromDays(1);
+    private static readonly TimeSpan LoginLifetime = TimeSpan.FromDays(30);
+    private static readonly TimeSpan TokenLifetime = TimeSpan.FromDays(90);
+
+    private readonly AccessStore _store;
+    private readonly PasswordChecker _passwords;
+    private readonly Action<AuditEvent> _audit;
+    private readonly TimeProvider _clock;
+
+    internal AccessAdmin(AccessStore store, PasswordChecker passwords, Action<AuditEvent> audit, TimeProvider clock) =>
+        (_store, _passwords, _audit, _clock) = (store, passwords, audit, clock);
+
+    /// <summary>Creates the user <c>admin</c> while the cluster has no administrator with credentials.</summary>
+    /// <param name="password">Its first password; null for a one-time token.</param>
+    /// <param name="isReset">Does so even if there is an administrator.</param>
+    /// <returns>The one-time token, if one was created.</returns>
+    public async Task<KvResult<AccessChanged>> SetUpAsync(string? password, bool isReset)
+    {
+        if (await _store.RefreshAsync() is { } unread)
+            return unread;
+        if (!isReset && _store.Known is { Document.IsSetUp: true })
+            return new AccessChanged();
+        PasswordHash? hash = password is null ? null : await _passwords.HashAsync(password);
+        DateTimeOffset now = _clock.GetUtcNow();
+        var admin = new AccessChange(AccessAction.SetUser, AccessDocument.Admin) { Roles = [AccessDocument.Admin], Password = password };
+        (Token token, string text) = Token.Create(admin.Name, TokenKind.Setup, now + SetupLifetime);
+        bool isNeeded = false;
+        KvError? error = await _store.ChangeAsync(present =>
+        {
+            isNeeded = isReset || !present.Document.IsSetUp;
+            AccessDocument edited = present.Document.SetUser(admin, hash, now).Value;
+            return !isNeeded ? present.Document : hash is null ? edited.AddToken(token) : edited.EndSetup();
+        });
+        if (error is not null)
+            return error;
+        if (isNeeded)
+            _audit(new AuditEvent(new RequestSource("node", null), User: null, isReset ? "reset admin" : "set up", $"{admin}"));
+        return isNeeded && hash is null ? ResultOf(token, text) : new AccessChanged();
+    }
+
+    /// <summary>Exchanges a password or the one-time token for a token.</summary>
+    /// <param name="caller">A login of the same <see cref="AccessControl"/>.</param>
+    public async Task<KvResult<AccessChanged>> ExchangeAsync(ILogin caller, RequestSource source)
+    {
+        var request = new AuditEvent(source, caller.Principal?.Name, "login", "");
+        ICredential credential = ((Login)caller).Credential;
+        bool isSetup = credential is TokenCredential { IsOneTime: true };
+        if (request.User is null)
+            return Refuse(request, AccessErrors.Ended);
+
+        // Otherwise a stolen token could renew itself, and a certificate could outlive its revocation.
+        if (!isSetup && credential is not PasswordCredential)
+            return Refuse(request, new(KvErrorCode.Forbidden, "A login takes a password or the one-time token. Use others directly."));
+        (Token token, string text) = Token.Create(
+            isSetup ? AccessDocument.Admin : request.User, isSetup ? TokenKind.Api : TokenKind.Login, _clock.GetUtcNow() + LoginLifetime);
+        return await CommitAsync(caller, request, ResultOf(token, text), (document, _) =>
+        {
+            if (credential is not PasswordCredential password)
+                return document.EndSetup().AddToken(token);
+            return password.IsNewestIn(document) ? Bounded(document.AddToken(token)) : AccessErrors.Ended;
+        });
+    }
+
+    /// <summary>Makes a change if the caller may make it.</summary>
+    /// <param name="caller">A login of the same <see cref="AccessControl"/>.</param>
+    public async Task<KvResult<AccessChanged>> ChangeAsync(ILogin caller, AccessChange change, RequestSource source)
+    {
+        Principal? principal = caller.Principal;
+        var request = new AuditEvent(source, principal?.Name, EnumText.Of(change.Action), "");
+        if (principal is null)
+            return Refuse(request, AccessErrors.Ended);
+        if (!MayMake(principal, change, _store.Known!.Document))
+            return Refuse(request, AccessErrors.Forbidden(principal, Permissions.Users));
+        if (ChangeSyntax.FaultOf(change) is { } fault)
+            return Refuse(request, DocumentEdits.Refused(fault));
+
+        PasswordHash? hash = change.Password is null ? null : await _passwords.HashAsync(change.Password);
+        DateTimeOffset now = _clock.GetUtcNow();
+        TimeSpan lifetime = change.ValidSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : TokenLifetime;
+        (Token token, string text) = Token.Create(change.Name, TokenKind.Api, now + lifetime);
+        AccessChanged result = change.Action == AccessAction.CreateToken ? ResultOf(token, text) : new AccessChanged();
+        return await CommitAsync(caller, request with { Detail = $"{change}" }, result, (document, user) => change.Action switch
+        {
+            _ when !MayMake(user, change, document) => AccessErrors.Forbidden(user, Permissions.Users),
+            AccessAction.SetUser => Bounded(document.SetUser(change, hash, now)),
+            AccessAction.RemoveUser => document.RemoveUser(change.Name),
+            AccessAction.SetRole => Bounded(document.SetRole(change.Name, change.Grants!)),
+            AccessAction.RemoveRole => document.RemoveRole(change.Name),
+            AccessAction.CreateToken => Bounded(document.AddToken(token)),
+            AccessAction.RevokeToken => document.RevokeToken(change.Name),
+            AccessAction.RevokeCertificate => document with { Revoked = document.Revoked.Add(AccessDocument.SerialOf(change.Name)) },
+            _ => DocumentEdits.Refused($"The action must be one of {string.Join(", ", EnumText.All<AccessAction>())}."),
+        });
+    }
+
+    // The caller is checked against the revision that it changes, so a revoked administrator cannot use a node that is behind.
+    private async Task<KvResult<AccessChanged>> CommitAsync(
+        ILogin caller, AuditEvent request, AccessChanged result, Func<AccessDocument, Principal, KvResult<AccessDocument>> edit)
+    {
+        KvError? error = await _store.ChangeAsync(present =>
+        {
+            DateTimeOffset now = _clock.GetUtcNow();
+            if (((Login)caller).Credential.PrincipalIn(present, now) is not { } user)
+                return AccessErrors.Ended;
+            if (!edit(present.Document, user).TryGetValue(out AccessDocument? edited, out KvError? refusal))
+                return refusal;
+            return new AccessSnapshot(edited).HasAdministrator
+                ? (user.Has(Permissions.Users) ? edited.EndSetup() : edited).WithoutExpiredTokens(now)
+                : DocumentEdits.Refused("After this change no user could manage the users. Give the role admin to another user first.");
+        });
+        if (error is { Outcome: KvOutcome.NotAttempted })
+            return Refuse(request, error);
+        string made = result.Token is null ? "" : $" (token {result.Token.Id})";
+        _audit(request with { Detail = $"{request.Detail}{made}{(error is null ? "" : "; the outcome is unknown")}".TrimStart() });
+        return error is null ? result : error;
+    }
+
+    private KvError Refuse(AuditEvent request, KvError error)
+    {
+        _audit(request with { Detail = error.Detail, IsRefusal = true });
+        return error;
+    }
+
+    private static bool MayMake(Principal user, AccessChange change, AccessDocument document) => user.Has(Permissions.Users)
+        || (change.Action == AccessAction.RevokeToken && document.Tokens.Exists(own => (own.Id, own.User) == (change.Name, user.Name)));
+
+    private static KvResult<AccessDocument> Bounded(KvResult<AccessDocument> edited) =>
+        edited.ValueOrDefault?.Encode().Length > DocumentBytesMax
+            ? DocumentEdits.Refused($"Users, roles and tokens would exceed {DocumentBytesMax >> 10} KiB. Remove unused ones first.")
+            : edited;
+
+    private static AccessChanged ResultOf(Token token, string text) => new(new TokenSummary(token.Id, token.User, token.ExpiresAt), text);
+}
