@@ -6,6 +6,7 @@ using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Gateway;
 using AkkaKv.Node.Members;
+using AkkaKv.Node.Remoting;
 using AkkaKv.Node.Sharding;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -80,6 +81,16 @@ public static class AkkaKvHosting
     {
         ArgumentNullException.ThrowIfNull(options);
         return builder.WithNode(options.Settings.Node.Name, _ => options);
+    }
+
+    /// <summary>
+    /// Secures the program's Akka.Remote with mutual TLS, with or without a node. Addresses then begin with <c>akka.ssl.tcp://</c>.
+    /// </summary>
+    /// <inheritdoc cref="AkkaKvTlsSetup(string, string)"/>
+    public static AkkaConfigurationBuilder WithAkkaKvTls(this AkkaConfigurationBuilder builder, string directory, string name)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        return builder.AddSetup(new AkkaKvTlsSetup(directory, name)).AddHocon(AkkaKvTlsSetup.Config, HoconAddMode.Prepend);
     }
 
     /// <summary>

@@ -30,6 +30,10 @@ internal static class StandaloneHocon
     public static Config Of(NodeSettings settings, int port, bool isFounder)
     {
         Config hocon = FileOf(settings).WithFallback(Remote(settings, port)).WithFallback(Own(isFounder)).WithFallback(AkkaKvConfig.Base);
+
+        // A transport in the file would bypass the certificates.
+        if (settings.Tls is not null)
+            hocon = AkkaKvTlsSetup.Config.WithFallback(hocon);
         return NodeRoles.Hocon(new NodeId(settings.Node.Name!), hocon).WithFallback(hocon);
     }
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using AkkaKv.Node.Connections;
 using AkkaKv.Node.Options;
 
 namespace AkkaKv.Node.Peers;
@@ -22,9 +23,6 @@ internal static class ConnectionClaims
         return known.Contains(next.Address) || !known.Contains(old.Address);
     }
 
-    /// <summary>The address in one form: a socket for both protocols shows those of version 4 as addresses of version 6.</summary>
-    public static IPAddress Plain(IPAddress address) => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
-
     // Without a result of the name lookup neither address is known. Then the newer connection wins, as it does behind a proxy.
     private static async Task<IPAddress[]> AddressesOf(string host, TimeSpan timeout)
     {
@@ -32,7 +30,7 @@ internal static class ConnectionClaims
         {
             using var deadline = new CancellationTokenSource(timeout);
             IPAddress[] addresses = await Dns.GetHostAddressesAsync(host, deadline.Token);
-            return Array.ConvertAll(addresses, Plain);
+            return Array.ConvertAll(addresses, SocketConnection.Plain);
         }
         catch (Exception cause) when (cause is SocketException or OperationCanceledException or ArgumentException)
         {

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using AkkaKv.Api;
 using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Node.Connections;
 using AkkaKv.Node.Inboxes;
 using AkkaKv.Node.Options;
 using AkkaKv.Wire;
@@ -22,7 +22,7 @@ internal sealed class InboundConnection(
     private readonly Liveness _life = new(options.PingInterval);
     private readonly string _from = socket.RemoteEndPoint?.ToString() ?? "an unknown address";
     private readonly DeliveryBatch[] _groups = MakeGroups(options.Loops);
-    private volatile ISocketReadiness? _readiness;
+    private readonly SocketConnection _plain = new(socket);
     private volatile bool _hasAgreed;
     private NodeId _peer;
 
@@ -36,7 +36,7 @@ internal sealed class InboundConnection(
     public string From => _hasAgreed ? _peer.Name : _from;
 
     /// <summary>The address at the other end; null when the socket does not know it.</summary>
-    public IPAddress? Address { get; } = socket.RemoteEndPoint is IPEndPoint remote ? ConnectionClaims.Plain(remote.Address) : null;
+    public IPAddress? Address => _plain.Address;
 
     /// <summary>Closes the connection if its handshake or its silence has taken too long. Call it once in each ping interval.</summary>
     public void Tick()
@@ -47,31 +47,35 @@ internal sealed class InboundConnection(
 
         // A loop that waits for its disk must not cost the connections of the whole node.
         else if (silence > options.PingInterval && HasUnreadBytes())
-            _readiness?.EndWait();
+            _plain.Readiness?.EndWait();
     }
 
-    public void Close()
-    {
-        _readiness?.Dispose();
-        socket.Dispose();
-    }
+    public void Close() => _plain.Close();
 
     public async Task RunAsync()
     {
         // From the handshake on, because the runtime's own thread never stops polling a socket that has once waited there.
-        _readiness = listener.Poller.Register(socket);
-        using var buffer = new ReceiveBuffer(HandshakeCodec.BodyBytesMax, _readiness);
+        _plain.Readiness = listener.Poller.Register(socket);
+        using var buffer = new ReceiveBuffer(HandshakeCodec.BodyBytesMax);
+        using TlsConnection? tls = listener.Tls?.Over(_plain, new TlsOptions("peer"));
+        IConnection connection = tls is null ? _plain : tls;
         try
         {
             socket.NoDelay = true;
-            if (await AgreeAsync(buffer) is { } hello)
-                await ReceiveAllAsync(buffer, hello);
+            if (tls is not null)
+                await tls.OpenAsync(CancellationToken.None);
+            if (await AgreeAsync(connection, buffer) is { } hello)
+                await ReceiveAllAsync(connection, buffer, hello);
         }
         catch (WireFormatException cause)
         {
             listener.Broke(_hasAgreed ? $"{From}: {cause.Message}" : $"{Address}", $"{From}: {cause.Message}");
         }
-        catch (Exception cause) when (cause is SocketException or ObjectDisposedException)
+        catch (TlsRefusedException)
+        {
+            Interlocked.Increment(ref listener.Counters.RefusedConnections);
+        }
+        catch (Exception cause) when (SocketConnection.IsEnd(cause))
         {
             // The peer or this node closed it; the peer dials again.
         }
@@ -95,15 +99,20 @@ internal sealed class InboundConnection(
         }
     }
 
-    private async Task<Hello?> AgreeAsync(ReceiveBuffer buffer)
+    private async Task<Hello?> AgreeAsync(IConnection connection, ReceiveBuffer buffer)
     {
-        Hello other = await HandshakeExchange.ReceiveAsync(socket, buffer, HandshakeCodec.ReadHello, CancellationToken.None);
+        Hello other = await HandshakeExchange.ReceiveAsync(connection, buffer, HandshakeCodec.ReadHello, CancellationToken.None);
+        var tls = connection as TlsConnection;
+        if (tls is not null && tls.Node != other.Node)
+            throw tls.Refuse(NodeTls.WrongNode(tls.Node!, other.Node));
         Hello own = options.HelloTo(other.Node, other.Class, listener.ClusterId, listener.Process);
         string? refusal = own.RefusalOf(other) ?? listener.RefusalOf(other);
         if (refusal is null)
             listener.Welcomes(this);
+        else
+            _ = tls?.Refuse(refusal);
         await HandshakeExchange.SendAsync(
-            socket, output => HandshakeCodec.Write(new HelloAnswer(own, refusal), output), CancellationToken.None);
+            connection, output => HandshakeCodec.Write(new HelloAnswer(own, refusal), output), CancellationToken.None);
         if (refusal is not null)
         {
             listener.Refused($"{Address} {refusal}", $"Refused a connection of {other.Node}: {refusal}");
@@ -116,20 +125,20 @@ internal sealed class InboundConnection(
         return other;
     }
 
-    private async Task ReceiveAllAsync(ReceiveBuffer handshakeRest, Hello hello)
+    private async Task ReceiveAllAsync(IConnection connection, ReceiveBuffer handshakeRest, Hello hello)
     {
         if (!await listener.TakeOverAsync(this, _peer, hello.Class))
             return;
 
         // Large objects must not delay a loop, and a busy loop must not delay heartbeats.
-        if (hello.Class != MessageClass.Data && _readiness is { } loop)
+        if (hello.Class != MessageClass.Data && _plain.Readiness is { } loop)
         {
-            _readiness = null;
+            _plain.Readiness = null;
             loop.Dispose();
             await Task.Yield();
         }
 
-        using var buffer = new ReceiveBuffer(options.BufferBytesKept, _readiness);
+        using var buffer = new ReceiveBuffer(options.BufferBytesKept);
         buffer.Append(handshakeRest.Unread);
         const int ReadsPerTurn = 16;
         int readsWithoutWait = 0;
@@ -139,11 +148,11 @@ internal sealed class InboundConnection(
             // On a slow link the peer's request waits behind its messages. It must not close a connection on which they still arrive.
             if (ReadFrames(buffer, out int frameBytes) || clock.GetElapsedTime(answeredAt) > 2 * options.PingInterval)
             {
-                await socket.SendAsync(SignOfLife, SocketFlags.None);
+                await connection.SendAsync(SignOfLife, CancellationToken.None);
                 answeredAt = clock.GetTimestamp();
             }
 
-            ValueTask<bool> filling = buffer.FillAsync(socket, frameBytes, CancellationToken.None);
+            ValueTask<bool> filling = buffer.FillAsync(connection, frameBytes, CancellationToken.None);
             readsWithoutWait = filling.IsCompleted ? (readsWithoutWait % ReadsPerTurn) + 1 : 0;
             if (!await filling)
                 return;

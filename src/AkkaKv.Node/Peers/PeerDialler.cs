@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Node.Connections;
 using AkkaKv.Node.Options;
 using AkkaKv.Wire;
 using AkkaKv.Wire.Codec;
@@ -44,10 +45,18 @@ internal sealed class PeerDialler(
             // A process without free file descriptors gets no socket. This passes, like any fault of the network.
             using Socket socket = hooks.OpenSocket();
             socket.NoDelay = true;
-            (int version, ulong process) = await AgreeAsync(socket, buffer, stop);
+            using var deadline = new CancellationTokenSource(options.ConnectTimeout, clock);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, deadline.Token);
+            await socket.ConnectAsync(link.Endpoint.Host, link.Endpoint.Port, either.Token);
+            var plain = new SocketConnection(socket);
+            using TlsConnection? tls = hooks.Tls?.Over(plain, new TlsOptions("peer") { IsDialled = true, Node = link.Node.Name });
+            if (tls is not null)
+                await tls.OpenAsync(either.Token);
+            IConnection connection = tls is null ? plain : tls;
+            (int version, ulong process) = await AgreeAsync(connection, buffer, either.Token);
             stood = true;
             _mayBeAwaySince = null;
-            await CarryAsync(socket, version, process, buffer, stop);
+            await CarryAsync(connection, version, process, buffer, stop);
         }
         catch (Exception cause) when (IsOfTheNetwork(cause))
         {
@@ -64,28 +73,25 @@ internal sealed class PeerDialler(
     }
 
     // Returns the protocol version that both support, and the number of the peer's process.
-    private async Task<(int Version, ulong Process)> AgreeAsync(Socket socket, ReceiveBuffer buffer, CancellationToken stop)
+    private async Task<(int Version, ulong Process)> AgreeAsync(IConnection connection, ReceiveBuffer buffer, CancellationToken deadline)
     {
-        using var deadline = new CancellationTokenSource(options.ConnectTimeout, clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, deadline.Token);
         Hello own = options.HelloTo(link.Node.Name, group, peers.ClusterId, peers.Process);
-        await socket.ConnectAsync(link.Endpoint.Host, link.Endpoint.Port, either.Token);
-        await HandshakeExchange.SendAsync(socket, output => HandshakeCodec.Write(own, output), either.Token);
-        HelloAnswer answer = await HandshakeExchange.ReceiveAsync(socket, buffer, HandshakeCodec.ReadAnswer, either.Token);
+        await HandshakeExchange.SendAsync(connection, output => HandshakeCodec.Write(own, output), deadline);
+        HelloAnswer answer = await HandshakeExchange.ReceiveAsync(connection, buffer, HandshakeCodec.ReadAnswer, deadline);
         string? refusal = answer.Refusal ?? own.RefusalOf(answer.Hello);
         if (refusal is not null)
             throw new WireFormatException(refusal);
         return (own.VersionWith(answer.Hello), answer.Hello.Process);
     }
 
-    private async Task CarryAsync(Socket socket, int version, ulong process, ReceiveBuffer buffer, CancellationToken stop)
+    private async Task CarryAsync(IConnection connection, int version, ulong process, ReceiveBuffer buffer, CancellationToken stop)
     {
-        var sender = new PeerSender(socket, group, version, options, codec, link.Counters, peers.UnsentOf(group), clock);
+        var sender = new PeerSender(connection, group, version, options, codec, link.Counters, peers.UnsentOf(group), clock);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var life = new Liveness(options.PingInterval);
         link.Up(group, sender, process);
         Task watching = WatchAsync(sender, life, ended.Token);
-        Task reading = ReadSignsOfLifeAsync(socket, buffer, life, ended.Token);
+        Task reading = ReadSignsOfLifeAsync(connection, buffer, life, ended.Token);
         try
         {
             await await Task.WhenAny(watching, reading);
@@ -99,13 +105,13 @@ internal sealed class PeerDialler(
         }
     }
 
-    private async Task ReadSignsOfLifeAsync(Socket socket, ReceiveBuffer buffer, Liveness life, CancellationToken ended)
+    private async Task ReadSignsOfLifeAsync(IConnection connection, ReceiveBuffer buffer, Liveness life, CancellationToken ended)
     {
         while (true)
         {
             while (FrameCodec.TryRead(buffer.Unread, bodyBytesMax: 0, out int frameBytes))
                 buffer.Consume(frameBytes);
-            if (!await buffer.FillAsync(socket, FrameCodec.HeaderBytes, ended))
+            if (!await buffer.FillAsync(connection, FrameCodec.HeaderBytes, ended))
                 throw new PeerClosedException($"{link.Node} closed the connection.");
             life.HeardNow();
         }
@@ -143,9 +149,8 @@ internal sealed class PeerDialler(
         await either.CancelAsync();
     }
 
-    private static bool IsOfTheNetwork(Exception cause) => cause
-        is SocketException or ObjectDisposedException or WireFormatException or PeerClosedException or OperationCanceledException
-        or TimeoutException;
+    private static bool IsOfTheNetwork(Exception cause) =>
+        SocketConnection.IsEnd(cause) || cause is WireFormatException or PeerClosedException or TimeoutException;
 
     // The operating system closes the connections of a process that ends.
     private static bool IsClosedByPeer(Exception cause) => cause

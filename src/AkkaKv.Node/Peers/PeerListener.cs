@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Node.Connections;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Inboxes;
 using AkkaKv.Node.Options;
@@ -32,6 +33,8 @@ internal sealed class PeerListener(
     public InboundCounters Counters { get; } = new();
 
     public ISocketPoller Poller => inboxes.Poller;
+
+    public NodeTls? Tls => hooks.Tls;
 
     /// <summary>0 while unknown.</summary>
     public ulong ClusterId => peers.ClusterId;

@@ -1,6 +1,6 @@
-using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Node.Connections;
 using AkkaKv.Node.Options;
 using AkkaKv.Wire.Codec;
 using AkkaKv.Wire.Frames;
@@ -16,8 +16,8 @@ namespace AkkaKv.Node.Peers;
 /// lock is taken for each message, because several loops send to one peer; threads almost never wait for it.
 /// </remarks>
 internal sealed class PeerSender(
-    Socket socket, MessageClass group, int version, RuntimeOptions options, IMessageCodec codec, PeerCounters counters, UnsentBytes unsent,
-    TimeProvider clock) : IDisposable
+    IConnection connection, MessageClass group, int version, RuntimeOptions options, IMessageCodec codec, PeerCounters counters,
+    UnsentBytes unsent, TimeProvider clock) : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly long _bytesMax = options.PeerBytesOf(group);
@@ -97,7 +97,7 @@ internal sealed class PeerSender(
                 _inFlight.Dispose();
         }
 
-        socket.Dispose();
+        connection.Close();
     }
 
     private void Encode(ActorRole role, ulong number, Message message)
@@ -136,7 +136,7 @@ internal sealed class PeerSender(
             }
             while (TakeNext());
         }
-        catch (Exception cause) when (cause is SocketException or ObjectDisposedException)
+        catch (Exception cause) when (SocketConnection.IsEnd(cause))
         {
             // The dialler's reading half also sees the end, and dials again. Here only the buffers are released.
             Dispose();
@@ -151,7 +151,7 @@ internal sealed class PeerSender(
         ReadOnlyMemory<byte> rest = _inFlight.Written;
         while (!rest.IsEmpty)
         {
-            int sent = await socket.SendAsync(rest, SocketFlags.None);
+            int sent = await connection.SendAsync(rest, CancellationToken.None);
             rest = rest[sent..];
             Interlocked.Increment(ref counters.Writes);
             Interlocked.Add(ref counters.Bytes, sent);

@@ -1,20 +1,17 @@
 using System.Buffers;
-using System.Net.Sockets;
 using System.Runtime.CompilerServices;
-using AkkaKv.Api;
+using AkkaKv.Node.Connections;
 
 namespace AkkaKv.Node.Peers;
 
 /// <summary>
 /// The received bytes that were not consumed yet, in a pooled array that grows up to the largest frame and shrinks again.
 /// </summary>
-/// <param name="readiness">The loop that waits for the bytes; with null, the runtime's own thread does.</param>
-internal sealed class ReceiveBuffer(int bytesKept, ISocketReadiness? readiness = null) : IDisposable
+internal sealed class ReceiveBuffer(int bytesKept) : IDisposable
 {
     private byte[] _bytes = ArrayPool<byte>.Shared.Rent(bytesKept);
     private int _start;
     private int _end;
-    private bool _wasFilled;
 
     public ReadOnlySpan<byte> Unread => _bytes.AsSpan(_start, _end - _start);
 
@@ -32,16 +29,11 @@ internal sealed class ReceiveBuffer(int bytesKept, ISocketReadiness? readiness =
     /// <param name="frameBytes">The length of the frame at the start of the buffer, already checked against the limit.</param>
     /// <returns>False when the other side has closed the connection.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<bool> FillAsync(Socket socket, int frameBytes, CancellationToken cancellation)
+    public async ValueTask<bool> FillAsync(IConnection connection, int frameBytes, CancellationToken cancellation)
     {
         MakeRoom(frameBytes);
-
-        // One buffer in each turn would be too little for a peer, which carries the work of many clients.
-        if (readiness is not null && !(_wasFilled && socket.Available > 0))
-            await readiness.WaitAsync();
-        int received = await socket.ReceiveAsync(_bytes.AsMemory(_end), SocketFlags.None, cancellation);
+        int received = await connection.ReceiveAsync(_bytes.AsMemory(_end), cancellation);
         _end += received;
-        _wasFilled = _end == _bytes.Length;
         return received > 0;
     }
 

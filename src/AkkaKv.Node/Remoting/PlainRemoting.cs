@@ -1,0 +1,32 @@
+using System.Net;
+using Akka.Actor;
+using Akka.Configuration;
+
+namespace AkkaKv.Node.Remoting;
+
+/// <summary>Finds an Akka.Remote through which other machines could bypass the logins of an embedded node.</summary>
+internal static class PlainRemoting
+{
+    /// <returns>Null when each transport uses loopback or requires certificates; otherwise the error text.</returns>
+    public static string? FaultOf(ExtendedActorSystem system) =>
+        system.Provider.DefaultAddress.HasGlobalScope ? FaultOf(system.Settings.Config) : null;
+
+    /// <inheritdoc cref="FaultOf(ExtendedActorSystem)"/>
+    public static string? FaultOf(Config config) =>
+        config.GetStringList("akka.remote.enabled-transports").Select(config.GetConfig).FirstOrDefault(IsExposed) is { } exposed
+            ? $"The program's Akka.Remote listens at {TlsTransport.HostOf(exposed)} without mutual TLS, so any program that reaches it can "
+                + "read and change all keys. Call WithAkkaKvTls(directory, name), or set Security:Insecure."
+            : null;
+
+    private static bool IsExposed(Config transport)
+    {
+        string host = TlsTransport.HostOf(transport);
+        bool isLoopback = IPAddress.TryParse(host, out IPAddress? address)
+            ? IPAddress.IsLoopback(address)
+            : host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
+        bool hasAkkaTls = transport.GetBoolean("enable-ssl")
+            && transport.GetBoolean("ssl.require-mutual-authentication", @default: true)
+            && !transport.GetBoolean("ssl.suppress-validation");
+        return !isLoopback && !hasAkkaTls && transport.GetString("transport-class") != AkkaKvTlsSetup.TransportClass;
+    }
+}
