@@ -1,10 +1,12 @@
 using System.Net.Sockets;
 using System.Runtime.ExceptionServices;
 using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Cluster;
 using Akka.Configuration;
 using AkkaKv.Api;
 using AkkaKv.Node.Events;
+using AkkaKv.Node.Remoting;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Settings;
 
@@ -92,11 +94,10 @@ public sealed class StandaloneActorSystem : IAsyncDisposable
     {
         ClusterStatus? known = (await _api.StatusAsync(CancellationToken.None)).ValueOrDefault;
         Config shardState = _persistence?.ShardStateOf(_settings) ?? Config.Empty;
-        return ActorSystem.Create(
-            _settings.Akka.System,
-            BootstrapSetup.Create()
-                .WithConfig(StandaloneHocon.Of(_settings, port, AkkaSeeds.IsFounder(_settings, known)).WithFallback(shardState))
-                .And(new NodeLogSetup(_log)));
+        ActorSystemSetup setup = BootstrapSetup.Create()
+            .WithConfig(StandaloneHocon.Of(_settings, port, AkkaSeeds.IsFounder(_settings, known)).WithFallback(shardState))
+            .And(new NodeLogSetup(_log));
+        return ActorSystem.Create(_settings.Akka.System, _node.Tls is { } tls ? setup.And(new AkkaKvTlsSetup(tls)) : setup);
     }
 
     // A system whose actors cannot start is ended, so that its port is free for the next attempt.

@@ -7,15 +7,15 @@ namespace AkkaKv.Node.Remoting;
 /// <summary>Finds an Akka.Remote through which other machines could bypass the logins of an embedded node.</summary>
 internal static class PlainRemoting
 {
-    /// <returns>Null when each transport uses loopback or requires certificates; otherwise the error text.</returns>
-    public static string? FaultOf(ExtendedActorSystem system) =>
-        system.Provider.DefaultAddress.HasGlobalScope ? FaultOf(system.Settings.Config) : null;
+    /// <returns>Null when each transport uses loopback or requires certificates; otherwise the risk as a sentence.</returns>
+    public static string? ExposureOf(ExtendedActorSystem system) =>
+        system.Provider.DefaultAddress.HasGlobalScope ? ExposureOf(system.Settings.Config) : null;
 
-    /// <inheritdoc cref="FaultOf(ExtendedActorSystem)"/>
-    public static string? FaultOf(Config config) =>
+    /// <inheritdoc cref="ExposureOf(ExtendedActorSystem)"/>
+    public static string? ExposureOf(Config config) =>
         config.GetStringList("akka.remote.enabled-transports").Select(config.GetConfig).FirstOrDefault(IsExposed) is { } exposed
             ? $"The program's Akka.Remote listens at {TlsTransport.HostOf(exposed)} without mutual TLS, so any program that reaches it can "
-                + "read and change all keys. Call WithAkkaKvTls(directory, name), or set Security:Insecure."
+                + "read and change all keys."
             : null;
 
     private static bool IsExposed(Config transport)
