@@ -7,6 +7,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Topology;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Metrics;
+using AkkaKv.Node.Remoting;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Security;
 using AkkaKv.Node.Services;
@@ -81,7 +82,7 @@ public sealed class AkkaKvExtension : IExtension
                 + "directory away and start the node with Akka:Join."]);
         options = WithPersistence(options);
         Action<NodeEvent> log = options.Log ?? Write;
-        _security = NodeOpening.OpenSecurity(options.Settings, _api);
+        _security = OpenSecurity(options.Settings);
         _api.Access = _security.Access;
         log(NodeOpening.BudgetOf(options.Settings));
         _security.Start(log);
@@ -99,6 +100,21 @@ public sealed class AkkaKvExtension : IExtension
             store => AdmitAsync(options, store, log));
         CoordinatedShutdown.Get(_system).AddTask(CoordinatedShutdown.PhaseServiceStop, "akkakv", StopAsync);
         _ = RunAsync(options, log, _opening);
+    }
+
+    private NodeSecurity OpenSecurity(NodeSettings settings)
+    {
+        string? exposure = settings.Tls is null ? null : PlainRemoting.ExposureOf(_system);
+        if (exposure is not null && !settings.Security.Insecure)
+        {
+            throw new AkkaKvConfigurationException(
+                [$"{exposure} Call WithAkkaKvTls(directory, name), or accept the risk with {SecuritySettings.Insecure}."]);
+        }
+
+        NodeSecurity security = NodeOpening.OpenSecurity(settings, _api, exposure);
+        if (security.Tls is { } tls)
+            AkkaKvTlsSetup.Of(_system)?.Attach(tls);
+        return security;
     }
 
     // Plugins of Akka.Persistence are looked up in the system's HOCON: behind the program's own, before the region starts.

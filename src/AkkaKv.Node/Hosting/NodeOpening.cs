@@ -20,10 +20,11 @@ public static class NodeOpening
 {
     /// <summary>Loads a node's certificates and its copy of the users. This comes before any port is opened.</summary>
     /// <param name="store">The node's API. It may refuse requests until the node runs.</param>
+    /// <param name="programExposure">An unprotected port of the program that hosts the node, as a sentence.</param>
     /// <exception cref="AkkaKvConfigurationException">A port would be unprotected, or a certificate cannot be used.</exception>
-    public static NodeSecurity OpenSecurity(NodeSettings settings, IStrongStore store)
+    public static NodeSecurity OpenSecurity(NodeSettings settings, IStrongStore store, string? programExposure = null)
     {
-        SecurityPlan plan = SecuritySettings.PlanOf(settings);
+        SecurityPlan plan = SecuritySettings.PlanOf(settings, programExposure);
         if (plan.Exposure is { } exposure && !settings.Security.Insecure)
         {
             string remedy = settings.Tls is null ? "Run 'akkakv cert init' and add --certs DIR (Security:Certificates)" : "Turn logins on";

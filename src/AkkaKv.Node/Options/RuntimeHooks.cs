@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Node.Connections;
 using AkkaKv.Node.Events;
-using AkkaKv.Node.Security;
 
 namespace AkkaKv.Node.Options;
 
@@ -25,8 +25,8 @@ public sealed record RuntimeHooks
     /// <summary>Writes an event to the log.</summary>
     public Action<NodeEvent> Log { get; init; } = static _ => { };
 
-    /// <summary>Certificates, users and audit log; null for none of them.</summary>
-    public NodeSecurity? Security { get; init; }
+    /// <summary>Secures the connections to peers; null without TLS.</summary>
+    internal NodeTls? Tls { get; init; }
 
     /// <summary>Makes the socket for a connection to a peer. Fails when the process has no file descriptors left.</summary>
     internal Func<Socket> OpenSocket { get; init; } = static () => new Socket(SocketType.Stream, ProtocolType.Tcp);

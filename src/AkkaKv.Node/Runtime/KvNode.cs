@@ -4,6 +4,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Node;
 using AkkaKv.Core.Ring;
+using AkkaKv.Node.Connections;
 using AkkaKv.Node.Loops;
 using AkkaKv.Node.Options;
 using AkkaKv.Node.Services;
@@ -31,6 +32,7 @@ public sealed class KvNode : NodeService, IAsyncDisposable
     {
         Self = plan.Runtime.Self;
         Partitions = plan.Node.Actors.Topology.Partitions;
+        Tls = plan.Node.Security?.Tls;
         _store = store.Store;
         _layer = plan.Layer;
         _runtime = runtime;
@@ -56,6 +58,9 @@ public sealed class KvNode : NodeService, IAsyncDisposable
 
     /// <summary>The newest ring that the node has adopted; null before the first.</summary>
     internal RingSnapshot? Ring => _runtime.Ring;
+
+    /// <summary>Null without TLS.</summary>
+    internal NodeTls? Tls { get; }
 
     /// <summary>The node's event loops.</summary>
     internal IReadOnlyList<EventLoop> Loops => _runtime.Loops;
@@ -125,7 +130,7 @@ public sealed class KvNode : NodeService, IAsyncDisposable
             PeerConnected = peer => TellMembership(new PeerConnected(peer)),
             PeerDisconnected = peer => TellMembership(new PeerDisconnected(peer)),
             Log = plan.Node.Log,
-            Security = plan.Node.Security,
+            Tls = plan.Node.Security?.Tls,
         };
         return runtime = new NodeRuntime(plan.Runtime, hooks, WireCodec.Instance, clock, NodeRuntime.DrawSeed());
 

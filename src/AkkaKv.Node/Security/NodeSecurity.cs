@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
+using AkkaKv.Node.Connections;
 using AkkaKv.Node.Events;
 using AkkaKv.Security.Access;
 using AkkaKv.Security.Audit;
@@ -44,6 +45,7 @@ public sealed class NodeSecurity : IAsyncDisposable
             AllowedHosts = plan.Options.AllowedHosts,
         };
         Access = new AccessControl(options, store, clock);
+        Tls = Certificates is null ? null : new NodeTls(Certificates, Audit, clock);
     }
 
     /// <summary>Logins and users.</summary>
@@ -51,6 +53,9 @@ public sealed class NodeSecurity : IAsyncDisposable
 
     /// <summary>Null without TLS.</summary>
     public NodeCertificates? Certificates { get; }
+
+    /// <summary>For the connections to other nodes; null without TLS.</summary>
+    internal NodeTls? Tls { get; }
 
     internal AuditLog AuditLog { get; }
 

@@ -52,12 +52,12 @@ internal static class SecuritySettings
         }
     }
 
-    public static SecurityPlan PlanOf(NodeSettings settings) => new()
+    public static SecurityPlan PlanOf(NodeSettings settings, string? programExposure = null) => new()
     {
         Options = settings.Security,
         Certificates = settings.Tls?.For(settings.Node.Name!),
         DataDirectory = settings.Store.Kind == StoreKind.Memory ? null : settings.Node.DataDirectory,
-        Exposure = ExposureOf(settings),
+        Exposure = ExposureOf(settings) ?? programExposure,
     };
 
     private static string? ExposureOf(NodeSettings settings)

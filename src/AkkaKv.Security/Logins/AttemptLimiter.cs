@@ -7,7 +7,7 @@ namespace AkkaKv.Security.Logins;
 /// </summary>
 /// <param name="burst">The attempts that a quiet source may make at once.</param>
 /// <param name="interval">The time in which it regains one attempt.</param>
-internal sealed class AttemptLimiter(int burst, TimeSpan interval, TimeProvider clock)
+public sealed class AttemptLimiter(int burst, TimeSpan interval, TimeProvider clock)
 {
     private const int Buckets = 1 << 14;
     private const int BucketsPerSource = 64;
