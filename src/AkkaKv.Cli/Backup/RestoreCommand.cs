@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Api;
+using AkkaKv.Api.Security;
 using AkkaKv.Cli.Export;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
@@ -62,7 +63,10 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
     private async Task<int> WriteAsync(ParseResult parse, ClusterCopy copy, ProgressLine progress, CancellationToken cancellation)
     {
         string? bucket = parse.GetValue(_bucket);
-        IEnumerable<KeyValues> entries = copy.Keys().Where(key => bucket is null || key.Bucket == bucket)
+        if (copy.HasBucket(Principal.ReservedBucket))
+            progress.Announce("users, roles and tokens are not restored: the cluster keeps its own. In a new cluster, create them again");
+        IEnumerable<KeyValues> entries = copy.Keys()
+            .Where(key => key.Bucket != Principal.ReservedBucket && (bucket is null || key.Bucket == bucket))
             .Select(key => EntryOf(copy, new EntryKey(key.Bucket, key.Name))).Where(static entry => entry.Values.Count > 0);
         if (!entries.Any())
             throw new UsageException($"the backup has no keys{(bucket is null ? "" : $" in bucket '{bucket}'")}, so nothing was changed");

@@ -23,6 +23,8 @@ public sealed class ClusterCopy : IDisposable
     /// <inheritdoc cref="Add(string)"/>
     public void Add(IStoreDisk disk) => _nodes.Add(new StoreCopy(disk));
 
+    public bool HasBucket(string bucket) => Sources.Any(source => source.Node.Keys(source.Space).Any(key => key.Bucket == bucket));
+
     /// <summary>Every key once, including deleted ones. The same copies give the same order.</summary>
     public IEnumerable<(string Bucket, ReadOnlyMemory<byte> Name)> Keys() => Sources.SelectMany((source, earlier) =>
         source.Node.Keys(source.Space)

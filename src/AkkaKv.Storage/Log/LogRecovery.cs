@@ -107,7 +107,9 @@ internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable s
         foreach (string name in disk.List())
         {
             bool isLostIndex = name.EndsWith(IndexHeader.Extension, StringComparison.Ordinal) && !indexes.Contains(name);
-            if (isLostIndex || name.EndsWith(SegmentHeader.UnfinishedExtension, StringComparison.Ordinal))
+            // The store's names have one dot. The node may be writing a file such as "access.json.new" right now.
+            bool isUnfinished = name.EndsWith(SegmentHeader.UnfinishedExtension, StringComparison.Ordinal) && name.AsSpan().Count('.') == 1;
+            if (isLostIndex || isUnfinished)
                 disk.Delete(name);
         }
 
