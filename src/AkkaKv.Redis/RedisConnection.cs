@@ -22,6 +22,7 @@ internal sealed class RedisConnection(RedisClient client, ClientProtocol protoco
     private readonly IRequestParser _parser = protocol.ParserOf(client.Node.RequestBytesMax);
     private readonly Func<IReadOnlyList<Request>, ValueTask> _dispatch = protocol.DispatcherOf(client);
     private readonly List<Request> _batch = [];
+    private int _requestsBeforeLogin;
 
     /// <summary>Ends when the client leaves, or between two batches when the node stops.</summary>
     /// <exception cref="RedisException">The input is malformed, or the node has no memory for it.</exception>
@@ -32,6 +33,7 @@ internal sealed class RedisConnection(RedisClient client, ClientProtocol protoco
         using ITimer deadline =
             client.Node.Clock.CreateTimer(_ => client.Output.Abort(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         bool isTimed = false;
+        FollowLogin();
         for (int batchesWithoutWait = 0; !client.IsQuitting && !stopping.IsCancellationRequested;)
         {
             ReadResult read = await input.ReadAsync(CancellationToken.None);
@@ -48,7 +50,8 @@ internal sealed class RedisConnection(RedisClient client, ClientProtocol protoco
                 throw malformed;
             if (isLast)
                 return;
-            memory.Resize(Math.Max(0, heldBytes - UncountedBytes));
+            FollowLogin();
+            memory.Resize(Counted(heldBytes));
             if (!isTimed && memory.Bytes > 0)
                 isTimed = deadline.Change(LargeRequestTimeout, Timeout.InfiniteTimeSpan);
 
@@ -57,6 +60,18 @@ internal sealed class RedisConnection(RedisClient client, ClientProtocol protoco
                 await Task.Yield();
         }
     }
+
+    private void FollowLogin()
+    {
+        _parser.IsBeforeLogin = client.Login.IsMissing;
+        if (!client.Login.IsRequired || client.Login.IsMissing)
+            return;
+        _requestsBeforeLogin = 0;
+        place.MarkAuthenticated();
+    }
+
+    // Before a login the parser holds little, and the connection's buffer bounds the rest.
+    private long Counted(long bytes) => _parser.IsBeforeLogin ? 0 : Math.Max(0, bytes - UncountedBytes);
 
     /// <param name="heldBytes">The memory of later requests.</param>
     /// <param name="malformed">The fault that follows the requests of the batch.</param>
@@ -67,20 +82,26 @@ internal sealed class RedisConnection(RedisClient client, ClientProtocol protoco
         (long batchBytes, int parts, bool isFull, malformed) = (0, 0, false, null);
         try
         {
-            memory.Resize(Math.Max(0, _parser.HeldBytes + rest.Length - UncountedBytes));
+            memory.Resize(Counted(_parser.HeldBytes + rest.Length));
             while (!isFull && _parser.Next(ref rest) is { } request)
             {
+                if (_parser.IsBeforeLogin && ++_requestsBeforeLogin > BeforeLogin.RequestsMax)
+                    throw new RedisException($"NOAUTH The connection ends after {BeforeLogin.RequestsMax} commands without a login.");
+
                 // Short arguments take far more memory than their bytes on the wire.
                 batchBytes += request.Bytes;
-                memory.Resize(Math.Max(0, batchBytes + rest.Length - UncountedBytes));
+                memory.Resize(Counted(batchBytes + rest.Length));
                 _batch.Add(request);
                 parts += request.Count;
-                isFull = _batch.Count == BatchRequestsMax || parts >= BatchPartsMax;
+                // This request may be a login, which changes the limits of the next one.
+                isFull = _parser.IsBeforeLogin || _batch.Count == BatchRequestsMax || parts >= BatchPartsMax;
             }
         }
         catch (RedisException error)
         {
             malformed = error;
+            if (_parser.IsBeforeLogin)
+                client.Login.AuditRefusal("connection", "Closed, because its input before the login was malformed or too long.");
         }
 
         heldBytes = _parser.HeldBytes + rest.Length;

@@ -27,6 +27,7 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
         {
             Stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping,
         };
+        _node.StartReviewingLogins();
         relay.Handler = _node.ServeAsync;
     }
 
@@ -49,11 +50,18 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
             return;
         }
 
-        using var client = new RedisClient(Interlocked.Increment(ref _lastId), node, connection);
+        using var client = new RedisClient(Interlocked.Increment(ref _lastId), node, connection, protocol.Name);
         node.Clients[client.Id] = client;
         Task sending = client.Output.RunAsync();
         try
         {
+            if (client.Login.IsRequired && connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate is { } certificate)
+            {
+                // Verifying it takes long, and this may be an event loop.
+                await Task.Yield();
+                client.Login.Present(certificate);
+            }
+
             await new RedisConnection(client, protocol, connection.Transport.Input, place).RunAsync(node.Stopping);
         }
         catch (RedisException fatal)

@@ -74,7 +74,7 @@ internal sealed class KeyspaceNotifier(IKeyWatcher watcher, INodeRelay relay, Su
         string database = one.Key.Bucket.Split("db")[1];
         string name = one.Kind switch { KeyEventKind.Put => "set", KeyEventKind.Delete => "del", _ => "update" };
         byte[] key = one.Key.Name.ToArray(), prefix = Encoding.ASCII.GetBytes($"__keyspace@{database}__:");
-        subscriptions.Deliver([.. prefix, .. key], Encoding.ASCII.GetBytes(name), isKeyspace: true);
-        subscriptions.Deliver(Encoding.ASCII.GetBytes($"__keyevent@{database}__:{name}"), key, isKeyspace: true);
+        subscriptions.Deliver([.. prefix, .. key], Encoding.ASCII.GetBytes(name), one.Key);
+        subscriptions.Deliver(Encoding.ASCII.GetBytes($"__keyevent@{database}__:{name}"), key, one.Key);
     }
 }

@@ -1,5 +1,7 @@
+using System.Net;
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
+using AkkaKv.Api.Security;
 using AkkaKv.AspNetCore.Connections;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Protocol;
@@ -9,7 +11,7 @@ using Microsoft.AspNetCore.Connections;
 namespace AkkaKv.Redis.Clients;
 
 /// <summary>The state of one connection. Only its own commands change it.</summary>
-internal sealed class RedisClient(long id, RedisNode node, ConnectionContext connection) : IDisposable
+internal sealed class RedisClient(long id, RedisNode node, ConnectionContext connection, string protocol = "redis") : IDisposable
 {
     /// <summary>The bucket of each database. The second half is strong.</summary>
     public static IReadOnlyList<string> Buckets { get; } =
@@ -30,6 +32,8 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
     public CancellationToken Closed { get; } = connection.ConnectionClosed;
 
     public ClientOutput Output { get; } = new(connection, node.Gate, node.Clock);
+
+    public ClientLogin Login { get; } = new(node.Access, new RequestSource(protocol, (connection.RemoteEndPoint as IPEndPoint)?.Address));
 
     public Transaction Transaction { get; } = new(node);
 
@@ -95,6 +99,24 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
     public KeyOperation TransactionOf(IEnumerable<UsedKey> keys, IEnumerable<Request> requests) =>
         new([.. keys.OrderBy(used => used.Key.Bucket != Bucket)], Options, Resp, [.. requests]) { IsTransaction = true };
 
+    /// <summary>Audits a refusal. If the credentials have ended, so does the connection: clients log in only when they connect.</summary>
+    /// <returns>The reason for the client.</returns>
+    public string RefuseWithoutLogin(string action)
+    {
+        IsQuitting |= !Login.IsMissing;
+        Login.AuditRefusal(action, Login.Fault);
+        return Login.Fault;
+    }
+
+    /// <summary>Audits a refusal, without the key: that may be a secret such as the id of a session.</summary>
+    /// <returns>The reason for the client.</returns>
+    public string RefuseWithout(Grant missing, string action)
+    {
+        string reason = $"It needs a grant such as {missing}.";
+        Login.AuditRefusal(action, reason);
+        return reason;
+    }
+
     /// <summary>Disconnects a client that has sent more than its connection buffers, because its leaving would go unnoticed.</summary>
     public void AbortIfInputIsPaused()
     {
@@ -108,6 +130,7 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
         Transaction.Dispose();
         foreach (Topic topic in Channels.ToArray())
             node.Subscriptions.Remove(this, topic);
+        Login.Reset();
         (Resp, Database, Options, Name, RepliesToSkip) = (default, 0, RequestOptions.Default, "", 0);
     }
 

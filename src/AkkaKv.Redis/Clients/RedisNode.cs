@@ -11,6 +11,8 @@ namespace AkkaKv.Redis.Clients;
 /// <summary>What all Redis clients of one node share. It also serves the calls of other nodes.</summary>
 internal sealed class RedisNode
 {
+    private static readonly TimeSpan LoginReviewPeriod = TimeSpan.FromSeconds(1);
+
     private readonly KeyQueues _queues;
 
     public RedisNode(IAkkaKvNode api, INodeRelay relay, RequestGate gate, TimeProvider clock, DnsEndPoint? clusterEndpoint)
@@ -24,9 +26,13 @@ internal sealed class RedisNode
         Blocked = new BlockedClients(api, clock);
         Notifier = new KeyspaceNotifier(api, relay, Subscriptions);
         IsCluster = clusterEndpoint is not null;
+        Access = api.Access is { RequiresLogin: true } access ? access : null;
     }
 
     public IAkkaKvNode Api { get; }
+
+    /// <summary>Null when clients need no login.</summary>
+    public IAccessControl? Access { get; }
 
     public INodeRelay Relay { get; }
 
@@ -68,6 +74,13 @@ internal sealed class RedisNode
 
     /// <summary>A larger command ends its connection. A value that is only somewhat too large gets an ordinary error.</summary>
     public long RequestBytesMax => Api.Limits.ValueBytesMax + (7L << 20);
+
+    /// <summary>Checks the logins until the node stops, because subscribers, blocked and idle clients send no command to check.</summary>
+    public void StartReviewingLogins()
+    {
+        if (Access is not null)
+            Stopping.Register(Clock.CreateTimer(_ => ReviewLogins(), null, LoginReviewPeriod, LoginReviewPeriod).Dispose);
+    }
 
     /// <summary>Hands this node's slots to the others, before it stops.</summary>
     public async Task HandOverAsync()
@@ -124,6 +137,15 @@ internal sealed class RedisNode
         finally
         {
             Gate.Leave();
+        }
+    }
+
+    private void ReviewLogins()
+    {
+        foreach ((_, RedisClient client) in Clients)
+        {
+            if (!client.Output.IsClosed && !client.Login.Review(isSubscriber: client.Channels.Count > 0))
+                client.Output.Abort();
         }
     }
 

@@ -1,3 +1,5 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Security;
 using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Clients;
@@ -8,6 +10,9 @@ internal readonly record struct Topic(byte[] Name, bool IsPattern)
     /// <summary>Only these topics start keyspace notifications, so that the pattern * does not.</summary>
     public bool IsKeyspace => Name.StartsWith("__key"u8);
 
+    /// <summary>All its channels begin with these bytes.</summary>
+    public ReadOnlySpan<byte> Prefix => IsPattern && Name.AsSpan().IndexOfAny(@"*?[\"u8) is >= 0 and var end ? Name.AsSpan(0, end) : Name;
+
     public bool Equals(Topic other) => IsPattern == other.IsPattern && Name.SequenceEqual(other.Name);
 
     public override int GetHashCode() => BytesComparer.Instance.GetHashCode(Name);
@@ -16,6 +21,9 @@ internal readonly record struct Topic(byte[] Name, bool IsPattern)
 /// <summary>The topics to which the clients of this node subscribe.</summary>
 internal sealed class Subscriptions
 {
+    /// <summary>Grants name channels as the keys of this bucket.</summary>
+    public const string Bucket = "channels";
+
     private const int TopicOverheadBytes = 256;
 
     // Each message is compared with all patterns under the lock, in a time of up to the product of these two.
@@ -74,18 +82,19 @@ internal sealed class Subscriptions
 
     /// <summary>Delivers under the lock, so that no message follows the end of a subscription.</summary>
     /// <returns>The number of subscriptions that got the message.</returns>
-    /// <param name="isKeyspace">Only for the topics whose subscribers are disconnected at a gap.</param>
+    /// <param name="written">The key of a notification, which is only for topics whose subscribers are disconnected at a gap.</param>
     /// <exception cref="RedisException">The channel is too long.</exception>
-    public int Deliver(byte[] channel, byte[] message, bool isKeyspace = false)
+    public int Deliver(byte[] channel, byte[] message, EntryKey? written = null)
     {
+        (bool isKeyspace, EntryKey subject) = (written is not null, written ?? new EntryKey(Bucket, channel));
         if (!isKeyspace)
             RequireChannel(channel);
         (Reply name, Reply body) = (Reply.Bulk(channel), Reply.Bulk(message));
         lock (_lock)
         {
-            return Push(new Topic(channel, IsPattern: false), "message", name, body) + _patterns
+            return Push(new Topic(channel, IsPattern: false), subject, "message", name, body) + _patterns
                 .Where(pattern => (pattern.IsKeyspace || !isKeyspace) && Glob.Matches(pattern.Name, channel))
-                .Sum(pattern => Push(pattern, "pmessage", Reply.Bulk(pattern.Name), name, body));
+                .Sum(pattern => Push(pattern, subject, "pmessage", Reply.Bulk(pattern.Name), name, body));
         }
     }
 
@@ -104,16 +113,21 @@ internal sealed class Subscriptions
         Array.ForEach(clients, static client => client.Output.Abort());
     }
 
-    private int Push(Topic topic, params Reply[] parts)
+    /// <param name="subject">Only users that may read it now get the message.</param>
+    private int Push(Topic topic, EntryKey subject, params Reply[] parts)
     {
         (Reply? ofTwo, Reply? ofThree) = (default, default);
         RedisClient[] clients = [.. _clients.GetValueOrDefault(topic) ?? []];
+        int receivers = 0;
         foreach (RedisClient client in clients)
         {
+            if (!client.Login.Allows(Permissions.Read, subject.Bucket, subject.Name.Span))
+                continue;
+            receivers++;
             RespVersion resp = client.Resp;
             client.Output.Push(resp.IsThree ? ofThree ??= resp.Push(parts) : ofTwo ??= resp.Push(parts));
         }
 
-        return clients.Length;
+        return receivers;
     }
 }

@@ -29,7 +29,7 @@ internal static class BlockingCommands
         using var timer = new CancellationTokenSource(timeout, client.Node.Clock);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, client.Closed, client.Node.Stopping);
         EntryKey[] keys = [.. attempts.Select(static attempt => attempt.Key).Distinct()];
-        if (await client.Node.Blocked.WaitAsync(keys, () => AgainAsync(client, attempts), ended.Token) is { } reply)
+        if (await client.Node.Blocked.WaitAsync(keys, () => AgainAsync(client, request, attempts), ended.Token) is { } reply)
             return reply;
 
         // The client has left, or the node stops: the commands after this one must not run as if it had timed out.
@@ -51,8 +51,9 @@ internal static class BlockingCommands
     }
 
     // After an error without an effect, the command keeps waiting.
-    private static async ValueTask<Reply?> AgainAsync(RedisClient client, KeyOperation[] attempts)
+    private static async ValueTask<Reply?> AgainAsync(RedisClient client, Request request, KeyOperation[] attempts)
     {
+        Authorization.Require(client, request);
         try
         {
             return await FirstOfAsync(client, attempts) is { IsNull: false } reply ? reply : default(Reply?);

@@ -19,7 +19,7 @@ internal static class ChannelCommands
     public static bool IsForSubscribers(Request request) =>
         request.Name is "subscribe" or "psubscribe" or "unsubscribe" or "punsubscribe" or "ping" or "quit" or "reset";
 
-    private static IEnumerable<Topic> TopicsOf(Request request) =>
+    public static IEnumerable<Topic> TopicsOf(Request request) =>
         request.Parts.Skip(1).Select(name => new Topic(name, IsPattern: request.Name[0] == 'p'));
 
     private static async ValueTask<Reply> SubscribeAsync(RedisClient client, Request request)

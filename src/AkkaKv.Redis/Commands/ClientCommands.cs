@@ -61,6 +61,7 @@ internal static class ClientCommands
                 case ("id", _): filters.Add(each => each.Id == filter.Integer(1)); break;
                 case ("addr", var address): filters.Add(each => each.Address == address); break;
                 case ("laddr", var address): filters.Add(each => each.LocalAddress == address); break;
+                case ("user", _): filters.Add(each => each.Login.UserName == filter.Shown(1)); break;
                 case ("type", "normal"): filters.Add(static each => each.Channels.Count == 0); break;
                 case ("type", "pubsub"): filters.Add(static each => each.Channels.Count > 0); break;
                 case ("skipme", "yes" or "no"): skipsOwn = filter.Keyword(1) == "yes"; break;
@@ -74,6 +75,7 @@ internal static class ClientCommands
     private static int Kill(RedisClient client, Func<RedisClient, bool> isChosen)
     {
         RedisClient[] chosen = [.. client.Node.Clients.Values.Where(isChosen)];
+        client.Login.AuditChange("CLIENT KILL", $"Connections closed: {chosen.Length}.");
         client.IsQuitting |= chosen.Contains(client);
         foreach (RedisClient other in chosen.Where(each => each != client))
             other.Output.Abort();
@@ -86,7 +88,7 @@ internal static class ClientCommands
         return $"id={client.Id} addr={client.Address} laddr={client.LocalAddress} name={client.Name} age={Since(client.ConnectedAt)} "
             + $"idle={Since(client.UsedAt)} flags={(client.Channels.Count > 0 ? 'P' : 'N')} db={client.Database} "
             + $"sub={client.Channels.Count - client.Patterns} psub={client.Patterns} multi={queued} omem={client.Output.QueuedBytes} "
-            + $"user=default resp={client.Resp.Number} "
+            + $"user={client.Login.UserName} resp={client.Resp.Number} "
             + $"lib-name={client.LibraryName} lib-ver={client.LibraryVersion}\n";
 
         long Since(long timestamp) => (long)client.Node.Clock.GetElapsedTime(timestamp).TotalSeconds;

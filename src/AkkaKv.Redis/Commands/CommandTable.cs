@@ -12,7 +12,8 @@ internal static class CommandTable
     {
         KeyCommand.ByName.Values.Where(static command => !command.IsInternal),
         ConnectionCommands.All, ClientCommands.All, ServerCommands.All, TransactionCommands.All, ChannelCommands.All, ScanCommands.All,
-        MultiKeyCommands.All, ClusterCommands.All, AkkaKvCommands.All, ScriptCommands.All, [NodeCommand.Immediate("command", -1, Describe)],
+        MultiKeyCommands.All, ClusterCommands.All, AkkaKvCommands.All, ScriptCommands.All, AclCommands.All,
+        [NodeCommand.Immediate("command", -1, Describe)],
     }.SelectMany(static group => group).ToFrozenDictionary(static command => command.Name, StringComparer.Ordinal);
 
     /// <exception cref="RedisException">The command is unknown, or has the wrong number of arguments.</exception>

@@ -12,8 +12,8 @@ internal static class ConnectionCommands
     [
         NodeCommand.Immediate("ping", -1, Ping),
         NodeCommand.Immediate("echo", 2, static (_, request) => Reply.Bulk(request[1])),
-        NodeCommand.Immediate("hello", -1, Hello),
-        NodeCommand.Immediate("auth", -2, static (_, _) => throw NoPasswords),
+        new("hello", -1, HelloAsync),
+        new("auth", -2, static (client, request) => LoginAsync(client, request.Parts[1..])),
         NodeCommand.Immediate("select", 2, Select),
         NodeCommand.Immediate("quit", -1, Quit),
         NodeCommand.Immediate("reset", 1, Reset),
@@ -31,22 +31,39 @@ internal static class ConnectionCommands
         _ => Reply.Status("PONG"),
     };
 
-    private static Reply Hello(RedisClient client, Request request)
+    private static async ValueTask<Reply> LoginAsync(RedisClient client, byte[][] credentials)
+    {
+        if (!client.Login.IsRequired)
+            throw NoPasswords;
+        if (credentials.Length > 2)
+            throw RedisException.Syntax;
+        return await client.Login.TryLoginAsync(credentials is [var user, _] ? user : null, credentials[^1], client.Node.Stopping)
+            ? Reply.Ok
+            : throw new RedisException("WRONGPASS invalid username-password pair or user is disabled.");
+    }
+
+    private static async ValueTask<Reply> HelloAsync(RedisClient client, Request request)
     {
         long version = request.Count > 1 ? request.Integer(1) : client.Resp.Number;
         if (version is not (2 or 3))
             return Reply.Error("NOPROTO unsupported protocol version");
-        string name = client.Name;
+        (string name, byte[][]? credentials) = (client.Name, null);
         for (int at = 2; at < request.Count; at++)
         {
-            name = request.Keyword(at) switch
+            switch (request.Keyword(at))
             {
-                "setname" when at + 1 < request.Count => ClientCommands.NameOf(request[++at]),
-                "auth" => throw NoPasswords,
-                _ => throw new RedisException($"ERR Syntax error in HELLO option '{request.Shown(at)}'"),
-            };
+                case "setname" when at + 1 < request.Count: name = ClientCommands.NameOf(request[++at]); break;
+                case "auth" when at + 2 < request.Count: credentials = [request[++at], request[++at]]; break;
+
+                // The argument may be a misplaced password, and clients log errors.
+                default: throw new RedisException("ERR Syntax error in HELLO option. Use HELLO version [AUTH user secret] [SETNAME name].");
+            }
         }
 
+        if (credentials is not null)
+            await LoginAsync(client, credentials);
+        else if (client.Login.Principal is null)
+            throw Authorization.WithoutLogin(client, request);
         (client.Resp, client.Name) = (new RespVersion(version == 3), name);
         return client.Resp.Map(
             "server", "redis", "version", RedisVersion, "proto", version, "id", client.Id, "mode", client.Node.Mode, "role", "master",

@@ -12,6 +12,12 @@ internal sealed class Dispatcher(RedisClient client)
     private static readonly Reply Queued = Reply.Status("QUEUED");
 
     private readonly ReplyBatch _replies = new(client.Output);
+
+    // An operator may see the slow log without a permission to read keys, values or channels.
+    private readonly Func<Request, IEnumerable<string>> _showSlow = client.Login.IsRequired
+        ? static request => AccessRules.ActionOf(request).Split(' ')
+        : static request => Enumerable.Range(0, Math.Min(2, request.Count)).Select(request.Shown);
+
     private long _slowStart;
 
     public async ValueTask RunAsync(IReadOnlyList<Request> requests)
@@ -42,7 +48,8 @@ internal sealed class Dispatcher(RedisClient client)
     }
 
     private bool IsOnOneKey(Request request) => !client.Transaction.IsOpen && !client.IsOnlySubscriber
-        && CommandTable.ByName.GetValueOrDefault(request.Name) is KeyCommand command && command.Fits(request) && command.HasOneKey(request);
+        && CommandTable.ByName.GetValueOrDefault(request.Name) is KeyCommand command && command.Fits(request) && command.HasOneKey(request)
+        && Authorization.AllowsOneKey(client, command, request);
 
     private async ValueTask<Reply> RunAloneAsync(Request request)
     {
@@ -51,9 +58,12 @@ internal sealed class Dispatcher(RedisClient client)
         bool isQueued = client.Transaction.IsOpen && request.Name is not ("exec" or "discard" or "multi" or "watch" or "quit" or "reset");
         try
         {
-            Command command = CommandTable.Find(request);
-            if (isQueued && request.Count > KeyOperation.KeysMax)
+            if ((isQueued || client.Login.IsRequired) && request.Count > KeyOperation.KeysMax)
                 await Task.Yield();
+            if (!isQueued && Authorization.IsHiddenTieBreaker(client, request))
+                return client.Resp.Null;
+            Authorization.Require(client, request);
+            Command command = CommandTable.Find(request);
             if (isQueued)
                 return Queue(command, request);
             if (client.IsOnlySubscriber && !ChannelCommands.IsForSubscribers(request))
@@ -68,6 +78,8 @@ internal sealed class Dispatcher(RedisClient client)
             {
                 KeyCommand { Attempts: not null } pop => BlockingCommands.RunAsync(client, pop, request),
                 KeyCommand { Run: null } => client.Node.Router.RunAsync(client.OperationOnAllOf(request)),
+                // The user has gained the permission between the two checks.
+                KeyCommand one when one.HasOneKey(request) => client.Node.Router.RunAsync(client.OperationOf(request)),
                 KeyCommand each => MultiKeyCommands.RunForEachKeyAsync(client, each, request),
                 _ => ((NodeCommand)command).RunAsync(client, request),
             });
@@ -94,7 +106,7 @@ internal sealed class Dispatcher(RedisClient client)
     private ValueTask ReplyAsync(Request request, Reply reply, long startedAt)
     {
         // The replies behind a slow one are late too. Recording them all would add work when the node is busiest.
-        if (startedAt != _slowStart && client.Node.SlowLog.TryRecord(client, request, startedAt))
+        if (startedAt != _slowStart && client.Node.SlowLog.TryRecord(client, request, startedAt, _showSlow))
             _slowStart = startedAt;
         if (client.RepliesToSkip > 0)
         {

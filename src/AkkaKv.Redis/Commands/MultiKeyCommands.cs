@@ -39,6 +39,23 @@ internal static class MultiKeyCommands
         }
     }
 
+    /// <exception cref="RedisException">An option of COPY is malformed.</exception>
+    public static (string Bucket, bool Replaces) CopyOptionsOf(RedisClient client, Request request)
+    {
+        (string bucket, bool replaces) = (client.Bucket, false);
+        for (int at = 3; at < request.Count; at++)
+        {
+            switch (request.Keyword(at))
+            {
+                case "db": bucket = RedisClient.Buckets[RedisClient.DatabaseOf(request.Integer(++at))]; break;
+                case "replace": replaces = true; break;
+                default: throw RedisException.Syntax;
+            }
+        }
+
+        return (bucket, replaces);
+    }
+
     // The new key is written first, so a failure leaves both keys rather than none. The old key stays if it has changed meanwhile.
     private static async ValueTask<Reply> RenameAsync(RedisClient client, Request request)
     {
@@ -62,17 +79,7 @@ internal static class MultiKeyCommands
 
     private static async ValueTask<Reply> CopyAsync(RedisClient client, Request request)
     {
-        (string bucket, bool replaces) = (client.Bucket, false);
-        for (int at = 3; at < request.Count; at++)
-        {
-            switch (request.Keyword(at))
-            {
-                case "db": bucket = RedisClient.Buckets[RedisClient.DatabaseOf(request.Integer(++at))]; break;
-                case "replace": replaces = true; break;
-                default: throw RedisException.Syntax;
-            }
-        }
-
+        (string bucket, bool replaces) = CopyOptionsOf(client, request);
         if (bucket == client.Bucket && request[1].SequenceEqual(request[2]))
             return Reply.Error("ERR source and destination objects are the same");
         using ResponseLease lease = client.Node.Gate.Responses.Open();

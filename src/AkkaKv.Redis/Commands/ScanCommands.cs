@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
+using AkkaKv.Api.Security;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Protocol;
@@ -29,7 +30,14 @@ internal static class ScanCommands
     ];
 
     /// <summary>Deletes all keys of the buckets.</summary>
-    public static ValueTask<Reply> EmptyAsync(RedisClient client, IEnumerable<string> buckets) => MultiKeyCommands.InStepsAsync(async () =>
+    /// <param name="action">The command, for the audit log.</param>
+    public static ValueTask<Reply> EmptyAsync(RedisClient client, string action, IEnumerable<string> buckets)
+    {
+        client.Login.AuditChange(action, $"Deletes all keys of {string.Join(' ', buckets)}.");
+        return MultiKeyCommands.InStepsAsync(() => DeleteAllAsync(client, buckets));
+    }
+
+    private static async ValueTask<Reply> DeleteAllAsync(RedisClient client, IEnumerable<string> buckets)
     {
         foreach (string bucket in buckets)
         {
@@ -41,7 +49,7 @@ internal static class ScanCommands
         }
 
         return Reply.Ok;
-    });
+    }
 
     private static async ValueTask<Reply> ScanAsync(RedisClient client, Request request)
     {
@@ -104,7 +112,7 @@ internal static class ScanCommands
     {
         if (request.Count > 2 || (request.Count == 2 && request.Keyword(1) is not ("sync" or "async")))
             throw RedisException.Syntax;
-        return EmptyAsync(client, buckets);
+        return EmptyAsync(client, AccessRules.ActionOf(request), buckets);
     }
 
     private static async IAsyncEnumerable<KeyPage> PagesAsync(RedisClient client, string bucket, ulong first)
@@ -134,7 +142,8 @@ internal static class ScanCommands
     {
         // Matching may take long, and the page has arrived on an event loop.
         await Task.Yield();
-        byte[][] names = [.. Glob.Filter(pattern, page.Keys.Select(static key => key.Name.ToArray()))];
+        IEnumerable<EntryKey> readable = page.Keys.Where(key => client.Login.Allows(Permissions.Read, key.Bucket, key.Name.Span));
+        byte[][] names = [.. Glob.Filter(pattern, readable.Select(static key => key.Name.ToArray()))];
         RequestOptions options = client.Options with { WithoutValues = true };
         IReadOnlyList<Reply> types = await client.Node.Router.CollectAsync(
             names.Select(name => client.OperationOf(Request.Of("type", name)) with { Options = options }));

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Api.Security;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Protocol;
 
@@ -39,7 +40,10 @@ internal static class ServerCommands
         ];
         HashSet<string> wanted = Enumerable.Range(1, request.Count - 1).Select(request.Keyword).ToHashSet(StringComparer.OrdinalIgnoreCase);
         bool wantsAll = wanted.Count == 0 || wanted.Overlaps(["all", "default", "everything"]);
+        // Clients need these four sections when they connect.
+        bool seesLoad = client.Login.Allows(Permissions.Operator);
         return string.Join("\r\n", sections.Where(section => wantsAll || wanted.Contains(section.Name))
+            .Where(section => seesLoad || section.Name is "Server" or "Persistence" or "Replication" or "Cluster")
             .Select(static section => $"# {section.Name}\r\n{string.Join("\r\n", section.Lines)}\r\n"));
     }
 
@@ -54,16 +58,22 @@ internal static class ServerCommands
                     .SelectMany(static setting => new Reply[] { setting.Name, $"{setting.Value}" })]);
             case ("set", 4) when request.Keyword(2) == SlowThreshold:
                 client.Node.SlowLog.ThresholdMicros = request.Integer(3);
-                return Reply.Ok;
+                return Changed(client, SlowThreshold);
             case ("set", 4) when request.Keyword(2) == KeyspaceEvents:
                 return !request[3].All(static flag => "KEAg$lshz"u8.Contains(flag))
                     ? Reply.Error("ERR AkkaKv reports writes and deletes, but no expiries, evictions, misses or new keys. Use KEA.")
-                    : Reply.Ok;
+                    : Changed(client, KeyspaceEvents);
             case ("set", _):
                 return Reply.Error($"ERR Unknown option or number of arguments for CONFIG SET - '{request.Shown(2)}'");
             default:
                 throw RedisException.Subcommand(request);
         }
+    }
+
+    private static Reply Changed(RedisClient client, string setting)
+    {
+        client.Login.AuditChange("CONFIG SET", setting);
+        return Reply.Ok;
     }
 
     private static (string Name, object Value)[] SettingsOf(RedisNode node) =>
@@ -91,6 +101,7 @@ internal static class ServerCommands
                 return log.NewestFirst.Count();
             case ("reset", 2):
                 log.Clear();
+                client.Login.AuditChange("SLOWLOG RESET", "Clears the slow log.");
                 return Reply.Ok;
             default:
                 throw RedisException.Subcommand(request);

@@ -64,6 +64,7 @@ internal static class TransactionCommands
             return Reply.Error("EXECABORT Transaction discarded because of previous errors.");
         if (transaction.HasFailedWatch)
             return client.Resp.NullArray;
+        Authorization.RequireTransaction(client, request);
         return transaction.Keys.Count == 0
             ? Reply.Array()
             : await client.Node.Router.RunAsync(client.TransactionOf(transaction.Keys, transaction.Requests));

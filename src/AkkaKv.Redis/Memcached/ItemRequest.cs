@@ -45,7 +45,7 @@ internal sealed record ItemRequest(KeyCommand Command, byte[][] Keys, byte[][] F
         ("incr", 3) => Arithmetic(request, "M+"),
         ("decr", 3) => Arithmetic(request, "M-"),
         ("touch", 3) => Classic(ItemCommands.Touch, request, "TOUCHED", TimeFlag(request[2], BadTime)),
-        ("mg", >= 2) => Meta(ChangesItem(request.Parts[2..]) ? ItemCommands.Get : ItemCommands.Peek, request, 2.., "EN"),
+        ("mg", >= 2) => Meta(ChangesItem(request) ? ItemCommands.Get : ItemCommands.Peek, request, 2.., "EN"),
         ("ms", >= 4) => Meta(ItemCommands.Set, request, 3..^1, "HD") with { Value = request.Parts[^1] },
         ("md", >= 2) => Meta(ItemCommands.Delete, request, 2.., "HD"),
         ("ma", >= 2) => Meta(ItemCommands.Arithmetic, request, 2.., "HD"),
@@ -57,7 +57,8 @@ internal sealed record ItemRequest(KeyCommand Command, byte[][] Keys, byte[][] F
     public Request For(byte[] key) =>
         Request.Of(Command.Name, [key, Value, Request.Digits(Random.Shared.Next(1 << ItemCall.RandomBits)), .. Flags]);
 
-    private static bool ChangesItem(byte[][] flags) => Array.Exists(flags, static flag => "NRT"u8.Contains(flag[0]));
+    /// <summary>Whether the flags of an mg make it a write.</summary>
+    public static bool ChangesItem(Request get) => Array.Exists(get.Parts[2..], static flag => "NRT"u8.Contains(flag[0]));
 
     private static string TimeFlag(byte[] seconds, string fault) => $"T{MemcachedText.Number<int>(seconds, fault)}";
 

@@ -1,3 +1,4 @@
+using AkkaKv.Api.Security;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Commands;
 using AkkaKv.Redis.Execution;
@@ -9,7 +10,7 @@ namespace AkkaKv.Redis.Memcached;
 /// <summary>Runs the requests of one memcached client. Adjacent requests for items run together, as in a pipeline of Redis.</summary>
 internal sealed class MemcachedDispatcher(RedisClient client)
 {
-    private const string Bucket = "memcached";
+    public const string Bucket = "memcached";
 
     // Clients choose their commands by this number.
     private const string Version = "1.6.18";
@@ -28,13 +29,21 @@ internal sealed class MemcachedDispatcher(RedisClient client)
             bool hasNoReply = ItemRequest.HasNoReply(request);
             try
             {
-                if (ItemRequest.Of(request) is { } onItems)
+                if (client.Login.IsMissing && request.Name == "set")
                 {
-                    _waiting.Enqueue(new Pending(onItems, hasNoReply));
+                    await ReplyAsync(await MemcachedAccess.LoginAsync(client, request.Parts[^1]), hasNoReply);
+                    continue;
+                }
+
+                ItemRequest? onItems = client.Login.IsMissing ? null : ItemRequest.Of(request);
+                if (onItems is not null)
+                {
+                    _waiting.Enqueue(new Pending(onItems, Authorize(request, onItems), hasNoReply));
                     continue;
                 }
 
                 await RunWaitingAsync();
+                _ = Authorize(request, onItems: null);
                 await ReplyAsync(await RunAloneAsync(request, request.Count - (hasNoReply ? 1 : 0)), hasNoReply);
             }
             catch (RedisException error)
@@ -48,6 +57,9 @@ internal sealed class MemcachedDispatcher(RedisClient client)
         await _replies.FlushAsync();
     }
 
+    private Permissions Authorize(Request request, ItemRequest? onItems) =>
+        client.Login.IsRequired ? MemcachedAccess.Require(client, request, onItems) : Permissions.None;
+
     private ValueTask RunWaitingAsync() => client.Node.Router.RunAllAsync(StartWaiting(), TakeAsync);
 
     private IEnumerable<KeyOperation> StartWaiting()
@@ -58,6 +70,9 @@ internal sealed class MemcachedDispatcher(RedisClient client)
             ItemRequest request = pending.Request;
             foreach (byte[] key in request.Keys.TakeWhile((_, at) => at == 0 || !(pending.HasFailed || client.Output.IsClosed)))
             {
+                // A client that reads slowly can delay a batch until long after its permissions were checked.
+                if (!client.Login.Allows(pending.Needed, Bucket, key))
+                    throw new OperationCanceledException(client.RefuseWithout(new Grant(pending.Needed, Bucket), "connection"));
                 _running.Enqueue(pending);
                 yield return client.OperationOf(request.For(key), Bucket);
             }
@@ -69,8 +84,7 @@ internal sealed class MemcachedDispatcher(RedisClient client)
         Pending pending = _running.Peek();
         if (reply.Bytes.Span.SequenceEqual(ItemCommands.NeedsPrimary.Bytes.Span))
         {
-            Request atPrimary = (pending.Request with { Command = ItemCommands.Get }).For(pending.Request.Keys[0]);
-            await client.Node.Router.RunAllAsync([client.OperationOf(atPrimary, Bucket)], TakeAsync);
+            await ClaimStaleItemAsync(pending.Request);
             return;
         }
 
@@ -84,6 +98,12 @@ internal sealed class MemcachedDispatcher(RedisClient client)
             await ReplyAsync(pending.Request.End, pending.HasNoReply);
     }
 
+    // A user that cannot refresh the item must not take that task from the others, so it gets a miss.
+    private ValueTask ClaimStaleItemAsync(ItemRequest get) => client.Login.Allows(Permissions.Write, Bucket, get.Keys[0])
+        ? client.Node.Router.RunAllAsync(
+            [client.OperationOf((get with { Command = ItemCommands.Get }).For(get.Keys[0]), Bucket)], TakeAsync)
+        : TakeAsync(get.Command.Apply(client.Node.Store.Unread().State, get.For(get.Keys[0])));
+
     private async ValueTask<Reply> RunAloneAsync(Request request, int parts)
     {
         client.IsQuitting = request.Name == "quit";
@@ -96,7 +116,7 @@ internal sealed class MemcachedDispatcher(RedisClient client)
             ("stats", 1) => Statistics(),
             ("flush_all", 2) when request.Keyword(1) != "0" =>
                 throw MemcachedText.ClientError("flush_all takes no delay in AkkaKv. Send it when the items must go."),
-            ("flush_all", 1 or 2) => MemcachedText.Line((await ScanCommands.EmptyAsync(client, [Bucket])).UnlessError().Text),
+            ("flush_all", 1 or 2) => MemcachedText.Line((await ScanCommands.EmptyAsync(client, "flush_all", [Bucket])).UnlessError().Text),
             _ => throw MemcachedText.UnknownCommand,
         };
     }
@@ -121,7 +141,7 @@ internal sealed class MemcachedDispatcher(RedisClient client)
         return hasNoReply || reply.Bytes.IsEmpty ? default : _replies.AddAsync(reply.IsError ? MemcachedText.ErrorOf(reply) : reply);
     }
 
-    private sealed record Pending(ItemRequest Request, bool HasNoReply)
+    private sealed record Pending(ItemRequest Request, Permissions Needed, bool HasNoReply)
     {
         public int Replies { get; set; }
 

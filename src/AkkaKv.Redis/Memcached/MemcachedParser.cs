@@ -15,6 +15,10 @@ internal sealed class MemcachedParser(long valueBytesMax) : IRequestParser
 
     public long HeldBytes => _line?.Bytes ?? 0;
 
+    public bool IsBeforeLogin { get; set; }
+
+    private static RedisException TooLargeBeforeLogin => MemcachedText.ClientError($"unauthenticated: {BeforeLogin.Limits}");
+
     public Request? Next(ref ReadOnlySequence<byte> input)
     {
         if ((_line ??= NextLine(ref input)) is not { } request)
@@ -33,13 +37,16 @@ internal sealed class MemcachedParser(long valueBytesMax) : IRequestParser
         return request;
     }
 
-    private static Request? NextLine(ref ReadOnlySequence<byte> input)
+    private Request? NextLine(ref ReadOnlySequence<byte> input)
     {
         var reader = new SequenceReader<byte>(input);
         if (reader.IsNext(BinaryMagic))
             throw MemcachedText.ClientError("AkkaKv has no binary protocol. Configure the client for the text protocol.");
         bool isComplete = reader.TryReadTo(out ReadOnlySpan<byte> line, (byte)'\n');
-        if ((isComplete ? line.Length : input.Length) > LineBytesMax || line.Count((byte)' ') >= LinePartsMax)
+        (long bytes, int spaces) = (isComplete ? line.Length : input.Length, line.Count((byte)' '));
+        if (IsBeforeLogin && (bytes > BeforeLogin.BytesMax || spaces >= BeforeLogin.PartsMax))
+            throw TooLargeBeforeLogin;
+        if (bytes > LineBytesMax || spaces >= LinePartsMax)
             throw MemcachedText.ClientError($"a line may have {LineBytesMax} bytes and {LinePartsMax} parts. Request fewer keys at once.");
         if (!isComplete)
             return null;
@@ -52,10 +59,10 @@ internal sealed class MemcachedParser(long valueBytesMax) : IRequestParser
                 parts.Add(line[part].ToArray());
         }
 
-        // A web page can make a browser post commands to this port.
-        if (parts is [[>= (byte)'A' and <= (byte)'Z', ..], _, var version] && version.AsSpan().StartsWith("HTTP/"u8))
+        var request = new Request([.. parts]);
+        if (HttpLine.Matches(request.Parts))
             throw MemcachedText.ClientError("this port is for memcached clients. Use the node's HTTP port.");
-        return new Request([.. parts]);
+        return request;
     }
 
     private long? ValueBytesOf(Request line)
@@ -63,6 +70,8 @@ internal sealed class MemcachedParser(long valueBytesMax) : IRequestParser
         if (line.Name is not ("ms" or "set" or "add" or "replace" or "append" or "prepend" or "cas"))
             return null;
         uint bytes = MemcachedText.Number<uint>(line.Parts.ElementAtOrDefault(line.Name == "ms" ? 2 : 4));
+        if (IsBeforeLogin && bytes > BeforeLogin.BytesMax)
+            throw TooLargeBeforeLogin;
         return bytes <= valueBytesMax ? bytes : throw MemcachedText.TooLarge;
     }
 }

@@ -8,6 +8,9 @@ internal interface IRequestParser
     /// <summary>The memory of the request that is not complete yet.</summary>
     long HeldBytes { get; }
 
+    /// <summary>The limits of <see cref="BeforeLogin"/> apply.</summary>
+    bool IsBeforeLogin { get; set; }
+
     /// <summary>Reads the next request, and removes the bytes that it has read from the input.</summary>
     /// <returns>Null when more bytes are needed.</returns>
     /// <exception cref="RedisException">The input is malformed or too large. The parser cannot continue.</exception>

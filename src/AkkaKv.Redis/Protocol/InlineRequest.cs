@@ -7,12 +7,14 @@ internal static class InlineRequest
 {
     private static ReadOnlySpan<byte> Spaces => " \t\r"u8;
 
-    /// <exception cref="RedisException">A quote is not closed at the end of a part.</exception>
-    public static byte[][] Split(ReadOnlySpan<byte> line)
+    /// <exception cref="RedisException">A quote is not closed at the end of a part, or there are too many parts.</exception>
+    public static byte[][] Split(ReadOnlySpan<byte> line, int partsMax = int.MaxValue)
     {
         var parts = new List<byte[]>();
         while (!(line = line.TrimStart(Spaces)).IsEmpty)
         {
+            if (parts.Count == partsMax)
+                throw RedisException.Protocol("too big inline request");
             int plain = line.IndexOfAny(" \t\r\"'"u8) is >= 0 and var end ? end : line.Length;
             List<byte> part = [.. line[..plain]];
             line = line[plain..];

@@ -17,6 +17,10 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
 
     public long HeldBytes { get; private set; }
 
+    public bool IsBeforeLogin { get; set; }
+
+    private static RedisException Http => RedisException.Protocol("this port is for Redis clients. Use the node's HTTP port.");
+
     /// <summary>Reads arrays of strings that this program has written.</summary>
     /// <exception cref="RedisException">The bytes are something else.</exception>
     public static IReadOnlyList<Request> ReadAll(ReadOnlyMemory<byte> bytes)
@@ -42,14 +46,17 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
         while (_partsMissing <= 0)
         {
             bool isArray = reader.IsNext((byte)'*');
-            if (!TryReadLine(ref reader, isArray ? HeaderBytesMax : InlineBytesMax, out ReadOnlySpan<byte> line))
+            int inlineBytesMax = IsBeforeLogin ? BeforeLogin.BytesMax : InlineBytesMax;
+            if (!TryReadLine(ref reader, isArray ? HeaderBytesMax : inlineBytesMax, out ReadOnlySpan<byte> line))
                 return null;
             if (isArray)
                 _partsMissing = LengthOf(line, min: -1, requestBytesMax / Request.PartOverheadBytes, "multibulk");
-            else if (InlineRequest.Split(line) is { Length: > 0 } parts)
-                return new Request(parts);
+            else if (InlineRequest.Split(line, IsBeforeLogin ? BeforeLogin.PartsMax : int.MaxValue) is { Length: > 0 } parts)
+                return HttpLine.Matches(parts) ? throw Http : new Request(parts);
         }
 
+        if (IsBeforeLogin && _partsMissing > BeforeLogin.PartsMax)
+            throw RedisException.Protocol($"unauthenticated multibulk length: {BeforeLogin.Limits}");
         for (; _partsMissing > 0; _partsMissing--)
         {
             if (!TryReadPart(ref reader))
@@ -71,6 +78,8 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
         if (!TryReadLine(ref ahead, HeaderBytesMax, out ReadOnlySpan<byte> line))
             return false;
         long length = LengthOf(line, min: 0, requestBytesMax - HeldBytes - Request.PartOverheadBytes, "bulk");
+        if (IsBeforeLogin && HeldBytes + length > BeforeLogin.BytesMax)
+            throw RedisException.Protocol($"unauthenticated bulk length: {BeforeLogin.Limits}");
         if (ahead.Remaining < length + 2)
             return false;
         _parts.Add(ahead.UnreadSequence.Slice(0, length).ToArray());
@@ -93,7 +102,7 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
     {
         bool isComplete = reader.TryReadTo(out line, (byte)'\n');
         if ((isComplete ? line.Length : reader.Remaining) > bytesMax)
-            throw RedisException.Protocol(bytesMax == InlineBytesMax ? "too big inline request" : "too big count string");
+            throw RedisException.Protocol(bytesMax == HeaderBytesMax ? "too big count string" : "too big inline request");
         return isComplete;
     }
 }

@@ -26,6 +26,10 @@ internal static class SortedSetCommands
         KeyCommand.Write("zrangestore", -5, StoreRange, keys: (1, 2, 1)),
     ];
 
+    /// <summary>Whether a ZADD has the option INCR.</summary>
+    public static bool ShowsScore(Request add) =>
+        Enumerable.Range(2, add.Count - 2).Select(add.Keyword).TakeWhile(IsOption).Contains("incr", StringComparer.Ordinal);
+
     public static Reply Show(KeyState key, IEnumerable<Scored> members, bool hasScores) => hasScores
         ? key.Pairs(members.Select(member => (Reply.Bulk(member.Name), key.Resp.Double(member.Score))))
         : key.BoundedArray(members.Select(static member => Reply.Bulk(member.Name)));
@@ -112,11 +116,13 @@ internal static class SortedSetCommands
         return !options.Contains("incr") ? counted : last is { } result ? key.Resp.Double(result) : key.Resp.Null;
     }
 
+    private static bool IsOption(string word) => word is "nx" or "xx" or "gt" or "lt" or "ch" or "incr";
+
     private static HashSet<string> OptionsOf(Request request, out Scored[] members)
     {
         HashSet<string> options = request.Name == "zincrby" ? ["incr"] : [];
         int at = 2;
-        while (request.Keyword(at) is "nx" or "xx" or "gt" or "lt" or "ch" or "incr")
+        while (IsOption(request.Keyword(at)))
             options.Add(request.Keyword(at++));
         if (at == request.Count || (request.Count - at) % 2 == 1)
             throw RedisException.Syntax;

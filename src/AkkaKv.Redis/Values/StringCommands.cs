@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Values;
@@ -38,6 +39,9 @@ internal static class StringCommands
         last = Math.Min(length - 1, Math.Max(0, last < 0 ? length + last : last));
         return first > last ? (0, 0) : ((int)first, (int)(last - first + 1));
     }
+
+    /// <summary>Whether a SET has the option GET.</summary>
+    public static bool ShowsOldValue(Request set) => Array.FindIndex(set.Parts, 3, static one => Ascii.EqualsIgnoreCase(one, "get"u8)) > 0;
 
     private static KeyCommand SetWithExpiry(string name, string unit) => KeyCommand.Write(name, 4, (key, request) =>
         Replace(key, new StoredValue(request[3], null, ExpiryCommands.PositiveTimeOf(key, request, 2, unit)), Reply.Ok)) with

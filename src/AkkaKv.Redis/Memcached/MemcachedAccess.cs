@@ -1,0 +1,54 @@
+using System.Collections.Frozen;
+using AkkaKv.Api.Security;
+using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Commands;
+using AkkaKv.Redis.Protocol;
+using static AkkaKv.Api.Security.Permissions;
+
+namespace AkkaKv.Redis.Memcached;
+
+/// <summary>Logins and permissions of memcached clients. Source: "Authentication" in doc/protocol.txt of memcached.</summary>
+internal static class MemcachedAccess
+{
+    /// <summary>A node with authentication refuses a command that is missing here.</summary>
+    public static FrozenDictionary<string, AccessRule> Rules { get; } = new[]
+    {
+        new AccessRule(AccessScope.Public).For("quit"),
+        new AccessRule(AccessScope.Node).For("mn version verbosity"),
+        new AccessRule(AccessScope.Node, Operator).For("stats"),
+        new AccessRule(AccessScope.Keys, Read).For("get gets me"),
+        new AccessRule(AccessScope.Keys, Read) { OfOptions = static get => ItemRequest.ChangesItem(get) ? Write : None }.For("mg"),
+        new AccessRule(AccessScope.Keys, Write).For("set add replace append prepend cas touch ms"),
+        new AccessRule(AccessScope.Keys, Read | Write).For("gat gats incr decr ma"),
+        new AccessRule(AccessScope.Keys, Delete).For("delete md"),
+        new AccessRule(AccessScope.Database, Delete).For("flush_all"),
+    }.SelectMany(static group => group).ToDictionary(StringComparer.Ordinal).ToFrozenDictionary(StringComparer.Ordinal);
+
+    /// <param name="value">The value of a set before the login: a user, a space and its secret, or only a token.</param>
+    /// <exception cref="RedisException">The login has failed.</exception>
+    public static async ValueTask<Reply> LoginAsync(RedisClient client, byte[] value)
+    {
+        int space = Array.IndexOf(value, (byte)' ');
+        return await client.Login.TryLoginAsync(space < 0 ? null : value[..space], value[(space + 1)..], client.Node.Stopping)
+            ? MemcachedText.Line("STORED")
+            : throw MemcachedText.ClientError("authentication failure");
+    }
+
+    /// <param name="onItems">The translated request, whose keys are decoded; null when it has none.</param>
+    /// <returns>The permissions that the request needs.</returns>
+    /// <exception cref="RedisException">The request is refused, which is audited, or it is unknown.</exception>
+    public static Permissions Require(RedisClient client, Request request, ItemRequest? onItems)
+    {
+        AccessRule? rule = Rules.GetValueOrDefault(request.Name);
+        if (rule is { Scope: AccessScope.Public })
+            return None;
+        Principal user = client.Login.Principal
+            ?? throw MemcachedText.ClientError($"unauthenticated. {client.RefuseWithoutLogin(rule is null ? "(unknown)" : request.Name)}");
+        if (rule is null || (rule.Scope == AccessScope.Keys && onItems is null))
+            throw MemcachedText.UnknownCommand;
+        (Permissions needed, string? bucket) = (rule.NeededBy(request), rule.Scope == AccessScope.Node ? null : MemcachedDispatcher.Bucket);
+        return Array.TrueForAll(onItems?.Keys ?? [[]], key => user.Has(needed, bucket, key))
+            ? needed
+            : throw MemcachedText.ClientError($"permission denied. {client.RefuseWithout(new Grant(needed, bucket), request.Name)}");
+    }
+}
