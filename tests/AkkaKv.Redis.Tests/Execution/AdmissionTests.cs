@@ -168,25 +168,4 @@ public sealed class AdmissionTests
     {
         public override long GetTimestamp() => 0;
     }
-
-    // One node is the primary of all slots.
-    private sealed class Relay(string self, Func<RedisNode> primary) : INodeRelay
-    {
-        public string Self => self;
-
-        public IReadOnlyList<string> ReachablePeers { get; init; } = [];
-
-        public bool HasPeerWithoutStructures => true;
-
-        public Func<ReadOnlyMemory<byte>, Task<ReadOnlyMemory<byte>>>? Handler { get; set; }
-
-        public IEnumerable<string> ReachableMembersAt(ulong token) => ["primary"];
-
-        public void Avoid(string node) => throw new NotSupportedException();
-
-        public Task<bool> DeclineForwardsAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
-
-        public async Task<KvResult<byte[]>> CallAsync(string node, ReadOnlyMemory<byte> request, TimeSpan timeout) =>
-            (await primary().ServeAsync(request)).ToArray();
-    }
 }

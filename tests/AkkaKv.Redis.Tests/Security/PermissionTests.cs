@@ -1,0 +1,162 @@
+using AkkaKv.Api;
+using AkkaKv.Tests.Shared;
+
+namespace AkkaKv.Redis.Tests.Security;
+
+public sealed class PermissionTests : SecurityTest
+{
+    [Theory]
+    [InlineData("get a;select 0;get a", "get a;select 1;get a")]
+    [InlineData("get a;get a2", "get a;get b")]
+    [InlineData("mset a b a2 b a3 b", "mset a b a2 b b a")]
+    [InlineData("copy a a2 db 1 db 0", "copy a a2 db 0 db 1")]
+    [InlineData("psubscribe a*", "psubscribe *")]
+    [InlineData("psubscribe a[bc]", "psubscribe [ab]")]
+    [InlineData("subscribe __Booksleeve_MasterChanged", "publish __Booksleeve_MasterChanged 1")]
+    [InlineData("subscribe __keyspace@0__:a", "publish __keyspace@0__:a set")]
+    public async Task A_prefix_limits_its_user(string allowed, string refused)
+    {
+        (await Node.AskAsync($"{AsShop};{allowed}")).ShouldNotMatch("-[A-Z]");
+        (await Node.AskAsync($"{AsShop};{refused}")).ShouldContain("-NOPERM");
+    }
+
+    [Fact]
+    public async Task Listings_and_the_tiebreaker_show_only_readable_keys()
+    {
+        (await Node.AskAsync($"{AsAdmin};mset a 1 b 1 __Booksleeve_TieBreak 1;dbsize;get __Booksleeve_TieBreak"))
+            .ShouldBe("+OK +OK :3 $1 1");
+
+        (await Node.AskAsync($"{AsShop};keys *;scan 0;dbsize;randomkey;get __Booksleeve_TieBreak"))
+            .ShouldBe("+OK *1 $1 a *2 $1 0 *1 $1 a :1 $1 a $-1");
+    }
+
+    [Fact]
+    public async Task The_script_of_a_lock_needs_write_on_its_key()
+    {
+        const string Acquire = "evalsha 96da70f7716f27d278a5218544df37fd8b0a5e4c 1";
+        await Users.SetUserAsync("shop", "write@strong:db16/a");
+
+        (await Node.AskAsync($"{AsShop};select 16;{Acquire} a b 60000;{Acquire} b a 60000")).ShouldStartWith("+OK +OK :1 -NOPERM");
+    }
+
+    [Theory]
+    [InlineData("multi;set a{t} 1;set b{t} 1;exec", "-EXECABORT")]
+    [InlineData("watch b{t};multi;set a{t} 1;exec", "*-1")]
+    public async Task A_refusal_fails_its_transaction(string lines, string expected)
+    {
+        (await Node.AskAsync($"{AsShop};{lines}")).ShouldContain(expected);
+        Node.Calls.ShouldBeEmpty();
+        (await Node.AskAsync($"{AsAdmin};{lines}")).ShouldEndWith("+OK");
+    }
+
+    [Theory]
+    [InlineData("read,write@db0", "*1 +OK")]
+    [InlineData("read@db0", "-NOPERM")]
+    [InlineData("write@db0", "-NOPERM")]
+    public async Task EXEC_checks_its_commands_and_its_watched_keys_again(string grant, string expected)
+    {
+        await using TestConnection connection = Node.Connect();
+        await Task.WhenAll(connection.SendAsync($"{AsShop};watch a;multi;set a 1"), connection.ReadAsync(until: "QUEUED"));
+
+        await Users.SetUserAsync("shop", grant);
+
+        (await connection.AskAsync("exec")).ShouldStartWith(expected);
+        (Node.Store.LastPut is null).ShouldBe(expected == "-NOPERM");
+    }
+
+    [Theory]
+    [InlineData("read,write@db0", "*2 $1 a $3 job")]
+    [InlineData("read@db0", "-NOPERM")]
+    public async Task A_blocked_command_ends_when_its_user_has_lost_the_permission(string grant, string expected)
+    {
+        await using TestConnection connection = Node.Connect();
+        await connection.AskAsync(AsShop);
+        Task<string> reply = connection.AskAsync("blpop a 0");
+        await Node.Watching.Task;
+
+        await Users.SetUserAsync("shop", grant);
+        if (expected != "-NOPERM")
+            await Node.Store.PutAsync(KeyOf("db0", "a"), new PutRequest("[\"job\"]"u8.ToArray(), ContentTypes.Structured), null, default);
+        Node.Notify();
+
+        (await reply).ShouldStartWith(expected);
+    }
+
+    [Fact]
+    public async Task Keyspace_notifications_name_only_readable_keys()
+    {
+        await using TestConnection shop = Node.Connect(), admin = Node.Connect();
+        await shop.AskAsync($"{AsShop};psubscribe __key*;subscribe __keyevent@0__:set __keyspace@0__:hidden");
+        await admin.AskAsync($"{AsAdmin};psubscribe __key*");
+
+        (await Node.AskAsync($"{AsAdmin};publish __keys hidden")).ShouldBe("+OK :1");
+        Node.Notify(KeyOf("db0", "hidden"), KeyOf("db1", "a-hidden"), KeyOf("db0", "a-last"));
+
+        (await shop.ReadAsync(until: "a-last")).ShouldNotContain("hidden");
+        (await admin.ReadAsync(until: "a-last")).ShouldMatch("@0__:hidden.*@1__:a-hidden");
+        await Users.SetUserAsync("shop", "read@channels", "write");
+        (await Node.AskAsync($"{AsShop};psubscribe __key*")).ShouldContain("-NOPERM");
+    }
+
+    [Theory]
+    [InlineData("read", 1)]
+    [InlineData("read@db0", 0)]
+    public async Task A_subscriber_that_loses_a_permission_gets_no_message_and_is_disconnected(string grant, int receivers)
+    {
+        await using TestConnection subscriber = Node.Connect(), other = Node.Connect();
+        await subscriber.AskAsync($"{AsShop};subscribe a");
+        await other.AskAsync(AsShop);
+
+        await Users.SetUserAsync("shop", grant);
+
+        (await Node.AskAsync($"{AsAdmin};publish a 1")).ShouldBe($"+OK :{receivers}");
+        Node.PassSecond();
+        (subscriber.IsAborted, other.IsAborted).ShouldBe((receivers == 0, false));
+    }
+
+    [Fact]
+    public async Task Changes_and_refusals_are_audited_and_no_log_has_an_argument()
+    {
+        await Node.AskAsync($"{AsAdmin};config set slowlog-log-slower-than 0;flushdb;flushall;client kill user hidden;echo hidden");
+        await Node.AskAsync($"hidden;hello 3 {AsShop};set hidden hidden;set a-hidden hidden;hidden;client hidden");
+        await Node.AskAsync($"set a 0 0 13;hidden hidden;{LoginOf("admin", isMemcached: true)};flush_all", isMemcached: true);
+        string shown = await Node.AskAsync($"{AsAdmin};hello 3 {AsAdmin} hidden;slowlog get 100;acl list");
+
+        Users.Events.Select(one => $"{one.Source.Protocol} {one.User} {one.Action}{(one.IsRefusal ? "!" : "")}").ShouldBe(
+        [
+            "redis admin CONFIG SET", "redis admin FLUSHDB", "redis admin FLUSHALL", "redis admin CLIENT KILL", "redis  (unknown)!",
+            "redis shop SET!", "memcached  login!", "memcached admin flush_all",
+        ]);
+        shown.ShouldMatch(@"\*1 \$4 ECHO .* user shop on read,write@db0/a ");
+        $"{shown} {string.Join(' ', Users.Events)}".ShouldNotMatch($"(?i)hidden|{TestAccess.Password}");
+    }
+
+    [Fact]
+    public async Task Only_an_operator_sees_the_load_of_the_node()
+    {
+        (await Node.AskAsync($"{AsAdmin};info")).ShouldContain("used_memory");
+        (await Node.AskAsync($"{AsShop};info")).ShouldMatch("^(?!.*used_memory).*redis_version.*loading:0.*role:master");
+    }
+
+    [Fact]
+    public async Task ACL_lists_the_users_and_the_commands_of_a_permission() =>
+        (await Node.AskAsync($"{AsAdmin};acl users;acl cat ids;acl cat x"))
+            .ShouldBe("+OK *2 $5 admin $4 shop *1 $7 id.next -ERR Unknown category 'x'");
+
+    [Fact]
+    public async Task A_key_of_memcached_in_base64_is_checked_after_decoding() =>
+        (await Node.AskAsync($"{LoginOf("shop", isMemcached: true)};mg YQ== b;mg aGk= b", isMemcached: true))
+            .ShouldStartWith("STORED EN CLIENT_ERROR permission denied");
+
+    [Fact]
+    public async Task A_reader_does_not_claim_a_stale_item()
+    {
+        string admin = LoginOf("admin", isMemcached: true);
+        await Node.AskAsync($"{admin};ms a 1;1;md a I", isMemcached: true);
+
+        (await Node.AskAsync($"{LoginOf("shop", isMemcached: true)};mg a O7", isMemcached: true)).ShouldBe("STORED EN O7");
+        (await Node.AskAsync($"{admin};mg a O7", isMemcached: true)).ShouldBe("STORED HD O7 X W");
+    }
+
+    private static EntryKey KeyOf(string bucket, string name) => new(bucket, System.Text.Encoding.UTF8.GetBytes(name));
+}
