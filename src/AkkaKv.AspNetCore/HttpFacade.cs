@@ -1,7 +1,9 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore.Connections;
+using AkkaKv.AspNetCore.Tls;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace AkkaKv.AspNetCore;
@@ -14,6 +16,11 @@ public static partial class HttpFacade
     private const int RequestLineBytesMax = 8 << 10;
     private const double BodyBytesPerSecondMin = 1024;
     private const double ResponseBytesPerSecondMin = 16 << 10;
+
+    // The gate counts a body only when it is read, so an HTTP/2 connection may buffer about as little as one of HTTP/1.1.
+    private const int StreamWindowBytes = 96 << 10;
+    private const int ConnectionWindowBytes = 128 << 10;
+    private const int StreamsMax = 100;
 
     /// <summary>Makes the web application. It listens when it is started, and ignores signals.</summary>
     public static WebApplication Build(HttpFacadeOptions options, IAkkaKvNode node, TimeProvider clock)
@@ -28,7 +35,8 @@ public static partial class HttpFacade
         builder.Services.AddSingleton(drain);
         var gate = RequestGate.Of(node);
         builder.Services.AddSingleton(gate);
-        builder.Services.AddSingleton(services => TableOf(options, clock, services.GetRequiredService<ILogger<ConnectionTable>>()));
+        builder.Services.AddSingleton(services => TableOf(options, node, clock, services.GetRequiredService<ILogger<ConnectionTable>>()));
+        builder.Services.AddSingleton(_ => new HandshakeLimits(clock));
         options.Log(builder.Logging);
         builder.WebHost.UseKestrelCore();
 
@@ -38,6 +46,7 @@ public static partial class HttpFacade
             services.GetRequiredService<ConnectionTable>(),
             services.GetRequiredService<IMemoryPoolFactory<byte>>(),
             clock));
+        builder.WebHost.ConfigureKestrel(kestrel => Listen(kestrel, options, node));
         builder.WebHost.ConfigureKestrel(kestrel => ConfigureKestrel(kestrel, options, node.Limits));
         var app = builder.Build();
         var entries = new KvEndpoint(node, gate, options.BodyTimeout, clock, app.Services.GetRequiredService<ILogger<KvEndpoint>>());
@@ -63,18 +72,45 @@ public static partial class HttpFacade
         public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 
-    private static ConnectionTable TableOf(HttpFacadeOptions options, TimeProvider clock, ILogger log) =>
-        new(new ConnectionLimits(options.ConnectionsMax, options.DescriptorMax), clock, text => LogLimit(log, text));
+    private static ConnectionTable TableOf(HttpFacadeOptions options, IAkkaKvNode node, TimeProvider clock, ILogger log) =>
+        new(new ConnectionLimits(options.ConnectionsMax, options.DescriptorMax), clock, text => LogLimit(log, text))
+        {
+            IsSecured = () => options.Certificates is not null || node.Access is { RequiresLogin: true },
+            Audit = refusal => node.Access?.Audit(refusal),
+        };
 
     [LoggerMessage(EventId = 1011, EventName = "ConnectionLimit", Level = LogLevel.Warning, Message = "{Text}")]
     private static partial void LogLimit(ILogger log, string text);
 
+    private static void Listen(KestrelServerOptions kestrel, HttpFacadeOptions options, IAkkaKvNode node)
+    {
+        ClientTls? tls = options.Certificates is { } certificates
+            ? new ClientTls(certificates, node, kestrel.ApplicationServices.GetRequiredService<HandshakeLimits>())
+            : null;
+
+        // By default the web server speaks HTTP/1.1 and HTTP/2, as the handshake has chosen.
+        if (tls is null)
+            kestrel.Listen(options.Listen, listen => listen.Protocols = HttpProtocols.Http1);
+        else
+            kestrel.Listen(options.Listen, listen => listen.Use(tls.Secure));
+        foreach (var (address, serve, protocol) in options.OtherProtocols)
+        {
+            ConnectionDelegate secured = tls?.Secure(serve) ?? serve;
+            kestrel.Listen(address, listen => listen.Use(_ => connection =>
+            {
+                connection.Features.GetRequiredFeature<OpenConnection>().Protocol = protocol;
+                return secured(connection);
+            }));
+        }
+    }
+
     private static void ConfigureKestrel(KestrelServerOptions kestrel, HttpFacadeOptions options, KvLimits limits)
     {
         kestrel.AddServerHeader = false;
-        kestrel.Listen(options.Listen, listen => listen.Protocols = HttpProtocols.Http1);
-        foreach (var (address, serve) in options.OtherProtocols)
-            kestrel.Listen(address, listen => listen.Use(_ => serve));
+        kestrel.Limits.Http2.MaxStreamsPerConnection = StreamsMax;
+        kestrel.Limits.Http2.InitialStreamWindowSize = StreamWindowBytes;
+        kestrel.Limits.Http2.InitialConnectionWindowSize = ConnectionWindowBytes;
+        kestrel.Limits.Http2.MaxRequestHeaderFieldSize = HeaderBytesMax;
         kestrel.Limits.MaxRequestHeadersTotalSize = HeaderBytesMax;
         kestrel.Limits.MaxRequestLineSize = RequestLineBytesMax;
         kestrel.Limits.RequestHeadersTimeout = options.HeadersTimeout;

@@ -1,5 +1,6 @@
 using System.Net;
 using AkkaKv.Api;
+using AkkaKv.Security.Certificates;
 using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.AspNetCore;
@@ -10,8 +11,11 @@ public sealed record HttpFacadeOptions
     /// <summary>The address to listen on.</summary>
     public required IPEndPoint Listen { get; init; }
 
-    /// <summary>Further addresses, and the handlers of their connections. All addresses share the limits.</summary>
-    public IReadOnlyList<(IPEndPoint Address, ConnectionDelegate Serve)> OtherProtocols { get; init; } = [];
+    /// <summary>Further addresses, with the handlers and the names of their protocols. All addresses share the limits.</summary>
+    public IReadOnlyList<(IPEndPoint Address, ConnectionDelegate Serve, string Protocol)> OtherProtocols { get; init; } = [];
+
+    /// <summary>Turns on TLS on all addresses, and with it HTTP/2; null for plain text.</summary>
+    public NodeCertificates? Certificates { get; init; }
 
     /// <summary>The most open connections. For another one, the server closes the connection that has been idle the longest.</summary>
     public int ConnectionsMax { get; init; } = 1024;

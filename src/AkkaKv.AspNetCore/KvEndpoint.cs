@@ -86,7 +86,7 @@ internal sealed partial class KvEndpoint
             return;
         }
 
-        connection?.Begin();
+        connection?.BeginRequest();
         try
         {
             await DispatchAsync(context, target, rawTarget);
@@ -108,7 +108,7 @@ internal sealed partial class KvEndpoint
         finally
         {
             gate.Leave();
-            connection?.End();
+            connection?.EndRequest();
         }
     }
 

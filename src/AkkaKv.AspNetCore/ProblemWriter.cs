@@ -17,7 +17,7 @@ internal static class ProblemWriter
             response.Headers.RetryAfter = "1";
         if (problem.Status is 401)
             response.Headers.WWWAuthenticate = new(["Bearer realm=\"AkkaKv\"", "Basic realm=\"AkkaKv\", charset=\"UTF-8\""]);
-        if (problem.Status is 408 or 413)
+        if (problem.Status is 408 or 413 && !HttpProtocol.IsHttp2(context.Request.Protocol))
             response.Headers.Connection = "close";
         return WriteAsync(context, problem.Status, Encode(problem));
     }

@@ -1,10 +1,14 @@
+using Microsoft.AspNetCore.Http.Features;
+
 namespace AkkaKv.AspNetCore;
 
 /// <summary>Problems of a request's body that do not depend on its content.</summary>
 internal static class RequestBodies
 {
     /// <summary>Whether the request has a body. A route without a body refuses it, so that no content is ignored silently.</summary>
-    public static bool IsAnnounced(HttpRequest request) => request.ContentLength > 0 || request.Headers.TransferEncoding.Count > 0;
+    public static bool IsAnnounced(HttpRequest request) => request.ContentLength > 0 || request.Headers.TransferEncoding.Count > 0
+        || (HttpProtocol.IsHttp2(request.Protocol) && request.ContentLength is null
+            && request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: true });
 
     /// <summary>The problem of a body that the web server could not read.</summary>
     /// <remarks>

@@ -27,7 +27,7 @@ internal sealed class RouteGate(Func<int> max, Func<string> limit, Action count,
         int requestsMax = max();
         bool hasRoom = Interlocked.Increment(ref requests) <= requestsMax;
         bool isAdmitted = connection is { IsReserved: true } ? !isForClients && (hasRoom || AdmitsReserve) : hasRoom;
-        connection?.Begin();
+        connection?.BeginRequest();
         try
         {
             if (isAdmitted)
@@ -42,7 +42,7 @@ internal sealed class RouteGate(Func<int> max, Func<string> limit, Action count,
         finally
         {
             Interlocked.Decrement(ref requests);
-            connection?.End();
+            connection?.EndRequest();
         }
     }
 }

@@ -4,6 +4,7 @@ using AkkaKv.Api;
 using AkkaKv.Arguments;
 using AkkaKv.Cli.Backup;
 using AkkaKv.Cli.Bench;
+using AkkaKv.Cli.Certificates;
 using AkkaKv.Cli.Commands;
 using AkkaKv.Cli.Export;
 using AkkaKv.Cli.Ids;
@@ -79,6 +80,7 @@ internal static class CommandLine
         root.Subcommands.Add(new RepairCommand(terminal, connection).Build());
         root.Subcommands.Add(new TombstonesCommand(terminal, connection).Build());
         root.Subcommands.Add(new ClusterCommand(terminal, connection).Build());
+        root.Subcommands.Add(new CertCommand(terminal, connection).Build());
         root.Subcommands.Add(new RingCommand(terminal, connection).Build());
         root.Subcommands.Add(new WhereCommand(terminal, connection).Build());
         root.Subcommands.Add(new IdCommand(terminal, connection).Build());

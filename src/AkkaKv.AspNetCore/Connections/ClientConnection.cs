@@ -52,6 +52,12 @@ internal sealed class ClientConnection : DefaultConnectionContext
     /// <summary>The socket is not read now, so the node cannot see whether the client has left.</summary>
     public bool IsInputPaused => isInputPaused;
 
+    /// <summary>No further bytes can be sent.</summary>
+    public bool IsClosed => Volatile.Read(ref closedBecause) is not null;
+
+    /// <summary>Completes when the socket is closed. <c>ConnectionClosed</c> fires when the client has closed only its half.</summary>
+    public Task Ended => running;
+
     /// <summary>Resets the connection, so that the client cannot take a part of a response for the whole.</summary>
     public override void Abort(ConnectionAbortedException abortReason)
     {

@@ -1,3 +1,4 @@
+using AkkaKv.Api.Security;
 using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.AspNetCore.Connections;
@@ -7,6 +8,9 @@ namespace AkkaKv.AspNetCore.Connections;
 /// Where none is silent, the new one is accepted into a small reserve that serves operators and probes alone. While the reserve is
 /// full of requests, new connections wait in their order: refusing them would give each free place to the client that retries fastest.
 /// </summary>
+/// <remarks>
+/// With TLS or authentication, a new connection displaces only unauthenticated ones. It takes the place of a silent client at its login.
+/// </remarks>
 internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider clock, Action<string> warn)
 {
     /// <summary>A client that pauses between requests keeps its connection.</summary>
@@ -19,6 +23,10 @@ internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider cloc
 
     private readonly Lock turn = new();
     private readonly HashSet<OpenConnection> open = [];
+    private readonly PendingLogins pending = new();
+
+    // The open connections that are neither pending nor reserved.
+    private int authenticated;
     private int reserved;
     private long closedSilent;
     private long refused;
@@ -27,6 +35,12 @@ internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider cloc
     private TaskCompletionSource? freed;
 
     public ConnectionLimits Limits => limits;
+
+    /// <summary>Tells whether a new connection needs a handshake or a login.</summary>
+    public Func<bool> IsSecured { get; init; } = static () => false;
+
+    /// <summary>Receives the refusals of unauthenticated connections.</summary>
+    public Action<AuditEvent> Audit { get; init; } = static _ => { };
 
     /// <summary>
     /// True when even an operator's connection would take a descriptor that the peers and the store need, and no silent connection could
@@ -40,7 +54,7 @@ internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider cloc
         lock (turn)
         {
             Warn();
-            return !TryCloseSilent(SilentTime, ofReserve: false);
+            return !TryEvict(ConnectionLimits.UnauthenticatedMin) && !TryCloseSilent(SilentTime, ofReserve: false);
         }
     }
 
@@ -66,32 +80,66 @@ internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider cloc
     public bool TryAdd(ConnectionContext connection, int descriptor, bool hasRequest = false)
     {
         OpenConnection added;
+        bool isSecured = IsSecured();
         lock (turn)
         {
-            if (!TryMakeRoom(descriptor, out bool isReserved))
+            bool isReserved = !(isSecured ? TryMakeRoomBeforeLogin(descriptor) : TryMakeRoom(descriptor));
+            if (isReserved && !TryMakeRoomInReserve())
                 return false;
             added = new OpenConnection(connection, isReserved, clock) { HasArrivedWithRequest = hasRequest };
             open.Add(added);
             if (isReserved)
                 (reserved, reservedAt) = (reserved + 1, added.LastUsed);
+            if (isSecured)
+                AwaitLogin(added);
+            else if (!isReserved)
+                authenticated++;
         }
 
         connection.Features.Set(added);
-        connection.ConnectionClosed.Register(() => Remove(added));
+
+        // A client must not escape its deadline by closing only its half.
+        if (isSecured && connection is ClientConnection client)
+            client.Ended.ConfigureAwait(false).GetAwaiter().OnCompleted(() => Remove(added));
+        else
+            connection.ConnectionClosed.Register(() => Remove(added));
         return true;
     }
 
-    /// <summary>
-    /// Middleware: notes that a connection is used, whatever the route, and ends a reserved connection with its response, so that it is
-    /// free for the next operator.
-    /// </summary>
+    /// <summary>Ends a connection's deadline. It is closed if others have taken the last places since it was accepted.</summary>
+    public void Authenticate(OpenConnection connection)
+    {
+        lock (turn)
+        {
+            connection.Use();
+            if (!pending.Remove(connection) || connection.IsReserved || ++authenticated <= limits.ConnectionsMax || TryReplaceSilent())
+                return;
+            refused++;
+            Close(connection);
+            Warn();
+        }
+    }
+
+    /// <summary>Closes a connection unless it has logged in. A null reason is not audited.</summary>
+    public void Evict(OpenConnection connection, string? reason)
+    {
+        lock (turn)
+        {
+            if (!pending.Contains(connection))
+                return;
+            if (reason is not null)
+                Audit(new AuditEvent(connection.Source, User: null, "connection", reason) { IsRefusal = true });
+            Close(connection);
+        }
+    }
+
+    /// <summary>Middleware: applies the state of the connection to each request, whatever the route.</summary>
     public static RequestDelegate Track(RequestDelegate next) => context =>
     {
         if (context.Features.Get<OpenConnection>() is not { } connection)
             return next(context);
-        connection.Use();
-        if (connection.IsReserved)
-            context.Response.Headers.Connection = "close";
+        if (!RequestTracking.Admit(context, connection))
+            return Task.CompletedTask;
         Task response = next(context);
         return response.IsCompleted && connection.CountImmediateResponse() ? YieldAsync(response) : response;
     };
@@ -102,19 +150,44 @@ internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider cloc
 
     private bool HasOrdinaryRoom(int descriptor) => open.Count - reserved < limits.ConnectionsMax && descriptor <= limits.DescriptorMax;
 
-    private bool TryMakeRoom(int descriptor, out bool isReserved)
-    {
-        isReserved = false;
-        if (HasOrdinaryRoom(descriptor))
-            return true;
-        if (TryCloseSilent(SilentTime, ofReserve: false))
-        {
-            closedSilent++;
-            Warn();
-            return true;
-        }
+    private bool TryMakeRoom(int descriptor) => HasOrdinaryRoom(descriptor) || TryReplaceSilent();
 
-        isReserved = true;
+    private bool TryMakeRoomBeforeLogin(int descriptor)
+    {
+        bool hasRoom = HasOrdinaryRoom(descriptor);
+        bool hasEvicted = TryEvict(hasRoom ? ConnectionLimits.UnauthenticatedMax : ConnectionLimits.UnauthenticatedMin);
+        return (authenticated < limits.ConnectionsMax && (hasEvicted || descriptor <= limits.DescriptorMax))
+            || LongestSilent(SilentTime, ofReserve: false) is not null;
+    }
+
+    private bool TryEvict(int pendingMax)
+    {
+        if (pending.Count < pendingMax)
+            return false;
+        Evict(pending.NextToEvict(), "Too many connections have not logged in, so the node closed this one.");
+        return true;
+    }
+
+    private void AwaitLogin(OpenConnection connection)
+    {
+        connection.AwaitLogin(this);
+        pending.Add(connection, clock.CreateTimer(_ => OnDeadline(), state: null, ConnectionLimits.LoginTimeout, Timeout.InfiniteTimeSpan));
+
+        // A probe leaves an idle connection behind, and a refused request has its own event.
+        void OnDeadline() => Evict(connection, connection.HasSentHttp ? null : "The client did not log in before the deadline.");
+    }
+
+    private bool TryReplaceSilent()
+    {
+        if (!TryCloseSilent(SilentTime, ofReserve: false))
+            return false;
+        closedSilent++;
+        Warn();
+        return true;
+    }
+
+    private bool TryMakeRoomInReserve()
+    {
         bool hasRoom = reserved < ConnectionLimits.ReservedMax || TryCloseSilent(TimeSpan.Zero, ofReserve: true);
         refused += hasRoom ? 0 : 1;
         Warn();
@@ -125,8 +198,11 @@ internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider cloc
     {
         lock (turn)
         {
-            if (open.Remove(closed) && closed.IsReserved)
+            (bool wasOpen, bool wasPending) = (open.Remove(closed), pending.Remove(closed));
+            if (wasOpen && closed.IsReserved)
                 reserved--;
+            else if (wasOpen && !wasPending)
+                authenticated--;
             freed?.SetResult();
             freed = null;
         }
@@ -137,7 +213,7 @@ internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider cloc
         OpenConnection? longest = null;
         foreach (OpenConnection each in open)
         {
-            bool isSilent = each.IsReserved == ofReserve && !each.IsBusy
+            bool isSilent = each.IsReserved == ofReserve && !each.IsBusy && (ofReserve || !each.AwaitsLogin)
                 && !(each.HasArrivedWithRequest && clock.GetElapsedTime(each.LastUsed) < TurnTime);
             if (isSilent && (longest is null || each.LastUsed < longest.LastUsed))
                 longest = each;
@@ -150,9 +226,14 @@ internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider cloc
     {
         if (LongestSilent(silentTime, ofReserve) is not { } longest)
             return false;
-        Remove(longest);
-        longest.Close();
+        Close(longest);
         return true;
+    }
+
+    private void Close(OpenConnection connection)
+    {
+        Remove(connection);
+        connection.Close();
     }
 
     private void Warn()

@@ -1,3 +1,5 @@
+using System.Net;
+using AkkaKv.Api.Security;
 using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.AspNetCore.Connections;
@@ -8,11 +10,28 @@ namespace AkkaKv.AspNetCore.Connections;
 /// <param name="clock">Measures how long it has been idle.</param>
 internal sealed class OpenConnection(ConnectionContext connection, bool isReserved, TimeProvider clock)
 {
+    public const string Http = "http";
+
     private const uint ResponsesPerTurn = 16;
 
+    private readonly long acceptedAt = clock.GetTimestamp();
     private uint immediateResponses;
     private long lastUsed = clock.GetTimestamp();
     private volatile bool isBusy;
+    private volatile bool isClosed;
+    private int requests;
+    private long headerBytes;
+    private ConnectionTable? awaitingTable;
+
+    /// <summary>The name of its protocol in the audit log.</summary>
+    public string Protocol { get; set; } = Http;
+
+    public RequestSource Source => new(Protocol, (connection.RemoteEndPoint as IPEndPoint)?.Address);
+
+    public TimeSpan Age => clock.GetElapsedTime(acceptedAt);
+
+    /// <summary>The table has closed it.</summary>
+    public bool IsClosed => isClosed;
 
     public bool IsReserved => isReserved;
 
@@ -23,7 +42,7 @@ internal sealed class OpenConnection(ConnectionContext connection, bool isReserv
     public bool HasArrivedWithRequest { get; init; }
 
     /// <summary>True while a request is handled.</summary>
-    public bool IsBusy => isBusy;
+    public bool IsBusy => isBusy || Volatile.Read(ref requests) > 0;
 
     /// <summary>The timestamp of its acceptance, or of the begin or end of its last request.</summary>
     public long LastUsed => Volatile.Read(ref lastUsed);
@@ -31,20 +50,50 @@ internal sealed class OpenConnection(ConnectionContext connection, bool isReserv
     /// <summary>A client has logged in on this connection.</summary>
     public bool IsAuthenticated { get; private set; }
 
+    /// <summary>The limits on unauthenticated connections apply to it.</summary>
+    public bool AwaitsLogin => Volatile.Read(ref awaitingTable) is not null;
+
+    /// <summary>It has sent an HTTP request before a login.</summary>
+    public bool HasSentHttp { get; set; }
+
     /// <summary>A login has succeeded, so the limits on unauthenticated connections no longer apply. Idempotent.</summary>
-    public void MarkAuthenticated() => IsAuthenticated = true;
+    public void MarkAuthenticated()
+    {
+        IsAuthenticated = true;
+        if (AwaitsLogin)
+            Interlocked.Exchange(ref awaitingTable, null)?.Authenticate(this);
+    }
+
+    /// <summary>The table limits it as unauthenticated from now on.</summary>
+    public void AwaitLogin(ConnectionTable table) => awaitingTable = table;
+
+    /// <summary>Closes it and audits the reason, unless it has logged in.</summary>
+    public void Evict(string reason) => awaitingTable?.Evict(this, reason);
+
+    /// <returns>The sum so far.</returns>
+    public long AddHeaderBytes(int bytes) => Interlocked.Add(ref headerBytes, bytes);
 
     /// <summary>A request has arrived.</summary>
     public void Use() => Volatile.Write(ref lastUsed, clock.GetTimestamp());
 
-    /// <summary>A request begins that may take long.</summary>
+    /// <summary>An HTTP request begins that may take long. HTTP/2 has several at once.</summary>
+    public void BeginRequest() => Interlocked.Increment(ref requests);
+
+    /// <summary>An HTTP request has ended.</summary>
+    public void EndRequest()
+    {
+        Use();
+        Interlocked.Decrement(ref requests);
+    }
+
+    /// <summary>The connection is busy until <see cref="End"/>, however often this is called.</summary>
     public void Begin()
     {
         isBusy = true;
         Use();
     }
 
-    /// <summary>A request has ended.</summary>
+    /// <summary>The connection is idle again.</summary>
     public void End()
     {
         Use();
@@ -54,5 +103,9 @@ internal sealed class OpenConnection(ConnectionContext connection, bool isReserv
     /// <returns>True when the connection has had its turn on the current thread.</returns>
     public bool CountImmediateResponse() => ++immediateResponses % ResponsesPerTurn == 0;
 
-    public void Close() => connection.Abort(new ConnectionAbortedException("The connection was idle and is needed for another client."));
+    public void Close()
+    {
+        isClosed = true;
+        connection.Abort(new ConnectionAbortedException("The connection was idle or unauthenticated, and its place is needed."));
+    }
 }

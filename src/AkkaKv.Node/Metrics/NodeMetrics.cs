@@ -83,6 +83,11 @@ internal sealed class NodeMetrics : IDisposable
             "Connections, logins and requests that were refused for their credentials, their permissions or their origin.");
         Meter.CreateObservableCounter(
             NameOf("audit_events_dropped"), () => security.AuditLog.Dropped, unit: null, "Audit events that found their queue full.");
+        Gauge(
+            "certificate_expiry_seconds",
+            () => (security.Certificates?.Expiries ?? []).Select(expiry => new Measurement<double>(
+                (expiry.At - _clock.GetUtcNow()).TotalSeconds, new KeyValuePair<string, object?>("certificate", expiry.Kind))),
+            "Time until a certificate expires: the node's, its authority's, or the public one.");
     }
 
     public void Dispose() => Meter.Dispose();

@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using System.Threading.Channels;
 using AkkaKv.Api.Budget;
+using AkkaKv.AspNetCore.Connections;
 using AkkaKv.Redis.Protocol;
 using Microsoft.AspNetCore.Connections;
 
@@ -25,7 +26,7 @@ internal sealed class ClientOutput(ConnectionContext connection, RequestGate gat
     private volatile bool _isClosed;
 
     /// <summary>No further reply reaches the client.</summary>
-    public bool IsClosed => _isClosed;
+    public bool IsClosed => _isClosed || connection is ClientConnection { IsClosed: true };
 
     public long QueuedBytes => Volatile.Read(ref _queuedBytes);
 
@@ -58,7 +59,7 @@ internal sealed class ClientOutput(ConnectionContext connection, RequestGate gat
     {
         await foreach ((Reply reply, TaskCompletionSource? sent) in _queue.Reader.ReadAllAsync(CancellationToken.None))
         {
-            for (int at = 0; at < reply.Bytes.Length && !_isClosed; at += PieceBytes)
+            for (int at = 0; at < reply.Bytes.Length && !IsClosed; at += PieceBytes)
                 await SendAsync(reply.Bytes.Slice(at, Math.Min(PieceBytes, reply.Bytes.Length - at)));
             if (sent is null)
                 Release(reply);

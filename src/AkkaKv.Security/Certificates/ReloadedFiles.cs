@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+
 namespace AkkaKv.Security.Certificates;
 
 /// <summary>A value made from files. It changes only when they have changed and are usable together.</summary>
@@ -14,7 +16,7 @@ internal sealed class ReloadedFiles<T>
     {
         this.load = load;
         files = Array.ConvertAll(paths, PemFile.Read);
-        value = load(files);
+        value = Load(files);
     }
 
     public T Value => value;
@@ -27,7 +29,7 @@ internal sealed class ReloadedFiles<T>
             PemFile[] found = Array.ConvertAll(files, static file => PemFile.Read(file.Path));
             bool isChanged = found.Zip(files).Any(static pair => pair.First.Text != pair.Second.Text);
             if (isChanged)
-                (value, files) = (load(found), found);
+                (value, files) = (Load(found), found);
             reported = null;
             return isChanged;
         }
@@ -37,6 +39,18 @@ internal sealed class ReloadedFiles<T>
                 warn($"{failure.Message} The node keeps its previous certificates.");
             reported = failure.Message;
             return false;
+        }
+    }
+
+    private T Load(PemFile[] found)
+    {
+        try
+        {
+            return load(found);
+        }
+        catch (Exception cause) when (cause is CryptographicException or NotSupportedException)
+        {
+            throw new CertificateException($"{found[^1].Path} cannot be used for TLS: {cause.Message} Use an ECDSA or RSA key.", cause);
         }
     }
 }

@@ -1,4 +1,6 @@
 using System.Text;
+using AkkaKv.Node.Settings;
+using AkkaKv.Security.Certificates;
 
 namespace AkkaKv.Server.Launch;
 
@@ -9,19 +11,24 @@ internal static class Banner
     {
         var first = nodes[0].Plan.Url.ToString().TrimEnd('/');
         var last = nodes[^1].Plan.Url.ToString().TrimEnd('/');
+        var (curl, akkakv, redisCli) = TlsFlags(nodes[0].Plan.Tls);
         var text = new StringBuilder();
         text.Append($"\nAkkaKv is ready: {nodes.Count} {(nodes.Count == 1 ? "node" : "nodes")}.\n\n");
         foreach (var node in nodes)
             text.Append($"  {node.Plan.Name}  {node.Plan.Url.ToString().TrimEnd('/')}  pid {node.Id}\n");
         text.Append($"\n  data  {dataDirectory}\n\nPut a value on one node and read it from another:\n\n");
-        text.Append($"  curl -i -X PUT -H 'Content-Type: text/plain' --data 'hello' {first}/kv/demo/greeting\n");
-        text.Append($"  curl -i {last}/kv/demo/greeting\n");
+        text.Append($"  curl{curl} -i -X PUT -H 'Content-Type: text/plain' --data 'hello' {first}/kv/demo/greeting\n");
+        text.Append($"  curl{curl} -i {last}/kv/demo/greeting\n");
         text.Append("\nOr use the command line, akkakv, from a checkout:\n\n");
         text.Append("  dotnet publish src/AkkaKv.Cli -o artifacts/cli\n");
-        text.Append($"  artifacts/cli/akkakv get greeting --bucket demo --endpoint {last}\n");
-        text.Append($"  artifacts/cli/akkakv status --endpoint {first}\n");
+        text.Append($"  artifacts/cli/akkakv get greeting --bucket demo --endpoint {last}{akkakv}\n");
+        text.Append($"  artifacts/cli/akkakv status --endpoint {first}{akkakv}\n");
         if (nodes[0].Plan.RedisPort is { } redis)
-            text.Append($"\nOr any Redis client, at ports {redis} to {nodes[^1].Plan.RedisPort}:\n\n  redis-cli -p {redis} incr visits\n");
+        {
+            text.Append($"\nOr any Redis client, at ports {redis} to {nodes[^1].Plan.RedisPort}:\n\n");
+            text.Append($"  redis-cli{redisCli} -p {redis} incr visits\n");
+        }
+
         if (nodes[0].Plan.MemcachedPort is { } memcached)
             text.Append($"\nOr a memcached client with the text protocol, at ports {memcached} to {nodes[^1].Plan.MemcachedPort}.\n");
         text.Append("\nStop with Ctrl-C.\n");
@@ -46,4 +53,15 @@ internal static class Banner
 
     /// <summary>The command that restarts a node.</summary>
     public static string HowToStart(string command) => $"To restart it, run in another terminal:\n\n  {command}\n";
+
+    // `akkakv cert init` has made the certificate of the user admin.
+    private static (string Curl, string AkkaKv, string RedisCli) TlsFlags(TlsSettings? tls)
+    {
+        if (tls is null)
+            return ("", "", "");
+        var directory = new CertificateDirectory(tls.Directory, TimeProvider.System);
+        (string authority, string admin) = (SelfCommand.Quote(directory.AuthorityPath), SelfCommand.Quote(directory.ClientPath("admin")));
+        string both = $" --cacert {authority} --cert {admin}";
+        return (both, $" --ca {authority} --cert {admin}", $" --tls{both} --key {admin}");
+    }
 }

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using AkkaKv.Security.Certificates;
 
 namespace AkkaKv.Server.Launch;
 
@@ -13,6 +14,9 @@ internal sealed class ClusterLauncher(
 
     private readonly LineWriter lines = new(output, clock);
     private readonly TaskCompletionSource<int> firstDeath = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The certificates with which it asks the nodes whether they are ready; null without TLS.</summary>
+    public NodeCertificates? Certificates { get; init; }
 
     /// <summary>Runs until <paramref name="stop"/> is cancelled.</summary>
     /// <returns>The exit code: that of the first node that ends before the cluster is ready.</returns>
@@ -65,7 +69,7 @@ internal sealed class ClusterLauncher(
 
     private async Task<bool> WaitReadyAsync(CancellationToken ending)
     {
-        using var client = ClusterHttp.NewClient(TimeSpan.FromSeconds(2));
+        using var client = ClusterHttp.NewClient(TimeSpan.FromSeconds(2), Certificates);
         var waiting = plan.ToList();
         long startedAt = clock.GetTimestamp();
         long reportedAt = startedAt;

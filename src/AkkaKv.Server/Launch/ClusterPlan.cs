@@ -12,13 +12,18 @@ namespace AkkaKv.Server.Launch;
 /// <param name="Arguments">The arguments that start it, with or without a launcher.</param>
 internal sealed record PlannedNode(string Name, int HttpPort, int PeerPort, string DataDirectory, IReadOnlyList<string> Arguments)
 {
-    public Uri Url => new($"http://127.0.0.1:{HttpPort}");
+    public Uri Url => new(UrlOf(HttpPort, Tls));
+
+    /// <summary>The certificates; null without TLS.</summary>
+    public TlsSettings? Tls { get; init; }
 
     /// <summary>The port for Redis clients on loopback; null for none.</summary>
     public int? RedisPort { get; init; }
 
     /// <summary>The port for memcached clients on loopback; null for none.</summary>
     public int? MemcachedPort { get; init; }
+
+    public static string UrlOf(int port, TlsSettings? tls) => $"{(tls is null ? "http" : "https")}://127.0.0.1:{port}";
 }
 
 /// <summary>
@@ -30,7 +35,9 @@ internal static class ClusterPlan
     /// <summary>Plans the nodes.</summary>
     public static IReadOnlyList<PlannedNode> Of(CommandLine line, OptionsResult configured, string? configFile)
     {
-        string[] members = [.. Enumerable.Range(0, line.Nodes).Select(index => MemberFlag(line, index))];
+        TlsSettings? tls = configured.Options!.Tls;
+        string[] certs = tls is null ? [] : [$"--certs={tls.Directory}"];
+        string[] members = [.. Enumerable.Range(0, line.Nodes).Select(index => MemberFlag(line, index, tls))];
         var quorum = SmallQuorum(line.Nodes, configured);
         var loops = SharedCores(line.Nodes, configured);
         var memory = SharedMemory(line.Nodes, configured);
@@ -47,11 +54,12 @@ internal static class ClusterPlan
                 line.PeerPort + index,
                 data,
                 [
-                    $"--node={name}", $"--data={data}", .. members, .. config, .. quorum, .. loops, .. memory,
+                    $"--node={name}", $"--data={data}", .. members, .. config, .. certs, .. quorum, .. loops, .. memory,
                     .. ListenFlag("Node:RedisListen", redisPort), .. ListenFlag("Node:MemcachedListen", memcachedPort),
                     .. IdSettings.LocalFlags(index, line.Nodes, configured), .. line.Shared,
                 ])
             {
+                Tls = tls,
                 RedisPort = redisPort,
                 MemcachedPort = memcachedPort,
             };
@@ -60,8 +68,8 @@ internal static class ClusterPlan
 
     private static string[] ListenFlag(string setting, int? port) => port is null ? [] : [$"--{setting}=127.0.0.1:{port}"];
 
-    private static string MemberFlag(CommandLine line, int index) =>
-        $"--member=name=node-{index + 1},endpoint=127.0.0.1:{line.PeerPort + index},http=http://127.0.0.1:{line.HttpPort + index}";
+    private static string MemberFlag(CommandLine line, int index, TlsSettings? tls) =>
+        $"--member=name=node-{index + 1},endpoint=127.0.0.1:{line.PeerPort + index},http={PlannedNode.UrlOf(line.HttpPort + index, tls)}";
 
     /// <summary>The reasons why a local cluster cannot start with these settings.</summary>
     public static IReadOnlyList<string> Errors(CommandLine line, OptionsResult configured)

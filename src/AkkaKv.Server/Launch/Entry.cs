@@ -2,6 +2,7 @@ using System.Reflection;
 using System.Runtime.InteropServices;
 using AkkaKv.Arguments;
 using AkkaKv.Node.Settings;
+using AkkaKv.Security.Certificates;
 
 namespace AkkaKv.Server.Launch;
 
@@ -42,6 +43,16 @@ internal static class Entry
         if (wrong.Count > 0)
             return await RefuseAsync(errors, wrong);
         var plan = ClusterPlan.Of(line, configured, configFile);
+        NodeCertificates?[] certificates;
+        try
+        {
+            certificates = [.. plan.Select(CertificatesOf)];
+        }
+        catch (CertificateException unusable)
+        {
+            return await RefuseAsync(errors, [unusable.Message]);
+        }
+
         var taken = ClusterPlan.TakenPorts(plan);
         if (taken.Count > 0)
         {
@@ -55,9 +66,15 @@ internal static class Entry
         using var interrupt = OnSignal(PosixSignal.SIGINT, stop);
         using var terminate = OnSignal(PosixSignal.SIGTERM, stop);
         var dataDirectory = configured.Options!.Node.DataDirectory;
-        var launcher = new ClusterLauncher(plan, SelfCommand.Current(), line.Restart, dataDirectory, output, TimeProvider.System);
+        var launcher = new ClusterLauncher(plan, SelfCommand.Current(), line.Restart, dataDirectory, output, TimeProvider.System)
+        {
+            Certificates = certificates[0],
+        };
         return await launcher.RunAsync(stop.Token);
     }
+
+    private static NodeCertificates? CertificatesOf(PlannedNode node) =>
+        node.Tls is { } tls ? new NodeCertificates(tls.For(node.Name), TimeProvider.System) : null;
 
     private static PosixSignalRegistration OnSignal(PosixSignal signal, CancellationTokenSource stop) =>
         PosixSignalRegistration.Create(signal, context =>

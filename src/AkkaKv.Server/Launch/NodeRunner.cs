@@ -47,7 +47,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
             PrepareDirectory();
             using var metrics = new NodeMetrics(service, options.Node.Name!, TimeProvider.System);
             metrics.Add(security);
-            await using var app = HttpFacade.Build(FacadeOptions(metrics), service, TimeProvider.System);
+            await using var app = HttpFacade.Build(FacadeOptions(metrics, security), service, TimeProvider.System);
             security.Start(LogOf(app));
             await StartHttpAsync(app);
             await using var export = options.Metrics.OtlpEndpoint is { } collector
@@ -238,18 +238,19 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         }
     }
 
-    private IEnumerable<(IPEndPoint Address, ConnectionDelegate Serve, string Clients, string Setting)> ClientPorts()
+    private IEnumerable<(IPEndPoint Address, ConnectionDelegate Serve, string Protocol, string Clients, string Setting)> ClientPorts()
     {
         if (options.Node.RedisListen is { } redis)
-            yield return (redis, _redis.ServeAsync, "Redis clients", "Node:RedisListen");
+            yield return (redis, _redis.ServeAsync, "redis", "Redis clients", "Node:RedisListen");
         if (options.Node.MemcachedListen is { } memcached)
-            yield return (memcached, _redis.ServeMemcachedAsync, "memcached clients", "Node:MemcachedListen");
+            yield return (memcached, _redis.ServeMemcachedAsync, "memcached", "memcached clients", "Node:MemcachedListen");
     }
 
-    private HttpFacadeOptions FacadeOptions(NodeMetrics metrics) => new()
+    private HttpFacadeOptions FacadeOptions(NodeMetrics metrics, NodeSecurity security) => new()
     {
         Listen = options.Node.HttpListen!,
-        OtherProtocols = [.. ClientPorts().Select(static port => (port.Address, port.Serve))],
+        OtherProtocols = [.. ClientPorts().Select(static port => (port.Address, port.Serve, port.Protocol))],
+        Certificates = security.Certificates,
         Poller = () => _poller,
         ConnectionsMax = options.Limits.ConnectionsMax,
         DescriptorMax = NodeBudget.OfProcess.ClientDescriptorMax,

@@ -30,7 +30,7 @@ internal sealed record SelfCommand(string File, IReadOnlyList<string> Prefix)
         _ => $"ended with exit code {code}",
     };
 
-    private static string Quote(string argument) => argument.Length > 0 && argument.All(NeedsNoQuotes)
+    public static string Quote(string argument) => argument.Length > 0 && argument.All(NeedsNoQuotes)
         ? argument
         : "'" + argument.Replace("'", "'\\''", StringComparison.Ordinal) + "'";
 

@@ -66,7 +66,7 @@ internal sealed class StandaloneNodeHost(NodeSettings settings, IAkkaKvNode faca
     {
         try
         {
-            using var http = ClusterHttp.NewClient(TimeSpan.FromSeconds(20));
+            using var http = ClusterHttp.NewClient(TimeSpan.FromSeconds(20), security.Certificates);
             return await NodeOpening.OpenStandaloneAsync(
                 settings, security, _persistence, new JoinClient(http), log, text => _waiting = text, cancellation);
         }

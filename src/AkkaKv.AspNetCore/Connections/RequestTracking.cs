@@ -1,0 +1,42 @@
+using Microsoft.AspNetCore.Connections.Features;
+
+namespace AkkaKv.AspNetCore.Connections;
+
+/// <summary>Applies the state of a connection to its HTTP requests.</summary>
+internal static class RequestTracking
+{
+    // HTTP/2 has many requests at once, and its compression lets a few bytes name large headers.
+    private const int UnauthenticatedHeaderBytesMax = 128 << 10;
+
+    /// <summary>Notes that the connection is used, and decides whether it ends with this response.</summary>
+    /// <returns>False when the connection was closed instead.</returns>
+    public static bool Admit(HttpContext context, OpenConnection connection)
+    {
+        connection.Use();
+
+        // A reserved connection must become free for the next operator.
+        bool isLast = connection.IsReserved;
+        if (connection.AwaitsLogin)
+        {
+            connection.HasSentHttp = true;
+            long headerBytes = HttpProtocol.IsHttp2(context.Request.Protocol) ? connection.AddHeaderBytes(HeaderBytes(context.Request)) : 0;
+            if (headerBytes > UnauthenticatedHeaderBytesMax)
+            {
+                connection.Evict($"The client sent more than {UnauthenticatedHeaderBytesMax} bytes of headers without a login.");
+                return false;
+            }
+
+            // A probe never logs in. It gets a new connection before a limit can interrupt one of its requests.
+            isLast |= connection.Age >= ConnectionLimits.LoginTimeout / 2 || headerBytes > UnauthenticatedHeaderBytesMax / 2;
+        }
+
+        if (isLast && HttpProtocol.IsHttp2(context.Request.Protocol))
+            context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
+        else if (isLast)
+            context.Response.Headers.Connection = "close";
+        return true;
+    }
+
+    private static int HeaderBytes(HttpRequest request) => (request.Path.Value?.Length ?? 0) + (request.QueryString.Value?.Length ?? 0)
+        + request.Headers.Sum(static header => header.Key.Length + header.Value.Sum(static value => value?.Length ?? 0));
+}
