@@ -48,10 +48,11 @@ internal sealed class TlsSession(RecordStream records, IPAddress? address, NodeT
             await slot.EnterAsync(cancellation);
             await AuthenticateAsync(cancellation);
         }
-
-        // The parsers of TLS and X.509 throw many types for a stranger's bytes. A timeout of a dialled or known node is no refusal.
-        catch (Exception cause) when (isStranger || !cancellation.IsCancellationRequested)
+        catch (Exception cause)
         {
+            // The parsers of TLS and X.509 throw many types, and none may end the node. A timeout of a dialled or known node is no refusal.
+            if (!isStranger)
+                cancellation.ThrowIfCancellationRequested();
             throw Refuse(_refusal ?? TextOf(cause));
         }
         finally

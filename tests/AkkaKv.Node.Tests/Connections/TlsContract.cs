@@ -256,7 +256,8 @@ public abstract class TlsContract : IAsyncLifetime
 
     private protected async Task<SslStream> HandshakeAsync(Socket socket, X509Certificate2? certificate)
     {
-        SslStream stream = Own(new SslStream(new NetworkStream(socket), false, (_, other, _, _) => A.Certificates.Certificate.Equals(other)));
+        SslStream stream =
+            Own(new SslStream(new NetworkStream(socket), false, (_, other, _, _) => A.Certificates.Certificate.Equals(other)));
         await stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
         {
             ClientCertificateContext = certificate is null ? null : SslStreamCertificateContext.Create(certificate, null, offline: true),

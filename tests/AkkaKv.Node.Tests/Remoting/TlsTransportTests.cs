@@ -80,8 +80,8 @@ public sealed class TlsTransportTests() : TlsContract("akka")
 
         public ChannelReader<byte[]> Received => _received.Reader;
 
-        public async Task ConnectAsync(int port) =>
-            _other = await _system.ActorSelection($"{_system.Provider.DefaultAddress.WithPort(port)}/user/receiver").ResolveOne(Waiting.Max);
+        public async Task ConnectAsync(int port) => _other = await _system
+            .ActorSelection($"{_system.Provider.DefaultAddress.WithPort(port)}/user/receiver").ResolveOne(Waiting.Max);
 
         public Task DisconnectedAsync() => _disconnected.WaitAsync();
 
