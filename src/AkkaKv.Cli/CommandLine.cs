@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using AkkaKv.Api;
 using AkkaKv.Arguments;
+using AkkaKv.Cli.Access;
 using AkkaKv.Cli.Backup;
 using AkkaKv.Cli.Bench;
 using AkkaKv.Cli.Certificates;
@@ -60,7 +61,8 @@ internal static class CommandLine
     {
         var root = new RootCommand(
             "AkkaKv: a replicated key-value store. Exit codes: 0 ok, 1 not found, 2 usage, 3 conflict, 4 refused, 5 unavailable, "
-            + "6 indeterminate, 7 load incomplete, 8 repair incomplete, 9 measurement void, 10 store damaged, 11 lock lost.");
+            + "6 indeterminate, 7 load incomplete, 8 repair incomplete, 9 measurement void, 10 store damaged, 11 lock lost, "
+            + "12 access denied.");
         connection.AddTo(root);
         root.Subcommands.Add(new GetCommand(terminal, connection).Build());
         root.Subcommands.Add(new PutCommand(terminal, connection).Build());
@@ -86,6 +88,8 @@ internal static class CommandLine
         root.Subcommands.Add(new IdCommand(terminal, connection).Build());
         root.Subcommands.Add(new StoreCommand(terminal, connection).Build());
         root.Subcommands.Add(new BenchCommand(terminal, connection).Build());
+        foreach (Command command in new AccessCommands(terminal, connection).Build())
+            root.Subcommands.Add(command);
         return root;
     }
 

@@ -66,6 +66,8 @@ public sealed class AkkaKvClient : IKeyValueStore, IStrongStore, IKeyLister, IKe
     /// <summary>Attempts beyond the first, over all calls of this client so far.</summary>
     public long Retries => _sender.Retries;
 
+    internal IReadOnlyList<Uri> Endpoints => _options.Endpoints;
+
     /// <summary>Makes a client with the system's clock and the defaults.</summary>
     /// <param name="endpoints">The nodes' URLs; without any, the three default ports on this machine.</param>
     public static AkkaKvClient Connect(params Uri[] endpoints)

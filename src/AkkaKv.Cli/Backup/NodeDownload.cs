@@ -83,6 +83,8 @@ internal sealed class NodeDownload(string name, ICheckpoints node, ProgressLine 
         {
             if ((await call()).TryGetValue(out T? value, out KvError? error))
                 return value;
+            if (error.IsAccessDenied)
+                throw new AkkaKvException(error);
             if (!error.Retryable || attempt == AttemptsMax)
                 throw new AkkaKvException(error with { Detail = $"{error.Detail} To leave this node out, add --without {name}." });
             string reason = $"waiting for {name}, attempt {attempt} of {AttemptsMax} (--without {name} leaves it out): {error.Detail}";

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
+using AkkaKv.Client.Options;
 
 namespace AkkaKv.Cli.Bench;
 
@@ -31,13 +32,13 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
         HelpName = "N",
     };
     private readonly Option<int> _threads = Number("--threads", "Threads for these connections (1 to 64).", Defaults.Threads);
-    private readonly Option<TimeSpan?> _duration = Span("--duration", "The duration of the measurement. Default: 10s");
+    private readonly Option<TimeSpan?> _duration = DurationOption.Of("--duration", "The duration of the measurement. Default: 10s");
     private readonly Option<int> _operations = new("--operations")
     {
         Description = "Ends the measurement after this many operations. It then has a time limit only with --duration.",
         HelpName = "N",
     };
-    private readonly Option<TimeSpan?> _warmup = Span("--warmup", "The duration of the warm-up before it. Default: 2s");
+    private readonly Option<TimeSpan?> _warmup = DurationOption.Of("--warmup", "The duration of the warm-up before it. Default: 2s");
     private readonly Option<int> _valueSize = Number("--value-size", "Bytes of a value (1 to 16777216).", Defaults.ValueBytes);
     private readonly Option<double> _readShare = new("--read-share")
     {
@@ -118,10 +119,12 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
     {
         string target = parse.GetRequiredValue(_target);
         int? operations = OptionalCount(parse, _operations);
+        (IReadOnlyList<Uri> endpoints, ClientSecurityOptions security) = ConnectionOf(parse, target);
         return new BenchOptions
         {
             Target = target,
-            Endpoints = [.. Endpoints(parse, target)],
+            Endpoints = endpoints,
+            Security = BenchSecurity.Read(security, endpoints),
             Bucket = parse.GetRequiredValue(_bucket),
             Connections = Within(parse, _connections, 1, 4096),
             Pipeline = Within(parse, _pipeline, 1, 256),
@@ -144,26 +147,30 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
         };
     }
 
-    private IEnumerable<Uri> Endpoints(ParseResult parse, string target)
+    private (IReadOnlyList<Uri> Endpoints, ClientSecurityOptions Security) ConnectionOf(ParseResult parse, string target)
     {
-        IReadOnlyList<string> named = (target == "akkakv" ? connection.Named(parse) : connection.Flagged(parse)) ?? target switch
+        if (target == "akkakv")
+        {
+            AkkaKvClientOptions cluster = connection.Read(parse);
+            return (cluster.Endpoints, cluster.Security);
+        }
+
+        // These may be other products, which must not get the login of the profile or of the variables.
+        ClientSecurityOptions security = connection.Security.Flagged(parse);
+        if (security.TokenFile is not null && target != "redis")
+            throw new UsageException("--token-file needs the target akkakv or redis");
+        IReadOnlyList<string> named = connection.Flagged(parse) ?? target switch
         {
             "etcd" => ["http://127.0.0.1:2379"],
             "redis" => ["redis://127.0.0.1:6379"],
-            "memcached" => ["memcached://127.0.0.1:11211"],
-            _ => ["http://127.0.0.1:7001", "http://127.0.0.1:7002", "http://127.0.0.1:7003"],
+            _ => ["memcached://127.0.0.1:11211"],
         };
-        foreach (string text in named)
-        {
-            if (target is "redis" or "memcached")
-                yield return SocketUrl(target, text);
-            else
-                yield return ConnectionFlags.ParseUrl(text);
-        }
+        return ([.. named.Select(text => target == "etcd" ? ConnectionFlags.ParseUrl(text) : SocketUrl(target, text))], security);
     }
 
     private static Uri SocketUrl(string scheme, string text)
     {
+        ConnectionFlags.RefuseCredentialsIn(text);
         string withScheme = text.Contains("://", StringComparison.Ordinal) ? text : $"{scheme}://{text}";
         if (Uri.TryCreate(withScheme, UriKind.Absolute, out var url) && url.Port > 0)
             return url;
@@ -187,12 +194,5 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
         Description = description,
         HelpName = "N",
         DefaultValueFactory = _ => normal,
-    };
-
-    private static Option<TimeSpan?> Span(string name, string description) => new(name)
-    {
-        Description = description,
-        HelpName = "DURATION",
-        CustomParser = DurationOption.Parse,
     };
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using AkkaKv.Cli.Bench.Targets;
 
@@ -15,6 +16,8 @@ internal sealed class BenchConnection(
     private readonly ArrayBufferWriter<byte> _requests = new();
     private readonly IBenchSession? _leading = target.OpenLeading();
     private IBenchSession? _session;
+    private PolledStream? _polled;
+    private Stream? _stream;
     private byte[] _received = new byte[16 * 1024];
     private int _length;
     private int _parsed;
@@ -44,21 +47,25 @@ internal sealed class BenchConnection(
     public long RestUntil { get; set; }
 
     /// <summary>Connects to its endpoint. Returns false and moves to the next endpoint if this one accepts no connection.</summary>
-    public bool TryOpen()
+    public bool TryOpen(BenchOptions options)
     {
         var (url, address) = endpoints[_endpoint % endpoints.Count];
-        var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        Socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            Connect(socket, address);
+            Connect(Socket, address);
+            _stream = _polled = new PolledStream(Socket, options.OperationTimeout);
+            if (url.Scheme is "https" or "rediss")
+                _stream = new SslStream(_polled);
+            if (_stream is SslStream tls)
+                options.Security.Handshake(tls, url);
+            target.LogIn(_stream);
         }
-        catch (SocketException)
+        catch (Exception failure) when (failure is SocketException or IOException)
         {
-            socket.Dispose();
-            _endpoint++;
+            Close();
             return false;
         }
-        Socket = socket;
         _session = target.Open(url);
         return true;
     }
@@ -95,17 +102,28 @@ internal sealed class BenchConnection(
         _requests.ResetWrittenCount();
         for (int at = 0; at < Keys.Count; at++)
             _requests.Write(SessionOf(at).Request(kind, Keys[at]).Span);
-        for (var rest = _requests.WrittenSpan; rest.Length > 0;)
-            rest = rest[Socket!.Send(rest)..];
+        _stream!.Write(_requests.WrittenSpan);
     }
 
     /// <summary>Reads the received bytes. Returns true when each operation has its verdict.</summary>
     /// <exception cref="SocketException">The connection is broken or was closed.</exception>
+    /// <exception cref="IOException">The same, with TLS.</exception>
     public bool Receive()
+    {
+        _polled!.IsReadable = true;
+        bool isComplete = ReadOnce();
+
+        // TLS keeps the bytes that did not fit, and no poll shows them.
+        while (!isComplete && _length == _received.Length && _stream is SslStream)
+            isComplete = ReadOnce();
+        return isComplete;
+    }
+
+    private bool ReadOnce()
     {
         if (_length == _received.Length)
             Array.Resize(ref _received, _received.Length * 2);
-        int read = Socket!.Receive(_received.AsSpan(_length));
+        int read = _stream!.Read(_received.AsSpan(_length));
         if (read == 0)
             throw new SocketException((int)SocketError.ConnectionReset);
         _length += read;
@@ -127,13 +145,18 @@ internal sealed class BenchConnection(
     /// <summary>Closes the connection; the next one goes to another endpoint.</summary>
     public void Close()
     {
-        Socket?.Dispose();
+        Dispose();
         Socket = null;
         IsBusy = false;
         _endpoint++;
     }
 
-    public void Dispose() => Socket?.Dispose();
+    public void Dispose()
+    {
+        _stream?.Dispose();
+        _polled?.Dispose();
+        Socket?.Dispose();
+    }
 
     private IBenchSession SessionOf(int operation) => (operation < Keys.Count - 1 ? _leading : null) ?? _session!;
 }

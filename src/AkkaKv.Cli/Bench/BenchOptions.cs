@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace AkkaKv.Cli.Bench;
 
 /// <summary>The options of a measurement.</summary>
@@ -6,6 +8,9 @@ internal sealed record BenchOptions
     public required string Target { get; init; }
 
     public required IReadOnlyList<Uri> Endpoints { get; init; }
+
+    [JsonIgnore]
+    public BenchSecurity Security { get; init; } = new(null, new());
 
     public string Bucket { get; init; } = "bench";
 

@@ -32,6 +32,8 @@ internal sealed class BenchWorker(
             // A failure ends the other workers too, because the measurement needs all connections.
             if (!source.IsDone)
                 phase.BecomeStopped();
+            foreach (var connection in connections)
+                connection.Close();
         }
     }
 
@@ -49,8 +51,6 @@ internal sealed class BenchWorker(
             }
             Sweep();
         }
-        foreach (var connection in connections)
-            connection.Close();
     }
 
     private void Poll()
@@ -92,7 +92,7 @@ internal sealed class BenchWorker(
             if (succeeded || !source.RepeatsFailures)
                 StartNext(connection);
         }
-        catch (SocketException)
+        catch (Exception failure) when (failure is SocketException or IOException)
         {
             Drop(connection, "connection lost");
         }
@@ -134,7 +134,7 @@ internal sealed class BenchWorker(
         {
             connection.Send(kind);
         }
-        catch (SocketException)
+        catch (Exception failure) when (failure is SocketException or IOException)
         {
             Drop(connection, "connection lost");
         }
@@ -144,7 +144,7 @@ internal sealed class BenchWorker(
     {
         if (Stopwatch.GetTimestamp() < connection.RestUntil)
             return false;
-        if (connection.TryOpen())
+        if (connection.TryOpen(options))
         {
             _bySocket[connection.Socket!] = connection;
             return true;

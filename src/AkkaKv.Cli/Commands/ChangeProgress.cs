@@ -84,6 +84,12 @@ internal sealed class ChangeProgress(Terminal terminal)
         Func<CancellationToken, ValueTask<KvResult<ClusterStatus>>> ask, CancellationToken cancellation)
     {
         KvResult<ClusterStatus> result = await ask(cancellation);
+        if (result.Error is { IsAccessDenied: true } denied)
+        {
+            End();
+            throw new AkkaKvException(denied with { Detail = $"{denied.Detail} The change continues in the cluster." });
+        }
+
         if (result.Error is { } error)
             Show($"no node reports the progress: {error.Detail}");
         return result.ValueOrDefault;

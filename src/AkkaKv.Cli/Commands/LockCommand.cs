@@ -26,21 +26,23 @@ internal sealed class LockCommand(Terminal terminal, ConnectionFlags connection)
         DefaultValueFactory = _ => StrongBuckets.Locks,
     };
 
-    private readonly Option<TimeSpan?> _lease = Duration("--lease", "How long the lock outlives this command if it dies. Default: 15s.");
-    private readonly Option<TimeSpan?> _wait = Duration("--wait", "Give up after this time; 1ms tries once. Default: never.");
+    private readonly Option<TimeSpan?> _lease =
+        DurationOption.Of("--lease", "How long the lock outlives this command if it dies. Default: 15s.");
+    private readonly Option<TimeSpan?> _wait = DurationOption.Of("--wait", "Give up after this time; 1ms tries once. Default: never.");
+    private readonly Option<bool> _passCredentials = new("--pass-credentials")
+    {
+        Description = $"The program also inherits {string.Join(", ", SecurityFlags.LoginVariables)}.",
+    };
 
     public Command Build()
     {
         var command = new Command("lock", "Runs a program under a lock, and kills it if the lock is lost. Exits with the program's code.")
         {
-            _name, _program, _bucket, _lease, _wait,
+            _name, _program, _bucket, _lease, _wait, _passCredentials,
         };
         command.SetAction(RunAsync);
         return command;
     }
-
-    private static Option<TimeSpan?> Duration(string name, string description) =>
-        new(name) { Description = description, HelpName = "DURATION", CustomParser = DurationOption.Parse };
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {
@@ -59,12 +61,15 @@ internal sealed class LockCommand(Terminal terminal, ConnectionFlags connection)
         {
             await terminal.Error.WriteLineAsync($"akkakv: the program was not started. {error.Detail}");
             return error.Code == KvErrorCode.PreconditionFailed ? ExitCode.Conflict
-                : error.Retryable ? ExitCode.Unavailable : ExitCode.Refused;
+                : error.IsAccessDenied ? ExitCode.AccessDenied
+                : error.Retryable || error.Code == KvErrorCode.NotReady ? ExitCode.Unavailable : ExitCode.Refused;
         }
 
         await using HeldLock held = result.Value;
-        int? code = await RunProgramAsync(parse.GetRequiredValue(_program), held, cancellation);
-        if (code is null)
+        int? code = await RunProgramAsync(parse, held, cancellation);
+        if (code is null && held.RenewalError is { IsAccessDenied: true } denied)
+            await terminal.Error.WriteLineAsync($"akkakv: the lease's renewal was refused, so the program was stopped. {denied.Detail}");
+        else if (code is null)
             await terminal.Error.WriteLineAsync("akkakv: the lease was not renewed in time, so the program was stopped. Check its work.");
         else if (await held.ReleaseAsync() is { } unreleased)
             await terminal.Error.WriteLineAsync($"akkakv: the lock may be held until its lease ends. {unreleased.Detail}");
@@ -72,9 +77,10 @@ internal sealed class LockCommand(Terminal terminal, ConnectionFlags connection)
     }
 
     /// <returns>Null when the lock was lost.</returns>
-    private async Task<int?> RunProgramAsync(string[] command, HeldLock held, CancellationToken interrupted)
+    private async Task<int?> RunProgramAsync(ParseResult parse, HeldLock held, CancellationToken interrupted)
     {
-        using var program = new ChildProgram(command, TokenVariable, $"{held.FencingToken}");
+        IReadOnlyList<string> hidden = parse.GetValue(_passCredentials) ? [] : SecurityFlags.LoginVariables;
+        using var program = new ChildProgram(parse.GetRequiredValue(_program), TokenVariable, $"{held.FencingToken}", hidden);
         Task<int> exit = program.WaitAsync(terminal.Time, interrupted, held.Lost);
         await ((Task)exit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (held.IsHeld)

@@ -102,6 +102,8 @@ internal sealed class RepairCommand(Terminal terminal, ConnectionFlags connectio
         var result = await client.DiagnosticsOf(run.Endpoint!).RepairAsync(cancellation);
         if (result.TryGetValue(out RepairStatus? status, out KvError? error))
             run.Update(status);
+        else if (error.IsAccessDenied)
+            run.Fail($"{error.Detail} Its repair may still be running");
         else
             run.Miss(error.Detail);
     }

@@ -22,7 +22,7 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    private readonly OwnerReads _reads = new(client);
+    private readonly OwnerReads _reads = new(client, terminal.Time);
     private long _written;
     private long _failed;
     private long _expired;
@@ -50,11 +50,11 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
     /// <summary>Writes the entries. Its progress, and a last line after a failure, say how to continue.</summary>
     /// <param name="resume">The text of a <see cref="WritePosition"/>; null to write all entries.</param>
     /// <exception cref="UsageException">The position belongs to other entries or to another cluster. Nothing was written.</exception>
-    /// <exception cref="AkkaKvException">The cluster stayed unavailable.</exception>
+    /// <exception cref="AkkaKvException">The cluster stayed unavailable, or denied the access.</exception>
     public async Task WriteAsync(IEnumerable<KeyValues> entries, string? resume, CancellationToken cancellation)
     {
         WritePosition? position = resume is null ? null : WritePosition.Parse(resume);
-        using var done = new EntryChecksum((await client.Admin.StatusAsync(cancellation)).Value.ClusterId);
+        using var done = new EntryChecksum(await ClusterIdentity.OfAsync(client, cancellation));
         using IEnumerator<KeyValues> remaining = entries.GetEnumerator();
         if (position is not null)
             SkipTo(position, remaining, done, cancellation);
@@ -175,7 +175,7 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
                 return false;
             }
 
-            if (attempt == AttemptsMax)
+            if (attempt == AttemptsMax || error.IsAccessDenied)
                 throw new AkkaKvException(error with { Detail = $"{key}: {error.Detail}" });
             await progress.WaitAsync($"retrying {key}: {error.Detail}", Pause, cancellation);
         }

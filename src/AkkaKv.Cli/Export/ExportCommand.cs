@@ -33,7 +33,7 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
         using AkkaKvClient client = connection.Connect(parse);
         // An invalid bucket or an unreachable cluster leaves no file behind.
         _ = (await client.ScanAsync(bucket, ulong.MaxValue, cancellation)).Value;
-        string clusterId = (await client.Admin.StatusAsync(cancellation)).Value.ClusterId;
+        string clusterId = await ClusterIdentity.OfAsync(client, cancellation);
         using IDisposable? exclusive = path == "-" ? null : ExportFile.Lock(path);
         using ExportFile? file = path == "-" ? null : new ExportFile(path, clusterId, bucket, parse.GetValue(_resume));
         (_keys, _failed) = (file?.Start.Keys ?? 0, file?.Start.Failed ?? 0);
@@ -61,7 +61,7 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
     private async Task ExportAsync(AkkaKvClient client, string? bucket, ExportFile? file, CancellationToken cancellation)
     {
         var progress = new ProgressLine(terminal);
-        var reads = new OwnerReads(client);
+        var reads = new OwnerReads(client, terminal.Time);
         await foreach (KeyPage page in KeyPages.ReadAsync(client, bucket, file?.Start.Cursor ?? 0, progress, cancellation))
         {
             string share = Shown.Percent((double)(page.NextCursor ?? ulong.MaxValue) / ulong.MaxValue);

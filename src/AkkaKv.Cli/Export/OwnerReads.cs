@@ -8,13 +8,19 @@ namespace AkkaKv.Cli.Export;
 /// Reads that wait for all reachable owners. R owners may miss a value: a sloppy write may be on one owner until its hints arrive, and an
 /// owner may be refilling its disk.
 /// </summary>
-internal sealed class OwnerReads(AkkaKvClient client)
+/// <remarks>A user who may not see the ring asks all owners, and one fewer after each failure.</remarks>
+internal sealed class OwnerReads(AkkaKvClient client, TimeProvider time)
 {
     private static readonly RequestOptions Strict = new(Mode: QuorumMode.Strict);
 
+    /// <summary>Without the ring, an owner counts as away for this time. Each check can cost a read its whole deadline.</summary>
+    private static readonly TimeSpan AbsenceAssumed = TimeSpan.FromSeconds(30);
+
     private readonly ConcurrentDictionary<string, QuorumReport> _quorums = new(StringComparer.Ordinal);
     private volatile int _unreachable;
-    private volatile int _members;
+    private volatile int _members = int.MaxValue;
+    private volatile bool _isRingHidden;
+    private long _failedAt;
 
     public Task<KvResult<EntrySnapshot>> GetAsync(EntryKey key, CancellationToken cancellation) =>
         ReadAsync(key, options => client.GetAsync(key, options, cancellation), cancellation);
@@ -25,7 +31,18 @@ internal sealed class OwnerReads(AkkaKvClient client)
     /// <summary>Counts the members that are away. Call it before each batch of reads.</summary>
     public async Task RefreshAsync(CancellationToken cancellation)
     {
-        IReadOnlyList<MemberInfo> members = (await client.Diagnostics.RingAsync(cancellation)).Value.Members;
+        if (_isRingHidden)
+        {
+            if (time.GetElapsedTime(Interlocked.Read(ref _failedAt)) > AbsenceAssumed)
+                _unreachable = 0;
+            return;
+        }
+
+        KvResult<RingInfo> ring = await client.Diagnostics.RingAsync(cancellation);
+        _isRingHidden = ring.Error is { Code: KvErrorCode.Forbidden };
+        if (_isRingHidden)
+            return;
+        IReadOnlyList<MemberInfo> members = ring.Value.Members;
         (_members, _unreachable) = (members.Count, members.Count(static member => !member.Reachable));
     }
 
@@ -34,12 +51,19 @@ internal sealed class OwnerReads(AkkaKvClient client)
         where T : class
     {
         QuorumReport? usual = StrongNames.IsStrong(key.Bucket) ? null : await QuorumOfAsync(key, cancellation);
-        int owners = Math.Min(usual?.N ?? 0, _members) - _unreachable;
-        if (owners > usual?.Needed)
+        int all = Math.Min(usual?.N ?? 0, _members);
+        for (int owners = all - _unreachable; owners > usual?.Needed; owners--)
         {
-            if (await read(Strict with { R = owners }) is { IsSuccess: true } result)
+            if (await read(Strict with { R = owners }) is ({ IsSuccess: true } or { Error.IsAccessDenied: true }) and var result)
                 return result;
-            await RefreshAsync(cancellation);
+            if (!_isRingHidden)
+            {
+                await RefreshAsync(cancellation);
+                break;
+            }
+
+            _unreachable = all - owners + 1;
+            Interlocked.Exchange(ref _failedAt, time.GetTimestamp());
         }
 
         return await read(Strict);

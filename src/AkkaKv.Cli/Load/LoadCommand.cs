@@ -102,7 +102,8 @@ internal sealed class LoadCommand(Terminal terminal, ConnectionFlags connection)
         using var acks = acksPath is null ? null : new AckLog(acksPath);
         using var client = connection.Connect(parse, defaults => Patient(defaults, parse, options));
         // First, so that a missing cluster gives one message instead of one for each record.
-        _ = (await client.Diagnostics.MembersAsync(interrupt)).Value;
+        if ((await client.Diagnostics.MembersAsync(interrupt)).Error is { Code: not KvErrorCode.Forbidden } unusable)
+            throw new AkkaKvException(unusable);
         acks?.Begin();
         var counts = new LoadCounts();
         using var engine = new LoadEngine(options, Put(client, parse), counts, failures, acks, terminal.Time);

@@ -184,11 +184,19 @@ internal sealed class LoadEngine(
     {
         bool indeterminate = error.Outcome == KvOutcome.Indeterminate;
         counts.CountFailed(indeterminate);
-        if (!ErrorPrinter.IsUnavailable(error.Code))
+        if (error.IsAccessDenied)
+            Deny(error);
+        else if (!ErrorPrinter.IsUnavailable(error.Code))
             Interlocked.Exchange(ref _unavailableInARow, 0);
         else if (Interlocked.Increment(ref _unavailableInARow) >= options.GiveUpAfter)
             GiveUp();
         failures.Write(item, indeterminate ? "indeterminate" : "not-attempted", $"{error.Slug}: {error.Detail}");
+    }
+
+    private void Deny(KvError error)
+    {
+        Interlocked.CompareExchange(ref _fault, new AkkaKvException(error), null);
+        _end.Cancel();
     }
 
     private void GiveUp()

@@ -6,13 +6,13 @@ namespace AkkaKv.Cli.Output;
 /// <summary>Prints an error and what to do on standard error, and chooses the exit code.</summary>
 internal sealed class ErrorPrinter(Terminal terminal, bool json)
 {
-    public int Print(KvError error)
+    public int Print(KvError error, string? advice = null)
     {
         int code = CodeOf(error);
         if (json)
             terminal.Error.WriteLine(JsonText.LineOf(new { error = Fields(error), exitCode = code }));
         else
-            PrintText(error);
+            PrintText(error, advice ?? Advice(error));
         return code;
     }
 
@@ -20,6 +20,8 @@ internal sealed class ErrorPrinter(Terminal terminal, bool json)
     {
         if (error.Outcome == KvOutcome.Indeterminate)
             return ExitCode.Indeterminate;
+        if (error.IsAccessDenied)
+            return ExitCode.AccessDenied;
         return IsUnavailable(error.Code) ? ExitCode.Unavailable : ExitCode.Refused;
     }
 
@@ -39,7 +41,7 @@ internal sealed class ErrorPrinter(Terminal terminal, bool json)
         nodes = error.Nodes,
     };
 
-    private void PrintText(KvError error)
+    private void PrintText(KvError error, string advice)
     {
         terminal.Error.WriteLine($"akkakv: {error.Slug}: {error.Detail}");
         if (error.Needed is { } needed)
@@ -47,7 +49,7 @@ internal sealed class ErrorPrinter(Terminal terminal, bool json)
             string silent = error.Nodes is { Count: > 0 } nodes ? $"; without: {string.Join(", ", nodes)}" : "";
             terminal.Error.WriteLine($"  needed {needed} replies, got {error.Got ?? 0}{silent}");
         }
-        terminal.Error.WriteLine("  " + Advice(error));
+        terminal.Error.WriteLine("  " + advice);
     }
 
     private static string Advice(KvError error)
@@ -55,6 +57,10 @@ internal sealed class ErrorPrinter(Terminal terminal, bool json)
         if (error.Outcome == KvOutcome.Indeterminate)
             return "The write may or may not have taken effect. Read the key before you write it again ('akkakv get KEY "
                 + "--context-out FILE')";
+        if (error.Code == KvErrorCode.Unauthenticated)
+            return "Log in with 'akkakv login --user NAME', or give --token-file or --cert";
+        if (error.Code == KvErrorCode.Forbidden)
+            return "'akkakv whoami' shows your grants. An administrator changes them with 'akkakv role set' and 'akkakv user set'";
         if (error.Code == KvErrorCode.TooManySiblings)
             return "Resolve them with 'akkakv get KEY --all --context-out FILE', then 'akkakv put KEY VALUE --context @FILE'";
         if (error.Code == KvErrorCode.TooManyWriters)

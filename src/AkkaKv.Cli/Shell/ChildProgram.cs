@@ -21,7 +21,7 @@ internal sealed partial class ChildProgram : IDisposable
     private readonly Process _process;
 
     /// <exception cref="UsageException">The program cannot be started.</exception>
-    public ChildProgram(string[] command, string variable, string value)
+    public ChildProgram(string[] command, string variable, string value, IEnumerable<string> hiddenVariables)
     {
         // The runtime ignores SIGPIPE, and the program would inherit that. A handler without an effect is not inherited.
         if (!OperatingSystem.IsWindows())
@@ -29,6 +29,8 @@ internal sealed partial class ChildProgram : IDisposable
         try
         {
             var start = new ProcessStartInfo(PathOf(command[0]), command[1..]) { Environment = { [variable] = value, [_marker] = "1" } };
+            foreach (string hidden in hiddenVariables)
+                start.Environment.Remove(hidden);
             _process = Process.Start(start)!;
         }
         catch (Win32Exception failure)

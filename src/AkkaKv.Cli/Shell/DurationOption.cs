@@ -1,3 +1,4 @@
+using System.CommandLine;
 using System.CommandLine.Parsing;
 using AkkaKv.Api.Spelling;
 
@@ -7,6 +8,9 @@ namespace AkkaKv.Cli.Shell;
 internal static class DurationOption
 {
     private static readonly TimeSpan Max = TimeSpan.FromDays(36_500);
+
+    public static Option<TimeSpan?> Of(string name, string description) =>
+        new(name) { Description = description, HelpName = "DURATION", CustomParser = Parse };
 
     /// <summary>The parser of an option.</summary>
     public static TimeSpan? Parse(ArgumentResult result)

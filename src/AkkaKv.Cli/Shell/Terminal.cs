@@ -28,6 +28,12 @@ internal sealed class Terminal : IDisposable
 
     public required Func<string, string?> Environment { get; init; }
 
+    /// <summary>Turns the echo off, and returns the reader of keys. Null when standard input is not a terminal.</summary>
+    public Func<Func<char>>? OpenKeyboard { get; init; }
+
+    /// <summary>The default directory of the user's profiles; null for none.</summary>
+    public string? ConfigDirectory { get; init; }
+
     public required TimeProvider Time { get; init; }
 
     public required Random Random { get; init; }
@@ -35,6 +41,8 @@ internal sealed class Terminal : IDisposable
     public static Terminal OfProcess()
     {
         var output = Console.OpenStandardOutput();
+        string settings = System.Environment.GetFolderPath(
+            System.Environment.SpecialFolder.ApplicationData, System.Environment.SpecialFolderOption.DoNotVerify);
         return new Terminal
         {
             In = Console.OpenStandardInput(),
@@ -45,10 +53,15 @@ internal sealed class Terminal : IDisposable
             ErrorIsTerminal = !Console.IsErrorRedirected,
             OutIsClosed = OutputPipe.IsClosed,
             Environment = System.Environment.GetEnvironmentVariable,
+            OpenKeyboard = Console.IsInputRedirected ? null : OpenConsoleKeyboard,
+            ConfigDirectory = settings.Length == 0 ? null : Path.Combine(settings, "akkakv"),
             Time = TimeProvider.System,
             Random = new Random(),
         };
     }
+
+    /// <summary>A variable of the environment; null when it is missing or empty.</summary>
+    public string? Variable(string name) => Environment(name) is { Length: > 0 } value ? value : null;
 
     public async Task WriteBytesAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
     {
@@ -69,5 +82,12 @@ internal sealed class Terminal : IDisposable
         OutText.Dispose();
         Out.Dispose();
         In.Dispose();
+    }
+
+    private static Func<char> OpenConsoleKeyboard()
+    {
+        // The runtime turns the echo off at its first use of the keyboard, and on again at the exit.
+        _ = Console.KeyAvailable;
+        return static () => Console.ReadKey(intercept: true).KeyChar;
     }
 }

@@ -1,5 +1,8 @@
 using System.Globalization;
+using System.Net;
 using System.Text;
+using AkkaKv.Api;
+using AkkaKv.Client.Sending;
 
 namespace AkkaKv.Cli.Bench.Targets;
 
@@ -15,16 +18,19 @@ internal sealed class AkkaKvTarget(BenchOptions options) : IBenchTarget
 
     private sealed class Session : IBenchSession
     {
+        private readonly Uri _endpoint;
         private readonly RequestTemplate _read;
         private readonly RequestTemplate _write;
         private readonly byte[] _key = new byte[BenchKey.Length];
 
         public Session(Uri endpoint, BenchOptions options)
         {
+            _endpoint = endpoint;
+            string login = options.Security.Credentials is { } credentials ? $"Authorization: {credentials.Header}\r\n" : "";
             string reads = options.R is { } r ? $"?r={r}" : "";
             string writes = options.W is { } w ? $"&w={w}" : "";
             byte[] value = BenchKey.Value(options.ValueBytes, options.Seed);
-            string host = $" HTTP/1.1\r\nHost: {endpoint.Authority}\r\n";
+            string host = $" HTTP/1.1\r\nHost: {endpoint.Authority}\r\n{login}";
             _read = new RequestTemplate(
                 $"GET /kv/{options.Bucket}/",
                 BenchKey.Length,
@@ -50,6 +56,7 @@ internal sealed class AkkaKvTarget(BenchOptions options) : IBenchTarget
                 (OperationKind.Read, 300) => Finding.FoundSiblings,
                 (OperationKind.Read, 404) => Finding.Missed,
                 (OperationKind.Write, 200 or 201 or 204) => Finding.Written,
+                (_, 401 or 403) => throw new AkkaKvException(ClientErrors.OfStatus(_endpoint, (HttpStatusCode)answer.Status, isRead: true)),
                 _ => Finding.Failed,
             };
             return new Verdict(finding, answer.Consumed, finding == Finding.Failed ? $"http {answer.Status}" : null, answer.Closes);

@@ -36,6 +36,11 @@ internal interface IBenchTarget
 
     /// <summary>Makes the requests that others follow in a pipeline; null when they are the same as the last one.</summary>
     IBenchSession? OpenLeading() => null;
+
+    /// <summary>Logs a new connection in, unless each request carries the credentials.</summary>
+    void LogIn(Stream connection)
+    {
+    }
 }
 
 /// <summary>The requests and responses of one connection.</summary>

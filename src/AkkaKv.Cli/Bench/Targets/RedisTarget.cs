@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
+using AkkaKv.Api;
 
 namespace AkkaKv.Cli.Bench.Targets;
 
@@ -10,12 +11,36 @@ namespace AkkaKv.Cli.Bench.Targets;
 /// </summary>
 internal sealed class RedisTarget(BenchOptions options) : IBenchTarget
 {
+    private const int LoginReplyBytesMax = 1024;
+
     public string Name => "redis";
 
     public IBenchSession Open(Uri endpoint) => new Session(options);
 
     /// <summary>One WAIT covers all writes of a pipeline.</summary>
     public IBenchSession? OpenLeading() => options.Pipeline > 1 ? new Session(options with { W = 1 }) : null;
+
+    public void LogIn(Stream connection)
+    {
+        if (options.Security.Credentials is not { Secret: var token })
+            return;
+        connection.Write(Encoding.ASCII.GetBytes($"*2\r\n$4\r\nAUTH\r\n${token.Length}\r\n{token}\r\n").AsSpan());
+        Span<byte> reply = stackalloc byte[LoginReplyBytesMax];
+        int length = 0;
+        while (length < reply.Length && !reply[..length].EndsWith("\r\n"u8))
+            length += connection.ReadAtLeast(reply[length..], 1);
+        ThrowIfDenied(reply[..length]);
+        if (reply[0] != '+')
+            throw new IOException("AUTH failed.");
+    }
+
+    private static void ThrowIfDenied(ReadOnlySpan<byte> reply)
+    {
+        if (reply.StartsWith("-NOAUTH"u8) || reply.StartsWith("-WRONGPASS"u8))
+            throw new AkkaKvException(new KvError(KvErrorCode.Unauthenticated, "The target redis needs a valid --token-file or --cert."));
+        if (reply.StartsWith("-NOPERM"u8))
+            throw new AkkaKvException(new KvError(KvErrorCode.Forbidden, "The user may not read or write the keys of database 0."));
+    }
 
     private sealed class Session : IBenchSession
     {
@@ -45,8 +70,11 @@ internal sealed class RedisTarget(BenchOptions options) : IBenchTarget
             return (kind == OperationKind.Read ? _read : _write).With(_key);
         }
 
-        public Verdict Read(OperationKind kind, ReadOnlySpan<byte> received) =>
-            kind == OperationKind.Read ? ReadValue(received) : ReadWritten(received);
+        public Verdict Read(OperationKind kind, ReadOnlySpan<byte> received)
+        {
+            ThrowIfDenied(received);
+            return kind == OperationKind.Read ? ReadValue(received) : ReadWritten(received);
+        }
 
         private static string Bulk(int number)
         {

@@ -1,0 +1,68 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using AkkaKv.Security;
+
+namespace AkkaKv.Cli.Shell;
+
+/// <summary>The file of a named <see cref="Profile"/>, which only its owner may read or write.</summary>
+internal sealed class ProfileFile
+{
+    private const string DirectoryVariable = "AKKAKV_CONFIG_DIR";
+    private const int NameCharsMax = 64;
+    private const UnixFileMode Shared = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
+
+    private readonly string? _path;
+
+    public ProfileFile(Terminal terminal, string name)
+    {
+        if (name.Length is 0 or > NameCharsMax || !name.All(static one => char.IsAsciiLetterOrDigit(one) || one is '-' or '_'))
+            throw new UsageException($"a profile's name must be 1 to {NameCharsMax} of a-z A-Z 0-9 _ -; found '{name}'");
+        Name = name;
+        if ((terminal.Variable(DirectoryVariable) ?? terminal.ConfigDirectory) is { } directory)
+            _path = Path.Combine(directory, name + ".json");
+    }
+
+    public string Name { get; }
+
+    public string Location => _path ?? throw new UsageException($"this user has no directory for profiles. Set {DirectoryVariable}");
+
+    /// <returns>Null when there is no such profile.</returns>
+    public Profile? Read()
+    {
+        if (!File.Exists(_path))
+            return null;
+        using FileStream file = File.OpenRead(_path);
+        if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(file.SafeFileHandle) & Shared) != UnixFileMode.None)
+            throw new UsageException($"other users can read or change {_path}. Run 'chmod 600' on it, and replace its token");
+        try
+        {
+            Profile? profile = JsonSerializer.Deserialize(file, ProfileJson.Default.Profile);
+            return profile?.Endpoints is [_, ..] urls && urls.All(static url => url is { IsAbsoluteUri: true }) ? profile : throw Invalid();
+        }
+        catch (JsonException)
+        {
+            // Its message may quote the token.
+            throw Invalid();
+        }
+    }
+
+    /// <summary>Throws if <see cref="Write"/> would fail now.</summary>
+    public void CheckWritable()
+    {
+        if (Directory.Exists(Location))
+            throw Invalid();
+        string probe = Location + ".probe";
+        PrivateFile.Write(probe, "{}");
+        File.Delete(probe);
+    }
+
+    public void Write(Profile profile) =>
+        PrivateFile.Write(Location, JsonSerializer.Serialize(profile, ProfileJson.Default.Profile) + "\n");
+
+    private UsageException Invalid() => new($"{_path} is not a profile. Delete it, and run 'akkakv login'");
+}
+
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web, WriteIndented = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]
+[JsonSerializable(typeof(Profile))]
+internal sealed partial class ProfileJson : JsonSerializerContext;
