@@ -12,8 +12,10 @@ internal sealed record CliRun(int Code, byte[] OutBytes, string Error)
     public static Task<CliRun> AgainstAsync(FakeStore store, params string[] arguments) => RunAsync([.. arguments, "-e", store.Url.ToString()]);
 
     public static async Task<CliRun> RunAsync(
-        string[] arguments, byte[]? input = null, Func<string, string?>? environment = null, TimeProvider? time = null, CancellationToken cancellation = default)
+        string[] arguments, byte[]? input = null, Func<string, string?>? environment = null, TimeProvider? time = null, string? keys = null,
+        CancellationToken cancellation = default)
     {
+        var typed = new Queue<char>(keys ?? "");
         using var output = new MemoryStream();
         using var error = new StringWriter();
         using var terminal = new Terminal
@@ -25,6 +27,7 @@ internal sealed record CliRun(int Code, byte[] OutBytes, string Error)
             OutIsTerminal = false,
             ErrorIsTerminal = false,
             Environment = environment ?? (_ => null),
+            OpenKeyboard = keys is null ? null : () => typed.Dequeue,
             Time = time ?? new ShortTime(),
             Random = new Random(1),
         };

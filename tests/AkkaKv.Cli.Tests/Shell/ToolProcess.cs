@@ -21,6 +21,7 @@ internal static class ToolProcess
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             UseShellExecute = false,
+            Environment = { ["AKKAKV_CONFIG_DIR"] = Path.Combine(AppContext.BaseDirectory, "no-profiles") },
         };
         return Process.Start(start).ShouldNotBeNull();
     }

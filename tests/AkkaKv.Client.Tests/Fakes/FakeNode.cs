@@ -1,6 +1,9 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 
 namespace AkkaKv.Fakes;
@@ -8,6 +11,8 @@ namespace AkkaKv.Fakes;
 /// <summary>One request as it came over the wire; the target is not decoded.</summary>
 public sealed record FakeRequest(string Method, string Target, IReadOnlyDictionary<string, string> Headers, byte[] Body)
 {
+    public string? ClientSerial { get; init; }
+
     public string Path => Target.Split('?')[0];
 
     public string Query => Target.Contains('?', StringComparison.Ordinal) ? Target[(Target.IndexOf('?', StringComparison.Ordinal) + 1)..] : "";
@@ -38,15 +43,18 @@ public sealed record FakeAnswer(int Status, byte[] Body, params (string Name, st
 /// <summary>A small HTTP/1.1 server on a free port, whose answers a test decides.</summary>
 public sealed class FakeNode : IDisposable
 {
-    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    private readonly TcpListener _listener;
+    private readonly X509Certificate2? _certificate;
     private readonly ConcurrentDictionary<TcpClient, byte> _clients = new();
     private readonly Func<FakeRequest, FakeAnswer> _answer;
 
-    public FakeNode(Func<FakeRequest, FakeAnswer> answer)
+    public FakeNode(Func<FakeRequest, FakeAnswer> answer, X509Certificate2? certificate = null, string host = "127.0.0.1")
     {
         _answer = answer;
+        _certificate = certificate;
+        _listener = new TcpListener(IPAddress.Parse(host), 0);
         _listener.Start();
-        Url = new Uri($"http://127.0.0.1:{((IPEndPoint)_listener.LocalEndpoint).Port}");
+        Url = new Uri($"{(certificate is null ? "http" : "https")}://{_listener.LocalEndpoint}");
         _ = AcceptAsync();
     }
 
@@ -83,10 +91,12 @@ public sealed class FakeNode : IDisposable
     {
         try
         {
-            var stream = client.GetStream();
+            await using Stream stream = _certificate is null ? client.GetStream() : new SslStream(client.GetStream());
+            string? serial = stream is SslStream tls ? await HandshakeAsync(tls) : null;
             var buffered = new BufferedStream(stream);
             while (await ReadAsync(buffered) is { } request)
             {
+                request = request with { ClientSerial = serial };
                 Requests.Enqueue(request);
                 var answer = _answer(request);
                 if (answer == FakeAnswer.Hang)
@@ -96,12 +106,23 @@ public sealed class FakeNode : IDisposable
                 await stream.WriteAsync(Encode(request, answer));
             }
         }
-        catch (Exception closed) when (closed is IOException or ObjectDisposedException)
+        catch (Exception closed) when (closed is IOException or AuthenticationException or ObjectDisposedException)
         {
             // The other side went away.
         }
         client.Dispose();
         _clients.TryRemove(client, out _);
+    }
+
+    private async Task<string?> HandshakeAsync(SslStream tls)
+    {
+        await tls.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
+        {
+            ServerCertificate = _certificate,
+            ClientCertificateRequired = true,
+            RemoteCertificateValidationCallback = static (_, client, _, _) => client is null or X509Certificate2,
+        });
+        return tls.RemoteCertificate?.GetSerialNumberString();
     }
 
     private static byte[] Encode(FakeRequest request, FakeAnswer answer)

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
 
@@ -15,7 +16,7 @@ public sealed class FakeStore : IDisposable
     private readonly HashSet<string> _known = [];
     private int _writes;
 
-    public FakeStore() => Node = new FakeNode(Answer);
+    public FakeStore(X509Certificate2? certificate = null) => Node = new FakeNode(Answer, certificate);
 
     public FakeNode Node { get; }
 

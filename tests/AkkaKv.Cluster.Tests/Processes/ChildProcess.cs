@@ -55,6 +55,7 @@ internal sealed class ChildProcess : IAsyncDisposable
                 start.Environment.Remove((string)variable.Key);
         }
 
+        start.Environment["AKKAKV_CONFIG_DIR"] = Path.Combine(directory, "akkakv-profiles");
         foreach (string name in ProxyVariables)
             start.Environment[name] = DeadProxy;
         start.Environment.Remove("no_proxy");
