@@ -49,7 +49,7 @@ public sealed class UsageTests
         using var closed = new ClosedPort();
 
         var byVariable = await CliRun.RunAsync(["put", "k", "v"], environment: name => name == "AKKAKV_ENDPOINTS" ? $"{closed.Url},{store.Url}" : null);
-        var byFlag = await CliRun.RunAsync(["get", "k", "-e", store.Url.ToString()], environment: _ => closed.Url.ToString());
+        var byFlag = await CliRun.RunAsync(["get", "k", "-e", store.Url.ToString()], environment: name => name == "AKKAKV_ENDPOINTS" ? closed.Url.ToString() : null);
 
         byVariable.Code.ShouldBe(ExitCode.Ok, byVariable.Error);
         byFlag.Out.ShouldBe("v");

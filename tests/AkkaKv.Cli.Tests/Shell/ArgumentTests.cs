@@ -69,5 +69,5 @@ public sealed class ArgumentTests : IDisposable
     }
 
     private Task<CliRun> RunAsync(string[] arguments, byte[]? input = null) =>
-        CliRun.RunAsync(arguments, input, environment: _ => _store.Url.ToString());
+        CliRun.RunAsync(arguments, input, environment: name => name == "AKKAKV_ENDPOINTS" ? _store.Url.ToString() : null);
 }
