@@ -32,7 +32,7 @@ internal sealed class CertCommand(Terminal terminal, ConnectionFlags connection)
     private readonly Option<bool> _all = CheckedOption.Flag("--all", "All nodes' and users' certificates; step 2 of a rotation.");
     private readonly Option<bool> _retire = CheckedOption.Flag("--retire", "Rotation, step 3: remove the old authorities from ca.crt.");
 
-    public Command Build() => new("cert", "Creates, renews and lists the certificates for TLS.")
+    public Command Build() => new("cert", "Creates, renews, lists and revokes the certificates for TLS.")
     {
         Verb("init", "Creates an authority, and certificates for the nodes and the user admin.", Init, _nodes, _hosts, _days),
         Verb("issue", "Creates the certificate of a node or a user.", Issue, _node, _client, _hosts, _days),
