@@ -1,0 +1,118 @@
+#!/usr/bin/env python3
+"""Measures the cost of TLS with a token, and of encryption at rest. Three clusters of three nodes take turns. Under four minutes.
+
+    dotnet build AkkaKv.sln -c Release && python3 bench/compare/security.py
+
+A ratio is the median of the rounds' ratios to the plain cluster. The aim for TLS with a token is at least 0.75.
+"""
+
+import argparse
+import collections
+import itertools
+import os
+import pathlib
+import signal
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+
+import compare
+
+VARIANTS = "plain", "TLS and token", "also encrypted at rest"
+PROTOCOLS = "Redis", "HTTP"
+READ_SHARES = {"get": 1, "put": 0}
+CONNECTIONS, PATIENCE_SECONDS, UNAVAILABLE = 50, 90, 5
+
+
+def akkakv(options, *arguments):
+    """The output of a command, which is repeated while the cluster starts."""
+    command = ["dotnet", f"{options.root}/src/AkkaKv.Cli/bin/Release/net10.0/akkakv.dll", *arguments]
+    until = time.monotonic() + PATIENCE_SECONDS
+    while (ended := subprocess.run(command, capture_output=True, text=True)).returncode == UNAVAILABLE and time.monotonic() < until:
+        time.sleep(0.5)
+    if ended.returncode != 0:
+        raise SystemExit(ended.stderr)
+    return ended.stdout
+
+
+def log_in(options, systems, certs, token_file):
+    """Makes the load generator use TLS, and the token of an ordinary user."""
+    for system in systems:
+        system.endpoints = [endpoint.replace("://", "s://") for endpoint in system.endpoints]
+        system.flags = [*system.flags, "--ca", f"{certs}/ca.crt", "--token-file", token_file]
+    admin = ["-e", systems[-1].endpoints[0], "--ca", f"{certs}/ca.crt", "--cert", f"{certs}/client.admin.pem"]
+    akkakv(options, "user", "set", "bench", "--role", "readwrite", *admin)
+    pathlib.Path(token_file).write_text(akkakv(options, "token", "create", "bench", *admin))
+
+
+def start(options, data, systems):
+    """Adds the systems by variant and protocol."""
+    certs, key = f"{data}/certs", f"{data}/store.key"
+    akkakv(options, "cert", "init", certs)
+    akkakv(options, "store", "key", "create", key)
+    settings = [f"--certs={certs}", f"--Store:EncryptionKeyFile={key}"]
+    for number, variant in enumerate(VARIANTS):
+        for protocol, system in zip(PROTOCOLS, compare.start_akkakv(options, "akkakv", f"{data}/{number}", settings[:number])):
+            system.name, system.warmup_seconds = f"{protocol}, {variant}", options.first_warmup
+            systems[variant, protocol] = system
+    for variant in VARIANTS[1:]:
+        log_in(options, [systems[variant, protocol] for protocol in PROTOCOLS], certs, f"{data}/{variant}.token")
+
+
+def measure(options, systems):
+    """The rates of the rounds, by protocol, operation and variant."""
+    data, rates = compare.SMALL._replace(keys=options.keys), collections.defaultdict(list)
+    for system in systems.values():
+        compare.make_ready(options, system, data)
+    for number, protocol, operation in itertools.product(range(options.rounds), PROTOCOLS, READ_SHARES):
+        workload, first = compare.Workload(data, "uniform", READ_SHARES[operation], CONNECTIONS, 1), number % len(VARIANTS)
+        for variant in VARIANTS[first:] + VARIANTS[:first]:
+            row = compare.measure(options, systems[variant, protocol], workload)
+            if row["void"]:
+                raise SystemExit(f"The measurement is void: {row['void']}")
+            rates[protocol, operation, variant].append(row["rate"])
+    return rates
+
+
+def print_table(rates):
+    print(f"| ops/s, {CONNECTIONS} connections | {VARIANTS[0]} |" + "".join(f" {variant} | ratio (range) |" for variant in VARIANTS[1:]))
+    print("|---|---:|---:|---:|---:|---:|")
+    for protocol, operation in itertools.product(PROTOCOLS, READ_SHARES):
+        plain, *others = (rates[protocol, operation, variant] for variant in VARIANTS)
+        line = f"| {protocol} {operation} | {statistics.median(plain):,.0f} |"
+        for other in others:
+            ratios = [rate / base for rate, base in zip(other, plain)]
+            line += f" {statistics.median(other):,.0f} | {statistics.median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f}) |"
+        print(line)
+
+
+def read_options():
+    parser = argparse.ArgumentParser(formatter_class=argparse.ArgumentDefaultsHelpFormatter)
+    parser.add_argument("--root", default=str(pathlib.Path(__file__).resolve().parents[2]), help="the checkout")
+    parser.add_argument("--rounds", type=int, default=3, help="each variant is first in one of three")
+    parser.add_argument("--seconds", type=float, default=1.5, help="of each measurement")
+    parser.add_argument("--warmup", type=float, default=1, help="seconds before each measurement; they include the handshakes")
+    parser.add_argument("--first-warmup", type=float, default=12, help="seconds for each cluster and protocol")
+    parser.add_argument("--keys", type=int, default=compare.SMALL.keys, help="with values of 100 bytes")
+    # No measurement is repeated, which bounds the time of the run.
+    parser.set_defaults(deadline=0)
+    return parser.parse_args()
+
+
+def main():
+    options, systems = read_options(), {}
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    with tempfile.TemporaryDirectory(prefix="akkakv-security-") as data:
+        os.environ["AKKAKV_CONFIG_DIR"] = data
+        try:
+            start(options, data, systems)
+            print_table(measure(options, systems))
+        finally:
+            for system in systems.values():
+                system.stop()
+
+
+if __name__ == "__main__":
+    main()
