@@ -17,7 +17,7 @@ public sealed class RedisClientTests(ITestOutputHelper output)
 {
     private const string ErrorsOfAKill = "^(INDETERMINATE|TRYAGAIN|LOADING) ";
 
-    private const string Tools =
+    internal const string Tools =
         "redis-benchmark --version && /usr/bin/python3 -c 'import redis' && node -e 'require(`ioredis`), require(`redis`)'";
 
     [Fact]
@@ -166,10 +166,10 @@ public sealed class RedisClientTests(ITestOutputHelper output)
             .Select(static reply => int.TryParse(reply[1..], out int count) ? count : 0)];
     }
 
-    private static Task<string> RunScriptAsync(string name, params string[] arguments) =>
+    internal static Task<string> RunScriptAsync(string name, params string[] arguments) =>
         RunAsync([Path.GetExtension(name) == ".py" ? "/usr/bin/python3" : "node", Path.Combine("Redis", "Scripts", name), .. arguments]);
 
-    private static async Task<string> RunAsync(params string[] command)
+    internal static async Task<string> RunAsync(params string[] command)
     {
         (int exitCode, string text) = await ChildProcess.RunAsync(command, AppContext.BaseDirectory);
         exitCode.ShouldBe(0, text);
