@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
+using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Index;
 using AkkaKv.Storage.Log;
 
@@ -13,7 +14,7 @@ namespace AkkaKv.Storage;
 /// and a second sync would report success without writing it (Rebello et al. 2020, "Can Applications Recover from fsync
 /// Failures?").
 /// </summary>
-internal sealed class Committer(LogEngine engine, StoreOptions options, ulong dotsInUse, DiskSpace space)
+internal sealed class Committer(LogEngine engine, StoreOptions options, ulong dotsInUse, DiskSpace space, RecordEncryptor? encryptor)
 {
     private ulong _nextDot = dotsInUse + 1;
     private ulong _dotsReserved = dotsInUse;
@@ -188,8 +189,15 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     // The disk may have been filled by others since the operation was accepted. The log is not affected, and the operation is refused.
     private void Append(ref StagedOperation operation, RecordType type, ReadOnlySpan<byte> key)
     {
-        operation.RecordBytes = RecordFormat.SizeOf(key.Length, operation.Object.Length);
-        operation.IsRefused = !engine.TryAppend(type, key, operation.Object.Span, out LogPosition at);
+        ReadOnlySpan<byte> value = operation.Object.Span;
+        if (encryptor is not null && RecordTypes.IsPut(type))
+        {
+            type = RecordTypes.EncryptedOf(type);
+            value = encryptor.Encrypt(type, key, value);
+        }
+
+        operation.RecordBytes = RecordFormat.SizeOf(key.Length, value.Length);
+        operation.IsRefused = !engine.TryAppend(type, key, value, out LogPosition at);
         operation.At = at;
         if (operation.IsRefused)
             return;

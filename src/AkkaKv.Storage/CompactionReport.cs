@@ -115,5 +115,5 @@ internal sealed class CompactionReport(StoreOptions options)
         options.Compacted?.Invoke($"The compaction {_status.State}.");
     }
 
-    private static string Megabytes(long bytes) => $"{(bytes / 1e6).ToString("N1", CultureInfo.InvariantCulture)} MB";
+    public static string Megabytes(long bytes) => $"{(bytes / 1e6).ToString("N1", CultureInfo.InvariantCulture)} MB";
 }

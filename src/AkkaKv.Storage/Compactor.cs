@@ -54,6 +54,7 @@ internal sealed class Compactor
         _report = new CompactionReport(options);
         Damaged = new DamagedFiles(log.Identity.Directory, log.Engine.Segments, options.FoundDamage);
         Scrubber = new Scrubber(_scope, options, log.Indexes.Length, Damaged, _report);
+        Rotation = log.Encryption is { } encryption ? new KeyRotation(encryption, _scope, options, space, Damaged) : null;
         _indexes = new MissingIndexes(_scope, () => space.HasSpaceForIndex, _report.BeginIndex, Damaged.Add);
         _loops = new Action<StoreCompletion>?[log.Indexes.Length];
         _sealed = log.Engine.ActiveSegment - 1;
@@ -65,6 +66,9 @@ internal sealed class Compactor
     public DamagedFiles Damaged { get; }
 
     public Scrubber Scrubber { get; }
+
+    /// <summary>Null without encryption.</summary>
+    public KeyRotation? Rotation { get; }
 
     /// <summary>See <see cref="RunRewrite.TemporaryBytes"/>. Safe to read from any thread.</summary>
     public long TemporaryBytes => _rewrite?.TemporaryBytes ?? 0;
@@ -140,7 +144,7 @@ internal sealed class Compactor
             _pace.Observe(Figures(), isCompacting: false);
             // Read before the loops are asked for damaged keys: only then do their answers cover these segments.
             uint complete = _sealed;
-            foreach (CompactionStep step in Scrubber.RemoveDamage((file, check) => ReplaceDamaged(file, check, complete)))
+            foreach (CompactionStep step in DamageAndRotationSteps(complete))
             {
                 looked = -1;
                 yield return step;
@@ -176,12 +180,18 @@ internal sealed class Compactor
                 continue;
             }
 
+            if (Rotation is { HasRewritten: true })
+                continue;
             _report.Rest(hasDamage: Damaged.Files.Count > 0, IsHeld);
             _isResting = true;
             yield return default;
             _isResting = false;
         }
     }
+
+    private IEnumerable<CompactionStep> DamageAndRotationSteps(uint complete) =>
+        Scrubber.RemoveDamage((file, check) => ReplaceDamaged(file, check, complete))
+            .Concat(Rotation?.Steps(complete, IsShort || _isCramped, (file, keys) => Rewrite([file], salvage: null, complete, keys)) ?? []);
 
     private IReadOnlyList<LogFile> Choose(IReadOnlyDictionary<uint, long>[] use, uint last)
     {
@@ -217,7 +227,7 @@ internal sealed class Compactor
         return file.Name.Last > _sealed ? [new CompactionStep(SealsSegment: true)] : [];
     }
 
-    private IEnumerable<CompactionStep> Rewrite(IReadOnlyList<LogFile> run, Salvage? salvage, uint lastSealed)
+    private IEnumerable<CompactionStep> Rewrite(IReadOnlyList<LogFile> run, Salvage? salvage, uint lastSealed, RunEncryption? keys = null)
     {
         if (_manifest.FormatVersion < Manifest.CompactedVersion)
         {
@@ -227,7 +237,7 @@ internal sealed class Compactor
         }
 
         _report.Begin(run);
-        _rewrite = new RunRewrite(_scope, run, salvage, lastSealed);
+        _rewrite = new RunRewrite(_scope, run, salvage, lastSealed, keys ?? Rotation?.ForCopyOf(run) ?? default);
         foreach (CompactionStep step in _rewrite.Steps())
         {
             if (salvage is not null && IsShort && _rewrite.Result is null)

@@ -11,7 +11,7 @@ namespace AkkaKv.Storage;
 /// </remarks>
 public static class DamagedLog
 {
-    private const string FolderName = "damaged";
+    public const string FolderName = "damaged";
 
     /// <summary>The folder with the log that was set aside in a data directory; null when there is none.</summary>
     public static string? FolderIn(string directory)

@@ -1,5 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Backup;
+using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Storage;
@@ -126,6 +127,9 @@ public sealed record StoreStatus(
 
     /// <summary>Null for a store without a disk.</summary>
     public DiskSpaceStatus? Disk { get; init; }
+
+    /// <summary>Null for a store without encryption.</summary>
+    public EncryptionStatus? Encryption { get; init; }
 }
 
 /// <summary>The space of the disk, as the store's last commit found it.</summary>

@@ -1,5 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Compaction;
+using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Index;
 using AkkaKv.Storage.Log;
 
@@ -10,12 +11,14 @@ internal sealed class LogBackend(
     LoopIndex index, OpenedLog log, CommitQueue queue, Committer committer, DiskSpace space, DamagedFiles damaged) : IStoreBackend
 {
     private readonly uint _seed = RecordFormat.StoreSeed(log.Identity.StoreId);
+    private readonly RecordDecryptor? _decryptor = log.Encryption?.NewDecryptor();
 
     public bool IsReadOnly => committer.Fault is not null;
 
     public bool HasSpace(bool freesSpace) => space.Accepts(freesSpace);
 
-    public long SizeOf(StoreKey key, ReadOnlyMemory<byte> stored) => RecordFormat.SizeOf(key.Bytes.Length, stored.Length);
+    public long SizeOf(StoreKey key, ReadOnlyMemory<byte> stored) =>
+        RecordFormat.SizeOf(key.Bytes.Length, stored.Length + (_decryptor is null || stored.IsEmpty ? 0 : EnvelopeFormat.HeaderBytes));
 
     public StoreReadResponse Read(StoreReadRequest read)
     {
@@ -29,14 +32,14 @@ internal sealed class LogBackend(
             return new StoreReadResponse(read.Ticket, StoreOutcome.Busy, default);
         if (!TryReadRecord(at, bytes)
             || !RecordFormat.TryRead(bytes, _seed, at, out RecordView record)
-            || record.Type != RecordTypes.PutIn(read.Space)
-            || !record.Key.SequenceEqual(key))
+            || RecordTypes.PlainOf(record.Type) != RecordTypes.PutIn(read.Space)
+            || !record.Key.SequenceEqual(key)
+            || !RecordDecryptor.TryTakeObject(_decryptor, record, bytes, out Memory<byte> value))
         {
             damaged.Add(at, read.Key);
             return new StoreReadResponse(read.Ticket, StoreOutcome.Corrupt, default);
         }
 
-        ReadOnlyMemory<byte> value = bytes.AsMemory(RecordFormat.HeaderBytes + key.Length, record.Object.Length);
         return new StoreReadResponse(read.Ticket, StoreOutcome.Done, value);
     }
 

@@ -4,6 +4,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Recovery;
 using AkkaKv.Storage.Backup;
 using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Identity;
 using AkkaKv.Storage.Index;
 using AkkaKv.Storage.Log;
@@ -32,6 +33,7 @@ internal sealed class LogOpening : IDisposable
     private ulong _dotsInUse;
     private SessionRecord? _lastSession;
     private bool _closedCleanly = true;
+    private bool _listsKeys;
 
     private LogOpening(IStoreDisk disk, StoreOptions options, int loops, Func<ulong, int> loopOfHash)
     {
@@ -67,6 +69,8 @@ internal sealed class LogOpening : IDisposable
         {
             segments.Dispose();
             held?.Dispose();
+            if (failure is EncryptionKeyException)
+                throw new StoreOpenException(failure.Message);
             if (failure is IOException)
                 throw new StoreOpenException($"Data directory {_disk.Directory} cannot be opened: {failure.Message}. " +
                 "Check that it is readable, writable and not full.", failure);
@@ -76,11 +80,15 @@ internal sealed class LogOpening : IDisposable
 
     private OpenedLog Open(IDisposable held, SegmentTable segments)
     {
-        Manifest manifest = _disk.List().Contains(Manifest.FileName, StringComparer.Ordinal) ? Manifest.Load(_disk) : Create();
+        KeyRing? keys = _options.Encryption?.ReadKeys();
+        Manifest manifest = _disk.List().Contains(Manifest.FileName, StringComparer.Ordinal) ? Manifest.Load(_disk) : Create(keys);
         manifest.RequireOwner(_disk.Directory, _options.Node, _options.Cluster);
+        RequireKeys(manifest, keys);
         using var recovery = new LogRecovery(_disk, manifest.StoreId, segments, Take, Report);
         LogTail tail = recovery.Run();
         _loader.Apply();
+        if (keys is not null)
+            manifest = BeginEncrypting(manifest, keys, segments);
         string? renewedBecause = ReasonToRenew();
         if (renewedBecause is not null)
         {
@@ -106,7 +114,36 @@ internal sealed class LogOpening : IDisposable
                 ? BinaryPrimitives.ReadUInt64LittleEndian(voter.Span)
                 : manifest.StoreId,
         };
-        return new OpenedLog(held, _disk, manifest, engine, identity, session, _indexes, _facts, _dotsInUse, tail.CutBytes);
+        return new OpenedLog(held, _disk, manifest, engine, identity, session, _indexes, _facts, _dotsInUse, tail.CutBytes)
+        {
+            Encryption = keys is null ? null : new StoreEncryption(_disk, manifest, keys, _options.Encryption!),
+        };
+    }
+
+    // Before the log is read, so that a missing key is never taken for damage and the refusal changes nothing.
+    private void RequireKeys(Manifest manifest, KeyRing? keys)
+    {
+        if (manifest.Keys is not { } use)
+            return;
+        if (keys is null)
+            throw StoreErrors.Encrypted(_disk.Directory);
+        keys.Require(use, _disk.Directory);
+        _listsKeys = true;
+    }
+
+    // A newer current key is left to the rotation, because an encrypted store must open on a full disk too.
+    private Manifest BeginEncrypting(Manifest manifest, KeyRing keys, SegmentTable segments)
+    {
+        if (manifest.Keys is not null)
+        {
+            // The last process may have ended before this list of keys was durable.
+            _disk.SyncDirectory();
+            return manifest;
+        }
+
+        Manifest encrypted = manifest with { Keys = KeyUse.OfPlainStore(keys.Current.Id) };
+        Save(encrypted, segments);
+        return encrypted;
     }
 
     // A full disk may have no space even for the manifest. An index is the one file that the store can do without.
@@ -126,12 +163,15 @@ internal sealed class LogOpening : IDisposable
 
     // The manifest is written last and makes the directory a store. If it were written first, a store that lost its
     // segments would look unused and would issue its dots a second time.
-    private Manifest Create()
+    private Manifest Create(KeyRing? keys)
     {
         RequireNothingToLose();
         ulong storeId = DrawId();
         new NextSegment(_disk, storeId).Take(1, _options.SegmentBytes, 0).File.Dispose();
-        var manifest = new Manifest(storeId, DrawId(), _options.Time.GetUtcNow().ToUnixTimeMilliseconds(), _options.Node, _options.Cluster);
+        var manifest = new Manifest(storeId, DrawId(), _options.Time.GetUtcNow().ToUnixTimeMilliseconds(), _options.Node, _options.Cluster)
+        {
+            Keys = keys is null ? null : KeyUse.OfEmptyStore(keys.Current.Id),
+        };
         manifest.Save(_disk);
         return manifest;
     }
@@ -171,7 +211,9 @@ internal sealed class LogOpening : IDisposable
 
     private void Take(LogPosition at, in RecordView record)
     {
-        switch (record.Type)
+        if (RecordTypes.IsEncrypted(record.Type) && !_listsKeys)
+            throw StoreErrors.KeysUnlisted(_disk.Directory);
+        switch (RecordTypes.PlainOf(record.Type))
         {
             case RecordType.Put:
                 Put(StoreSpace.Objects, at, record);
@@ -265,4 +307,8 @@ internal sealed record OpenedLog(
     LoopIndex[] Indexes,
     FactTable Facts,
     ulong DotsInUse,
-    long CutBytes);
+    long CutBytes)
+{
+    /// <summary>Null without encryption. Its manifest is newer than that of the opening.</summary>
+    public StoreEncryption? Encryption { get; init; }
+}

@@ -33,7 +33,7 @@ public sealed class LogStore : INodeStore
         _loopOfHash = loopOfHash;
         _queue = new CommitQueue(options.PendingBytesMax);
         _space = new DiskSpace(log.Disk, log.Engine, options, _queue);
-        _committer = new Committer(log.Engine, options, log.DotsInUse, _space);
+        _committer = new Committer(log.Engine, options, log.DotsInUse, _space, log.Encryption?.NewEncryptor());
         _ports = new StorePort?[log.Indexes.Length];
         _compactor = new Compactor(log, options, loopOfHash, _queue, _committer, _space);
         _space.TemporaryBytes = () => _compactor.TemporaryBytes;
@@ -74,6 +74,7 @@ public sealed class LogStore : INodeStore
         Compaction = _compactor.Status,
         Scrub = _compactor.Scrubber.Status,
         Disk = _space.Status,
+        Encryption = _compactor.Rotation?.Status,
     };
 
     /// <summary>
@@ -136,7 +137,7 @@ public sealed class LogStore : INodeStore
     /// <inheritdoc/>
     public bool TryBeginCheckpoint(Action<StoreCheckpoint> made)
     {
-        _queue.Enqueue(new StoreCompletion(loop: -1, _ => made(new(_log.Disk, _log.Manifest, _log.Engine))) { MustSync = true });
+        _queue.Enqueue(new StoreCompletion(loop: -1, _ => made(MakeCheckpoint())) { MustSync = true });
         return true;
     }
 
@@ -180,6 +181,9 @@ public sealed class LogStore : INodeStore
     /// <summary>Releases the directory as a killed process does: without committing or recording a close.</summary>
     internal void Abandon() => Shut(cleanly: false);
 
+    // The manifest lists the keys of all files: it is read before they are held, and no file gets a newer key before the next commit.
+    private StoreCheckpoint MakeCheckpoint() => new(_log.Disk, _log.Encryption?.Manifest ?? _log.Manifest, _log.Engine);
+
     private void Shut(bool cleanly)
     {
         if (_disposed)
@@ -196,6 +200,7 @@ public sealed class LogStore : INodeStore
         }
 
         _log.Engine.Dispose();
+        _log.Encryption?.Dispose();
         _log.Held.Dispose();
     }
 

@@ -1,4 +1,5 @@
 using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Storage;
@@ -75,6 +76,9 @@ public sealed record StoreOptions
     /// dots issued since then are unknown to it and would be issued again.
     /// </summary>
     public bool RenewWriter { get; init; }
+
+    /// <summary>Null stores plain values, and refuses an encrypted directory.</summary>
+    public EncryptionOptions? Encryption { get; init; }
 
     /// <summary>Called with how far a long opening is, as a sentence, at most once a second, on the thread that opens the store.</summary>
     public Action<string>? Opening { get; init; }

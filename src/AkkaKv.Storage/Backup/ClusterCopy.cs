@@ -3,12 +3,14 @@ using AkkaKv.Core.Registers;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Inspection;
 
 namespace AkkaKv.Storage.Backup;
 
 /// <summary>The copies of all nodes of a cluster, read as one store: a key's values are the merge of all its replicas and hints.</summary>
-public sealed class ClusterCopy : IDisposable
+/// <param name="keys">The keys of all encrypted copies.</param>
+public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
 {
     private readonly List<StoreCopy> _nodes = [];
 
@@ -17,11 +19,11 @@ public sealed class ClusterCopy : IDisposable
 
     /// <summary>Adds the copy of a node, and verifies every checksum in it. The directory is not changed.</summary>
     /// <exception cref="StoreOpenException">The copy is damaged, or has a newer format.</exception>
-    /// <exception cref="IOException">The copy cannot be read.</exception>
+    /// <exception cref="IOException">The copy cannot be read, or one of its keys is missing.</exception>
     public void Add(string directory) => Add(new ReadOnlyDisk(directory));
 
     /// <inheritdoc cref="Add(string)"/>
-    public void Add(IStoreDisk disk) => _nodes.Add(new StoreCopy(disk));
+    public void Add(IStoreDisk disk) => _nodes.Add(new StoreCopy(disk, keys));
 
     public bool HasBucket(string bucket) => Sources.Any(source => source.Node.Keys(source.Space).Any(key => key.Bucket == bucket));
 

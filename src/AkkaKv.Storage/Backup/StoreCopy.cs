@@ -2,6 +2,7 @@ using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Versions;
 using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Index;
 using AkkaKv.Storage.Inspection;
 using AkkaKv.Storage.Log;
@@ -15,11 +16,15 @@ internal sealed class StoreCopy : IDisposable
     private readonly LoopIndex _index;
     private readonly uint _seed;
     private readonly string _directory;
+    private readonly RecordDecryptor? _decryptor;
 
     /// <exception cref="StoreOpenException">The copy is damaged, or has a newer format.</exception>
-    public StoreCopy(IStoreDisk disk)
+    public StoreCopy(IStoreDisk disk, KeyRing? keys)
     {
-        using StoppedStore store = StoppedStore.Open(disk);
+        using StoppedStore store = StoppedStore.Open(disk, keys);
+        if (keys is null && store.NeededKeys is { Count: > 0 } needed)
+            throw new EncryptionKeyException($"{disk.Directory} is encrypted with key {string.Join(" and ", needed)}. Add --key-file.");
+        _decryptor = keys is null ? null : new RecordDecryptor(store.StoreId, keys.Find);
         (_index, _seed, _directory) = (store.ReadIndex(), RecordFormat.StoreSeed(store.StoreId), disk.Directory);
         foreach (LogFileName name in LogLayout.Of(disk).Files)
             _files.Add(LogFile.Open(disk, name, store.StoreId));
@@ -45,9 +50,9 @@ internal sealed class StoreCopy : IDisposable
         if (!_index.Of(space).TryFind(key.Bytes.Span, key.Hash, out LogPosition at, out int recordBytes))
             return SiblingSet.Empty;
         var bytes = new byte[recordBytes];
-        if (_files.TryRead(at, bytes) && RecordFormat.TryRead(bytes, _seed, at, out RecordView record))
+        if (_files.TryRead(at, bytes) && RecordFormat.TryRead(bytes, _seed, at, out RecordView record)
+            && RecordDecryptor.TryTakeObject(_decryptor, record, bytes, out Memory<byte> content))
         {
-            ReadOnlyMemory<byte> content = bytes.AsMemory(RecordFormat.HeaderBytes + record.Key.Length, record.Object.Length);
             if (space == StoreSpace.Objects && SiblingSetCodec.TryDecode(content, out SiblingSet set))
                 return set;
             if (space == StoreSpace.Hints && HintCodec.TryDecode(content, out HintRecord hint))
@@ -58,5 +63,9 @@ internal sealed class StoreCopy : IDisposable
             $"The record at offset {at.Offset} of {Path.Combine(_directory, _files.NameOf(at))} is damaged, or a newer release wrote it.");
     }
 
-    public void Dispose() => _files.Dispose();
+    public void Dispose()
+    {
+        _decryptor?.Dispose();
+        _files.Dispose();
+    }
 }

@@ -67,13 +67,15 @@ internal sealed class CompactedFile : IDisposable
 
     /// <summary>Completes the file, still under its other name.</summary>
     /// <param name="removalBytes">See <see cref="SegmentHeader.RemovalBytes"/>.</param>
-    public LogFile Complete(uint first, uint last, long removalBytes)
+    /// <param name="keyId">See <see cref="SegmentHeader.KeyId"/>.</param>
+    public LogFile Complete(uint first, uint last, long removalBytes, ulong keyId)
     {
         Write();
         var header = new SegmentHeader(LogFileName.Compacted(first, last, _number), _storeId, _written)
         {
             RemovalBytes = removalBytes,
             Digest = _digest,
+            KeyId = keyId,
         };
         _file.WriteAt(0, header.ToBytes());
         _file.Sync();

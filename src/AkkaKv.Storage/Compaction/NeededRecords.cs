@@ -14,7 +14,7 @@ namespace AkkaKv.Storage.Compaction;
 /// - Facts: the same two rules.
 /// - Dots: the largest number. Sessions: the last opening; a closing matters only at the end of the log.
 /// </remarks>
-internal sealed class NeededRecords(CompactionScope scope, CompactedFile target)
+internal sealed class NeededRecords(CompactionScope scope, CompactedFile target, Reencryption? reencryption)
 {
     private readonly LoopIndex _removed = new();
     private readonly HashSet<string> _removedFacts = new(StringComparer.Ordinal);
@@ -66,7 +66,10 @@ internal sealed class NeededRecords(CompactionScope scope, CompactedFile target)
 
             if (!record.IsNeeded)
                 continue;
-            target.Append(record.Type, key, value);
+            if (reencryption is not null && RecordTypes.IsPut(record.Type))
+                reencryption.Copy(record.Type, key, value, target);
+            else
+                target.Append(record.Type, key, value);
             RemovalBytes += isRemoval ? RecordFormat.SizeOf(key.Length, 0) : 0;
         }
     }
@@ -76,7 +79,7 @@ internal sealed class NeededRecords(CompactionScope scope, CompactedFile target)
     {
         foreach (ref FoundRecord record in piece.Records)
         {
-            if (record.Type is RecordType.Put or RecordType.HintPut && scope.LoopOfHash(record.Hash) == loop)
+            if (RecordTypes.IsPut(record.Type) && scope.LoopOfHash(record.Hash) == loop)
                 record.IsNeeded = !index.Of(SpaceOf(record.Type)!.Value).TryFind(piece.KeyOf(record), record.Hash, out _, out _);
         }
     }
@@ -120,7 +123,7 @@ internal sealed class NeededRecords(CompactionScope scope, CompactedFile target)
     }
 
     /// <summary>The space that a record's key belongs to; null for records without a key, and for facts.</summary>
-    public static StoreSpace? SpaceOf(RecordType type) => type switch
+    public static StoreSpace? SpaceOf(RecordType type) => RecordTypes.PlainOf(type) switch
     {
         RecordType.Put or RecordType.Removed => StoreSpace.Objects,
         RecordType.HintPut or RecordType.HintRemoved => StoreSpace.Hints,

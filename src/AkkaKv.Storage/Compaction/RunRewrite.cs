@@ -16,7 +16,8 @@ namespace AkkaKv.Storage.Compaction;
 /// </remarks>
 /// <param name="salvage">The damage to leave out of a run of one file; null when no damage is known.</param>
 /// <param name="lastSealed">The loops were sent all completions of the segments up to this one.</param>
-internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> run, Salvage? salvage, uint lastSealed)
+internal sealed class RunRewrite(
+    CompactionScope scope, IReadOnlyList<LogFile> run, Salvage? salvage, uint lastSealed, RunEncryption encryption)
 {
     private const long PiecesFreedAtOnce = 8;
 
@@ -39,7 +40,7 @@ internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> r
     {
         uint number = 1 + scope.Segments.Files.Max(file => file.Name.IsCompacted ? file.Name.CompactedNumber : 0);
         using var target = new CompactedFile(scope, number);
-        var needed = new NeededRecords(scope, target);
+        var needed = new NeededRecords(scope, target, encryption.Reencryption);
         LogFile[] older = [.. scope.Segments.Files.TakeWhile(file => file != run[0])];
         LogFile[] searched = salvage is null ? [] : older;
         foreach (CompactionStep step in searched.SelectMany(file => Copy(file, target, needed.MarkRemoved, needed.RepeatRemovals)))
@@ -59,7 +60,7 @@ internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> r
         if (salvage is not null)
             needed.Restore(salvage);
         needed.CopyRest();
-        LogFile complete = target.Complete(run[0].Name.First, last, needed.RemovalBytes);
+        LogFile complete = target.Complete(run[0].Name.First, last, needed.RemovalBytes, encryption.KeyId);
         complete.CleanThrough = lastSealed;
         yield return new CompactionStep(SyncsLog: true);
 
@@ -171,8 +172,10 @@ internal sealed class RunRewrite(CompactionScope scope, IReadOnlyList<LogFile> r
     {
         foreach (ref readonly FoundRecord record in piece.Records)
         {
-            if (record.Type is RecordType.Put or RecordType.HintPut && scope.LoopOfHash(record.Hash) == loop)
-                index.Of(NeededRecords.SpaceOf(record.Type)!.Value).Move(piece.KeyOf(record), record.Hash, from, record.At);
+            if (!RecordTypes.IsPut(record.Type) || scope.LoopOfHash(record.Hash) != loop)
+                continue;
+            KeyIndex keys = index.Of(NeededRecords.SpaceOf(record.Type)!.Value);
+            keys.Move(piece.KeyOf(record), record.Hash, from, record.At, piece.BytesOf(record).Length);
         }
     }
 }

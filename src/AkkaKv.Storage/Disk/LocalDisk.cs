@@ -20,7 +20,7 @@ public sealed class LocalDisk : IStoreDisk
         {
             if (System.IO.Directory.Exists(Directory))
                 return;
-            System.IO.Directory.CreateDirectory(Directory);
+            PrivateFiles.CreateDirectory(Directory);
             // Without this sync a power failure could remove the new directory together with its synced files. Only the
             // last path component is synced.
             if (Path.GetDirectoryName(Directory) is { } parent)
@@ -33,8 +33,9 @@ public sealed class LocalDisk : IStoreDisk
     public string Directory { get; }
 
     /// <summary>Opens or creates a file; replaced by tests. Windows renames and deletes an open file only with FileShare.Delete.</summary>
+    /// <remarks>Only a stream can create a file with a mode. It has no resource except its handle, which outlives it.</remarks>
     internal Func<string, FileMode, SafeFileHandle> OpenHandle { get; init; } =
-        static (path, mode) => File.OpenHandle(path, mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+        static (path, mode) => PrivateFiles.Open(path, mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete).SafeFileHandle;
 
     /// <inheritdoc/>
     /// <remarks>Asked after each commit. It needs no descriptor, so no spare one.</remarks>

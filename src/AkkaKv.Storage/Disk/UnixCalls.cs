@@ -16,7 +16,7 @@ internal sealed partial class UnixCalls : SystemCalls
     private const int LockNoWait = 4;
     private const int OpenReadOnly = 0;
     private const int OpenReadWrite = 2;
-    private const int ModeOwnerWrites = 0x1A4; // rw-r--r--
+    private const int ModeOwnerOnly = 0x180; // rw-------
     private const int Interrupted = 4;
 
     // F_FULLFSYNC. On macOS, fsync leaves the data in the cache of the drive.
@@ -44,7 +44,7 @@ internal sealed partial class UnixCalls : SystemCalls
         bool isReader = access == FileAccess.Read;
         // The mode is a variadic argument of open, which .NET cannot pass on Apple's processors.
         if (!isReader && !File.Exists(path))
-            HandleOf(creat(path, ModeOwnerWrites), path).Dispose();
+            HandleOf(creat(path, ModeOwnerOnly), path).Dispose();
         SafeFileHandle file = Open(path, isReader ? OpenReadOnly : OpenReadWrite);
         if (flock(file, (isReader ? LockShared : LockExclusive) | LockNoWait) == 0)
             return file;

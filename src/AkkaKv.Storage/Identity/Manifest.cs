@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Storage.Identity;
@@ -9,8 +10,8 @@ namespace AkkaKv.Storage.Identity;
 /// <summary>
 /// The file "manifest", which names the owner of the directory. Layout: 8 magic, 4 format version, 4 length, 8 store
 /// id, 8 writer id, 8 creation time in Unix milliseconds, then the names of the node and the cluster, each as 2 bytes
-/// of length and UTF-8, and in the last 4 bytes a CRC-32C of everything before. Later formats keep the places of magic,
-/// version, length and CRC.
+/// of length and UTF-8, in version 3 the <see cref="KeyUse"/>, and in the last 4 bytes a CRC-32C of everything before.
+/// Later formats keep the places of magic, version, length and CRC.
 /// </summary>
 internal sealed record Manifest(ulong StoreId, ulong WriterId, long CreatedUnixMillis, string Node, string Cluster)
 {
@@ -19,13 +20,19 @@ internal sealed record Manifest(ulong StoreId, ulong WriterId, long CreatedUnixM
     /// <summary>The format of a directory with compacted files.</summary>
     public const uint CompactedVersion = 2;
 
+    /// <summary>The format of an encrypted directory.</summary>
+    private const uint EncryptedVersion = 3;
+
     private const int FixedBytes = 40;
     private const int LengthMax = 1 << 16;
 
     private static ReadOnlySpan<byte> Magic => "AKVMANIF"u8;
 
     /// <summary>1 until the first compaction, so that an older program can open the directory until then.</summary>
-    public uint FormatVersion { get; init; } = 1;
+    public uint FormatVersion { get => Keys is null ? field : EncryptedVersion; init; } = 1;
+
+    /// <summary>Null in a directory that was never encrypted.</summary>
+    public KeyUse? Keys { get; init; }
 
     /// <summary>
     /// Replaces the manifest. After a crash the directory holds the complete old or the complete new one.
@@ -54,7 +61,7 @@ internal sealed record Manifest(ulong StoreId, ulong WriterId, long CreatedUnixM
     {
         byte[] node = Encoding.UTF8.GetBytes(Node);
         byte[] cluster = Encoding.UTF8.GetBytes(Cluster);
-        var bytes = new byte[FixedBytes + 2 + node.Length + 2 + cluster.Length + 4];
+        var bytes = new byte[FixedBytes + 2 + node.Length + 2 + cluster.Length + (Keys?.Bytes ?? 0) + 4];
         Magic.CopyTo(bytes);
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(8), FormatVersion);
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(12), bytes.Length);
@@ -63,6 +70,8 @@ internal sealed record Manifest(ulong StoreId, ulong WriterId, long CreatedUnixM
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(32), CreatedUnixMillis);
         int at = WriteName(bytes, FixedBytes, node);
         at = WriteName(bytes, at, cluster);
+        Keys?.Write(bytes.AsSpan(at));
+        at += Keys?.Bytes ?? 0;
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(at), Crc32C.Of(bytes.AsSpan(0, at)));
         return bytes;
     }
@@ -84,8 +93,8 @@ internal sealed record Manifest(ulong StoreId, ulong WriterId, long CreatedUnixM
         if (!whole)
             throw StoreErrors.Corrupt(path, 0, "the manifest is incomplete or does not match its checksum");
         uint version = BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]);
-        if (version > CompactedVersion)
-            throw StoreErrors.NewerFormat(path, version, CompactedVersion);
+        if (version > EncryptedVersion)
+            throw StoreErrors.NewerFormat(path, version, EncryptedVersion);
         ReadOnlySpan<byte> names = bytes[FixedBytes..];
         string node = ReadName(ref names);
         string cluster = ReadName(ref names);
@@ -97,6 +106,9 @@ internal sealed record Manifest(ulong StoreId, ulong WriterId, long CreatedUnixM
             cluster)
         {
             FormatVersion = version,
+            Keys = version < EncryptedVersion
+                ? null
+                : KeyUse.Read(names[..^4]) ?? throw StoreErrors.Corrupt(path, 0, "the manifest has no valid list of keys"),
         };
     }
 

@@ -86,9 +86,10 @@ internal sealed class KeyIndex
 
     /// <summary>Points a key at the copy of its record, unless the key was written or removed since.</summary>
     /// <param name="fromFiles">The files that the copy replaces.</param>
-    public void Move(ReadOnlySpan<byte> key, ulong hash, IReadOnlySet<uint> fromFiles, LogPosition to)
+    /// <param name="recordBytes">The length of the copy, which is longer if it was encrypted.</param>
+    public void Move(ReadOnlySpan<byte> key, ulong hash, IReadOnlySet<uint> fromFiles, LogPosition to, int recordBytes)
     {
-        if (TryFind(key, hash, out LogPosition at, out int recordBytes) && fromFiles.Contains(at.Segment))
+        if (TryFind(key, hash, out LogPosition at, out _) && fromFiles.Contains(at.Segment))
             Put(key, hash, to, recordBytes);
     }
 

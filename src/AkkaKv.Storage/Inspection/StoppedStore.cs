@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Compaction;
 using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Identity;
 using AkkaKv.Storage.Index;
 using AkkaKv.Storage.Log;
@@ -20,37 +21,53 @@ public sealed class StoppedStore : IDisposable
     private readonly IReadOnlyList<LogFileName> _files;
     private readonly ulong _storeId;
     private readonly LogPosition _synced;
+    private readonly RecordDecryptor? _decryptor;
+    private KeyUse? _keyUse;
     private byte[] _image = [];
 
-    private StoppedStore(IStoreDisk disk, IDisposable held)
+    private StoppedStore(IStoreDisk disk, IDisposable held, KeyRing? keys)
     {
         (_disk, _held) = (disk, held);
         _files = FindFiles();
         _storeId = ReadStoreId();
+        if (_keyUse is not null)
+            keys?.Require(_keyUse, disk.Directory);
+        // Without a manifest the keys cannot be checked before they are tried.
+        _decryptor = keys is null ? null : new RecordDecryptor(_storeId, keys.Find);
         _synced = SyncedMark.Read(disk, _storeId);
         if (_files.Count > 0 && _synced.Segment > _files[^1].Last)
             _damage.Add(new StoreDamage(PathOf(LogFileName.Segment(_synced.Segment).ToString()), 0, "the file is missing"));
     }
 
+    /// <summary>The ids of the keys that the values need; none for a plain directory.</summary>
+    public IReadOnlyList<string> NeededKeys => [.. _keyUse?.Needed.Select(EncryptionKey.TextOf) ?? []];
+
     internal ulong StoreId => _storeId;
 
+    /// <summary>The ids of the keys that a directory needs, also while its node runs; none for a plain directory.</summary>
+    /// <exception cref="StoreOpenException">The manifest is damaged, or has a newer format.</exception>
+    /// <exception cref="IOException">The manifest cannot be read.</exception>
+    public static IReadOnlyList<ulong> KeysNeededIn(string directory) => [.. Manifest.Load(new ReadOnlyDisk(directory)).Keys?.Needed ?? []];
+
+    /// <param name="keys">With them, encrypted records are authenticated and decrypted. Checksums need no key.</param>
+    /// <exception cref="EncryptionKeyException">Keys were given, and one is missing.</exception>
     /// <exception cref="StoreOpenException">The directory is in use, has a newer format, or holds no store.</exception>
     /// <exception cref="IOException">The directory cannot be read.</exception>
-    public static StoppedStore Open(string directory)
+    public static StoppedStore Open(string directory, KeyRing? keys = null)
     {
         var disk = new ReadOnlyDisk(directory);
         if (!Directory.Exists(disk.Directory) || !disk.List().Any(IsOfStore))
             throw new StoreOpenException($"{disk.Directory} holds no store. Give the data directory of a node.");
-        return Open(disk);
+        return Open(disk, keys);
     }
 
-    /// <inheritdoc cref="Open(string)"/>
-    public static StoppedStore Open(IStoreDisk disk)
+    /// <inheritdoc cref="Open(string, KeyRing)"/>
+    public static StoppedStore Open(IStoreDisk disk, KeyRing? keys = null)
     {
         IDisposable held = disk.Lock();
         try
         {
-            return new StoppedStore(disk, held);
+            return new StoppedStore(disk, held, keys);
         }
         catch
         {
@@ -115,7 +132,11 @@ public sealed class StoppedStore : IDisposable
         }
     }
 
-    public void Dispose() => _held.Dispose();
+    public void Dispose()
+    {
+        _decryptor?.Dispose();
+        _held.Dispose();
+    }
 
     /// <summary>The position of each key's newest record.</summary>
     /// <exception cref="StoreOpenException">The log is damaged, so some of them are unknown.</exception>
@@ -134,14 +155,29 @@ public sealed class StoppedStore : IDisposable
 
     private static bool IsOfStore(string name) => name == Manifest.FileName || LogFileName.TryParse(name, out _);
 
-    private static StoredRecord Describe(LogFileName name, FileScan file, in FoundRecord record)
+    private StoredRecord Describe(LogFileName name, FileScan file, in FoundRecord record)
     {
         ReadOnlyMemory<byte> key = file.KeyOf(record);
         string? bucket = null;
         if (NeededRecords.SpaceOf(record.Type) is not null && StoreKey.TryRead(key, out StoreKey? read))
             (bucket, key) = (read!.Bucket, read.Name);
-        return new StoredRecord(name.ToString(), record.At.Offset, TextOf(record.Type), bucket, key, file.ObjectOf(record));
+        return TryDecrypt(file, record, out Memory<byte> plain)
+            ? new StoredRecord(name.ToString(), record.At.Offset, TextOf(RecordTypes.PlainOf(record.Type)), bucket, key, plain)
+            : new StoredRecord(name.ToString(), record.At.Offset, TextOf(record.Type), bucket, key, file.ObjectOf(record));
     }
+
+    private bool TryDecrypt(FileScan file, in FoundRecord record, out Memory<byte> plain)
+    {
+        plain = default;
+        if (_decryptor is null || !RecordTypes.IsEncrypted(record.Type))
+            return false;
+        plain = file.ObjectOf(record).ToArray();
+        return _decryptor.TryDecrypt(record.Type, file.KeyOf(record).Span, ref plain);
+    }
+
+    private IEnumerable<StoreDamage> AlteredIn(LogFileName name, FileScan file) => file.Records
+        .Where(record => RecordTypes.IsEncrypted(record.Type) && !TryDecrypt(file, record, out _))
+        .Select(record => new StoreDamage(PathOf(name.ToString()), record.At.Offset, "the record fails its authentication"));
 
     private static string TextOf(RecordType type) => type switch
     {
@@ -155,6 +191,8 @@ public sealed class StoppedStore : IDisposable
         RecordType.Removed => "removed",
         RecordType.HintRemoved => "hint-removed",
         RecordType.Fact => "fact",
+        RecordType.EncryptedPut => "encrypted-put",
+        RecordType.EncryptedHintPut => "encrypted-hint-put",
         _ => $"type-{(byte)type}",
     };
 
@@ -182,7 +220,12 @@ public sealed class StoppedStore : IDisposable
         try
         {
             if (_disk.List().Contains(Manifest.FileName, StringComparer.Ordinal))
-                return Manifest.Load(_disk).StoreId;
+            {
+                Manifest manifest = Manifest.Load(_disk);
+                _keyUse = manifest.Keys;
+                return manifest.StoreId;
+            }
+
             _damage.Add(new StoreDamage(PathOf(Manifest.FileName), 0, "the manifest is missing"));
         }
         catch (StoreOpenException failure) when (failure.Damage is { } damage)
@@ -227,6 +270,8 @@ public sealed class StoppedStore : IDisposable
             _synced);
         scan.Run();
         damage.AddRange(scan.Damage);
+        if (_decryptor is not null)
+            damage.AddRange(AlteredIn(name, scan));
         return scan;
     }
 

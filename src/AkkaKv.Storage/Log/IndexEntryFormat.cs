@@ -47,5 +47,5 @@ internal static class IndexEntryFormat
         return true;
     }
 
-    private static bool HasObject(RecordType type) => type is not (RecordType.Put or RecordType.HintPut);
+    private static bool HasObject(RecordType type) => !RecordTypes.IsPut(type);
 }

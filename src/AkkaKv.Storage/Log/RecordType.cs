@@ -45,15 +45,36 @@ internal enum RecordType : byte
     /// A fact's newest value; the key is its name in ASCII. An empty object means that the fact was removed.
     /// </summary>
     Fact = 10,
+
+    /// <summary>A <see cref="Put"/> whose object is encrypted.</summary>
+    EncryptedPut = 11,
+
+    /// <summary>A <see cref="HintPut"/> whose object is encrypted.</summary>
+    EncryptedHintPut = 12,
 }
 
 /// <summary>Maps record types to spaces.</summary>
 internal static class RecordTypes
 {
     /// <summary>The newest type that this program knows.</summary>
-    public const RecordType Newest = RecordType.Fact;
+    public const RecordType Newest = RecordType.EncryptedHintPut;
 
     public static bool IsRemoval(RecordType type) => type is RecordType.Removed or RecordType.HintRemoved;
+
+    /// <summary>Whether the record has an object or a hint, plain or encrypted.</summary>
+    public static bool IsPut(RecordType type) => PlainOf(type) is RecordType.Put or RecordType.HintPut;
+
+    public static bool IsEncrypted(RecordType type) => type is RecordType.EncryptedPut or RecordType.EncryptedHintPut;
+
+    public static RecordType PlainOf(RecordType type) => type switch
+    {
+        RecordType.EncryptedPut => RecordType.Put,
+        RecordType.EncryptedHintPut => RecordType.HintPut,
+        _ => type,
+    };
+
+    public static RecordType EncryptedOf(RecordType put) =>
+        PlainOf(put) == RecordType.Put ? RecordType.EncryptedPut : RecordType.EncryptedHintPut;
 
     public static RecordType PutIn(StoreSpace space) => space switch
     {

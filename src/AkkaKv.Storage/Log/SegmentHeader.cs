@@ -6,8 +6,8 @@ namespace AkkaKv.Storage.Log;
 
 /// <summary>
 /// The first 64 bytes of a file of the log: 8 magic, 4 format version, 4 id, 8 store id, 8 file length; of a compacted file also 4 first
-/// and 4 last segment number, 8 bytes of kept removals and a 4-byte digest; zeros, and in the last 4 a CRC-32C of everything before. Later
-/// formats keep the places of magic, version and CRC, so that an older program can tell a newer format from corruption.
+/// and 4 last segment number, 8 bytes of kept removals, a 4-byte digest and an 8-byte key id; and in the last 4 a CRC-32C of everything
+/// before. Later formats keep the places of magic, version and CRC, so that an older program can tell a newer format from corruption.
 /// </summary>
 internal readonly record struct SegmentHeader(LogFileName File, ulong StoreId, long SegmentBytes)
 {
@@ -31,6 +31,9 @@ internal readonly record struct SegmentHeader(LogFileName File, ulong StoreId, l
     /// <summary>The digest of a compacted file's records; 0 in files of older releases. That of a segment is in its seal.</summary>
     public uint Digest { get; init; }
 
+    /// <summary>The key with which all objects and hints of a compacted file are encrypted; 0 when no such key is known.</summary>
+    public ulong KeyId { get; init; }
+
     /// <summary>The file name of a segment that is still being filled with zeros.</summary>
     public static string UnfinishedFileName(uint number) =>
         LogFileName.Segment(number).ToString()[..^LogFileName.Extension.Length] + UnfinishedExtension;
@@ -49,6 +52,7 @@ internal readonly record struct SegmentHeader(LogFileName File, ulong StoreId, l
             BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(36), File.Last);
             BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(40), RemovalBytes);
             BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(48), Digest);
+            BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(52), KeyId);
         }
 
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(ChecksumOffset), Crc32C.Of(bytes.AsSpan(0, ChecksumOffset)));
@@ -76,6 +80,7 @@ internal readonly record struct SegmentHeader(LogFileName File, ulong StoreId, l
         {
             RemovalBytes = BinaryPrimitives.ReadInt64LittleEndian(file[40..]),
             Digest = BinaryPrimitives.ReadUInt32LittleEndian(file[48..]),
+            KeyId = BinaryPrimitives.ReadUInt64LittleEndian(file[52..]),
         };
         if (header.StoreId != expectedStore)
             throw StoreErrors.Corrupt(

@@ -16,6 +16,13 @@ internal static class StoreErrors
         $"{directory} is part of a backup. A node that started in it would lose writes, because it lacks the versions made since. " +
         "Start the node with an empty directory. To get the values of the backup, run 'akkakv restore'.");
 
+    public static StoreOpenException Encrypted(string directory) => new(
+        $"{directory} is encrypted, and the node has no key file. Nothing was changed. Set Store:EncryptionKeyFile.");
+
+    public static StoreOpenException KeysUnlisted(string directory) => new(
+        $"{directory} has encrypted records, but its manifest is from before the encryption. Nothing was changed. " +
+        "Put the right manifest back, or start the node with an empty directory.");
+
     public static StoreOpenException NewerFormat(string path, uint found, uint supported) => new(
         $"{path} has format version {found}; this program reads versions up to {supported}. " +
         "Start the version that wrote it, or a later one.");

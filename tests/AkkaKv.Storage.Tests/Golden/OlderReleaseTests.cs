@@ -3,6 +3,7 @@ using System.Text;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Tests.Disk;
+using AkkaKv.Storage.Tests.Encryption;
 using AkkaKv.Storage.Tests.Faults;
 
 namespace AkkaKv.Storage.Tests.Golden;
@@ -48,17 +49,7 @@ public class OlderReleaseTests
     [InlineData("release-2")]
     public void A_directory_of_an_older_release_keeps_its_format_until_it_is_compacted(string release)
     {
-        using var directory = new TemporaryDirectory();
-        Unpack(release, directory.Path);
-        var disk = new FakeDisk();
-        foreach (string path in Directory.EnumerateFiles(directory.Path))
-        {
-            IStoreFile file = disk.Create(Path.GetFileName(path));
-            file.WriteAt(0, File.ReadAllBytes(path));
-            file.Sync();
-        }
-
-        disk.SyncDirectory();
+        FakeDisk disk = DiskOf(release);
         var driver = new StoreDriver(disk);
         while (driver.Store.Status.Segments < 3)
         {
@@ -84,6 +75,38 @@ public class OlderReleaseTests
             Encoding.ASCII.GetString(reopened.Value("key-2")!).ShouldContain("value-2");
             (reopened.Fact("topology").Length > 0).ShouldBe(release == "release-2");
         }
+    }
+
+    [Theory]
+    [InlineData("release-1")]
+    [InlineData("release-2")]
+    public void A_directory_of_an_older_release_can_be_encrypted(string release)
+    {
+        FakeDisk disk = DiskOf(release);
+        HasValue().ShouldBeTrue();
+        var log = new EncryptedLog(EncryptedLog.New);
+        using (var driver = new StoreDriver(disk, log.Options with { CompactionPieceBytes = 4 << 20, Compacts = false }))
+            driver.Compact();
+        HasValue().ShouldBeFalse();
+        Encoding.ASCII.GetString(log.Open(disk).Value("key-1")!).ShouldContain("value-1");
+
+        bool HasValue() => disk.List().Any(name => disk.Content(name).AsSpan().IndexOf("value-"u8) >= 0);
+    }
+
+    private static FakeDisk DiskOf(string release)
+    {
+        using var directory = new TemporaryDirectory();
+        Unpack(release, directory.Path);
+        var disk = new FakeDisk();
+        foreach (string path in Directory.EnumerateFiles(directory.Path))
+        {
+            IStoreFile file = disk.Create(Path.GetFileName(path));
+            file.WriteAt(0, File.ReadAllBytes(path));
+            file.Sync();
+        }
+
+        disk.SyncDirectory();
+        return disk;
     }
 
     private static LogStore Open(string directory) =>

@@ -103,19 +103,19 @@ public class IdentityTests
     }
 
     [Theory]
-    [InlineData("manifest")]
-    [InlineData("segment-0000000001.log")]
-    public void A_newer_format_is_refused_as_newer_and_not_as_corrupt(string name)
+    [InlineData("manifest", 4)]
+    [InlineData("segment-0000000001.log", 3)]
+    public void A_newer_format_is_refused_as_newer_and_not_as_corrupt(string name, byte version)
     {
         var disk = new FakeDisk();
         new StoreDriver(disk).Dispose();
         byte[] bytes = disk.Content(name);
         int checksum = name == "manifest" ? bytes.Length - 4 : 60;
-        bytes[8] = 3;
+        bytes[8] = version;
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(checksum), Crc32C.Of(bytes.AsSpan(0, checksum)));
         var error = Should.Throw<StoreOpenException>(() => new StoreDriver(disk));
         error.Message.ShouldContain(name);
-        error.Message.ShouldContain("format version 3");
+        error.Message.ShouldContain($"format version {version}");
     }
 
     [Fact]
