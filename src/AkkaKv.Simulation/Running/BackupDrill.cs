@@ -54,7 +54,7 @@ internal sealed class BackupDrill(SimWorld world)
 
     private void Compare(SimNode node, SimDisk copy, IReadOnlyList<(StoreKey Key, ReadOnlyMemory<byte> Object)> served)
     {
-        using StoppedStore store = StoppedStore.Open(copy);
+        using StoppedStore store = StoppedStore.Open(copy, world.KeyFiles?.Archive);
         var missing = served.ToList();
         foreach (StoredRecord record in store.Records(damage => world.Fail(Promise, $"the backup of {node.Id} is damaged: {damage}")))
         {

@@ -25,4 +25,4 @@ public sealed record RunResult(
 
 /// <summary>The outcomes of the operations and other counts.</summary>
 public sealed record RunCounts(long Operations, long Succeeded, long NotAttempted, long Indeterminate, long NewThenOld, long SessionMisses,
-    long LostDisks, long OrdersTaken, long Changes, long LivingDead, long Compactions);
+    long LostDisks, long OrdersTaken, long Changes, long LivingDead, long Compactions, long RetiredKeys = 0);

@@ -40,6 +40,7 @@ public sealed class SimulationRun
         _world = new SimWorld(streams, shape, seams);
         _network = new SimNetwork(_world);
         _world.Network = _network;
+        _world.KeyFiles = options.Encryption ? new SimKeyFiles(_world) : null;
         _checkers = LiveCheckers.Watch(_world);
         _plan = WorkloadPlan.Draw(streams.Of("workload"), shape, options.Operations);
         _clients = new ClientPool(_world, _history);
@@ -198,7 +199,7 @@ public sealed class SimulationRun
         }
 
         var counts = new RunCounts(_history.Operations.Count, ok, not, maybe, newThenOld, sessionMisses, _world.Disks.Losses.Count,
-            _world.OrdersTaken, _world.Line.Changes, _world.LivingDead.Count, _world.Compactions);
+            _world.OrdersTaken, _world.Line.Changes, _world.LivingDead.Count, _world.Compactions, _world.KeyFiles?.Retired ?? 0);
         var planned = new int[_schedule.Count];
         for (int i = 0; i < planned.Length; i++)
             planned[i] = _schedule[i].Index;

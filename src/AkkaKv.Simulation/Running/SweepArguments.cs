@@ -39,6 +39,8 @@ internal sealed class SweepArguments
 
     private readonly Option<bool> _strong = CheckedOption.Flag("--strong", "Further clients use strong keys and a lock.");
 
+    private readonly Option<bool> _encryption = CheckedOption.Flag("--encryption", "Nodes encrypt their values and rotate their keys.");
+
     private readonly Option<int[]?> _without = CheckedOption.Of(
         "--without", "I,J", "Leave out planned faults by their index.", "whole numbers separated by commas", IndexesOf);
 
@@ -57,7 +59,7 @@ internal sealed class SweepArguments
         Option[] all =
         [
             _seeds, _first, _minutes, _processorMinutes, _soak, _nodes, _operations, _faults, _changes, _ids, _structures, _without,
-            _workers, _twiceEvery, _noShrink, _replay, _tell, _strong,
+            _workers, _twiceEvery, _noShrink, _replay, _tell, _strong, _encryption,
         ];
         foreach (Option option in all)
             command.Options.Add(option);
@@ -90,6 +92,7 @@ internal sealed class SweepArguments
             Ids = parse.GetValue(_ids) ?? Occurrence.Sometimes,
             Structures = parse.GetValue(_structures),
             Strong = parse.GetValue(_strong),
+            Encryption = parse.GetValue(_encryption),
             Without = parse.GetValue(_without) ?? [],
         };
 

@@ -58,6 +58,9 @@ internal sealed class SimWorld
     /// <summary>The connections between the nodes; set before any of them starts.</summary>
     public INodeNetwork Network { get; set; } = null!;
 
+    /// <summary>Null in a run without encryption; set before any node starts.</summary>
+    public SimKeyFiles? KeyFiles { get; set; }
+
     /// <summary>The first members of the cluster.</summary>
     public RingTopology Founding { get; }
 
@@ -290,6 +293,7 @@ internal sealed class SimWorld
             ScrubDelay = TimeSpan.FromSeconds(2),
             ScrubInterval = TimeSpan.FromSeconds(5),
             RenewWriter = node.RenewsActor,
+            Encryption = KeyFiles?.OptionsOf(node),
         });
     }
 }

@@ -1,0 +1,57 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Storage.Encryption;
+
+namespace AkkaKv.Simulation.World;
+
+/// <summary>
+/// The key file of each machine, and an impatient operator: it adds keys at any time, removes one as soon as the store says that it may,
+/// and sometimes installs a wrong file. Some machines begin with plain values and get their file at a restart.
+/// </summary>
+internal sealed class SimKeyFiles(SimWorld world)
+{
+    private readonly RandomSource _random = world.Streams.Of("key-files");
+    private readonly Dictionary<int, List<EncryptionKey>> _files = [];
+    private readonly List<EncryptionKey> _archive = [];
+
+    /// <summary>All keys that were ever made, as backups need them; null before the first.</summary>
+    public KeyRing? Archive => _archive.Count == 0 ? null : new KeyRing("the archive", _archive);
+
+    /// <summary>The number of keys that were removed from a file.</summary>
+    public long Retired { get; private set; }
+
+    /// <summary>The options of a process that starts now; null while the machine has no key file.</summary>
+    public EncryptionOptions? OptionsOf(SimNode node)
+    {
+        if (!_files.TryGetValue(node.Index, out List<EncryptionKey>? file))
+        {
+            if (_random.Chance(0.3))
+                return null;
+            _files[node.Index] = file = [NewKey()];
+        }
+
+        int reads = 0;
+        return new EncryptionOptions(() => new KeyRing("the key file", reads++ == 0 ? file : Edit(node, file)))
+        {
+            DrawSalt = _random.NextUInt64,
+        };
+    }
+
+    private List<EncryptionKey> Edit(SimNode node, List<EncryptionKey> file)
+    {
+        if (node.Life!.Store.Log.Status.Encryption is { OlderKeys.Count: 0, Fault: null } status && status.CurrentKey == file[0].ToString())
+        {
+            Retired += file.Count - 1;
+            file.RemoveRange(1, file.Count - 1);
+        }
+
+        if (_random.Chance(0.02))
+            file.Insert(0, NewKey());
+        return _random.Chance(0.01) ? [NewKey()] : file;
+    }
+
+    private EncryptionKey NewKey()
+    {
+        _archive.Add(new EncryptionKey([.. Enumerable.Range(0, EncryptionKey.Bytes).Select(_ => (byte)_random.Next(256))]));
+        return _archive[^1];
+    }
+}

@@ -1,0 +1,16 @@
+using AkkaKv.Simulation.Running;
+
+namespace AkkaKv.Simulation.Tests;
+
+public class EncryptionTests
+{
+    [Theory]
+    [InlineData(1UL)]
+    [InlineData(2UL)]
+    public void Keys_are_rotated_and_retired_under_all_faults(ulong seed)
+    {
+        RunResult result = SimulationRun.Of(new SimulationOptions(seed, Operations: 100) { Encryption = true });
+        result.Violation.ShouldBeNull(result.Options.Command);
+        result.Counts.RetiredKeys.ShouldBePositive();
+    }
+}
