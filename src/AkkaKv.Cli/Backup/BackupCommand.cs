@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Cli.Shell;
+using AkkaKv.Cli.Store;
 
 namespace AkkaKv.Cli.Backup;
 
@@ -7,13 +8,17 @@ namespace AkkaKv.Cli.Backup;
 internal sealed class BackupCommand(Terminal terminal, ConnectionFlags connection)
 {
     private readonly Argument<string> _backup = BackupArgument();
+    private readonly KeyFileOption _keyFile = new();
     private readonly Argument<string> _directory = new("DIR") { Description = "The directory of the backups." };
 
     public static Argument<string> BackupArgument() => new("DIR") { Description = "A backup, or a directory of backups for its newest." };
 
     public Command Build()
     {
-        var verify = new Command("verify", "Verifies every file and checksum of a backup. Damage gives exit code 10.") { _backup };
+        var verify = new Command("verify", "Verifies every file and checksum of a backup. Damage gives exit code 10.")
+        {
+            _backup, _keyFile,
+        };
         verify.SetAction((parse, cancellation) => Task.FromResult(Verify(parse, cancellation)));
         var list = new Command("list", "Lists the backups in a directory, oldest first.") { _directory };
         list.SetAction(parse => PrinterOf(parse).PrintList(BackupFolder.In(parse.GetRequiredValue(_directory))));
@@ -27,7 +32,8 @@ internal sealed class BackupCommand(Terminal terminal, ConnectionFlags connectio
     {
         BackupFolder backup = BackupFolder.Find(parse.GetRequiredValue(_backup));
         BackupPrinter printer = PrinterOf(parse);
-        if (!printer.Verify(backup, "Make a new backup with --full. 'akkakv restore --without NODE' uses the other nodes", cancellation))
+        const string Advice = "Make a new backup with --full. 'akkakv restore --without NODE' uses the other nodes";
+        if (!printer.Verify(backup, _keyFile.Read(parse), Advice, cancellation))
             return ExitCode.StoreDamaged;
         printer.PrintVerified(backup);
         return ExitCode.Ok;

@@ -69,7 +69,7 @@ internal sealed class BackupCreateCommand(Terminal terminal, ConnectionFlags con
             string remedy = nodes.Any(static node => node.BytesLinked > 0)
                 ? "The damage may be in a file of the earlier backups: verify them, and back up with --full"
                 : "Run 'akkakv repair', then back up again";
-            if (!printer.Verify(backup, $"No backup was made. {remedy}", cancellation))
+            if (!printer.Verify(backup, keys: null, $"No backup was made. {remedy}", cancellation))
                 return ExitCode.StoreDamaged;
             backup.Save();
             isComplete = true;

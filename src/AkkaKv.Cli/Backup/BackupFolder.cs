@@ -2,6 +2,7 @@ using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Inspection;
 
 namespace AkkaKv.Cli.Backup;
@@ -64,11 +65,15 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest)
     ];
 
     /// <summary>Verifies that the files of a node are there, and every checksum in them.</summary>
-    public IReadOnlyList<StoreDamage> DamageOf(CheckpointInfo node)
+    /// <param name="keys">With them, encrypted values are authenticated too.</param>
+    /// <param name="needsKeys">Receives the ids of the keys of an encrypted copy.</param>
+    public IReadOnlyList<StoreDamage> DamageOf(CheckpointInfo node, KeyRing? keys, Action<string> needsKeys)
     {
         if (MissingFilesOf(node) is { Count: > 0 } missing)
             return missing;
-        using StoppedStore store = Store.StoreCommand.Open(FolderOf(node));
+        using StoppedStore store = Store.StoreCommand.Open(FolderOf(node), keys);
+        if (store.NeededKeys is { Count: > 0 } needed)
+            needsKeys(string.Join(" and ", needed));
         return store.Check().Damage;
     }
 

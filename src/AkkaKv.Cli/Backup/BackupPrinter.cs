@@ -3,6 +3,7 @@ using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client.Reports;
 using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Encryption;
 
 namespace AkkaKv.Cli.Backup;
 
@@ -10,14 +11,14 @@ namespace AkkaKv.Cli.Backup;
 internal sealed class BackupPrinter(Terminal terminal, bool isJson)
 {
     /// <summary>Verifies the copy of each node, and prints any damage with the advice on standard error.</summary>
-    public bool Verify(BackupFolder backup, string advice, CancellationToken cancellation)
+    public bool Verify(BackupFolder backup, KeyRing? keys, string advice, CancellationToken cancellation)
     {
         var damage = new List<StoreDamage>();
         foreach (CheckpointInfo node in backup.Manifest.Nodes)
         {
             cancellation.ThrowIfCancellationRequested();
             terminal.Error.WriteLine($"verifying the copy of {node.Node}");
-            damage.AddRange(backup.DamageOf(node));
+            damage.AddRange(backup.DamageOf(node, keys, ids => terminal.Error.WriteLine($"it is encrypted: a restore needs key {ids}")));
         }
 
         damage.ForEach(place => terminal.Error.WriteLine($"akkakv: {place}"));

@@ -4,6 +4,7 @@ using AkkaKv.Api.Security;
 using AkkaKv.Cli.Export;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
+using AkkaKv.Cli.Store;
 using AkkaKv.Client;
 using AkkaKv.Client.Reports;
 using AkkaKv.Storage.Backup;
@@ -19,12 +20,13 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
     private readonly Option<bool> _deleteOthers = new("--delete-others") { Description = "Also delete the keys that the backup lacks." };
     private readonly Option<string?> _resume = EntryWriter.ResumeOption();
     private readonly WithoutOption _without = new();
+    private readonly KeyFileOption _keyFile = new();
 
     public Command Build()
     {
         var command = new Command("restore", "Writes the keys of a backup into a running cluster. Their values replace the present ones.")
         {
-            _backup, _bucket, _deleteOthers, _without, _resume,
+            _backup, _bucket, _deleteOthers, _without, _resume, _keyFile,
         };
         command.SetAction(RunAsync);
         return command;
@@ -36,7 +38,7 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
         IReadOnlyList<string> without = _without.Read(parse, [.. backup.Manifest.Nodes.Select(static node => node.Node)]);
         var progress = new ProgressLine(terminal);
         Check(parse, [.. backup.Manifest.Without.Union(without)], progress);
-        using var copy = new ClusterCopy();
+        using var copy = new ClusterCopy(_keyFile.Read(parse));
         foreach (CheckpointInfo node in backup.Manifest.Nodes.Where(node => !without.Contains(node.Node)))
         {
             cancellation.ThrowIfCancellationRequested();

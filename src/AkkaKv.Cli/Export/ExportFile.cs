@@ -39,7 +39,7 @@ internal sealed class ExportFile : IDisposable
             throw new UsageException($"{partial} is an export of cluster {Start.ClusterId}. Give an --endpoint of that one, or delete it");
         if (Start.Bucket != bucket || Start.Bytes < 0 || (resumes && new FileInfo(partial).Length < Start.Bytes))
             throw new UsageException($"{partial} was begun with another --bucket, or was shortened since. Delete it, and start again");
-        _output = new FileStream(partial, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite, bufferSize: 1 << 16);
+        _output = PrivateFiles.Open(partial, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite, bufferBytes: 1 << 16);
         _output.SetLength(Start.Bytes);
         _output.Position = Start.Bytes;
     }

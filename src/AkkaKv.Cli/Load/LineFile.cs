@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Cli.Shell;
+using AkkaKv.Storage.Disk;
 
 namespace AkkaKv.Cli.Load;
 
@@ -25,7 +26,7 @@ internal sealed class LineFile : IDisposable
         IsNew = !File.Exists(path);
         try
         {
-            _stream = new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.Read, bufferSize: 0);
+            _stream = PrivateFiles.Open(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.Read);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {

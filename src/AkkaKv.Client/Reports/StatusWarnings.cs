@@ -40,6 +40,8 @@ internal static class StatusWarnings
             warnings.Add("files of its log are damaged. It replaces them by itself; do not restart it before.");
         if (answer.Health?.Store.GetValueOrDefault("compactionFault") is { } fault)
             warnings.Add($"its last compaction failed: {fault}. The log grows meanwhile: check the disk and its free space.");
+        if (answer.Health?.Store.GetValueOrDefault("encryptionFault") is { } keyFault)
+            warnings.Add(keyFault);
         if (answer.Report is { } report)
             AddReport(warnings, report);
         return warnings;

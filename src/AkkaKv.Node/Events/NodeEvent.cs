@@ -52,6 +52,15 @@ public enum NodeEventId
     /// <summary>The disk has space again, and the store accepts all writes.</summary>
     StorageAvailable = 1015,
 
+    /// <summary>The key that encrypts values on disk, and the progress of its rotation.</summary>
+    Encryption = 1016,
+
+    /// <summary>The key file cannot be used, or the rotation cannot change the data directory.</summary>
+    EncryptionFailed = 1017,
+
+    /// <summary>Other users had or have access to the data directory or the key file.</summary>
+    FilePermissions = 1018,
+
     /// <summary>The progress of opening the store, when that takes long.</summary>
     StoreOpening = 1020,
 

@@ -66,6 +66,8 @@ public static class NodeOpening
         INodeStoreLayer? layer = null;
         try
         {
+            if (plan.DataDirectory is { } directory)
+                DataPermissions.Restrict(directory, settings.Store.EncryptionKeyFile, log);
             var (configuration, isJoining) = await admit(store);
             if (configuration is not null)
                 plan = With(settings, plan, configuration, log) with { IsJoining = isJoining };

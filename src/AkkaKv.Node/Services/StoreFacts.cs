@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaKv.Api;
 using AkkaKv.Storage;
+using AkkaKv.Storage.Encryption;
 
 namespace AkkaKv.Node.Services;
 
@@ -57,6 +58,8 @@ internal static class StoreFacts
                 facts[NodeHealth.DamagedLog] = folder;
         }
 
+        if (status.Encryption is { } encryption)
+            AddEncryption(facts, encryption);
         if (status.LastSlowCommits.Count > 0)
             facts["lastSlowCommits"] = string.Join("; ", status.LastSlowCommits);
         if (status.CutBytes > 0)
@@ -66,6 +69,16 @@ internal static class StoreFacts
         if (identity.RenewedBecause is { } renewed)
             facts["actorRenewedBecause"] = renewed;
         return facts;
+    }
+
+    private static void AddEncryption(SortedDictionary<string, string> facts, EncryptionStatus encryption)
+    {
+        facts["encryptionKey"] = encryption.CurrentKey;
+        facts["encryptionOlderKeys"] = Number(encryption.OlderKeys.Count);
+        facts["encryptionBytesLeft"] = Number(encryption.BytesLeft);
+        facts["isEncryptionFailing"] = encryption.Fault is null ? "0" : "1";
+        if (encryption.Fault is { } fault)
+            facts["encryptionFault"] = fault;
     }
 
     private static string Number(long value) => value.ToString(CultureInfo.InvariantCulture);

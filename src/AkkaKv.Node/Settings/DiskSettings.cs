@@ -20,5 +20,7 @@ internal static class DiskSettings
             "How often the node verifies every record on its disk. The first scrub begins an hour after the start."),
         new("Store:RepairDamaged", "false", SettingRule.OneOf("true", "false"),
             "If the log is too damaged to open, set it aside and refill the node from the other members, once all of them are ready."),
+        new("Store:EncryptionKeyFile", null, SettingRule.Text,
+            "Encrypts values on disk with the keys of this file, which akkakv store key creates. Changes of the file need no restart."),
     ];
 }

@@ -154,6 +154,9 @@ public sealed record StoreSettings
     /// <summary>False lets the log grow until the disk is nearly full.</summary>
     public required bool Compaction { get; init; }
 
+    /// <summary>The full path of the file with the keys that encrypt values on disk; null for plain values.</summary>
+    public string? EncryptionKeyFile { get; init; }
+
     /// <summary>The time between two verifications of every record.</summary>
     public required long ScrubIntervalHours { get; init; }
 

@@ -161,6 +161,7 @@ internal sealed class OptionsBuilder
         Compaction = bool.Parse(values["Store:Compaction"].Text),
         ScrubIntervalHours = Long("Store:ScrubIntervalHours"),
         RepairDamaged = bool.Parse(values["Store:RepairDamaged"].Text),
+        EncryptionKeyFile = Optional("Store:EncryptionKeyFile") is { } keyFile ? Path.GetFullPath(keyFile) : null,
     };
 
     private LimitsOptions Limits() => new()

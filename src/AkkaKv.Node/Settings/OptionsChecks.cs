@@ -121,6 +121,9 @@ internal static class OptionsChecks
         if (options.Store.Kind == StoreKind.Memory)
             yield return "A node with its hints in a database needs a durable store to find them after a restart; found Store:Kind "
                 + "memory. Use log, or remove Akka:Hints.";
+        if (options.Store.EncryptionKeyFile is not null)
+            yield return "Store:EncryptionKeyFile needs Akka:Hints log, because hints in a database are not encrypted. Wait until "
+                + "`akkakv hints` shows none of this node, then change Akka:Hints.";
     }
 
     private static IEnumerable<string> Tombstones(UpkeepOptions upkeep)

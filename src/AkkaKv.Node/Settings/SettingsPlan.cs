@@ -12,6 +12,7 @@ using AkkaKv.Node.Events;
 using AkkaKv.Node.Options;
 using AkkaKv.Node.Stores;
 using AkkaKv.Storage;
+using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Log;
 using AkkaKv.Wire.Handshake;
 
@@ -56,6 +57,7 @@ internal static class SettingsPlan
                     + "replaces the file. If this repeats, replace the disk.")),
             Compacted = text => log(new NodeEvent(NodeEventId.Compacted, NodeEventLevel.Information, text)),
             CompactionFailed = text => log(new NodeEvent(NodeEventId.CompactionFailed, NodeEventLevel.Warning, text)),
+            Encryption = settings.Store.EncryptionKeyFile is { } keyFile ? EncryptionOf(keyFile, log) : null,
         };
         string? directory = settings.Store.Kind == StoreKind.Memory ? null : settings.Node.DataDirectory;
         return new NodePlan(ActorsOf(settings, self, loops), loops, store, directory, settings.Limits.SiblingsWarn, log);
@@ -93,6 +95,12 @@ internal static class SettingsPlan
 
         void Say(string text) => log(new NodeEvent(NodeEventId.SettingsDiffer, NodeEventLevel.Warning, text));
     }
+
+    private static EncryptionOptions EncryptionOf(string keyFile, Action<NodeEvent> log) => new(new KeyFile(keyFile).Read)
+    {
+        Progressed = text => log(new NodeEvent(NodeEventId.Encryption, NodeEventLevel.Information, text)),
+        Failed = text => log(new NodeEvent(NodeEventId.EncryptionFailed, NodeEventLevel.Error, text)),
+    };
 
     // Others reach this node where the members agreed. Of another member the settings may name a different address, unless the members
     // agreed on a new one since.

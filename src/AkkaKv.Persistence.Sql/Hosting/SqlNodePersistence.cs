@@ -6,6 +6,7 @@ using AkkaKv.Node.Settings;
 using AkkaKv.Node.Stores;
 using AkkaKv.Persistence.Sql.Hints;
 using AkkaKv.Persistence.Sql.Placement;
+using AkkaKv.Persistence.Sql.Plugins;
 using AkkaKv.Persistence.Sql.Sharding;
 
 namespace AkkaKv.Persistence.Sql.Hosting;
@@ -19,6 +20,7 @@ public sealed class SqlNodePersistence : INodePersistence
         ArgumentNullException.ThrowIfNull(settings);
         ArgumentNullException.ThrowIfNull(store);
         ArgumentNullException.ThrowIfNull(log);
+        SqliteFiles.Create(settings);
         Config plugins = HintsHocon.Of(settings);
         if (plugins.IsEmpty)
             return null;

@@ -16,7 +16,7 @@ internal static class HintsHocon
     {
         if (KindOf(settings) is not { } kind)
             return Config.Empty;
-        string database = settings.Akka.HintDatabase ?? SqlPlugins.FileIn(settings, "hints.db");
+        string database = SqliteFiles.HintDatabaseOf(settings);
         return SqlPlugins.Of(HintJournalPlan.PluginName, kind == HintKeeping.Sqlite, database)
             .WithFallback(SqlPersistence.DefaultConfiguration);
     }

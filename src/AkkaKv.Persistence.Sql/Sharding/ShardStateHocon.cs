@@ -18,7 +18,7 @@ internal static class ShardStateHocon
         AkkaSettings akka = settings.Akka;
         if (akka.ShardState == ShardStateStore.DData)
             return Config.Empty;
-        string database = akka.ShardDatabase ?? SqlPlugins.FileIn(settings, "shards.db");
+        string database = SqliteFiles.ShardDatabaseOf(settings);
         return ConfigurationFactory.ParseString($$"""
             {{AkkaKvConfig.ShardStateSection}} {
               state-store-mode = persistence

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using AkkaKv.Api;
 using AkkaKv.Api.Spelling;
+using AkkaKv.AspNetCore;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Hosting;
 using AkkaKv.Node.Metrics;
@@ -9,7 +10,7 @@ using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Security;
 using AkkaKv.Node.Services;
 using AkkaKv.Node.Settings;
-using AkkaKv.AspNetCore;
+using AkkaKv.Node.Stores;
 using AkkaKv.Redis;
 using AkkaKv.Server.Metrics;
 using Microsoft.AspNetCore.Connections;
@@ -226,7 +227,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
             return;
         try
         {
-            Directory.CreateDirectory(options.Node.DataDirectory);
+            DataPermissions.CreateDirectory(options.Node.DataDirectory);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

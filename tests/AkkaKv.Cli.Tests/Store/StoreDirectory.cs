@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Storage;
 using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Encryption;
 
 namespace AkkaKv.Cli.Tests.Store;
 
@@ -13,12 +14,13 @@ internal sealed class StoreDirectory : IDisposable
     private readonly LogStore _store;
     private readonly IStorePort _port;
 
-    public StoreDirectory()
+    public StoreDirectory(string? keyFile = null)
     {
         ulong id = 0;
         var options = new StoreOptions
         {
             Node = "node-1", Cluster = "test", Time = TimeProvider.System, DrawId = () => ++id, SegmentBytes = 4096,
+            Encryption = keyFile is null ? null : new EncryptionOptions(new KeyFile(keyFile).Read),
         };
         _store = LogStore.OpenInline(new LocalDisk(Path), options, 1, static _ => 0);
         _port = _store.OpenPort(0, _completions.Enqueue);
@@ -41,6 +43,15 @@ internal sealed class StoreDirectory : IDisposable
     }
 
     public void Write(string key, byte[] value) => Submit(new StoreWriteRequest(Key(key), value, 0, default));
+
+    public void RunCompaction(int steps)
+    {
+        for (int step = 0; step < steps; step++)
+        {
+            _store.RunCompaction();
+            Commit();
+        }
+    }
 
     public void Stop() => _store.Dispose();
 
@@ -75,6 +86,11 @@ internal sealed class StoreDirectory : IDisposable
     {
         _port.Submit(operation, static (_, _) => { });
         _port.EndTurn();
+        Commit();
+    }
+
+    private void Commit()
+    {
         while (_store.WriteQueued())
             _store.FinishWritten();
         while (_completions.TryDequeue(out StoreCompletion? completion))

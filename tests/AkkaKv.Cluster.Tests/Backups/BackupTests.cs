@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
+using System.Runtime.Versioning;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using AkkaKv.Cluster.Tests.Faults;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Cluster.Tests.Refusals;
 using AkkaKv.Fakes;
 using Xunit.Abstractions;
 
@@ -159,6 +161,53 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
     });
 
     private static string ResumeIn(string text) => Regex.Matches(text, @"--resume \S+").ShouldHaveSingleItem(text).Value;
+
+    [Fact]
+    [UnsupportedOSPlatform("windows")]
+    public Task A_node_that_was_plain_leaves_no_plaintext_and_its_backup_needs_the_key() =>
+        ProcessCluster.RunAsync(output, StartTests.SingleNode, async cluster =>
+    {
+        NodeProcess node = cluster.Nodes[0];
+        string[] paths = ["/kv/b/k", "/kv/strong:b/k"];
+        foreach (string path in paths)
+            await Wait.UntilAsync($"{path} is written", async () => (await node.Http.PutAsync(path, "confidential")).Status == 204);
+        await RunAsync(cluster, "store key create keys");
+        await node.TerminateAsync();
+        HasPlaintext(node.DataDirectory).ShouldBeTrue();
+        File.SetUnixFileMode(node.DataDirectory, File.GetUnixFileMode(node.DataDirectory) | UnixFileMode.OtherRead);
+        string[] plain = [.. node.Arguments];
+        string keyFile = $"--Store:EncryptionKeyFile={_work.Of("keys")}";
+        node.Arguments = [.. plain, keyFile];
+        await node.RestartAsync();
+        await Wait.UntilAsync("the log is encrypted", async () => await Settling.FactAsync(node, "encryptionOlderKeys") == 0);
+
+        (await RunAsync(cluster, "backup create --to backups")).ShouldContain("a restore needs key");
+        foreach (string path in paths)
+            await Wait.UntilAsync($"{path} is deleted", async () => (await node.Http.DeleteAsync(path, null)).Status == 204);
+        (await RunAsync(cluster, "restore backups", Usage)).ShouldContain("Add --key-file");
+        await RunAsync(cluster, "restore backups --key-file keys");
+        foreach (string path in paths)
+            (await node.Http.GetAsync(path)).Texts.ShouldBe(["confidential"]);
+        await RunAsync(cluster, "export all.jsonl");
+        await node.TerminateAsync();
+        (HasPlaintext(node.DataDirectory) || HasPlaintext(_work.Of("backups"))).ShouldBeFalse();
+        Directory.GetFileSystemEntries(_work.Path, "*", SearchOption.AllDirectories).Append(node.DataDirectory)
+            .ShouldAllBe(path => (File.GetUnixFileMode(path) & (UnixFileMode.GroupRead | UnixFileMode.OtherRead)) == 0);
+
+        await RefusedAsync(node, [.. plain, "--repair-damaged"], "Set Store:EncryptionKeyFile");
+        await RefusedAsync(node, [.. plain, keyFile, "--Akka:Hints=sqlite"], "hints in a database are not encrypted");
+    });
+
+    private static async Task RefusedAsync(NodeProcess node, string[] arguments, string message)
+    {
+        node.Arguments = arguments;
+        node.Start();
+        (await node.Life.WaitForExitAsync()).ShouldNotBe(0);
+        node.Life.Text.ShouldContain(message);
+    }
+
+    private static bool HasPlaintext(string directory) => Directory.GetFiles(directory, "*", SearchOption.AllDirectories)
+        .Any(static path => File.ReadAllBytes(path).AsSpan().IndexOf("confidential"u8) >= 0);
 
     private static string[] CommandOf(string arguments, Uri endpoint) =>
         [Programs.Dotnet, "exec", Programs.CommandLineTool, .. arguments.Split(' '), "--endpoint", endpoint.ToString()];

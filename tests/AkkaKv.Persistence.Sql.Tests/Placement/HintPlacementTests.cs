@@ -30,6 +30,7 @@ public sealed class HintPlacementTests : IDisposable
         await RunAsync(Sqlite);
         HintLocation.ReadFrom(_directory.Path).ShouldNotBeNull().Kind.ShouldBe("sqlite");
         File.Exists(Path.Combine(_directory.Path, "hints.db")).ShouldBeTrue();
+        AkkaKv.Storage.Disk.PrivateFiles.IsShared(Path.Combine(_directory.Path, "hints.db")).ShouldBeFalse();
         await RunAsync(Sqlite);
 
         (await RefusalAsync([.. Sqlite, ("Akka:HintDatabase", _directory.DatabaseIn("other.db"))]))
