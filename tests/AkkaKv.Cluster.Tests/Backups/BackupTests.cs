@@ -177,6 +177,10 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         File.SetUnixFileMode(node.DataDirectory, File.GetUnixFileMode(node.DataDirectory) | UnixFileMode.OtherRead);
         string[] plain = [.. node.Arguments];
         string keyFile = $"--Store:EncryptionKeyFile={_work.Of("keys")}";
+        node.Arguments = [.. plain, keyFile, "--Security:Authentication=true"];
+        await node.RestartAsync();
+        await Wait.UntilAsync("the first user exists", () => node.Text.Contains("akv_setup-", StringComparison.Ordinal));
+        await node.TerminateAsync();
         node.Arguments = [.. plain, keyFile];
         await node.RestartAsync();
         await Wait.UntilAsync("the log is encrypted", async () => await Settling.FactAsync(node, "encryptionOlderKeys") == 0);
@@ -185,7 +189,7 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         foreach (string path in paths)
             await Wait.UntilAsync($"{path} is deleted", async () => (await node.Http.DeleteAsync(path, null)).Status == 204);
         (await RunAsync(cluster, "restore backups", Usage)).ShouldContain("Add --key-file");
-        await RunAsync(cluster, "restore backups --key-file keys");
+        (await RunAsync(cluster, "restore backups --key-file keys")).ShouldContain("users, roles and tokens are not restored");
         foreach (string path in paths)
             (await node.Http.GetAsync(path)).Texts.ShouldBe(["confidential"]);
         await RunAsync(cluster, "export all.jsonl");
