@@ -22,6 +22,8 @@ internal sealed class FakeAkkaKv : IAkkaKvNode
 
     public IIdService Ids { get; init; } = new FakeIds();
 
+    public IAccessControl? Access { get; init; }
+
     /// <summary>What every request is answered with, when set.</summary>
     public KvError? Error { get; set; }
 

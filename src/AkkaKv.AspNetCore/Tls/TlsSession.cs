@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using System.Net.Security;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using AkkaKv.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections;
@@ -58,7 +59,7 @@ internal sealed class TlsSession(SslStream stream) : IDuplexPipe, ITlsConnection
             await Output.CompleteAsync();
             await stream.ShutdownAsync();
         }
-        catch (Exception failure) when (failure is IOException or AuthenticationException)
+        catch (Exception failure) when (failure is IOException or AuthenticationException or CryptographicException)
         {
             // The client has left, or has sent a damaged record.
         }

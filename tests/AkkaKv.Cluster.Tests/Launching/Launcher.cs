@@ -84,6 +84,6 @@ internal sealed partial class Launcher : IAsyncDisposable
         }
     }
 
-    [GeneratedRegex(@"^  node-\d  http://127\.0\.0\.1:\d+  pid (?<pid>\d+)$", RegexOptions.Multiline, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^  node-\d  https?://127\.0\.0\.1:\d+  pid (?<pid>\d+)$", RegexOptions.Multiline, matchTimeoutMilliseconds: 1000)]
     private static partial Regex NodeLine();
 }

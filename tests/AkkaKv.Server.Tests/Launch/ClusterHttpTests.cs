@@ -1,5 +1,6 @@
 using System.Net;
 using AkkaKv.AspNetCore.Tests;
+using AkkaKv.Security.Tests.Certificates;
 using AkkaKv.Server.Launch;
 
 namespace AkkaKv.Server.Tests.Launch;
@@ -23,6 +24,22 @@ public sealed class ClusterHttpTests
         {
             HttpClient.DefaultProxy = before;
         }
+    }
+
+    [Fact]
+    public async Task A_node_accepts_only_a_node_of_its_authority_even_where_clients_get_a_public_certificate()
+    {
+        using TestCertificates cluster = new(), other = new();
+        await using var server = await TestServer.StartAsync(options => options with { Certificates = cluster.Open(other.NodePath) });
+        var url = new Uri($"https://localhost:{server.Url.Port}/alive");
+        using var member = ClusterHttp.NewClient(TimeSpan.FromMinutes(1), cluster.Open());
+        using var stranger = ClusterHttp.NewClient(TimeSpan.FromMinutes(1), other.Open());
+        using var client = new HttpClient(
+            new SocketsHttpHandler { UseProxy = false, SslOptions = { CertificateChainPolicy = other.Open().ChainPolicy() } });
+
+        (await member.GetAsync(url)).StatusCode.ShouldBe(HttpStatusCode.OK);
+        (await client.GetAsync(url)).StatusCode.ShouldBe(HttpStatusCode.OK);
+        (await Should.ThrowAsync<HttpRequestException>(() => stranger.GetAsync(url))).Message.ShouldContain("not from an authority");
     }
 
     // Other tests run beside this one: only its own server is behind the proxy.

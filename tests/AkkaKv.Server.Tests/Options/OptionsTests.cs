@@ -112,6 +112,9 @@ public sealed partial class OptionsTests : IDisposable
     [InlineData("--member=name", "--member must be name=")]
     [InlineData("--member=name=a,endpoint=nowhere", "host:port")]
     [InlineData("--member=name=a,endpoint=h:1,http=ftp://h", "a URL")]
+    [InlineData("--member=name=a,endpoint=h:1,http=https://h", "is https://h, but TLS is off")]
+    [InlineData("--Security:PublicCertificate=fullchain.pem", "needs Security:Certificates")]
+    [InlineData("--Security:PublicKey=privkey.pem", "needs Security:PublicCertificate")]
     [InlineData("--Cluster:N", "must be followed by a value")]
     [InlineData("--Gossip:IntervalMillis=50", "a whole number from 100 to 10000")]
     [InlineData("--Gossip:PhiThreshold=0.5", "a number from 1 to 100")]
@@ -124,6 +127,13 @@ public sealed partial class OptionsTests : IDisposable
     [InlineData("--Metrics:OtlpEndpoint=collector", "an http or https URL")]
     public void What_is_invalid_says_what_is_required_and_found(string flag, string error) =>
         Read(flag).Errors.ShouldContain(one => one.Contains(error));
+
+    [Fact]
+    public void With_certificates_the_URLs_of_members_must_be_https()
+    {
+        Read("--certs=c", "--member=name=a,endpoint=h:1,http=http://h").Errors.ShouldHaveSingleItem().ShouldEndWith("Use https://.");
+        Read("--certs=c", "--member=name=a,endpoint=h:1,http=https://h").Options!.Tls.ShouldBe(new TlsSettings(Path.GetFullPath("c")));
+    }
 
     [Fact]
     public void Upkeep_reaches_the_options_and_the_actors()
