@@ -29,7 +29,7 @@ internal sealed class ClientTls(NodeCertificates certificates, IAkkaKvNode node,
     {
         OpenConnection place = connection.Features.GetRequiredFeature<OpenConnection>();
         await using var transport = new TransportStream(connection.Transport, limits.Cores) { Abandoned = connection.ConnectionClosed };
-        await using var stream = new SslStream(transport);
+        await using var stream = new AbortingSslStream(transport, connection);
         var stopping = connection.Features.GetRequiredFeature<IConnectionLifetimeNotificationFeature>().ConnectionClosedRequested;
         await using (stopping.Register(connection.Abort))
         {

@@ -4,6 +4,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Security.Tests.Certificates;
@@ -110,6 +111,25 @@ public sealed class HttpsTests
 
         (await server.HandshakeAsync(options)).RemoteCertificate.ShouldNotBe(before);
         await TlsServer.ShouldBeServedAsync(open);
+    }
+
+    [Theory]
+    [InlineData("http/1.1", "PUT /kv/b/k HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\nContent-Length: 9\r\n\r\n")]
+    [InlineData("h2", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")]
+    public async Task A_forged_record_ends_the_connection_without_an_error_in_the_log(string protocol, string start)
+    {
+        await using var server = await TlsServer.StartAsync();
+        SslClientAuthenticationOptions options = server.OptionsOf(server.Certs.Alice);
+        options.ApplicationProtocols = [new(protocol)];
+        Socket socket = await server.ConnectAsync();
+        SslStream stream = await server.HandshakeAsync(options, socket);
+        await stream.WriteAsync(Encoding.ASCII.GetBytes(start));
+        await stream.ReadExactlyAsync(new byte[1]);
+
+        await socket.SendAsync((byte[])[0x17, 3, 3, 0, 32, .. new byte[32]]);
+
+        await TlsServer.UntilClosedAsync(socket);
+        server.Plain.Node.LastPut.ShouldBeNull();
     }
 
     [Theory]
