@@ -5,6 +5,7 @@ using AkkaKv.Api;
 using AkkaKv.AspNetCore.Tests;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Hosting;
+using AkkaKv.Node.Security;
 using AkkaKv.Node.Settings;
 using AkkaKv.Server.Launch;
 
@@ -218,7 +219,7 @@ public sealed class LauncherTests : IDisposable
         using var errors = new StringWriter();
         var code = await Entry.RunAsync(
             Single(FreePort(), directory),
-            (_, _, _) => throw new NodeStartException(ExitCodes.DataDirectoryUnusable, "The directory belongs to node-7."),
+            (_, _, _, _) => throw new NodeStartException(ExitCodes.DataDirectoryUnusable, "The directory belongs to node-7."),
             TextWriter.Null,
             errors);
         code.ShouldBe(ExitCodes.DataDirectoryUnusable);
@@ -236,7 +237,7 @@ public sealed class LauncherTests : IDisposable
         new SelfCommand("/usr/bin/dotnet", ["exec", "/a b/x.dll"]).Line(["--node=node-1", "it's"])
             .ShouldBe(@"/usr/bin/dotnet exec '/a b/x.dll' --node=node-1 'it'\''s'");
 
-    private static INodeHost Unused(NodeSettings options, IAkkaKvNode facade, Action<NodeEvent> log) =>
+    private static INodeHost Unused(NodeSettings options, IAkkaKvNode facade, NodeSecurity security, Action<NodeEvent> log) =>
         throw new InvalidOperationException("No node was meant to be made.");
 
     private static (CommandLine Line, OptionsResult Configured) Read(params string[] arguments)
