@@ -55,7 +55,7 @@ def start(options, data, systems):
     settings = [f"--certs={certs}", f"--Store:EncryptionKeyFile={key}"]
     for number, variant in enumerate(VARIANTS):
         for protocol, system in zip(PROTOCOLS, compare.start_akkakv(options, "akkakv", f"{data}/{number}", settings[:number])):
-            system.name, system.warmup_seconds = f"{protocol}, {variant}", options.first_warmup
+            system.name = f"{protocol}, {variant}"
             systems[variant, protocol] = system
     for variant in VARIANTS[1:]:
         log_in(options, [systems[variant, protocol] for protocol in PROTOCOLS], certs, f"{data}/{variant}.token")
@@ -65,7 +65,8 @@ def measure(options, systems):
     """The rates of the rounds, by protocol, operation and variant."""
     data, rates = compare.SMALL._replace(keys=options.keys), collections.defaultdict(list)
     for system in systems.values():
-        compare.make_ready(options, system, data)
+        if compare.run_load(options, system, 0.5, CONNECTIONS, options.first_warmup, 0.1, True, data) is None:
+            raise SystemExit(f"{system.name} does not serve")
     for number, protocol, operation in itertools.product(range(options.rounds), PROTOCOLS, READ_SHARES):
         workload, first = compare.Workload(data, "uniform", READ_SHARES[operation], CONNECTIONS, 1), number % len(VARIANTS)
         for variant in VARIANTS[first:] + VARIANTS[:first]:
@@ -93,7 +94,7 @@ def read_options():
     parser.add_argument("--root", default=str(pathlib.Path(__file__).resolve().parents[2]), help="the checkout")
     parser.add_argument("--rounds", type=int, default=3, help="each variant is first in one of three")
     parser.add_argument("--seconds", type=float, default=1.5, help="of each measurement")
-    parser.add_argument("--warmup", type=float, default=1, help="seconds before each measurement; they include the handshakes")
+    parser.add_argument("--warmup", type=float, default=0.7, help="seconds before each measurement")
     parser.add_argument("--first-warmup", type=float, default=12, help="seconds for each cluster and protocol")
     parser.add_argument("--keys", type=int, default=compare.SMALL.keys, help="with values of 100 bytes")
     # No measurement is repeated, which bounds the time of the run.

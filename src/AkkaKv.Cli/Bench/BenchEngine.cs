@@ -46,6 +46,7 @@ internal sealed class BenchEngine(BenchOptions options)
     {
         var phase = new BenchPhase(options.Operations);
         var (workers, ended) = Start(endpoints, new MixSource(KeyChooser.Of(options), options.ReadShare), phase);
+        await Task.WhenAny(Task.WhenAll(workers.Select(static worker => worker.Connected)), phase.Stopped.WaitAsync(interrupt));
         await WaitAsync(phase, options.Warmup, interrupt);
         var before = CpuTimes.Read();
         long started = Stopwatch.GetTimestamp();

@@ -17,9 +17,13 @@ internal sealed class BenchWorker(
 
     private readonly Dictionary<Socket, BenchConnection> _bySocket = [];
     private readonly List<Socket> _readable = [];
+    private readonly TaskCompletionSource _connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _lastSweep;
 
     public BenchTally Tally { get; } = new();
+
+    /// <summary>Completes when each connection has been tried once. TLS handshakes can take longer than a warm-up.</summary>
+    public Task Connected => _connected.Task;
 
     public void Run()
     {
@@ -39,8 +43,9 @@ internal sealed class BenchWorker(
 
     private void Drive()
     {
-        foreach (var connection in connections)
+        foreach (var connection in connections.TakeWhile(_ => !phase.IsStopped))
             StartNext(connection);
+        _connected.SetResult();
         while (!phase.IsStopped && !source.IsDone)
         {
             Poll();
