@@ -15,6 +15,7 @@ internal sealed class EncryptedLog(params EncryptionKey[] keys)
     private readonly Dictionary<(string Key, StoreSpace Space), byte[]?> _expected = [];
     private readonly RandomSource _salts = new(1);
     private int _writes;
+    private byte[] _fact = [];
 
     /// <summary>Without keys a store is opened without encryption, and a running one finds a malformed file.</summary>
     public EncryptionKey[] Keys { get; set; } = keys;
@@ -44,6 +45,8 @@ internal sealed class EncryptedLog(params EncryptionKey[] keys)
     public StoreDriver Filled()
     {
         StoreDriver driver = Open(new FakeDisk());
+        driver.WriteFact("fact", 7);
+        _fact = [7];
         Write(driver, 70);
         driver.Compact();
         driver.Store.Status.Compaction!.Runs.ShouldBePositive();
@@ -65,6 +68,7 @@ internal sealed class EncryptedLog(params EncryptionKey[] keys)
 
     public void Check(StoreDriver driver, string when = "")
     {
+        driver.Fact("fact").ShouldBe(_fact, when);
         foreach (((string key, StoreSpace space), byte[]? value) in _expected)
             driver.Value(key, space).AsSpan().SequenceEqual(value).ShouldBeTrue($"{key} in {space}, {when}");
     }
