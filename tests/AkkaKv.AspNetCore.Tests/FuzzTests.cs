@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using AkkaKv.Api.Budget;
+using AkkaKv.AspNetCore.Tests.Access;
+using AkkaKv.Tests.Shared;
 
 namespace AkkaKv.AspNetCore.Tests;
 
@@ -51,6 +53,37 @@ public sealed class FuzzTests
         await server.StopAsync();
         RequestGate gate = RequestGate.Of(server.Node);
         (gate.Requests, gate.Bytes, gate.Responses.Bytes).ShouldBe((0, 0, 0));
+    }
+
+    [Fact]
+    public async Task Changed_requests_without_valid_credentials_reach_nothing()
+    {
+        using TestAccess test = await TestAccess.StartAsync();
+        await using TestServer server = await test.ServeAsync();
+        string token = await test.TokenAsync("admin");
+        var statuses = new HashSet<string>(StringComparer.Ordinal);
+        for (int seed = 0; seed < Seeds / 3; seed++)
+        {
+            var random = new Random(seed);
+            string[] texts = random.GetItems([.. Parts, "admin", "akv_", token[..^1]], 2);
+            string[] credentials =
+            [
+                Credentials.Basic(texts[0], texts[1]), $"Bearer {texts[0]}", $"{texts[0]} {token}",
+                $"Basic {Convert.ToBase64String(random.GetItems<byte>([0, 58, 97, 0xC3, 0xED, 0xA0], random.Next(1200)))}",
+            ];
+            string head = Change(random, $"{Corpus[seed % Corpus.Length].Head}\r\nHost: a.b:1\r\nOrigin: http://a.b:1\r\n"
+                + $"Authorization: {credentials[random.Next(credentials.Length)]}");
+
+            string response = await server.RawAsync($"{head}\r\nConnection: close\r\n\r\n");
+
+            // A changed target may be that of the welcome page.
+            if (!response.Contains("Content-Type: text/plain", StringComparison.Ordinal) && !head.Contains(" /?", StringComparison.Ordinal))
+                response.ShouldMatch(@"^HTTP/1\.1 (4\d\d|505) ", $"seed {seed}: {head}");
+            statuses.Add(response[9..12]);
+        }
+
+        new[] { "400", "401", "403", "429" }.ShouldBeSubsetOf(statuses);
+        server.Node.LastKey.ShouldBeNull();
     }
 
     // Splits at the characters that structure a request, so that a change replaces a name, a value or a separator.
