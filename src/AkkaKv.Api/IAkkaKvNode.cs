@@ -11,7 +11,7 @@ public interface IAkkaKvNode
     IIdService Ids { get; }
 
     /// <summary>Authentication and audit for the protocols that serve the node; null for neither.</summary>
-    IAccessControl? Access => null;
+    IAccessControl? Access { get; }
 
     /// <summary>Counts a request that was refused before it reached the node, because a limit was reached.</summary>
     void CountShedRequest();

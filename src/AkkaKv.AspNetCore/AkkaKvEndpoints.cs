@@ -40,7 +40,7 @@ public static class AkkaKvEndpoints
         var node = new Lazy<IAkkaKvNode>(services.GetRequiredService<IAkkaKvNode>, LazyThreadSafetyMode.PublicationOnly);
         var entries = new Lazy<KvEndpoint>(() => EntriesOf(services, node.Value), LazyThreadSafetyMode.PublicationOnly);
         RouteGroupBuilder group = endpoints.MapGroup(prefix);
-        var guard = new Lazy<RequestGuard>(() => new(node.Value.Access, ownsHost: false), LazyThreadSafetyMode.PublicationOnly);
+        var guard = new Lazy<RequestGuard>(() => new(node.Value, ownsHost: false), LazyThreadSafetyMode.PublicationOnly);
         AkkaKvRoutes.Map(group, node, guard, static _ => { });
         AkkaKvRoutes.MapManyKeys(group, node, entries, ClockOf(services));
         group.Map("/kv/{**entry}", context => entries.Value.AnswerAsync(context))

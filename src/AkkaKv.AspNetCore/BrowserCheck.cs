@@ -1,16 +1,16 @@
 using System.Net;
 using AkkaKv.Api;
+using AkkaKv.Security.Access;
 
 namespace AkkaKv.AspNetCore;
 
 /// <summary>Refuses the requests that another site makes a visitor's browser send. A page cannot forge the headers used here.</summary>
-/// <param name="origins">Security:AllowedOrigins.</param>
-/// <param name="hosts">Security:AllowedHosts.</param>
-/// <param name="ownsHost">The server is AkkaKv's. A program's own server has its own list of hosts.</param>
-internal sealed class BrowserCheck(IReadOnlyList<string> origins, IReadOnlyList<string> hosts, bool ownsHost)
+internal static class BrowserCheck
 {
-    public KvError? RefusalOf(HttpRequest request, bool requiresLogin)
+    /// <summary>Without <paramref name="ownsHost"/> the server is a program's, which has its own list of hosts.</summary>
+    public static KvError? RefusalOf(HttpRequest request, AccessOptions? options, bool ownsHost)
     {
+        IReadOnlyList<string> origins = options?.AllowedOrigins ?? [];
         string? site = request.Headers["Sec-Fetch-Site"];
         string? origin = request.Headers.Origin;
 
@@ -25,8 +25,8 @@ internal sealed class BrowserCheck(IReadOnlyList<string> origins, IReadOnlyList<
         }
 
         // After DNS rebinding a page has the node's origin under the attacker's name. It has no certificate and no credentials.
-        bool mayBeRebound = !request.IsHttps && !requiresLogin && (ownsHost || origin is not null);
-        return mayBeRebound && !IsKnown(host)
+        bool mayBeRebound = !request.IsHttps && options is not { RequiresLogin: true } && (ownsHost || origin is not null);
+        return mayBeRebound && !IsKnown(host, options?.AllowedHosts ?? [])
             ? new KvError(KvErrorCode.Forbidden, $"The node does not serve the name {host}. Add it to Security:AllowedHosts.")
             : null;
     }
@@ -37,7 +37,7 @@ internal sealed class BrowserCheck(IReadOnlyList<string> origins, IReadOnlyList<
     private static bool IsLink(HttpRequest request) => HttpMethods.IsGet(request.Method) && request.Headers["Sec-Fetch-Dest"] == "document";
 
     // Public DNS has no name without a dot, such as localhost or that of a container.
-    private bool IsKnown(ReadOnlySpan<char> host)
+    private static bool IsKnown(ReadOnlySpan<char> host, IReadOnlyList<string> hosts)
     {
         ReadOnlySpan<char> name = host.IndexOf(':') is >= 0 and var colon ? host[..colon] : host;
         return !name.Contains('.') || IPAddress.IsValid(name)

@@ -6,9 +6,9 @@ using Microsoft.AspNetCore.Http.Features;
 namespace AkkaKv.AspNetCore;
 
 /// <summary>The sender of a request: a feature that <see cref="RequestGuard"/> sets.</summary>
-/// <param name="access">Null for a node without an audit log.</param>
+/// <param name="node">Has the audit log.</param>
 /// <param name="login">Null when the node requires none.</param>
-internal sealed class Caller(IAccessControl? access, ILogin? login)
+internal sealed class Caller(IAkkaKvNode node, ILogin? login)
 {
     public ILogin? Login => login;
 
@@ -37,10 +37,10 @@ internal sealed class Caller(IAccessControl? access, ILogin? login)
     /// <summary>Audits an operator's request with its status when it ends, also if its client has left.</summary>
     public void Audit(HttpContext context, string detail)
     {
-        var entry = new AuditEvent(SourceOf(context), Principal?.Name, ActionOf(context), detail);
+        var entry = new AuditEvent(SourceOf(context), Principal?.Name, ActionOf(context), detail) { IsAdministrative = true };
         context.Response.OnCompleted(() =>
         {
-            access?.Audit(entry with { Detail = $"{detail}; status {context.Response.StatusCode}" });
+            node.Access?.Audit(entry with { Detail = $"{detail}; status {context.Response.StatusCode}" });
             return Task.CompletedTask;
         });
     }
@@ -48,7 +48,7 @@ internal sealed class Caller(IAccessControl? access, ILogin? login)
     /// <summary>Audits a refusal.</summary>
     public KvError Refuse(HttpContext context, string? user, KvError error)
     {
-        access?.Audit(new AuditEvent(SourceOf(context), user, ActionOf(context), error.Detail) { IsRefusal = true });
+        node.Access?.Audit(new AuditEvent(SourceOf(context), user, ActionOf(context), error.Detail) { IsRefusal = true });
         return error;
     }
 

@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore.Connections;
 using AkkaKv.AspNetCore.Tls;
+using AkkaKv.Security.Access;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -52,9 +53,9 @@ public static partial class HttpFacade
         var entries = new KvEndpoint(node, gate, options.BodyTimeout, clock, app.Services.GetRequiredService<ILogger<KvEndpoint>>());
         app.Use(drain.Track);
         app.Use(ConnectionTable.Track);
-        var guard = new RequestGuard(node.Access, ownsHost: true);
-        if (guard.AllowedOrigins.Count > 0)
-            app.UseCors(cors => cors.WithOrigins([.. guard.AllowedOrigins]).AllowAnyMethod().AllowAnyHeader().WithExposedHeaders("*"));
+        var guard = new RequestGuard(node, ownsHost: true);
+        if (node.Access is AccessControl { Options.AllowedOrigins: { Count: > 0 } origins })
+            app.UseCors(cors => cors.WithOrigins([.. origins]).AllowAnyMethod().AllowAnyHeader().WithExposedHeaders("*"));
         app.Use(next => context => entries.InvokeAsync(context, guard, next));
         app.Use(next => context => StatusProblems.InvokeAsync(context, next));
         app.UseRouting();

@@ -6,25 +6,17 @@ using AkkaKv.Security.Access;
 namespace AkkaKv.AspNetCore;
 
 /// <summary>Checks the origin and the credentials of a request, before it takes a place or its body is read.</summary>
-internal sealed class RequestGuard
+/// <param name="node">The node.</param>
+/// <param name="ownsHost">The web server is AkkaKv's, and not a program's.</param>
+internal sealed class RequestGuard(IAkkaKvNode node, bool ownsHost)
 {
     private static readonly KvError Malformed = AccessErrors.Unauthenticated(
         "The header Authorization must be \"Bearer TOKEN\", or \"Basic\" and the base64 of USER:PASSWORD, and be given once.");
 
-    private readonly IAccessControl? access;
-    private readonly Caller anonymous;
-    private readonly BrowserCheck browsers;
+    private readonly Caller anonymous = new(node, login: null);
 
-    public RequestGuard(IAccessControl? access, bool ownsHost)
-    {
-        this.access = access;
-        anonymous = new Caller(access, login: null);
-        AccessOptions? options = (access as AccessControl)?.Options;
-        AllowedOrigins = options?.AllowedOrigins ?? [];
-        browsers = new BrowserCheck(AllowedOrigins, options?.AllowedHosts ?? [], ownsHost);
-    }
-
-    public IReadOnlyList<string> AllowedOrigins { get; }
+    // A program may serve requests before it has configured its node. Until then it is unknown whether they need a login.
+    private bool IsUnconfigured => !ownsHost && node.Facts is null && node.Access is null;
 
     /// <summary>Puts routes behind a guard and their <see cref="RoutePermissions"/>. No route is served if one lacks them.</summary>
     public static void Protect(IEndpointConventionBuilder routes, Lazy<RequestGuard> guard) => routes.Finally(endpoint =>
@@ -45,10 +37,12 @@ internal sealed class RequestGuard
     /// <summary>Sets the request's <see cref="Caller"/>, or returns the refusal. Synchronous after a connection's first login.</summary>
     public ValueTask<ProblemDocument?> AdmitAsync(HttpContext context)
     {
-        bool requiresLogin = access is { RequiresLogin: true };
-        if (browsers.RefusalOf(context.Request, requiresLogin) is { } refusal)
+        if (IsUnconfigured)
+            return new(Problems.Of(new KvError(KvErrorCode.NotReady, "The node has not started yet. Retry in a moment.", Retryable: true)));
+        IAccessControl? access = node.Access;
+        if (BrowserCheck.RefusalOf(context.Request, (access as AccessControl)?.Options, ownsHost) is { } refusal)
             return new(Problems.Of(anonymous.Refuse(context, user: null, refusal)));
-        if (!requiresLogin)
+        if (access is not { RequiresLogin: true })
         {
             context.Features.Set(anonymous);
             return default;
@@ -57,12 +51,12 @@ internal sealed class RequestGuard
         string header = context.Request.Headers.Authorization.ToString();
         if (context.Features.Get<OpenConnection>()?.Login?.For(header) is not { } login)
             return new(AdmitNewAsync(context, header));
-        context.Features.Set(new Caller(access, login));
+        context.Features.Set(new Caller(node, login));
         return default;
     }
 
     /// <summary>For a public route with details for operators. Missing credentials are no refusal here.</summary>
-    public async ValueTask<bool> IsOperatorAsync(HttpContext context) => access is not { RequiresLogin: true }
+    public async ValueTask<bool> IsOperatorAsync(HttpContext context) => node.Access is not { RequiresLogin: true }
         || ((context.Request.Headers.Authorization.Count > 0 || context.Connection.ClientCertificate is not null)
             && await AdmitAsync(context) is null
             && Caller.Of(context).Principal?.Has(Permissions.Operator) == true);
@@ -79,7 +73,7 @@ internal sealed class RequestGuard
             connection.MarkAuthenticated();
         }
 
-        context.Features.Set(new Caller(access, login));
+        context.Features.Set(new Caller(node, login));
         return null;
     }
 
@@ -88,12 +82,12 @@ internal sealed class RequestGuard
         if (header.Length > 0)
         {
             return AuthorizationHeader.TryParse(header, out string? user, out string? secret)
-                ? await access!.LoginAsync(user, secret, Caller.SourceOf(context), context.RequestAborted)
+                ? await node.Access!.LoginAsync(user, secret, Caller.SourceOf(context), context.RequestAborted)
                 : anonymous.Refuse(context, user: null, Malformed);
         }
 
         return context.Connection.ClientCertificate is { } certificate
-            ? access!.Login(certificate, Caller.SourceOf(context))
+            ? node.Access!.Login(certificate, Caller.SourceOf(context))
             : anonymous.Refuse(context, user: null, AccessErrors.NoCredentials);
     }
 }

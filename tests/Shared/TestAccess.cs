@@ -24,6 +24,7 @@ internal sealed class TestAccess : IDisposable
         var options = new AccessOptions
         {
             RequiresLogin = true, Audit = Events.Enqueue, Certificates = Certificates, PasswordIterations = 1, FailureDelay = TimeSpan.Zero,
+            ClusterId = () => Task.FromResult<string?>("first"),
         };
         Access = new AccessControl(change(options), Store, Clock);
     }

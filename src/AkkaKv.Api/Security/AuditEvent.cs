@@ -16,4 +16,7 @@ public sealed record AuditEvent(RequestSource Source, string? User, string Actio
 {
     /// <summary>The node refused the request or the connection.</summary>
     public bool IsRefusal { get; init; }
+
+    /// <summary>It needed the permission for members or for users. Other users cannot push such an event out of its file.</summary>
+    public bool IsAdministrative { get; init; }
 }

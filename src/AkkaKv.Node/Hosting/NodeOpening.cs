@@ -22,7 +22,7 @@ public static class NodeOpening
     /// <param name="store">The node's API. It may refuse requests until the node runs.</param>
     /// <param name="programExposure">An unprotected port of the program that hosts the node, as a sentence.</param>
     /// <exception cref="AkkaKvConfigurationException">A port would be unprotected, or a certificate cannot be used.</exception>
-    public static NodeSecurity OpenSecurity(NodeSettings settings, IStrongStore store, string? programExposure = null)
+    public static NodeSecurity OpenSecurity(NodeSettings settings, IAkkaKvNode store, string? programExposure = null)
     {
         SecurityPlan plan = SecuritySettings.PlanOf(settings, programExposure);
         if (plan.Exposure is { } exposure && !settings.Security.Insecure)

@@ -29,7 +29,7 @@ public sealed class NodeSecurity : IAsyncDisposable
     private volatile string? _fileWarning;
 
     /// <param name="store">The node's API. It may refuse requests until the node runs.</param>
-    internal NodeSecurity(SecurityPlan plan, IStrongStore store, TimeProvider clock)
+    internal NodeSecurity(SecurityPlan plan, IAkkaKvNode store, TimeProvider clock)
     {
         (_plan, _clock, _log) = (plan, clock, _beforeStart.Add);
         Certificates = plan.Certificates is { } files ? new NodeCertificates(WithLog(files), clock) : null;
@@ -39,6 +39,8 @@ public sealed class NodeSecurity : IAsyncDisposable
         {
             RequiresLogin = plan.Options.Authentication,
             Audit = Audit,
+            ClusterId = async () => (await store.StatusAsync(CancellationToken.None)).ValueOrDefault?.ClusterId,
+            ValueBytesMax = plan.ValueBytesMax,
             Certificates = Certificates,
             CopyFile = FileOf("access.json"),
             AllowedOrigins = plan.Options.AllowedOrigins,

@@ -7,6 +7,8 @@ internal sealed class SecurityPlan
 {
     public required SecurityOptions Options { get; init; }
 
+    public int ValueBytesMax { get; init; }
+
     /// <summary>Null without TLS.</summary>
     public required NodeCertificateOptions? Certificates { get; init; }
 

@@ -22,7 +22,7 @@ internal sealed class StartingNodeService : IAkkaKvNode
 
     public IIdService Ids => inner?.Ids ?? new ClosedIds(NotReady());
 
-    /// <summary>Set before the first request.</summary>
+    /// <summary>Set before <see cref="Configure"/>, after which the routes of a program admit requests.</summary>
     public IAccessControl? Access { get; set; }
 
     public bool IsOpen => inner is not null;

@@ -57,7 +57,7 @@ internal sealed class OptionsBuilder
         errors.AddRange(OptionsChecks.Of(options));
         errors.AddRange(TlsSettings.Faults(options, values, isEmbedded));
         errors.AddRange(IdSettings.Faults(options.Ids, values));
-        errors.AddRange(SecuritySettings.Faults(options.Security));
+        errors.AddRange(SecuritySettings.Faults(options));
         return options;
     }
 

@@ -14,6 +14,7 @@ internal static class SecuritySettings
     private const string ResetAdmin = "Security:ResetAdmin";
     private const string Origins = "Security:AllowedOrigins";
     private const string Hosts = "Security:AllowedHosts";
+    private const int ValueBytesMin = 32 << 10;
 
     public static IReadOnlyList<SettingDefinition> All { get; } =
     [
@@ -43,8 +44,13 @@ internal static class SecuritySettings
         ],
     };
 
-    public static IEnumerable<string> Faults(SecurityOptions options)
+    public static IEnumerable<string> Faults(NodeSettings settings)
     {
+        SecurityOptions options = settings.Security;
+        if (options.Authentication && settings.Limits.ValueBytesMax < ValueBytesMin)
+            yield return $"With logins, Limits:ValueBytesMax must be at least {ValueBytesMin}, because the users are one value. Raise it.";
+        if (options.Authentication && settings.Tls is null && (settings.Node.Join.Count > 0 || settings.Store.RepairDamaged))
+            yield return "To join or to repair its log, a node logs in with its certificate, and this one has none. Add --certs DIR.";
         if (options is { Authentication: false } and ({ AdminPassword: not null } or { ResetAdmin: true }))
         {
             yield return $"{(options.ResetAdmin ? ResetAdmin : AdminPassword)} has no effect, because clients need not log in. "
@@ -55,6 +61,7 @@ internal static class SecuritySettings
     public static SecurityPlan PlanOf(NodeSettings settings, string? programExposure = null) => new()
     {
         Options = settings.Security,
+        ValueBytesMax = settings.Limits.ValueBytesMax,
         Certificates = settings.Tls?.For(settings.Node.Name!),
         DataDirectory = settings.Store.Kind == StoreKind.Memory ? null : settings.Node.DataDirectory,
         Exposure = ExposureOf(settings) ?? programExposure,

@@ -8,7 +8,7 @@ namespace AkkaKv.Security.Access;
 /// <summary>Changes users, roles, tokens and revocations. Each change needs a majority of the document's owners, and is audited.</summary>
 public sealed class AccessAdmin
 {
-    // Half of the default limit of a value. The other half is for revocations, which must not fail for lack of room.
+    // Each node reads it every second.
     private const int DocumentBytesMax = 512 << 10;
 
     private static readonly TimeSpan SetupLifetime = TimeSpan.FromDays(1);
@@ -19,9 +19,15 @@ public sealed class AccessAdmin
     private readonly PasswordChecker _passwords;
     private readonly Action<AuditEvent> _audit;
     private readonly TimeProvider _clock;
+    private readonly int _bytesMax;
 
-    internal AccessAdmin(AccessStore store, PasswordChecker passwords, Action<AuditEvent> audit, TimeProvider clock) =>
-        (_store, _passwords, _audit, _clock) = (store, passwords, audit, clock);
+    internal AccessAdmin(AccessStore store, PasswordChecker passwords, AccessOptions options, TimeProvider clock)
+    {
+        (_store, _passwords, _audit, _clock) = (store, passwords, options.Audit, clock);
+
+        // The other half is for revocations and for changes of existing users, which must not fail for lack of room.
+        _bytesMax = Math.Min(DocumentBytesMax, options.ValueBytesMax / 2);
+    }
 
     /// <summary>Creates the user <c>admin</c> while the cluster has no administrator with credentials.</summary>
     /// <param name="password">Its first password; null for a one-time token.</param>
@@ -47,7 +53,7 @@ public sealed class AccessAdmin
         if (error is not null)
             return error;
         if (isNeeded)
-            _audit(new AuditEvent(new RequestSource("node", null), User: null, isReset ? "reset admin" : "set up", $"{admin}"));
+            _audit(new AuditEvent(new("node", null), null, isReset ? "reset admin" : "set up", $"{admin}") { IsAdministrative = true });
         return isNeeded && hash is null ? ResultOf(token, text) : new AccessChanged();
     }
 
@@ -66,11 +72,11 @@ public sealed class AccessAdmin
             return Refuse(request, new(KvErrorCode.Forbidden, "A login takes a password or the one-time token. Use others directly."));
         (Token token, string text) = Token.Create(
             isSetup ? AccessDocument.Admin : request.User, isSetup ? TokenKind.Api : TokenKind.Login, _clock.GetUtcNow() + LoginLifetime);
-        return await CommitAsync(caller, request, ResultOf(token, text), (document, _) =>
+        return await CommitAsync(caller, request with { IsAdministrative = isSetup }, ResultOf(token, text), (document, _) =>
         {
             if (credential is not PasswordCredential password)
                 return document.EndSetup().AddToken(token);
-            return password.IsNewestIn(document) ? Bounded(document.AddToken(token)) : AccessErrors.Ended;
+            return password.IsNewestIn(document) ? Bounded(document, document.AddToken(token)) : AccessErrors.Ended;
         });
     }
 
@@ -92,14 +98,16 @@ public sealed class AccessAdmin
         TimeSpan lifetime = change.ValidSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : TokenLifetime;
         (Token token, string text) = Token.Create(change.Name, TokenKind.Api, now + lifetime);
         AccessChanged result = change.Action == AccessAction.CreateToken ? ResultOf(token, text) : new AccessChanged();
-        return await CommitAsync(caller, request with { Detail = $"{change}" }, result, (document, user) => change.Action switch
+        request = request with { Detail = $"{change}", IsAdministrative = principal.Has(Permissions.Users) };
+        return await CommitAsync(caller, request, result, (document, user) => change.Action switch
         {
             _ when !MayMake(user, change, document) => AccessErrors.Forbidden(user, Permissions.Users),
-            AccessAction.SetUser => Bounded(document.SetUser(change, hash, now)),
+            AccessAction.SetUser when document.Users.ContainsKey(change.Name) => document.SetUser(change, hash, now),
+            AccessAction.SetUser => Bounded(document, document.SetUser(change, hash, now)),
             AccessAction.RemoveUser => document.RemoveUser(change.Name),
-            AccessAction.SetRole => Bounded(document.SetRole(change.Name, change.Grants!)),
+            AccessAction.SetRole => Bounded(document, document.SetRole(change.Name, change.Grants!)),
             AccessAction.RemoveRole => document.RemoveRole(change.Name),
-            AccessAction.CreateToken => Bounded(document.AddToken(token)),
+            AccessAction.CreateToken => Bounded(document, document.AddToken(token)),
             AccessAction.RevokeToken => document.RevokeToken(change.Name),
             AccessAction.RevokeCertificate => document with { Revoked = document.Revoked.Add(AccessDocument.SerialOf(change.Name)) },
             _ => DocumentEdits.Refused($"The action must be one of {string.Join(", ", EnumText.All<AccessAction>())}."),
@@ -115,10 +123,10 @@ public sealed class AccessAdmin
             DateTimeOffset now = _clock.GetUtcNow();
             if (((Login)caller).Credential.PrincipalIn(present, now) is not { } user)
                 return AccessErrors.Ended;
-            if (!edit(present.Document, user).TryGetValue(out AccessDocument? edited, out KvError? refusal))
+            if (!edit(present.Document.WithoutExpiredTokens(now), user).TryGetValue(out AccessDocument? edited, out KvError? refusal))
                 return refusal;
             return new AccessSnapshot(edited).HasAdministrator
-                ? (user.Has(Permissions.Users) ? edited.EndSetup() : edited).WithoutExpiredTokens(now)
+                ? (user.Has(Permissions.Users) ? edited.EndSetup() : edited)
                 : DocumentEdits.Refused("After this change no user could manage the users. Give the role admin to another user first.");
         });
         if (error is { Outcome: KvOutcome.NotAttempted })
@@ -137,9 +145,9 @@ public sealed class AccessAdmin
     private static bool MayMake(Principal user, AccessChange change, AccessDocument document) => user.Has(Permissions.Users)
         || (change.Action == AccessAction.RevokeToken && document.Tokens.Exists(own => (own.Id, own.User) == (change.Name, user.Name)));
 
-    private static KvResult<AccessDocument> Bounded(KvResult<AccessDocument> edited) =>
-        edited.ValueOrDefault?.Encode().Length > DocumentBytesMax
-            ? DocumentEdits.Refused($"Users, roles and tokens would exceed {DocumentBytesMax >> 10} KiB. Remove unused ones first.")
+    private KvResult<AccessDocument> Bounded(AccessDocument before, KvResult<AccessDocument> edited) =>
+        edited.ValueOrDefault?.Encode().Length is { } bytes && bytes > _bytesMax && bytes > before.Encode().Length
+            ? DocumentEdits.Refused($"Users, roles and tokens would exceed {_bytesMax >> 10} KiB. Remove unused ones first.")
             : edited;
 
     private static AccessChanged ResultOf(Token token, string text) => new(new TokenSummary(token.Id, token.User, token.ExpiresAt), text);

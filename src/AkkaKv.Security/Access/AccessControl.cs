@@ -25,10 +25,10 @@ public sealed class AccessControl : IAccessControl
     {
         (Options, _clock) = (options, clock);
         _copy = new AccessCopy(options.CopyFile);
-        _store = new AccessStore(store, _copy.Load());
+        _store = new AccessStore(store, _copy.Load(), options.ClusterId, clock);
         _passwords = new PasswordChecker(options.PasswordIterations, clock);
         _failures = new AttemptLimiter(burst: 10, TimeSpan.FromSeconds(1), clock);
-        Admin = new AccessAdmin(_store, _passwords, options.Audit, clock);
+        Admin = new AccessAdmin(_store, _passwords, options, clock);
         options.Certificates?.IsRevoked = serial => _store.Known?.Document.Revoked.Contains(AccessDocument.SerialOf(serial)) == true;
     }
 

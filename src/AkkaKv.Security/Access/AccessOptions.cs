@@ -11,6 +11,12 @@ public sealed record AccessOptions
     /// <summary>Receives each audit event, on any thread. It must not block.</summary>
     public required Action<AuditEvent> Audit { get; init; }
 
+    /// <summary>Requests the id of the node's cluster. The result is null or empty while it is unknown.</summary>
+    public required Func<Task<string?>> ClusterId { get; init; }
+
+    /// <summary>The store's limit of a value, within which all users must fit.</summary>
+    public int ValueBytesMax { get; init; } = 1 << 20;
+
     /// <summary>The authorities of clients' certificates; null refuses all certificates.</summary>
     public NodeCertificates? Certificates { get; init; }
 

@@ -8,7 +8,7 @@ using AkkaKv.Security.Users;
 namespace AkkaKv.Security.Access;
 
 /// <summary>Reads and changes the document in its strong key, and keeps the newest revision that it has seen.</summary>
-internal sealed class AccessStore(IStrongStore store, AccessSnapshot? copy)
+internal sealed class AccessStore(IStrongStore store, AccessSnapshot? copy, Func<Task<string?>> clusterId, TimeProvider clock)
 {
     private const string Key = "access";
     private const int ConflictsMax = 16;
@@ -20,6 +20,7 @@ internal sealed class AccessStore(IStrongStore store, AccessSnapshot? copy)
     private readonly SerialQueue _changes = new();
     private readonly SerialQueue _reads = new();
     private volatile AccessSnapshot? _known = copy;
+    private volatile string? _cluster;
     private Task<KvError?>? _nextRead;
 
     /// <summary>Null until the document has been read or created.</summary>
@@ -46,7 +47,7 @@ internal sealed class AccessStore(IStrongStore store, AccessSnapshot? copy)
         {
             if (!(await ReadAsync()).TryGetValue(out Stored? stored, out KvError? error))
                 return error;
-            AccessSnapshot present = stored.Snapshot ?? new AccessSnapshot(AccessDocument.Empty());
+            AccessSnapshot present = stored.Snapshot ?? new AccessSnapshot(Empty());
             if (!edit(present).TryGetValue(out AccessDocument? edited, out error) || edited == present.Document)
                 return error;
             edited = edited with { Revision = edited.Revision + 1 };
@@ -67,15 +68,20 @@ internal sealed class AccessStore(IStrongStore store, AccessSnapshot? copy)
         AccessDocument? before = _known?.Document;
         if (!(await OffLoopAsync(_bucket.GetAsync(Key))).TryGetValue(out StepResult? read, out KvError? error))
             return error;
+        if ((_cluster ?? await clusterId().ConfigureAwait(ConfigureAwaitOptions.ForceYielding)) is not { Length: > 0 } cluster)
+            return new KvError(KvErrorCode.NotReady, "The cluster is not founded yet. Start all its members.", Retryable: true);
+        _cluster = cluster;
         try
         {
             AccessDocument? found = read.Version == 0 ? null : AccessDocument.Decode(read.Value.Span);
 
             // A linearizable read is older than the copy only if the key's owners have lost their disks. Revoked credentials must
             // not return then.
-            if (before is not null && (found is null || (found.Id == before.Id && found.Revision < before.Revision)))
+            if (before?.Cluster == cluster && before.Supersedes(found))
                 return (await WriteAsync(before, read.Version)).Error is { } failed ? failed : new Stored(_known, read.Version);
-            return new Stored(found is null ? null : Adopt(found), read.Version);
+
+            // A copy from another cluster is dropped.
+            return new Stored(found is null && before is null ? null : Adopt(found ?? Empty()), read.Version);
         }
         catch (JsonException unreadable)
         {
@@ -106,6 +112,8 @@ internal sealed class AccessStore(IStrongStore store, AccessSnapshot? copy)
                 : _known = new AccessSnapshot(document);
         }
     }
+
+    private AccessDocument Empty() => AccessDocument.Empty(_cluster!, clock.GetUtcNow());
 
     // The response arrives on an event loop.
     private static ConfiguredTaskAwaitable<T> OffLoopAsync<T>(ValueTask<T> call) =>

@@ -6,8 +6,8 @@ using AkkaKv.Api.Security;
 
 namespace AkkaKv.Security.Audit;
 
-/// <summary>Counts audit events, and writes them as JSON Lines. Refusals have their own file, so a flood pushes out no change.</summary>
-/// <param name="path">The file of the changes; null for no files.</param>
+/// <summary>Counts audit events, and writes them as JSON Lines. Each class has its own file, so a flood pushes out no other.</summary>
+/// <param name="path">The file of the administrative events; null for no files.</param>
 public sealed class AuditLog(string? path, TimeProvider clock)
 {
     private const long FileBytesMax = 16 << 20;
@@ -16,6 +16,7 @@ public sealed class AuditLog(string? path, TimeProvider clock)
     private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     private readonly AuditFile? _changes = path is null ? null : new(path, FileBytesMax);
+    private readonly AuditFile? _others = path is null ? null : new(path + ".other", FileBytesMax);
     private readonly AuditFile? _refusals = path is null ? null : new(path + ".refused", FileBytesMax);
     private readonly ConcurrentDictionary<string, long> _refused = new(StringComparer.Ordinal);
     private long _dropped;
@@ -42,17 +43,14 @@ public sealed class AuditLog(string? path, TimeProvider clock)
             ["action"] = Shortened(entry.Action),
             ["detail"] = entry.IsRefusal ? Shortened(entry.Detail) : entry.Detail,
         }.ToJsonString(Readable);
-        if ((entry.IsRefusal ? _refusals : _changes)?.TryAdd(line) == false)
+        AuditFile? ofPermitted = entry.IsAdministrative ? _changes : _others;
+        if ((entry.IsRefusal ? _refusals : ofPermitted)?.TryAdd(line) == false)
             Interlocked.Increment(ref _dropped);
         return line;
     }
 
     /// <inheritdoc cref="AuditFile.Flush"/>
-    public string? Flush()
-    {
-        string? ofChanges = _changes?.Flush();
-        return _refusals?.Flush() ?? ofChanges;
-    }
+    public string? Flush() => Array.Find([_changes?.Flush(), _others?.Flush(), _refusals?.Flush()], static fault => fault is not null);
 
     private static string Shortened(string text) =>
         text.Length <= RefusalCharsMax ? text : string.Concat(text.EnumerateRunes().Take(RefusalCharsMax)) + "…";

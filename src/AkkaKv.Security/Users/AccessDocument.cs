@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using AkkaKv.Api.Security;
@@ -8,7 +7,8 @@ namespace AkkaKv.Security.Users;
 
 /// <summary>All users, roles, tokens and revocations: the value of one strong key, and each node's copy of it. See ADR 62.</summary>
 /// <param name="Format">The version of the JSON.</param>
-/// <param name="Id">Chosen when the document is created. Revisions of different ids cannot be compared.</param>
+/// <param name="Cluster">The id of its cluster.</param>
+/// <param name="Id">Chosen when the document is created; a later one is larger.</param>
 /// <param name="Revision">Grows by one with each change.</param>
 /// <param name="IsSetUp">An administrator has credentials, so a node that starts logs no one-time token.</param>
 /// <param name="Roles">The grants of the roles that are not built in.</param>
@@ -16,7 +16,8 @@ namespace AkkaKv.Security.Users;
 /// <param name="Revoked">Serial numbers in the form of <see cref="SerialOf"/>.</param>
 internal sealed record AccessDocument(
     int Format,
-    string Id,
+    string Cluster,
+    Guid Id,
     long Revision,
     bool IsSetUp,
     ImmutableDictionary<string, User> Users,
@@ -40,8 +41,8 @@ internal sealed record AccessDocument(
     [JsonIgnore]
     public ImmutableDictionary<string, IReadOnlyList<string>> AllRoles => Roles.SetItems(BuiltInRoles);
 
-    public static AccessDocument Empty() =>
-        new(PresentFormat, RandomNumberGenerator.GetHexString(16), Revision: 0, IsSetUp: false, [], [], [], []);
+    public static AccessDocument Empty(string cluster, DateTimeOffset now) =>
+        new(PresentFormat, cluster, Guid.CreateVersion7(now), Revision: 0, IsSetUp: false, [], [], [], []);
 
     /// <summary>Tools print a serial number in either case, and with or without colons and leading zeros.</summary>
     public static string SerialOf(string text) =>
@@ -52,6 +53,9 @@ internal sealed record AccessDocument(
         JsonSerializer.Deserialize(json, DocumentJson.Default.AccessDocument) is { Format: PresentFormat } document
             ? document
             : throw new JsonException($"This release reads only format {PresentFormat}.");
+
+    /// <summary>A cluster gets a second document only when empty nodes find none. The first one has its users.</summary>
+    public bool Supersedes(AccessDocument? other) => other is null || (Id == other.Id ? Revision > other.Revision : Id < other.Id);
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, DocumentJson.Default.AccessDocument);
 }

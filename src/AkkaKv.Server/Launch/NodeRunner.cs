@@ -184,7 +184,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
 
     private static Action<NodeEvent> LogOf(WebApplication app) => NodeLog.Of(app.Services.GetRequiredService<ILoggerFactory>());
 
-    private NodeSecurity OpenSecurity(IStrongStore store)
+    private NodeSecurity OpenSecurity(IAkkaKvNode store)
     {
         try
         {

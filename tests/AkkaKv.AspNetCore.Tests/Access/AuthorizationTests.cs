@@ -55,6 +55,16 @@ public sealed class AuthorizationTests
     }
 
     [Fact]
+    public async Task A_request_before_the_start_of_an_embedded_node_does_not_turn_off_logins()
+    {
+        using TestAccess test = await TestAccess.StartAsync();
+        await using TestServer server = await TestServer.StartProgramAsync(app => app.MapAkkaKv(), new FakeAkkaKv { Facts = null });
+        await (await server.GetAsync("/kv/b/k")).ProblemAsync(503, "not-ready");
+        server.Node.Access = test.Access;
+        await (await server.GetAsync("/kv/b/k")).ProblemAsync(401, "unauthenticated");
+    }
+
+    [Fact]
     public async Task A_request_does_not_inherit_the_login_of_its_connection()
     {
         using TestAccess test = await TestAccess.StartAsync();
@@ -105,7 +115,8 @@ public sealed class AuthorizationTests
         test.Events.Clear();
         await server.SendAsAsync("admin", request);
         await Wait.UntilAsync("the change is audited", () => !test.Events.IsEmpty);
-        test.Events.ShouldBe([new AuditEvent(new("http", IPAddress.Loopback), "admin", request.Split(" {")[0], $"{detail}; status 200")]);
+        test.Events.Single().ShouldBe(
+            new AuditEvent(new("http", IPAddress.Loopback), "admin", request.Split(" {")[0], $"{detail}; status 200") { IsAdministrative = true });
     }
 
     [Theory]

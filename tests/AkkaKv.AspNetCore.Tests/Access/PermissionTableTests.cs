@@ -85,7 +85,7 @@ public sealed class PermissionTableTests
     {
         await using WebApplication app = WebApplication.CreateSlimBuilder().Build();
         RouteGroupBuilder routes = app.MapGroup("");
-        RequestGuard.Protect(routes, new(new RequestGuard(access: null, ownsHost: true)));
+        RequestGuard.Protect(routes, new(new RequestGuard(new FakeAkkaKv(), ownsHost: true)));
         routes.MapGet("/new", _ => Task.CompletedTask);
         Should.Throw<InvalidOperationException>(() => ((IEndpointRouteBuilder)app).DataSources.Single().Endpoints).Message.ShouldContain("/new");
     }

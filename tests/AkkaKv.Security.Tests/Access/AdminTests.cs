@@ -79,6 +79,42 @@ public sealed class AdminTests
     }
 
     [Fact]
+    public async Task A_first_start_on_empty_disks_does_not_replace_the_users()
+    {
+        using TestAccess test = await WithAnnAsync();
+        test.Store.Content = new StepResult(0);
+        test.Clock.Advance(TimeSpan.FromMinutes(1));
+        AccessControl empty = NodeOf(test);
+        ILogin oneTime = await LoginAsync(empty, null, (await empty.Admin.SetUpAsync(null, isReset: false)).Value.Secret!);
+        await test.Access.RefreshAsync();
+        await LoginAsync(empty, "ann");
+        oneTime.Principal.ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task A_file_from_another_cluster_is_dropped()
+    {
+        using TestAccess test = await WithAnnAsync();
+        AccessControl before = await LoadedNodeOfAsync(test);
+        before.SaveCopy();
+        var moved = new AccessControl(before.Options with { ClusterId = () => Task.FromResult<string?>("second") }, new MemoryRegister(), test.Clock);
+        (await moved.Admin.SetUpAsync(null, isReset: false)).Value.Secret.ShouldNotBeNull();
+        moved.Known.Users.Select(user => user.Name).ShouldBe(["admin"]);
+    }
+
+    [Fact]
+    public async Task A_full_document_takes_revocations_and_passwords_and_has_room_when_its_tokens_have_expired()
+    {
+        using TestAccess test = await StartAsync(options => options with { ValueBytesMax = 4096 });
+        await Should.ThrowAsync<AkkaKvException>(() => Task.WhenAll(Enumerable.Range(0, 20).Select(_ => test.TokenAsync("admin"))));
+        for (int serial = 1; serial < 9; serial++)
+            await test.ChangeAsync(new(AccessAction.RevokeCertificate, $"{serial}{new string('A', 39)}"));
+        await test.ChangeAsync(new(AccessAction.SetUser, "admin") { Password = Password, ValidSeconds = 1 });
+        test.Clock.Advance(TimeSpan.FromDays(92));
+        await test.TokenAsync("admin");
+    }
+
+    [Fact]
     public async Task A_user_may_revoke_its_own_tokens_and_change_nothing_else()
     {
         using TestAccess test = await WithAnnAsync();

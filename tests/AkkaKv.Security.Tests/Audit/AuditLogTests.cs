@@ -7,7 +7,7 @@ namespace AkkaKv.Security.Tests.Audit;
 
 public sealed class AuditLogTests : IDisposable
 {
-    private static readonly AuditEvent Change = new(TestAccess.Source, "ann", "set-user", "two\nlines");
+    private static readonly AuditEvent Change = new(TestAccess.Source, "ann", "set-user", "two\nlines") { IsAdministrative = true };
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akkakv-audit-");
 
@@ -21,6 +21,7 @@ public sealed class AuditLogTests : IDisposable
         var log = new AuditLog(LogFile, TimeProvider.System);
         for (int refusal = 0; refusal < AuditFile.QueuedMax + 5; refusal++)
             log.Add(Change with { IsRefusal = true });
+        log.Add(Change with { IsAdministrative = false });
         log.Add(Change);
         log.Flush().ShouldBeNull();
         (log.Refusals["test"], log.Dropped).ShouldBe((AuditFile.QueuedMax + 5, 5));
