@@ -269,13 +269,14 @@ public sealed class AkkaKvClient : IKeyValueStore, IStrongStore, IKeyLister, IKe
     public ICheckpoints CheckpointsOf(Uri endpoint)
     {
         ArgumentNullException.ThrowIfNull(endpoint);
-        return new CheckpointsOverHttp(_sender, endpoint, _options.Deadline);
+        return new CheckpointsOverHttp(_sender, Secured(endpoint), _options.Deadline);
     }
 
     /// <summary>Health, report, ring and repair of one node, with a timeout for each call.</summary>
     internal INodeDiagnostics DiagnosticsOf(Uri endpoint, TimeSpan attemptTimeout)
     {
         ArgumentNullException.ThrowIfNull(endpoint);
+        endpoint = Secured(endpoint);
         return new DiagnosticsOverHttp(
             (shape, cancellationToken) => _sender.OnceAsync(endpoint, shape, _sender.NewDeadline(), cancellationToken), attemptTimeout);
     }
@@ -286,6 +287,11 @@ public sealed class AkkaKvClient : IKeyValueStore, IStrongStore, IKeyLister, IKe
 
     /// <summary>Closes the connections.</summary>
     public void Dispose() => _sender.Dispose();
+
+    // A cluster that was founded without TLS still lists its members with http.
+    private Uri Secured(Uri member) => _options.Endpoints.All(static known => known.Scheme == Uri.UriSchemeHttps)
+        ? new UriBuilder(member) { Scheme = Uri.UriSchemeHttps }.Uri
+        : member;
 
     private static void Require(EntryKey key)
     {

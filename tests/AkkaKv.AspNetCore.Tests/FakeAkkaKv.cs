@@ -22,7 +22,7 @@ internal sealed class FakeAkkaKv : IAkkaKvNode
 
     public IIdService Ids { get; init; } = new FakeIds();
 
-    public IAccessControl? Access { get; init; }
+    public IAccessControl? Access { get; set; }
 
     /// <summary>What every request is answered with, when set.</summary>
     public KvError? Error { get; set; }

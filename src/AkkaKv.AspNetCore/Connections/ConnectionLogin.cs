@@ -9,8 +9,10 @@ namespace AkkaKv.AspNetCore.Connections;
 /// <param name="login">The login.</param>
 internal sealed class ConnectionLogin(string accepted, ILogin login)
 {
+    public bool HasEnded => login.Principal is null;
+
     /// <summary>The login, if it was for this header and is still valid.</summary>
-    public ILogin? For(string header) => IsSame(header) && login.Principal is not null ? login : null;
+    public ILogin? For(string header) => IsSame(header) && !HasEnded ? login : null;
 
     // The web server reuses the string of a repeated header. A proxy sends the requests of many users on one connection.
     private bool IsSame(string header) => ReferenceEquals(header, accepted)

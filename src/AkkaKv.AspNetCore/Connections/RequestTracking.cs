@@ -14,8 +14,8 @@ internal static class RequestTracking
     {
         connection.Use();
 
-        // A reserved connection must become free for the next operator.
-        bool isLast = connection.IsReserved;
+        // A reserved connection must become free for the next operator, and a revoked user must not keep its place.
+        bool isLast = connection.IsReserved || connection.Login is { HasEnded: true };
         if (connection.AwaitsLogin)
         {
             connection.HasSentHttp = true;

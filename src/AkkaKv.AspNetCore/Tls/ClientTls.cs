@@ -69,10 +69,14 @@ internal sealed class ClientTls(NodeCertificates certificates, IAkkaKvNode node,
         // The first bytes may have arrived on an event loop.
         await Task.Yield();
         int source = AttemptLimiter.BucketOf(place.Source.Address);
+        bool isUntrusted = false;
         try
         {
             await stream.AuthenticateAsServerAsync((_, hello, _, _) => new(Answer(hello)), state: null, CancellationToken.None);
-            limits.Unfinished.Return(source);
+
+            // A foreign chain can cost the node much more than its sender, so it counts like an unfinished handshake.
+            if (!isUntrusted)
+                limits.Unfinished.Return(source);
             return true;
         }
         catch (Exception failure) when (failure
@@ -95,21 +99,26 @@ internal sealed class ClientTls(NodeCertificates certificates, IAkkaKvNode node,
 
             // From here on a client may send its last message with a request, and close its half of the connection.
             transport.Abandoned = CancellationToken.None;
-            return OptionsOf(hello.ServerName, place.Protocol);
+            return OptionsOf(hello.ServerName, place.Protocol, () => isUntrusted = true);
         }
     }
 
     [SuppressMessage("Security", "CA5359", Justification = "The login validates a client's certificate, and can explain a refusal.")]
     [SuppressMessage("Security", "MA0039", Justification = "As above.")]
     [SuppressMessage("Security", "CA5398", Justification = "Some systems still permit older versions by default.")]
-    private SslServerAuthenticationOptions OptionsOf(string serverName, string protocol) => new()
+    private SslServerAuthenticationOptions OptionsOf(string serverName, string protocol, Action untrusted) => new()
     {
         ServerCertificateContext =
             serverName == NodeCertificates.NodeServerName ? certificates.PeerContext : certificates.ClientPortContext,
         EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
         ApplicationProtocols = protocol == OpenConnection.Http ? [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11] : null,
         ClientCertificateRequired = true,
-        RemoteCertificateValidationCallback = static (_, _, _, _) => true,
+        RemoteCertificateValidationCallback = (_, _, _, errors) =>
+        {
+            if (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors))
+                untrusted();
+            return true;
+        },
         CertificateChainPolicy = certificates.ChainPolicy(),
         AllowRenegotiation = false,
 

@@ -104,7 +104,7 @@ public sealed class AkkaKvExtension : IExtension
 
     private NodeSecurity OpenSecurity(NodeSettings settings)
     {
-        string? exposure = settings.Tls is null ? null : PlainRemoting.ExposureOf(_system);
+        string? exposure = PlainRemoting.ExposureOf(_system);
         if (exposure is not null && !settings.Security.Insecure)
         {
             throw new AkkaKvConfigurationException(

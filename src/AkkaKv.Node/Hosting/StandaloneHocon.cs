@@ -23,6 +23,8 @@ internal static class StandaloneHocon
     // The other members repeat their request at this interval; Akka's default.
     private const int RetryInterval = 5;
 
+    private const string DefaultTransport = "akka.remote.enabled-transports = [akka.remote.dot-netty.tcp]";
+
     /// <summary>The file of <c>Akka:Hocon</c>, with the node's own HOCON and then AkkaKv's as fallbacks.</summary>
     /// <param name="port">The port of Akka.Remote; 0 for any free port.</param>
     /// <param name="isFounder">Whether this node founds the Akka cluster if there is none.</param>
@@ -36,6 +38,11 @@ internal static class StandaloneHocon
             hocon = AkkaKvTlsSetup.Config.WithFallback(hocon);
         return NodeRoles.Hocon(new NodeId(settings.Node.Name!), hocon).WithFallback(hocon);
     }
+
+    /// <summary>The risk of a transport that the file of <c>Akka:Hocon</c> opens beyond loopback; null for none.</summary>
+    public static string? ExposureOf(NodeSettings settings) => settings.Akka.Hocon is null
+        ? null
+        : PlainRemoting.ExposureOf(Of(settings, port: 0, isFounder: false).WithFallback(DefaultTransport));
 
     private static Config FileOf(NodeSettings settings)
     {

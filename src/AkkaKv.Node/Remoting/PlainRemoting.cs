@@ -4,7 +4,7 @@ using Akka.Configuration;
 
 namespace AkkaKv.Node.Remoting;
 
-/// <summary>Finds an Akka.Remote through which other machines could bypass the logins of an embedded node.</summary>
+/// <summary>Finds an Akka.Remote through which other machines could bypass the logins of a node.</summary>
 internal static class PlainRemoting
 {
     /// <returns>Null when each transport uses loopback or requires certificates; otherwise the risk as a sentence.</returns>
@@ -14,7 +14,7 @@ internal static class PlainRemoting
     /// <inheritdoc cref="ExposureOf(ExtendedActorSystem)"/>
     public static string? ExposureOf(Config config) =>
         config.GetStringList("akka.remote.enabled-transports").Select(config.GetConfig).FirstOrDefault(IsExposed) is { } exposed
-            ? $"The program's Akka.Remote listens at {TlsTransport.HostOf(exposed)} without mutual TLS, so any program that reaches it can "
+            ? $"Akka.Remote listens at {TlsTransport.HostOf(exposed)} without mutual TLS, so any program that reaches it can "
                 + "read and change all keys."
             : null;
 

@@ -188,7 +188,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
     {
         try
         {
-            return NodeOpening.OpenSecurity(options, store);
+            return NodeOpening.OpenSecurity(options, store, StandaloneHocon.ExposureOf(options));
         }
         catch (AkkaKvConfigurationException refused)
         {

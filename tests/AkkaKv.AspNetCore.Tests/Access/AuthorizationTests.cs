@@ -72,6 +72,9 @@ public sealed class AuthorizationTests
         (await server.SendAsAsync("admin", "GET /cluster/ring")).StatusCode.ShouldBe(HttpStatusCode.OK);
         (await server.SendAsAsync("other", "GET /cluster/ring")).StatusCode.ShouldBe(HttpStatusCode.Unauthorized);
         (await server.GetAsync("/cluster/ring")).Headers.WwwAuthenticate.Select(one => one.Scheme).ShouldBe(["Bearer", "Basic"]);
+
+        await test.ChangeAsync(new(AccessAction.SetUser, "admin") { Password = "another-long-password" });
+        (await server.GetAsync("/alive")).Headers.ConnectionClose.ShouldBe(true, "a connection ends with its login");
     }
 
     [Theory]

@@ -40,6 +40,17 @@ public sealed class SecuritySettingsTests : IDisposable
     }
 
     [Fact]
+    public async Task A_server_refuses_a_HOCON_file_that_opens_Akka_Remote()
+    {
+        string file = Path.Combine(directory, "open.conf");
+        await File.WriteAllTextAsync(file, "akka.remote.dot-netty.tcp.hostname = 0.0.0.0");
+        await using var errors = new StringWriter();
+        var runner = new NodeRunner(Read($"--Akka:Hocon={file}").Options!, (_, _, _, _) => throw new InvalidOperationException(), errors);
+        (await runner.RunAsync(Task.CompletedTask)).ShouldBe(ExitCodes.BadConfiguration);
+        errors.ToString().ShouldContain("Akka.Remote listens at 0.0.0.0");
+    }
+
+    [Fact]
     public async Task An_insecure_node_says_so_every_hour()
     {
         (var clock, var log) = (new FakeTimeProvider(), new ConcurrentQueue<NodeEvent>());
