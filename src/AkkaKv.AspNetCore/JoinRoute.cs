@@ -111,7 +111,7 @@ internal sealed class JoinRoute(Lazy<IAkkaKvNode> node)
             ? null
             : Problems.JoinRefused(
                 "wrong-secret",
-                $"Cluster:ContextSecret must be the same on every member; that of {order.Member.Name} differs from this node's. Correct it.");
+                $"Cluster:ContextSecret must be the same on every member; that of {order.Member.Name} differs. Correct it.");
     }
 
     // A node that has lost its disk may return with its name and an empty directory, but not while another node uses

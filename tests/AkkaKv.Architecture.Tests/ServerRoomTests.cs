@@ -28,7 +28,10 @@ public sealed class ServerRoomTests
             seen++;
             bool ours = IsIn(to, "AkkaKv");
             bool isMeter = IsIn(to, "AkkaKv.Node.Metrics");
-            if (ours && !isMeter && !IsIn(to, "AkkaKv.Api") && !IsIn(to, facade))
+
+            // TLS and logins are in front of the API: that project itself references only the API (ADR 62).
+            bool isSecurity = project == "AkkaKv.AspNetCore" && IsIn(to, "AkkaKv.Security");
+            if (ours && !isMeter && !isSecurity && !IsIn(to, "AkkaKv.Api") && !IsIn(to, facade))
                 broken.Add($"{from.FullName} uses {to.FullName}");
         }
 

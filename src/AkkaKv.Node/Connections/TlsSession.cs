@@ -82,7 +82,7 @@ internal sealed class TlsSession(RecordStream records, IPAddress? address, NodeT
         {
             if (_other is null)
                 return false;
-            bool isUnchanged = generation == _checked.Generation && now < _checked.Until && now < _other.NotAfter.ToUniversalTime();
+            bool isUnchanged = generation == _checked.Generation && now < _checked.Until && now < new DateTimeOffset(_other.NotAfter);
             if (isUnchanged && !tls.Certificates.IsRevoked(_other.SerialNumber))
                 return true;
             _checked = (generation, now + FullCheckInterval);

@@ -88,7 +88,7 @@ public sealed class AkkaKvExtension : IExtension
         _security.Start(log);
         _api.Configure(options.Settings.Node.Name!, SettingsPlan.LimitsOf(options.Settings), SettingsPlan.FactsOf(options.Settings));
         var metrics = new NodeMetrics(_api, options.Settings.Node.Name!, TimeProvider.System);
-        metrics.Add(_security);
+        SecurityMetrics.Add(metrics.Meter, _security, TimeProvider.System);
         _system.RegisterOnTermination(metrics.Dispose);
         Gateway = NodeActors.StartGateway(_system, _api, options.Settings);
         _opening = NodeOpening.OpenAsync(

@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using AkkaKv.Api;
-using AkkaKv.Node.Security;
 
 namespace AkkaKv.Node.Metrics;
 
@@ -72,24 +71,6 @@ internal sealed class NodeMetrics : IDisposable
         };
     }
 
-    /// <summary>Adds the figures of access control.</summary>
-    public void Add(NodeSecurity security)
-    {
-        Meter.CreateObservableCounter(
-            NameOf("access_refusals"),
-            () => security.AuditLog.Refusals.Select(static count =>
-                new Measurement<long>(count.Value, new KeyValuePair<string, object?>("protocol", count.Key))),
-            unit: null,
-            "Connections, logins and requests that were refused for their credentials, their permissions or their origin.");
-        Meter.CreateObservableCounter(
-            NameOf("audit_events_dropped"), () => security.AuditLog.Dropped, unit: null, "Audit events that found their queue full.");
-        Gauge(
-            "certificate_expiry_seconds",
-            () => (security.Certificates?.Expiries ?? []).Select(expiry => new Measurement<double>(
-                (expiry.At - _clock.GetUtcNow()).TotalSeconds, new KeyValuePair<string, object?>("certificate", expiry.Kind))),
-            "Time until a certificate expires: the node's, its authority's, or the public one.");
-    }
-
     public void Dispose() => Meter.Dispose();
 
     private async Task<Seen> SeeAsync(CancellationToken cancellation) => new(
@@ -124,9 +105,9 @@ internal sealed class NodeMetrics : IDisposable
     {
         foreach (var counter in MetricCatalog.Counters.Concat(MetricCatalog.HostCounters))
             Meter.CreateObservableCounter(NameOf(counter.Name), () => CounterValue(counter.Source), unit: null, counter.Meaning);
-        foreach (var counter in MetricCatalog.StoreCounters)
+        foreach (var counter in StoreMetrics.Counters)
             Meter.CreateObservableCounter(NameOf(counter.Name), () => StoreValue(counter.Source), unit: null, counter.Meaning);
-        foreach (var fact in MetricCatalog.StoreFacts)
+        foreach (var fact in StoreMetrics.Facts)
             Meter.CreateObservableGauge(NameOf(fact.Name), () => StoreValue(fact.Source), unit: null, fact.Meaning);
     }
 

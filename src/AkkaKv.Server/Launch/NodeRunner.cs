@@ -47,7 +47,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
             service.Access = security.Access;
             PrepareDirectory();
             using var metrics = new NodeMetrics(service, options.Node.Name!, TimeProvider.System);
-            metrics.Add(security);
+            SecurityMetrics.Add(metrics.Meter, security, TimeProvider.System);
             await using var app = HttpFacade.Build(FacadeOptions(metrics, security), service, TimeProvider.System);
             security.Start(LogOf(app));
             await StartHttpAsync(app);

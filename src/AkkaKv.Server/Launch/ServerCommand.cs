@@ -12,24 +12,7 @@ internal sealed class ServerCommand
 
     private readonly Command show = new("show", "Print every setting with its value and its origin.");
 
-    public ServerCommand()
-    {
-        Root = new RootCommand(HelpText.Description);
-        foreach (Option option in All())
-        {
-            option.Recursive = true;
-            Root.Options.Add(option);
-        }
-
-        Set.Hidden = true;
-        Host.Hidden = true;
-        ExitWithParent.Hidden = true;
-        var config = new Command("config", "Show the configuration.");
-        config.Subcommands.Add(show);
-        Root.Subcommands.Add(config);
-        Root.SetAction(_ => 0);
-        show.SetAction(_ => 0);
-    }
+    public ServerCommand() => Root = BuildRoot();
 
     public RootCommand Root { get; }
 
@@ -89,6 +72,26 @@ internal sealed class ServerCommand
 
     /// <summary>Whether the parsed command is <c>config show</c>.</summary>
     public bool IsShow(ParseResult parse) => parse.CommandResult.Command == show;
+
+    private RootCommand BuildRoot()
+    {
+        var root = new RootCommand(HelpText.Description);
+        foreach (Option option in All())
+        {
+            option.Recursive = true;
+            root.Options.Add(option);
+        }
+
+        Set.Hidden = true;
+        Host.Hidden = true;
+        ExitWithParent.Hidden = true;
+        var config = new Command("config", "Show the configuration.");
+        config.Subcommands.Add(show);
+        root.Subcommands.Add(config);
+        root.SetAction(_ => 0);
+        show.SetAction(_ => 0);
+        return root;
+    }
 
     private Option[] All() =>
     [

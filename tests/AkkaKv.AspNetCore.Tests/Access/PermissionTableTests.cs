@@ -119,7 +119,7 @@ public sealed class PermissionTableTests
             .SelectMany(endpoint => endpoint.Metadata.GetRequiredMetadata<IHttpMethodMetadata>().HttpMethods
                 .Select(method => (Method: method, Route: endpoint.RoutePattern.RawText!)))
             .Concat("GET HEAD PUT POST DELETE".Split(' ').SelectMany(method =>
-                new[] { (Method: method, Route: "/kv/{bucket}/{key}"), (method, "/kv/strong:{bucket}/{key}") }))
+                new[] { (Method: method, Route: "/kv/{bucket}/{key}"), (Method: method, Route: "/kv/strong:{bucket}/{key}") }))
             .Append((Method: "GET", Route: "/kv/{bucket}/{key}/placement"))
             .OrderBy(one => $"{one.Route} {one.Method}", StringComparer.Ordinal);
 

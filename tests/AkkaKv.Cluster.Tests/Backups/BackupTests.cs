@@ -196,7 +196,7 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         await node.TerminateAsync();
         (HasPlaintext(node.DataDirectory) || HasPlaintext(_work.Of("backups"))).ShouldBeFalse();
         Directory.GetFileSystemEntries(_work.Path, "*", SearchOption.AllDirectories).Append(node.DataDirectory)
-            .ShouldAllBe(path => (File.GetUnixFileMode(path) & (UnixFileMode.GroupRead | UnixFileMode.OtherRead)) == 0);
+            .ShouldAllBe(path => (File.GetUnixFileMode(path) & (UnixFileMode.GroupRead | UnixFileMode.OtherRead)) == UnixFileMode.None);
 
         await RefusedAsync(node, [.. plain, "--repair-damaged"], "Set Store:EncryptionKeyFile");
         await RefusedAsync(node, [.. plain, keyFile, "--Akka:Hints=sqlite"], "hints in a database are not encrypted");

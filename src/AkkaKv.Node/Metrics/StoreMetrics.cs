@@ -1,0 +1,40 @@
+namespace AkkaKv.Node.Metrics;
+
+/// <summary>The names and descriptions of the store's figures, as in docs/operations.md.</summary>
+internal static class StoreMetrics
+{
+    /// <summary>Current values of the store.</summary>
+    public static IReadOnlyList<MetricText> Facts { get; } =
+    [
+        new("keys", "store_keys", "Keys in the store, including tombstones."),
+        new("liveBytes", "store_live_bytes", "Bytes of the current records of all keys."),
+        new("hintKeys", "store_hint_keys", "Hints in the store."),
+        new("hintLiveBytes", "store_hint_live_bytes", "Bytes of the current records of all hints."),
+        new("indexBytes", "store_index_bytes", "Memory of the index."),
+        new("segments", "store_segments", "Files of the log."),
+        new("logBytes", "store_log_bytes", "Bytes of the log, superseded records included until they are compacted."),
+        new("freeBytes", "store_free_bytes", "Bytes by which the files of the store can grow."),
+        new("damagedFiles", "store_damaged_files", "Files of the log with damage that are not replaced yet."),
+        new("isFull", "store_full", "1 while the node refuses writes that need disk space, else 0."),
+        new("isCompacting", "store_compacting", "1 while the node compacts, indexes or verifies files of its log, else 0."),
+        new("compactionPercent", "store_compaction_percent", "How far that work is with its current files."),
+        new("compactionWait", "store_compaction_wait",
+            "Why it waits: 0 it does not, 1 little garbage, 2 slow commits, 3 a backup, 4 damage, 5 turned off, 6 a failure."),
+        new("isCompactionFailing", "store_compaction_failing", "1 from a failed compaction until one succeeds, else 0."),
+        new("encryptionOlderKeys", "store_encryption_older_keys", "Older keys that the log still needs; plain values count as one."),
+        new("encryptionBytesLeft", "store_encryption_bytes_left", "Bytes of the files that the key rotation has yet to rewrite."),
+        new("isEncryptionFailing", "store_encryption_failing", "1 while the encryption keys cannot be read or changed, else 0."),
+    ];
+
+    /// <summary>Events in the store since it was opened.</summary>
+    public static IReadOnlyList<MetricText> Counters { get; } =
+    [
+        new("commits", "store_commits", "Groups of records that were written together."),
+        new("slowCommits", "store_slow_commits", "Commits whose write and sync took more than 50 ms."),
+        new("syncs", "store_syncs", "Syncs of the disk."),
+        new("scrubs", "store_scrubs", "Finished verifications of every record."),
+        new("compactions", "store_compactions", "Files of the log that were replaced by one without superseded records."),
+        new("compactionBytesCopied", "store_compaction_bytes_copied", "Bytes of live records that the compaction copied."),
+        new("compactionBytesFreed", "store_compaction_bytes_freed", "Bytes of disk space that the compaction freed."),
+    ];
+}
