@@ -22,7 +22,7 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    private readonly OwnerReads _reads = new(client, terminal.Time);
+    private readonly OwnerReads _reads = new(client, terminal.Time, progress);
     private long _written;
     private long _failed;
     private long _expired;

@@ -61,7 +61,7 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
     private async Task ExportAsync(AkkaKvClient client, string? bucket, ExportFile? file, CancellationToken cancellation)
     {
         var progress = new ProgressLine(terminal);
-        var reads = new OwnerReads(client, terminal.Time);
+        var reads = new OwnerReads(client, terminal.Time, progress);
         await foreach (KeyPage page in KeyPages.ReadAsync(client, bucket, file?.Start.Cursor ?? 0, progress, cancellation))
         {
             string share = Shown.Percent((double)(page.NextCursor ?? ulong.MaxValue) / ulong.MaxValue);

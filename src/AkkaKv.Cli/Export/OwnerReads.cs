@@ -8,8 +8,8 @@ namespace AkkaKv.Cli.Export;
 /// Reads that wait for all reachable owners. R owners may miss a value: a sloppy write may be on one owner until its hints arrive, and an
 /// owner may be refilling its disk.
 /// </summary>
-/// <remarks>A user who may not see the ring asks all owners, and one fewer after each failure.</remarks>
-internal sealed class OwnerReads(AkkaKvClient client, TimeProvider time)
+/// <remarks>A user who may not see the ring asks all owners, and one fewer after each failure, with a warning.</remarks>
+internal sealed class OwnerReads(AkkaKvClient client, TimeProvider time, ProgressLine progress)
 {
     private static readonly RequestOptions Strict = new(Mode: QuorumMode.Strict);
 
@@ -54,7 +54,8 @@ internal sealed class OwnerReads(AkkaKvClient client, TimeProvider time)
         int all = Math.Min(usual?.N ?? 0, _members);
         for (int owners = all - _unreachable; owners > usual?.Needed; owners--)
         {
-            if (await read(Strict with { R = owners }) is ({ IsSuccess: true } or { Error.IsAccessDenied: true }) and var result)
+            KvResult<T> result = await read(Strict with { R = owners });
+            if (result.Error is not { IsAccessDenied: false } error)
                 return result;
             if (!_isRingHidden)
             {
@@ -62,11 +63,25 @@ internal sealed class OwnerReads(AkkaKvClient client, TimeProvider time)
                 break;
             }
 
-            _unreachable = all - owners + 1;
-            Interlocked.Exchange(ref _failedAt, time.GetTimestamp());
+            // Any other failure says nothing about the owners of other keys.
+            if (error.Code == KvErrorCode.NotEnoughReplicas)
+                NoteAbsence(all - owners + 1, error.Nodes ?? []);
+            else
+                progress.Announce($"warning: {key} is read from fewer owners ({error.Slug}), so a recent write may be missed");
         }
 
         return await read(Strict);
+    }
+
+    // No node is named if the cluster has fewer members than N.
+    private void NoteAbsence(int owners, IReadOnlyList<string> nodes)
+    {
+        Interlocked.Exchange(ref _failedAt, time.GetTimestamp());
+        if (Interlocked.Exchange(ref _unreachable, owners) < owners && nodes.Count > 0)
+        {
+            progress.Announce(
+                $"warning: keys are read from fewer owners, so recent writes may be missed. Unreachable: {string.Join(", ", nodes)}");
+        }
     }
 
     private async Task<QuorumReport?> QuorumOfAsync(EntryKey key, CancellationToken cancellation)

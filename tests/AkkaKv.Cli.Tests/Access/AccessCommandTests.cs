@@ -87,8 +87,29 @@ public sealed class AccessCommandTests : IDisposable
         (await _shell.RunAsync($"export - -b default {_shell.Cluster}")).Error.ShouldContain("exported 1 keys");
 
         AsksAll(_shell.Last).ShouldBe(allRespond);
+    }
 
-        static bool AsksAll(FakeRequest request) => request.Query.Contains("r=3", StringComparison.Ordinal);
+    [Theory]
+    [InlineData("busy", "fewer owners (busy)", true)]
+    [InlineData("quorum-not-reached", "fewer owners (quorum-not-reached)", true)]
+    [InlineData("not-enough-replicas", "Unreachable: node-3", false)]
+    public async Task Only_an_absent_owner_lowers_the_quorum_for_later_keys(string failure, string warning, bool asksAll)
+    {
+        await _shell.RunAsync($"put k v {_shell.Cluster}");
+        await _shell.RunAsync($"put l v {_shell.Cluster}");
+        // The last key is read after the first 16.
+        var keys = Enumerable.Repeat("aw==", 16).Append("bA==").Select(key => $$"""{"bucket":"default","keyBase64":"{{key}}"}""");
+        _shell.Store.Before = request => request.Path switch
+        {
+            "/cluster/keys" => FakeAnswer.Json(200, $$"""{"keys":[{{string.Join(',', keys)}}],"isComplete":true,"missingOwners":[]}"""),
+            "/kv/default/k" when AsksAll(request) => FakeAnswer.Problem(503, failure, "not-attempted", retryable: false),
+            "/kv/default/k" or "/kv/default/l" => null,
+            _ => new FakeAnswer(403, []),
+        };
+
+        (await _shell.RunAsync($"export - -b default {_shell.Cluster}")).Error.ShouldContain(warning);
+
+        (_shell.Last.Path, AsksAll(_shell.Last)).ShouldBe(("/kv/default/l", asksAll));
     }
 
     [Fact]
@@ -100,4 +121,6 @@ public sealed class AccessCommandTests : IDisposable
 
         (await _shell.RunAsync(Bench)).Out.ShouldNotContain("sesame");
     }
+
+    private static bool AsksAll(FakeRequest request) => request.Query.Contains("r=3", StringComparison.Ordinal);
 }
