@@ -117,6 +117,8 @@ internal sealed class Compactor
     {
         if (_awaited > 0)
             return null;
+        if (_report.IsStopped)
+            Rotation?.CheckKeys();
         if (!HasAllLoops || _report.IsStopped)
             return _options.CompactionInterval;
         if (_committer.Fault is not null)

@@ -72,7 +72,13 @@ internal sealed class DiskSpace(IStoreDisk disk, LogEngine engine, StoreOptions 
     /// </summary>
     public bool HasSpaceForIndex => _status.Shortage is null && FreeBytes(TemporaryBytes()) >= BytesToResume;
 
-    private long BytesToResume => (long)((SegmentsToResume + 1) * options.SegmentBytes);
+    private long BytesToResume => BytesToResumeWith(fileBytes: 0);
+
+    // A compaction of one file needs a segment at most, unless the first encryption has enlarged the file.
+    private long CopyBytes => Math.Max(options.SegmentBytes, options.Encryption is null ? 0 : engine.Segments.LargestFileBytes);
+
+    /// <summary>The free bytes with which all writes are accepted, once the log has a file of this length.</summary>
+    public long BytesToResumeWith(long fileBytes) => (long)(SegmentsToResume * options.SegmentBytes) + Math.Max(CopyBytes, fileBytes);
 
     /// <summary>Whether a write is accepted. Safe to call from any thread.</summary>
     public bool Accepts(bool freesSpace) => _status.Shortage is null || (freesSpace && _acceptsRemovals);
@@ -106,8 +112,8 @@ internal sealed class DiskSpace(IStoreDisk disk, LogEngine engine, StoreOptions 
         engine.RetryPreparing();
     }
 
-    // A compaction of one file needs a segment at most, and has written a part of it.
-    private long BesideCompaction(long free, long temporary) => Math.Min(free, free + temporary - options.SegmentBytes);
+    // A running compaction has written a part of its copy.
+    private long BesideCompaction(long free, long temporary) => Math.Min(free, free + temporary - CopyBytes);
 
     private long FreeBytes(long temporary)
     {

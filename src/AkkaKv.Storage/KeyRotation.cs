@@ -72,9 +72,22 @@ internal sealed class KeyRotation(
             yield return step;
     }
 
-    // Plain records may grow to twice their size, and afterwards the compaction still needs its segment.
-    private bool CanRewrite(LogFile file) => !file.IsHeld && !damaged.Files.Contains(file)
-        && space.ForCompaction >= (encryption.Use.HasPlain ? file.Bytes + Math.Max(file.Bytes, scope.SegmentBytes) : file.Bytes);
+    /// <summary>Reports a bad key file, and changes nothing. A store that has stopped compacting needs its keys for the restart.</summary>
+    public void CheckKeys() => ReportFault(FaultOf(() => encryption.ReadKeys()));
+
+    private bool CanRewrite(LogFile file) => !file.IsHeld && !damaged.Files.Contains(file) && space.ForCompaction >= SpaceFor(file);
+
+    // A plain file may grow to twice its size, and afterwards the node must still accept writes.
+    private long SpaceFor(LogFile file) => encryption.Use.HasPlain ? file.Bytes + space.BytesToResumeWith(2 * file.Bytes) : file.Bytes;
+
+    private string ReasonToWait()
+    {
+        long needed = Stale.Select(SpaceFor).DefaultIfEmpty().Min();
+        return encryption.Use.HasPlain && space.ForCompaction < needed
+            ? "The rotation waits for disk space: encrypted values are larger, and the node must still accept writes. "
+                + $"It continues when {CompactionReport.Megabytes(needed)} are free."
+            : "The rotation waits for disk space, the end of a backup, or the repair of damage.";
+    }
 
     // A compaction that failed may have left its copy, or the files that it replaced.
     private void Finish()
@@ -133,6 +146,6 @@ internal sealed class KeyRotation(
             ? $"All values are encrypted with key {status.CurrentKey}. This node needs no other key; older backups may."
             : $"New values are encrypted with key {status.CurrentKey}. {CompactionReport.Megabytes(status.BytesLeft)} of the log are left "
                 + $"to rewrite (from: {string.Join(", ", status.OlderKeys)}). Keep the older keys until then."
-                + (isWaiting ? " The rotation waits for disk space, the end of a backup, or the repair of damage." : ""));
+                + (isWaiting ? " " + ReasonToWait() : ""));
     }
 }

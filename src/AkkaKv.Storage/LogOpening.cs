@@ -70,7 +70,7 @@ internal sealed class LogOpening : IDisposable
             segments.Dispose();
             held?.Dispose();
             if (failure is EncryptionKeyException)
-                throw new StoreOpenException(failure.Message);
+                throw new StoreOpenException(failure.Message, failure);
             if (failure is IOException)
                 throw new StoreOpenException($"Data directory {_disk.Directory} cannot be opened: {failure.Message}. " +
                 "Check that it is readable, writable and not full.", failure);

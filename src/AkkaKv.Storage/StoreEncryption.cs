@@ -23,12 +23,19 @@ internal sealed class StoreEncryption(IStoreDisk disk, Manifest manifest, KeyRin
 
     public RecordDecryptor NewDecryptor() => Owned(new RecordDecryptor(Manifest.StoreId, id => _now.Keys.Find(id)));
 
+    /// <exception cref="EncryptionKeyException">The keys cannot be read, or one in use is missing.</exception>
+    public KeyRing ReadKeys()
+    {
+        KeyRing read = options.ReadKeys();
+        read.Require(Use, disk.Directory);
+        return read;
+    }
+
     /// <summary>Reads the keys again, and switches to their current one.</summary>
     /// <exception cref="IOException">They cannot be read, one in use is missing, or the disk failed. The former keys stay.</exception>
     public void Reload()
     {
-        KeyRing read = options.ReadKeys();
-        read.Require(Use, disk.Directory);
+        KeyRing read = ReadKeys();
         _now = new Snapshot(Manifest, read);
         if (read.Current.Id != Use.Current)
             Save(Use.SwitchTo(read.Current.Id));

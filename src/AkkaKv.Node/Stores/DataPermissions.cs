@@ -7,6 +7,9 @@ namespace AkkaKv.Node.Stores;
 /// <summary>Keeps other users of the machine away from a node's data.</summary>
 public static class DataPermissions
 {
+    private static readonly string[] KnownNames =
+        [.. StoreFiles.Names, HintLocation.FileName, "hints.db*", "shards.db*", "access.json", "audit.log*", "lost+found"];
+
     /// <summary>Creates a data directory that only its owner can use, unless it exists.</summary>
     public static void CreateDirectory(string directory) => PrivateFiles.CreateDirectory(directory);
 
@@ -17,7 +20,7 @@ public static class DataPermissions
             Log(NodeEventLevel.Warning, $"Other users have access to the key file. Run 'chmod 600 {keyFile}'.");
         if (!PrivateFiles.IsShared(directory))
             return;
-        if (PrivateFiles.TryRestrict(directory, [DamagedLog.FolderName, "lost+found"]))
+        if (PrivateFiles.TryRestrict(directory, KnownNames))
             Log(NodeEventLevel.Information, $"Other users had access to the data directory {directory}. Now only its owner has.");
         else
             Log(NodeEventLevel.Warning, $"Other users have access to {directory}. Give the node a directory of its own, with mode 0700.");

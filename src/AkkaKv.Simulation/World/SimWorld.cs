@@ -8,6 +8,7 @@ using AkkaKv.Simulation.Disk;
 using AkkaKv.Simulation.Virtual;
 using AkkaKv.Storage;
 using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Encryption;
 
 namespace AkkaKv.Simulation.World;
 
@@ -245,7 +246,7 @@ internal sealed class SimWorld
 
     private void OnOpenFailed(SimNode node, StoreOpenException failure)
     {
-        if (failure.InnerException is IOException)
+        if (failure.InnerException is IOException and not EncryptionKeyException)
         {
             Retry(node, "could not open its store: " + failure.InnerException.Message);
         }

@@ -1,3 +1,5 @@
+using System.IO.Enumeration;
+
 namespace AkkaKv.Storage.Disk;
 
 /// <summary>Files and directories that only their owner can use. On Windows they inherit the permissions of their parent.</summary>
@@ -27,19 +29,20 @@ public static class PrivateFiles
     }
 
     /// <summary>Whether the group or other users have any permission.</summary>
-    public static bool IsShared(string path) => !OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & GroupAndOthers) != 0;
+    public static bool IsShared(string path) =>
+        !OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & GroupAndOthers) != UnixFileMode.None;
 
     /// <summary>Takes all permissions on a directory from the group and other users.</summary>
-    /// <returns>False when that fails, or the directory seems to have other uses: it is sticky, or has unknown folders.</returns>
-    public static bool TryRestrict(string directory, IReadOnlyList<string> knownFolders)
+    /// <param name="knownNames">The expected files and folders; '*' stands for any text.</param>
+    /// <returns>False when that fails, or the directory seems to have other uses: it is sticky, or has unknown entries.</returns>
+    public static bool TryRestrict(string directory, IReadOnlyList<string> knownNames)
     {
         if (OperatingSystem.IsWindows())
             return false;
         try
         {
             UnixFileMode mode = File.GetUnixFileMode(directory);
-            if (mode.HasFlag(UnixFileMode.StickyBit)
-                || Directory.EnumerateDirectories(directory).Any(path => !knownFolders.Contains(Path.GetFileName(path))))
+            if (mode.HasFlag(UnixFileMode.StickyBit) || !Directory.EnumerateFileSystemEntries(directory).All(IsKnown))
                 return false;
             File.SetUnixFileMode(directory, mode & ~GroupAndOthers);
             return !IsShared(directory);
@@ -48,5 +51,8 @@ public static class PrivateFiles
         {
             return false;
         }
+
+        bool IsKnown(string path) =>
+            knownNames.Any(known => FileSystemName.MatchesSimpleExpression(known, Path.GetFileName(path), ignoreCase: false));
     }
 }

@@ -10,9 +10,12 @@ public static class WholeFile
     /// Replaces the file. After a crash the directory holds the complete old or the complete new file. Durable on
     /// return.
     /// </summary>
-    public static void Replace(IStoreDisk disk, string name, ReadOnlySpan<byte> bytes)
+    public static void Replace(IStoreDisk disk, string name, ReadOnlySpan<byte> bytes) =>
+        Replace(disk, name, bytes, name + UnfinishedExtension);
+
+    /// <param name="unfinished">The name of the temporary file. An existing file of this name is lost.</param>
+    internal static void Replace(IStoreDisk disk, string name, ReadOnlySpan<byte> bytes, string unfinished)
     {
-        string unfinished = name + UnfinishedExtension;
         if (disk.List().Contains(unfinished, StringComparer.Ordinal))
             disk.Delete(unfinished);
         using (IStoreFile file = disk.Create(unfinished))

@@ -31,7 +31,18 @@ public sealed class KeyFile(string path)
         IEnumerable<string> lines = RingOf([.. keys]).All.Select(static key => $"{key.ExportSecret()} # {key}\n");
         string text = "# Encryption keys of AkkaKv; the first is the current one. Without them the data is lost.\n" + string.Concat(lines);
         string target = Target();
-        WholeFile.Replace(new LocalDisk(Path.GetDirectoryName(target)!), Path.GetFileName(target), Encoding.ASCII.GetBytes(text));
+        var disk = new LocalDisk(Path.GetDirectoryName(target)!);
+        // The directory is the user's, so a file with any fixed name may hold other keys.
+        string unfinished = $"{target}.{Guid.NewGuid():N}{WholeFile.UnfinishedExtension}";
+        try
+        {
+            WholeFile.Replace(disk, Path.GetFileName(target), Encoding.ASCII.GetBytes(text), Path.GetFileName(unfinished));
+        }
+        catch (IOException) when (File.Exists(unfinished))
+        {
+            File.Delete(unfinished);
+            throw;
+        }
     }
 
     /// <summary>Keeps other commands from changing the file: a lost update could drop a key that a node has begun to use.</summary>

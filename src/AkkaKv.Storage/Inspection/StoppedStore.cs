@@ -139,13 +139,28 @@ public sealed class StoppedStore : IDisposable
     }
 
     /// <summary>The position of each key's newest record.</summary>
-    /// <exception cref="StoreOpenException">The log is damaged, so some of them are unknown.</exception>
+    /// <exception cref="StoreOpenException">The log is damaged, so some of them are unknown or do not decrypt.</exception>
     internal LoopIndex ReadIndex()
     {
         var live = new LiveRecords();
-        _damage.ForEach(Refuse);
+        var altered = new List<(LogFileName Name, FoundRecord Record, byte[] Key)>();
+        List<StoreDamage> found = [.. _damage];
+        found.ForEach(Refuse);
         foreach (LogFileName name in _files)
-            live.Apply(ScanAndReport(name, Refuse));
+        {
+            FileScan file = ScanChecksums(name, found);
+            found.ForEach(Refuse);
+            live.Apply(file);
+            altered.AddRange(AlteredIn(file).Select(record => (name, record, file.KeyOf(record).ToArray())));
+        }
+
+        foreach ((LogFileName name, FoundRecord record, byte[] key) in altered)
+        {
+            KeyIndex index = live.Index.Of(NeededRecords.SpaceOf(record.Type)!.Value);
+            if (index.TryFind(key, StableHash.Of(key), out LogPosition newest, out _) && newest == record.At)
+                Refuse(Alteration(name, record));
+        }
+
         return live.Index;
 
         static void Refuse(StoreDamage damage) => throw new StoreOpenException(damage.ToString()) { Damage = damage };
@@ -175,9 +190,11 @@ public sealed class StoppedStore : IDisposable
         return _decryptor.TryDecrypt(record.Type, file.KeyOf(record).Span, ref plain);
     }
 
-    private IEnumerable<StoreDamage> AlteredIn(LogFileName name, FileScan file) => file.Records
-        .Where(record => RecordTypes.IsEncrypted(record.Type) && !TryDecrypt(file, record, out _))
-        .Select(record => new StoreDamage(PathOf(name.ToString()), record.At.Offset, "the record fails its authentication"));
+    private IEnumerable<FoundRecord> AlteredIn(FileScan file) =>
+        _decryptor is null ? [] : file.Records.Where(record => RecordTypes.IsEncrypted(record.Type) && !TryDecrypt(file, record, out _));
+
+    private StoreDamage Alteration(LogFileName name, in FoundRecord record) =>
+        new(PathOf(name.ToString()), record.At.Offset, "the record fails its authentication");
 
     private static string TextOf(RecordType type) => type switch
     {
@@ -251,6 +268,13 @@ public sealed class StoppedStore : IDisposable
 
     private FileScan Scan(LogFileName name, List<StoreDamage> damage)
     {
+        FileScan file = ScanChecksums(name, damage);
+        damage.AddRange(AlteredIn(file).Select(record => Alteration(name, record)));
+        return file;
+    }
+
+    private FileScan ScanChecksums(LogFileName name, List<StoreDamage> damage)
+    {
         ReadOnlyMemory<byte> image = Read(name.ToString());
         try
         {
@@ -270,8 +294,6 @@ public sealed class StoppedStore : IDisposable
             _synced);
         scan.Run();
         damage.AddRange(scan.Damage);
-        if (_decryptor is not null)
-            damage.AddRange(AlteredIn(name, scan));
         return scan;
     }
 

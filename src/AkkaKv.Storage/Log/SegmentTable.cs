@@ -12,9 +12,12 @@ internal sealed class SegmentTable : IDisposable
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<uint, LogFile> _byId = new();
     private volatile LogFile[] _files = [];
+    private long _largestFileBytes;
 
     /// <summary>The files that make up the log, in its order.</summary>
     public IReadOnlyList<LogFile> Files => _files;
+
+    public long LargestFileBytes => Volatile.Read(ref _largestFileBytes);
 
     /// <summary>Adds the file that continues the log.</summary>
     public void Add(LogFile file)
@@ -25,6 +28,7 @@ internal sealed class SegmentTable : IDisposable
             Invariant.Require(file.Name.First == expected, "files are added in order", file.Name);
             _byId[file.Name.Id] = file;
             _files = [.. _files, file];
+            Volatile.Write(ref _largestFileBytes, Math.Max(_largestFileBytes, file.Bytes));
         }
     }
 
@@ -38,6 +42,7 @@ internal sealed class SegmentTable : IDisposable
             int first = Array.IndexOf(_files, replaced[0]);
             _byId[compacted.Name.Id] = compacted;
             _files = [.. _files[..first], compacted, .. _files[(first + replaced.Length)..]];
+            Volatile.Write(ref _largestFileBytes, _files.Max(static file => file.Bytes));
             return replaced;
         }
     }

@@ -50,6 +50,19 @@ public sealed class StoreKeyTests : IDisposable
     }
 
     [Fact]
+    public async Task An_archive_with_the_name_of_a_temporary_file_is_kept()
+    {
+        await RunAsync(0, "key", "create", Keys);
+        await RunAsync(0, "key", "rotate", Keys);
+        string[] ids = IdsIn(Keys);
+        using var directory = new StoreDirectory(Keys);
+        await RunAsync(0, "key", "retire", Keys, "--data", directory.Path, "--archive", Keys + ".new");
+        await RunAsync(0, "key", "rotate", Keys);
+        IdsIn(Keys + ".new").ShouldBe(ids);
+        _work.GetFiles().Length.ShouldBe(2);
+    }
+
+    [Fact]
     public async Task Only_the_values_of_an_encrypted_directory_need_its_key()
     {
         await RunAsync(0, "key", "create", Keys);

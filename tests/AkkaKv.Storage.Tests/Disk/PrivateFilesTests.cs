@@ -42,6 +42,18 @@ public sealed class PrivateFilesTests : IDisposable
         ModeOf(_work.Path).ShouldBe(after);
     }
 
+    [Theory]
+    [InlineData("segment-0000000001.index", "700")]
+    [InlineData("notes.log", "755")]
+    public void The_directory_of_a_store_is_restricted_unless_it_has_a_foreign_file(string file, string after)
+    {
+        LogStore.Open(_work.Path, RealStore.Options(), 1, _ => 0).Dispose();
+        File.WriteAllText(Path.Combine(_work.Path, file), "");
+        File.SetUnixFileMode(_work.Path, (UnixFileMode)Convert.ToInt32("755", 8));
+        PrivateFiles.TryRestrict(_work.Path, StoreFiles.Names).ShouldBe(after == "700");
+        ModeOf(_work.Path).ShouldBe(after);
+    }
+
     [Fact]
     public void The_store_leaves_the_files_of_users_and_audit_alone()
     {

@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Storage.Backup;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Inspection;
@@ -107,13 +108,7 @@ public class EncryptionTests
     {
         var log = new EncryptedLog(Old);
         StoreDriver driver = log.Open(new FakeDisk());
-        driver.Write("a", Secret(1));
-        driver.Write("b", Secret(2));
-        StoredRecord[] puts = EncryptedPuts(driver.Disk);
-        var at = new LogPosition(1, (uint)puts[1].Offset);
-        RecordFormat.Write(
-            driver.Disk.Content(Segment).AsSpan((int)at.Offset), RecordFormat.StoreSeed(driver.Store.Identity.StoreId), at, at,
-            RecordType.EncryptedPut, StoreDriver.Key("b").Bytes.Span, puts[0].Object.Span);
+        WriteValueOfAUnderB(driver);
         using (StoppedStore store = StoppedStore.Open(driver.Disk.Restart(Survival.All), RingOf(Old)))
             store.Check().Damage.ShouldHaveSingleItem().Finding.ShouldContain("authentication");
         driver.Read("b").Outcome.ShouldBe(StoreOutcome.Corrupt);
@@ -123,6 +118,30 @@ public class EncryptionTests
         driver.Store.Status.Encryption!.OlderKeys.ShouldBeEmpty();
         driver.Value("a").ShouldBe(Secret(1));
         driver.Read("b").Outcome.ShouldBe(StoreOutcome.Corrupt);
+    }
+
+    [Fact]
+    public void An_altered_value_stops_a_restore_only_until_it_is_superseded()
+    {
+        StoreDriver driver = new EncryptedLog(Old).Open(new FakeDisk());
+        WriteValueOfAUnderB(driver);
+        Should.Throw<StoreOpenException>(() => Copy()).Message.ShouldContain("authentication");
+        driver.Write("b", Secret(3));
+        using StoreCopy copy = Copy();
+        copy.Keys(StoreSpace.Objects).Count().ShouldBe(2);
+
+        StoreCopy Copy() => new(driver.Disk.Restart(Survival.All), RingOf(Old));
+    }
+
+    private static void WriteValueOfAUnderB(StoreDriver driver)
+    {
+        driver.Write("a", Secret(1));
+        driver.Write("b", Secret(2));
+        StoredRecord[] puts = EncryptedPuts(driver.Disk);
+        var at = new LogPosition(1, (uint)puts[1].Offset);
+        RecordFormat.Write(
+            driver.Disk.Content(Segment).AsSpan((int)at.Offset), RecordFormat.StoreSeed(driver.Store.Identity.StoreId), at, at,
+            RecordType.EncryptedPut, StoreDriver.Key("b").Bytes.Span, puts[0].Object.Span);
     }
 
     private static StoredRecord[] EncryptedPuts(FakeDisk disk)

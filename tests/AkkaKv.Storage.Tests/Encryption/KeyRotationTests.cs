@@ -178,6 +178,67 @@ public class KeyRotationTests
         driver.Value("key-0").ShouldBe(new byte[100]);
     }
 
+    [Fact]
+    public void The_first_encryption_pauses_before_the_node_would_refuse_writes()
+    {
+        var log = new EncryptedLog(New);
+        StoreDriver driver = log.Open(PlainTinyValues());
+        driver.Disk.CapacityBytes = driver.Disk.UsedBytes + (6 * 4096);
+        driver.Compact();
+        driver.Write("first", [1]).ShouldBe(StoreOutcome.Done);
+        driver.Write("second", [1]).ShouldBe(StoreOutcome.Done);
+        driver.Time.Advance(TimeSpan.FromMinutes(1));
+        driver.Compact();
+        log.Progress[^1].ShouldContain("must still accept writes");
+
+        driver.Disk.CapacityBytes = long.MaxValue;
+        driver.Compact();
+        log.CheckRotated(driver);
+    }
+
+    [Fact]
+    public void A_full_disk_keeps_the_space_to_compact_an_enlarged_file()
+    {
+        StoreDriver driver = new EncryptedLog(New).Open(PlainTinyValues());
+        driver.Compact();
+        int largest = driver.Disk.List().Max(name => driver.Disk.Content(name).Length);
+        largest.ShouldBeGreaterThan(6000);
+        driver.Disk.CapacityBytes = driver.Disk.UsedBytes + (6 * 4096);
+        driver.Fill();
+        int removed = 0;
+        while (driver.Remove("tiny-" + removed) == StoreOutcome.Done)
+            removed++;
+        driver.Disk.FreeBytes.ShouldBeGreaterThanOrEqualTo(largest);
+    }
+
+    [Fact]
+    public void The_key_file_is_still_checked_after_a_write_has_failed()
+    {
+        var log = new EncryptedLog(Old);
+        StoreDriver driver = log.Filled();
+        driver.Disk.FailSyncs = true;
+        driver.Write("key", [1]).ShouldNotBe(StoreOutcome.Done);
+        log.Keys = [New];
+        driver.Compact();
+        driver.Store.Status.Compaction!.State.ShouldStartWith("stopped");
+        log.Failures.ShouldHaveSingleItem().ShouldContain("which keys lacks");
+
+        log.Keys = [New, Old];
+        driver.Compact();
+        EncryptionStatus status = driver.Store.Status.Encryption!;
+        (status.CurrentKey, status.Fault).ShouldBe((Old.ToString(), null));
+    }
+
+    private static FakeDisk PlainTinyValues()
+    {
+        using var plain = new StoreDriver(new FakeDisk());
+        for (int i = 0; i < 1000; i++)
+            plain.Stage("tiny-" + i, new byte[10]);
+        plain.Commit();
+        plain.Compact();
+        return plain.Disk;
+    }
+
     private static void RotateWhileWriting(StoreDriver driver, List<int> acknowledged)
     {
         for (int i = 0; i < 5; i++)

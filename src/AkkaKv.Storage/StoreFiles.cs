@@ -1,0 +1,16 @@
+using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Identity;
+using AkkaKv.Storage.Log;
+
+namespace AkkaKv.Storage;
+
+/// <summary>The files and folders that a store creates in its directory.</summary>
+public static class StoreFiles
+{
+    /// <summary>Their names, in which '*' stands for any text.</summary>
+    public static IReadOnlyList<string> Names { get; } =
+    [
+        LocalDisk.LockName, Manifest.FileName, OriginFile.FileName, SyncedMark.FileName, DamagedLog.FolderName,
+        "segment-*", "compacted-*", "*" + WholeFile.UnfinishedExtension,
+    ];
+}
