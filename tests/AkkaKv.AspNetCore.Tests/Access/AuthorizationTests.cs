@@ -11,7 +11,7 @@ public sealed class AuthorizationTests
     [Theory]
     [InlineData("GET /kv/b/#", "%65u-1", "us-1")]
     [InlineData("GET /kv/#/eu-1", "b", "c")]
-    [InlineData("DELETE /kv/b/?key=#", "ZXUtMQ", "dXMtMQ")]
+    [InlineData("DELETE /kv/b/?key=#", "eu-1", "us-1")]
     [InlineData("GET /kv/b/#/placement", "eu-1", "us-1")]
     [InlineData("GET /keys/b#", "?prefix=eu-", "?prefix=eu")]
     [InlineData("GET /keys/b/count#", "?prefix=eu-", "")]
