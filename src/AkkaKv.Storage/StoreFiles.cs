@@ -7,7 +7,7 @@ namespace AkkaKv.Storage;
 /// <summary>The files and folders that a store creates in its directory.</summary>
 public static class StoreFiles
 {
-    /// <summary>Their names, in which '*' stands for any text.</summary>
+    /// <summary>Their names, in which '*' matches any text.</summary>
     public static IReadOnlyList<string> Names { get; } =
     [
         LocalDisk.LockName, Manifest.FileName, OriginFile.FileName, SyncedMark.FileName, DamagedLog.FolderName,

@@ -61,9 +61,9 @@ internal sealed class InboundConnection(
         IConnection connection = tls is null ? _plain : tls;
         try
         {
-            socket.NoDelay = true;
             if (tls is not null)
                 await tls.OpenAsync(CancellationToken.None);
+            socket.NoDelay = true;
             if (await AgreeAsync(connection, buffer) is { } hello)
                 await ReceiveAllAsync(connection, buffer, hello);
         }

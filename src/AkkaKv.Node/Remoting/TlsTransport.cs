@@ -141,9 +141,10 @@ internal sealed class TlsTransport : Transport
         {
             try
             {
-                socket.NoDelay = true;
                 await ServeAsync(plain, Accepted, remote, association =>
                 {
+                    // Not earlier: it would throw for a socket that was displaced, which would then be neither counted nor audited.
+                    socket.NoDelay = true;
                     _accepted.MarkAuthenticated(plain);
                     remoting.Notify(new InboundAssociation(association));
                 });

@@ -33,7 +33,7 @@ public static class PrivateFiles
         !OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & GroupAndOthers) != UnixFileMode.None;
 
     /// <summary>Takes all permissions on a directory from the group and other users.</summary>
-    /// <param name="knownNames">The expected files and folders; '*' stands for any text.</param>
+    /// <param name="knownNames">The expected files and folders; '*' matches any text.</param>
     /// <returns>False when that fails, or the directory seems to have other uses: it is sticky, or has unknown entries.</returns>
     public static bool TryRestrict(string directory, IReadOnlyList<string> knownNames)
     {
