@@ -163,7 +163,8 @@ public sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
     /// <inheritdoc/>
     public string PeerProblems => string.Join(
         " ",
-        PeerStatuses().Where(peer => !peer.Connected).Select(peer => $"{peer.Node} at {peer.Endpoint}: {peer.Trouble ?? "connecting"}."));
+        PeerStatuses().Where(peer => !peer.Connected)
+            .Select(peer => $"{peer.Node} at {peer.Endpoint}: {peer.Trouble?.TrimEnd('.') ?? "connecting"}."));
 
     /// <inheritdoc/>
     public IReadOnlyList<string> PeerNames => _peers.Names;

@@ -71,7 +71,7 @@ public sealed class AccessAdmin
         if (!isSetup && credential is not PasswordCredential)
             return Refuse(request, new(KvErrorCode.Forbidden, "A login takes a password or the one-time token. Use others directly."));
         (Token token, string text) = Token.Create(
-            isSetup ? AccessDocument.Admin : request.User, isSetup ? TokenKind.Api : TokenKind.Login, _clock.GetUtcNow() + LoginLifetime);
+            isSetup ? AccessDocument.Admin : request.User, TokenKind.Login, _clock.GetUtcNow() + LoginLifetime);
         return await CommitAsync(caller, request with { IsAdministrative = isSetup }, ResultOf(token, text), (document, _) =>
         {
             if (credential is not PasswordCredential password)

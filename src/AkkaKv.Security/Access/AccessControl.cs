@@ -84,7 +84,7 @@ public sealed class AccessControl : IAccessControl
         if (Token.IsToken(secret))
         {
             return known.TokenOf(Token.HashOf(secret)) is { } token && (user == DefaultUser || user == token.User)
-                ? LoginOf(new TokenCredential(token), () => $"The token {token.Id} has expired. Log in again, or create a new token.")
+                ? LoginOf(new TokenCredential(token), () => $"The token {token.Id} has expired, or ended with a password. Replace it.")
                 : AccessErrors.WrongToken;
         }
 

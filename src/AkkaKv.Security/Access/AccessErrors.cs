@@ -26,7 +26,7 @@ public static class AccessErrors
 
     internal static KvError NotLoaded { get; } = new(
         KvErrorCode.NotReady,
-        "The node has not loaded the users yet, so it cannot check credentials. Retry, and see its log for the reason.",
+        "The node has not loaded the users yet, so it cannot check credentials. It must be a member and reach the others. Retry.",
         Retryable: true);
 
     public static KvError Unauthenticated(string text) => new(KvErrorCode.Unauthenticated, text);

@@ -31,7 +31,7 @@ internal static class DocumentEdits
         {
             Users = document.Users.SetItem(change.Name, new User(user.Roles, password, end > now ? user.Password : null, end)),
             Tokens = document.Tokens.ConvertAll(token =>
-                token.User == change.Name && token.Kind == TokenKind.Login && token.ExpiresAt > end
+                user.Password is not null && token.User == change.Name && token.Kind == TokenKind.Login && token.ExpiresAt > end
                     ? token with { ExpiresAt = end }
                     : token),
         };

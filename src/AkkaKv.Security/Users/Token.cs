@@ -8,7 +8,7 @@ internal enum TokenKind
 {
     Api = 0,
 
-    /// <summary>Exchanged for a password. It ends with that password.</summary>
+    /// <summary>Exchanged for a password or for the one-time token. It ends when its user's password is replaced.</summary>
     Login = 1,
 
     /// <summary>Logged by a node. It can only be exchanged for another token, once.</summary>

@@ -92,6 +92,8 @@ internal sealed class JoinClient(HttpClient http) : IClusterContact
             // Reported below.
         }
 
+        if (bytes.AsSpan().StartsWith("This port requires TLS"u8))
+            return JoinAnswer.Refused("no-node", "it requires TLS. Use https://, and start this node with --certs.");
         return JoinAnswer.Refused("no-node", $"its response was {status}, so it is not an AkkaKv node of this release. Correct the URL.");
     }
 }

@@ -70,8 +70,12 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         }
     }
 
-    // These texts may have several lines: reasons, or a stack trace.
-    private Task WriteErrorAsync(string text) => errors.TryWriteLineAsync(VisibleText.OfLines(text));
+    // These texts may have several lines: reasons, or a stack trace. The writer would escape their line breaks.
+    private async Task WriteErrorAsync(string text)
+    {
+        foreach (string line in VisibleText.OfLines(text).Split('\n'))
+            await errors.TryWriteLineAsync(line);
+    }
 
     private async Task<int> RunHostAsync(
         WebApplication app, StartingNodeService service, NodeSecurity security, StopSignals signals, Task parentGone)

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using AkkaKv.AspNetCore.Connections;
 using AkkaKv.AspNetCore.Tls;
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Security.Tests.Certificates;
 using static AkkaKv.AspNetCore.Tests.Tls.TlsServer;
 
 namespace AkkaKv.AspNetCore.Tests.Tls;
@@ -94,7 +95,10 @@ public sealed class UnauthenticatedTests
 
         // A completed handshake does not count.
         await ShouldBeServedAsync(server.Client(server.Certs.Alice, connected: await server.ConnectAsync(Attacker)));
-        for (int replays = 0; replays < HandshakeLimits.UnfinishedMax; replays++)
+
+        // One with a foreign certificate does.
+        await server.Client(TestCertificates.Foreign("CN=alice", issuer: null), connected: await server.ConnectAsync(Attacker)).GetAsync("/alive");
+        for (int replays = 1; replays < HandshakeLimits.UnfinishedMax; replays++)
             (await IsAnsweredAsync()).ShouldBeTrue();
 
         (await IsAnsweredAsync()).ShouldBeFalse();

@@ -26,6 +26,12 @@ public sealed class AdminTests
         (await LoginAsync(nodes[0], null, token)).Principal!.Has(Grant.All.Permissions).ShouldBeTrue();
         (await nodes[1].Admin.SetUpAsync(null, isReset: false)).Value.Secret.ShouldBeNull();
         (await nodes[1].Admin.SetUpAsync(null, isReset: true)).Value.Secret.ShouldNotBeNull();
+
+        // The first password keeps that login, and the second one ends it.
+        ILogin first = await LoginAsync(nodes[0], null, token);
+        for (int passwords = 0; passwords < 2; passwords++)
+            (await nodes[0].Admin.ChangeAsync(first, new(AccessAction.SetUser, "admin") { Password = Password }, Source)).Error.ShouldBeNull();
+        first.Principal.ShouldBeNull();
     }
 
     [Fact]
