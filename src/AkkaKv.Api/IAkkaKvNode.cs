@@ -4,12 +4,8 @@ namespace AkkaKv.Api;
 /// A node of a cluster in this process: everything that it offers, for hosts and dependency injection. Code that uses a
 /// node takes the narrow interface that it needs.
 /// </summary>
-public interface IAkkaKvNode
-    : IKeyValueStore, IStrongStore, IKeyLister, IKeyWatcher, IKeyScanner, IClusterAdmin, INodeDiagnostics, ICheckpoints
+public interface IAkkaKvNode : IAkkaKvClient, IKeyScanner, IClusterAdmin, INodeDiagnostics, ICheckpoints
 {
-    /// <summary>Unique ids.</summary>
-    IIdService Ids { get; }
-
     /// <summary>Authentication and audit for the protocols that serve the node; null for neither.</summary>
     IAccessControl? Access { get; }
 

@@ -34,6 +34,7 @@ public static class AkkaKvHosting
         ArgumentNullException.ThrowIfNull(services);
         return services
             .AddSingleton(static provider => AkkaKvExtension.Of(provider.GetRequiredService<ActorSystem>()).Api)
+            .AddSingleton<IAkkaKvClient>(static provider => provider.GetRequiredService<IAkkaKvNode>())
             .AddSingleton<IKeyValueStore>(static provider => provider.GetRequiredService<IAkkaKvNode>())
             .AddSingleton<IStrongStore>(static provider => provider.GetRequiredService<IAkkaKvNode>())
             .AddSingleton<IKeyLister>(static provider => provider.GetRequiredService<IAkkaKvNode>())
