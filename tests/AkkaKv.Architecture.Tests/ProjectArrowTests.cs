@@ -21,6 +21,7 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Client"] = ["AkkaKv.Api"],
         ["AkkaKv.ClusterClient"] = ["AkkaKv.Api"],
         ["AkkaKv.Locks"] = ["AkkaKv.Api"],
+        ["AkkaKv.Extensions"] = ["AkkaKv.Api", "AkkaKv.Ids", "AkkaKv.Locks"],
         ["AkkaKv.Coordination"] = ["AkkaKv.Api", "AkkaKv.Client"],
         ["AkkaKv.AspNetCore"] = ["AkkaKv.Api", "AkkaKv.Security"],
         ["AkkaKv.Redis"] = ["AkkaKv.Api", "AkkaKv.AspNetCore"],
