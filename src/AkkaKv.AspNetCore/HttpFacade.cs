@@ -53,6 +53,7 @@ public static partial class HttpFacade
         var entries = new KvEndpoint(node, gate, options.BodyTimeout, clock, app.Services.GetRequiredService<ILogger<KvEndpoint>>());
         app.Use(drain.Track);
         app.Use(ConnectionTable.Track);
+        app.Use(new StreamBudget(node).Track);
         var guard = new RequestGuard(node, ownsHost: true);
         if (node.Access is AccessControl { Options.AllowedOrigins: { Count: > 0 } origins })
             app.UseCors(cors => cors.WithOrigins([.. origins]).AllowAnyMethod().AllowAnyHeader().WithExposedHeaders("*"));
@@ -89,11 +90,13 @@ public static partial class HttpFacade
             ? new ClientTls(certificates, node, kestrel.ApplicationServices.GetRequiredService<HandshakeLimits>())
             : null;
 
-        // By default the web server speaks HTTP/1.1 and HTTP/2, as the handshake has chosen.
-        if (tls is null)
-            kestrel.Listen(options.Listen, listen => listen.Protocols = HttpProtocols.Http1);
-        else
-            kestrel.Listen(options.Listen, listen => listen.Use(tls.Secure));
+        kestrel.Listen(options.Listen, listen =>
+        {
+            // By default the web server speaks HTTP/1.1 and HTTP/2, as the handshake has chosen.
+            if (tls is null)
+                listen.Protocols = HttpProtocols.Http1;
+            listen.Use(serve => tls?.Secure(serve) ?? Http2Connections.Detect(serve, kestrel.Limits)).Use(Http2Connections.Linger);
+        });
         foreach (var (address, serve, protocol) in options.OtherProtocols)
         {
             ConnectionDelegate secured = tls?.Secure(serve) ?? serve;

@@ -14,7 +14,7 @@ public sealed record HttpFacadeOptions
     /// <summary>Further addresses, with the handlers and the names of their protocols. All addresses share the limits.</summary>
     public IReadOnlyList<(IPEndPoint Address, ConnectionDelegate Serve, string Protocol)> OtherProtocols { get; init; } = [];
 
-    /// <summary>Turns on TLS on all addresses, and with it HTTP/2; null for plain text.</summary>
+    /// <summary>Turns on TLS on all addresses; null for plain text.</summary>
     public NodeCertificates? Certificates { get; init; }
 
     /// <summary>The most open connections. For another one, the server closes the connection that has been idle the longest.</summary>

@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
 using AkkaKv.Api.Security;
+using AkkaKv.AspNetCore.Connections;
 
 namespace AkkaKv.AspNetCore;
 
@@ -64,6 +65,7 @@ internal sealed class KvBatches(
         HttpContext context, KvTargetKind kind, byte[] body, RequestOptions options, out Func<Task<ProblemDocument?>> run)
     {
         (int bytes, DateTimeOffset now) = (body.Length, clock.GetUtcNow());
+        CancellationToken cancellation = StreamBudget.TokenOfLargeWork(context);
         ProblemDocument? malformed;
         switch (kind)
         {
@@ -76,11 +78,11 @@ internal sealed class KvBatches(
             case KvTargetKind.BatchPut:
                 malformed = BatchBody.Read(body, entry => entry.ToPut(now), out List<BatchPut> puts);
                 run = () => WriteAsync(
-                    context, puts, some => PutAsync(some, bytes / puts.Count * some.Length, options, context.RequestAborted));
+                    context, puts, some => PutAsync(some, bytes / puts.Count * some.Length, options, cancellation));
                 return malformed ?? FirstOf(context, puts, AuthorizePut) ?? ProblemOf(Batch.RefusalOf(puts));
             default:
                 malformed = BatchBody.Read(body, static entry => entry.ToDelete(), out List<BatchDelete> deletes);
-                run = () => WriteAsync(context, deletes, some => store.DeleteManyAsync(some, options, context.RequestAborted));
+                run = () => WriteAsync(context, deletes, some => store.DeleteManyAsync(some, options, cancellation));
                 return malformed ?? FirstOf(context, deletes, AuthorizeDelete) ?? ProblemOf(Batch.RefusalOf(deletes));
         }
     }
@@ -90,7 +92,7 @@ internal sealed class KvBatches(
         using ResponseLease lease = gate.Responses.Open();
         if (!lease.TryHold(keys.Count * ResponseBudget.SmallBytes))
             return Problems.Of(gate.Responses.Busy());
-        var result = await RunAsync(keys, some => store.GetManyAsync(some, options, context.RequestAborted));
+        var result = await RunAsync(keys, some => store.GetManyAsync(some, options, StreamBudget.TokenOfLargeWork(context)));
         if (!result.TryGetValue(out var reads, out KvError? error))
             return Problems.Of(error);
 

@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
+using AkkaKv.AspNetCore.Connections;
 
 namespace AkkaKv.AspNetCore;
 
@@ -45,7 +46,7 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
     private async Task GetLargeAsync(HttpContext context, EntryKey key, RequestOptions options, string? wanted, long objectBytes)
     {
         using ResponseLease lease = budget.Open();
-        var result = await largeReads.ReadAsync(key, options, objectBytes, lease, context.RequestAborted);
+        var result = await largeReads.ReadAsync(key, options, objectBytes, lease, StreamBudget.TokenOfLargeWork(context));
         await using ITimer deadline = ResponseBytes.AbortLate(context, objectBytes, clock);
         await AnswerAsync(context, key, result, wanted);
     }

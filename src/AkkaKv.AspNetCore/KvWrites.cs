@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
+using AkkaKv.AspNetCore.Connections;
 using Microsoft.Extensions.Primitives;
 
 namespace AkkaKv.AspNetCore;
@@ -94,7 +95,8 @@ internal sealed class KvWrites(
     /// <summary>Reads the key of a conditional write. Null when the write must not follow; then the response has been written.</summary>
     private async Task<EntrySnapshot?> MatchAsync(HttpContext context, EntryKey key, WriteCondition condition, RequestOptions options)
     {
-        if ((await reads.SummaryAsync(key, options, context.RequestAborted)).TryGetValue(out EntrySnapshot? entry, out KvError? error))
+        KvResult<EntrySnapshot> read = await reads.SummaryAsync(key, options, StreamBudget.TokenOfLargeWork(context));
+        if (read.TryGetValue(out EntrySnapshot? entry, out KvError? error))
         {
             if (condition.HoldsFor(entry.Siblings))
                 return entry;
@@ -122,7 +124,8 @@ internal sealed class KvWrites(
         KvResult<WriteReceipt> result;
         try
         {
-            result = await store.PutAsync(key, put, options, context.RequestAborted);
+            bool isSmall = put.Value.Length <= RequestGate.SmallBodyBytes;
+            result = await store.PutAsync(key, put, options, isSmall ? context.RequestAborted : StreamBudget.TokenOfLargeWork(context));
             isDone = !WriteWindow.ShowsOverload(result.Error);
         }
         finally

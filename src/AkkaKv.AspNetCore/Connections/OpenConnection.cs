@@ -20,6 +20,7 @@ internal sealed class OpenConnection(ConnectionContext connection, bool isReserv
     private volatile bool isBusy;
     private volatile bool isClosed;
     private int requests;
+    private int streams;
     private long headerBytes;
     private ConnectionTable? awaitingTable;
 
@@ -56,6 +57,9 @@ internal sealed class OpenConnection(ConnectionContext connection, bool isReserv
     /// <summary>It has sent an HTTP request before a login.</summary>
     public bool HasSentHttp { get; set; }
 
+    /// <summary>It has sent a request of HTTP/2.</summary>
+    public bool HasSentHttp2 { get; private set; }
+
     /// <summary>A login has succeeded, so the limits on unauthenticated connections no longer apply. Idempotent.</summary>
     public void MarkAuthenticated()
     {
@@ -85,6 +89,15 @@ internal sealed class OpenConnection(ConnectionContext connection, bool isReserv
         Use();
         Interlocked.Decrement(ref requests);
     }
+
+    /// <returns>The number of its HTTP/2 streams that are handled now, with this one.</returns>
+    public int BeginStream()
+    {
+        HasSentHttp2 = true;
+        return Interlocked.Increment(ref streams);
+    }
+
+    public void EndStream() => Interlocked.Decrement(ref streams);
 
     /// <summary>The connection is busy until <see cref="End"/>, however often this is called.</summary>
     public void Begin()

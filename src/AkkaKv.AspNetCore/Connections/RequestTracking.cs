@@ -37,6 +37,15 @@ internal static class RequestTracking
         return true;
     }
 
-    private static int HeaderBytes(HttpRequest request) => (request.Path.Value?.Length ?? 0) + (request.QueryString.Value?.Length ?? 0)
-        + request.Headers.Sum(static header => header.Key.Length + header.Value.Sum(static value => value?.Length ?? 0));
+    public static int HeaderBytes(HttpRequest request)
+    {
+        int bytes = (request.Path.Value?.Length ?? 0) + (request.QueryString.Value?.Length ?? 0);
+        foreach (var (name, values) in request.Headers)
+        {
+            foreach (string? value in values)
+                bytes += name.Length + (value?.Length ?? 0);
+        }
+
+        return bytes;
+    }
 }
