@@ -6,4 +6,12 @@ public interface IAkkaKvClient : IKeyValueStore, IStrongStore, IKeyLister, IKeyW
 {
     /// <summary>Unique ids.</summary>
     IIdService Ids { get; }
+
+    /// <summary>Reads a key without its values: its context and the number of siblings.</summary>
+    async ValueTask<KvResult<EntrySummary>> HeadAsync(
+        EntryKey key, RequestOptions? options = null, CancellationToken cancellationToken = default) =>
+        (await GetAsync(key, (options ?? RequestOptions.Default) with { WithoutValues = true }, cancellationToken).ConfigureAwait(false))
+        .TryGetValue(out EntrySnapshot? read, out KvError? error)
+            ? new EntrySummary(read.Found, read.Siblings.Count, read.Context, read.Quorum)
+            : error;
 }

@@ -26,7 +26,7 @@ public readonly record struct KvResult<T>
     /// <summary>The value of the call, for programs that have checked for an error or prefer an exception to one.</summary>
     /// <exception cref="AkkaKvException">The call failed; the exception carries the error.</exception>
     public T Value => ValueOrDefault ?? throw (Error is { } error
-        ? new AkkaKvException(error)
+        ? AkkaKvException.From(error)
         : new InvalidOperationException($"default(KvResult<{typeof(T).Name}>) holds neither a value nor an error. Return one of them."));
 
     /// <summary>A successful result.</summary>

@@ -57,11 +57,12 @@ public sealed class ProjectArrowTests
     [InlineData("AkkaKv.Core")]
     [InlineData("AkkaKv.Ids")]
     [InlineData("AkkaKv.Storage")]
-    [InlineData("AkkaKv.Client")]
-    public void Pure_projects_take_no_package(string name)
+    [InlineData("AkkaKv.Client",
+        "Microsoft.Extensions.Configuration.Abstractions", "Microsoft.Extensions.DependencyInjection.Abstractions")]
+    public void Pure_projects_take_no_package_but_the_listed_abstractions(string name, params string[] abstractions)
     {
         var project = XDocument.Load(Path.Combine(SourceTree.Root, "src", name, name + ".csproj"));
-        project.Descendants("PackageReference").Select(package => package.Attribute("Include")?.Value).ShouldBeEmpty();
+        project.Descendants("PackageReference").Select(package => package.Attribute("Include")?.Value).ShouldBe(abstractions);
     }
 
     [Fact]

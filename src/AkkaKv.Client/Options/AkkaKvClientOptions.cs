@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using Microsoft.Extensions.Configuration;
 
 namespace AkkaKv.Client.Options;
 
@@ -8,6 +9,9 @@ namespace AkkaKv.Client.Options;
 /// </summary>
 public sealed record AkkaKvClientOptions
 {
+    /// <summary>The name of the connection string and of the configuration section, unless a program gives another.</summary>
+    public const string DefaultName = "AkkaKv";
+
     /// <summary>The nodes' HTTP addresses; any of them serves any key. Default: ports 7001, 7002 and 7003 of 127.0.0.1.</summary>
     public IReadOnlyList<Uri> Endpoints { get; init; } =
         [new("http://127.0.0.1:7001"), new("http://127.0.0.1:7002"), new("http://127.0.0.1:7003")];
@@ -63,6 +67,13 @@ public sealed record AkkaKvClientOptions
 
     /// <summary>The largest response in bytes: a hundred siblings of 1 MiB in base64 fit.</summary>
     public long ResponseBytesMax { get; init; } = 160L << 20;
+
+    /// <summary>Reads the URLs, separated by commas, from <c>ConnectionStrings:NAME</c>, and the rest from <c>NAME:Client</c>.</summary>
+    /// <param name="configuration">The root of the program's configuration.</param>
+    /// <param name="name">Only the default name may lack a connection string: it then means the local cluster.</param>
+    /// <exception cref="ArgumentException">A setting is unknown or invalid; the message names it.</exception>
+    public static AkkaKvClientOptions From(IConfiguration configuration, string name = DefaultName) =>
+        ClientConfiguration.Read(configuration, name);
 
     internal void Check()
     {

@@ -1,0 +1,66 @@
+namespace AkkaKv.Api.Buckets;
+
+/// <summary>The values of one bucket as objects, under keys of text. See docs/client.md.</summary>
+/// <remarks>
+/// It is safe for concurrent use. A failed call throws an <see cref="AkkaKvException"/>. A cancelled write may still take effect.
+/// </remarks>
+/// <typeparam name="T">The type of the values. Null is not a value.</typeparam>
+public interface IBucket<T>
+{
+    /// <summary>The bucket's name. With the prefix <c>strong:</c> its keys are linearizable and have no siblings.</summary>
+    string Name { get; }
+
+    /// <summary>Reads <see cref="Entry{T}.Value"/>: the default of the type if the key has no value.</summary>
+    ValueTask<T?> GetAsync(string key, CancellationToken cancellationToken = default);
+
+    /// <summary>Reads a key with all its concurrent values.</summary>
+    ValueTask<Entry<T>> GetEntryAsync(string key, CancellationToken cancellationToken = default);
+
+    /// <summary>Replaces the key's values. In an ordinary bucket it reads their context first, and a concurrent write is kept.</summary>
+    ValueTask PutAsync(string key, T value, CancellationToken cancellationToken = default);
+
+    /// <summary>Replaces the key's values by one that expires after a time of more than zero.</summary>
+    ValueTask PutAsync(string key, T value, TimeSpan timeToLive, CancellationToken cancellationToken = default);
+
+    /// <summary>Replaces the values of an entry that was read. Later writes are kept as siblings.</summary>
+    /// <exception cref="AkkaKvConflictException">The bucket is strong, and the key has changed since the read.</exception>
+    ValueTask PutAsync(Entry<T> entry, T value, CancellationToken cancellationToken = default);
+
+    /// <summary>Reads a key, resolves its siblings, and replaces them by the function's result. After a conflict it starts again.</summary>
+    /// <remarks>
+    /// This is atomic only in a strong bucket. In any other, concurrent updates become siblings for the resolver.
+    /// Without a <see cref="BucketOptions{T}.TimeToLive"/> the value keeps its expiry.
+    /// </remarks>
+    /// <param name="key">The key.</param>
+    /// <param name="update">Gets the default of the type if the key has no value. It may run several times; one result is written.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <returns>The value that was written.</returns>
+    ValueTask<T> UpdateAsync(string key, Func<T?, T> update, CancellationToken cancellationToken = default);
+
+    /// <summary>Deletes the key's values, if it has any.</summary>
+    ValueTask DeleteAsync(string key, CancellationToken cancellationToken = default);
+
+    /// <summary>Deletes the values of an entry that was read. Later writes are kept.</summary>
+    /// <exception cref="AkkaKvConflictException">The bucket is strong, and the key has changed since the read.</exception>
+    ValueTask DeleteAsync(Entry<T> entry, CancellationToken cancellationToken = default);
+
+    /// <summary>Reads any number of keys in batches: one entry for each, in the same order. They are not a snapshot.</summary>
+    IAsyncEnumerable<Entry<T>> GetManyAsync(IEnumerable<string> keys, CancellationToken cancellationToken = default);
+
+    /// <summary>Replaces the values of any number of different keys in batches. This is not a transaction.</summary>
+    /// <exception cref="AkkaKvBatchException">A write has failed. The batches after its own were not sent.</exception>
+    ValueTask PutManyAsync(IEnumerable<KeyValuePair<string, T>> values, CancellationToken cancellationToken = default);
+
+    /// <summary>Like <see cref="PutManyAsync"/>, for deletes.</summary>
+    ValueTask DeleteManyAsync(IEnumerable<string> keys, CancellationToken cancellationToken = default);
+
+    /// <summary>The keys that have a value, with the order and the guarantees of <see cref="IKeyLister.ListKeysAsync"/>.</summary>
+    IAsyncEnumerable<string> KeysAsync(string prefix = "", CancellationToken cancellationToken = default);
+
+    /// <summary>Like <see cref="KeysAsync"/>, with the values.</summary>
+    IAsyncEnumerable<Entry<T>> ScanAsync(string prefix = "", CancellationToken cancellationToken = default);
+
+    /// <summary>A reset, and then the entry of each key after its writes, without an end. Several writes may make one change.</summary>
+    /// <exception cref="AkkaKvUnavailableException">The cluster is unreachable. Watch again.</exception>
+    IAsyncEnumerable<BucketChange<T>> WatchAsync(string prefix = "", CancellationToken cancellationToken = default);
+}

@@ -1,0 +1,188 @@
+using System.Runtime.CompilerServices;
+using AkkaKv.Api.Spelling;
+
+namespace AkkaKv.Api.Buckets;
+
+/// <summary>A typed bucket over the calls for bytes. It retries only conflicts; the client retries requests. See ADR 65.</summary>
+internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOptions<T> options) : IBucket<T>
+{
+    private const int PauseMillisMax = 500;
+
+    private readonly IValueSerializer<T> _serializer = options.Serializer ?? ValueSerializer.DefaultOf<T>();
+
+    public string Name => name;
+
+    public async ValueTask<T?> GetAsync(string key, CancellationToken cancellationToken = default) =>
+        (await GetEntryAsync(key, cancellationToken).ConfigureAwait(false)).Value;
+
+    public async ValueTask<Entry<T>> GetEntryAsync(string key, CancellationToken cancellationToken = default)
+    {
+        EntryKey stored = KeyOf(key);
+        return EntryOf(stored, await client.GetAsync(stored, options.Requests, cancellationToken).ConfigureAwait(false));
+    }
+
+    public ValueTask PutAsync(string key, T value, CancellationToken cancellationToken = default) =>
+        ReplaceAsync(KeyOf(key), BytesOf(value), options.TimeToLive, cancellationToken);
+
+    public ValueTask PutAsync(string key, T value, TimeSpan timeToLive, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeToLive, TimeSpan.Zero);
+        return ReplaceAsync(KeyOf(key), BytesOf(value), timeToLive, cancellationToken);
+    }
+
+    public async ValueTask PutAsync(Entry<T> entry, T value, CancellationToken cancellationToken = default)
+    {
+        EntryKey key = KeyOf(entry);
+        PutRequest put = PutOf(BytesOf(value), entry.Snapshot.Context, options.TimeToLive);
+        _ = (await client.PutAsync(key, put, options.Requests, cancellationToken).ConfigureAwait(false)).Value;
+    }
+
+    public async ValueTask<T> UpdateAsync(string key, Func<T?, T> update, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(update);
+        for (int attempt = 1; ; attempt++)
+        {
+            Entry<T> entry = await GetEntryAsync(key, cancellationToken).ConfigureAwait(false);
+            T value = update(entry.Value);
+            PutRequest put = PutOf(BytesOf(value), entry.Snapshot.Context, options.TimeToLive);
+            put = put with { ExpiresAt = put.ExpiresAt ?? entry.ExpiresAt };
+            if (await TryPutAsync(entry.StoredKey, put, attempt, cancellationToken).ConfigureAwait(false))
+                return value;
+        }
+    }
+
+    public async ValueTask DeleteAsync(string key, CancellationToken cancellationToken = default)
+    {
+        EntryKey stored = KeyOf(key);
+        CausalContext? context = await ContextOfAsync(stored, cancellationToken).ConfigureAwait(false);
+        await DeleteAsync(stored, context, cancellationToken).ConfigureAwait(false);
+    }
+
+    public ValueTask DeleteAsync(Entry<T> entry, CancellationToken cancellationToken = default)
+    {
+        EntryKey key = KeyOf(entry);
+
+        // Without a context, a delete would remove values that were written after the read.
+        return entry.Snapshot.Context is { } context ? DeleteAsync(key, context, cancellationToken) : default;
+    }
+
+    public IAsyncEnumerable<Entry<T>> GetManyAsync(IEnumerable<string> keys, CancellationToken cancellationToken = default) =>
+        ReadAsync(keys.Select(KeyOf), cancellationToken);
+
+    public ValueTask PutManyAsync(IEnumerable<KeyValuePair<string, T>> values, CancellationToken cancellationToken = default)
+    {
+        Dictionary<EntryKey, ReadOnlyMemory<byte>> bytes = values.ToDictionary(pair => KeyOf(pair.Key), pair => BytesOf(pair.Value));
+        return new BatchWrite<BatchPut>(
+                client, options.Requests, (key, context) => new(key, PutOf(bytes[key], context, options.TimeToLive)), client.PutManyAsync)
+            .RunAsync(bytes.Keys, cancellationToken);
+    }
+
+    public ValueTask DeleteManyAsync(IEnumerable<string> keys, CancellationToken cancellationToken = default) =>
+        new BatchWrite<BatchDelete>(client, options.Requests, static (key, context) => new(key, context), client.DeleteManyAsync)
+            .RunAsync([.. keys.Select(KeyOf).Distinct()], cancellationToken);
+
+    public async IAsyncEnumerable<string> KeysAsync(
+        string prefix = "", [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        await foreach (EntryKey key in client.AllKeysAsync(QueryOf(prefix), cancellationToken).ConfigureAwait(false))
+            yield return BucketErrors.TextOf(key);
+    }
+
+    public async IAsyncEnumerable<Entry<T>> ScanAsync(
+        string prefix = "", [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        for (ulong? cursor = 0; cursor is { } from;)
+        {
+            KeyList page = (await client.ListKeysAsync(QueryOf(prefix, from), cancellationToken).ConfigureAwait(false)).Value;
+            await foreach (Entry<T> entry in ReadAsync(page.Keys, cancellationToken).ConfigureAwait(false))
+            {
+                if (entry.Found)
+                    yield return entry;
+            }
+
+            cursor = page.NextCursor;
+        }
+    }
+
+    public async IAsyncEnumerable<BucketChange<T>> WatchAsync(
+        string prefix = "", [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        for (var query = new WatchQuery(name) { Prefix = StrictText.Encode(prefix) }; ;)
+        {
+            KeyEventPage page = (await client.PollEventsAsync(query, cancellationToken).ConfigureAwait(false)).Value;
+            if (query.Cursor is null || page.Events.Any(static change => change.Kind == KeyEventKind.Lost))
+                yield return new BucketChange<T>(Entry: null);
+            IEnumerable<EntryKey> written = page.Events.Select(static change => change.Key).OfType<EntryKey>().Distinct();
+            await foreach (Entry<T> entry in ReadAsync(written, cancellationToken).ConfigureAwait(false))
+                yield return new BucketChange<T>(entry);
+            query = query with { Cursor = page.Cursor };
+        }
+    }
+
+    private async IAsyncEnumerable<Entry<T>> ReadAsync(IEnumerable<EntryKey> keys, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        foreach (EntryKey[] batch in keys.Chunk(Batch.KeysMax))
+        {
+            var results = await client.GetManyAsync(batch, options.Requests, cancellation).ConfigureAwait(false);
+            for (int at = 0; at < batch.Length; at++)
+                yield return EntryOf(batch[at], results[at]);
+        }
+    }
+
+    private async ValueTask ReplaceAsync(EntryKey key, ReadOnlyMemory<byte> bytes, TimeSpan? timeToLive, CancellationToken cancellation)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            CausalContext? context = await ContextOfAsync(key, cancellation).ConfigureAwait(false);
+            if (await TryPutAsync(key, PutOf(bytes, context, timeToLive), attempt, cancellation).ConfigureAwait(false))
+                return;
+        }
+    }
+
+    /// <returns>False after a conflict and a pause: the caller must read again.</returns>
+    private async ValueTask<bool> TryPutAsync(EntryKey key, PutRequest put, int attempt, CancellationToken cancellation)
+    {
+        if ((await client.PutAsync(key, put, options.Requests, cancellation).ConfigureAwait(false)).Error is not { } error)
+            return true;
+        bool hasExpired = error.Code == KvErrorCode.InvalidMetadata && put.ExpiresAt <= options.Clock.GetUtcNow();
+        bool isConflict = hasExpired || error.Code is KvErrorCode.PreconditionFailed or KvErrorCode.TooManySiblings;
+        if (!isConflict || error.Outcome == KvOutcome.Indeterminate)
+            throw AkkaKvException.From(error);
+        if (attempt == options.AttemptsMax)
+            throw BucketErrors.Contended(key, attempt, error);
+
+        // Random pauses keep the writers of one key from meeting again.
+        double millis = Random.Shared.NextDouble() * Math.Min(Math.Pow(2, attempt), PauseMillisMax);
+        await Task.Delay(TimeSpan.FromMilliseconds(millis), options.Clock, cancellation).ConfigureAwait(false);
+        return false;
+    }
+
+    private async ValueTask DeleteAsync(EntryKey key, CausalContext? context, CancellationToken cancellation) =>
+        _ = (await client.DeleteAsync(key, context, options.Requests, cancellation).ConfigureAwait(false)).Value;
+
+    // In a strong bucket a write without a context replaces the value.
+    private async ValueTask<CausalContext?> ContextOfAsync(EntryKey key, CancellationToken cancellation) => StrongNames.IsStrong(name)
+        ? null
+        : (await client.HeadAsync(key, options.Requests, cancellation).ConfigureAwait(false)).Value.Context;
+
+    private PutRequest PutOf(ReadOnlyMemory<byte> bytes, CausalContext? context, TimeSpan? timeToLive) =>
+        new(bytes, _serializer.ContentType, context, options.Clock.GetUtcNow() + timeToLive);
+
+    private ReadOnlyMemory<byte> BytesOf(T value) => value is null
+        ? throw new ArgumentNullException(nameof(value), "A value must not be null. To remove a key, use DeleteAsync.")
+        : _serializer.Serialize(value);
+
+    private Entry<T> EntryOf(EntryKey key, KvResult<EntrySnapshot> read) => new(key, read.Value, _serializer, options.Resolver);
+
+    private KeyQuery QueryOf(string prefix, ulong cursor = 0) => new(name) { Prefix = StrictText.Encode(prefix), Cursor = cursor };
+
+    private EntryKey KeyOf(string key) => EntryKey.FromText(name, key ?? throw new ArgumentNullException(nameof(key)));
+
+    private EntryKey KeyOf(Entry<T> entry)
+    {
+        ArgumentNullException.ThrowIfNull(entry);
+        return entry.StoredKey.Bucket == name
+            ? entry.StoredKey
+            : throw new ArgumentException($"The entry must be from the bucket {name}; found {entry.StoredKey.Bucket}.", nameof(entry));
+    }
+}
