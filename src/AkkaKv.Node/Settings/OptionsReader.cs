@@ -47,6 +47,9 @@ public static class OptionsReader
 
     private static void Take(SettingValue setting, Dictionary<string, SettingValue> values, List<SettingValue> members, List<string> errors)
     {
+        // A client in the same program or environment reads and checks this section.
+        if (setting.Name.StartsWith("Client:", StringComparison.OrdinalIgnoreCase))
+            return;
         if (SettingsCatalog.Find(setting.Name) is not { } known)
         {
             errors.Add(RemovedSettings.ErrorOf(setting) ?? Unknown(setting));
