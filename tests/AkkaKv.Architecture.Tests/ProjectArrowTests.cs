@@ -19,6 +19,7 @@ public sealed class ProjectArrowTests
             ["AkkaKv.Api", "AkkaKv.ClusterClient", "AkkaKv.Core", "AkkaKv.Ids", "AkkaKv.Security", "AkkaKv.Storage", "AkkaKv.Wire"],
         ["AkkaKv.Persistence.Sql"] = ["AkkaKv.Core", "AkkaKv.Node", "AkkaKv.Storage"],
         ["AkkaKv.Client"] = ["AkkaKv.Api"],
+        ["AkkaKv.OpenTelemetry"] = ["AkkaKv.Api"],
         ["AkkaKv.ClusterClient"] = ["AkkaKv.Api"],
         ["AkkaKv.Locks"] = ["AkkaKv.Api"],
         ["AkkaKv.Extensions"] = ["AkkaKv.Api", "AkkaKv.Ids", "AkkaKv.Locks"],

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using AkkaKv.Api.Telemetry;
 
 namespace AkkaKv.Api.Budget;
 
@@ -22,6 +23,9 @@ internal sealed class RequestGate(IAkkaKvNode node)
 
     /// <summary>The bytes of responses.</summary>
     public ResponseBudget Responses { get; } = new(node);
+
+    /// <summary>The durations of the requests.</summary>
+    public RequestMetrics Metrics { get; } = new();
 
     /// <summary>The number of current requests.</summary>
     public int Requests => Volatile.Read(ref requests);
