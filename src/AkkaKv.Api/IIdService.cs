@@ -23,7 +23,7 @@ public enum IdScheme
 }
 
 /// <summary>Unique ids from a node.</summary>
-public interface IIdService
+public interface IIdService : IWorkerLeaseService
 {
     /// <summary>The maximum number of ids in one call.</summary>
     public const int CountMax = 10_000;

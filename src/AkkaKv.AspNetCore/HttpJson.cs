@@ -52,6 +52,10 @@ internal sealed record WelcomeBody(string Product, string Version, IReadOnlyList
 [JsonSerializable(typeof(AliveBody))]
 [JsonSerializable(typeof(WelcomeBody))]
 [JsonSerializable(typeof(IdsBody))]
+[JsonSerializable(typeof(LeaseOrder))]
+[JsonSerializable(typeof(ReleaseOrder))]
+[JsonSerializable(typeof(ClientLease))]
+[JsonSerializable(typeof(ClientRelease))]
 [JsonSerializable(typeof(SnowflakeBody))]
 internal sealed partial class HttpJson : JsonSerializerContext;
 

@@ -5,7 +5,7 @@ using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.AspNetCore;
 
-/// <summary>Unique ids: <c>GET /ids/{scheme}?count=</c>, and <c>GET /ids/snowflake/{id}</c>, which decodes one.</summary>
+/// <summary>Unique ids: issues and decodes them, and leases worker numbers.</summary>
 /// <remarks>There is no HEAD, because it would issue ids and discard them.</remarks>
 /// <param name="node">The node. Its ids are read for each request, because they change when the node starts or stops.</param>
 internal sealed class IdRoutes(Lazy<IAkkaKvNode> node)
@@ -17,6 +17,8 @@ internal sealed class IdRoutes(Lazy<IAkkaKvNode> node)
     {
         routes.MapMethods("/ids/{scheme}", [HttpMethods.Get], NextAsync).WithMetadata(RoutePermissions.Of(Permissions.Ids));
         routes.MapPlain("/ids/snowflake/{id}", [HttpMethods.Get], RoutePermissions.Of(Permissions.Ids), DecodeAsync);
+        routes.MapPlain("/ids/workers/lease", [HttpMethods.Post], RoutePermissions.Of(Permissions.Ids), LeaseAsync);
+        routes.MapPlain("/ids/workers/release", [HttpMethods.Post], RoutePermissions.Of(Permissions.Ids), ReleaseAsync);
     }
 
     private async Task NextAsync(HttpContext context)
@@ -51,6 +53,32 @@ internal sealed class IdRoutes(Lazy<IAkkaKvNode> node)
             await JsonReply.WriteAsync(context, 200, BodyOf(info), PlainJson.Bodies.SnowflakeBody);
         else
             await ProblemWriter.WriteAsync(context, Problems.Of(error));
+    }
+
+    private async Task LeaseAsync(HttpContext context)
+    {
+        var (order, problem) = await OrderReader.ReadAsync(context, StrictJson.Bodies.LeaseOrder);
+        if (problem is not null)
+        {
+            await ProblemWriter.WriteAsync(context, problem);
+            return;
+        }
+
+        KvResult<ClientLease> result = await node.Value.Ids.LeaseWorkerAsync(order!.Holder, order.NowMillis, context.RequestAborted);
+        await JsonReply.WriteAsync(context, result, static body => body, PlainJson.Bodies.ClientLease);
+    }
+
+    private async Task ReleaseAsync(HttpContext context)
+    {
+        var (order, problem) = await OrderReader.ReadAsync(context, StrictJson.Bodies.ReleaseOrder);
+        if (problem is not null)
+        {
+            await ProblemWriter.WriteAsync(context, problem);
+            return;
+        }
+
+        KvResult<ClientRelease> result = await node.Value.Ids.ReleaseWorkerAsync(order!.Holder, order.LastMillis, context.RequestAborted);
+        await JsonReply.WriteAsync(context, result, static body => body, PlainJson.Bodies.ClientRelease);
     }
 
     private static SnowflakeBody BodyOf(SnowflakeInfo info) => new(

@@ -19,7 +19,7 @@ namespace AkkaKv.ClusterClient;
 /// for ids, is sent again when no response arrives; a write is sent once, and a write without a response is reported as
 /// indeterminate. What a node refuses before it does anything is sent again, after a pause.
 /// </remarks>
-public sealed class AkkaKvClusterClient : IDisposable
+public sealed class AkkaKvClusterClient : IWorkerLeaseService, IDisposable
 {
     private readonly ReceptionistLink _link;
     private readonly GatewayExchange _exchange;
@@ -81,6 +81,22 @@ public sealed class AkkaKvClusterClient : IDisposable
     public ValueTask<KvIdsResponse> NextIdsAsync(IdScheme scheme, int count = 1, CancellationToken cancellationToken = default) =>
         SendAsync(new KvNextIds(scheme, count), cancellationToken);
 
+    /// <inheritdoc/>
+    public async ValueTask<KvResult<ClientLease>> LeaseWorkerAsync(
+        Guid holder, long nowMillis, CancellationToken cancellationToken = default)
+    {
+        KvWorkerResponse response = await AskAboutWorkerAsync(new KvLeaseWorker(holder, nowMillis), cancellationToken);
+        return response.Error is { } error ? error : response.Lease!;
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<KvResult<ClientRelease>> ReleaseWorkerAsync(
+        Guid holder, long lastMillis, CancellationToken cancellationToken = default)
+    {
+        KvWorkerResponse response = await AskAboutWorkerAsync(new KvReleaseWorker(holder, lastMillis), cancellationToken);
+        return response.Error is { } error ? error : new ClientRelease(response.Released);
+    }
+
     /// <summary>Sends a read.</summary>
     public async ValueTask<KvGetResponse> SendAsync(KvGet get, CancellationToken cancellationToken = default)
     {
@@ -119,6 +135,10 @@ public sealed class AkkaKvClusterClient : IDisposable
 
     /// <summary>Leaves the cluster's receptionist. Calls under way end by their deadlines.</summary>
     public void Dispose() => _link.Dispose();
+
+    private async ValueTask<KvWorkerResponse> AskAboutWorkerAsync(IKvMessage request, CancellationToken cancellationToken) =>
+        await _exchange.SendAsync(
+            request, CallShape.Repeatable(null), response => response.Error, KvWorkerResponse.Failed, cancellationToken);
 
     private async ValueTask<KvWriteResponse> WriteAsync(IKvMessage write, RequestOptions options, CancellationToken cancellationToken) =>
         await _exchange.SendAsync(

@@ -136,6 +136,19 @@ public sealed class SnowflakeSource
         }
     }
 
+    /// <summary>Gives up the grant: no thread makes an id until <see cref="Renew"/>.</summary>
+    /// <returns>A time that no id's timestamp exceeds, in milliseconds since 1970.</returns>
+    public long Withdraw()
+    {
+        lock (_permitting)
+        {
+            _grant = _grant with { UntilMillis = _grant.FromMillis };
+            Publish(_permit.Bounds.MarkMillis);
+            Spend();
+            return _rules.MillisOf(Volatile.Read(ref _state.Value)) + _epochMillis;
+        }
+    }
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private long NowMillis() => (_clock.GetUtcNow().UtcTicks / TimeSpan.TicksPerMillisecond) - UnixEpochMillis - _epochMillis;
 

@@ -18,6 +18,7 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Node"] =
             ["AkkaKv.Api", "AkkaKv.ClusterClient", "AkkaKv.Core", "AkkaKv.Ids", "AkkaKv.Security", "AkkaKv.Storage", "AkkaKv.Wire"],
         ["AkkaKv.Persistence.Sql"] = ["AkkaKv.Core", "AkkaKv.Node", "AkkaKv.Storage"],
+        ["AkkaKv.EntityFrameworkCore"] = ["AkkaKv.Api", "AkkaKv.Extensions"],
         ["AkkaKv.Client"] = ["AkkaKv.Api"],
         ["AkkaKv.OpenTelemetry"] = ["AkkaKv.Api"],
         ["AkkaKv.ClusterClient"] = ["AkkaKv.Api"],

@@ -14,4 +14,10 @@ internal sealed class FakeIds : IIdService
 
     public ValueTask<KvResult<SnowflakeInfo>> DecodeAsync(long id, CancellationToken cancellationToken) =>
         new(new SnowflakeInfo(id, new DateTimeOffset(2027, 1, 2, 3, 4, 5, 678, TimeSpan.Zero), 1, 2, 3));
+
+    public ValueTask<KvResult<ClientLease>> LeaseWorkerAsync(Guid holder, long nowMillis, CancellationToken cancellationToken) =>
+        new(new ClientLease(960, nowMillis - 1, nowMillis + 60_000, 15_000, new IdLayoutInfo(0, 41, 5, 5, 12, 0)));
+
+    public ValueTask<KvResult<ClientRelease>> ReleaseWorkerAsync(Guid holder, long lastMillis, CancellationToken cancellationToken) =>
+        new(new ClientRelease(Released: true));
 }

@@ -39,6 +39,8 @@ internal static class WorkerReasons
         $"All {count} worker numbers of the layout {layout} are leased to members or assigned permanently. A cluster of {members} members "
         + $"needs a layout with more.");
 
+    public static Reason NoneForClients() => new($"No more worker numbers can be reserved for clients. Request blocks of ids instead.");
+
     public static Reason NoIds(string node) => new($"{node} issues no Snowflake ids.");
 
     public static Reason ClockAhead(string node, long seconds) => new(

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Text;
 using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Client.Sending;
@@ -23,6 +24,23 @@ internal sealed class IdsOverHttp(RequestSender sender, TimeSpan attemptTimeout)
         return AnswerReader.Read(await SendAsync(target, cancellationToken), Decoded);
     }
 
+    public async ValueTask<KvResult<ClientLease>> LeaseWorkerAsync(Guid holder, long nowMillis, CancellationToken cancellationToken) =>
+        AnswerReader.Read(await PostAsync("lease", holder, "nowMillis", nowMillis, cancellationToken).ConfigureAwait(false), Lease);
+
+    public async ValueTask<KvResult<ClientRelease>> ReleaseWorkerAsync(Guid holder, long lastMillis, CancellationToken cancellationToken) =>
+        AnswerReader.Read(await PostAsync("release", holder, "lastMillis", lastMillis, cancellationToken).ConfigureAwait(false), Release);
+
+    private async Task<Attempt> PostAsync(string action, Guid holder, string field, long millis, CancellationToken cancellationToken)
+    {
+        string json = string.Create(CultureInfo.InvariantCulture, $$"""{"holder":"{{holder}}","{{field}}":{{millis}}}""");
+        var shape = new CallShape(HttpMethod.Post, $"/ids/workers/{action}", IsRead: true, Ok, attemptTimeout)
+        {
+            Body = Encoding.UTF8.GetBytes(json),
+            ContentType = "application/json",
+        };
+        return await sender.SendAsync(shape, cancellationToken).ConfigureAwait(false);
+    }
+
     private Task<Attempt> SendAsync(string target, CancellationToken cancellationToken) =>
         sender.SendAsync(new CallShape(HttpMethod.Get, target, IsRead: true, Ok, attemptTimeout), cancellationToken);
 
@@ -34,6 +52,31 @@ internal sealed class IdsOverHttp(RequestSender sender, TimeSpan attemptTimeout)
         return new IdBatch(
             [.. root.GetProperty("ids").EnumerateArray().Select(id => id.GetString() ?? throw new FormatException("an id is text"))],
             warning);
+    }
+
+    private static ClientLease Lease(Received received)
+    {
+        using var document = JsonDocument.Parse(received.Body);
+        var root = document.RootElement;
+        var layout = root.GetProperty("layout");
+        return new ClientLease(
+            root.GetProperty("worker").GetInt32(),
+            root.GetProperty("fromMillis").GetInt64(),
+            root.GetProperty("untilMillis").GetInt64(),
+            root.GetProperty("renewAfterMillis").GetInt32(),
+            new IdLayoutInfo(
+                layout.GetProperty("epochMillis").GetInt64(),
+                layout.GetProperty("timeBits").GetInt32(),
+                layout.GetProperty("datacenterBits").GetInt32(),
+                layout.GetProperty("machineBits").GetInt32(),
+                layout.GetProperty("sequenceBits").GetInt32(),
+                layout.GetProperty("sequenceStart").GetInt32()));
+    }
+
+    private static ClientRelease Release(Received received)
+    {
+        using var document = JsonDocument.Parse(received.Body);
+        return new ClientRelease(document.RootElement.GetProperty("released").GetBoolean());
     }
 
     private static SnowflakeInfo Decoded(Received received)

@@ -43,6 +43,8 @@ internal static class KvMessageKinds
         Of<KvConfigurationRequest>(
             "config1", Body.ConfigurationRequest, SmallBytesMax, FieldsMax, MemberParts.Write, _ => new KvConfigurationRequest()),
         Of<KvMemberRequest>("member1", Body.MemberRequest, SmallBytesMax, FieldsMax, MemberParts.Write, _ => new KvMemberRequest()),
+        Of<KvLeaseWorker>("lease1", Body.LeaseRequest, SmallBytesMax, FieldsMax, WorkerParts.Write, WorkerParts.ReadLease),
+        Of<KvReleaseWorker>("release1", Body.ReleaseRequest, SmallBytesMax, FieldsMax, WorkerParts.Write, WorkerParts.ReadRelease),
         Of<KvGetResponse>(
             "get1r", Body.GetResponse, GetResponseBytesMax, FieldsMax + SiblingsMax, ResponseParts.Write, ResponseParts.ReadGet),
         Of<KvWriteResponse>("write1r", Body.WriteResponse, SmallBytesMax, FieldsMax, ResponseParts.Write, ResponseParts.ReadWrite),
@@ -51,6 +53,7 @@ internal static class KvMessageKinds
         Of<KvConfigurationResponse>(
             "config1r", Body.ConfigurationResponse, ConfigurationBytesMax, FieldsMax, MemberParts.Write, MemberParts.ReadConfiguration),
         Of<KvMemberResponse>("member1r", Body.MemberResponse, SmallBytesMax, FieldsMax, MemberParts.Write, MemberParts.ReadMember),
+        Of<KvWorkerResponse>("worker1r", Body.WorkerResponse, SmallBytesMax, FieldsMax, WorkerParts.Write, WorkerParts.ReadResponse),
         Of<KvFailure>("failure1r", Body.Failure, SmallBytesMax, FieldsMax, ResponseParts.Write, ResponseParts.ReadFailure),
     ];
 

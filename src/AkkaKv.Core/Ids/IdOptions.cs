@@ -63,6 +63,9 @@ public sealed record IdOptions
     /// <summary>How long a cluster leases a worker number. Default 24 h, renewed at half time.</summary>
     public TimeSpan Lease { get; init; } = TimeSpan.FromHours(24);
 
+    /// <summary>How long a client leases a worker number. Default 1 min: a crashed process blocks its number for this long.</summary>
+    public int ClientLeaseMillis { get; init; } = 60_000;
+
     /// <summary>The nodes that hand out tickets: one, or a pair on odd and even numbers. Empty means that there are no tickets.</summary>
     public IReadOnlyList<NodeId> TicketNodes { get; init; } = [];
 

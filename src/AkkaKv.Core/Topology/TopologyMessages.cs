@@ -80,6 +80,11 @@ public sealed record TopologyViewRequest(Address ReplyTo) : Message;
 public sealed record TopologyViewResponse(ClusterConfiguration Configuration, IReadOnlyList<TopologyPollResponse> Members, Reason Waiting)
     : Message;
 
+/// <summary>Requests this node's newest configuration. Answered immediately by <see cref="ConfigurationResponse"/>.</summary>
+public sealed record ConfigurationRequest(Address ReplyTo) : Message;
+
+public sealed record ConfigurationResponse(ClusterConfiguration Configuration) : Message;
+
 /// <summary>Stages a change, or unstages it. Answered by <see cref="TopologyChangeResponse"/>.</summary>
 /// <param name="IsTakenBack">True removes the node's staged changes instead.</param>
 public sealed record TopologyStageRequest(StagedChange Change, bool IsTakenBack, Address ReplyTo) : Message;

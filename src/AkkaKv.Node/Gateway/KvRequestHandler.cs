@@ -27,6 +27,8 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
             case KvPut put: _ = AnswerAsync(PutAsync(put), sender, replier, KvWriteResponse.Failed); return true;
             case KvDelete delete: _ = AnswerAsync(DeleteAsync(delete), sender, replier, KvWriteResponse.Failed); return true;
             case KvNextIds ids: _ = AnswerAsync(NextIdsAsync(ids), sender, replier, KvIdsResponse.Failed); return true;
+            case KvLeaseWorker lease: _ = AnswerAsync(LeaseAsync(lease), sender, replier, KvWorkerResponse.Failed); return true;
+            case KvReleaseWorker release: _ = AnswerAsync(ReleaseAsync(release), sender, replier, KvWorkerResponse.Failed); return true;
             case KvConfigurationRequest:
                 _ = AnswerAsync(ConfigurationAsync(), sender, replier, _ => new KvConfigurationResponse(cluster, default));
                 return true;
@@ -123,6 +125,18 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
         return result.TryGetValue(out IdBatch? batch, out KvError? error)
             ? new KvIdsResponse(batch.Ids, batch.Warning)
             : KvIdsResponse.Failed(error);
+    }
+
+    private async ValueTask<KvWorkerResponse> LeaseAsync(KvLeaseWorker request)
+    {
+        KvResult<ClientLease> result = await AdmitAsync(bytes: 0, () => node.Ids.LeaseWorkerAsync(request.Holder, request.NowMillis));
+        return new KvWorkerResponse(result.ValueOrDefault, Error: result.Error);
+    }
+
+    private async ValueTask<KvWorkerResponse> ReleaseAsync(KvReleaseWorker request)
+    {
+        KvResult<ClientRelease> result = await AdmitAsync(bytes: 0, () => node.Ids.ReleaseWorkerAsync(request.Holder, request.LastMillis));
+        return new KvWorkerResponse(Lease: null, result.ValueOrDefault is { Released: true }, result.Error);
     }
 
     private async ValueTask<KvConfigurationResponse> ConfigurationAsync() => new(

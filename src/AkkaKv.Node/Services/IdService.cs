@@ -9,9 +9,11 @@ using AkkaKv.Node.Events;
 namespace AkkaKv.Node.Services;
 
 /// <summary>The ids of a node for its callers.</summary>
-internal sealed class IdService(INodeRuntime runtime, NodeId self, IdOptions? options, TimeProvider clock) : IIdService
+internal sealed class IdService(
+    INodeRuntime runtime, StrongService strong, GatewayCalls calls, NodeId self, IdOptions? options, TimeProvider clock) : IIdService
 {
     private readonly SnowflakeLayout _layout = (options ?? new IdOptions()).Layout;
+    private readonly ClientLeaseService? _leases = options is null ? null : new(strong, calls, self, options, clock);
 
     public ValueTask<KvResult<IdBatch>> NextAsync(IdScheme scheme, int count = 1, CancellationToken cancellationToken = default)
     {
@@ -37,6 +39,12 @@ internal sealed class IdService(INodeRuntime runtime, NodeId self, IdOptions? op
         return new(new SnowflakeInfo(
             id, DateTimeOffset.UnixEpoch.AddMilliseconds(parts.UnixMillis), parts.Datacenter, parts.Machine, parts.Sequence));
     }
+
+    public ValueTask<KvResult<ClientLease>> LeaseWorkerAsync(Guid holder, long nowMillis, CancellationToken cancellationToken) =>
+        _leases is null ? new(NodeErrors.NoIds(self.Name)) : _leases.LeaseWorkerAsync(holder, nowMillis, cancellationToken);
+
+    public ValueTask<KvResult<ClientRelease>> ReleaseWorkerAsync(Guid holder, long lastMillis, CancellationToken cancellationToken) =>
+        _leases is null ? new(NodeErrors.NoIds(self.Name)) : _leases.ReleaseWorkerAsync(holder, lastMillis, cancellationToken);
 
     private async ValueTask<KvResult<IdBatch>> AskAsync(Address maker, int count, CancellationToken cancellationToken)
     {

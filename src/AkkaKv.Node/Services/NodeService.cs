@@ -52,7 +52,6 @@ public abstract class NodeService : IAkkaKvNode
         Invariant.Require(plan.Actors.Gateway.Gateways == plan.Loops, "every loop has one gateway", plan.Actors.Gateway.Gateways);
         Invariant.Require(
             plan.Actors.Topology.Partitions == store.Partitions, "the store is cut by the ring's partitions", store.Partitions);
-        Ids = new IdService(runtime, self, plan.Actors.Ids, clock);
         _topology = new TopologyService(runtime, self, clock, isThere: actors.Any(actor => actor.Role == ActorRole.Topology));
         _reports = new SharedCall<NodeReport>(() => MakeReportAsync(startsRepair: false), SharedCallPause, clock);
 
@@ -60,6 +59,7 @@ public abstract class NodeService : IAkkaKvNode
         Events = new EventLog(() => Limits.ResponseBytesInFlightMax / ResponseShareOfEvents / (runtime.PeerNames.Count + 2), clock);
         _gateway = new GatewayCalls(runtime, self, store.Partitions, plan.Loops);
         _strong = new StrongService(runtime, _gateway, Events, clock);
+        Ids = new IdService(runtime, _strong, _gateway, self, plan.Actors.Ids, clock);
         _checkpoints = new CheckpointService(_store, clock);
         var health = new HealthService(runtime, plan, _store, _gateway, _topology);
         _health = new SharedCall<NodeHealth>(health.MakeAsync, pause: TimeSpan.Zero, clock);

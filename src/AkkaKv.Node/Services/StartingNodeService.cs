@@ -20,7 +20,7 @@ internal sealed class StartingNodeService : IAkkaKvNode
 
     public ClusterFacts? Facts => facts;
 
-    public IIdService Ids => inner?.Ids ?? new ClosedIds(NotReady());
+    public IIdService Ids => inner?.Ids ?? new StartingIds(() => inner?.Ids, NotReady);
 
     /// <summary>Set before <see cref="Configure"/>, after which the routes of a program admit requests.</summary>
     public IAccessControl? Access { get; set; }

@@ -16,6 +16,8 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
 {
     private const int PageKeysMax = 4096;
 
+    private static readonly byte[] LeasesKey = [.. "worker-leases"u8];
+
     public ValueTask<KvResult<StrongResult>> ExecuteAsync(StrongRequest request, CancellationToken cancellationToken = default)
     {
         // The actors get a copy: an exception there would stop the node, and they may run a request again after its caller has left.
@@ -25,12 +27,19 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
             return new(StrongErrors.OlderPeer(older));
         if (request.Steps.Count == 0)
             return new(StrongErrors.StepCount(0));
+        if (request.Bucket == Principal.ReservedBucket && request.Steps.Any(static step => step.Key.Span.SequenceEqual(LeasesKey)))
+            return new(ClientLeaseErrors.ReservedKey());
         if (cancellationToken.IsCancellationRequested)
             return ValueTask.FromCanceled<KvResult<StrongResult>>(cancellationToken);
 
         // A write takes effect although its caller has stopped waiting, so it still needs its event.
         return new(RunAsync(request).WaitAsync(cancellationToken));
     }
+
+    /// <summary>Runs a step on the key of the clients' worker numbers. No other call reaches it, even on a node without logins.</summary>
+    public async Task<KvResult<StrongResult>> ExecuteOnLeasesAsync(StrongStep step) => runtime.PeerWithoutRegisters is { } older
+        ? StrongErrors.OlderPeer(older)
+        : await RunAsync(new StrongRequest(Principal.ReservedBucket, [step with { Key = LeasesKey }]));
 
     /// <summary>Replaces the registers of tags in a page of a scan by their keys, and hides the users. The page may end earlier.</summary>
     public async ValueTask<KvResult<KeyPage>> ExpandAsync(KeyPage page, CancellationToken cancellation)

@@ -16,6 +16,9 @@ internal static class IdSettings
         new("Ids:LeaseMinutes", "1440", SettingRule.Whole(1, 43_200),
             "The duration of a worker-number lease, renewed at half of it; a number is unused for this long after its holder is "
                 + "gone. The same on every node."),
+        new("Ids:ClientLeaseSeconds", "60", SettingRule.Whole(1, 86_400),
+            "The duration of a client's worker-number lease, renewed after a quarter; a crashed client blocks its number for this "
+                + "long. The same on every node."),
         new("Ids:EpochMillis", "1767225600000", SettingRule.Whole(0, 7_258_118_400_000),
             "The time of a Snowflake id counts from here, in milliseconds since 1970; fixed for the cluster's life. The default is "
                 + "2026-01-01."),
@@ -62,6 +65,7 @@ internal static class IdSettings
                 EpochUnixMillis = Long("Ids:EpochMillis"),
             },
             Lease = TimeSpan.FromMinutes(Number("Ids:LeaseMinutes")),
+            ClientLeaseMillis = Number("Ids:ClientLeaseSeconds") * 1000,
             SequenceStart = Number("Ids:SequenceStart"),
             RollbackWaitMillisMax = Number("Ids:RollbackWaitMillis"),
             MarkAheadMillis = Number("Ids:MarkAheadMillis"),

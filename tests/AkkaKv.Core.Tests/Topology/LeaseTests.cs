@@ -302,6 +302,27 @@ public sealed class LeaseTests
         world.History.Values.Last().Workers!.Of(1).ShouldBe(left);
     }
 
+    [Fact]
+    public void Members_and_clients_never_get_each_others_numbers()
+    {
+        TopologyWorld world = Leased(3, workers: 9);
+        Restart(world, 3, new WorkerSettings(9, "bits", 7));
+        world.Until(() => LeaseOf(world, 3) is { Worker: 7 }, "assigned");
+        world.AskNow<TopologyChangeResponse>(Named(2), to => new ReserveWorkersRequest(64, to)).IsDone.ShouldBeTrue();
+        ClientWorkers.Of(world.History.Values.Last().Workers).Select(lease => lease.Worker).ShouldBe([6, 8]);
+        ClientWorkers.CanGrow(world.History.Values.Last()).ShouldBeFalse();
+        for (int losses = 0; losses < 6; losses++)
+        {
+            Wipe(world, 2);
+            LeaseOf(world, 2)!.Worker.ShouldBeLessThan(6);
+        }
+
+        Restart(world, 2, new WorkerSettings(9, "bits", 8));
+        world.Advance(TimeSpan.FromSeconds(20));
+        LeaseOf(world, 2).ShouldBeNull();
+        ReasonOf(world, 2).ShouldContain("assigned to (clients) permanently");
+    }
+
     private static TopologyWorld Leased(int nodes, int workers = 1_024)
     {
         var world = new TopologyWorld(9, nodes, workers: workers);

@@ -42,6 +42,20 @@ public sealed class TopologySeedTests(ITestOutputHelper output)
     public void A_lease_may_be_given_up_while_its_holder_is_asked(int workers) =>
         Run(440331724884, WithWorkers(workers), world => CheckLeases(world, workers));
 
+    [Fact]
+    public void Under_random_faults_no_member_shares_a_timestamp_of_a_number_with_the_clients()
+    {
+        int reserved = 0;
+        int seeds = Sweep(WithWorkers(10), world => reserved += ClientWorkers.Of(world.History.Values.Last().Workers).Count, (world, random) =>
+        {
+            int total = 1 + random.Next(4);
+            if (random.Next(8) == 0)
+                world.Ask(world.Alive.ElementAt(random.Next(world.Alive.Count())), to => new ReserveWorkersRequest(total, to));
+        });
+        output.WriteLine($"{reserved} numbers were reserved");
+        (seeds > 1 && reserved == 0).ShouldBeFalse("numbers are reserved");
+    }
+
     private static Func<ulong, RandomSource, TopologyWorld> WithWorkers(int workers) =>
         (seed, random) => new TopologyWorld(seed, 3 + random.Next(3), 0.1, workers);
 
@@ -74,7 +88,8 @@ public sealed class TopologySeedTests(ITestOutputHelper output)
     }
 
     /// <returns>The number of seeds.</returns>
-    private int Sweep(Func<ulong, RandomSource, TopologyWorld> make, Action<TopologyWorld> check)
+    private int Sweep(
+        Func<ulong, RandomSource, TopologyWorld> make, Action<TopologyWorld> check, Action<TopologyWorld, RandomSource>? eachStep = null)
     {
         ulong first = ulong.TryParse(Environment.GetEnvironmentVariable("TOPOLOGY_SEED"), out ulong replayed)
             ? replayed
@@ -86,7 +101,7 @@ public sealed class TopologySeedTests(ITestOutputHelper output)
         {
             try
             {
-                epochs += Run(seed, make, check);
+                epochs += Run(seed, make, check, eachStep);
             }
             catch (Exception failure)
             {
@@ -98,7 +113,9 @@ public sealed class TopologySeedTests(ITestOutputHelper output)
         return seeds;
     }
 
-    private static long Run(ulong seed, Func<ulong, RandomSource, TopologyWorld> make, Action<TopologyWorld> check)
+    private static long Run(
+        ulong seed,
+        Func<ulong, RandomSource, TopologyWorld> make, Action<TopologyWorld> check, Action<TopologyWorld, RandomSource>? eachStep = null)
     {
         var random = new RandomSource(seed ^ 0x5EED);
         TopologyWorld world = make(seed, random);
@@ -111,6 +128,7 @@ public sealed class TopologySeedTests(ITestOutputHelper output)
                 TurnClock(world, random);
             if (random.Next(3) == 0)
                 Operate(world, random, ref nextJoiner);
+            eachStep?.Invoke(world, random);
             world.Advance(TimeSpan.FromSeconds(random.NextDouble() * 4));
         }
 

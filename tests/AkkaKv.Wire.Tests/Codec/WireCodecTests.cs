@@ -44,6 +44,7 @@ public sealed class WireCodecTests(ITestOutputHelper output)
         typeof(MembershipStatusRequest), typeof(MembershipStatusResponse),
         typeof(FactReadRequest), typeof(FactReadResponse), typeof(FactWriteRequest), typeof(FactWriteResponse), typeof(FactListRequest), typeof(FactListResponse), typeof(DecisionRulesChanged), typeof(AgreementDecided), typeof(AgreementUndecided),
         typeof(WorkerGrantRequest), typeof(WorkerGrantResponse), typeof(WorkerLeaseRequest), typeof(WorkerLeaseResponse),
+        typeof(ReserveWorkersRequest), typeof(ConfigurationRequest), typeof(ConfigurationResponse),
         typeof(MembersChanged), typeof(EpochEntered), typeof(EpochWorkRequest), typeof(EpochWorkResponse), typeof(TopologyCatchUp), typeof(PeersWanted),
         typeof(TopologyViewRequest), typeof(TopologyViewResponse), typeof(TopologyStageRequest), typeof(TopologyPlanRequest), typeof(TopologyPlanResponse), typeof(TopologyCommitRequest),
         typeof(TopologyAbortRequest), typeof(TopologyChangeResponse), typeof(RingConfirmed), typeof(RingAdoptedByAll),

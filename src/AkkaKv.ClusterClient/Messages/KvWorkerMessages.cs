@@ -1,0 +1,19 @@
+using AkkaKv.Api;
+
+namespace AkkaKv.ClusterClient.Messages;
+
+/// <summary>Calls <see cref="IWorkerLeaseService.LeaseWorkerAsync"/>. Answered by <see cref="KvWorkerResponse"/>.</summary>
+public sealed record KvLeaseWorker(Guid Holder, long NowMillis) : IKvMessage;
+
+/// <summary>Calls <see cref="IWorkerLeaseService.ReleaseWorkerAsync"/>. Answered by <see cref="KvWorkerResponse"/>.</summary>
+public sealed record KvReleaseWorker(Guid Holder, long LastMillis) : IKvMessage;
+
+/// <summary>The response to <see cref="KvLeaseWorker"/> and <see cref="KvReleaseWorker"/>.</summary>
+/// <param name="Lease">Null after a release or an error.</param>
+/// <param name="Released">Whether a release ended a lease.</param>
+/// <param name="Error">Why the request failed; null when it succeeded.</param>
+public sealed record KvWorkerResponse(ClientLease? Lease, bool Released = false, KvError? Error = null) : IKvMessage
+{
+    /// <summary>The response to a request that failed.</summary>
+    public static KvWorkerResponse Failed(KvError error) => new(Lease: null, Error: error);
+}

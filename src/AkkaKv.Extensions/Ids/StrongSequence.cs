@@ -1,0 +1,38 @@
+using System.Globalization;
+using System.Text;
+using AkkaKv.Api;
+using AkkaKv.Api.Strong;
+
+namespace AkkaKv.Extensions.Ids;
+
+/// <summary>Reserves blocks of numbers by compare-and-set on a strong key. A write with an unknown outcome leaves at most a gap.</summary>
+internal sealed class StrongSequence(IStrongBucket bucket, string name, int blockSize, long startsAt)
+{
+    /// <summary>The pauses grow to a second, which spreads some hundred processes that start together.</summary>
+    private const int TriesMax = 32;
+
+    public async Task<long[]> ReserveAsync()
+    {
+        for (int tries = 1; tries <= TriesMax; tries++)
+        {
+            StepResult read = (await bucket.GetAsync(name).ConfigureAwait(false)).Value;
+            long last = Math.Max(LastOf(read), startsAt - 1);
+            byte[] next = Encoding.UTF8.GetBytes(checked(last + blockSize).ToString(CultureInfo.InvariantCulture));
+            KvResult<StrongResult> written = await bucket.PutAsync(name, next, read.Version).ConfigureAwait(false);
+            if (written.Error is not { Outcome: KvOutcome.Indeterminate } && written.Value.Succeeded)
+                return [.. Enumerable.Range(1, blockSize).Select(offset => last + offset)];
+            await Task.Delay(Random.Shared.Next(tries * tries)).ConfigureAwait(false);
+        }
+
+        throw new AkkaKvException(new KvError(
+            KvErrorCode.Busy, $"No block of the sequence {name} was reserved in {TriesMax} tries. Use larger blocks.", Retryable: true));
+    }
+
+    private long LastOf(StepResult read)
+    {
+        if (read.Version == 0)
+            return 0;
+        return long.TryParse(read.Value.Span, CultureInfo.InvariantCulture, out long last) ? last : throw new AkkaKvException(new KvError(
+            KvErrorCode.IdsUnavailable, $"The key of the sequence {name} holds no number. Write the last used number to it, as text."));
+    }
+}
