@@ -1,0 +1,52 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Strong;
+using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Extensions.Ids;
+using AkkaKv.Extensions.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
+using static AkkaKv.Extensions.Tests.Ids.LeasedIdTests;
+
+namespace AkkaKv.Extensions.Tests.Ids;
+
+[Collection(nameof(ClusterFixture))]
+public sealed class BlockIdTests(ClusterFixture cluster)
+{
+    private readonly IStrongBucket _bucket = cluster.Client.StrongBucket("strong:sequences");
+    private readonly string _name = ClusterFixture.NewName();
+
+    [Fact]
+    public async Task The_next_block_is_reserved_when_half_is_used()
+    {
+        var generator = BlockIdGenerator.FromSequence(_bucket, _name, blockSize: 4, startsAt: 11);
+        (await TakeAsync(generator, 2)).ShouldBe([11, 12]);
+        await Wait.UntilAsync("the next block is reserved", async () => (await _bucket.GetAsync(_name)).Value.Value.Span.SequenceEqual("18"u8));
+        (await TakeAsync(generator, 3)).ShouldBe([13, 14, 15]);
+    }
+
+    [Fact]
+    public async Task Concurrent_generators_of_a_sequence_never_issue_the_same_number()
+    {
+        BlockIdGenerator[] generators = [.. Enumerable.Range(20, 5).Select(size => BlockIdGenerator.FromSequence(_bucket, _name, size))];
+        long[][] made = await Task.WhenAll(Enumerable.Range(0, 20).Select(caller => Task.Run(() => TakeAsync(generators[caller % 5], 20))));
+        made.SelectMany(ids => ids).Distinct().Count().ShouldBe(400);
+    }
+
+    [Fact]
+    public async Task A_failed_request_is_reported_and_sent_again_by_the_next_call()
+    {
+        var generator = BlockIdGenerator.FromSequence(_bucket, _name);
+        await _bucket.PutAsync(_name, "text"u8.ToArray());
+        (await Should.ThrowAsync<AkkaKvException>(() => TakeAsync(generator, 1))).Message.ShouldContain("holds no number");
+        await _bucket.PutAsync(_name, "41"u8.ToArray());
+        (await generator.NextAsync()).ShouldBe(42);
+    }
+
+    [Fact]
+    public async Task The_registration_can_take_blocks_from_the_nodes()
+    {
+        await Wait.UntilAsync("the node makes ids", async () => (await cluster.Embedded.Ids.NextAsync(IdScheme.Snowflake)).IsSuccess);
+        await using ServiceProvider services = new ServiceCollection().AddSingleton(cluster.Embedded)
+            .AddAkkaKvIds(ids => (ids.BlockScheme, ids.BlockSize) = (IdScheme.Snowflake, 7)).BuildServiceProvider();
+        (await TakeAsync(services.GetRequiredService<IIdGenerator>().ShouldBeOfType<BlockIdGenerator>(), 50)).ShouldBeUnique();
+    }
+}
