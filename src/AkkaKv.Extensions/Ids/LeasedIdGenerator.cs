@@ -111,7 +111,7 @@ public sealed partial class LeasedIdGenerator : IIdGenerator, IAsyncDisposable, 
             // There is no error if a release overtook the first lease.
             KvError? error = _error ?? (refusal is null ? null : new(KvErrorCode.IdsUnavailable, refusal.Detail, Retryable: true));
             if (error is not null && (!error.Retryable || _clock.GetElapsedTime(began) >= RetryTime))
-                throw new AkkaKvException(error);
+                throw AkkaKvException.From(error);
         }
     }
 

@@ -24,7 +24,7 @@ internal sealed class StrongSequence(IStrongBucket bucket, string name, int bloc
             await Task.Delay(Random.Shared.Next(tries * tries)).ConfigureAwait(false);
         }
 
-        throw new AkkaKvException(new KvError(
+        throw AkkaKvException.From(new KvError(
             KvErrorCode.Busy, $"No block of the sequence {name} was reserved in {TriesMax} tries. Use larger blocks.", Retryable: true));
     }
 
@@ -32,7 +32,7 @@ internal sealed class StrongSequence(IStrongBucket bucket, string name, int bloc
     {
         if (read.Version == 0)
             return 0;
-        return long.TryParse(read.Value.Span, CultureInfo.InvariantCulture, out long last) ? last : throw new AkkaKvException(new KvError(
+        return long.TryParse(read.Value.Span, CultureInfo.InvariantCulture, out long last) ? last : throw AkkaKvException.From(new KvError(
             KvErrorCode.IdsUnavailable, $"The key of the sequence {name} holds no number. Write the last used number to it, as text."));
     }
 }

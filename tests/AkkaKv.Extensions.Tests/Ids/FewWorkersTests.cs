@@ -60,6 +60,7 @@ public sealed class FewWorkersTests : IDisposable
             {
                 (node.NodeName, node.DataDirectory, node.Partitions) = ("node-1", _data.FullName, 8);
                 node.Members.Add(new AkkaKvMember("node-1", $"127.0.0.1:{_port}"));
+                node.Settings["Cluster:N"] = node.Settings["Cluster:R"] = node.Settings["Cluster:W"] = "1";
                 node.Settings["Akka:Sharding"] = "false";
                 node.Settings["Limits:RequestTimeoutMillis"] = "30000";
                 node.Settings["Ids:DatacenterBits"] = "0";
