@@ -81,7 +81,8 @@ internal sealed class ClientLeaseWorld(ulong seed, bool losesTable, ClientLeaseM
     {
         (Guid holder, long clientMillis) = (client.Holder, _now + client.Skew);
         Request((table, nodeMillis) =>
-            ClientLeaseTable.ClocksAgree(clientMillis, nodeMillis) && table.Lease(holder, clientMillis, nodeMillis, LeaseMillis) is { } grant
+            ClientLeaseTable.ClocksAgree(clientMillis, nodeMillis)
+            && table.Lease(holder, clientMillis, nodeMillis, LeaseMillis) is { } grant
                 ? () => client.Grant = client.Holder == holder ? grant : client.Grant
                 : null);
     }

@@ -46,7 +46,8 @@ public sealed class TopologySeedTests(ITestOutputHelper output)
     public void Under_random_faults_no_member_shares_a_timestamp_of_a_number_with_the_clients()
     {
         int reserved = 0;
-        int seeds = Sweep(WithWorkers(10), world => reserved += ClientWorkers.Of(world.History.Values.Last().Workers).Count, (world, random) =>
+        void Count(TopologyWorld world) => reserved += ClientWorkers.Of(world.History.Values.Last().Workers).Count;
+        int seeds = Sweep(WithWorkers(10), Count, (world, random) =>
         {
             int total = 1 + random.Next(4);
             if (random.Next(8) == 0)

@@ -19,7 +19,7 @@ public sealed class BlockIdTests(ClusterFixture cluster)
     {
         var generator = BlockIdGenerator.FromSequence(_bucket, _name, blockSize: 4, startsAt: 11);
         (await TakeAsync(generator, 2)).ShouldBe([11, 12]);
-        await Wait.UntilAsync("the next block is reserved", async () => (await _bucket.GetAsync(_name)).Value.Value.Span.SequenceEqual("18"u8));
+        await Wait.UntilAsync("a block is reserved", async () => (await _bucket.GetAsync(_name)).Value.Value.Span.SequenceEqual("18"u8));
         (await TakeAsync(generator, 3)).ShouldBe([13, 14, 15]);
     }
 

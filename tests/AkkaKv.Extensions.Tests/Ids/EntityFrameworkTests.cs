@@ -18,7 +18,8 @@ public sealed class EntityFrameworkTests(ClusterFixture cluster)
         await database.OpenAsync();
         foreach ((IAkkaKvClient client, int first) in new[] { (cluster.Client, 1_000), (cluster.Embedded, 1_100) })
         {
-            await using ServiceProvider services = new ServiceCollection().AddSingleton(client).AddAkkaKvIds(ids => ids.RetryTime = Wait.Long)
+            await using ServiceProvider services = new ServiceCollection().AddSingleton(client)
+                .AddAkkaKvIds(ids => ids.RetryTime = Wait.Long)
                 .AddDbContext<Shop>(options => options.UseSqlite(database)).BuildServiceProvider();
             Shop shop = services.GetRequiredService<Shop>();
             await shop.Database.EnsureCreatedAsync();

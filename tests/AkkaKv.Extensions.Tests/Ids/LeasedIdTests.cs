@@ -81,7 +81,7 @@ public sealed class LeasedIdTests(ClusterFixture cluster) : IAsyncLifetime
     [InlineData(-1)]
     public async Task A_wrong_clock_gets_no_lease(int hours)
     {
-        await using LeasedIdGenerator generator = Generator(cluster.Embedded.Ids, new ShiftedClock(TimeSpan.FromHours(hours)), TimeSpan.Zero);
+        await using var generator = Generator(cluster.Embedded.Ids, new ShiftedClock(TimeSpan.FromHours(hours)), TimeSpan.Zero);
         (await Should.ThrowAsync<AkkaKvException>(() => TakeAsync(generator, 1))).Message.ShouldContain("Correct the wrong clock");
     }
 
@@ -123,7 +123,8 @@ public sealed class LeasedIdTests(ClusterFixture cluster) : IAsyncLifetime
     {
         IAkkaKvClient client = cluster.ClientOf(isEmbedded);
         (await client.StrongBucket(Principal.ReservedBucket).GetAsync("worker-leases")).Error!.Code.ShouldBe(KvErrorCode.Forbidden);
-        (await client.DeleteAsync(EntryKey.FromText(Principal.ReservedBucket, "worker-leases"))).Error!.Code.ShouldBe(KvErrorCode.Forbidden);
+        (await client.DeleteAsync(EntryKey.FromText(Principal.ReservedBucket, "worker-leases")))
+            .Error!.Code.ShouldBe(KvErrorCode.Forbidden);
         (await client.Ids.ReleaseWorkerAsync(Guid.NewGuid(), 0)).Value.Released.ShouldBeFalse();
         (await client.Ids.ReleaseWorkerAsync(Guid.Empty, 0)).Error!.Code.ShouldBe(KvErrorCode.InvalidMetadata);
     }
