@@ -53,7 +53,7 @@ internal static class AkkaKvRoutes
         void Count() => node.Value.CountShedRequest();
     }
 
-    /// <summary>Adds the routes that concern many keys: batches, listings, counts and watches.</summary>
+    /// <summary>Adds the routes that concern many keys: batches, listings, counts, their owners and watches.</summary>
     public static void MapManyKeys(IEndpointRouteBuilder routes, Lazy<IAkkaKvNode> node, Lazy<KvEndpoint> entries, TimeProvider clock)
     {
         routes = routes.MapGroup("").WithMetadata(RoutePermissions.ByHandler);
@@ -64,6 +64,10 @@ internal static class AkkaKvRoutes
         RouteGroupBuilder listings = routes.MapGroup("");
         new KeyRoutes(node, clock).Map(listings);
         new RouteGate(static () => ListingsMax, ListingLimit, () => node.Value.CountShedRequest(), isForClients: true).Guard(listings);
+        RouteGroupBuilder routing = routes.MapGroup("");
+        new RoutingRoute(node, clock).Map(routing);
+        new RouteGate(() => node.Value.Limits.RequestsInFlightMax, ClientLimit, () => node.Value.CountShedRequest(), isForClients: true)
+            .Guard(routing);
 
         // A watcher's connection is never closed for another client, so watchers leave a quarter of the connections.
         int connections = routes.ServiceProvider.GetService<ConnectionTable>()?.Limits.ConnectionsMax ?? int.MaxValue;

@@ -48,6 +48,7 @@ internal sealed record WelcomeBody(string Product, string Version, IReadOnlyList
 [JsonSerializable(typeof(BatchEntry))]
 [JsonSerializable(typeof(CheckpointInfo))]
 [JsonSerializable(typeof(RingInfo))]
+[JsonSerializable(typeof(RoutingBody))]
 [JsonSerializable(typeof(NodeHealth))]
 [JsonSerializable(typeof(AliveBody))]
 [JsonSerializable(typeof(WelcomeBody))]

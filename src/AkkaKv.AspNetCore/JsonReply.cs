@@ -13,9 +13,11 @@ internal static class JsonReply
         ? WriteAsync(context, StatusCodes.Status200OK, bodyOf(value), type)
         : ProblemWriter.WriteAsync(context, Problems.Of(error));
 
-    public static Task WriteAsync<T>(HttpContext context, int status, T body, JsonTypeInfo<T> type)
+    public static Task WriteAsync<T>(HttpContext context, int status, T body, JsonTypeInfo<T> type) =>
+        WriteAsync(context, status, JsonSerializer.SerializeToUtf8Bytes(body, type));
+
+    public static Task WriteAsync(HttpContext context, int status, byte[] bytes)
     {
-        var bytes = JsonSerializer.SerializeToUtf8Bytes(body, type);
         context.Response.StatusCode = status;
         context.Response.ContentType = "application/json";
         context.Response.ContentLength = bytes.Length;

@@ -3,10 +3,12 @@ namespace AkkaKv.AspNetCore;
 /// <summary>The names of AkkaKv's own headers. They are part of the public interface and never change.</summary>
 internal static class KvHeaders
 {
+    public const string Cluster = "X-AkkaKv-Cluster";
     public const string Context = "X-AkkaKv-Context";
     public const string Coordinator = "X-AkkaKv-Coordinator";
     public const string Expires = "X-AkkaKv-Expires";
     public const string Id = "Idempotency-Key";
+    public const string Node = "X-AkkaKv-Node";
     public const string Quorum = "X-AkkaKv-Quorum";
     public const string Siblings = "X-AkkaKv-Siblings";
     public const string Tag = "X-AkkaKv-Tag";

@@ -14,7 +14,7 @@ namespace AkkaKv.Client;
 /// Uses a cluster over HTTP. Create one client and share it: it is safe for concurrent use and keeps its connections.
 /// </summary>
 /// <remarks>
-/// Calls start at the endpoints in turn. A request that could not be sent goes to the next endpoint; a request that was
+/// Calls start at a key's owners in turn. A request that could not be sent goes to the next endpoint; a request that was
 /// sent is repeated only if it cannot take effect twice (see <see cref="AkkaKvClientOptions.RetryIndeterminate"/>).
 /// Refused requests and unreachable clusters do not throw: the result has the error.
 /// </remarks>
@@ -66,8 +66,6 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
     /// <summary>Attempts beyond the first, over all calls of this client so far.</summary>
     public long Retries => _sender.Retries;
 
-    internal IReadOnlyList<Uri> Endpoints => _options.Endpoints;
-
     /// <summary>Makes a client with the system's clock and the defaults.</summary>
     /// <param name="endpoints">The nodes' URLs; without any, the three default ports on this machine.</param>
     public static AkkaKvClient Connect(params Uri[] endpoints)
@@ -86,8 +84,8 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
         EntryKey key, RequestOptions? options = null, CancellationToken cancellationToken = default)
     {
         Require(key);
-        var shape = ReadShape(HttpMethod.Get, key, options) with { Accept = "application/json, */*;q=0.1" };
-        return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken), KvReader.Get);
+        var shape = ReadShape(HttpMethod.Get, key, options);
+        return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false), KvReader.Get);
     }
 
     /// <inheritdoc/>
@@ -102,9 +100,10 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
         {
             Body = StrongRequestBody.Write(request, _time.GetUtcNow()),
             ContentType = "application/json",
+            KeyHash = KeyRouting.HashOf(request),
             MayHedge = request.IsRead || request.Steps is [{ Kind: StepKind.Renew or StepKind.Release }],
         };
-        Attempt attempt = await _sender.SendAsync(shape, cancellationToken);
+        Attempt attempt = await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false);
         return AnswerReader.Read(attempt, received => StrongResultBody.Read(received.Body.Span, request.Steps.Count), request.IsRead);
     }
 
@@ -114,7 +113,7 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
     {
         Require(key);
         var shape = ReadShape(HttpMethod.Head, key, options);
-        return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken), KvReader.Head);
+        return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false), KvReader.Head);
     }
 
     /// <inheritdoc/>
@@ -126,7 +125,7 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
         if (RefusalOf(put) is { } refusal)
             return refusal;
         var shape = PutShape(key, put, options, RepeatsUnknown(key) && Update.MayRepeat(put));
-        return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken), KvReader.Put);
+        return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false), KvReader.Put);
     }
 
     /// <summary>
@@ -146,23 +145,23 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
         if (RefusalOf(put) is { } refusal)
             return refusal;
         if (StrongNames.IsStrong(key.Bucket))
-            return await PutAsync(key, put with { Context = null }, options, cancellationToken);
+            return await PutAsync(key, put with { Context = null }, options, cancellationToken).ConfigureAwait(false);
         var deadline = _sender.NewDeadline();
         KvError? unknown = null;
         for (int round = 1; ; round++)
         {
-            var read = await _sender.SendAsync(ReadShape(HttpMethod.Head, key, options), deadline, cancellationToken);
+            var read = await _sender.SendAsync(ReadShape(HttpMethod.Head, key, options), deadline, cancellationToken).ConfigureAwait(false);
             if (!AnswerReader.Read(read, KvReader.Head).TryGetValue(out EntrySummary? head, out KvError? unread))
                 return unknown ?? unread;
             var shape = PutShape(key, put with { Context = head.Context }, options, repeat: false);
-            var written = await _sender.SendAsync(shape, deadline, cancellationToken);
+            var written = await _sender.SendAsync(shape, deadline, cancellationToken).ConfigureAwait(false);
             if (written.Error is { } failed && unknown is not null)
                 written = written with { Error = failed with { Outcome = KvOutcome.Indeterminate } };
             bool isUnknown = written.Error is { Outcome: KvOutcome.Indeterminate };
             if (!isUnknown || !_options.RetryIndeterminate || !Update.MayRepeat(put) || round >= _options.AttemptsMax)
                 return AnswerReader.Read(written, KvReader.Put);
             unknown = written.Error;
-            if (!await _sender.PauseAsync(round, written.RetryAfter, deadline, cancellationToken))
+            if (!await _sender.PauseAsync(round, written.RetryAfter, deadline, cancellationToken).ConfigureAwait(false))
                 return AnswerReader.Read(written, KvReader.Put);
             _sender.CountRetry();
         }
@@ -179,9 +178,10 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
         {
             Body = ReadOnlyMemory<byte>.Empty,
             Context = context?.ToString(),
+            KeyHash = KeyRouting.HashOf(key),
             RequiredHeader = HeaderNames.Siblings,
         };
-        return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken), KvReader.Put);
+        return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false), KvReader.Put);
     }
 
     /// <inheritdoc/>
@@ -190,7 +190,7 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
         Batch.RefusalOf(keys, isWrite: false) is { } refusal
             ? Batch.Refused<EntrySnapshot>(keys.Count, refusal)
             : await BatchOf("get", options, keys.Select(key => BatchEntries.Of(key, context: null)), KvReader.Get)
-                .RunAsync(index => GetAsync(keys[index], options, cancellationToken), cancellationToken);
+                .RunAsync(index => GetAsync(keys[index], options, cancellationToken), cancellationToken).ConfigureAwait(false);
 
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<KvResult<WriteReceipt>>> PutManyAsync(
@@ -198,7 +198,8 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
         Batch.RefusalOf(puts) is { } refusal
             ? Batch.Refused<WriteReceipt>(puts.Count, refusal)
             : await BatchOf("put", options, puts.Select(put => BatchEntries.Of(put, _time.GetUtcNow(), Limits.ValueBytesMax)), KvReader.Put)
-                .RunAsync(index => PutAsync(puts[index].Key, puts[index].Put, options, cancellationToken), cancellationToken);
+                .RunAsync(index => PutAsync(puts[index].Key, puts[index].Put, options, cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
 
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<KvResult<WriteReceipt>>> DeleteManyAsync(
@@ -206,7 +207,8 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
         Batch.RefusalOf(deletes) is { } refusal
             ? Batch.Refused<WriteReceipt>(deletes.Count, refusal)
             : await BatchOf("delete", options, deletes.Select(delete => BatchEntries.Of(delete.Key, delete.Context)), KvReader.Put)
-                .RunAsync(index => DeleteAsync(deletes[index].Key, deletes[index].Context, options, cancellationToken), cancellationToken);
+                .RunAsync(index => DeleteAsync(deletes[index].Key, deletes[index].Context, options, cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
 
     /// <inheritdoc/>
     public async ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken = default)
@@ -223,7 +225,8 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
         {
             MayHedge = false,
         };
-        return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken), received => KvReader.Keys(received, query.Bucket));
+        return AnswerReader.Read(
+            await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false), received => KvReader.Keys(received, query.Bucket));
     }
 
     /// <inheritdoc/>
@@ -243,12 +246,13 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
         // A node's first poll also waits until it has asked all members.
         var shape = new CallShape(HttpMethod.Get, target, IsRead: true, [HttpStatusCode.OK], query.Wait + (2 * _options.AttemptTimeout))
         {
+            IsLongPoll = true,
             MayHedge = false,
         };
 
         // When a node fails at the end of the wait, the next one needs all of it again.
         var deadline = new Deadline(_options.Deadline + (2 * shape.AttemptTimeout), _time);
-        return AnswerReader.Read(await _sender.SendAsync(shape, deadline, cancellationToken), EventReader.Page);
+        return AnswerReader.Read(await _sender.SendAsync(shape, deadline, cancellationToken).ConfigureAwait(false), EventReader.Page);
     }
 
     // These names would change the path instead of reaching the node's check.
@@ -261,7 +265,7 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
     {
         string target = $"/cluster/keys?cursor={cursor:x16}" + (bucket is null ? "" : "&bucket=" + Uri.EscapeDataString(bucket));
         var shape = new CallShape(HttpMethod.Get, target, IsRead: true, [HttpStatusCode.OK], _options.AttemptTimeout);
-        return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken), ClusterReader.Keys);
+        return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false), ClusterReader.Keys);
     }
 
     /// <summary>The checkpoints of one node: each call is sent once, to this node only.</summary>
@@ -269,29 +273,33 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
     public ICheckpoints CheckpointsOf(Uri endpoint)
     {
         ArgumentNullException.ThrowIfNull(endpoint);
-        return new CheckpointsOverHttp(_sender, Secured(endpoint), _options.Deadline);
+        return new CheckpointsOverHttp(_sender, endpoint, _options.Deadline);
     }
 
     /// <summary>Health, report, ring and repair of one node, with a timeout for each call.</summary>
     internal INodeDiagnostics DiagnosticsOf(Uri endpoint, TimeSpan attemptTimeout)
     {
         ArgumentNullException.ThrowIfNull(endpoint);
-        endpoint = Secured(endpoint);
         return new DiagnosticsOverHttp(
             (shape, cancellationToken) => _sender.OnceAsync(endpoint, shape, _sender.NewDeadline(), cancellationToken), attemptTimeout);
+    }
+
+    /// <summary>The cluster's id, which any user may read; null if the node's release does not give it.</summary>
+    internal async Task<string?> ClusterIdAsync(CancellationToken cancellationToken)
+    {
+        CallShape shape = RingReader.ShapeOf(HttpMethod.Get, _options.AttemptTimeout);
+        Attempt attempt = await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false);
+        return attempt.Received is { Status: HttpStatusCode.NotFound }
+            ? null
+            : AnswerReader.Read(attempt, _ => RingReader.IdentityOf(attempt)!).Value.ClusterId;
     }
 
     /// <summary>Replaces the password, the token or the token file. Calls that are refused with the old one use the new one.</summary>
     /// <param name="credentials">Null for none, or for the client's certificate.</param>
     public void UseCredentials(Credentials? credentials) => _sender.Use(credentials);
 
-    /// <summary>Closes the connections.</summary>
+    /// <summary>Closes the connections. Running and later calls throw an <see cref="ObjectDisposedException"/>.</summary>
     public void Dispose() => _sender.Dispose();
-
-    // A cluster that was founded without TLS still lists its members with http.
-    private Uri Secured(Uri member) => _options.Endpoints.All(static known => known.Scheme == Uri.UriSchemeHttps)
-        ? new UriBuilder(member) { Scheme = Uri.UriSchemeHttps }.Uri
-        : member;
 
     private static void Require(EntryKey key)
     {
@@ -310,6 +318,8 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
     private CallShape ReadShape(HttpMethod method, EntryKey key, RequestOptions? options) => new(
         method, RequestPath.Of(key, "", options ?? RequestOptions.Default), IsRead: true, ReadAnswers, AttemptTimeout(options))
     {
+        Accept = method == HttpMethod.Get ? "application/json, */*;q=0.1" : null,
+        KeyHash = KeyRouting.HashOf(key),
         RequiredHeader = HeaderNames.Siblings,
     };
 
@@ -325,6 +335,7 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
             Body = put.Value,
             ContentType = put.ContentType,
             Context = put.Context?.ToString(),
+            KeyHash = KeyRouting.HashOf(key),
             RequiredHeader = HeaderNames.Siblings,
         };
     }

@@ -14,7 +14,7 @@ internal sealed class AdminOverHttp(RequestSender sender, TimeSpan attemptTimeou
     private static readonly HttpStatusCode[] Ok = [HttpStatusCode.OK];
 
     public async ValueTask<KvResult<ClusterStatus>> StatusAsync(CancellationToken cancellationToken = default) =>
-        AnswerReader.Read(await ReadAsync("/cluster/changes", cancellationToken), ChangeReader.Cluster);
+        AnswerReader.Read(await ReadAsync("/cluster/changes", cancellationToken).ConfigureAwait(false), ChangeReader.Cluster);
 
     public ValueTask<KvResult<ChangeReceipt>> StageAsync(ClusterChange change, CancellationToken cancellationToken = default)
     {
@@ -30,7 +30,7 @@ internal sealed class AdminOverHttp(RequestSender sender, TimeSpan attemptTimeou
 
     public async ValueTask<KvResult<ChangePlanInfo>> PlanAsync(CancellationToken cancellationToken = default)
     {
-        Attempt attempt = await ReadAsync("/cluster/plan", cancellationToken);
+        Attempt attempt = await ReadAsync("/cluster/plan", cancellationToken).ConfigureAwait(false);
         return attempt is { Error: { } error, Received.Status: HttpStatusCode.Conflict }
             ? error with { Code = KvErrorCode.NoPlan }
             : AnswerReader.Read(attempt, ChangeReader.Plan);
@@ -54,7 +54,7 @@ internal sealed class AdminOverHttp(RequestSender sender, TimeSpan attemptTimeou
             Body = JsonSerializer.SerializeToUtf8Bytes(body, JsonSerializerOptions.Web),
             ContentType = "application/json",
         };
-        Attempt attempt = await sender.SendAsync(shape, new Deadline(ChangeTimeout, time), cancellationToken);
+        Attempt attempt = await sender.SendAsync(shape, new Deadline(ChangeTimeout, time), cancellationToken).ConfigureAwait(false);
         return attempt is { Error: { } error, Received.Status: HttpStatusCode.Conflict }
             ? error with { Code = KvErrorCode.ChangeRefused }
             : AnswerReader.Read(attempt, ChangeReader.Receipt, isRead: false);

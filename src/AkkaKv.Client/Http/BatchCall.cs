@@ -25,12 +25,12 @@ internal sealed class BatchCall<T>(
     public async Task<IReadOnlyList<KvResult<T>>> RunAsync(Func<int, ValueTask<KvResult<T>>> sendAlone, CancellationToken cancellation)
     {
         foreach (List<int> part in Parts())
-            await SendAsync(part, cancellation);
+            await SendAsync(part, cancellation).ConfigureAwait(false);
         for (int index = 0; index < entries.Length; index++)
         {
             if (Fits(index) && _results[index].Error is not { Code: KvErrorCode.ObjectTooLarge })
                 continue;
-            _results[index] = _unreachable ?? await sendAlone(index);
+            _results[index] = _unreachable ?? await sendAlone(index).ConfigureAwait(false);
             NoteFailure(_results[index].Error);
         }
 
@@ -66,7 +66,7 @@ internal sealed class BatchCall<T>(
         for (int round = 1; ; round++)
         {
             Attempt attempt = _unreachable is null
-                ? await sender.SendAsync(shape with { Body = BodyOf(part) }, deadline, cancellation)
+                ? await sender.SendAsync(shape with { Body = BodyOf(part) }, deadline, cancellation).ConfigureAwait(false)
                 : new Attempt(null, _unreachable);
             KvResult<KvResult<T>[]> response = AnswerReader.Read(attempt, received => Read(received, part.Count), shape.IsRead);
             if (!response.TryGetValue(out KvResult<T>[]? results, out KvError? error))
@@ -79,7 +79,8 @@ internal sealed class BatchCall<T>(
             for (int at = 0; at < part.Count; at++)
                 _results[part[at]] = results[at];
             part = part.FindAll(index => _results[index].Error is { Retryable: true, Outcome: KvOutcome.NotAttempted });
-            if (part.Count == 0 || round >= options.AttemptsMax || !await sender.PauseAsync(round, null, deadline, cancellation))
+            if (part.Count == 0 || round >= options.AttemptsMax
+                || !await sender.PauseAsync(round, null, deadline, cancellation).ConfigureAwait(false))
                 return;
             sender.CountRetry();
         }

@@ -11,17 +11,19 @@ internal sealed class CheckpointsOverHttp(RequestSender sender, Uri endpoint, Ti
     private static readonly HttpStatusCode[] Ok = [HttpStatusCode.OK];
 
     public async ValueTask<KvResult<CheckpointInfo>> OpenCheckpointAsync(CancellationToken cancellationToken = default) =>
-        AnswerReader.Read(await SendAsync(HttpMethod.Post, "", cancellationToken), InfoOf);
+        AnswerReader.Read(await SendAsync(HttpMethod.Post, "", cancellationToken).ConfigureAwait(false), InfoOf);
 
     public async ValueTask<KvResult<byte[]>> ReadCheckpointAsync(
         string id, string file, long offset, CancellationToken cancellationToken = default)
     {
         string part = FormattableString.Invariant($"/{Uri.EscapeDataString(id)}/{Uri.EscapeDataString(file)}/{offset}");
-        return AnswerReader.Read(await SendAsync(HttpMethod.Get, part, cancellationToken), static received => received.Body.ToArray());
+        return AnswerReader.Read(
+            await SendAsync(HttpMethod.Get, part, cancellationToken).ConfigureAwait(false), static received => received.Body.ToArray());
     }
 
     public async ValueTask<KvResult<CheckpointInfo>> CloseCheckpointAsync(string id, CancellationToken cancellationToken = default) =>
-        AnswerReader.Read(await SendAsync(HttpMethod.Delete, "/" + Uri.EscapeDataString(id), cancellationToken), InfoOf);
+        AnswerReader.Read(
+            await SendAsync(HttpMethod.Delete, "/" + Uri.EscapeDataString(id), cancellationToken).ConfigureAwait(false), InfoOf);
 
     private static CheckpointInfo InfoOf(Received received)
     {

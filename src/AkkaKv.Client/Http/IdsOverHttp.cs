@@ -15,13 +15,13 @@ internal sealed class IdsOverHttp(RequestSender sender, TimeSpan attemptTimeout)
     public async ValueTask<KvResult<IdBatch>> NextAsync(IdScheme scheme, int count = 1, CancellationToken cancellationToken = default)
     {
         string target = string.Create(CultureInfo.InvariantCulture, $"/ids/{EnumText.Of(scheme)}?count={count}");
-        return AnswerReader.Read(await SendAsync(target, cancellationToken), Ids);
+        return AnswerReader.Read(await SendAsync(target, cancellationToken).ConfigureAwait(false), Ids);
     }
 
     public async ValueTask<KvResult<SnowflakeInfo>> DecodeAsync(long id, CancellationToken cancellationToken = default)
     {
         string target = string.Create(CultureInfo.InvariantCulture, $"/ids/snowflake/{id}");
-        return AnswerReader.Read(await SendAsync(target, cancellationToken), Decoded);
+        return AnswerReader.Read(await SendAsync(target, cancellationToken).ConfigureAwait(false), Decoded);
     }
 
     public async ValueTask<KvResult<ClientLease>> LeaseWorkerAsync(Guid holder, long nowMillis, CancellationToken cancellationToken) =>

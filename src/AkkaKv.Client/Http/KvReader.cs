@@ -58,18 +58,21 @@ internal static class KvReader
             return null;
         int n = 0, needed = 0, got = 0;
         bool overlapping = false;
-        foreach (string word in header.Split([' ', ',', ';'], StringSplitOptions.RemoveEmptyEntries))
+        for (ReadOnlySpan<char> rest = header; !rest.IsEmpty;)
         {
-            int at = word.IndexOf('=', StringComparison.Ordinal);
-            string name = at < 0 ? word : word[..at];
-            string value = at < 0 ? "" : word[(at + 1)..];
+            int end = rest.IndexOfAny(' ', ',', ';');
+            ReadOnlySpan<char> word = end < 0 ? rest : rest[..end];
+            rest = end < 0 ? [] : rest[(end + 1)..];
+            int at = word.IndexOf('=');
+            ReadOnlySpan<char> name = at < 0 ? word : word[..at];
+            ReadOnlySpan<char> value = at < 0 ? [] : word[(at + 1)..];
             _ = int.TryParse(value, CultureInfo.InvariantCulture, out int number);
             switch (name)
             {
                 case "n": n = number; break;
                 case "r" or "w": needed = number; break;
                 case "got": got = number; break;
-                case "overlapping": overlapping = value == "true"; break;
+                case "overlapping": overlapping = value is "true"; break;
             }
         }
         return new QuorumReport(n, needed, got, overlapping, coordinator ?? "");

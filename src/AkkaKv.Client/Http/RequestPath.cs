@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Text;
 using AkkaKv.Api;
@@ -10,6 +11,11 @@ namespace AkkaKv.Client.Http;
 /// </summary>
 public static class RequestPath
 {
+    private const string Unreserved = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
+
+    private static readonly SearchValues<char> UnreservedChars = SearchValues.Create(Unreserved);
+    private static readonly SearchValues<byte> UnreservedBytes = SearchValues.Create(Encoding.ASCII.GetBytes(Unreserved));
+
     /// <summary>
     /// Path and query of an entry: <c>/kv/{bucket}/{key}</c>, or <c>/kv/{bucket}?key={key}</c> for keys that do not work in
     /// a path: keys with a zero byte, which the server refuses there, and <c>.</c> and <c>..</c>, which clients and proxies
@@ -25,18 +31,20 @@ public static class RequestPath
         ArgumentNullException.ThrowIfNull(options);
         ReadOnlySpan<byte> name = key.Name.Span;
         bool inQuery = name.Contains((byte)0) || name.SequenceEqual("."u8) || name.SequenceEqual(".."u8);
-        string bucket = Encode(Encoding.UTF8.GetBytes(key.Bucket));
+        string bucket = key.Bucket.AsSpan().ContainsAnyExcept(UnreservedChars) ? Encode(Encoding.UTF8.GetBytes(key.Bucket)) : key.Bucket;
         string path = inQuery ? $"/kv/{bucket}{(suffix.Length > 0 ? "/" : "")}{suffix}" : $"/kv/{bucket}/{Encode(name)}{suffix}";
-        return path + QueryOf(options, [inQuery ? "key=" + Encode(name) : null, .. more]);
+        return path + (inQuery ? QueryOf(options, ["key=" + Encode(name), .. more]) : QueryOf(options, more));
     }
 
     /// <summary>Encodes one path segment or one value of a query.</summary>
     public static string Encode(ReadOnlySpan<byte> bytes)
     {
+        if (!bytes.ContainsAnyExcept(UnreservedBytes))
+            return Encoding.ASCII.GetString(bytes);
         var text = new StringBuilder(bytes.Length + 16);
         foreach (byte each in bytes)
         {
-            if (IsUnreserved(each))
+            if (UnreservedBytes.Contains(each))
                 text.Append((char)each);
             else
                 text.Append('%').Append(each.ToString("X2", CultureInfo.InvariantCulture));
@@ -48,27 +56,24 @@ public static class RequestPath
     public static string QueryOf(RequestOptions options, params ReadOnlySpan<string?> more)
     {
         ArgumentNullException.ThrowIfNull(options);
-        var query = new StringBuilder();
-        Append(query, options.N is { } n ? $"n={n}" : null);
-        Append(query, options.R is { } r ? $"r={r}" : null);
-        Append(query, options.W is { } w ? $"w={w}" : null);
-        Append(query, options.Mode is { } mode ? $"quorum={(mode == QuorumMode.Strict ? "strict" : "sloppy")}" : null);
-        Append(query, options.Timeout is { } timeout ? $"timeout={Milliseconds(timeout)}" : null);
+        string query = "";
+        Append(ref query, options.N is { } n ? $"n={n}" : null);
+        Append(ref query, options.R is { } r ? $"r={r}" : null);
+        Append(ref query, options.W is { } w ? $"w={w}" : null);
+        Append(ref query, options.Mode is { } mode ? $"quorum={(mode == QuorumMode.Strict ? "strict" : "sloppy")}" : null);
+        Append(ref query, options.Timeout is { } timeout ? $"timeout={Milliseconds(timeout)}" : null);
         foreach (string? each in more)
-            Append(query, each);
-        return query.ToString();
+            Append(ref query, each);
+        return query;
     }
 
     /// <summary>A duration as the server reads it: whole milliseconds, rounded up, <c>500ms</c>.</summary>
     public static string Milliseconds(TimeSpan span) =>
         string.Create(CultureInfo.InvariantCulture, $"{(long)Math.Ceiling(span.TotalMilliseconds)}ms");
 
-    private static void Append(StringBuilder query, string? part)
+    private static void Append(ref string query, string? part)
     {
         if (part is not null)
-            query.Append(query.Length == 0 ? '?' : '&').Append(part);
+            query = string.Concat(query, query.Length == 0 ? "?" : "&", part);
     }
-
-    private static bool IsUnreserved(byte value) =>
-        char.IsAsciiLetterOrDigit((char)value) || value is (byte)'-' or (byte)'.' or (byte)'_' or (byte)'~';
 }

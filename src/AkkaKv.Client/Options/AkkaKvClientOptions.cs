@@ -1,3 +1,4 @@
+using System.Net;
 using AkkaKv.Api;
 using Microsoft.Extensions.Configuration;
 
@@ -62,8 +63,34 @@ public sealed record AkkaKvClientOptions
     /// </summary>
     public bool RetryIndeterminate { get; init; }
 
-    /// <summary>The most connections to one node.</summary>
+    /// <summary>
+    /// The most calls in flight to one node, watches not counted. With HTTP/1.1 each has a connection. Further calls wait in the client.
+    /// </summary>
     public int ConnectionsPerEndpointMax { get; init; } = 64;
+
+    /// <summary>A connection is replaced after this time, so that the client follows a change of a DNS name.</summary>
+    public TimeSpan ConnectionLifetime { get; init; } = TimeSpan.FromMinutes(2);
+
+    /// <summary>
+    /// Keeps the calls to a node on one HTTP/2 connection, with or without TLS. The client uses HTTP/1.1 until the node has responded to a
+    /// probe by HTTP/2. Off by default, because HTTP/1.1 is faster.
+    /// </summary>
+    public bool UseHttp2 { get; init; }
+
+    /// <summary>
+    /// Also uses the members that <see cref="Endpoints"/> does not list, at the URLs that the cluster reports. Off by default, so that the
+    /// calls and their credentials go only to the listed hosts.
+    /// </summary>
+    public bool DiscoverMembers { get; init; }
+
+    /// <summary>A client in use reads the ring again after this time.</summary>
+    public TimeSpan RingRefresh { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>Replaces the system's name resolution, which tests cannot change.</summary>
+    internal Func<DnsEndPoint, EndPoint>? Resolve { get; init; }
+
+    /// <summary>No attempt begins with less time, because a timeout would turn a refused write into an indeterminate one.</summary>
+    internal TimeSpan LeastForAttempt => (AttemptTimeout < Deadline ? AttemptTimeout : Deadline) / 3;
 
     /// <summary>The largest response in bytes: a hundred siblings of 1 MiB in base64 fit.</summary>
     public long ResponseBytesMax { get; init; } = 160L << 20;
@@ -87,6 +114,9 @@ public sealed record AkkaKvClientOptions
         Require(ConnectTimeout > TimeSpan.Zero, $"{nameof(ConnectTimeout)} must be more than zero; found {ConnectTimeout}");
         Require(EndpointRest > TimeSpan.Zero, $"{nameof(EndpointRest)} must be more than zero; found {EndpointRest}");
         Require(HedgeAfter > TimeSpan.Zero, $"{nameof(HedgeAfter)} must be more than zero; found {HedgeAfter}");
+        Require(RingRefresh > TimeSpan.Zero, $"{nameof(RingRefresh)} must be more than zero; found {RingRefresh}");
+        Require(ConnectionLifetime > TimeSpan.Zero, $"{nameof(ConnectionLifetime)} must be more than zero; found {ConnectionLifetime}");
+        Require(ConnectionsPerEndpointMax > 0, $"ConnectionsPerEndpointMax must be at least 1; found {ConnectionsPerEndpointMax}");
         Require(BackoffMin > TimeSpan.Zero, $"{nameof(BackoffMin)} must be more than zero; found {BackoffMin}");
         Require(BackoffMax >= BackoffMin, $"{nameof(BackoffMax)} must be at least {nameof(BackoffMin)}; found {BackoffMax}");
     }

@@ -13,4 +13,7 @@ internal sealed record Attempt(
 {
     /// <summary>True when the TLS handshake was refused. Another endpoint may work, but a retry of this one does not.</summary>
     public bool IsUntrusted => NothingSent && Error is { Retryable: false };
+
+    /// <summary>True when the error concerns only this node: it starts, stops, waits to join or has left.</summary>
+    public bool IsAboutNode => NothingSent || Error is { Code: KvErrorCode.NotReady };
 }

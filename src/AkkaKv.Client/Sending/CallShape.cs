@@ -26,6 +26,12 @@ internal sealed record CallShape(
 
     public string? Accept { get; init; }
 
+    /// <summary>The hash of the call's key, which chooses an owner; null for a call without one key.</summary>
+    public ulong? KeyHash { get; init; }
+
+    /// <summary>True when the node may wait for an event. Such a call takes no slot, and its silence is no sign of a hang.</summary>
+    public bool IsLongPoll { get; init; }
+
     /// <summary>True when the body of the request or of the response may contain a password or a token.</summary>
     public bool HasSecret { get; init; }
 

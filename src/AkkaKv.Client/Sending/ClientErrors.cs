@@ -11,6 +11,12 @@ internal static class ClientErrors
         $"No connection to {endpoint}: {reason}. Nothing was sent. Check that the node runs and that the address is correct.",
         Retryable: true);
 
+    public static KvError NoSlot(Uri endpoint, int slots) => new(
+        KvErrorCode.Busy,
+        $"Timed out waiting behind this client's {slots} requests in flight to {endpoint}. Nothing was sent. Make fewer calls at once, or "
+        + "raise Deadline or ConnectionsPerEndpointMax.",
+        Retryable: true);
+
     public static KvError TlsFailed(Uri endpoint, string reason) => new(
         KvErrorCode.NotReady,
         $"The TLS handshake with {endpoint} failed: {reason.TrimEnd('.')}. Nothing was sent. Check that the node uses TLS, that its "

@@ -7,6 +7,8 @@ namespace AkkaKv.Client.Sending;
 /// <summary>The connections with one set of certificates. They close when its maker and all its requests have released it.</summary>
 internal sealed class ConnectionPool : IDisposable
 {
+    private static readonly TimeSpan PingInterval = TimeSpan.FromSeconds(10);
+
     private readonly TimeProvider _time;
     private int _users = 1;
 
@@ -20,16 +22,22 @@ internal sealed class ConnectionPool : IDisposable
             SslOptions = files.Parse(options.Security),
             UseCookies = false,
             UseProxy = false,
-            MaxConnectionsPerServer = options.ConnectionsPerEndpointMax,
+            EnableMultipleHttp2Connections = true,
+
+            // A timeout closes an HTTP/1.1 connection, but only a stream of HTTP/2. So pings find a connection that is dead.
+            KeepAlivePingDelay = PingInterval,
+            KeepAlivePingTimeout = PingInterval,
+            PooledConnectionLifetime = options.ConnectionLifetime,
             PooledConnectionIdleTimeout = TimeSpan.FromSeconds(60),
-            ConnectCallback = (context, cancellation) => ConnectAsync(context.DnsEndPoint, options.ConnectTimeout, cancellation),
+            ConnectCallback = (context, cancellation) =>
+                ConnectAsync(options.Resolve?.Invoke(context.DnsEndPoint) ?? context.DnsEndPoint, options.ConnectTimeout, cancellation),
         };
-        Http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        Http = new HttpMessageInvoker(handler);
     }
 
     public TlsFiles Files { get; }
 
-    public HttpClient Http { get; }
+    public HttpMessageInvoker Http { get; }
 
     public void Retain() => Interlocked.Increment(ref _users);
 
@@ -41,14 +49,14 @@ internal sealed class ConnectionPool : IDisposable
 
     public void Dispose() => Http.Dispose();
 
-    private async ValueTask<Stream> ConnectAsync(DnsEndPoint target, TimeSpan limit, CancellationToken cancellation)
+    private async ValueTask<Stream> ConnectAsync(EndPoint target, TimeSpan limit, CancellationToken cancellation)
     {
         using var timer = new CancellationTokenSource(limit, _time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timer.Token);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(target, linked.Token);
+            await socket.ConnectAsync(target, linked.Token).ConfigureAwait(false);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch (Exception failure)

@@ -11,18 +11,19 @@ namespace AkkaKv.Client.Sending;
 /// <see cref="AkkaKvClientOptions.EndpointRest"/> after a response. It is *suspect* when it failed, or did not respond
 /// to a request for <see cref="AkkaKvClientOptions.HedgeAfter"/>. A suspect one is used again after a response.
 /// </remarks>
-internal sealed class EndpointHealth(Uri url, AkkaKvClientOptions options, TimeProvider time)
+internal sealed class EndpointHealth(AkkaKvClientOptions options, TimeProvider time)
 {
     private const long Never = 0;
 
     private long _answeredAt;
     private long _unansweredSince;
     private long _failedAt;
+    private long _refusedAt;
     private int _isProbed;
 
-    public Uri Url => url;
+    public bool HasJustAnswered => IsWithin(ref _answeredAt, options.EndpointRest);
 
-    public bool IsProven => !IsSuspect && IsWithin(ref _answeredAt, options.EndpointRest);
+    public bool HasJustRefused => IsWithin(ref _refusedAt, options.EndpointRest);
 
     public bool IsSuspect => Interlocked.Read(ref _failedAt) != Never || IsSilent;
 
@@ -42,6 +43,8 @@ internal sealed class EndpointHealth(Uri url, AkkaKvClientOptions options, TimeP
     }
 
     public void Fail() => Interlocked.Exchange(ref _failedAt, Now);
+
+    public void Refuse() => Interlocked.Exchange(ref _refusedAt, Now);
 
     public bool HasAnsweredSince(long timestamp) => Interlocked.Read(ref _answeredAt) > timestamp;
 

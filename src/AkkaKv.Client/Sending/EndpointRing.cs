@@ -1,39 +1,65 @@
+using AkkaKv.Api.Hashing;
 using AkkaKv.Client.Options;
 
 namespace AkkaKv.Client.Sending;
 
+/// <summary>The endpoints of the owners of each partition, as of a time stamp.</summary>
+/// <param name="Endpoints">The listed endpoints, and then the discovered ones.</param>
+/// <param name="Owners">By partition. An owner without an endpoint is left out.</param>
+/// <param name="LearnedAt">When the endpoints were identified.</param>
+internal sealed record RouteTable(NodeEndpoint[] Endpoints, NodeEndpoint[][] Owners, long LearnedAt);
+
 /// <summary>
-/// Returns the endpoints in turn, so that calls spread over the nodes. It returns a suspect one only when all the others are
-/// suspect too.
+/// Returns a key's owners, or else all endpoints, in turn, so that calls spread over the nodes. It returns a suspect one only when all
+/// the others are suspect too.
 /// </summary>
 internal sealed class EndpointRing(AkkaKvClientOptions options, TimeProvider time)
 {
-    private readonly EndpointHealth[] _endpoints = [.. options.Endpoints.Select(url => new EndpointHealth(url, options, time))];
     private long _turn = -1;
 
-    public int Count => _endpoints.Length;
+    /// <summary>Those of the options.</summary>
+    public NodeEndpoint[] Listed { get; } = [.. options.Endpoints.Select(url => new NodeEndpoint(url, options, time))];
 
-    public EndpointHealth Next()
+    /// <summary>Null until the ring is known, and when it has missed two refreshes: the addresses may have other owners by then.</summary>
+    public RouteTable? Routes
     {
-        int first = (int)((ulong)Interlocked.Increment(ref _turn) % (ulong)_endpoints.Length);
-        return InTurn(first).FirstOrDefault(endpoint => !endpoint.IsSuspect) ?? _endpoints[first];
+        get => field is { } routes && time.GetElapsedTime(routes.LearnedAt) / 3 < options.RingRefresh ? routes : null;
+        set;
+    }
+
+    public int Count => All.Length;
+
+    private NodeEndpoint[] All => Routes?.Endpoints ?? Listed;
+
+    public NodeEndpoint Next(ulong? keyHash = null)
+    {
+        long turn = Interlocked.Increment(ref _turn);
+        NodeEndpoint? owner = keyHash is { } hash && Routes is { Owners: var owners }
+            ? Choose(owners[KeyHash.PartitionOf(hash, owners.Length)], turn)
+            : null;
+        return owner ?? Choose(All, turn) ?? Listed[turn % Listed.Length];
     }
 
     /// <summary>An endpoint that is not suspect and not one of these; null when there is none.</summary>
-    public EndpointHealth? NextBut(IReadOnlyCollection<EndpointHealth> asked) =>
-        InTurn((int)((ulong)Interlocked.Read(ref _turn) % (ulong)_endpoints.Length))
-            .FirstOrDefault(endpoint => !endpoint.IsSuspect && !asked.Contains(endpoint));
+    public NodeEndpoint? NextBut(IReadOnlyCollection<NodeEndpoint> asked) =>
+        Choose([.. All.Except(asked)], Interlocked.Read(ref _turn) + 1);
 
     /// <summary>The endpoint with this URL; null if it is not one of the client's endpoints.</summary>
-    public EndpointHealth? Find(Uri url) =>
-        Array.Find(_endpoints, endpoint => ReferenceEquals(endpoint.Url, url)) ?? Array.Find(_endpoints, endpoint => endpoint.Url == url);
+    public NodeEndpoint? Find(Uri url) =>
+        Array.Find(All, endpoint => ReferenceEquals(endpoint.Url, url)) ?? Array.Find(Listed, endpoint => endpoint.Url == url);
 
-    /// <summary>A suspect endpoint that is due for a probe; null when there is none. The caller ends the probe.</summary>
-    public EndpointHealth? BeginProbe() => Count == 1 ? null : Array.Find(_endpoints, endpoint => endpoint.TryBeginProbe());
-
-    private IEnumerable<EndpointHealth> InTurn(int first)
+    // A node that has just begun to hang is not suspect yet. In strict turns every caller would reach it within milliseconds, so a
+    // node with fewer requests takes its turn. A node that refuses requests has few too, and must not attract more.
+    private static NodeEndpoint? Choose(NodeEndpoint[] candidates, long turn)
     {
-        for (int step = 0; step < _endpoints.Length; step++)
-            yield return _endpoints[(first + step) % _endpoints.Length];
+        NodeEndpoint? chosen = null;
+        for (int step = 0; step < candidates.Length; step++)
+        {
+            NodeEndpoint each = candidates[(turn + step) % candidates.Length];
+            if (chosen is null ? !each.IsSuspect : each.Slots.Load < chosen.Slots.Load && each.IsProven && !each.Health.HasJustRefused)
+                chosen = each;
+        }
+
+        return chosen;
     }
 }

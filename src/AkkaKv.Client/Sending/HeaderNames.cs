@@ -3,6 +3,8 @@ namespace AkkaKv.Client.Sending;
 /// <summary>The headers of the HTTP contract.</summary>
 internal static class HeaderNames
 {
+    public const string Cluster = "X-AkkaKv-Cluster";
+    public const string Node = "X-AkkaKv-Node";
     public const string Context = "X-AkkaKv-Context";
     public const string Quorum = "X-AkkaKv-Quorum";
     public const string Coordinator = "X-AkkaKv-Coordinator";

@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Api;
+using AkkaKv.Api.Hashing;
 using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.Core.Kernel;
@@ -11,7 +12,7 @@ namespace AkkaKv.Core.Kernel;
 public sealed class StoreKey : IEquatable<StoreKey>
 {
     /// <summary>The maximum length in bytes: the length byte, a 64-byte bucket, a 1,024-byte key.</summary>
-    public const int BytesMax = 1 + 64 + 1024;
+    public const int BytesMax = KeyHash.BytesMax;
 
     private StoreKey(ReadOnlyMemory<byte> bytes, ulong hash)
     {
@@ -48,11 +49,8 @@ public sealed class StoreKey : IEquatable<StoreKey>
         Invariant.Require(bucket.Length is >= 1 and <= 64, "a bucket has 1 to 64 characters", bucket.Length);
         Invariant.Require(Ascii.IsValid(bucket), "a bucket has ASCII characters", bucket);
         Invariant.Require(name.Length is >= 1 and <= 1024, "a key has 1 to 1024 bytes", name.Length);
-        var bytes = new byte[1 + bucket.Length + name.Length];
-        bytes[0] = (byte)bucket.Length;
-        Encoding.ASCII.GetBytes(bucket, bytes.AsSpan(1));
-        name.CopyTo(bytes.AsSpan(1 + bucket.Length));
-        return new StoreKey(bytes, StableHash.Of(bytes));
+        var bytes = new byte[KeyHash.LengthOf(bucket, name)];
+        return new StoreKey(bytes, KeyHash.Write(bucket, name, bytes));
     }
 
     /// <summary>Parses canonical bytes from a disk or a peer. The memory must not change afterwards.</summary>

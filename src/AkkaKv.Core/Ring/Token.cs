@@ -1,4 +1,5 @@
 using System.Numerics;
+using AkkaKv.Api.Hashing;
 using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Ring;
@@ -48,8 +49,7 @@ public readonly record struct Token(ulong Value)
     public int PartitionIn(int partitions)
     {
         Invariant.Require(IsPartitionCount(partitions), "partitions are a power of two from 1 to 65536", partitions);
-        // A shift by 64 would be a shift by 0: one partition is split in two steps.
-        return (int)(Value >> 1 >> (63 - BitOperations.Log2((uint)partitions)));
+        return KeyHash.PartitionOf(Value, partitions);
     }
 
     private static void RequirePartition(int partition, int partitions)

@@ -173,14 +173,14 @@ public abstract class NodeService : IAkkaKvNode
     public async ValueTask<KvResult<IReadOnlyList<MemberInfo>>> MembersAsync(CancellationToken cancellationToken = default)
     {
         var done = await _gateway.AskAsync<GatewayMembersResponse>(static replyTo => new GatewayMembersRequest(replyTo), cancellationToken);
-        return done is null ? _gateway.Busy() : KvResult<IReadOnlyList<MemberInfo>>.Success(done.Members);
+        return done is null ? _gateway.Busy() : KvResult<IReadOnlyList<MemberInfo>>.Success(_plan.Reported(done.Members));
     }
 
     /// <inheritdoc/>
     public async ValueTask<KvResult<RingInfo>> RingAsync(CancellationToken cancellationToken = default)
     {
         var done = await _gateway.AskAsync<GatewayRingResponse>(static replyTo => new GatewayRingRequest(replyTo), cancellationToken);
-        return done is null ? _gateway.Busy() : done.Ring;
+        return done is null ? _gateway.Busy() : done.Ring with { Members = _plan.Reported(done.Ring.Members) };
     }
 
     /// <inheritdoc/>
@@ -191,7 +191,7 @@ public abstract class NodeService : IAkkaKvNode
         RequestOptions wanted = options ?? RequestOptions.Default;
         var done = await _gateway.AskAsync<GatewayPlacementResponse>(
             replyTo => new GatewayPlacementRequest(key, wanted, replyTo), cancellationToken);
-        return done is null ? _gateway.Busy() : done.Result;
+        return done is null ? _gateway.Busy() : _plan.Reported(done.Result);
     }
 
     /// <inheritdoc/>
@@ -228,12 +228,12 @@ public abstract class NodeService : IAkkaKvNode
         var done = await _gateway.AskAsync<GatewayReportResponse>(replyTo => new GatewayReportRequest(startsRepair, replyTo), default);
         long[] counted = [.. _runtime.CountedByActors];
         counted[(int)Counter.ShedRequests] += _gateway.ShedRequests;
-        return (done?.Report ?? NodeReport.Nothing) with { Counters = CounterNames.Of(counted, _runtime.MessagesDropped) };
+        return _plan.Reported(done?.Report ?? NodeReport.Nothing) with { Counters = CounterNames.Of(counted, _runtime.MessagesDropped) };
     }
 
     /// <inheritdoc/>
-    public ValueTask<KvResult<ClusterStatus>> StatusAsync(CancellationToken cancellationToken = default) =>
-        _topology.StatusAsync(cancellationToken);
+    public async ValueTask<KvResult<ClusterStatus>> StatusAsync(CancellationToken cancellationToken = default) =>
+        _plan.Reported(await _topology.StatusAsync(cancellationToken));
 
     /// <inheritdoc/>
     public ValueTask<KvResult<ChangeReceipt>> StageAsync(ClusterChange change, CancellationToken cancellationToken = default) =>

@@ -60,7 +60,12 @@ internal static class SettingsPlan
             Encryption = settings.Store.EncryptionKeyFile is { } keyFile ? EncryptionOf(keyFile, log) : null,
         };
         string? directory = settings.Store.Kind == StoreKind.Memory ? null : settings.Node.DataDirectory;
-        return new NodePlan(ActorsOf(settings, self, loops), loops, store, directory, settings.Limits.SiblingsWarn, log);
+        return new NodePlan(ActorsOf(settings, self, loops), loops, store, directory, settings.Limits.SiblingsWarn, log)
+        {
+            ServesHttps = settings.Tls is not null
+                && settings.Cluster.Members.Select(static member => member.Http).OfType<string>().DefaultIfEmpty("")
+                    .All(static url => url.StartsWith("https:", StringComparison.OrdinalIgnoreCase)),
+        };
     }
 
     /// <summary>The other members that the settings list.</summary>

@@ -33,6 +33,9 @@ public sealed record NodePlan(
     /// <summary>A package may keep the hints in a database, and checks where they are.</summary>
     public bool KeepsHintsElsewhere { get; init; }
 
+    /// <summary>The node has TLS, and its settings list its members with https only.</summary>
+    internal bool ServesHttps { get; init; }
+
     /// <summary>The plan for a node with this store. The configuration in the store takes precedence.</summary>
     internal NodePlan With(NodeStore store)
     {

@@ -182,16 +182,6 @@ public sealed class SecurityTests : IDisposable
     }
 
     [Fact]
-    public async Task A_client_with_TLS_uses_it_for_a_member_that_is_listed_with_http()
-    {
-        using var client = Client(Trusting);
-
-        await client.DiagnosticsOf(new UriBuilder(_store.Node.Url) { Scheme = "http" }.Uri).HealthAsync();
-
-        _store.Node.Requests.Count.ShouldBe(1);
-    }
-
-    [Fact]
     public async Task A_redirect_is_not_followed()
     {
         _store.Before = request => request.Path == "/other" ? null : new FakeAnswer(307, [], ("Location", "/other"));

@@ -1,0 +1,122 @@
+using System.Net;
+using AkkaKv.Api;
+using AkkaKv.Client.Options;
+
+namespace AkkaKv.Client.Sending;
+
+/// <summary>One attempt at one endpoint: takes a slot, limits the time, and records what the result says about the endpoint.</summary>
+/// <remarks>Disposal cancels all attempts, so a task that no caller awaits never ends with an unobserved exception.</remarks>
+internal sealed class EndpointSender : IDisposable
+{
+    private readonly AkkaKvClientOptions _options;
+    private readonly TimeProvider _time;
+    private readonly EndpointRing _endpoints;
+    private readonly ConnectionSource _connections;
+    private readonly HttpExchange _exchange;
+    private readonly CancellationTokenSource _closed = new();
+    private int _isDisposed;
+
+    public EndpointSender(AkkaKvClientOptions options, TimeProvider time, EndpointRing endpoints)
+    {
+        (_options, _time, _endpoints, Closed) = (options, time, endpoints, _closed.Token);
+        _connections = new ConnectionSource(options, time);
+        _exchange = new HttpExchange(options, time);
+        Probe = new CallShape(HttpMethod.Get, "/ready", IsRead: true, [HttpStatusCode.OK], options.AttemptTimeout);
+    }
+
+    public CancellationToken Closed { get; }
+
+    /// <summary>Asks whether a node is ready. It needs no slot, because requests that hang may have them all.</summary>
+    public CallShape Probe { get; }
+
+    public async Task<Attempt> SendAsync(NodeEndpoint endpoint, CallShape shape, Deadline deadline, CancellationToken cancellation)
+    {
+        ThrowIfEnded(cancellation);
+        bool needsSlot = !shape.IsLongPoll && !ReferenceEquals(shape, Probe);
+        if (needsSlot && !endpoint.Slots.TryEnter() && await WaitAsync(endpoint, deadline, cancellation).ConfigureAwait(false) is { } error)
+            return new Attempt(null, error, NothingSent: true);
+        try
+        {
+            if (!shape.IsLongPoll)
+                endpoint.Health.Ask();
+            TimeSpan span = TimeSpan.FromTicks(Math.Min(deadline.Left.Ticks, shape.AttemptTimeout.Ticks));
+            using var limit = new TimeLimit(span, _time, cancellation, Closed);
+            using RentedPool used = _connections.Rent(reloads: false);
+            Attempt attempt = await _exchange.SendAsync(used, endpoint, shape, span, limit.Token).ConfigureAwait(false);
+            if (attempt.IsUntrusted || attempt.Error is { Code: KvErrorCode.Unauthenticated, Outcome: KvOutcome.NotAttempted })
+            {
+                // The credentials or the authorities may have been replaced since the request began.
+                using RentedPool present = _connections.Rent(reloads: true);
+                if (present != used)
+                    attempt = await _exchange.SendAsync(present, endpoint, shape, span, limit.Token).ConfigureAwait(false);
+            }
+
+            if (attempt.Received is null)
+                ThrowIfEnded(cancellation);
+            Record(endpoint, attempt);
+            return attempt;
+        }
+        catch (ObjectDisposedException) when (Closed.IsCancellationRequested)
+        {
+            throw new OperationCanceledException(Closed);
+        }
+        finally
+        {
+            if (needsSlot)
+                endpoint.Slots.Leave();
+        }
+    }
+
+    /// <summary>Sends a request of the client itself, which does not change the state of the endpoint.</summary>
+    public Task<Attempt> SendAsideAsync(NodeEndpoint endpoint, CallShape shape, bool usesHttp2 = false)
+    {
+        var copy = new NodeEndpoint(endpoint.Url, _options, _time) { IsDiscovered = endpoint.IsDiscovered };
+        if (usesHttp2 || endpoint.Http2.IsProven)
+            copy.Http2.Prove();
+        return SendAsync(copy, shape, new Deadline(_options.Deadline, _time), CancellationToken.None);
+    }
+
+    public void Use(Credentials? credentials) => _connections.Use(credentials);
+
+    public void Dispose()
+    {
+        if (Interlocked.Exchange(ref _isDisposed, 1) == 1)
+            return;
+        _closed.Cancel();
+        _connections.Dispose();
+        _closed.Dispose();
+    }
+
+    /// <summary>Null when the caller has a slot.</summary>
+    private async Task<KvError?> WaitAsync(NodeEndpoint endpoint, Deadline deadline, CancellationToken cancellation)
+    {
+        var span = TimeSpan.FromTicks(Math.Max(0, (deadline.Left - _options.LeastForAttempt).Ticks));
+        using var limit = new TimeLimit(span, _time, cancellation, Closed);
+        if (!await endpoint.Slots.EnterAsync(limit.Token).ConfigureAwait(false))
+        {
+            ThrowIfEnded(cancellation);
+            return ClientErrors.NoSlot(endpoint.Url, _options.ConnectionsPerEndpointMax);
+        }
+
+        if (!endpoint.IsSuspect || _endpoints.NextBut([endpoint]) is null)
+            return null;
+        endpoint.Slots.Leave();
+        return ClientErrors.NoConnection(endpoint.Url, "it has failed while this call waited for it");
+    }
+
+    private static void Record(NodeEndpoint endpoint, Attempt attempt)
+    {
+        if (attempt.Received is null)
+            endpoint.Http2.Forget();
+        if (attempt.Received is null || attempt.IsAboutNode || attempt.EndsConnection)
+            endpoint.Fail();
+        else if (attempt.Error is not null)
+            endpoint.Health.Refuse();
+    }
+
+    private void ThrowIfEnded(CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        Closed.ThrowIfCancellationRequested();
+    }
+}
