@@ -41,6 +41,10 @@ internal static class ClientConfiguration
         BackoffMax = settings.Read(nameof(usual.BackoffMax), usual.BackoffMax),
         RetryIndeterminate = settings.Read(nameof(usual.RetryIndeterminate), usual.RetryIndeterminate),
         ConnectionsPerEndpointMax = settings.Read(nameof(usual.ConnectionsPerEndpointMax), usual.ConnectionsPerEndpointMax),
+        ConnectionLifetime = settings.Read(nameof(usual.ConnectionLifetime), usual.ConnectionLifetime),
+        UseHttp2 = settings.Read(nameof(usual.UseHttp2), usual.UseHttp2),
+        DiscoverMembers = settings.Read(nameof(usual.DiscoverMembers), usual.DiscoverMembers),
+        RingRefresh = settings.Read(nameof(usual.RingRefresh), usual.RingRefresh),
         ResponseBytesMax = settings.Read(nameof(usual.ResponseBytesMax), usual.ResponseBytesMax),
     };
 

@@ -13,7 +13,8 @@ public sealed class ConcurrentCallTests : IDisposable
     private static readonly EntryKey Stuck = EntryKey.FromText("b", "stuck");
     private static readonly PutRequest Value = new("v"u8.ToArray()) { LastWriteWins = true };
 
-    private readonly FakeStore _store = new() { Before = request => request.Path.EndsWith("stuck", StringComparison.Ordinal) ? FakeAnswer.Hang : null };
+    private readonly FakeStore _store =
+        new() { Before = request => request.Path.EndsWith("stuck", StringComparison.Ordinal) ? FakeAnswer.Hang : null };
     private readonly FakeStore _other = new();
     private readonly FakeTimeProvider _time = new();
 
@@ -124,7 +125,8 @@ public sealed class ConcurrentCallTests : IDisposable
     [Fact]
     public async Task Calls_end_while_the_only_thread_of_the_callers_context_is_blocked()
     {
-        using var client = new AkkaKvClient(Both with { ConnectionsPerEndpointMax = 1, AttemptsMax = 2 }, TimeProvider.System, new Random(1));
+        using var client =
+            new AkkaKvClient(Both with { ConnectionsPerEndpointMax = 1, AttemptsMax = 2 }, TimeProvider.System, new Random(1));
         SynchronizationContext? original = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(new BlockedContext());
         Task calls = Task.WhenAll(

@@ -87,7 +87,11 @@ public sealed class RingDiscoveryTests : IDisposable
             "discovery is off" => new() { Endpoints = [_first.Url, _first.Url] },
             "a token without TLS" => Discovering with { Security = new() { Credentials = Credentials.FromToken("secret") } },
             "a URL with a user" => Discovering,
-            _ => Discovering with { Endpoints = [new($"http://remote:{_first.Url.Port}")], Resolve = name => new IPEndPoint(IPAddress.Loopback, name.Port) },
+            _ => Discovering with
+            {
+                Endpoints = [new($"http://remote:{_first.Url.Port}")],
+                Resolve = name => new IPEndPoint(IPAddress.Loopback, name.Port)
+            },
         });
 
         await RefreshTwiceAsync(client);
@@ -100,7 +104,8 @@ public sealed class RingDiscoveryTests : IDisposable
     {
         using var authority = new TestAuthority();
         using var secure = new FakeStore(authority.Node) { Before = _first.Before };
-        using AkkaKvClient client = Connect(Discovering with { Endpoints = [secure.Url], Security = new() { AuthorityFile = authority.Files.AuthorityPath } });
+        using AkkaKvClient client =
+            Connect(Discovering with { Endpoints = [secure.Url], Security = new() { AuthorityFile = authority.Files.AuthorityPath } });
 
         await RefreshTwiceAsync(client, secure);
 
@@ -169,7 +174,8 @@ public sealed class RingDiscoveryTests : IDisposable
     {
         var members = new[] { new { name = "first", url = _first.Url.AbsoluteUri }, new { name = "second", url = _secondUrl } };
         return request.Path == Route
-            ? FakeAnswer.Json(200, JsonSerializer.Serialize(new { members, owners = _owners }), ("X-AkkaKv-Node", node), ("X-AkkaKv-Cluster", cluster))
+            ? FakeAnswer.Json(
+                200, JsonSerializer.Serialize(new { members, owners = _owners }), ("X-AkkaKv-Node", node), ("X-AkkaKv-Cluster", cluster))
             : null;
     }
 }

@@ -39,7 +39,8 @@ public sealed class ClientRoutingTests(ITestOutputHelper output)
             using AkkaKvClient routed = Connect(secure with { DiscoverMembers = true, RingRefresh = TimeSpan.FromSeconds(1) });
             (await lone.Admin.StatusAsync()).Error.ShouldNotBeNull().Code.ShouldBe(KvErrorCode.Forbidden);
             (await lone.ClusterIdAsync(CancellationToken.None)).ShouldBe(clusterId);
-            string?[] owners = await Task.WhenAll(Keys.Select(async key => (await lone.Diagnostics.PlacementAsync(key)).Value.Owners[0].Name));
+            string?[] owners =
+                await Task.WhenAll(Keys.Select(async key => (await lone.Diagnostics.PlacementAsync(key)).Value.Owners[0].Name));
             owners.ShouldContain("node-2");
             await Wait.UntilAsync("each read goes to the owner", async () => (await AskedNodesAsync(routed)).SequenceEqual(owners));
             (await AskedNodesAsync(lone)).ShouldAllBe(node => node == "node-1");
@@ -76,7 +77,11 @@ public sealed class ClientRoutingTests(ITestOutputHelper output)
         return plain with
         {
             Endpoints = [new Uri(WithTls(plain.Endpoints[0].AbsoluteUri))],
-            Security = new() { AuthorityFile = cluster.Certificates().AuthorityPath, CertificateFile = cluster.Certificates().ClientPath("admin") },
+            Security = new()
+            {
+                AuthorityFile = cluster.Certificates().AuthorityPath,
+                CertificateFile = cluster.Certificates().ClientPath("admin")
+            },
         };
 
         static string WithTls(string text) => text.Replace("http://", "https://", StringComparison.Ordinal);
@@ -91,7 +96,8 @@ public sealed class ClientRoutingTests(ITestOutputHelper output)
             .. (await admin.Diagnostics.RingAsync()).Value.Members,
             .. (await admin.Diagnostics.PlacementAsync(Keys[0])).Value.Owners,
         ];
-        members.Select(static member => member.HttpEndpoint!).Concat((await admin.Admin.StatusAsync()).Value.Members.Select(static member => member.Http))
+        members.Select(static member => member.HttpEndpoint!)
+            .Concat((await admin.Admin.StatusAsync()).Value.Members.Select(static member => member.Http))
             .Select(static url => new Uri(url).Scheme).Distinct().ShouldBe(["https"]);
     }
 

@@ -50,7 +50,7 @@ internal sealed class ClientStress : IDisposable
     public async Task<KvError[]> BurstAsync(int calls) =>
         [.. (await Task.WhenAll(Enumerable.Range(0, calls).Select(call => CallAsync(writes: call % 4 == 0)))).OfType<KvError>()];
 
-    /// <summary>Cancels calls in all stages: the first response of each wave cancels the rest. Returns the number of cancelled calls.</summary>
+    /// <summary>Cancels calls in all stages: the first response of each wave cancels the rest. Returns their number.</summary>
     public async Task<int> CancelAsync(int waves)
     {
         int cancelled = 0;
@@ -58,7 +58,7 @@ internal sealed class ClientStress : IDisposable
         {
             using var stop = new CancellationTokenSource();
             cancelled += await StormAsync(
-                Client, stop.Cancel, ending => ending is OperationCanceledException each && each.CancellationToken == stop.Token, stop.Token);
+                Client, stop.Cancel, end => end is OperationCanceledException each && each.CancellationToken == stop.Token, stop.Token);
         }
 
         return cancelled;
@@ -127,7 +127,8 @@ internal sealed class ClientStress : IDisposable
             int number = Interlocked.Increment(ref _writes);
             EntryKey key = KeyOf(number);
             KvError? error = (await client.PutAsync(key, new PutRequest(key.Name), cancellationToken: cancellation)).Error;
-            _outcomes[number] = error is null ? Outcome.Acknowledged : error.Outcome == KvOutcome.NotAttempted ? Outcome.Refused : Outcome.Unknown;
+            _outcomes[number] =
+                error is null ? Outcome.Acknowledged : error.Outcome == KvOutcome.NotAttempted ? Outcome.Refused : Outcome.Unknown;
             return error;
         }
 

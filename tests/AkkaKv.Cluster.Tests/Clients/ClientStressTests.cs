@@ -13,7 +13,8 @@ public sealed class ClientStressTests(ITestOutputHelper output)
     private const int Workers = 8;
 
     // No call may time out because the machine is busy.
-    private static readonly ClusterShape Shape = new() { Settings = [.. new ClusterShape().Settings, "--Limits:RequestTimeoutMillis=30000"] };
+    private static readonly ClusterShape Shape =
+        new() { Settings = [.. new ClusterShape().Settings, "--Limits:RequestTimeoutMillis=30000"] };
 
     [Fact]
     public Task The_client_neither_hangs_nor_leaks_nor_misreports_a_write() => ProcessCluster.RunAsync(output, Shape, async cluster =>
