@@ -16,7 +16,8 @@ namespace AkkaKv.Client.Sending;
 /// </remarks>
 internal sealed class HttpExchange(AkkaKvClientOptions options, TimeProvider time)
 {
-    // RFC 9113, section 7.
+    // The server has not processed the request (RFC 9113, sections 7 and 8.7).
+    private const long RefusedStream = 0x7;
     private const long Http11Required = 0xd;
 
     /// <summary>Reports any cancellation as a timeout. The caller knows whether it was one.</summary>
@@ -81,7 +82,7 @@ internal sealed class HttpExchange(AkkaKvClientOptions options, TimeProvider tim
     private static bool IsConnectFailure(HttpRequestException failure) =>
         failure.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError
             or HttpRequestError.SecureConnectionError or HttpRequestError.VersionNegotiationError
-        || failure.GetBaseException() is HttpProtocolException { ErrorCode: Http11Required };
+        || failure.GetBaseException() is HttpProtocolException { ErrorCode: RefusedStream or Http11Required };
 
     private static HttpRequestMessage Build(NodeEndpoint endpoint, CallShape shape, string? authorization)
     {
