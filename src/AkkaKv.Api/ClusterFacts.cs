@@ -14,6 +14,6 @@ public sealed record ClusterFacts(string Name, string SecretFingerprint, int Pro
     {
         Span<byte> digest = stackalloc byte[HMACSHA256.HashSizeInBytes];
         HMACSHA256.HashData("akkakv context secret"u8, SHA256.HashData(secret), digest);
-        return Convert.ToHexStringLower(digest[..8]);
+        return Convert.ToHexString(digest[..8]).ToLowerInvariant();
     }
 }

@@ -11,7 +11,7 @@ public sealed class PackageClosureTests
     private static readonly string[] Drivers = ["Akka.Persistence.Sql", "Microsoft.Data.Sqlite", "Npgsql", "linq2db", "SQLitePCLRaw.core"];
 
     [Theory]
-    [InlineData("AkkaKv.Node")]
+    [InlineData("AkkaKv.Hosting")]
     [InlineData("AkkaKv.Server")]
     [InlineData("AkkaKv.ClusterClient")]
     public void Database_drivers_come_only_with_the_package_for_them(string project)
