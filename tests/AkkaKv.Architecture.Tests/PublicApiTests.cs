@@ -32,6 +32,7 @@ public sealed class PublicApiTests
     {
         IncludeAssemblyAttributes = false,
         TreatRecordsAsClasses = false,
+        ExcludeAttributes = ["System.Runtime.CompilerServices.AsyncIteratorStateMachineAttribute"],
 
         // The default hides Microsoft.*, where the registration methods are.
         DenyNamespacePrefixes = [],

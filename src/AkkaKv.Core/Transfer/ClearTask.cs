@@ -18,7 +18,7 @@ namespace AkkaKv.Core.Transfer;
 /// 3. Send every owner of them what it lacks, by a comparison that fetches nothing.
 /// 4. Remove the keys that are unchanged since the stamp. A partition with keys written since is cleared in the next round.
 /// Requests with a larger N may write to a partition all the time. Their keys are not cleared
-/// (<see cref="ReplicaClearing"/>), and a partition is complete when two rounds in a row leave no other key.
+/// (<c>ReplicaClearing</c>), and a partition is complete when two rounds in a row leave no other key.
 /// </remarks>
 internal sealed class ClearTask(ClearDependencies means) : IEpochTask
 {

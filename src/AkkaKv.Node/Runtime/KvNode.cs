@@ -71,7 +71,7 @@ public sealed class KvNode : NodeService, IAsyncDisposable
     private protected override EventFeed Feed { get; }
 
     /// <summary>Opens the store: about a second for three million keys.</summary>
-    /// <exception cref="StoreOpenException">The directory cannot be used.</exception>
+    /// <exception cref="Storage.Disk.StoreOpenException">The directory cannot be used.</exception>
     public static KvNode Open(KvNodePlan plan, TimeProvider clock) => Open(plan, NodeStore.Open(plan.Node), clock);
 
     /// <summary>Makes the node with an opened store, which the node closes at its end.</summary>

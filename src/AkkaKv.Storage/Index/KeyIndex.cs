@@ -110,7 +110,7 @@ internal sealed class KeyIndex
         return true;
     }
 
-    /// <summary>Adds the keys of the next part of a range; see <see cref="Core.Replica.StoreScanRequest"/>.</summary>
+    /// <summary>Adds the keys of the next part of a range; see <see cref="Core.Kernel.StoreScanRequest"/>.</summary>
     /// <param name="cursor">
     /// 0, or the value that the last call returned: the top bits of the first hash not yet returned.
     /// </param>
