@@ -67,7 +67,7 @@ public sealed class AkkaKvRateLimiter : RateLimiter
         {
             isGranted = await TryTakeAsync(window, permitCount, cancellationToken).ConfigureAwait(false);
         }
-        catch (AkkaKvException failure) when (_options.FailOpen && IsOutage(failure.Error))
+        catch (AkkaKvException failure) when (_options.FailOpen && failure is AkkaKvUnavailableException or AkkaKvIndeterminateException)
         {
             isGranted = true;
         }
@@ -75,8 +75,6 @@ public sealed class AkkaKvRateLimiter : RateLimiter
         Interlocked.Increment(ref isGranted ? ref _granted : ref _refused);
         return isGranted ? WindowLease.Granted : new WindowLease(isAcquired: false, _options.Window - TimeSpan.FromTicks(elapsed));
     }
-
-    private static bool IsOutage(KvError error) => error.Retryable || error.Outcome == KvOutcome.Indeterminate;
 
     private long AvailableIn(long window) => _options.PermitLimit - (_known is var known && known.Window == window ? known.Count : 0);
 
