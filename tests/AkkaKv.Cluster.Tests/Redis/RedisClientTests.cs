@@ -29,6 +29,7 @@ public sealed class RedisClientTests(ITestOutputHelper output)
         await cluster.AcrossKillAsync(async phase =>
         {
             await UseLocksAndChannelsAsync(first, second, phase);
+            await SignalRBackplane.CheckAsync(cluster.Nodes[0].ClientPort(), cluster.Nodes[1].ClientPort());
 
             var sliding = new DistributedCacheEntryOptions { SlidingExpiration = TimeSpan.FromHours(1) };
             await writer.GetRequiredService<IDistributedCache>().SetStringAsync("cache", phase, sliding);
