@@ -63,6 +63,9 @@ public sealed record PutRequest(
 {
     /// <summary>The largest number of characters of a content type.</summary>
     public const int ContentTypeCharsMax = 255;
+
+    /// <summary>The expiry was read from the cluster, so a client must not convert it to a duration by its own clock.</summary>
+    internal bool HasStoredExpiry { get; init; }
 }
 
 /// <summary>The limits of a cluster on keys, values and siblings, and of a node on concurrent requests.</summary>

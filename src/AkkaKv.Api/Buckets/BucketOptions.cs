@@ -19,9 +19,6 @@ public sealed record BucketOptions<T>
 
     /// <summary>The most attempts of a write that conflicts with others. The pauses between 50 attempts take about ten seconds.</summary>
     public int AttemptsMax { get; init; } = 50;
-
-    /// <summary>The clock for expiries and pauses.</summary>
-    public TimeProvider Clock { get; init; } = TimeProvider.System;
 }
 
 /// <summary>Opens typed buckets. This sends nothing: a bucket exists when it is used.</summary>

@@ -61,6 +61,7 @@ public interface IBucket<T>
     IAsyncEnumerable<Entry<T>> ScanAsync(string prefix = "", CancellationToken cancellationToken = default);
 
     /// <summary>A reset, and then the entry of each key after its writes, without an end. Several writes may make one change.</summary>
+    /// <remarks>An expiry is not reported, and a write through an unreachable node is reported late. See docs/watching.md.</remarks>
     /// <exception cref="AkkaKvUnavailableException">The cluster is unreachable. Watch again.</exception>
     IAsyncEnumerable<BucketChange<T>> WatchAsync(string prefix = "", CancellationToken cancellationToken = default);
 }

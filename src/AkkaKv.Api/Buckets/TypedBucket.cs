@@ -45,7 +45,8 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
             Entry<T> entry = await GetEntryAsync(key, cancellationToken).ConfigureAwait(false);
             T value = update(entry.Value);
             PutRequest put = PutOf(BytesOf(value), entry.Snapshot.Context, options.TimeToLive);
-            put = put with { ExpiresAt = put.ExpiresAt ?? entry.ExpiresAt };
+            if (put.ExpiresAt is null && entry.ExpiresAt is { } expiry)
+                put = put with { ExpiresAt = expiry, HasStoredExpiry = true };
             if (await TryPutAsync(entry.StoredKey, put, attempt, cancellationToken).ConfigureAwait(false))
                 return value;
         }
@@ -144,7 +145,7 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
     {
         if ((await client.PutAsync(key, put, options.Requests, cancellation).ConfigureAwait(false)).Error is not { } error)
             return true;
-        bool hasExpired = error.Code == KvErrorCode.InvalidMetadata && put.ExpiresAt <= options.Clock.GetUtcNow();
+        bool hasExpired = error.Code == KvErrorCode.InvalidMetadata && put.HasStoredExpiry;
         bool isConflict = hasExpired || error.Code is KvErrorCode.PreconditionFailed or KvErrorCode.TooManySiblings;
         if (!isConflict || error.Outcome == KvOutcome.Indeterminate)
             throw AkkaKvException.From(error);
@@ -153,20 +154,28 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
 
         // Random pauses keep the writers of one key from meeting again.
         double millis = Random.Shared.NextDouble() * Math.Min(Math.Pow(2, attempt), PauseMillisMax);
-        await Task.Delay(TimeSpan.FromMilliseconds(millis), options.Clock, cancellation).ConfigureAwait(false);
+        await Task.Delay(TimeSpan.FromMilliseconds(millis), cancellation).ConfigureAwait(false);
         return false;
     }
 
     private async ValueTask DeleteAsync(EntryKey key, CausalContext? context, CancellationToken cancellation) =>
         _ = (await client.DeleteAsync(key, context, options.Requests, cancellation).ConfigureAwait(false)).Value;
 
-    // In a strong bucket a write without a context replaces the value.
-    private async ValueTask<CausalContext?> ContextOfAsync(EntryKey key, CancellationToken cancellation) => StrongNames.IsStrong(name)
-        ? null
-        : (await client.HeadAsync(key, options.Requests, cancellation).ConfigureAwait(false)).Value.Context;
+    private async ValueTask<CausalContext?> ContextOfAsync(EntryKey key, CancellationToken cancellation)
+    {
+        // In a strong bucket a write without a context replaces the value.
+        if (StrongNames.IsStrong(name))
+            return null;
+        KvResult<EntrySummary> head = await client.HeadAsync(key, options.Requests, cancellation).ConfigureAwait(false);
+
+        // The response to HEAD has no body, so only a full read says why it is refused.
+        return head.Error is { Retryable: false }
+            ? (await client.GetAsync(key, options.Requests, cancellation).ConfigureAwait(false)).Value.Context
+            : head.Value.Context;
+    }
 
     private PutRequest PutOf(ReadOnlyMemory<byte> bytes, CausalContext? context, TimeSpan? timeToLive) =>
-        new(bytes, _serializer.ContentType, context, options.Clock.GetUtcNow() + timeToLive);
+        new(bytes, _serializer.ContentType, context, TimeProvider.System.GetUtcNow() + timeToLive);
 
     private ReadOnlyMemory<byte> BytesOf(T value) => value is null
         ? throw new ArgumentNullException(nameof(value), "A value must not be null. To remove a key, use DeleteAsync.")

@@ -20,9 +20,6 @@ public interface IValueSerializer<T>
 /// <summary>The built-in serializers.</summary>
 public static class ValueSerializer
 {
-    // Without fields a tuple would be stored as {}.
-    private static readonly JsonSerializerOptions WithFields = new(JsonSerializerOptions.Default) { IncludeFields = true };
-
     /// <summary>Text as UTF-8. Invalid text and invalid bytes are refused.</summary>
     public static IValueSerializer<string> Text { get; } = new FunctionSerializer<string>(
         "text/plain; charset=utf-8",
@@ -60,7 +57,7 @@ public static class ValueSerializer
     }
 
     internal static IValueSerializer<T> DefaultOf<T>() => Defaults<T>.Serializer ??=
-        Text as IValueSerializer<T> ?? Bytes as IValueSerializer<T> ?? Memory as IValueSerializer<T> ?? Json<T>(WithFields);
+        Text as IValueSerializer<T> ?? Bytes as IValueSerializer<T> ?? Memory as IValueSerializer<T> ?? Json<T>(DefaultJson.Options);
 
     private static class Defaults<T>
     {

@@ -17,7 +17,8 @@ internal static class ClientConfiguration
         AkkaKvClientOptions options = Read(settings, new AkkaKvClientOptions());
         settings.RefuseUnknown();
         IConfigurationSection urls = configuration.GetSection($"ConnectionStrings:{name}");
-        if (urls.Exists() || name != AkkaKvClientOptions.DefaultName)
+        bool isMisplaced = configuration.GetSection($"{name}:Endpoints").Exists() || configuration[$"{name}:ConnectionString"] is not null;
+        if (urls.Exists() || isMisplaced || name != AkkaKvClientOptions.DefaultName)
             options = options with { Endpoints = EndpointsOf(urls) };
         options.Check();
         return options;
