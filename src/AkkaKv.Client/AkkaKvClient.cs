@@ -325,7 +325,9 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
 
     private CallShape PutShape(EntryKey key, PutRequest put, RequestOptions? options, bool repeat)
     {
-        string? ttl = put.ExpiresAt is { } moment ? "ttl=" + RequestPath.Milliseconds(moment - _time.GetUtcNow()) : null;
+        string? ttl = put is { ExpiresAt: { } moment, HasStoredExpiry: false }
+            ? "ttl=" + RequestPath.Milliseconds(moment - _time.GetUtcNow())
+            : null;
         bool isUpdate = put.ContentType == ContentTypes.Update;
         string? lastWriteWins = put.LastWriteWins is { } wins && !isUpdate ? wins ? "lww=true" : "lww=false" : null;
         string target = RequestPath.Of(key, "", options ?? RequestOptions.Default, ttl, lastWriteWins);
@@ -335,6 +337,7 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
             Body = put.Value,
             ContentType = put.ContentType,
             Context = put.Context?.ToString(),
+            ExpiresAt = put.HasStoredExpiry ? put.ExpiresAt : null,
             KeyHash = KeyRouting.HashOf(key),
             RequiredHeader = HeaderNames.Siblings,
         };

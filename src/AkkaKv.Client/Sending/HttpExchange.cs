@@ -102,6 +102,8 @@ internal sealed class HttpExchange(AkkaKvClientOptions options, TimeProvider tim
         }
         if (shape.Context is { } context)
             request.Headers.TryAddWithoutValidation(HeaderNames.Context, context);
+        if (shape.ExpiresAt is { } expiry)
+            request.Headers.TryAddWithoutValidation(HeaderNames.Expires, $"{expiry:O}");
         if (shape.Accept is { } accept)
             request.Headers.TryAddWithoutValidation("Accept", accept);
         if (authorization is not null)
