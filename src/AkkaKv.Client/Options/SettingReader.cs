@@ -32,10 +32,8 @@ internal sealed class SettingReader(IConfigurationSection section)
         {
             if (value is null || _known.Contains(name))
                 continue;
-            string advice = NearestName.Of(name, _known) is { } near
-                ? $"Did you mean {near}?"
-                : $"The URLs belong in ConnectionStrings, and the settings are {string.Join(", ", _known)}.";
-            throw Invalid(name, $"is not a setting. {advice}");
+            string advice = NearestName.Of(name, _known) is { } near ? $"Did you mean {near}?" : $"Use {string.Join(", ", _known)}.";
+            throw Invalid(name, $"is not a setting. {advice} The URLs belong in ConnectionStrings.");
         }
     }
 
