@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using AkkaKv.Api;
 using AkkaKv.Api.Strong;
@@ -51,7 +52,7 @@ public sealed class BlockIdGenerator : IIdGenerator
     public async ValueTask<long> NextAsync(CancellationToken cancellationToken = default)
     {
         long id;
-        while (Take(out id) is { } pending)
+        while (!TryTake(out id, out Task? pending))
             await pending.WaitAsync(cancellationToken).ConfigureAwait(false);
         return id;
     }
@@ -62,22 +63,25 @@ public sealed class BlockIdGenerator : IIdGenerator
         ArgumentOutOfRangeException.ThrowIfGreaterThan(blockSize, IIdService.CountMax);
     }
 
-    /// <returns>Null with an id; else the request to wait for.</returns>
-    private Task<long[]>? Take(out long id)
+    private bool TryTake(out long id, [NotNullWhen(false)] out Task? pending)
     {
         lock (_lock)
         {
-            id = 0;
+            (id, pending) = (0, null);
             if (_used == _block.Length && _next is { IsCompletedSuccessfully: true })
                 (_block, _used, _next) = (_next.Result, 0, null);
 
             // A request that has already failed says nothing about the present, so it is sent again.
             if (_used == _block.Length)
-                return _next is null or { Exception: not null } or { IsCanceled: true } ? _next = Task.Run(_fetch) : _next;
+            {
+                pending = _next is null or { Exception: not null } or { IsCanceled: true } ? _next = Task.Run(_fetch) : _next;
+                return false;
+            }
+
             id = _block[_used++];
             if (_used >= _block.Length / 2)
                 _next ??= Task.Run(_fetch);
-            return null;
+            return true;
         }
     }
 }
