@@ -18,7 +18,10 @@ internal readonly record struct CacheSnapshot(CacheHeader? Header, ReadOnlyMemor
 internal sealed class CacheStore(IKeyValueStore store, string bucket, TimeProvider clock)
 {
     // A further read is needed only when a large value is replaced during the one before.
-    private const int ReadsMax = 4;
+    private const int ReadsMax = 8;
+
+    // After so many lost races a large value is written without a condition.
+    private const int WritesMax = 32;
 
     private const long LargeValueSlidingMillis = 7 * TimeSpan.MillisecondsPerDay;
 
@@ -32,58 +35,94 @@ internal sealed class CacheStore(IKeyValueStore store, string bucket, TimeProvid
 
     public async ValueTask<CacheSnapshot> ReadAsync(string key, CancellationToken cancellation)
     {
-        for (int reads = 1; ; reads++)
+        Guid? incomplete = null;
+        for (int reads = 0; reads < ReadsMax; reads++)
         {
             CacheSnapshot read = await ReadKeyAsync(key, cancellation).ConfigureAwait(false);
             if (read.Header is not { Parts: > 0 } header)
                 return read;
+            if (header.PartsId == incomplete)
+                return new CacheSnapshot(null, default, read.Context);
             if (await JoinAsync(header, read.Value, cancellation).ConfigureAwait(false) is { } whole)
                 return read with { Value = whole.WrittenMemory };
-            if (reads == ReadsMax)
-                return new CacheSnapshot(null, default, read.Context);
+            incomplete = header.PartsId;
         }
+
+        throw AkkaKvException.From(new KvError(
+            KvErrorCode.Busy, $"A large cached value was replaced during each of {ReadsMax} reads. Write it less often.", Retryable: true));
     }
 
+    // A large value is written with a condition, to learn whose parts it has replaced.
     public async Task WriteAsync(string key, ReadOnlyMemory<byte> value, CacheHeader header, CancellationToken cancellation)
     {
-        CacheSnapshot old = value.Length > store.Limits.ValueBytesMax
-            ? await ReadKeyAsync(key, cancellation).ConfigureAwait(false)
-            : default;
-        await TryReplaceAsync(key, old with { Context = null }, value, header, cancellation).ConfigureAwait(false);
+        (header, value) = await WritePartsAsync(value, header, cancellation).ConfigureAwait(false);
+        for (int writes = 1; ; writes++)
+        {
+            CacheSnapshot old = header.Parts > 0 && writes < WritesMax
+                ? await ReadKeyAsync(key, cancellation).ConfigureAwait(false)
+                : default;
+            if (await TryWriteKeyAsync(key, old, value, header, cancellation).ConfigureAwait(false))
+                return;
+        }
     }
 
     /// <summary>Returns false if the key has changed since <paramref name="old"/> was read.</summary>
     public async ValueTask<bool> TryReplaceAsync(
         string key, CacheSnapshot old, ReadOnlyMemory<byte> value, CacheHeader header, CancellationToken cancellation)
     {
-        int partBytes = store.Limits.ValueBytesMax;
-        if (value.Length > partBytes)
-        {
-            long sliding = header.SlidingMillis == 0 ? LargeValueSlidingMillis : header.SlidingMillis;
-            header = header with { SlidingMillis = sliding, PartsId = Guid.NewGuid() };
-        }
-
-        header = header.RenewedAt(NowMillis) with { Parts = Math.Max(0, value.Length - 1) / partBytes };
-        for (int part = 0; part < header.Parts; part++, value = value[partBytes..])
-        {
-            var piece = new PutRequest(value[..partBytes], ExpiresAt: ExpiryOf(header));
-            _ = (await store.PutAsync(KeyOf(header, part), piece, null, cancellation).ConfigureAwait(false)).Value;
-        }
-
-        var put = new PutRequest(value, header.ToContentType(), old.Context, ExpiryOf(header));
-        KvResult<WriteReceipt> written = await store.PutAsync(KeyOf(key), put, null, cancellation).ConfigureAwait(false);
-        bool hasChanged = written.Error?.Code == KvErrorCode.PreconditionFailed;
-        if (!hasChanged)
-            _ = written.Value;
-        await DeletePartsAsync(hasChanged ? header : old.Header, cancellation).ConfigureAwait(false);
-        return !hasChanged;
+        (header, value) = await WritePartsAsync(value, header, cancellation).ConfigureAwait(false);
+        if (await TryWriteKeyAsync(key, old, value, header, cancellation).ConfigureAwait(false))
+            return true;
+        await DeletePartsAsync(header).ConfigureAwait(false);
+        return false;
     }
 
     public async Task RemoveAsync(string key, CancellationToken cancellation)
     {
         CacheSnapshot old = await ReadKeyAsync(key, cancellation).ConfigureAwait(false);
         _ = (await store.DeleteAsync(KeyOf(key), null, null, cancellation).ConfigureAwait(false)).Value;
-        await DeletePartsAsync(old.Header, cancellation).ConfigureAwait(false);
+        await DeletePartsAsync(old.Header).ConfigureAwait(false);
+    }
+
+    private async ValueTask<(CacheHeader Header, ReadOnlyMemory<byte> End)> WritePartsAsync(
+        ReadOnlyMemory<byte> value, CacheHeader header, CancellationToken cancellation)
+    {
+        int partBytes = store.Limits.ValueBytesMax, parts = 0;
+        if (value.Length > partBytes)
+        {
+            long sliding = header.SlidingMillis == 0 ? LargeValueSlidingMillis : header.SlidingMillis;
+            header = header with { SlidingMillis = sliding, PartsId = Guid.NewGuid() };
+        }
+
+        header = header.RenewedAt(NowMillis);
+        try
+        {
+            for (; value.Length > partBytes; value = value[partBytes..])
+            {
+                var put = new PutRequest(value[..partBytes], ExpiresAt: ExpiryOf(header));
+                _ = (await store.PutAsync(KeyOf(header, parts++), put, null, cancellation).ConfigureAwait(false)).Value;
+            }
+        }
+        catch (Exception failure) when (failure is AkkaKvException or OperationCanceledException)
+        {
+            await DeletePartsAsync(header with { Parts = parts }).ConfigureAwait(false);
+            throw;
+        }
+
+        return (header with { Parts = parts }, value);
+    }
+
+    // If it throws, the new parts stay, because the write may still take effect.
+    private async ValueTask<bool> TryWriteKeyAsync(
+        string key, CacheSnapshot old, ReadOnlyMemory<byte> end, CacheHeader header, CancellationToken cancellation)
+    {
+        var put = new PutRequest(end, header.ToContentType(), old.Context, ExpiryOf(header));
+        KvResult<WriteReceipt> written = await store.PutAsync(KeyOf(key), put, null, cancellation).ConfigureAwait(false);
+        if (written.Error?.Code == KvErrorCode.PreconditionFailed)
+            return false;
+        _ = written.Value;
+        await DeletePartsAsync(old.Header).ConfigureAwait(false);
+        return true;
     }
 
     private async ValueTask<CacheSnapshot> ReadKeyAsync(string key, CancellationToken cancellation)
@@ -111,11 +150,11 @@ internal sealed class CacheStore(IKeyValueStore store, string bucket, TimeProvid
     }
 
     // After a failure the remaining parts are left to expire.
-    private async ValueTask DeletePartsAsync(CacheHeader? header, CancellationToken cancellation)
+    private async ValueTask DeletePartsAsync(CacheHeader? header)
     {
         for (int part = 0; header is not null && part < header.Parts; part++)
         {
-            if (!(await store.DeleteAsync(KeyOf(header, part), null, null, cancellation).ConfigureAwait(false)).IsSuccess)
+            if (!(await store.DeleteAsync(KeyOf(header, part), null, null, CancellationToken.None).ConfigureAwait(false)).IsSuccess)
                 return;
         }
     }
@@ -128,7 +167,7 @@ internal sealed class CacheStore(IKeyValueStore store, string bucket, TimeProvid
     private EntryKey KeyOf(string key)
     {
         ArgumentNullException.ThrowIfNull(key);
-        return EntryKey.FromText(bucket, StrongKeyNames.Of(key, store.Limits));
+        return EntryKey.FromText(bucket, StrongKeyNames.Of(key));
     }
 
     private EntryKey KeyOf(CacheHeader header, int part) =>

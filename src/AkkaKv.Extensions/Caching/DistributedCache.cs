@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Concurrent;
 using AkkaKv.Api;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Logging;
@@ -7,6 +8,9 @@ namespace AkkaKv.Extensions.Caching;
 
 internal sealed class DistributedCache(CacheStore store, ILogger<DistributedCache> log) : IBufferDistributedCache
 {
+    // The keys whose renewal is under way. Without this, all concurrent readers would write the value.
+    private readonly ConcurrentDictionary<string, bool> _renewing = new();
+
     public async Task<byte[]?> GetAsync(string key, CancellationToken token) =>
         await ReadAsync(key, token).ConfigureAwait(false) is { Header: not null } read ? read.Value.ToArray() : null;
 
@@ -80,7 +84,15 @@ internal sealed class DistributedCache(CacheStore store, ILogger<DistributedCach
     // If the key has changed, it was removed, replaced or renewed since the read. Each of these makes this renewal obsolete.
     private async ValueTask RenewAsync(string key, CacheSnapshot read, CancellationToken token)
     {
-        if (read.Header is { } header && header.NeedsRenewal(store.NowMillis))
+        if (read.Header is not { } header || !header.NeedsRenewal(store.NowMillis) || !_renewing.TryAdd(key, true))
+            return;
+        try
+        {
             await store.TryReplaceAsync(key, read, read.Value, header, token).ConfigureAwait(false);
+        }
+        finally
+        {
+            _renewing.TryRemove(key, out _);
+        }
     }
 }

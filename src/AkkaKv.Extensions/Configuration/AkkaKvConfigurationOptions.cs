@@ -12,7 +12,7 @@ public sealed record AkkaKvConfigurationOptions
     /// <summary>Follows changes by a watch. While a node has a watcher, it receives an event for every write of the cluster.</summary>
     public bool ReloadOnChange { get; init; } = true;
 
-    /// <summary>The pause after a failed reload; more than zero, and at most one hour.</summary>
+    /// <summary>The pause after a failed reload: more than zero, and at most one hour. Further failures double it five times.</summary>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>With more keys a read fails. This protects the memory of an application that names a wrong bucket.</summary>

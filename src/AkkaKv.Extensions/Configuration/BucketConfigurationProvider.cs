@@ -16,6 +16,8 @@ internal sealed class BucketConfigurationSource(IAkkaKvClient client, string buc
 internal sealed class BucketConfigurationProvider(IAkkaKvClient client, KeyQuery query, AkkaKvConfigurationOptions options)
     : ConfigurationProvider, IDisposable
 {
+    private const int BackoffMax = 32;
+
     // Finds new keys without an event: the node that took the write may have died before it reported it.
     private static readonly TimeSpan ListInterval = TimeSpan.FromMinutes(10);
 
@@ -41,7 +43,7 @@ internal sealed class BucketConfigurationProvider(IAkkaKvClient client, KeyQuery
             else
                 await ReadAsync(written: null).ConfigureAwait(false);
         }
-        catch (AkkaKvException failure) when (options.Optional)
+        catch (Exception failure) when (options.Optional && failure is AkkaKvException or InvalidDataException)
         {
             options.OnError?.Invoke(failure);
         }
@@ -52,11 +54,13 @@ internal sealed class BucketConfigurationProvider(IAkkaKvClient client, KeyQuery
 
     private async Task WatchAsync(string? cursor)
     {
+        int backoff = 1;
         while (!_disposed.IsCancellationRequested)
         {
             try
             {
                 cursor = await FollowAsync(cursor).ConfigureAwait(false);
+                backoff = 1;
             }
             catch (Exception failure) when (failure is ObjectDisposedException || _disposed.IsCancellationRequested)
             {
@@ -67,12 +71,12 @@ internal sealed class BucketConfigurationProvider(IAkkaKvClient client, KeyQuery
                 // This includes the application's change callbacks: an invalid setting must not prevent its own correction.
                 cursor = null;
                 options.OnError?.Invoke(failure);
-                await Task.Delay(options.RetryDelay, _disposed.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await Task.Delay(backoff * options.RetryDelay, _disposed.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                backoff = Math.Min(2 * backoff, BackoffMax);
             }
         }
     }
 
-    // A page without events causes a read too, because expiries and repairs have no events.
     private async Task<string> FollowAsync(string? cursor)
     {
         var watch = new WatchQuery(query.Bucket) { Prefix = query.Prefix, Cursor = cursor };

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using AkkaKv.Api;
 
@@ -10,29 +11,43 @@ internal sealed class SettingsReader(IAkkaKvClient client, KeyQuery query, int k
     // A node that substitutes for an owner would report a setting as absent.
     private static readonly RequestOptions OwnersOnly = new(Mode: QuorumMode.Strict);
 
-    private HashSet<EntryKey> _keys = [];
+    // Expiries and repairs have no events. This is less than the wait of a poll, so each idle poll reads all values.
+    private static readonly TimeSpan RereadInterval = TimeSpan.FromSeconds(10);
+
+    // Null for a key without a value.
+    private Dictionary<EntryKey, string?> _values = [];
+    private long _rereadAt;
 
     /// <param name="written">The keys that were written since the last read; null if they are unknown.</param>
     /// <param name="cancellation">Ends the read.</param>
     public async Task<Dictionary<string, string?>> ReadAsync(IEnumerable<EntryKey>? written, CancellationToken cancellation)
     {
-        _keys.UnionWith(written ?? []);
-        if (written is null || _keys.Count > keysMax)
-            _keys = await ListAsync(cancellation).ConfigureAwait(false);
+        bool lists = written is null || _values.Count > keysMax;
+        HashSet<EntryKey> stale = lists ? await ListAsync(cancellation).ConfigureAwait(false) : [.. written!];
+        Dictionary<EntryKey, string?> values = lists ? [] : _values;
+        if (lists || Stopwatch.GetElapsedTime(_rereadAt) > RereadInterval)
+        {
+            stale.UnionWith(values.Keys);
+            _rereadAt = Stopwatch.GetTimestamp();
+        }
+
+        foreach (EntryKey[] keys in stale.Chunk(Batch.KeysMax))
+        {
+            foreach (var (key, read) in keys.Zip(await client.GetManyAsync(keys, OwnersOnly, cancellation).ConfigureAwait(false)))
+                values[key] = TextOf(read.Value);
+        }
+
+        _values = values;
 
         // In a fixed order, so that all processes choose the same of two names that differ only in case.
         var settings = new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase);
-        foreach (EntryKey[] keys in _keys.OrderBy(NameOf, StringComparer.Ordinal).Chunk(Batch.KeysMax))
-        {
-            foreach (var (key, read) in keys.Zip(await client.GetManyAsync(keys, OwnersOnly, cancellation).ConfigureAwait(false)))
-            {
-                if (read.Value.Siblings.MaxBy(static sibling => sibling.WrittenAt) is { } latest)
-                    settings[NameOf(key)] = Encoding.UTF8.GetString(latest.Value.Span);
-            }
-        }
-
+        foreach (EntryKey key in values.Keys.Where(key => values[key] is not null).OrderBy(NameOf, StringComparer.Ordinal))
+            settings[NameOf(key)] = values[key];
         return settings;
     }
+
+    private static string? TextOf(EntrySnapshot entry) =>
+        entry.Siblings.MaxBy(static sibling => sibling.WrittenAt) is { } latest ? Encoding.UTF8.GetString(latest.Value.Span) : null;
 
     private string NameOf(EntryKey key) => Encoding.UTF8.GetString(key.Name.Span[query.Prefix.Length..]);
 

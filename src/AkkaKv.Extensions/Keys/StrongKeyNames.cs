@@ -11,11 +11,14 @@ internal static class StrongKeyNames
     /// <summary>Begins each name that is not the application's text.</summary>
     public const char Reserved = '#';
 
+    // Fixed, and not the cluster's limit, so that all processes choose the same name.
+    private const int PlainBytesMax = 256;
+
     /// <summary>The text itself if it is a suitable key, and else its hash.</summary>
     /// <remarks>A brace is not suitable, because all keys with one <c>{tag}</c> would share a record and its size limit.</remarks>
-    public static string Of(string text, KvLimits limits) =>
+    public static string Of(string text) =>
         text is [not Reserved, ..] && !text.Contains('{', StringComparison.Ordinal) && !text.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF')
-        && Encoding.UTF8.GetByteCount(text) <= limits.KeyBytesMax
+        && Encoding.UTF8.GetByteCount(text) <= PlainBytesMax
             ? text
             : Reserved + Convert.ToHexStringLower(SHA256.HashData(MemoryMarshal.AsBytes(text.AsSpan())));
 

@@ -21,6 +21,7 @@ public sealed class AkkaKvRateLimiter : RateLimiter
     private readonly string _key;
     private readonly AkkaKvRateLimiterOptions _options;
     private readonly TimeProvider _clock;
+    private readonly Lock _counting = new();
 
     // A window's count only grows, so any earlier one is a lower bound. That refuses a flood without requests to the cluster.
     private volatile WindowCount _known = new(0, 0);
@@ -36,7 +37,7 @@ public sealed class AkkaKvRateLimiter : RateLimiter
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(clock);
         options.Check();
-        _key = StrongKeyNames.Of($"{options.Window:c}/{partition}", client.Limits);
+        _key = StrongKeyNames.Of($"{options.Window:c}/{partition}");
         (_bucket, _options, _clock, _usedAt) = (client.StrongBucket(options.Bucket), options, clock, clock.GetTimestamp());
     }
 
@@ -69,7 +70,7 @@ public sealed class AkkaKvRateLimiter : RateLimiter
         }
         catch (AkkaKvException failure) when (_options.FailOpen && failure is AkkaKvUnavailableException or AkkaKvIndeterminateException)
         {
-            isGranted = true;
+            isGranted = TryTakeLocally(window, permitCount);
         }
 
         Interlocked.Increment(ref isGranted ? ref _granted : ref _refused);
@@ -99,8 +100,31 @@ public sealed class AkkaKvRateLimiter : RateLimiter
         StrongResult result = (await _bucket.UpdateAsync(_key, update, null, cancellation).ConfigureAwait(false)).Value;
         using var results = JsonDocument.Parse(result.Steps[0].Value);
         long count = results.RootElement[0].GetInt64();
-        _known = new WindowCount(window, count);
+        Raise(window, count);
         return count;
+    }
+
+    // A flood can cause the outage itself, so each process still keeps to the limit.
+    private bool TryTakeLocally(long window, int permits)
+    {
+        lock (_counting)
+        {
+            window = Math.Max(window, _known.Window);
+            long available = AvailableIn(window);
+            if (available < Math.Max(1, permits))
+                return false;
+            Raise(window, _options.PermitLimit - available + permits);
+            return true;
+        }
+    }
+
+    private void Raise(long window, long count)
+    {
+        lock (_counting)
+        {
+            if (window > _known.Window || (window == _known.Window && count > _known.Count))
+                _known = new WindowCount(window, count);
+        }
     }
 
     private sealed record WindowCount(long Window, long Count);

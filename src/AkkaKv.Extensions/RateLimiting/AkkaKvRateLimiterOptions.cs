@@ -14,7 +14,7 @@ public sealed record AkkaKvRateLimiterOptions
     /// <summary>The strong bucket of the counters.</summary>
     public string Bucket { get; init; } = "strong:rate-limits";
 
-    /// <summary>Grants permits while the cluster is unavailable. By default the limiter throws then.</summary>
+    /// <summary>While the cluster is unavailable, each process applies the limit alone. By default the limiter throws then.</summary>
     public bool FailOpen { get; init; }
 
     internal void Check()

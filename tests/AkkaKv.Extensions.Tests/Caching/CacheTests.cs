@@ -100,15 +100,41 @@ public sealed class CacheTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task A_failed_large_write_keeps_the_old_value_and_leaves_only_keys_that_expire()
+    public async Task Concurrent_large_writes_leave_the_parts_of_one_value()
+    {
+        await Task.WhenAll(Enumerable.Range(0, 6).Select(at => CacheOf(cluster.ClientOf(at % 2 == 0)).SetStringAsync("key", Large)));
+        (await CacheOf(cluster.Client).GetStringAsync("key")).ShouldBe(Large);
+        (await StoredAsync()).Length.ShouldBe(4);
+    }
+
+    [Fact]
+    public async Task A_read_during_a_renewal_writes_nothing()
+    {
+        await CacheOf(cluster.Client).SetStringAsync("key", "value", Sliding);
+        string? before = (await StoredAsync()).Single().Tag, during = null;
+        Advance(minutes: 10);
+        IDistributedCache cache = null!;
+        cache = CacheOf(InterceptedClient.Before(cluster.Client, Put, 1, async () =>
+        {
+            await cache.GetAsync("key");
+            during = (await StoredAsync()).Single().Tag;
+        }));
+        await cache.GetAsync("key");
+        during.ShouldBe(before);
+    }
+
+    [Theory]
+    [InlineData(3, 4)]
+    [InlineData(4, 7)]
+    public async Task A_failed_large_write_keeps_the_old_value_and_leaves_only_keys_that_expire(int failing, int keys)
     {
         await CacheOf(cluster.Client).SetStringAsync("key", Large);
         int puts = 0;
         IDistributedCache cache = CacheOf(InterceptedClient.Of(
-            cluster.Client, (method, _) => method == Put && ++puts == 4 ? InterceptedClient.Failed<WriteReceipt>() : null));
+            cluster.Client, (method, _) => method == Put && ++puts == failing ? InterceptedClient.Failed<WriteReceipt>() : null));
         await Assert.ThrowsAnyAsync<AkkaKvException>(() => cache.SetStringAsync("key", Large.ToUpperInvariant()));
         (await cache.GetStringAsync("key")).ShouldBe(Large);
-        (await StoredAsync()).Select(static value => value.ExpiresAt.HasValue).ShouldBe(Enumerable.Repeat(true, 7));
+        (await StoredAsync()).Select(static value => value.ExpiresAt.HasValue).ShouldBe(Enumerable.Repeat(true, keys));
     }
 
     [Fact]

@@ -110,6 +110,8 @@ public sealed class ConfigurationTests(ClusterFixture cluster) : IDisposable
     {
         await Task.WhenAll(PutAsync("a", "1"), PutAsync("b", "2"));
         Should.Throw<InvalidDataException>(() => _settings.AddAkkaKv(cluster.Client, _bucket, new() { KeysMax = 1 }));
+        _settings.AddAkkaKv(cluster.Client, _bucket, Options with { KeysMax = 1, Optional = true });
+        _errors.First().ShouldBeOfType<InvalidDataException>();
     }
 
     public void Dispose() => _settings.Dispose();

@@ -50,7 +50,7 @@ public sealed class SameAsRedisTests(ClusterFixture cluster, RedisServer redis) 
     public async Task Any_text_is_a_key_of_its_own(Backend backend)
     {
         (IDistributedCache first, IDistributedCache second) = await TwoAsync<IDistributedCache>(backend);
-        string[] keys = ["", "a", "A", ".", "..", "a/b?c=%2F &\n", "{a}", "#", "😀", new('é', 512), new('é', 1023), new('é', 1024)];
+        string[] keys = ["", "a", "A", ".", "..", "a/b?c=%2F &\n", "{a}", "#", "😀", new('é', 128), new('é', 1023), new('é', 1024)];
         await Task.WhenAll(keys.Select(key => first.SetStringAsync(key, key)));
         (await Task.WhenAll(keys.Select(key => second.GetStringAsync(key)))).ShouldBe(keys);
     }

@@ -53,7 +53,8 @@ public sealed class RateLimiterTests(ClusterFixture cluster)
         (await limiter.AcquireAsync()).IsAcquired.ShouldBeFalse();
         _clock.Advance(_options.Window);
         await Assert.ThrowsAnyAsync<AkkaKvException>(() => limiter.AcquireAsync().AsTask());
-        (await open.AcquireAsync()).IsAcquired.ShouldBeTrue();
+        (await open.AcquireAsync(10)).IsAcquired.ShouldBeTrue();
+        (await open.AcquireAsync()).IsAcquired.ShouldBeFalse();
     }
 
     [Fact]
