@@ -15,6 +15,7 @@ public sealed class ClientLeaseTable
 
     private const byte Format = 1;
     private const int HolderBytes = 16;
+    private const int SlotBytesMax = 32;
 
     private readonly SortedDictionary<int, Slot> _slots = [];
 
@@ -28,6 +29,9 @@ public sealed class ClientLeaseTable
     /// <remarks>The skew counts twice: a holder may have been ahead of its node, and that node ahead of this one.</remarks>
     public static ClientLeaseTable AfterLoss(long nodeMillis, long leaseMillis) =>
         new() { FloorMillis = nodeMillis + leaseMillis + (2 * SkewMillisMax) };
+
+    /// <summary>The most numbers whose table fits into a value.</summary>
+    public static int CountMaxIn(int valueBytes) => (valueBytes / SlotBytesMax) - 1;
 
     public static bool ClocksAgree(long clientMillis, long nodeMillis) =>
         clientMillis >= nodeMillis - SkewMillisMax && clientMillis <= nodeMillis + SkewMillisMax;
@@ -57,7 +61,7 @@ public sealed class ClientLeaseTable
     /// <summary>The format (1 byte) and the floor, then each slot: number, holder (16 bytes), start and end. Numbers are varints.</summary>
     public ReadOnlyMemory<byte> Encode()
     {
-        var writer = new ByteWriter(2 * HolderBytes * (Count + 1));
+        var writer = new ByteWriter(SlotBytesMax * (Count + 1));
         writer.Byte(Format);
         writer.VarInt((ulong)FloorMillis);
         foreach (Slot slot in _slots.Values)
@@ -96,8 +100,10 @@ public sealed class ClientLeaseTable
         return _slots.Values.FirstOrDefault(slot => slot.Holder == holder);
     }
 
+    // The holder breaks ties, so that a new cluster is unlikely to begin with the numbers that clients of an earlier one still use.
     private Slot? Free(Guid holder, long fromMillis) =>
-        _slots.Values.MinBy(static slot => slot.UntilMillis) is { } ended && Math.Max(ended.UntilMillis, FloorMillis) <= fromMillis
+        _slots.Values.MinBy(slot => (slot.UntilMillis, slot.Worker ^ holder.GetHashCode())) is { } ended
+        && Math.Max(ended.UntilMillis, FloorMillis) <= fromMillis
             ? new Slot(ended.Worker, holder, fromMillis, fromMillis)
             : null;
 

@@ -13,6 +13,7 @@ namespace AkkaKv.Extensions.Ids;
 /// </remarks>
 public sealed partial class LeasedIdGenerator : IIdGenerator, IAsyncDisposable, IDisposable
 {
+    private static readonly TimeSpan ClockPause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan BackgroundRetryPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(5);
@@ -50,7 +51,7 @@ public sealed partial class LeasedIdGenerator : IIdGenerator, IAsyncDisposable, 
 
     /// <inheritdoc/>
     public ValueTask<long> NextAsync(CancellationToken cancellationToken = default) =>
-        TryNext(out long id, out _) ? new(id) : new(WaitAsync(cancellationToken));
+        TryNext(out long id, out IdRefusal? refusal) ? new(id) : new(WaitAsync(refusal, cancellationToken));
 
     /// <summary>Returns the worker number to the cluster; if that fails, it expires. A later id leases a number again.</summary>
     public async Task ReleaseAsync(CancellationToken cancellationToken = default)
@@ -99,18 +100,23 @@ public sealed partial class LeasedIdGenerator : IIdGenerator, IAsyncDisposable, 
         return id >= 0;
     }
 
-    private async Task<long> WaitAsync(CancellationToken cancellationToken)
+    private async Task<long> WaitAsync(IdRefusal? refusal, CancellationToken cancellationToken)
     {
         long began = _clock.GetTimestamp();
         while (true)
         {
-            await JoinRenewal().WaitAsync(cancellationToken).ConfigureAwait(false);
-            if (TryNext(out long id, out IdRefusal? refusal))
+            // No lease helps a clock that is behind the last id.
+            Task wait = refusal is { Kind: IdRefusalKind.Clock } ? Task.Delay(ClockPause, _clock, cancellationToken) : JoinRenewal();
+            await wait.WaitAsync(cancellationToken).ConfigureAwait(false);
+            if (TryNext(out long id, out refusal))
                 return id;
 
             // There is no error if a release overtook the first lease.
             KvError? error = _error ?? (refusal is null ? null : new(KvErrorCode.IdsUnavailable, refusal.Detail, Retryable: true));
-            if (error is not null && (!error.Retryable || _clock.GetElapsedTime(began) >= RetryTime))
+
+            // Any other error may be that of one node, such as one of an older release.
+            bool isDenied = error?.Code is KvErrorCode.Unauthenticated or KvErrorCode.Forbidden;
+            if (error is not null && (isDenied || _clock.GetElapsedTime(began) >= RetryTime))
                 throw AkkaKvException.From(error);
         }
     }
@@ -122,6 +128,8 @@ public sealed partial class LeasedIdGenerator : IIdGenerator, IAsyncDisposable, 
             if (_holder is null || _isDisposed)
                 return;
             _timer.Change(BackgroundRetryPause, Timeout.InfiniteTimeSpan);
+            if (_renewal.Exception?.InnerException is { } failure)
+                Report(new KvError(KvErrorCode.IdsUnavailable, failure.Message));
             _ = JoinRenewal();
         }
     }
@@ -144,15 +152,19 @@ public sealed partial class LeasedIdGenerator : IIdGenerator, IAsyncDisposable, 
         {
             if (_holder != holder || _isDisposed)
                 return;
-            KvError? error = result.Error ?? Hold(result.Value);
-            if (error is not null && _error is null)
-                LogNotLeased(_log, error.Detail);
-            _error = error;
+            Report(result.Error ?? Hold(result.Value));
         }
 
         // All waiting callers share this pause, so their number does not raise the rate of requests.
         if (!TryNext(out _, out _))
             await Task.Delay(RetryPause, _clock).ConfigureAwait(false);
+    }
+
+    private void Report(KvError? error)
+    {
+        if (error is not null && _error is null)
+            LogNotLeased(_log, error.Detail);
+        _error = error;
     }
 
     private KvError? Hold(ClientLease lease)

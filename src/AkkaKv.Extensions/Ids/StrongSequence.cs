@@ -11,16 +11,24 @@ internal sealed class StrongSequence(IStrongBucket bucket, string name, int bloc
     /// <summary>The pauses grow to a second, which spreads some hundred processes that start together.</summary>
     private const int TriesMax = 32;
 
+    private long _reserved;
+
     public async Task<long[]> ReserveAsync()
     {
         for (int tries = 1; tries <= TriesMax; tries++)
         {
             StepResult read = (await bucket.GetAsync(name).ConfigureAwait(false)).Value;
             long last = Math.Max(LastOf(read), startsAt - 1);
+            if (last < _reserved)
+                throw Unavailable($"went back from {_reserved} to {last}, so its numbers would repeat");
             byte[] next = Encoding.UTF8.GetBytes(checked(last + blockSize).ToString(CultureInfo.InvariantCulture));
             KvResult<StrongResult> written = await bucket.PutAsync(name, next, read.Version).ConfigureAwait(false);
             if (written.Error is not { Outcome: KvOutcome.Indeterminate } && written.Value.Succeeded)
+            {
+                _reserved = last + blockSize;
                 return [.. Enumerable.Range(1, blockSize).Select(offset => last + offset)];
+            }
+
             await Task.Delay(Random.Shared.Next(tries * tries)).ConfigureAwait(false);
         }
 
@@ -32,7 +40,9 @@ internal sealed class StrongSequence(IStrongBucket bucket, string name, int bloc
     {
         if (read.Version == 0)
             return 0;
-        return long.TryParse(read.Value.Span, CultureInfo.InvariantCulture, out long last) ? last : throw AkkaKvException.From(new KvError(
-            KvErrorCode.IdsUnavailable, $"The key of the sequence {name} holds no number. Write the last used number to it, as text."));
+        return long.TryParse(read.Value.Span, CultureInfo.InvariantCulture, out long last) ? last : throw Unavailable("holds no number");
     }
+
+    private AkkaKvException Unavailable(string problem) => AkkaKvException.From(new KvError(
+        KvErrorCode.IdsUnavailable, $"The sequence {name} {problem}. Write a number above all reserved ones to its key, as text."));
 }

@@ -7,14 +7,14 @@ using AkkaKv.Ids;
 namespace AkkaKv.Node.Services;
 
 /// <summary>Leases worker numbers to clients, and reserves more numbers when all are leased. See ADR 69.</summary>
-internal sealed class ClientLeaseService(StrongService strong, GatewayCalls calls, NodeId self, IdOptions options, TimeProvider clock)
-    : IWorkerLeaseService
+internal sealed class ClientLeaseService(
+    StrongService strong, GatewayCalls calls, NodeId self, IdOptions options, KvLimits limits, TimeProvider clock) : IWorkerLeaseService
 {
     /// <summary>A holder has at least three quarters of its lease left when the cluster becomes unreachable.</summary>
     private const int RenewalsPerLease = 4;
 
-    /// <summary>The numbers of one reservation. It takes an epoch, and each number adds 30 bytes to every write of the table.</summary>
-    private const int ReservationSize = 64;
+    /// <summary>The numbers of one reservation. Each takes an epoch, but the members lose its numbers permanently.</summary>
+    private readonly int _reservationSize = Math.Clamp((options.Layout.WorkerMax + 1) / 16, 1, 64);
 
     private readonly ClientLeaseStore _store = new(strong, calls, self, options, clock);
     private readonly Lock _lock = new();
@@ -56,7 +56,9 @@ internal sealed class ClientLeaseService(StrongService strong, GatewayCalls call
 
     private async Task<KvError?> ReserveAsync(ClientLeaseSnapshot state, CancellationToken cancellationToken)
     {
-        if (!ClientWorkers.CanGrow(state.Configuration))
+        // A table that outgrew a value would stop all renewals.
+        int total = Math.Min(state.Count + _reservationSize, ClientLeaseTable.CountMaxIn(limits.ValueBytesMax));
+        if (total <= state.Count || !ClientWorkers.CanGrow(state.Configuration))
             return ClientLeaseErrors.Exhausted(state.Count, options.ClientLeaseMillis);
         Task<TopologyChangeResponse?> reserving;
 
@@ -65,7 +67,7 @@ internal sealed class ClientLeaseService(StrongService strong, GatewayCalls call
         {
             reserving = _reserving = _reserving is { IsCompleted: false } running ? running : calls.AskAsync<TopologyChangeResponse>(
                 new Address(self, ActorRole.Topology, 0),
-                replyTo => new ReserveWorkersRequest(state.Count + ReservationSize, replyTo),
+                replyTo => new ReserveWorkersRequest(total, replyTo),
                 CancellationToken.None).AsTask();
         }
 

@@ -10,10 +10,11 @@ namespace AkkaKv.Node.Services;
 
 /// <summary>The ids of a node for its callers.</summary>
 internal sealed class IdService(
-    INodeRuntime runtime, StrongService strong, GatewayCalls calls, NodeId self, IdOptions? options, TimeProvider clock) : IIdService
+    INodeRuntime runtime, StrongService strong, GatewayCalls calls, NodeId self, IdOptions? options, KvLimits limits, TimeProvider clock)
+    : IIdService
 {
     private readonly SnowflakeLayout _layout = (options ?? new IdOptions()).Layout;
-    private readonly ClientLeaseService? _leases = options is null ? null : new(strong, calls, self, options, clock);
+    private readonly ClientLeaseService? _leases = options is null ? null : new(strong, calls, self, options, limits, clock);
 
     public ValueTask<KvResult<IdBatch>> NextAsync(IdScheme scheme, int count = 1, CancellationToken cancellationToken = default)
     {

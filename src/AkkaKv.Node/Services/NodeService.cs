@@ -59,7 +59,7 @@ public abstract class NodeService : IAkkaKvNode
         Events = new EventLog(() => Limits.ResponseBytesInFlightMax / ResponseShareOfEvents / (runtime.PeerNames.Count + 2), clock);
         _gateway = new GatewayCalls(runtime, self, store.Partitions, plan.Loops);
         _strong = new StrongService(runtime, _gateway, Events, clock);
-        Ids = new IdService(runtime, _strong, _gateway, self, plan.Actors.Ids, clock);
+        Ids = new IdService(runtime, _strong, _gateway, self, plan.Actors.Ids, Limits, clock);
         _checkpoints = new CheckpointService(_store, clock);
         var health = new HealthService(runtime, plan, _store, _gateway, _topology);
         _health = new SharedCall<NodeHealth>(health.MakeAsync, pause: TimeSpan.Zero, clock);

@@ -42,6 +42,15 @@ public sealed class BlockIdTests(ClusterFixture cluster)
     }
 
     [Fact]
+    public async Task A_generator_refuses_a_sequence_that_went_back()
+    {
+        var generator = BlockIdGenerator.FromSequence(_bucket, _name, blockSize: 10);
+        await generator.NextAsync();
+        await _bucket.DeleteAsync(_name);
+        (await Should.ThrowAsync<AkkaKvException>(() => TakeAsync(generator, 10))).Message.ShouldContain("went back from 10 to 0");
+    }
+
+    [Fact]
     public async Task The_registration_can_take_blocks_from_the_nodes()
     {
         await Wait.UntilAsync("the node makes ids", async () => (await cluster.Embedded.Ids.NextAsync(IdScheme.Snowflake)).IsSuccess);

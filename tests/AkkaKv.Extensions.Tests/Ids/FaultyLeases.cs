@@ -10,7 +10,7 @@ internal sealed class FaultyLeases(IWorkerLeaseService node) : IWorkerLeaseServi
 
     public bool LosesResponses { get; set; }
 
-    public Task Arrival { get; init; } = Task.CompletedTask;
+    public Task Arrival { get; set; } = Task.CompletedTask;
 
     public ConcurrentQueue<Guid> Holders { get; } = [];
 

@@ -29,8 +29,8 @@ public sealed class FewWorkersTests : IDisposable
         {
             long id = await first.Services.GetRequiredService<IIdGenerator>().NextAsync();
             IIdService ids = first.Services.GetRequiredService<IAkkaKvClient>().Ids;
-            (await ids.DecodeAsync(id)).Value.Machine.ShouldBe(2);
-            (await ids.LeaseWorkerAsync(holder, Now)).Value.Worker.ShouldBe(3);
+            (await ids.DecodeAsync(id)).Value.Machine.ShouldBe(3);
+            (await ids.LeaseWorkerAsync(holder, Now)).Value.Worker.ShouldBe(2);
             (await ids.LeaseWorkerAsync(Guid.NewGuid(), Now)).Error!.Detail.ShouldStartWith("All 2 worker numbers for clients are leased");
             await first.StopAsync();
         }
@@ -40,9 +40,9 @@ public sealed class FewWorkersTests : IDisposable
         using (var client = AkkaKvClusterClient.Connect(system, system.Provider.DefaultAddress.ToString()))
         {
             var next = Guid.NewGuid();
-            (await Wait.ForAsync("a lease", async () => (await client.LeaseWorkerAsync(next, Now)).ValueOrDefault)).Worker.ShouldBe(2);
+            (await Wait.ForAsync("a lease", async () => (await client.LeaseWorkerAsync(next, Now)).ValueOrDefault)).Worker.ShouldBe(3);
             (await client.ReleaseWorkerAsync(holder, 0)).Value.Released.ShouldBeTrue();
-            (await client.LeaseWorkerAsync(Guid.NewGuid(), Now)).Value.Worker.ShouldBe(3);
+            (await client.LeaseWorkerAsync(Guid.NewGuid(), Now)).Value.Worker.ShouldBe(2);
         }
 
         await second.StopAsync();

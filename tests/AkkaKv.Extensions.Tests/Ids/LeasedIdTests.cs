@@ -86,6 +86,16 @@ public sealed class LeasedIdTests(ClusterFixture cluster) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_clock_that_stepped_back_is_reported_without_waiting_for_the_cluster()
+    {
+        (ShiftedClock clock, FaultyLeases leases) = (new(TimeSpan.Zero), new(cluster.Embedded.Ids));
+        await using LeasedIdGenerator generator = Generator(leases, clock, TimeSpan.Zero);
+        await generator.NextAsync();
+        (leases.Arrival, clock.Shift) = (new TaskCompletionSource().Task, TimeSpan.FromHours(-1));
+        (await Should.ThrowAsync<AkkaKvException>(() => TakeAsync(generator, 1).WaitAsync(Wait.Long))).Message.ShouldContain("clock");
+    }
+
+    [Fact]
     public async Task A_release_covers_the_ids_of_all_threads()
     {
         var leases = new FaultyLeases(cluster.Client.Ids);
