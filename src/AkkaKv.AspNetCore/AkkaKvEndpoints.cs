@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 
 namespace AkkaKv.AspNetCore;
 
@@ -28,42 +27,25 @@ public static class AkkaKvEndpoints
     {
         ArgumentNullException.ThrowIfNull(endpoints);
         ArgumentNullException.ThrowIfNull(prefix);
-        IServiceProvider services = endpoints.ServiceProvider;
-        if (services.GetService<IServiceProviderIsService>()?.IsService(typeof(IAkkaKvNode)) == false)
-        {
-            throw new InvalidOperationException(
-                "MapAkkaKv found no IAkkaKvNode among the program's services, so it has no node to serve. "
-                + "Call services.AddAkkaKv() before the program is built.");
-        }
-
-        // If the actor system fails to start, nothing is cached, and the next request tries again.
-        var node = new Lazy<IAkkaKvNode>(services.GetRequiredService<IAkkaKvNode>, LazyThreadSafetyMode.PublicationOnly);
-        var entries = new Lazy<KvEndpoint>(() => EntriesOf(services, node.Value), LazyThreadSafetyMode.PublicationOnly);
+        RouteServices shared = RouteServices.Of(endpoints.ServiceProvider);
         RouteGroupBuilder group = endpoints.MapGroup(prefix);
-        var guard = new Lazy<RequestGuard>(() => new(node.Value, ownsHost: false), LazyThreadSafetyMode.PublicationOnly);
-        AkkaKvRoutes.Map(group, node, guard, static _ => { });
-        AkkaKvRoutes.MapManyKeys(group, node, entries, ClockOf(services));
-        group.Map("/kv/{**entry}", context => entries.Value.AnswerAsync(context))
+        AkkaKvRoutes.Map(group, shared.Node, shared.Guard, static _ => { });
+        AkkaKvRoutes.MapManyKeys(group, shared);
+        group.Map("/kv/{**entry}", context => shared.Entries.Value.AnswerAsync(context))
             .WithDisplayName("AkkaKv keys").WithMetadata(RoutePermissions.ByHandler);
-        DrainAtStop(group, services);
+        DrainAtStop(group, shared);
         return group;
     }
 
     // The program's web server stops after all callbacks of ApplicationStopping have returned, so this one blocks.
-    private static void DrainAtStop(IEndpointConventionBuilder endpoints, IServiceProvider services)
+    private static void DrainAtStop(IEndpointConventionBuilder endpoints, RouteServices shared)
     {
-        var drain = new ConnectionDrain(ClockOf(services));
+        var drain = new ConnectionDrain(shared.Clock);
         endpoints.Add(endpoint =>
         {
             if (endpoint.RequestDelegate is { } next)
                 endpoint.RequestDelegate = drain.Track(next);
         });
-        services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(
-            () => drain.DrainAsync(CancellationToken.None).GetAwaiter().GetResult());
+        shared.Stopping.Register(() => drain.DrainAsync(CancellationToken.None).GetAwaiter().GetResult());
     }
-
-    private static KvEndpoint EntriesOf(IServiceProvider services, IAkkaKvNode node) => new(
-        node, RequestGate.Of(node), AkkaKvRoutes.BodyTimeout, ClockOf(services), services.GetRequiredService<ILogger<KvEndpoint>>());
-
-    private static TimeProvider ClockOf(IServiceProvider services) => services.GetService<TimeProvider>() ?? TimeProvider.System;
 }

@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.AspNetCore.Connections;
 
 namespace AkkaKv.AspNetCore;
 
@@ -14,9 +13,6 @@ internal static class AkkaKvRoutes
 
     /// <summary>Concurrent requests of backups and exports. Each may hold some MiB.</summary>
     private const int BackupRequestsMax = 4;
-
-    /// <summary>Concurrent listings and counts. Each holds some MiB of keys, and has 64 reads in flight.</summary>
-    private const int ListingsMax = 4;
 
     /// <summary>Adds the routes.</summary>
     /// <param name="routes">Where to add them.</param>
@@ -54,8 +50,9 @@ internal static class AkkaKvRoutes
     }
 
     /// <summary>Adds the routes that concern many keys: batches, listings, counts, their owners and watches.</summary>
-    public static void MapManyKeys(IEndpointRouteBuilder routes, Lazy<IAkkaKvNode> node, Lazy<KvEndpoint> entries, TimeProvider clock)
+    public static void MapManyKeys(IEndpointRouteBuilder routes, RouteServices shared)
     {
+        (Lazy<IAkkaKvNode> node, Lazy<KvEndpoint> entries, TimeProvider clock) = (shared.Node, shared.Entries, shared.Clock);
         routes = routes.MapGroup("").WithMetadata(RoutePermissions.ByHandler);
         routes.MapPost("/batch/get", context => entries.Value.AnswerBatchAsync(context, KvTargetKind.BatchGet));
         routes.MapPost("/batch/put", context => entries.Value.AnswerBatchAsync(context, KvTargetKind.BatchPut));
@@ -63,23 +60,14 @@ internal static class AkkaKvRoutes
         routes.MapPost("/strong", context => entries.Value.AnswerBatchAsync(context, KvTargetKind.Strong));
         RouteGroupBuilder listings = routes.MapGroup("");
         new KeyRoutes(node, clock).Map(listings);
-        new RouteGate(static () => ListingsMax, ListingLimit, () => node.Value.CountShedRequest(), isForClients: true).Guard(listings);
+        shared.Listings.Guard(listings);
         RouteGroupBuilder routing = routes.MapGroup("");
         new RoutingRoute(node, clock).Map(routing);
-        new RouteGate(() => node.Value.Limits.RequestsInFlightMax, ClientLimit, () => node.Value.CountShedRequest(), isForClients: true)
-            .Guard(routing);
-
-        // A watcher's connection is never closed for another client, so watchers leave a quarter of the connections.
-        int connections = routes.ServiceProvider.GetService<ConnectionTable>()?.Limits.ConnectionsMax ?? int.MaxValue;
-        int watchersMax = connections - (connections / 4);
+        new RouteGate(() => node.Value.Limits.RequestsInFlightMax, ClientLimit, shared.CountShed, isForClients: true).Guard(routing);
         RouteGroupBuilder watches = routes.MapGroup("");
-        new WatchRoutes(node, routes.ServiceProvider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping).Map(watches);
-        new RouteGate(() => watchersMax, WatcherLimit, () => node.Value.CountShedRequest(), isForClients: true).Guard(watches);
+        new WatchRoutes(node, shared.Stopping).Map(watches);
+        shared.Watchers.Guard(watches);
     }
-
-    private static string ListingLimit() => $"{ListingsMax} listings of keys in flight, or of connections (Limits:ConnectionsMax)";
-
-    private static string WatcherLimit() => "watchers, which may have three quarters of the connections (Limits:ConnectionsMax)";
 
     private static string OperatorLimit() => $"{OperatorRequestsMax} operators' requests in flight";
 

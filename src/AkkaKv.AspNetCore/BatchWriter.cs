@@ -17,6 +17,10 @@ internal static class BatchWriter
 
     public static Task WriteAsync(HttpContext context, IReadOnlyList<KvResult<WriteReceipt>> writes) => WriteAsync(context, writes, Write);
 
+    /// <summary>The problem of one key of a batch.</summary>
+    public static ProblemDocument ProblemOf(KvError error) => Problems.Of(
+        error.Code == KvErrorCode.ObjectTooLarge ? RequestErrors.TooLargeForBatch(error.ObjectBytes, ResponseBudget.SmallBytes) : error);
+
     private static async Task WriteAsync<T>(HttpContext context, IReadOnlyList<KvResult<T>> results, Action<Utf8JsonWriter, T> write)
         where T : class
     {
@@ -73,9 +77,7 @@ internal static class BatchWriter
 
     private static void Write(Utf8JsonWriter json, KvError error)
     {
-        if (error.Code == KvErrorCode.ObjectTooLarge)
-            error = RequestErrors.TooLargeForBatch(error.ObjectBytes, ResponseBudget.SmallBytes);
         json.WritePropertyName("error");
-        JsonSerializer.Serialize(json, Problems.Of(error), PlainJson.Bodies.ProblemDocument);
+        JsonSerializer.Serialize(json, ProblemOf(error), PlainJson.Bodies.ProblemDocument);
     }
 }

@@ -33,8 +33,12 @@ internal sealed class BodyReader(RequestGate gate, TimeSpan timeout, TimeProvide
             return new ValueTask<RequestBody>(new RequestBody([], 0, null));
         return length is { } known && TryReadAtOnce(context.Request.BodyReader, (int)known, out RequestBody body)
             ? new ValueTask<RequestBody>(body)
-            : ReadSlowlyAsync(context, (int?)length);
+            : ReadSlowlyAsync(context, new Growing((int?)length, FirstBytes, ValueBytesMax));
     }
+
+    /// <summary>Reads a body with its own limit. It has no announced length, and usually arrives in one small piece.</summary>
+    public ValueTask<RequestBody> ReadMessageAsync(HttpContext context, int bytesMax) =>
+        ReadSlowlyAsync(context, new Growing(announced: null, capacityMin: 0, bytesMax));
 
     private bool TryReadAtOnce(PipeReader reader, int length, out RequestBody body)
     {
@@ -55,9 +59,8 @@ internal sealed class BodyReader(RequestGate gate, TimeSpan timeout, TimeProvide
         return true;
     }
 
-    private async ValueTask<RequestBody> ReadSlowlyAsync(HttpContext context, int? length)
+    private async ValueTask<RequestBody> ReadSlowlyAsync(HttpContext context, Growing body)
     {
-        var body = new Growing(length);
         bool isKept = false;
         using var deadline = new CancellationTokenSource(timeout, clock);
         using var refusal = new CancellationTokenSource();
@@ -100,7 +103,7 @@ internal sealed class BodyReader(RequestGate gate, TimeSpan timeout, TimeProvide
 
     private ProblemDocument? Take(in ReadOnlySequence<byte> received, Growing body)
     {
-        if (body.Length + received.Length > ValueBytesMax)
+        if (body.Length + received.Length > body.BytesMax)
             return Problems.ValueTooLarge(null, ValueBytesMax);
         if (!TryMakeRoom(body, body.Length + (int)received.Length))
         {
@@ -117,7 +120,7 @@ internal sealed class BodyReader(RequestGate gate, TimeSpan timeout, TimeProvide
     {
         if (needed <= body.Bytes.Length)
             return true;
-        int capacity = (int)Math.Min(body.Announced ?? ValueBytesMax, Math.Max(FirstBytes, body.Bytes.Length * (long)GrowthFactor));
+        int capacity = (int)Math.Min(body.Announced ?? body.BytesMax, Math.Max(body.CapacityMin, body.Bytes.Length * (long)GrowthFactor));
         capacity = Math.Max(capacity, needed);
         if (!gate.TryReserve(capacity - body.Reserved, body.Announced ?? capacity))
             return false;
@@ -128,11 +131,15 @@ internal sealed class BodyReader(RequestGate gate, TimeSpan timeout, TimeProvide
 
     private static ValueTask<RequestBody> Refused(ProblemDocument problem) => new(new RequestBody([], 0, problem));
 
-    private sealed class Growing(int? announced)
+    private sealed class Growing(int? announced, int capacityMin, int bytesMax)
     {
         public byte[] Bytes = [];
 
         public int? Announced { get; } = announced;
+
+        public int CapacityMin => capacityMin;
+
+        public int BytesMax => bytesMax;
 
         public int Length { get; set; }
 

@@ -17,7 +17,8 @@ internal sealed class Caller(IAkkaKvNode node, ILogin? login)
 
     public static Caller Of(HttpContext context) => context.Features.GetRequiredFeature<Caller>();
 
-    public static RequestSource SourceOf(HttpContext context) => new("http", context.Connection.RemoteIpAddress);
+    public static RequestSource SourceOf(HttpContext context) =>
+        new(context.GetEndpoint()?.Metadata.GetMetadata<RoutePermissions>()?.Protocol ?? "http", context.Connection.RemoteIpAddress);
 
     /// <summary>Null when the caller has the permissions, as in <see cref="Api.Security.Principal"/>. A refusal is audited.</summary>
     public static ProblemDocument? Check(HttpContext context, Permissions needed, string? bucket = null, ReadOnlySpan<byte> key = default)

@@ -24,6 +24,9 @@ internal sealed class ClusterRoutes(Lazy<IAkkaKvNode> node, Lazy<RequestGuard> g
         "curl {url}/ready",
     ];
 
+    public static string Version => typeof(ClusterRoutes).Assembly
+        .GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "";
+
     /// <summary>Adds the routes that must respond even under overload.</summary>
     public void MapProbes(IEndpointRouteBuilder routes)
     {
@@ -68,12 +71,10 @@ internal sealed class ClusterRoutes(Lazy<IAkkaKvNode> node, Lazy<RequestGuard> g
     {
         var request = context.Request;
         var url = $"{request.Scheme}://{request.Host}{request.PathBase}{request.Path}".TrimEnd('/');
-        var version = typeof(ClusterRoutes).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()
-            ?.InformationalVersion.Split('+')[0] ?? "";
         string[] ideas = [.. Ideas.Concat(moreIdeas).Select(idea => idea.Replace("{url}", url, StringComparison.Ordinal))];
         if (SiblingsWriter.PrefersJson(request.Headers.Accept))
-            return JsonReply.WriteAsync(context, 200, new WelcomeBody("AkkaKv", version, ideas), PlainJson.Bodies.WelcomeBody);
-        var text = $"AkkaKv {version}: a replicated key-value store. Try:\n\n  {string.Join("\n  ", ideas)}\n";
+            return JsonReply.WriteAsync(context, 200, new WelcomeBody("AkkaKv", Version, ideas), PlainJson.Bodies.WelcomeBody);
+        var text = $"AkkaKv {Version}: a replicated key-value store. Try:\n\n  {string.Join("\n  ", ideas)}\n";
         context.Response.ContentType = "text/plain; charset=utf-8";
         return HttpMethods.IsHead(request.Method) ? Task.CompletedTask : context.Response.WriteAsync(text, context.RequestAborted);
     }

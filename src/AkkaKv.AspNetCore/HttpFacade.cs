@@ -34,8 +34,8 @@ public static partial class HttpFacade
         builder.Services.AddSingleton<IHostLifetime, PassiveLifetime>();
         var drain = new ConnectionDrain(clock);
         builder.Services.AddSingleton(drain);
-        var gate = RequestGate.Of(node);
-        builder.Services.AddSingleton(gate);
+        builder.Services.AddSingleton(RequestGate.Of(node));
+        builder.Services.AddSingleton(services => new RouteServices(services, () => node, clock, options));
         builder.Services.AddSingleton(services => TableOf(options, node, clock, services.GetRequiredService<ILogger<ConnectionTable>>()));
         builder.Services.AddSingleton(_ => new HandshakeLimits(clock));
         options.Log(builder.Logging);
@@ -50,19 +50,20 @@ public static partial class HttpFacade
         builder.WebHost.ConfigureKestrel(kestrel => Listen(kestrel, options, node));
         builder.WebHost.ConfigureKestrel(kestrel => ConfigureKestrel(kestrel, options, node.Limits));
         var app = builder.Build();
-        var entries = new KvEndpoint(node, gate, options.BodyTimeout, clock, app.Services.GetRequiredService<ILogger<KvEndpoint>>());
+        RouteServices shared = RouteServices.Of(app.Services);
+        (KvEndpoint entries, RequestGuard guard) = (shared.Entries.Value, shared.Guard.Value);
         app.Use(drain.Track);
         app.Use(ConnectionTable.Track);
         app.Use(new StreamBudget(node).Track);
-        var guard = new RequestGuard(node, ownsHost: true);
         if (node.Access is AccessControl { Options.AllowedOrigins: { Count: > 0 } origins })
             app.UseCors(cors => cors.WithOrigins([.. origins]).AllowAnyMethod().AllowAnyHeader().WithExposedHeaders("*"));
         app.Use(next => context => entries.InvokeAsync(context, guard, next));
         app.Use(next => context => StatusProblems.InvokeAsync(context, next));
+        options.UseMoreRoutes(app);
         app.UseRouting();
         RouteGroupBuilder routes = app.MapGroup("");
-        AkkaKvRoutes.Map(routes, new Lazy<IAkkaKvNode>(node), new(guard), options.MapOperatorRoutes, "curl {url}/metrics");
-        AkkaKvRoutes.MapManyKeys(routes, new Lazy<IAkkaKvNode>(node), new Lazy<KvEndpoint>(entries), clock);
+        AkkaKvRoutes.Map(routes, shared.Node, shared.Guard, options.MapOperatorRoutes, "curl {url}/metrics", "open {url}/scalar");
+        AkkaKvRoutes.MapManyKeys(routes, shared);
         return app;
     }
 

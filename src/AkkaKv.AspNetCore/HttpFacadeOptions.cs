@@ -38,6 +38,9 @@ public sealed record HttpFacadeOptions
     /// <summary>Configures the log; by default there is none.</summary>
     public Action<ILoggingBuilder> Log { get; init; } = static _ => { };
 
+    /// <summary>Adds middleware after the requests below <c>/kv/</c> and before routing. It checks credentials itself.</summary>
+    internal Action<IApplicationBuilder> UseMoreRoutes { get; init; } = static _ => { };
+
     /// <summary>The event loops that read new connections; null until they run.</summary>
     internal Func<ISocketPoller?> Poller { get; init; } = static () => null;
 }

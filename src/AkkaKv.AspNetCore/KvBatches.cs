@@ -74,16 +74,15 @@ internal sealed class KvBatches(
             case KvTargetKind.BatchGet:
                 malformed = BatchBody.Read(body, static entry => entry.ToGet(), out List<EntryKey> keys);
                 run = () => GetAsync(context, keys, options with { ObjectBytesMax = ResponseBudget.SmallBytes });
-                return malformed ?? FirstOf(context, keys, AuthorizeGet);
+                return malformed ?? RefusalOf(context, keys);
             case KvTargetKind.BatchPut:
                 malformed = BatchBody.Read(body, entry => entry.ToPut(now), out List<BatchPut> puts);
-                run = () => WriteAsync(
-                    context, puts, some => PutAsync(some, bytes / puts.Count * some.Length, options, cancellation));
-                return malformed ?? FirstOf(context, puts, AuthorizePut) ?? ProblemOf(Batch.RefusalOf(puts));
+                run = () => WriteAsync(context, puts, some => PutAsync(some, bytes / puts.Count * some.Length, options, cancellation));
+                return malformed ?? RefusalOf(context, puts);
             default:
                 malformed = BatchBody.Read(body, static entry => entry.ToDelete(), out List<BatchDelete> deletes);
                 run = () => WriteAsync(context, deletes, some => store.DeleteManyAsync(some, options, cancellation));
-                return malformed ?? FirstOf(context, deletes, AuthorizeDelete) ?? ProblemOf(Batch.RefusalOf(deletes));
+                return malformed ?? RefusalOf(context, deletes);
         }
     }
 
@@ -114,7 +113,7 @@ internal sealed class KvBatches(
         return null;
     }
 
-    private async ValueTask<IReadOnlyList<KvResult<WriteReceipt>>> PutAsync(
+    public async ValueTask<IReadOnlyList<KvResult<WriteReceipt>>> PutAsync(
         BatchPut[] puts, int bytes, RequestOptions options, CancellationToken cancellation)
     {
         if (!window.TryEnter(bytes, out long began))
@@ -131,7 +130,7 @@ internal sealed class KvBatches(
     }
 
     // The keys return their places before the response is written, so that a slow reader keeps only the place of its request.
-    private async Task<KvResult<List<KvResult<T>>>> RunAsync<TItem, T>(
+    public async Task<KvResult<List<KvResult<T>>>> RunAsync<TItem, T>(
         List<TItem> items, Func<TItem[], ValueTask<IReadOnlyList<KvResult<T>>>> call)
         where T : class
     {
@@ -154,17 +153,26 @@ internal sealed class KvBatches(
             : results;
     }
 
+    public static ProblemDocument? RefusalOf(HttpContext context, List<EntryKey> keys) =>
+        FirstOf(context, keys, AuthorizeGet) ?? ProblemOf(Batch.RefusalOf(keys, isWrite: false));
+
+    public static ProblemDocument? RefusalOf(HttpContext context, List<BatchPut> puts) =>
+        FirstOf(context, puts, AuthorizePut) ?? ProblemOf(Batch.RefusalOf(puts));
+
+    public static ProblemDocument? RefusalOf(HttpContext context, List<BatchDelete> deletes) =>
+        FirstOf(context, deletes, AuthorizeDelete) ?? ProblemOf(Batch.RefusalOf(deletes));
+
     // One forbidden key refuses the whole batch.
     private static ProblemDocument? FirstOf<T>(HttpContext context, List<T> items, Func<HttpContext, T, ProblemDocument?> authorize) =>
         items.Select(item => authorize(context, item)).FirstOrDefault(static problem => problem is not null);
 
-    private static ProblemDocument? AuthorizeGet(HttpContext context, EntryKey key) =>
+    public static ProblemDocument? AuthorizeGet(HttpContext context, EntryKey key) =>
         Caller.Check(context, Permissions.Read, key.Bucket, key.Name.Span);
 
-    private static ProblemDocument? AuthorizePut(HttpContext context, BatchPut put) =>
+    public static ProblemDocument? AuthorizePut(HttpContext context, BatchPut put) =>
         Caller.CheckWrite(context, Permissions.Write, put.Key, showsValue: put.Put.ContentType == ContentTypes.Update);
 
-    private static ProblemDocument? AuthorizeDelete(HttpContext context, BatchDelete delete) =>
+    public static ProblemDocument? AuthorizeDelete(HttpContext context, BatchDelete delete) =>
         Caller.CheckWrite(context, Permissions.Delete, delete.Key, showsValue: false);
 
     private static bool IsAboutAllKeys(KvError? error, KvErrorCode code) => error?.Code == code

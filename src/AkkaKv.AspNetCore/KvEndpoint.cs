@@ -30,11 +30,34 @@ internal sealed partial class KvEndpoint
         this.gate = gate;
         reads = new KvReads(node, node, gate.Responses, clock);
         refusals = new RefusalPace(gate, clock);
-        var bodies = new BodyReader(gate, bodyTimeout, clock);
+        BodyReader bodies = Bodies = new BodyReader(gate, bodyTimeout, clock);
         var window = new WriteWindow(node, clock);
         writes = new KvWrites(node, bodies, gate, window, refusals, clock);
         batches = new KvBatches(node, bodies, gate, window, refusals, clock);
         this.log = log;
+    }
+
+    public BodyReader Bodies { get; }
+
+    public KvWrites Writes => writes;
+
+    public KvBatches Batches => batches;
+
+    /// <summary>Takes the place of a request until <see cref="Leave"/>, or returns the refusal.</summary>
+    public ProblemDocument? Enter(OpenConnection? connection)
+    {
+        if (connection is { IsReserved: true })
+            return Problems.Of(gate.Shed("HTTP connections (Limits:ConnectionsMax)"));
+        if (!gate.TryEnter())
+            return Problems.Of(gate.TooManyRequests());
+        connection?.BeginRequest();
+        return null;
+    }
+
+    public void Leave(OpenConnection? connection)
+    {
+        gate.Leave();
+        connection?.EndRequest();
     }
 
     /// <summary>Middleware: answers requests below <c>/kv/</c> of the root and passes the others on.</summary>
@@ -78,15 +101,13 @@ internal sealed partial class KvEndpoint
     private async Task GuardAsync(HttpContext context, KvTarget target, string rawTarget)
     {
         var connection = context.Features.Get<OpenConnection>();
-        if (connection is { IsReserved: true } || !gate.TryEnter())
+        if (Enter(connection) is { } busy)
         {
-            string limit = connection is { IsReserved: true } ? "HTTP connections (Limits:ConnectionsMax)" : gate.RequestLimit;
-            await ProblemWriter.WriteAsync(context, Problems.Of(gate.Shed(limit)));
+            await ProblemWriter.WriteAsync(context, busy);
             refusals.Apply(context);
             return;
         }
 
-        connection?.BeginRequest();
         try
         {
             await DispatchAsync(context, target, rawTarget);
@@ -107,8 +128,7 @@ internal sealed partial class KvEndpoint
         }
         finally
         {
-            gate.Leave();
-            connection?.EndRequest();
+            Leave(connection);
         }
     }
 

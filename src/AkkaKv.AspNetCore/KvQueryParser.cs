@@ -163,7 +163,7 @@ internal static class KvQueryParser
         return null;
     }
 
-    private static string[] Names(KvQueryScope scope) => scope switch
+    public static string[] Names(KvQueryScope scope) => scope switch
     {
         KvQueryScope.Read => ReadNames,
         KvQueryScope.Write => WriteNames,

@@ -10,7 +10,8 @@ internal sealed class KvWrites(
     IAkkaKvNode store, BodyReader bodies, RequestGate gate, WriteWindow window, RefusalPace refusals, TimeProvider clock)
 {
     private readonly LargeReads reads = new(store, gate.Responses);
-    private readonly StrongRequests strong = new(store, gate, window, clock);
+
+    public StrongRequests Strong { get; } = new(store, gate, window, clock);
 
     public async Task PutAsync(HttpContext context, EntryKey key, KvQuery query)
     {
@@ -51,9 +52,9 @@ internal sealed class KvWrites(
             if (!StructuredBodies.Adapt(context.Request, query, put).TryGetValue(out PutRequest? adapted, out KvError? malformed))
                 await ProblemWriter.WriteAsync(context, Problems.Of(malformed));
             else if (isStrong)
-                await strong.WriteAsync(context, key, adapted, seen, condition, query.Options);
+                await Strong.WriteAsync(context, key, adapted, seen, condition, query.Options);
             else
-                await PutAsync(context, key, adapted, query.Options);
+                await AnswerAsync(context, await StoreAsync(key, adapted, query.Options, TokenOf(context, adapted)), tagged: true);
             refusals.Apply(context, body.Bytes.Length);
         }
         finally
@@ -72,7 +73,7 @@ internal sealed class KvWrites(
 
         if (StrongNames.IsStrong(key.Bucket))
         {
-            await strong.WriteAsync(context, key, put: null, seen, condition, query.Options);
+            await Strong.WriteAsync(context, key, put: null, seen, condition, query.Options);
             return;
         }
 
@@ -111,30 +112,26 @@ internal sealed class KvWrites(
         return null;
     }
 
-    private async Task PutAsync(HttpContext context, EntryKey key, PutRequest put, RequestOptions options)
+    /// <summary>Writes a value within the window of large writes.</summary>
+    public async Task<KvResult<WriteReceipt>> StoreAsync(EntryKey key, PutRequest put, RequestOptions options, CancellationToken ended)
     {
         if (!window.TryEnter(put.Value.Length, out long began))
-        {
-            await RefuseLargeAsync(context);
-            return;
-        }
+            return gate.Shed(WriteWindow.Limit);
 
         // A client that disconnects does not show that the node is slow.
-        bool isDone = true;
-        KvResult<WriteReceipt> result;
+        KvResult<WriteReceipt> result = default;
         try
         {
-            bool isSmall = put.Value.Length <= RequestGate.SmallBodyBytes;
-            result = await store.PutAsync(key, put, options, isSmall ? context.RequestAborted : StreamBudget.TokenOfLargeWork(context));
-            isDone = !WriteWindow.ShowsOverload(result.Error);
+            return result = await store.PutAsync(key, put, options, ended);
         }
         finally
         {
-            window.Leave(put.Value.Length, began, isDone);
+            window.Leave(put.Value.Length, began, isDone: !WriteWindow.ShowsOverload(result.Error));
         }
-
-        await AnswerAsync(context, result, tagged: true);
     }
+
+    private static CancellationToken TokenOf(HttpContext context, PutRequest put) =>
+        put.Value.Length <= RequestGate.SmallBodyBytes ? context.RequestAborted : StreamBudget.TokenOfLargeWork(context);
 
     private Task RefuseLargeAsync(HttpContext context) => ProblemWriter.WriteAsync(context, Problems.Of(gate.Shed(WriteWindow.Limit)));
 

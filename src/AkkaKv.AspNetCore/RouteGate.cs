@@ -18,10 +18,11 @@ internal sealed class RouteGate(Func<int> max, Func<string> limit, Action count,
     public void Guard(IEndpointConventionBuilder routes) => routes.Add(endpoint =>
     {
         if (endpoint.RequestDelegate is { } next)
-            endpoint.RequestDelegate = context => AnswerAsync(context, next);
+            endpoint.RequestDelegate = context => AnswerAsync(context, next, ProblemWriter.WriteAsync);
     });
 
-    private async Task AnswerAsync(HttpContext context, RequestDelegate next)
+    /// <summary>Serves or refuses one request.</summary>
+    public async Task AnswerAsync(HttpContext context, RequestDelegate next, Func<HttpContext, ProblemDocument, Task> refuse)
     {
         var connection = context.Features.Get<OpenConnection>();
         int requestsMax = max();
@@ -37,7 +38,7 @@ internal sealed class RouteGate(Func<int> max, Func<string> limit, Action count,
             }
 
             count();
-            await ProblemWriter.WriteAsync(context, Problems.Busy(limit()));
+            await refuse(context, Problems.Busy(limit()));
         }
         finally
         {

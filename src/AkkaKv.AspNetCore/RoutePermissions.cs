@@ -17,6 +17,9 @@ internal sealed record RoutePermissions(Permissions ToRead, Permissions ToChange
 
     public static RoutePermissions Members { get; } = new(Permissions.Operator, Permissions.Members);
 
+    /// <summary>The name of the route's protocol in the audit log; null for HTTP.</summary>
+    public string? Protocol { get; init; }
+
     public bool IsPublic { get; private init; }
 
     public static RoutePermissions Of(Permissions needed) => new(needed, needed);

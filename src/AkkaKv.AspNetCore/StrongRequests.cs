@@ -75,7 +75,7 @@ internal sealed class StrongRequests(IStrongStore store, RequestGate gate, Write
         _ => null,
     };
 
-    private async Task<KvResult<StrongResult>> WriteIfAsync(StrongRequest request, WriteCondition? condition)
+    public async Task<KvResult<StrongResult>> WriteIfAsync(StrongRequest request, WriteCondition? condition)
     {
         if (condition is null)
             return await ExecuteAsync(request);

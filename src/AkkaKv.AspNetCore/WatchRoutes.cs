@@ -33,7 +33,7 @@ internal sealed class WatchRoutes(Lazy<IAkkaKvNode> node, CancellationToken stop
     }
 
     // A watch is checked again before it shows events, because it may outlast its permission.
-    private static ProblemDocument? Authorize(HttpContext context, WatchQuery query) =>
+    public static ProblemDocument? Authorize(HttpContext context, WatchQuery query) =>
         Caller.Check(context, Permissions.Read, query.Bucket, query.Prefix.Span);
 
     private async Task AnswerAsync(HttpContext context)

@@ -26,10 +26,11 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Extensions"] = ["AkkaKv.Api", "AkkaKv.Ids", "AkkaKv.Locks"],
         ["AkkaKv.Coordination"] = ["AkkaKv.Api", "AkkaKv.Client"],
         ["AkkaKv.AspNetCore"] = ["AkkaKv.Api", "AkkaKv.Security"],
+        ["AkkaKv.Grpc"] = ["AkkaKv.Api", "AkkaKv.AspNetCore"],
         ["AkkaKv.Redis"] = ["AkkaKv.Api", "AkkaKv.AspNetCore"],
         ["AkkaKv.Server"] =
             ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.AspNetCore", "AkkaKv.Node", "AkkaKv.Persistence.Sql", "AkkaKv.Redis",
-                "AkkaKv.Security"],
+                "AkkaKv.Grpc", "AkkaKv.Security"],
         ["AkkaKv.Cli"] = ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.Client", "AkkaKv.Ids", "AkkaKv.Security", "AkkaKv.Storage"],
     };
 

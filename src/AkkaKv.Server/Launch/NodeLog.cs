@@ -17,6 +17,9 @@ internal static class NodeLog
         log.SetMinimumLevel(level);
         log.AddFilter("Microsoft", LogLevel.Warning);
 
+        // The library logs each refusal and each malformed message, so any client could fill the log. AkkaKv.Grpc logs real failures.
+        log.AddFilter("Grpc", LogLevel.None);
+
         // The host prints a stack trace for a port that is in use. The program itself reports this with a sentence instead.
         log.AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.Critical);
 

@@ -13,6 +13,7 @@ using AkkaKv.Node.Settings;
 using AkkaKv.Node.Stores;
 using AkkaKv.Redis;
 using AkkaKv.Server.Metrics;
+using AkkaKv.Server.Routes;
 using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.Server.Launch;
@@ -256,6 +257,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         Listen = options.Node.HttpListen!,
         OtherProtocols = [.. ClientPorts().Select(static port => (port.Address, port.Serve, port.Protocol))],
         Certificates = security.Certificates,
+        UseMoreRoutes = OptionalRoutes.Use,
         Poller = () => _poller,
         ConnectionsMax = options.Limits.ConnectionsMax,
         DescriptorMax = NodeBudget.OfProcess.ClientDescriptorMax,

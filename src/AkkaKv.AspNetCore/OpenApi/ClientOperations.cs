@@ -1,0 +1,89 @@
+using System.Text.Json.Nodes;
+using AkkaKv.Api;
+using AkkaKv.Api.Strong;
+using static AkkaKv.AspNetCore.OpenApi.Schemas;
+
+namespace AkkaKv.AspNetCore.OpenApi;
+
+/// <summary>Describes the requests of applications: keys and ids.</summary>
+internal static class ClientOperations
+{
+    private const string Entry = "/kv/{bucket}/{key}";
+
+    private static readonly string[] OfKey = [KvHeaders.Context, KvHeaders.Siblings, KvHeaders.Quorum, KvHeaders.Coordinator, "ETag"];
+    private static readonly string[] OfValue = [.. OfKey, KvHeaders.WrittenAt, KvHeaders.Expires];
+
+    private static HttpJson Bodies => PlainJson.Bodies;
+
+    public static void Describe(ApiDocument api)
+    {
+        DescribeKey(api);
+        DescribeManyKeys(api);
+        DescribeIds(api);
+    }
+
+    private static void DescribeKey(ApiDocument api)
+    {
+        api.Tag = "Keys";
+        api.Add($"GET {Entry}", "get", "Read a key").Query(KvQueryScope.Read).With("header", "If-None-Match")
+            .Returns(200, "The value, with the content type of its write.", OfValue).As("*/*", Text("binary"))
+            .Returns(300, "Concurrent values. Merge them, and write the result with the context.", OfKey)
+            .As(Operation.Json, Ref("Siblings")).As("multipart/mixed", Text("binary"))
+            .Returns(304, "The ETag has not changed.", OfValue)
+            .Returns(404, "The key has no value, or no such sibling.", OfKey).AsProblem().AndHead();
+        Write(api.Add($"PUT {Entry}", "put", "Write a value"), KvQueryScope.Write).With("header", KvHeaders.Expires)
+            .Note("The body is stored unchanged, with its content type. Without a context it is kept beside all other values.")
+            .Takes("text/plain", Text(), "\"hello\"").Takes(KvHeaders.UnnamedContentType, Text("binary")).Takes("*/*", Text("binary"))
+            .Returns(204, "W replicas have the value on disk.", OfKey);
+        Write(api.Add($"POST {Entry}", "update", "Update a structured value"), KvQueryScope.Update).With("header", KvHeaders.Expires)
+            .Takes(Operation.Json, Ref("Update"), """[{"op":"increment","path":"/visits"}]""").Takes("application/merge-patch+json", [])
+            .Returns(200, "A result for each operation.", OfKey).As(Operation.Json, ListOf([]));
+        Write(api.Add($"DELETE {Entry}", "delete", "Delete a key"), KvQueryScope.Delete)
+            .Returns(204, "The values are deleted, except those that the context does not cover.", OfKey);
+        api.Add($"GET {Entry}/placement", "getPlacement", "Find the owners of a key").Query(KvQueryScope.Placement)
+            .Returns(Bodies.PlacementBody).AndHead();
+    }
+
+    private static Operation Write(Operation write, KvQueryScope scope) => write
+        .Query(scope).With("header", KvHeaders.Context, "If-Match", "If-None-Match", KvHeaders.Id).Fails(409, 415, 507)
+        .Returns(412, "The key has other values than expected. Nothing was written.", KvHeaders.Siblings, "ETag").AsProblem();
+
+    private static void DescribeManyKeys(ApiDocument api)
+    {
+        api.Tag = "Many keys";
+        OfBatch(api.Add("POST /batch/get", "batchGet", "Read several keys"), "BatchRead", "");
+        OfBatch(api.Add("POST /batch/put", "batchPut", "Write several keys"), "BatchWrite", ",\"value\":\"red\"");
+        OfBatch(api.Add("POST /batch/delete", "batchDelete", "Delete several keys"), "BatchWrite", "");
+        api.Add("POST /strong", "executeStrong", "Run steps on strong keys and locks").With("query", "timeout").Fails(409, 507)
+            .Takes(StrongJson.Plain.StrongRequestBody, """{"bucket":"strong:b","steps":[{"op":"put","key":"k","value":"v"}]}""")
+            .Returns(StrongJson.Plain.StrongResultBody)
+            .Returns(412, "A condition has failed, so no step had an effect.").As(StrongJson.Plain.StrongResultBody);
+        api.Add("GET /keys/{bucket}", "listKeys", "List keys").Query(KvQueryScope.List).Returns(Bodies.KeyListBody)
+            .Note("Send `nextCursor` as `cursor` until a response has none. A short or empty page is not the end.");
+        api.Add("GET /keys/{bucket}/count", "countKeys", "Count keys").Query(KvQueryScope.Count).Returns(Bodies.KeyCountBody);
+        api.Add("GET /cluster/routing", "getRouting", "Find the owners of all keys")
+            .Returns(200, "For each partition, its owners as indexes of the members.", KvHeaders.Cluster, KvHeaders.Node)
+            .As(Bodies.RoutingBody).AndHead();
+        Watch(api.Add("GET /watch/{bucket}", "watchBucket", "Watch a bucket"));
+        Watch(api.Add("GET /watch", "watchAll", "Watch all buckets"));
+
+        void OfBatch(Operation batch, string result, string value)
+        {
+            JsonObject entries = ListOf(api.Schemas.Of(Bodies.BatchEntry));
+            entries["maxItems"] = Batch.KeysMax;
+            batch.Query(KvQueryScope.Batch).Takes(Operation.Json, entries, $$"""[{"bucket":"demo","key":"colour"{{value}}}]""")
+                .Note("An entry has `bucket`, and `key` or `keyBase64`. A delete may add `context`. The other members are for a put.")
+                .Returns(200, "A result for each entry. Check each for `error`.").As(Operation.Json, ListOf(Ref(result)));
+        }
+    }
+
+    private static void Watch(Operation watch) => watch.Query(KvQueryScope.Watch).With("header", "Last-Event-ID")
+        .Returns(200, "A page of events, or by `Accept` a stream of them.").As(Bodies.KeyEventPageBody).As("text/event-stream", Text());
+
+    private static void DescribeIds(ApiDocument api)
+    {
+        api.Tag = "Ids";
+        api.Add("GET /ids/{scheme}", "nextIds", "Issue unique ids").With("query", "count").Returns(Bodies.IdsBody).Fails(404);
+        api.Add("GET /ids/snowflake/{id}", "decodeId", "Decode a Snowflake id").Returns(Bodies.SnowflakeBody);
+    }
+}

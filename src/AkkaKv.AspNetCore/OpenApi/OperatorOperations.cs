@@ -1,0 +1,73 @@
+using AkkaKv.Api;
+using static AkkaKv.AspNetCore.OpenApi.Schemas;
+
+namespace AkkaKv.AspNetCore.OpenApi;
+
+/// <summary>Describes the requests of operators: the node, members, backups and users.</summary>
+internal static class OperatorOperations
+{
+    private static HttpJson Bodies => PlainJson.Bodies;
+
+    public static void Describe(ApiDocument api)
+    {
+        DescribeNode(api);
+        DescribeMembers(api);
+        DescribeBackups(api);
+        DescribeUsers(api);
+    }
+
+    private static void DescribeNode(ApiDocument api)
+    {
+        api.Tag = "Node";
+        api.Add("GET /", "welcome", "Show requests to try").Public().Returns(Bodies.WelcomeBody).As("text/plain", Text()).AndHead();
+        api.Add("GET /alive", "alive", "Probe the process").Public().Returns(Bodies.AliveBody).AndHead();
+        api.Add("GET /ready", "ready", "Probe the readiness").Public().Returns(Bodies.NodeHealth).Fails(429)
+            .Returns(503, "The node is not ready.", "Retry-After").As(Bodies.NodeHealth).AsProblem().AndHead();
+        api.Add("GET /metrics", "metrics", "Read the metrics").Note("Only AkkaKv's own server has this route.")
+            .Returns(200, "For Prometheus.").As("text/plain", Text()).AndHead();
+        api.Add("GET /cluster/report", "getReport", "Read the whole report").Returns(Bodies.ReportBody).AndHead();
+        api.Add("GET /cluster/hints", "getHints", "Count the hints").Returns(Bodies.HintsBody).AndHead();
+        api.Add("GET /cluster/tombstones", "getTombstones", "Count the tombstones").Returns(Bodies.TombstonesBody).AndHead();
+        api.Add("GET /cluster/repair", "getRepair", "Follow the last repair").Returns(Bodies.RepairBody).AndHead();
+        api.Add("POST /cluster/repair", "startRepair", "Start a repair").Returns(202, "The repair runs.").As(Bodies.RepairBody);
+    }
+
+    private static void DescribeMembers(ApiDocument api)
+    {
+        api.Tag = "Members";
+        api.Add("GET /cluster/members", "getMembers", "List the members with their health").Returns(Bodies.MembersBody).AndHead();
+        api.Add("GET /cluster/ring", "getRing", "List the owners of all partitions").Returns(Bodies.RingInfo).AndHead();
+        api.Add("GET /cluster/changes", "getChanges", "Follow the changes of members").Returns(Bodies.ChangesBody).AndHead();
+        api.Add("GET /cluster/plan", "getPlan", "Preview the staged changes").Returns(Bodies.ChangePlanInfo).Fails(409).AndHead();
+        Change("POST /cluster/changes", "stageChange", "Stage a change").Takes(Bodies.ChangeOrder, """{"kind":"leave","node":"n4"}""")
+            .Note($"`kind` is one of {string.Join(", ", EnumText.All<ChangeKind>())}.");
+        Change("DELETE /cluster/changes", "unstageChange", "Remove a staged change").Takes(Bodies.ChangeOrder, """{"node":"n4"}""");
+        Change("POST /cluster/commit", "commit", "Start the changes of a plan").Takes(Bodies.CommitOrder, """{"epoch":7}""");
+        Change("POST /cluster/abort", "abort", "Remove or revert the changes").Takes(Bodies.AbortOrder, "{}");
+        api.Add("POST /cluster/join", "join", "Request to join").Note("A new node sends this request itself.").Fails(409)
+            .Takes(Bodies.JoinOrder, """{"cluster":"shop","member":{"name":"n4","endpoint":"10.0.0.4:7101"}}""").Returns(Bodies.JoinBody);
+
+        Operation Change(string request, string id, string summary) => api.Add(request, id, summary).Returns(Bodies.OrderBody).Fails(409);
+    }
+
+    private static void DescribeBackups(ApiDocument api)
+    {
+        api.Tag = "Backups";
+        api.Add("GET /cluster/keys", "scanKeys", "List all keys, also deleted ones").With("query", "bucket", "cursor")
+            .Returns(Bodies.KeysBody);
+        api.Add("POST /cluster/checkpoints", "openCheckpoint", "Open a checkpoint").Returns(Bodies.CheckpointInfo).Fails(404);
+        api.Add("GET /cluster/checkpoints/{id}/{file}/{offset}", "readCheckpoint", "Read a file of a checkpoint").Fails(404)
+            .Returns(200, "Up to 1 MiB; empty when only zeros follow.").As("application/octet-stream", Text("binary"));
+        api.Add("DELETE /cluster/checkpoints/{id}", "closeCheckpoint", "Close a checkpoint").Returns(Bodies.CheckpointInfo).Fails(404);
+    }
+
+    private static void DescribeUsers(ApiDocument api)
+    {
+        (api.Tag, AccessJson bodies) = ("Users", AccessJson.Default);
+        api.Add("GET /security", "getAccess", "List users, roles and tokens").Returns(bodies.AccessSummary).Fails(409);
+        api.Add("POST /security", "changeAccess", "Change a user, a role or a token").Returns(bodies.AccessChanged).Fails(409)
+            .Takes(bodies.AccessChange, """{"action":"set-role","name":"readers","grants":["read"]}""");
+        api.Add("POST /security/login", "login", "Exchange a password for a token").Returns(bodies.AccessChanged).Fails(409);
+        api.Add("GET /security/whoami", "whoAmI", "Show the user and its grants").Returns(bodies.NamedGrants);
+    }
+}

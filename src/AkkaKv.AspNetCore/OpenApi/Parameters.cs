@@ -1,0 +1,72 @@
+using System.Text.Json.Nodes;
+using AkkaKv.Api;
+using static AkkaKv.AspNetCore.OpenApi.Schemas;
+
+namespace AkkaKv.AspNetCore.OpenApi;
+
+/// <summary>The schema and the meaning of each parameter and header.</summary>
+internal static class Parameters
+{
+    public static JsonObject Of(string name, string place) => place switch
+    {
+        "path" => InPath(name),
+        "query" => InQuery(name),
+        _ => Header(name),
+    };
+
+    public static JsonObject Header(string name) => name switch
+    {
+        KvHeaders.Cluster => Of(Text(), "The id of the cluster."),
+        KvHeaders.Context => Of(Text(), "Names the values that the client has seen. A write with it replaces them."),
+        KvHeaders.Coordinator => Of(Text(), "The node that coordinated the request."),
+        KvHeaders.Expires => Of(Text("date-time"), "When the value stops being visible."),
+        KvHeaders.Id => Of(Text(), "In a strong bucket, a write that is repeated with this key takes effect once."),
+        KvHeaders.Node => Of(Text(), "The name of the node that responds."),
+        KvHeaders.Quorum => Of(Text(), "As in `n=3 w=2 got=2 overlapping=true`."),
+        KvHeaders.Siblings => Of(Number(0, int.MaxValue), "The number of the key's concurrent values."),
+        KvHeaders.WrittenAt => Of(Text("date-time"), "By the clock of the node that wrote the value."),
+        "ETag" => Of(Text(), "The value's tag in quotes; for several values, a hash of their tags."),
+        "If-Match" => Of(Text(), "An ETag that the key must have, or `*` for any. It is compare-and-swap only in a strong bucket."),
+        "If-None-Match" => Of(Text(), "An ETag that the key must not have, or `*` for any."),
+        "Last-Event-ID" => Of(Text(), "Replaces `cursor`."),
+        "Retry-After" => Of(Number(0, int.MaxValue), "The seconds until a retry may succeed."),
+        "WWW-Authenticate" => Of(Text(), "The schemes Bearer and Basic."),
+        _ => throw Unknown(name),
+    };
+
+    private static JsonObject InPath(string name) => name switch
+    {
+        "bucket" => Of(Text(), "1 to 64 characters of `a-z A-Z 0-9 . _ -`. A strong bucket has `strong:` before them."),
+        "key" => Of(Text(), "Any bytes, percent-encoded. For a zero byte, `.` and `..`, leave it empty and send `?key=` instead."),
+        "scheme" => Of(OneOf(EnumText.All<IdScheme>()), "The kind of ids."),
+        "id" => Of(Text(), "The id from an earlier response."),
+        "file" => Of(Text(), "The name of one of the checkpoint's files."),
+        "offset" => Of(new JsonObject { ["type"] = "integer", ["format"] = "int64", ["minimum"] = 0 }, "The first byte to read."),
+        _ => throw Unknown(name),
+    };
+
+    private static JsonObject InQuery(string name) => name switch
+    {
+        "n" => Of(Number(1, 15), "The replicas of the key. The default is the bucket's, then the cluster's."),
+        "r" => Of(Number(1, 15), "The replies that a read waits for; at most N."),
+        "w" => Of(Number(1, 15), "The acknowledgements that a write waits for; at most N."),
+        "quorum" => Of(OneOf(EnumText.All<QuorumMode>()), "With `strict`, only the key's owners count."),
+        "timeout" => Of(Duration(), "The request's timeout; at most `1m`."),
+        "key" => Of(Text(), "Only this key. `+` is a plus sign, not a space."),
+        "sibling" => Of(Text(), "The tag of the one value to return."),
+        "lww" => Of(Flag(), "Last write wins: replaces all values of the coordinating replica."),
+        "ttl" => Of(Duration(), "How long the value is visible, such as `30s`."),
+        "merge" => Of(OneOf("json"), "The body is a structured value, which the store merges."),
+        "bucket" => Of(Text(), "Only this bucket."),
+        "prefix" => Of(Text(), "Only the keys that begin with these bytes. `+` is a plus sign, not a space."),
+        "cursor" => Of(Text(), "The cursor of the last response, from any node."),
+        "limit" => Of(Number(1, KeyQuery.LimitMax), "The most keys of the page."),
+        "wait" => Of(Duration(), "The time after which the node responds without events: `15s` by default, at most `1m`."),
+        "count" => Of(Number(1, IIdService.CountMax), "The number of ids; 1 by default."),
+        _ => throw Unknown(name),
+    };
+
+    private static JsonObject Of(JsonObject schema, string meaning) => new() { ["description"] = meaning, ["schema"] = schema };
+
+    private static ArgumentException Unknown(string name) => new($"{name} has no description. Add it to {nameof(Parameters)}.");
+}

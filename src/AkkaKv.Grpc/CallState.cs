@@ -1,0 +1,82 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using AkkaKv.Api;
+using AkkaKv.Api.Budget;
+using AkkaKv.AspNetCore;
+using Google.Protobuf;
+using Google.Protobuf.Reflection;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace AkkaKv.Grpc;
+
+/// <summary>The reservations of one call, and its way to the node. A feature of its request.</summary>
+internal sealed class CallState(RouteServices shared, HttpContext http) : IDisposable
+{
+    // Beside the key and the value: the longest context, and the small fields.
+    private const int OtherFieldsBytes = 32 << 10;
+
+    private long reserved;
+    private ResponseLease? lease;
+
+    public RouteServices Shared => shared;
+
+    public HttpContext Http => http;
+
+    public IAkkaKvNode Node => shared.Node.Value;
+
+    public KvEndpoint Entries => shared.Entries.Value;
+
+    public RequestGate Gate => RequestGate.Of(Node);
+
+    public ResponseLease Lease => lease ??= Gate.Responses.Open();
+
+    public long ResponseBytes { get; private set; }
+
+    public static CallState Of(HttpContext context) => context.Features.GetRequiredFeature<CallState>();
+
+    public static CallState Of(ServerCallContext context) => Of(context.GetHttpContext());
+
+    /// <summary>Reads the request's message within the budget, checks it, and leaves it for the library.</summary>
+    public async Task<ProblemDocument?> ReceiveAsync(MessageDescriptor type)
+    {
+        try
+        {
+            // A watch has no value, and keeps its reservation for a long time.
+            bool isLarge = type != V1.WatchRequest.Descriptor;
+            int bytesMax = (isLarge ? Node.Limits.ValueBytesMax : 0) + Node.Limits.KeyBytesMax + OtherFieldsBytes;
+            (byte[] bytes, reserved, ProblemDocument? problem) = await Entries.Bodies.ReadMessageAsync(http, bytesMax);
+            http.Features.Set<IRequestBodyPipeFeature>(new Received(PipeReader.Create(new ReadOnlySequence<byte>(bytes))));
+            return problem ?? MessageCheck.ProblemOf(bytes, type);
+        }
+        catch (IOException unreadable)
+        {
+            return RequestBodies.ProblemOf(unreadable, http);
+        }
+    }
+
+    /// <summary>Reserves the memory of a read's response: its values, and their copy in the web server's buffer.</summary>
+    public async ValueTask<T> HoldAsync<T>(T response)
+        where T : IMessage
+    {
+        ResponseBytes = response.CalculateSize();
+        if (ResponseBytes <= ResponseBudget.SmallBytes)
+        {
+            lease?.Dispose();
+            return response;
+        }
+
+        // This may be an event loop.
+        await Task.Yield();
+        return Lease.TryHold(2 * ResponseBytes) ? response : throw CallErrors.ExceptionOf(Gate.Responses.Busy());
+    }
+
+    public void Dispose()
+    {
+        if (reserved > 0)
+            Gate.Release(reserved);
+        lease?.Dispose();
+    }
+
+    private sealed record Received(PipeReader Reader) : IRequestBodyPipeFeature;
+}

@@ -1,0 +1,64 @@
+using System.Buffers.Binary;
+using System.Text.Unicode;
+using AkkaKv.Api;
+using AkkaKv.AspNetCore;
+using Google.Protobuf;
+using Google.Protobuf.Reflection;
+
+namespace AkkaKv.Grpc;
+
+/// <summary>
+/// Checks a request before it is parsed, because a parsed field can take fifty times its bytes. Unknown fields are refused like unknown
+/// parameters in HTTP: the node must not ignore a condition of a newer client.
+/// </summary>
+internal static class MessageCheck
+{
+    // A flag for compression, and the length.
+    private const int PrefixBytes = 5;
+    private const int FieldsMax = 16 * Batch.KeysMax;
+
+    public static ProblemDocument? ProblemOf(byte[] body, MessageDescriptor type)
+    {
+        if (body is not [0, _, _, _, _, ..] || BinaryPrimitives.ReadInt32BigEndian(body.AsSpan(1)) != body.Length - PrefixBytes)
+            return CallErrors.Invalid("The request must be exactly one uncompressed message.");
+        try
+        {
+            int fields = 0;
+            return ProblemOf(new ArraySegment<byte>(body)[PrefixBytes..], type, ref fields);
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return Malformed(type);
+        }
+    }
+
+    // No request type contains itself, so the recursion is as deep as akkakv.proto.
+    private static ProblemDocument? ProblemOf(ArraySegment<byte> rest, MessageDescriptor type, ref int fields)
+    {
+        while (rest.Count > 0)
+        {
+            if (++fields > FieldsMax)
+                return Problems.Of(RequestErrors.BatchTooLong(null));
+            using var input = new CodedInputStream(rest.Array, rest.Offset, rest.Count);
+            uint tag = input.ReadTag();
+            if (type.FindFieldByNumber(WireFormat.GetTagFieldNumber(tag)) is not { } field)
+                return CallErrors.Invalid($"{type.Name} has no field {WireFormat.GetTagFieldNumber(tag)} in the release of this node.");
+            bool hasLength = field.FieldType is FieldType.Message or FieldType.String or FieldType.Bytes;
+            if (WireFormat.GetTagWireType(tag) != (hasLength ? WireFormat.WireType.LengthDelimited : WireFormat.WireType.Varint))
+                return Malformed(type);
+            ulong number = input.ReadUInt64();
+            rest = rest[((int)input.Position - rest.Offset)..];
+            if (!hasLength)
+                continue;
+            if (number > (ulong)rest.Count || (field.FieldType == FieldType.String && !Utf8.IsValid(rest[..(int)number])))
+                return Malformed(type);
+            if (field.FieldType == FieldType.Message && ProblemOf(rest[..(int)number], field.MessageType, ref fields) is { } problem)
+                return problem;
+            rest = rest[(int)number..];
+        }
+
+        return null;
+    }
+
+    private static ProblemDocument Malformed(MessageDescriptor type) => CallErrors.Invalid($"The bytes are not a valid {type.Name}.");
+}

@@ -1,0 +1,117 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Spelling;
+using AkkaKv.AspNetCore;
+using Google.Protobuf;
+using Google.Protobuf.WellKnownTypes;
+using Grpc.Core;
+using Microsoft.Net.Http.Headers;
+
+namespace AkkaKv.Grpc;
+
+/// <summary>Converts requests to the types of the API. The methods throw an <see cref="RpcException"/> for an invalid field.</summary>
+internal static class Requests
+{
+    // The rest of the time is for the response, so that the client learns the outcome before its deadline.
+    private const double DeadlineShare = 0.9;
+
+    public static EntryKey KeyOf(V1.Key? key) => key is null ? throw Invalid("The key is missing.") : new(key.Bucket, key.Name.Memory);
+
+    public static RequestOptions OptionsOf(V1.Options? given, ServerCallContext context)
+    {
+        RequestOptions options = given is null ? RequestOptions.Default : new(
+            given.HasN ? given.N : null,
+            given.HasR ? given.R : null,
+            given.HasW ? given.W : null,
+            given.HasStrict ? given.Strict ? QuorumMode.Strict : QuorumMode.Sloppy : null,
+            DurationOf("timeout", given.Timeout));
+
+        // The library has computed the deadline with the system's clock.
+        TimeSpan left = (context.Deadline - TimeProvider.System.GetUtcNow().UtcDateTime) * DeadlineShare;
+        if (left <= TimeSpan.Zero)
+            throw new RpcException(new Status(StatusCode.DeadlineExceeded, "The deadline passed before the request began."));
+        return left < (options.Timeout ?? CallState.Of(context).Node.Limits.RequestTimeout) ? options with { Timeout = left } : options;
+    }
+
+    public static BatchPut PutOf(V1.PutRequest put, DateTimeOffset now)
+    {
+        bool? replaces = put.HasLastWriteWins ? put.LastWriteWins : null;
+        return new(KeyOf(put.Key), new(put.Value.Memory, OrNull(put.ContentType), ContextOf(put.Context), ExpiryOf(put, now), replaces));
+    }
+
+    public static BatchDelete DeleteOf(V1.DeleteRequest delete) => new(KeyOf(delete.Key), ContextOf(delete.Context));
+
+    public static BatchPut EntryOf(V1.PutRequest put, DateTimeOffset now) =>
+        put is { Options: null, Condition: null, IdempotencyKey: "" } ? PutOf(put, now) : throw NotInBatch();
+
+    public static BatchDelete EntryOf(V1.DeleteRequest delete) =>
+        delete is { Options: null, Condition: null, IdempotencyKey: "" } ? DeleteOf(delete) : throw NotInBatch();
+
+    public static WriteCondition? ConditionOf(V1.Condition? condition) => condition switch
+    {
+        null => null,
+        { HasExists: true, Exists: true } => new([EntityTagHeaderValue.Any], IfNoneMatch: null),
+        { HasExists: true } => new(IfMatch: null, [EntityTagHeaderValue.Any]),
+        { Tag.Length: > 0 } when EntityTagHeaderValue.TryParse(EntityTags.Of(condition.Tag), out var tag) => new([tag], IfNoneMatch: null),
+        _ => throw Invalid("A condition must have \"exists\", or the tag of an earlier response."),
+    };
+
+    public static string? IdempotencyKeyOf(string id, EntryKey key) => id.Length == 0 || StrongNames.IsStrong(key.Bucket)
+        ? OrNull(id)
+        : throw Invalid("Only a strong bucket takes an idempotency_key.");
+
+    public static KeyQuery QueryOf(V1.ScanRequest scan)
+    {
+        ulong cursor = 0;
+        return scan.Cursor.Length == 0 || CursorText.TryParse(scan.Cursor, out cursor)
+            ? new(scan.Bucket) { Prefix = scan.Prefix.Memory, Limit = scan.HasLimit ? scan.Limit : KeyQuery.LimitMax, Cursor = cursor }
+            : throw Invalid("The cursor must be the next_cursor of the last page.");
+    }
+
+    public static WatchQuery QueryOf(V1.WatchRequest watch)
+    {
+        var query = new WatchQuery(OrNull(watch.Bucket))
+        {
+            Prefix = (watch.HasName ? watch.Name : watch.Prefix).Memory,
+            IsExact = watch.HasName,
+            Cursor = OrNull(watch.Cursor),
+        };
+        return query with { Wait = DurationOf("wait", watch.Wait) ?? query.Wait };
+    }
+
+    public static IdScheme SchemeOf(string name) => EnumText.TryParse(OrNull(name) ?? EnumText.Of(IdScheme.Snowflake), out IdScheme scheme)
+        ? scheme
+        : throw Invalid($"The scheme must be one of {string.Join(", ", EnumText.All<IdScheme>())}.");
+
+    private static CausalContext? ContextOf(ByteString token) => token.Length switch
+    {
+        0 => null,
+        <= CausalContext.TokenBytesMax => new(token.Memory),
+        _ => throw CallErrors.ExceptionOf(RequestErrors.UnreadableContext("The context", $"{token.Length} bytes")),
+    };
+
+    private static DateTimeOffset? ExpiryOf(V1.PutRequest put, DateTimeOffset now)
+    {
+        try
+        {
+            return put.ExpiresAt?.ToDateTimeOffset() ?? now + DurationOf("ttl", put.Ttl);
+        }
+        catch (Exception invalid) when (invalid is InvalidOperationException or ArgumentOutOfRangeException)
+        {
+            throw Invalid("The expiry must be a valid time before the year 10000.");
+        }
+    }
+
+    private static TimeSpan? DurationOf(string name, Duration? duration) => duration switch
+    {
+        null => null,
+        { Seconds: >= 0 and <= Duration.MaxSeconds, Nanos: >= 0 and < Duration.NanosecondsPerSecond }
+            when duration.ToTimeSpan() is { TotalMilliseconds: >= 1 } time => time,
+        _ => throw Invalid($"The {name} must be a valid duration of at least 1 ms."),
+    };
+
+    private static string? OrNull(string text) => text.Length == 0 ? null : text;
+
+    private static RpcException NotInBatch() => Invalid("An entry of a batch must not have options, a condition or an idempotency_key.");
+
+    private static RpcException Invalid(string sentence) => CallErrors.ExceptionOf(CallErrors.Invalid(sentence));
+}

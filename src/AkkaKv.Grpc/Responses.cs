@@ -1,0 +1,73 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Spelling;
+using AkkaKv.AspNetCore;
+using Google.Protobuf;
+using Google.Protobuf.WellKnownTypes;
+using EventKind = AkkaKv.Grpc.V1.WatchResponse.Types.Kind;
+
+namespace AkkaKv.Grpc;
+
+/// <summary>Converts the results of the API to responses.</summary>
+internal static class Responses
+{
+    public static V1.GetResponse Of(EntrySnapshot entry) =>
+        new() { Siblings = { entry.Siblings.Select(Of) }, Context = BytesOf(entry.Context?.Token), Quorum = Of(entry.Quorum) };
+
+    public static V1.WriteResponse Of(WriteReceipt receipt) => new()
+    {
+        Tag = receipt.Tag ?? "",
+        Context = BytesOf(receipt.Context?.Token),
+        SiblingCount = receipt.Siblings,
+        Quorum = Of(receipt.Quorum),
+        Results = BytesOf(receipt.Results),
+    };
+
+    public static V1.GetResult ResultOf(KvResult<EntrySnapshot> read) =>
+        read.Error is { } error ? new() { Error = Of(error) } : new() { Response = Of(read.Value) };
+
+    public static V1.WriteResult ResultOf(KvResult<WriteReceipt> write) =>
+        write.Error is { } error ? new() { Error = Of(error) } : new() { Response = Of(write.Value) };
+
+    public static V1.ScanResponse Of(KeyList page) =>
+        new() { Keys = { page.Keys.Select(Of) }, NextCursor = CursorText.Format(page.NextCursor) ?? "" };
+
+    public static V1.WatchResponse Of(KeyEvent one) => new()
+    {
+        Kind = one.Kind switch
+        {
+            KeyEventKind.Put => EventKind.Put,
+            KeyEventKind.Update => EventKind.Update,
+            KeyEventKind.Delete => EventKind.Delete,
+            KeyEventKind.Progress => EventKind.Progress,
+            _ => EventKind.Lost,
+        },
+        Key = one.Key is null ? null : Of(one.Key),
+        Tag = one.Tag ?? "",
+        Context = BytesOf(one.Context?.Token),
+        Indeterminate = one.IsIndeterminate,
+        Cursor = one.Cursor ?? "",
+        MissingNodes = { one.MissingNodes },
+    };
+
+    private static V1.Error Of(KvError error) => CallErrors.MessageOf(BatchWriter.ProblemOf(error));
+
+    private static V1.Key Of(EntryKey key) => new() { Bucket = key.Bucket, Name = BytesOf(key.Name) };
+
+    private static V1.Sibling Of(Sibling sibling) => new()
+    {
+        Tag = sibling.Tag,
+        Value = BytesOf(sibling.Value),
+        ContentType = sibling.ContentType ?? "",
+        WrittenAt = sibling.WrittenAt?.ToTimestamp(),
+        ExpiresAt = sibling.ExpiresAt?.ToTimestamp(),
+        ValueBytes = sibling.ValueBytes,
+    };
+
+    private static V1.Quorum? Of(QuorumReport? quorum) => quorum is null ? null : new()
+    {
+        N = quorum.N, Needed = quorum.Needed, Got = quorum.Got, Overlapping = quorum.Overlapping, Coordinator = quorum.Coordinator,
+    };
+
+    // The node never changes the bytes of a result, so they need no copy.
+    private static ByteString BytesOf(ReadOnlyMemory<byte>? bytes) => UnsafeByteOperations.UnsafeWrap(bytes.GetValueOrDefault());
+}
