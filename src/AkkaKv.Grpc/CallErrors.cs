@@ -9,6 +9,9 @@ namespace AkkaKv.Grpc;
 /// <summary>The problems of the HTTP API as statuses and trailers.</summary>
 internal static class CallErrors
 {
+    public const string TypeTrailer = "akkakv-error";
+    public const string OutcomeTrailer = "akkakv-outcome";
+
     // Clients accept 8 KiB of trailers, and a detail may quote the request.
     private const int DetailCharsMax = 600;
 
@@ -37,8 +40,8 @@ internal static class CallErrors
         var status = new Status(error.Indeterminate ? StatusCode.Unknown : CodeOf(problem), error.Detail);
         var trailers = new Metadata
         {
-            { "akkakv-error", error.Type },
-            { "akkakv-outcome", EnumText.Of(error.Indeterminate ? KvOutcome.Indeterminate : KvOutcome.NotAttempted) },
+            { TypeTrailer, error.Type },
+            { OutcomeTrailer, EnumText.Of(error.Indeterminate ? KvOutcome.Indeterminate : KvOutcome.NotAttempted) },
             { "grpc-status-details-bin", DetailsOf(status, error) },
         };
 

@@ -17,9 +17,9 @@ internal sealed partial class CallGate(RouteServices shared, ILogger<CallGate> l
         if (endpoint.Metadata.OfType<GrpcMethodMetadata>().FirstOrDefault() is not { } method || endpoint.RequestDelegate is not { } next)
             return;
         bool isPublic = method.ServiceType == typeof(HealthService);
-        endpoint.Metadata.Add((isPublic ? RoutePermissions.Public : RoutePermissions.ByHandler) with { Protocol = "grpc" });
+        endpoint.Metadata.Add((isPublic ? RoutePermissions.Public : RoutePermissions.ByHandler) with { Protocol = CallMetrics.Protocol });
         RequestDelegate limited = isPublic ? next : Limited(method, next);
-        endpoint.RequestDelegate = context => AdmitAsync(context, isPublic, limited);
+        endpoint.RequestDelegate = CallMetrics.Measure(method.Method.Name, shared.Node, context => AdmitAsync(context, isPublic, limited));
     });
 
     private RequestDelegate Limited(GrpcMethodMetadata method, RequestDelegate next)
@@ -84,7 +84,7 @@ internal sealed partial class CallGate(RouteServices shared, ILogger<CallGate> l
         }
 
         await next(context);
-        Status? status = context.Features.Get<IServerCallContextFeature>()?.ServerCallContext.Status;
+        Status? status = CallMetrics.StatusOf(context);
         if (status?.DebugException is { } failure && !context.RequestAborted.IsCancellationRequested)
             LogFailure(log, method.Name, failure);
         if (status?.StatusCode != StatusCode.OK)

@@ -34,10 +34,10 @@ internal sealed class ApiDocument
         var document = new ApiDocument();
         ClientOperations.Describe(document);
         OperatorOperations.Describe(document);
-        JsonNode root = document.root;
-        (root["info"]!["version"], root["servers"]![0]!["url"]) = (ClusterRoutes.Version, $"/{prefix.Trim('/')}");
-        root["components"]!["schemas"] = document.Schemas.Named;
-        return root.ToJsonString(PlainJson.Bodies.Options);
+        JsonNode json = document.root;
+        (json["info"]!["version"], json["servers"]![0]!["url"]) = (ClusterRoutes.Version, $"/{prefix.Trim('/')}");
+        json["components"]!["schemas"] = document.Schemas.Named;
+        return json.ToJsonString(PlainJson.Bodies.Options);
     }
 
     /// <summary>Adds a request such as <c>GET /ready</c>, with the parameters of its path and the errors of all routes.</summary>

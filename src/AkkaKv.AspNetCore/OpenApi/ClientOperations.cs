@@ -85,5 +85,11 @@ internal static class ClientOperations
         api.Tag = "Ids";
         api.Add("GET /ids/{scheme}", "nextIds", "Issue unique ids").With("query", "count").Returns(Bodies.IdsBody).Fails(404);
         api.Add("GET /ids/snowflake/{id}", "decodeId", "Decode a Snowflake id").Returns(Bodies.SnowflakeBody);
+        api.Add("POST /ids/workers/lease", "leaseWorker", "Lease a worker number, or renew the lease").Returns(Bodies.ClientLease)
+            .Note("`holder` is random and new after each start. `nowMillis` must be within a minute of the node's clock.")
+            .Takes(Bodies.LeaseOrder, """{"holder":"7c9e6679-7425-40de-944b-e07fc1f90ae7","nowMillis":1767225600000}""");
+        api.Add("POST /ids/workers/release", "releaseWorker", "End a lease early").Returns(Bodies.ClientRelease)
+            .Note("`lastMillis` is the timestamp of the holder's last id, or 0 if it has made none.")
+            .Takes(Bodies.ReleaseOrder, """{"holder":"7c9e6679-7425-40de-944b-e07fc1f90ae7","lastMillis":0}""");
     }
 }

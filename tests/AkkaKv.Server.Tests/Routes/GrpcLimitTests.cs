@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
 using System.Net;
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
@@ -35,12 +37,38 @@ public sealed class GrpcLimitTests(ServedNode node)
         var config = new ServiceConfig { MethodConfigs = { new() { Names = { MethodName.Default }, RetryPolicy = policy } } };
         using var channel = GrpcChannel.ForAddress(server.Http.BaseAddress!, new() { ServiceConfig = config });
 
-        var failure =
-            await Should.ThrowAsync<RpcException>(new V1.KeyValue.KeyValueClient(channel).PutAsync(new() { Key = KeyOf("b") }).ResponseAsync);
+        using var put = new V1.KeyValue.KeyValueClient(channel).PutAsync(new() { Key = KeyOf("b") });
+        RpcException failure = await Should.ThrowAsync<RpcException>(put.ResponseAsync);
 
         (failure.StatusCode, failure.Trailers.GetValue("akkakv-outcome"), attempts).ShouldBe((code, EnumText.Of(outcome), expected));
         (await server.Kv.BatchPutAsync(new() { Puts = { new V1.PutRequest { Key = KeyOf("b") } } }))
             .Results.Single().Error.Indeterminate.ShouldBe(outcome == KvOutcome.Indeterminate);
+    }
+
+    [Fact]
+    public async Task The_histogram_has_served_failed_and_refused_calls()
+    {
+        await using RoutesServer server = await StartAsync(node.Facade());
+        var recorded = new ConcurrentBag<string>();
+        using var meter = new Meter("calls");
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter == meter)
+                listener.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<double>(
+            (_, _, tags, _) => recorded.Add(string.Join(' ', tags.ToArray().Select(tag => tag.Value))));
+        listener.Start();
+        server.Gate.Metrics.AddTo(meter);
+
+        await server.Kv.GetAsync(new() { Key = KeyOf("b") });
+        await RefusedAsync(server.Kv.PutAsync(new() { Key = KeyOf("?") }), StatusCode.InvalidArgument, "invalid-bucket");
+        (await PostAsync(server, "Scan", [1])).Dispose();
+        await server.App.StopAsync();
+
+        string[] expected = ["ok grpc get", "not-attempted grpc put invalid-bucket", "not-attempted grpc list invalid-body"];
+        recorded.ShouldBe(expected, ignoreOrder: true);
     }
 
     [Fact]

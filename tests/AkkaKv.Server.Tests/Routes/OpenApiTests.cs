@@ -62,9 +62,9 @@ public sealed class OpenApiTests(ServedNode node)
                 (client.Arguments["id"], client.Arguments["file"]) = ((string)body!["id"]!, (string)body["files"]![0]!["name"]!);
         }
 
-        // The keys have no value, and the examples name a member that this cluster does not have.
-        string.Join(", ", refused).ShouldBe(
-            "get 404, getHead 404, stageChange 409, unstageChange 409, getPlan 409, getPlanHead 409, commit 409, abort 409, join 409");
+        // The keys have no value, and the examples have a past time and an unknown member.
+        string.Join(", ", refused).ShouldBe("get 404, getHead 404, leaseWorker 503, "
+            + "stageChange 409, unstageChange 409, getPlan 409, getPlanHead 409, commit 409, abort 409, join 409");
     }
 
     [Fact]
@@ -88,6 +88,8 @@ public sealed class OpenApiTests(ServedNode node)
         await ExpectAsync(200, "stageChange", body: """{"kind":"zone","member":{"name":"solo","zone":"east"}}""");
         await ExpectAsync(200, "getPlan");
         await ExpectAsync(200, "abort");
+        long now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        await ExpectAsync(200, "leaseWorker", body: $$"""{"holder":"{{Guid.NewGuid()}}","nowMillis":{{now}}}""");
         facade.Close();
         await ExpectAsync(503, "ready");
         await ExpectAsync(503, "put");

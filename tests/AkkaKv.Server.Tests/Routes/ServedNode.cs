@@ -44,7 +44,7 @@ public sealed class ServedNode : IAsyncLifetime
     internal StartingNodeService Facade(IAccessControl? access = null, KvLimits? limits = null)
     {
         var service = new StartingNodeService { Access = access };
-        service.Configure("solo", limits ?? Node.Limits, Node.Facts!);
+        service.Configure("solo", limits ?? Node.Limits, new ClusterFacts("solo", "fingerprint", 1, 1));
         service.Open(Node);
         return service;
     }
