@@ -11,7 +11,8 @@ namespace AkkaKv.Grpc;
 /// <summary>Applies the login and the limits of HTTP to a call. An interceptor would run only after the message is in memory.</summary>
 internal sealed partial class CallGate(RouteServices shared, ILogger<CallGate> log)
 {
-    public void Guard(IEndpointConventionBuilder routes) => routes.Add(endpoint =>
+    // The library adds its metadata after the ordinary conventions of a group.
+    public void Guard(IEndpointConventionBuilder routes) => routes.Finally(endpoint =>
     {
         // The other endpoints only respond that a method does not exist.
         if (endpoint.Metadata.OfType<GrpcMethodMetadata>().FirstOrDefault() is not { } method || endpoint.RequestDelegate is not { } next)
