@@ -12,6 +12,9 @@ internal sealed class WatchRoutes(Lazy<IAkkaKvNode> node, CancellationToken stop
 {
     private const string EventStream = "text/event-stream";
 
+    public static KvError Stopping { get; } =
+        new(KvErrorCode.NotReady, "The node is stopping. Watch on another node, with the last cursor.", Retryable: true);
+
     /// <summary>Adds the routes.</summary>
     public void Map(IEndpointRouteBuilder routes) => routes.MapMethods("/watch/{bucket?}", [HttpMethods.Get], AnswerAsync);
 
@@ -54,7 +57,7 @@ internal sealed class WatchRoutes(Lazy<IAkkaKvNode> node, CancellationToken stop
         catch (Exception failure) when (failure is AkkaKvException or OperationCanceledException)
         {
             // A stream just ends. Its client connects again, and gets the error then.
-            KvError error = (failure as AkkaKvException)?.Error ?? NodeErrors.Stopped("This node", KvOutcome.NotAttempted);
+            KvError error = (failure as AkkaKvException)?.Error ?? Stopping;
             if (!context.Response.HasStarted)
                 await ProblemWriter.WriteAsync(context, Problems.Of(error));
         }

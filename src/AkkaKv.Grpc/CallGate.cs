@@ -86,7 +86,7 @@ internal sealed partial class CallGate(RouteServices shared, ILogger<CallGate> l
 
         await next(context);
         Status? status = CallMetrics.StatusOf(context);
-        if (status?.DebugException is { } failure && !context.RequestAborted.IsCancellationRequested)
+        if (status?.DebugException is { } failure and not OperationCanceledException && !context.RequestAborted.IsCancellationRequested)
             LogFailure(log, method.Name, failure);
         if (status?.StatusCode != StatusCode.OK)
             return;

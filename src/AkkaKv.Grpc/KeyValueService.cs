@@ -94,9 +94,13 @@ internal sealed class KeyValueService : V1.KeyValue.KeyValueBase
         {
             throw CallErrors.ExceptionOf(failure.Error);
         }
+        catch (InvalidOperationException ending) when (context.CancellationToken.IsCancellationRequested)
+        {
+            throw new OperationCanceledException("The call ended while an event was written.", ending);
+        }
         catch (OperationCanceledException) when (!context.CancellationToken.IsCancellationRequested)
         {
-            throw CallErrors.ExceptionOf(NodeErrors.Stopped("This node", KvOutcome.NotAttempted));
+            throw CallErrors.ExceptionOf(WatchRoutes.Stopping);
         }
     }
 
