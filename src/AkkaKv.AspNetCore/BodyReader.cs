@@ -10,6 +10,9 @@ namespace AkkaKv.AspNetCore;
 /// <param name="Problem">The reason for a refusal.</param>
 internal readonly record struct RequestBody(byte[] Bytes, long Reserved, ProblemDocument? Problem);
 
+/// <summary>Sets the length of a body from its first piece, or refuses the body before it takes memory.</summary>
+internal delegate ProblemDocument? PrefixCheck(ReadOnlySequence<byte> first, ref int? length);
+
 /// <summary>
 /// Reads a request body of bounded size within bounded time. Memory is reserved at the gate before it is allocated. It is allocated for
 /// the received bytes, not for the announced length.
@@ -33,12 +36,12 @@ internal sealed class BodyReader(RequestGate gate, TimeSpan timeout, TimeProvide
             return new ValueTask<RequestBody>(new RequestBody([], 0, null));
         return length is { } known && TryReadAtOnce(context.Request.BodyReader, (int)known, out RequestBody body)
             ? new ValueTask<RequestBody>(body)
-            : ReadSlowlyAsync(context, new Growing((int?)length, FirstBytes, ValueBytesMax));
+            : ReadSlowlyAsync(context, new Growing((int?)length, ValueBytesMax));
     }
 
-    /// <summary>Reads a body with its own limit. It has no announced length, and usually arrives in one small piece.</summary>
-    public ValueTask<RequestBody> ReadMessageAsync(HttpContext context, int bytesMax) =>
-        ReadSlowlyAsync(context, new Growing(announced: null, capacityMin: 0, bytesMax));
+    /// <summary>Reads a body that has its own limit, and announces its length in its first bytes.</summary>
+    public ValueTask<RequestBody> ReadMessageAsync(HttpContext context, int bytesMax, PrefixCheck check) =>
+        ReadSlowlyAsync(context, new Growing(announced: null, bytesMax) { Check = check });
 
     private bool TryReadAtOnce(PipeReader reader, int length, out RequestBody body)
     {
@@ -103,6 +106,8 @@ internal sealed class BodyReader(RequestGate gate, TimeSpan timeout, TimeProvide
 
     private ProblemDocument? Take(in ReadOnlySequence<byte> received, Growing body)
     {
+        if (body.Length == 0 && body.Check?.Invoke(received, ref body.Announced) is { } refusal)
+            return refusal;
         if (body.Length + received.Length > body.BytesMax)
             return Problems.ValueTooLarge(null, ValueBytesMax);
         if (!TryMakeRoom(body, body.Length + (int)received.Length))
@@ -120,7 +125,7 @@ internal sealed class BodyReader(RequestGate gate, TimeSpan timeout, TimeProvide
     {
         if (needed <= body.Bytes.Length)
             return true;
-        int capacity = (int)Math.Min(body.Announced ?? body.BytesMax, Math.Max(body.CapacityMin, body.Bytes.Length * (long)GrowthFactor));
+        int capacity = (int)Math.Min(body.Announced ?? body.BytesMax, Math.Max(FirstBytes, body.Bytes.Length * (long)GrowthFactor));
         capacity = Math.Max(capacity, needed);
         if (!gate.TryReserve(capacity - body.Reserved, body.Announced ?? capacity))
             return false;
@@ -131,13 +136,13 @@ internal sealed class BodyReader(RequestGate gate, TimeSpan timeout, TimeProvide
 
     private static ValueTask<RequestBody> Refused(ProblemDocument problem) => new(new RequestBody([], 0, problem));
 
-    private sealed class Growing(int? announced, int capacityMin, int bytesMax)
+    private sealed class Growing(int? announced, int bytesMax)
     {
         public byte[] Bytes = [];
 
-        public int? Announced { get; } = announced;
+        public int? Announced = announced;
 
-        public int CapacityMin => capacityMin;
+        public PrefixCheck? Check { get; init; }
 
         public int BytesMax => bytesMax;
 

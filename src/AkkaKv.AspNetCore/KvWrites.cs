@@ -11,6 +11,8 @@ internal sealed class KvWrites(
 {
     private readonly LargeReads reads = new(store, gate.Responses);
 
+    public WriteWindow Window => window;
+
     public StrongRequests Strong { get; } = new(store, gate, window, clock);
 
     public async Task PutAsync(HttpContext context, EntryKey key, KvQuery query)

@@ -20,6 +20,9 @@ internal static class CallErrors
         Detail = "The node takes no compressed messages. Nothing was changed. Turn off the compression of this call.",
     };
 
+    public static ProblemDocument Late { get; } =
+        Problems.Of(new KvError(KvErrorCode.InvalidTimeout, "The deadline has passed. Nothing was changed.")) with { Status = 504 };
+
     public static ProblemDocument Invalid(string sentence) =>
         Problems.OrderMalformed(sentence) with { Detail = $"{sentence} Nothing was changed. Correct the request; see akkakv.proto." };
 
@@ -91,6 +94,7 @@ internal static class CallErrors
         415 => StatusCode.Unimplemented,
         429 or 507 => StatusCode.ResourceExhausted,
         500 => StatusCode.DataLoss,
+        504 => StatusCode.DeadlineExceeded,
         _ => StatusCode.InvalidArgument,
     };
 

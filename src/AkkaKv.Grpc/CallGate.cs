@@ -43,6 +43,10 @@ internal sealed partial class CallGate(RouteServices shared, ILogger<CallGate> l
         context.Features.Set(call);
         ProblemDocument? refusal = isPublic ? null : await shared.Guard.Value.AdmitAsync(context);
 
+        // Valid credentials end the connection's deadline for a login, which would interrupt a watch of the health.
+        if (isPublic)
+            _ = await shared.Guard.Value.IsOperatorAsync(context);
+
         // A compressed message could take any amount of memory.
         if (context.Request.Headers["grpc-encoding"] is { Count: > 0 } encoding && encoding != "identity")
             refusal ??= CallErrors.Compressed;
@@ -86,7 +90,7 @@ internal sealed partial class CallGate(RouteServices shared, ILogger<CallGate> l
 
         await next(context);
         Status? status = CallMetrics.StatusOf(context);
-        if (status?.DebugException is { } failure and not OperationCanceledException && !context.RequestAborted.IsCancellationRequested)
+        if (status?.DebugException is { } failure and not OperationCanceledException && !HasEnded(context))
             LogFailure(log, method.Name, failure);
         if (status?.StatusCode != StatusCode.OK)
             return;
@@ -95,6 +99,10 @@ internal sealed partial class CallGate(RouteServices shared, ILogger<CallGate> l
         await using ITimer deadline = ResponseBytes.AbortLate(context, call.ResponseBytes, shared.Clock);
         await context.Response.BodyWriter.FlushAsync(context.RequestAborted);
     }
+
+    // At a deadline the library closes the response before it cancels the call, so a write may fail in between.
+    private static bool HasEnded(HttpContext context) => context.RequestAborted.IsCancellationRequested
+        || context.Features.Get<IServerCallContextFeature>()?.ServerCallContext.Deadline <= TimeProvider.System.GetUtcNow().UtcDateTime;
 
     // Tools keep this stream open, which must not delay the stop of the node.
     private async Task ReflectAsync(HttpContext context, RequestDelegate next)

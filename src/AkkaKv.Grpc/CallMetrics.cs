@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
 using AkkaKv.Api.Telemetry;
@@ -17,9 +18,11 @@ internal static class CallMetrics
             return next;
         return async context =>
         {
-            RequestTimer timer = RequestGate.Of(node.Value).Metrics.Start(Protocol, operation);
+            long began = Stopwatch.GetTimestamp();
             await next(context);
-            timer.Stop(FailureOf(context));
+            string name = CallState.Of(context).IsUpdate ? "update" : operation;
+            if (RequestGate.Of(node.Value).Metrics is { IsEnabled: true } metrics)
+                metrics.Record(Protocol, name, Stopwatch.GetElapsedTime(began), FailureOf(context));
         };
     }
 

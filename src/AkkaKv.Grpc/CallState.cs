@@ -13,6 +13,9 @@ namespace AkkaKv.Grpc;
 /// <summary>The reservations of one call, and its way to the node. A feature of its request.</summary>
 internal sealed class CallState(RouteServices shared, HttpContext http) : IDisposable
 {
+    /// <summary>The values of a response, and their copy in the web server's buffer.</summary>
+    private const int ResponseCopies = 2;
+
     // Beside the key and the value: the longest context, and the small fields.
     private const int OtherFieldsBytes = 32 << 10;
 
@@ -31,6 +34,8 @@ internal sealed class CallState(RouteServices shared, HttpContext http) : IDispo
 
     public ResponseLease Lease => lease ??= Gate.Responses.Open();
 
+    public bool IsUpdate { get; set; }
+
     public long ResponseBytes { get; private set; }
 
     public static CallState Of(HttpContext context) => context.Features.GetRequiredFeature<CallState>();
@@ -40,12 +45,11 @@ internal sealed class CallState(RouteServices shared, HttpContext http) : IDispo
     /// <summary>Reads the request's message within the budget, checks it, and leaves it for the library.</summary>
     public async Task<ProblemDocument?> ReceiveAsync(MessageDescriptor type)
     {
+        // A watch has no value, and keeps its reservation for a long time.
+        int bytesMax = (type == V1.WatchRequest.Descriptor ? 0 : Node.Limits.ValueBytesMax) + Node.Limits.KeyBytesMax + OtherFieldsBytes;
         try
         {
-            // A watch has no value, and keeps its reservation for a long time.
-            bool isLarge = type != V1.WatchRequest.Descriptor;
-            int bytesMax = (isLarge ? Node.Limits.ValueBytesMax : 0) + Node.Limits.KeyBytesMax + OtherFieldsBytes;
-            (byte[] bytes, reserved, ProblemDocument? problem) = await Entries.Bodies.ReadMessageAsync(http, bytesMax);
+            (byte[] bytes, reserved, ProblemDocument? problem) = await Entries.Bodies.ReadMessageAsync(http, bytesMax, CheckPrefix);
             http.Features.Set<IRequestBodyPipeFeature>(new Received(PipeReader.Create(new ReadOnlySequence<byte>(bytes))));
             return problem ?? MessageCheck.ProblemOf(bytes, type);
         }
@@ -53,9 +57,22 @@ internal sealed class CallState(RouteServices shared, HttpContext http) : IDispo
         {
             return RequestBodies.ProblemOf(unreadable, http);
         }
+
+        // A prefix that arrives in pieces is checked with the whole message.
+        ProblemDocument? CheckPrefix(ReadOnlySequence<byte> first, ref int? length)
+        {
+            var reader = new SequenceReader<byte>(first);
+            if (!reader.TryRead(out _) || !reader.TryReadBigEndian(out int announced))
+                return null;
+            if ((uint)announced > bytesMax - MessageCheck.PrefixBytes)
+                return Problems.ValueTooLarge(null, Node.Limits.ValueBytesMax);
+            length = MessageCheck.PrefixBytes + announced;
+            bool isPut = type == V1.PutRequest.Descriptor || type == V1.BatchPutRequest.Descriptor;
+            return isPut && Entries.Writes.Window.IsClosedFor(announced) ? Problems.Of(Gate.Shed(WriteWindow.Limit)) : null;
+        }
     }
 
-    /// <summary>Reserves the memory of a read's response: its values, and their copy in the web server's buffer.</summary>
+    /// <summary>Reserves the memory of a read's response.</summary>
     public async ValueTask<T> HoldAsync<T>(T response)
         where T : IMessage
     {
@@ -68,7 +85,7 @@ internal sealed class CallState(RouteServices shared, HttpContext http) : IDispo
 
         // This may be an event loop.
         await Task.Yield();
-        return Lease.TryHold(2 * ResponseBytes) ? response : throw CallErrors.ExceptionOf(Gate.Responses.Busy());
+        return Lease.TryHold(ResponseCopies * ResponseBytes) ? response : throw CallErrors.ExceptionOf(Gate.Responses.Busy());
     }
 
     public void Dispose()

@@ -17,13 +17,18 @@ internal sealed class KeyValueService : V1.KeyValue.KeyValueBase
         RequestOptions options = SmallRead(request.Options, context) with { WithoutValues = request.WithoutValues };
         KvResult<EntrySnapshot> read = await call.Node.GetAsync(key, options, CancellationToken.None);
         if (read.Error is { Code: KvErrorCode.ObjectTooLarge, ObjectBytes: var bytes })
-            read = await new LargeReads(call.Node, call.Gate.Responses).ReadAsync(key, options, bytes, call.Lease, CancellationToken.None);
+        {
+            var large = new LargeReads(call.Node, call.Gate.Responses) { KeepsReservation = true };
+            read = await large.ReadAsync(key, options, bytes, call.Lease, CancellationToken.None);
+        }
+
         return await call.HoldAsync(Responses.Of(read.OrThrow()));
     }
 
     public override Task<V1.WriteResponse> Put(V1.PutRequest request, ServerCallContext context)
     {
         CallState call = CallState.Of(context);
+        call.IsUpdate = request.ContentType == ContentTypes.Update;
         BatchPut put = Requests.PutOf(request, call.Shared.Clock.GetUtcNow());
         CallErrors.ThrowIf(KvBatches.AuthorizePut(call.Http, put));
         var write = new KeyWrite(put.Key, put.Put, put.Put.Context, Requests.ConditionOf(request.Condition));

@@ -14,7 +14,7 @@ namespace AkkaKv.Grpc;
 internal static class MessageCheck
 {
     // A flag for compression, and the length.
-    private const int PrefixBytes = 5;
+    public const int PrefixBytes = 5;
     private const int FieldsMax = 16 * Batch.KeysMax;
 
     public static ProblemDocument? ProblemOf(byte[] body, MessageDescriptor type)

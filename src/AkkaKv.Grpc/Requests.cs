@@ -28,7 +28,7 @@ internal static class Requests
         // The library has computed the deadline with the system's clock.
         TimeSpan left = (context.Deadline - TimeProvider.System.GetUtcNow().UtcDateTime) * DeadlineShare;
         if (left <= TimeSpan.Zero)
-            throw new RpcException(new Status(StatusCode.DeadlineExceeded, "The deadline passed before the request began."));
+            throw CallErrors.ExceptionOf(CallErrors.Late);
         return left < (options.Timeout ?? CallState.Of(context).Node.Limits.RequestTimeout) ? options with { Timeout = left } : options;
     }
 

@@ -9,6 +9,9 @@ internal sealed class LargeReads(IKeyValueStore store, ResponseBudget budget)
     /// <summary>An object that has grown since its size was known is read again, at most this many times.</summary>
     private const int RoundsMax = 4;
 
+    /// <summary>The reservation is not reduced after a read, because the caller copies the values and reduces it itself.</summary>
+    public bool KeepsReservation { get; init; }
+
     /// <summary>Reads, and leaves the reservation at the size of what was read.</summary>
     /// <param name="key">The key.</param>
     /// <param name="options">The options of the request.</param>
@@ -49,7 +52,7 @@ internal sealed class LargeReads(IKeyValueStore store, ResponseBudget budget)
         {
             KvResult<EntrySnapshot> result = await LoadAsync(key, options with { ObjectBytesMax = objectBytes }, cancellation);
             if (result.TryGetValue(out EntrySnapshot? entry, out KvError? error))
-                return lease.TryHold(entry.Siblings.Sum(sibling => (long)sibling.Value.Length)) ? result : budget.Busy();
+                return KeepsReservation || lease.TryHold(entry.Siblings.Sum(one => (long)one.Value.Length)) ? result : budget.Busy();
             if (error.Code != KvErrorCode.ObjectTooLarge)
                 return result;
             objectBytes = Math.Max(objectBytes, error.ObjectBytes);

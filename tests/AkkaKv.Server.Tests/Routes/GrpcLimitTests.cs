@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using System.Net;
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
+using AkkaKv.AspNetCore;
 using AkkaKv.AspNetCore.Tests;
 using AkkaKv.Grpc;
 using Google.Protobuf;
@@ -63,11 +64,12 @@ public sealed class GrpcLimitTests(ServedNode node)
         server.Gate.Metrics.AddTo(meter);
 
         await server.Kv.GetAsync(new() { Key = KeyOf("b") });
-        await RefusedAsync(server.Kv.PutAsync(new() { Key = KeyOf("?") }), StatusCode.InvalidArgument, "invalid-bucket");
+        V1.PutRequest update = new() { Key = KeyOf("b"), ContentType = ContentTypes.Update };
+        await RefusedAsync(server.Kv.PutAsync(update), StatusCode.InvalidArgument, "invalid-update");
         (await PostAsync(server, "Scan", [1])).Dispose();
         await server.App.StopAsync();
 
-        string[] expected = ["ok grpc get", "not-attempted grpc put invalid-bucket", "not-attempted grpc list invalid-body"];
+        string[] expected = ["ok grpc get", "not-attempted grpc update invalid-update", "not-attempted grpc list invalid-body"];
         recorded.ShouldBe(expected, ignoreOrder: true);
     }
 
@@ -112,6 +114,20 @@ public sealed class GrpcLimitTests(ServedNode node)
         gate.Responses.Bytes.ShouldBeGreaterThan(ValueBytesMax);
 
         AsyncUnaryCall<V1.WriteResponse> Put(int bytes) => server.Kv.PutAsync(new() { Key = get.Key, Value = Zeros(bytes) });
+    }
+
+    [Fact]
+    public async Task A_large_write_is_shed_by_its_announced_length()
+    {
+        await using RoutesServer server = await StartAsync(node.Facade());
+        byte[] prefix = Framed(new byte[ValueBytesMax])[..5];
+        (await PostAsync(server, "Put", prefix)).Header("akkakv-error").ShouldBe("invalid-body");
+
+        WriteWindow window = RouteServices.Of(server.App.Services).Entries.Value.Writes.Window;
+        window.TryEnter(window.Size, out _).ShouldBeTrue();
+
+        (await PostAsync(server, "Put", prefix)).Header("akkakv-error").ShouldBe("busy");
+        await server.Kv.PutAsync(new() { Key = KeyOf("small") });
     }
 
     [Fact]
