@@ -33,7 +33,7 @@ public sealed class BucketFailureTests
         public KvError Error { get; set; } = null!;
 
         protected override object Invoke(MethodInfo? targetMethod, object?[]? args) => targetMethod!.Name == nameof(IAkkaKvClient.GetAsync)
-            ? ValueTask.FromResult<KvResult<EntrySnapshot>>(new EntrySnapshot([], Context: null, Quorum: null))
-            : ValueTask.FromResult<KvResult<WriteReceipt>>(Error);
+            ? new ValueTask<KvResult<EntrySnapshot>>(new EntrySnapshot([], Context: null, Quorum: null))
+            : new ValueTask<KvResult<WriteReceipt>>(Error);
     }
 }
