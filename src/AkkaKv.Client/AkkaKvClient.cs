@@ -98,6 +98,7 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
         string target = "/strong" + RequestPath.QueryOf(options);
         var shape = new CallShape(HttpMethod.Post, target, request.IsRead, StrongAnswers, AttemptTimeout(options), mayRepeat)
         {
+            Bucket = request.Bucket,
             Body = StrongRequestBody.Write(request, _time.GetUtcNow()),
             ContentType = "application/json",
             KeyHash = KeyRouting.HashOf(request),

@@ -22,6 +22,9 @@ internal sealed record CallShape(
 
     public string? ContentType { get; init; }
 
+    /// <summary>For telemetry, where the path does not name it.</summary>
+    public string? Bucket { get; init; }
+
     public string? Context { get; init; }
 
     public DateTimeOffset? ExpiresAt { get; init; }

@@ -32,7 +32,7 @@ internal sealed class ConnectionPool : IDisposable
             ConnectCallback = (context, cancellation) =>
                 ConnectAsync(options.Resolve?.Invoke(context.DnsEndPoint) ?? context.DnsEndPoint, options.ConnectTimeout, cancellation),
         };
-        Http = new HttpMessageInvoker(handler);
+        Http = new HttpMessageInvoker(new TraceHeaderHandler(handler));
     }
 
     public TlsFiles Files { get; }

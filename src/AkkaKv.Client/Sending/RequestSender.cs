@@ -39,7 +39,11 @@ internal sealed class RequestSender : IDisposable
 
     public Task<Attempt> SendAsync(CallShape shape, CancellationToken cancellation) => SendAsync(shape, NewDeadline(), cancellation);
 
-    public async Task<Attempt> SendAsync(CallShape shape, Deadline deadline, CancellationToken cancellation)
+    public Task<Attempt> SendAsync(CallShape shape, Deadline deadline, CancellationToken cancellation) => CallTelemetry.IsWanted
+        ? CallTelemetry.ObserveAsync(RepeatAsync, shape, deadline, cancellation)
+        : RepeatAsync(shape, deadline, cancellation);
+
+    private async Task<Attempt> RepeatAsync(CallShape shape, Deadline deadline, CancellationToken cancellation)
     {
         bool indeterminate = false;
         (int unsent, int untrusted) = (0, 0);
