@@ -36,8 +36,8 @@ public static class EmbeddedProgram
         builder.Services.AddAkkaKv();
         builder.Services.AddHealthChecks();
         builder.Services.AddOpenTelemetry()
-            .WithMetrics(metrics => metrics.AddMeter("AkkaKv"))
-            .WithTracing(traces => traces.AddSource("Microsoft.AspNetCore", "AkkaKv"));
+            .WithMetrics(metrics => metrics.AddAkkaKvInstrumentation())
+            .WithTracing(traces => traces.AddSource("Microsoft.AspNetCore").AddAkkaKvInstrumentation());
         if (configuration["OTEL_EXPORTER_OTLP_ENDPOINT"] is not null)
             builder.Services.AddOpenTelemetry().UseOtlpExporter();
         WebApplication app = builder.Build();

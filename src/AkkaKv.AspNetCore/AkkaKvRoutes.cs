@@ -28,6 +28,7 @@ internal static class AkkaKvRoutes
         params IReadOnlyList<string> moreIdeas)
     {
         RequestGuard.Protect(routes, guard);
+        HttpMetrics.Measure(routes, node);
         new SecurityRoutes(node).Map(routes);
         var cluster = new ClusterRoutes(node, guard, moreIdeas);
         cluster.MapProbes(routes);

@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
 using AkkaKv.Api.Security;
+using AkkaKv.Api.Telemetry;
 using AkkaKv.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -67,7 +68,14 @@ internal sealed partial class KvEndpoint
         var target = KvTarget.Parse(rawTarget);
         if (target.Kind == KvTargetKind.Elsewhere)
             return next(context);
+        if (!gate.Metrics.IsEnabled)
+            return AdmitAsync(context, guard, target, rawTarget);
+        RequestTimer timer = HttpMetrics.Start(gate.Metrics, HttpOperation.OfKey(context.Request.Method));
+        return HttpMetrics.StopAfterAsync(timer, AdmitAsync(context, guard, target, rawTarget), context);
+    }
 
+    private Task AdmitAsync(HttpContext context, RequestGuard guard, in KvTarget target, string rawTarget)
+    {
         // Without an await, an admitted request needs no further state machine.
         Task<ProblemDocument?> admission = guard.AdmitAsync(context).AsTask();
         return admission is { IsCompletedSuccessfully: true, Result: null }

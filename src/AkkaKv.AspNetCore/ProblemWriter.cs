@@ -12,6 +12,8 @@ internal static class ProblemWriter
     /// <summary>Writes a problem, with the time until a retry if it may succeed later.</summary>
     public static Task WriteAsync(HttpContext context, ProblemDocument problem)
     {
+        // For the metrics.
+        context.Features.Set(problem);
         var response = context.Response;
         if (problem.Retryable && problem.Status is 429 or 503)
             response.Headers.RetryAfter = "1";

@@ -97,15 +97,17 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     public void Finish(List<StoreCompletion> batches)
     {
         long syncing = options.Time.GetTimestamp();
-        Guard("syncing", () =>
-        {
-            if (_mustSync || SyncIsDue())
-                Sync();
-        });
-        foreach (StoreCompletion batch in batches)
-            batch.Outcome = _fault is null ? StoreOutcome.Done : StoreOutcome.Failed;
+        bool syncs = _fault is null && (_mustSync || SyncIsDue());
+        if (syncs)
+            Guard("syncing", Sync);
         Batches += batches.Count;
         CountCommit(syncing);
+        foreach (StoreCompletion batch in batches)
+        {
+            batch.Outcome = _fault is null ? StoreOutcome.Done : StoreOutcome.Failed;
+            batch.Sync = syncs ? (syncing, _lastCommit) : null;
+        }
+
         Guard("preparing", () =>
         {
             engine.Prepare(idle: false);

@@ -33,6 +33,9 @@ public sealed class StoreCompletion
     /// <summary>The active segment must be sealed after this batch.</summary>
     internal bool SealsSegment { get; init; }
 
+    /// <summary>The sync of the batch's commit, in timestamps of <see cref="StoreOptions.Time"/>; null if it had none.</summary>
+    public (long Start, long End)? Sync { get; internal set; }
+
     internal StoreOutcome Outcome { get; set; }
 
     /// <summary>The bytes that the batch counts against the limit of pending bytes.</summary>

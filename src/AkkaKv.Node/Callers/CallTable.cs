@@ -1,5 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Events;
+using AkkaKv.Node.Tracing;
 
 namespace AkkaKv.Node.Callers;
 
@@ -75,7 +76,7 @@ internal sealed class CallTable
             return false;
         ValueTask<Message> task = call.Task;
         call.CancelWith(number, cancellation);
-        bool isPosted = host.TryPost(to, makeRequest(state, caller with { Number = number }));
+        bool isPosted = host.TryPost(to, RequestSpan.Attach(makeRequest(state, caller with { Number = number })));
 
         // If something else has ended the call meanwhile, it has its result, and it can be reused only after it was awaited.
         if (!isPosted && call.TryWithdraw(number))

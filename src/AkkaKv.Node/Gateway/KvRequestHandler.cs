@@ -1,6 +1,7 @@
 using Akka.Actor;
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
+using AkkaKv.Api.Telemetry;
 using AkkaKv.ClusterClient.Messages;
 
 namespace AkkaKv.Node.Gateway;
@@ -23,14 +24,23 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
     {
         switch (message)
         {
-            case KvGet get: _ = AnswerAsync(GetAsync(get), sender, replier, KvGetResponse.Failed); return true;
-            case KvPut put: _ = AnswerAsync(PutAsync(put), sender, replier, KvWriteResponse.Failed); return true;
-            case KvDelete delete: _ = AnswerAsync(DeleteAsync(delete), sender, replier, KvWriteResponse.Failed); return true;
-            case KvNextIds ids: _ = AnswerAsync(NextIdsAsync(ids), sender, replier, KvIdsResponse.Failed); return true;
-            case KvLeaseWorker lease: _ = AnswerAsync(LeaseAsync(lease), sender, replier, KvWorkerResponse.Failed); return true;
-            case KvReleaseWorker release: _ = AnswerAsync(ReleaseAsync(release), sender, replier, KvWorkerResponse.Failed); return true;
+            case KvGet get: _ = AnswerAsync(Start("get"), GetAsync(get), sender, replier, KvGetResponse.Failed); return true;
+            case KvPut put:
+                string operation = put.Put?.ContentType == ContentTypes.Update ? "update" : "put";
+                _ = AnswerAsync(Start(operation), PutAsync(put), sender, replier, KvWriteResponse.Failed);
+                return true;
+            case KvDelete delete:
+                _ = AnswerAsync(Start("delete"), DeleteAsync(delete), sender, replier, KvWriteResponse.Failed);
+                return true;
+            case KvNextIds ids: _ = AnswerAsync(Start("ids"), NextIdsAsync(ids), sender, replier, KvIdsResponse.Failed); return true;
+            case KvLeaseWorker lease:
+                _ = AnswerAsync(timer: default, LeaseAsync(lease), sender, replier, KvWorkerResponse.Failed);
+                return true;
+            case KvReleaseWorker release:
+                _ = AnswerAsync(timer: default, ReleaseAsync(release), sender, replier, KvWorkerResponse.Failed);
+                return true;
             case KvConfigurationRequest:
-                _ = AnswerAsync(ConfigurationAsync(), sender, replier, _ => new KvConfigurationResponse(cluster, default));
+                _ = AnswerAsync(timer: default, ConfigurationAsync(), sender, replier, _ => new KvConfigurationResponse(cluster, default));
                 return true;
             case KvMemberRequest: sender.Tell(new KvMemberResponse(self), replier); return true;
             case KvUnknown { IsRequest: true } unknown: sender.Tell(unknown.ToFailure(), replier); return true;
@@ -38,7 +48,10 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
         }
     }
 
-    private static async Task AnswerAsync<T>(ValueTask<T> answer, IActorRef sender, IActorRef replier, Func<KvError, T> failed)
+    private RequestTimer Start(string operation) => _gate.Metrics.Start("akka", operation);
+
+    private static async Task AnswerAsync<T>(
+        RequestTimer timer, ValueTask<T> answer, IActorRef sender, IActorRef replier, Func<KvError, T> failed)
         where T : IKvMessage
     {
         T response;
@@ -53,6 +66,8 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
             response = failed(ErrorOf(cause));
         }
 
+        timer.Stop(RequestFailure.Of(
+            (response as KvGetResponse)?.Error ?? (response as KvWriteResponse)?.Error ?? (response as KvIdsResponse)?.Error));
         sender.Tell(response, replier);
     }
 

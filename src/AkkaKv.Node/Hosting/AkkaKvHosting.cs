@@ -6,6 +6,7 @@ using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Gateway;
 using AkkaKv.Node.Members;
+using AkkaKv.Node.Metrics;
 using AkkaKv.Node.Remoting;
 using AkkaKv.Node.Sharding;
 using Microsoft.Extensions.Configuration;
@@ -34,11 +35,11 @@ public static class AkkaKvHosting
         ArgumentNullException.ThrowIfNull(services);
         return services
             .AddSingleton(static provider => AkkaKvExtension.Of(provider.GetRequiredService<ActorSystem>()).Api)
-            .AddSingleton<IAkkaKvClient>(static provider => provider.GetRequiredService<IAkkaKvNode>())
-            .AddSingleton<IKeyValueStore>(static provider => provider.GetRequiredService<IAkkaKvNode>())
-            .AddSingleton<IStrongStore>(static provider => provider.GetRequiredService<IAkkaKvNode>())
-            .AddSingleton<IKeyLister>(static provider => provider.GetRequiredService<IAkkaKvNode>())
-            .AddSingleton<IKeyWatcher>(static provider => provider.GetRequiredService<IAkkaKvNode>())
+            .AddSingleton<IAkkaKvClient>(static provider => new InProcessClient(provider.GetRequiredService<IAkkaKvNode>()))
+            .AddSingleton<IKeyValueStore>(static provider => provider.GetRequiredService<IAkkaKvClient>())
+            .AddSingleton<IStrongStore>(static provider => provider.GetRequiredService<IAkkaKvClient>())
+            .AddSingleton<IKeyLister>(static provider => provider.GetRequiredService<IAkkaKvClient>())
+            .AddSingleton<IKeyWatcher>(static provider => provider.GetRequiredService<IAkkaKvClient>())
             .AddSingleton<IClusterAdmin>(static provider => provider.GetRequiredService<IAkkaKvNode>())
             .AddSingleton<INodeDiagnostics>(static provider => provider.GetRequiredService<IAkkaKvNode>());
     }

@@ -6,6 +6,9 @@ using AkkaKv.Node.Inboxes;
 using AkkaKv.Node.Options;
 using AkkaKv.Node.Peers;
 using AkkaKv.Node.Polling;
+using AkkaKv.Node.Tracing;
+using AkkaKv.Storage;
+using AkkaKv.Wire.Codec;
 
 namespace AkkaKv.Node.Loops;
 
@@ -21,6 +24,7 @@ internal sealed class EventLoop : IActorHost
     private readonly RuntimeOptions _options;
     private readonly LoopWorld _world;
     private readonly ActorTable _actors;
+    private readonly LoopTracer _tracer;
     private readonly DeliveryQueue _local = new();
     private readonly DeliveryBatch[] _toLoops;
     private readonly PeerTurn _peers;
@@ -47,6 +51,7 @@ internal sealed class EventLoop : IActorHost
             _toLoops[i] = new DeliveryBatch();
         _peers = new PeerTurn(world.Peers);
         _actors = new ActorTable(options.Self, index, ActorNumbers.From(Random, options.Loops), Timers, this);
+        _tracer = new LoopTracer(options.Self, _actors, world.Clock);
         _store = world.MakeStore?.Invoke(new LoopPort(index, Send, Inbox.PostCompletion));
         _thread = new Thread(Run) { Name = $"{options.Self.Name}-loop-{index}", IsBackground = true };
     }
@@ -87,6 +92,8 @@ internal sealed class EventLoop : IActorHost
 
     public void Send(Address to, Message message)
     {
+        if (_tracer.IsActive)
+            message = _tracer.OnSend(to, message);
         if (to.Node != _options.Self)
             SendToPeer(to, message);
         else if (to.Role == ActorRole.Store)
@@ -217,6 +224,7 @@ internal sealed class EventLoop : IActorHost
         _store?.EndTurn();
         PostToLoops();
         _peers.Flush();
+        _tracer.EndOverdue();
         CompleteCalls();
     }
 
@@ -275,15 +283,23 @@ internal sealed class EventLoop : IActorHost
     private void Complete(object completion)
     {
         if (completion is IRunnable mailbox)
+        {
             mailbox.Run();
-        else
-            _store?.Complete(completion);
+            return;
+        }
+
+        _tracer.Sync = (completion as StoreCompletion)?.Sync;
+        _store?.Complete(completion);
+        _tracer.Sync = null;
     }
 
     private void Handle(ActorCell cell, Message message)
     {
         Counters.Handled++;
-        _actors.Handle(cell, message);
+        if (cell.Operation != 0 || message is TracedRequest)
+            _tracer.Handle(cell, message);
+        else
+            _actors.Handle(cell, message);
     }
 
     private void PostToLoops()

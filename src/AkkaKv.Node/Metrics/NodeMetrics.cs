@@ -1,6 +1,8 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using AkkaKv.Api;
+using AkkaKv.Api.Budget;
+using AkkaKv.Api.Telemetry;
 
 namespace AkkaKv.Node.Metrics;
 
@@ -11,9 +13,6 @@ namespace AkkaKv.Node.Metrics;
 /// </summary>
 internal sealed class NodeMetrics : IDisposable
 {
-    /// <summary>The meter's name.</summary>
-    public const string MeterName = "AkkaKv";
-
     private const string InstrumentPrefix = "akkakv.";
 
     // A collection reads all instruments within this time.
@@ -24,13 +23,14 @@ internal sealed class NodeMetrics : IDisposable
     private readonly TimeProvider _clock;
     private volatile Seen? _seen;
 
-    /// <param name="diagnostics">The reports of the node.</param>
+    /// <param name="api">The reports and the requests of the node.</param>
     /// <param name="node">The node's name: a tag of the meter, because a program may have several nodes.</param>
     /// <param name="clock">Tells how old the last report is.</param>
-    public NodeMetrics(INodeDiagnostics diagnostics, string node, TimeProvider clock)
+    public NodeMetrics(IAkkaKvNode api, string node, TimeProvider clock)
     {
-        (_diagnostics, _clock) = (diagnostics, clock);
-        Meter = new Meter(new MeterOptions(MeterName) { Tags = [new KeyValuePair<string, object?>("akkakv.node", node)] });
+        (_diagnostics, _clock) = (api, clock);
+        Meter = new Meter(new MeterOptions(TelemetryNames.NodeSource) { Tags = [new(TelemetryNames.Node, node)] });
+        RequestGate.Of(api).Metrics.AddTo(Meter);
         AddCounters();
         AddMembers();
         AddBacklogs();
@@ -45,31 +45,6 @@ internal sealed class NodeMetrics : IDisposable
 
     /// <summary>Requests the figures from the node now, so that the next collection does not.</summary>
     public async Task RefreshAsync(CancellationToken cancellation) => _seen = await SeeAsync(cancellation);
-
-    /// <summary>Makes a text of all figures, once for each report: callers at the same time share one report of the node.</summary>
-    /// <param name="write">Writes the values of the meter.</param>
-    /// <returns>A text whose figures are not older than the call.</returns>
-    public Func<CancellationToken, Task<T>> OncePerReport<T>(Func<Meter, T> write)
-        where T : class
-    {
-        var turn = new Lock();
-        (Seen Figures, T Text)? last = null;
-        return async cancellation =>
-        {
-            // This may be an event loop, and reading an instrument may wait for that loop.
-            Seen seen = await SeeAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            lock (turn)
-            {
-                if (last is not { } made || !made.Figures.HasFiguresOf(seen))
-                {
-                    _seen = seen;
-                    last = made = (seen, write(Meter));
-                }
-
-                return made.Text;
-            }
-        };
-    }
 
     public void Dispose() => Meter.Dispose();
 
@@ -192,8 +167,5 @@ internal sealed class NodeMetrics : IDisposable
 
     private static string NameOf(string name) => InstrumentPrefix + name;
 
-    private sealed record Seen(NodeReport Report, NodeHealth? Health, long At)
-    {
-        public bool HasFiguresOf(Seen other) => ReferenceEquals(Report, other.Report) && ReferenceEquals(Health, other.Health);
-    }
+    private sealed record Seen(NodeReport Report, NodeHealth? Health, long At);
 }

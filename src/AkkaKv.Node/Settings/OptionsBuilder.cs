@@ -47,6 +47,7 @@ internal sealed class OptionsBuilder
             {
                 OtlpEndpoint = Optional("Metrics:OtlpEndpoint") is { } url ? new Uri(url) : null,
                 OtlpInterval = Millis("Metrics:OtlpIntervalMillis"),
+                OtlpTracesPerMillion = Optional("Metrics:OtlpTracesPerMillion") is null ? null : Number("Metrics:OtlpTracesPerMillion"),
             },
             Ids = IdSettings.Of(values),
             Akka = AkkaSettings.Of(values),

@@ -85,6 +85,8 @@ internal static class SettingsCatalog
             "The OpenTelemetry collector for metrics as http/protobuf; when unset, the variable OTEL_EXPORTER_OTLP_ENDPOINT; "
                 + "without both nothing is sent."),
         new("Metrics:OtlpIntervalMillis", "60000", SettingRule.Whole(100, 3_600_000), "The time between two exports."),
+        new("Metrics:OtlpTracesPerMillion", null, SettingRule.Whole(0, 1_000_000),
+            "Sends traces to the collector too: those that a client has sampled, and this share of other requests; when unset, none."),
         .. IdSettings.All,
         .. AkkaSettings.All,
         new("Log:Level", "Information", SettingRule.OneOf("Trace", "Debug", "Information", "Warning", "Error", "None"),

@@ -40,4 +40,7 @@ public sealed record MetricsOptions
     public Uri? OtlpEndpoint { get; init; }
 
     public required TimeSpan OtlpInterval { get; init; }
+
+    /// <summary>The share of requests without a trace that begin one; null exports no traces at all.</summary>
+    public int? OtlpTracesPerMillion { get; init; }
 }

@@ -1,7 +1,8 @@
 using System.Diagnostics;
-using System.Text;
 using AkkaKv.Api;
+using AkkaKv.Api.Telemetry;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Wire.Codec;
 
 namespace AkkaKv.Node.Tracing;
 
@@ -13,14 +14,14 @@ namespace AkkaKv.Node.Tracing;
 internal sealed class RequestSpan : IDisposable
 {
     /// <summary>The name of the source.</summary>
-    public const string SourceName = "AkkaKv";
-
-    private static readonly ActivitySource Source = new(SourceName);
+    public const string SourceName = TelemetryNames.NodeSource;
 
     private readonly Activity? _span;
     private bool _isEnded;
 
     private RequestSpan(Activity? span) => _span = span;
+
+    public static ActivitySource Source { get; } = new(SourceName);
 
     /// <summary>True when a listener wants spans.</summary>
     public static bool IsWanted => Source.HasListeners();
@@ -30,21 +31,21 @@ internal sealed class RequestSpan : IDisposable
     /// <param name="key">The key that a client sent. It may be invalid.</param>
     public static RequestSpan Start(string operation, EntryKey key)
     {
-        bool isValid = StoreKey.CanBe(key.Bucket, key.Name.Span);
-        var tags = new ActivityTagsCollection
+        Activity? span = Source.StartActivity(operation, ActivityKind.Client);
+        if (span is { IsAllDataRequested: true })
         {
-            { "db.system.name", "akkakv" },
-            { "db.operation.name", operation },
-        };
-        if (isValid)
-        {
-            tags.Add("db.collection.name", key.Bucket);
-            tags.Add("akkakv.key.hash", StoreKey.Of(key.Bucket, key.Name.Span).Hash.ToString("x16"));
+            bool isValid = StoreKey.CanBe(key.Bucket, key.Name.Span);
+            DatabaseSpan.Describe(span, operation, isValid ? key.Bucket : null);
+            span.SetTag("akkakv.key.hash", isValid ? StoreKey.Of(key.Bucket, key.Name.Span).Hash.ToString("x16") : null);
         }
 
-        string name = isValid ? $"{operation} {key.Bucket}" : operation;
-        return new RequestSpan(Source.StartActivity(name, ActivityKind.Client, default(ActivityContext), tags));
+        return new RequestSpan(span);
     }
+
+    /// <summary>Lets a message to the actors continue the trace, if the current span is that of a sampled request.</summary>
+    public static Message Attach(Message request) => IsWanted && Activity.Current is { Recorded: true } span && span.Source == Source
+        ? new TracedRequest(request, span.Context)
+        : request;
 
     /// <summary>Records how the request ended.</summary>
     public KvResult<EntrySnapshot> End(KvResult<EntrySnapshot> result)
@@ -79,7 +80,7 @@ internal sealed class RequestSpan : IDisposable
     public void Dispose()
     {
         if (!_isEnded)
-            Fail("cancelled");
+            DatabaseSpan.Fail(_span, RequestFailure.Cancelled);
         _span?.Dispose();
     }
 
@@ -88,7 +89,7 @@ internal sealed class RequestSpan : IDisposable
         _isEnded = true;
         if (_span is not { IsAllDataRequested: true } span)
             return;
-        span.SetTag("akkakv.outcome", outcome);
+        span.SetTag(TelemetryNames.Outcome, outcome);
         span.SetTag("akkakv.siblings", siblings);
         if (quorum is null)
             return;
@@ -100,19 +101,11 @@ internal sealed class RequestSpan : IDisposable
 
     private void Fail(KvError error)
     {
-        Fail(error.Slug);
-        _span?.SetTag("akkakv.outcome", EnumText.Of(error.Outcome));
+        _isEnded = true;
+        DatabaseSpan.Fail(_span, RequestFailure.Of(error));
         if (error.Needed is { } needed)
             _span?.SetTag("akkakv.quorum.needed", needed);
         if (error.Got is { } got)
             _span?.SetTag("akkakv.quorum.got", got);
-    }
-
-    // The error's text is left out, because it may name the key.
-    private void Fail(string type)
-    {
-        _isEnded = true;
-        _span?.SetTag("error.type", type);
-        _span?.SetStatus(ActivityStatusCode.Error);
     }
 }

@@ -12,6 +12,7 @@ internal sealed class Dispatcher(RedisClient client)
     private static readonly Reply Queued = Reply.Status("QUEUED");
 
     private readonly ReplyBatch _replies = new(client.Output);
+    private readonly CommandMetrics _metrics = new(client, "redis", CommandTable.ByName.ContainsKey);
 
     // An operator may see the slow log without a permission to read keys, values or channels.
     private readonly Func<Request, IEnumerable<string>> _showSlow = client.Login.IsRequired
@@ -38,7 +39,7 @@ internal sealed class Dispatcher(RedisClient client)
             using ResponseLease lease = client.Node.Gate.Responses.Open();
             Command? command = CommandTable.ByName.GetValueOrDefault(request.Name);
             bool hadEffect = request.Name is "exec" or "unsubscribe" or "punsubscribe" || command is { Writes: true };
-            // The wait of a blocked command is not for the slow log.
+            // The wait of a blocked command is not for the slow log or the metrics.
             if (command is KeyCommand { TimeoutIndex: not 0 })
                 startedAt = client.Node.Clock.GetTimestamp();
             await ReplyAsync(request, client.Node.Router.Hold(alone, lease, hadEffect), startedAt);
@@ -105,6 +106,8 @@ internal sealed class Dispatcher(RedisClient client)
 
     private ValueTask ReplyAsync(Request request, Reply reply, long startedAt)
     {
+        _metrics.Record(request.Name, reply, startedAt);
+
         // The replies behind a slow one are late too. Recording them all would add work when the node is busiest.
         if (startedAt != _slowStart && client.Node.SlowLog.TryRecord(client, request, startedAt, _showSlow))
             _slowStart = startedAt;

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using AkkaKv.Api.Security;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Commands;
@@ -15,6 +16,11 @@ internal sealed class MemcachedDispatcher(RedisClient client)
     // Clients choose their commands by this number.
     private const string Version = "1.6.18";
 
+    private static readonly FrozenSet<string> CommandNames =
+        "get gets gat gats set add replace append prepend cas delete incr decr touch mg ms md ma me mn stats version flush_all quit login"
+            .Split(' ').ToFrozenSet(StringComparer.Ordinal);
+
+    private readonly CommandMetrics _metrics = new(client, "memcached", CommandNames.Contains);
     private readonly ReplyBatch _replies = new(client.Output);
     private readonly Queue<Pending> _waiting = [];
 
@@ -31,25 +37,25 @@ internal sealed class MemcachedDispatcher(RedisClient client)
             {
                 if (client.Login.IsMissing && request.Name == "set")
                 {
-                    await ReplyAsync(await MemcachedAccess.LoginAsync(client, request.Parts[^1]), hasNoReply);
+                    await FinishAsync("login", await MemcachedAccess.LoginAsync(client, request.Parts[^1]), hasNoReply);
                     continue;
                 }
 
                 ItemRequest? onItems = client.Login.IsMissing ? null : ItemRequest.Of(request);
                 if (onItems is not null)
                 {
-                    _waiting.Enqueue(new Pending(onItems, Authorize(request, onItems), hasNoReply));
+                    _waiting.Enqueue(new Pending(request.Name, onItems, Authorize(request, onItems), hasNoReply));
                     continue;
                 }
 
                 await RunWaitingAsync();
                 _ = Authorize(request, onItems: null);
-                await ReplyAsync(await RunAloneAsync(request, request.Count - (hasNoReply ? 1 : 0)), hasNoReply);
+                await FinishAsync(request.Name, await RunAloneAsync(request, request.Count - (hasNoReply ? 1 : 0)), hasNoReply);
             }
             catch (RedisException error)
             {
                 await RunWaitingAsync();
-                await ReplyAsync(error.Reply, hasNoReply);
+                await FinishAsync(request.Name, error.Reply, hasNoReply);
             }
         }
 
@@ -93,9 +99,11 @@ internal sealed class MemcachedDispatcher(RedisClient client)
         if (pending.HasFailed)
             return;
         pending.HasFailed = reply.IsError;
-        await ReplyAsync(reply.IsError ? reply : pending.Request.Show(reply), pending.HasNoReply);
+        await (reply.IsError
+            ? FinishAsync(pending.Name, reply, pending.HasNoReply)
+            : ReplyAsync(pending.Request.Show(reply), pending.HasNoReply));
         if (!reply.IsError && ++pending.Replies == pending.Request.Keys.Length)
-            await ReplyAsync(pending.Request.End, pending.HasNoReply);
+            await FinishAsync(pending.Name, pending.Request.End, pending.HasNoReply);
     }
 
     // A user that cannot refresh the item must not take that task from the others, so it gets a miss.
@@ -134,6 +142,12 @@ internal sealed class MemcachedDispatcher(RedisClient client)
         return MemcachedText.Line(string.Concat(figures.Select(static figure => $"STAT {figure}\r\n")) + "END");
     }
 
+    private ValueTask FinishAsync(string command, Reply last, bool hasNoReply)
+    {
+        _metrics.Record(command, last, client.UsedAt);
+        return ReplyAsync(last, hasNoReply);
+    }
+
     private ValueTask ReplyAsync(Reply reply, bool hasNoReply)
     {
         if (hasNoReply && reply.IsError)
@@ -141,7 +155,7 @@ internal sealed class MemcachedDispatcher(RedisClient client)
         return hasNoReply || reply.Bytes.IsEmpty ? default : _replies.AddAsync(reply.IsError ? MemcachedText.ErrorOf(reply) : reply);
     }
 
-    private sealed record Pending(ItemRequest Request, Permissions Needed, bool HasNoReply)
+    private sealed record Pending(string Name, ItemRequest Request, Permissions Needed, bool HasNoReply)
     {
         public int Replies { get; set; }
 

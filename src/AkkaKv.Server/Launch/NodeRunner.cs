@@ -54,7 +54,9 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
             await StartHttpAsync(app);
             await using var export = options.Metrics.OtlpEndpoint is { } collector
                 ? OtlpExport.Start(
-                    metrics, new OtlpTarget(collector, options.Metrics.OtlpInterval, options.Node.Name!), TimeProvider.System)
+                    metrics,
+                    new OtlpTarget(collector, options.Metrics.OtlpInterval, options.Node.Name!, options.Metrics.OtlpTracesPerMillion),
+                    TimeProvider.System)
                 : null;
             app.Lifetime.ApplicationStopping.Register(service.Close);
             return await RunHostAsync(app, service, security, signals, parentGone);

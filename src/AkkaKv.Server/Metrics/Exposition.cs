@@ -1,102 +1,40 @@
 using System.Diagnostics.Metrics;
-using System.Globalization;
-using System.Text;
+using OpenTelemetry.Metrics;
 
 namespace AkkaKv.Server.Metrics;
 
-/// <summary>
-/// A meter's current values in the Prometheus text exposition format 0.0.4. Names have "_" for characters that are not
-/// allowed, and counters end with "_total". Names and labels are sorted, so that the same values give the same text.
-/// </summary>
-internal static class Exposition
+/// <summary>The response to a scrape.</summary>
+internal sealed record ScrapeResponse(int Status, string? ContentType, ReadOnlyMemory<byte> Body);
+
+/// <summary>A meter's values, as OpenTelemetry's exporter for Prometheus writes them. Histograms count from its creation.</summary>
+internal sealed class Exposition : IDisposable
 {
-    public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
+    private readonly MeterProvider _provider;
+    private readonly RequestDelegate _export;
 
-    /// <summary>Reads every instrument of the meter once and writes its values.</summary>
-    public static string Of(Meter meter)
+    public Exposition(Meter meter, IServiceProvider services)
     {
-        var families = new SortedDictionary<string, Family>(StringComparer.Ordinal);
-        using var listener = new MeterListener
+        _provider = NodeMeterProvider.BuilderOf(meter).AddPrometheusExporter(static options =>
         {
-            InstrumentPublished = (instrument, listening) =>
-            {
-                if (ReferenceEquals(instrument.Meter, meter))
-                    listening.EnableMeasurementEvents(instrument);
-            },
-        };
-        listener.SetMeasurementEventCallback<long>(
-            (instrument, value, tags, _) => Add(families, instrument, tags, value.ToString(CultureInfo.InvariantCulture)));
-        listener.SetMeasurementEventCallback<double>((instrument, value, tags, _) => Add(families, instrument, tags, NumberText(value)));
-        listener.Start();
-        listener.RecordObservableInstruments();
-        return Written(families);
+            options.ScopeInfoEnabled = false;
+            options.TargetInfoEnabled = false;
+            options.ScrapeResponseCacheDurationMilliseconds = 0;
+        }).Build();
+        _export = new ApplicationBuilder(services).UseOpenTelemetryPrometheusScrapingEndpoint(
+            _provider, static _ => true, path: null, configureBranchedPipeline: null, optionsName: null).Build();
     }
 
-    private static string Written(SortedDictionary<string, Family> families)
+    /// <summary>Writes into memory: the exporter holds its buffer until it is sent, so a slow client would delay all scrapes.</summary>
+    /// <param name="mediaType">The format, as in the header Accept.</param>
+    public async Task<ScrapeResponse> WriteAsync(string mediaType)
     {
-        var text = new StringBuilder();
-        foreach ((string name, Family family) in families)
-        {
-            if (family.Meaning.Length > 0)
-                text.Append("# HELP ").Append(name).Append(' ').Append(Escaped(family.Meaning, quotes: false)).Append('\n');
-            text.Append("# TYPE ").Append(name).Append(' ').Append(family.IsCounter ? "counter" : "gauge").Append('\n');
-            foreach ((string labels, string value) in family.Samples)
-                text.Append(name).Append(labels).Append(' ').Append(value).Append('\n');
-        }
-
-        return text.ToString();
+        using var body = new MemoryStream();
+        var context = new DefaultHttpContext { Request = { Method = HttpMethods.Get }, Response = { Body = body } };
+        context.Request.Headers.Accept = mediaType;
+        await _export(context);
+        await context.Response.CompleteAsync();
+        return new ScrapeResponse(context.Response.StatusCode, context.Response.ContentType, body.ToArray());
     }
 
-    private static void Add(
-        SortedDictionary<string, Family> families, Instrument instrument, ReadOnlySpan<KeyValuePair<string, object?>> tags, string value)
-    {
-        bool isCounter = instrument is ObservableCounter<long> or ObservableCounter<double>;
-        string name = NameText(instrument.Name) + (isCounter ? "_total" : "");
-        if (!families.TryGetValue(name, out var family))
-            families[name] = family = new Family(isCounter, instrument.Description ?? "");
-        family.Samples[LabelsText(tags)] = value;
-    }
-
-    private static string LabelsText(ReadOnlySpan<KeyValuePair<string, object?>> tags)
-    {
-        if (tags.IsEmpty)
-            return "";
-        var text = new StringBuilder("{");
-        foreach ((string name, object? value) in tags)
-        {
-            if (text.Length > 1)
-                text.Append(',');
-            string shown = Convert.ToString(value, CultureInfo.InvariantCulture) ?? "";
-            text.Append(NameText(name)).Append("=\"").Append(Escaped(shown, quotes: true)).Append('"');
-        }
-
-        return text.Append('}').ToString();
-    }
-
-    private static string NameText(string name)
-    {
-        var text = new StringBuilder(name.Length);
-        foreach (char c in name)
-            text.Append(char.IsAsciiLetter(c) || c == '_' || (char.IsAsciiDigit(c) && text.Length > 0) ? c : '_');
-        return text.ToString();
-    }
-
-    private static string Escaped(string value, bool quotes)
-    {
-        string text = value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal);
-        return quotes ? text.Replace("\"", "\\\"", StringComparison.Ordinal) : text;
-    }
-
-    private static string NumberText(double value) => value switch
-    {
-        double.PositiveInfinity => "+Inf",
-        double.NegativeInfinity => "-Inf",
-        double.NaN => "NaN",
-        _ => value.ToString("R", CultureInfo.InvariantCulture),
-    };
-
-    private sealed record Family(bool IsCounter, string Meaning)
-    {
-        public SortedDictionary<string, string> Samples { get; } = new(StringComparer.Ordinal);
-    }
+    public void Dispose() => _provider.Dispose();
 }

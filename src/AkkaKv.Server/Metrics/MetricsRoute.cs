@@ -1,4 +1,4 @@
-using System.Text;
+using System.Diagnostics;
 using AkkaKv.Node.Metrics;
 
 namespace AkkaKv.Server.Metrics;
@@ -6,21 +6,52 @@ namespace AkkaKv.Server.Metrics;
 /// <summary><c>GET /metrics</c> for Prometheus.</summary>
 internal static class MetricsRoute
 {
-    private static readonly string[] ReadMethods = [HttpMethods.Get, HttpMethods.Head];
+    private const string OpenMetrics = "application/openmetrics-text";
 
-    /// <summary>Adds the route. Query parameters of Prometheus are ignored.</summary>
+    private static readonly string[] ReadMethods = [HttpMethods.Get, HttpMethods.Head];
+    private static readonly TimeSpan SharedScrapePause = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>Adds the route. Concurrent scrapes share one response. Query parameters are ignored.</summary>
     public static void Map(IEndpointRouteBuilder routes, NodeMetrics metrics)
     {
-        var textOf = metrics.OncePerReport(static meter => Encoding.UTF8.GetBytes(Exposition.Of(meter)));
-        routes.MapMethods("/metrics", ReadMethods, context => AnswerAsync(context, textOf));
+        // Made by the first scrape, so that it costs neither the start nor the requests of a node that is never scraped.
+        var exposition = new Lazy<Exposition>(() => Open(metrics, routes.ServiceProvider));
+        SharedCall<ScrapeResponse> plain = ScrapesIn("text/plain; version=0.0.4");
+        SharedCall<ScrapeResponse> withExemplars = ScrapesIn($"{OpenMetrics}; version=1.0.0");
+        routes.MapMethods("/metrics", ReadMethods, context => AnswerAsync(context, TakesOpenMetrics(context) ? withExemplars : plain));
+
+        SharedCall<ScrapeResponse> ScrapesIn(string mediaType) =>
+            new(() => Task.Run(() => ScrapeAsync(exposition.Value, metrics, mediaType)), SharedScrapePause, TimeProvider.System);
     }
 
-    private static async Task AnswerAsync(HttpContext context, Func<CancellationToken, Task<byte[]>> textOf)
+    private static Exposition Open(NodeMetrics metrics, IServiceProvider services)
     {
-        byte[] body = await textOf(context.RequestAborted);
-        context.Response.ContentType = Exposition.ContentType;
-        context.Response.ContentLength = body.Length;
+        var exposition = new Exposition(metrics.Meter, services);
+        services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped.Register(exposition.Dispose);
+        return exposition;
+    }
+
+    private static bool TakesOpenMetrics(HttpContext context) => context.Request.GetTypedHeaders().Accept
+        .Any(static type => type.MediaType.Equals(OpenMetrics, StringComparison.OrdinalIgnoreCase) && type.Quality is not 0);
+
+    private static async Task<ScrapeResponse> ScrapeAsync(Exposition exposition, NodeMetrics metrics, string mediaType)
+    {
+        // The span of a scrape must not become the exemplar of every counter.
+        Activity.Current = null;
+
+        // The report arrives on an event loop, and reading an instrument may wait for that loop.
+        await metrics.RefreshAsync(CancellationToken.None);
+        await Task.Yield();
+        return await exposition.WriteAsync(mediaType);
+    }
+
+    private static async Task AnswerAsync(HttpContext context, SharedCall<ScrapeResponse> scrapes)
+    {
+        ScrapeResponse scrape = await scrapes.GetAsync(context.RequestAborted);
+        context.Response.StatusCode = scrape.Status;
+        context.Response.ContentType = scrape.ContentType;
+        context.Response.ContentLength = scrape.Body.Length;
         if (!HttpMethods.IsHead(context.Request.Method))
-            await context.Response.BodyWriter.WriteAsync(body, context.RequestAborted);
+            await context.Response.BodyWriter.WriteAsync(scrape.Body, context.RequestAborted);
     }
 }

@@ -1,8 +1,10 @@
+using AkkaKv.Api.Telemetry;
 using AkkaKv.Node.Metrics;
+using OpenTelemetry;
 using OpenTelemetry.Exporter;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
-using OpenTelemetry;
+using OpenTelemetry.Trace;
 
 namespace AkkaKv.Server.Metrics;
 
@@ -10,31 +12,32 @@ namespace AkkaKv.Server.Metrics;
 /// <param name="Collector">The collector's URL; "/v1/metrics" is added unless the URL ends with it.</param>
 /// <param name="Interval">The time between two exports.</param>
 /// <param name="Node">The name of the node; the exports carry it as <c>service.instance.id</c>.</param>
-internal sealed record OtlpTarget(Uri Collector, TimeSpan Interval, string Node);
+/// <param name="TracesPerMillion">The share of requests without a trace that begin one; null exports no traces at all.</param>
+internal sealed record OtlpTarget(Uri Collector, TimeSpan Interval, string Node, int? TracesPerMillion = null);
 
 /// <summary>
-/// Sends the meter to an OpenTelemetry collector as http/protobuf. If the collector does not respond, only these exports
+/// Sends the meter and spans to an OpenTelemetry collector as http/protobuf. If the collector does not respond, only these exports
 /// are lost. Values are cumulative, so the next export contains everything.
 /// </summary>
 internal sealed class OtlpExport : IAsyncDisposable
 {
     private const int TimeoutMillis = 5_000;
+    private const string MetricsPath = "/v1/metrics";
 
     private readonly CancellationTokenSource _stop = new();
     private readonly NodeMetrics _metrics;
     private readonly BaseExportingMetricReader _reader;
     private readonly MeterProvider _provider;
+    private readonly TracerProvider? _traces;
     private readonly Task _running;
 
     private OtlpExport(NodeMetrics metrics, OtlpTarget target, TimeProvider clock)
     {
         _metrics = metrics;
-        _reader = new BaseExportingMetricReader(new OtlpMetricExporter(OptionsOf(target.Collector)));
-        _provider = Sdk.CreateMeterProviderBuilder()
-            .ConfigureResource(resource => resource.AddService("akkakv", serviceInstanceId: target.Node))
-            .AddMeter(NodeMetrics.MeterName)
-            .AddReader(_reader)
-            .Build();
+        _reader = new BaseExportingMetricReader(new OtlpMetricExporter(OptionsOf(target.Collector, MetricsPath)));
+        ResourceBuilder resource = ResourceBuilder.CreateDefault().AddService("akkakv", serviceInstanceId: target.Node);
+        _provider = NodeMeterProvider.BuilderOf(metrics.Meter).SetResourceBuilder(resource).AddReader(_reader).Build();
+        _traces = target.TracesPerMillion is { } share ? TracesTo(target.Collector, resource, share / 1e6) : null;
         _running = RunAsync(target.Interval, clock);
     }
 
@@ -47,18 +50,26 @@ internal sealed class OtlpExport : IAsyncDisposable
         await _running;
         _provider.Shutdown(TimeoutMillis);
         _provider.Dispose();
+        _traces?.Dispose();
         _stop.Dispose();
     }
 
+    // The span of the web server connects the client's span with the node's. It has no attributes, so it does not show the key.
+    private static TracerProvider TracesTo(Uri collector, ResourceBuilder resource, double share) => Sdk.CreateTracerProviderBuilder()
+        .SetResourceBuilder(resource)
+        .SetSampler(new ParentBasedSampler(new TraceIdRatioBasedSampler(share)))
+        .AddSource("Microsoft.AspNetCore", TelemetryNames.NodeSource)
+        .AddProcessor(new BatchActivityExportProcessor(new OtlpTraceExporter(OptionsOf(collector, "/v1/traces"))))
+        .Build();
+
     /// <summary>Headers and other options come from OpenTelemetry's variables, such as <c>OTEL_EXPORTER_OTLP_HEADERS</c>.</summary>
-    private static OtlpExporterOptions OptionsOf(Uri collector)
+    private static OtlpExporterOptions OptionsOf(Uri collector, string path)
     {
-        const string Signal = "/v1/metrics";
         string url = collector.ToString().TrimEnd('/');
         return new OtlpExporterOptions
         {
             Protocol = OtlpExportProtocol.HttpProtobuf,
-            Endpoint = new Uri(url.EndsWith(Signal, StringComparison.Ordinal) ? url : url + Signal),
+            Endpoint = new Uri((url.EndsWith(MetricsPath, StringComparison.Ordinal) ? url[..^MetricsPath.Length] : url) + path),
             TimeoutMilliseconds = TimeoutMillis,
         };
     }

@@ -14,7 +14,7 @@ internal static class PeerRules
     /// <param name="partitions">The number of partitions of the ring.</param>
     public static string? RefusalOf(in Received received, int partitions)
     {
-        Message message = received.Message;
+        Message message = TracedRequest.Unwrap(received.Message);
         string name = message.GetType().Name;
         if (MessageRegistry.Find(message.GetType()) is not { } registration || !registration.IsTakenBy(received.Role))
             return $"{RoleText(received.Role)} takes no {name} from other nodes";

@@ -22,18 +22,24 @@ public sealed class WireCodec : IMessageCodec
     public static WireCodec Instance { get; } = new();
 
     /// <inheritdoc/>
-    public MessageClass ClassOf(Message message) => MessageRegistry.Of(message).ClassOf(message);
+    public MessageClass ClassOf(Message message) =>
+        message is TracedRequest traced ? ClassOf(traced.Request) : MessageRegistry.Of(message).ClassOf(message);
 
     /// <inheritdoc/>
     /// <remarks>An earlier release would store a structured write as bytes.</remarks>
-    public int VersionOf(Message message) => message is GatewayForwardedPutRequest put && ContentTypes.IsStructured(put.Content.ContentType)
-        ? VersionOfStructures
-        : MessageRegistry.Of(message).Version;
+    public int VersionOf(Message message) => message switch
+    {
+        TracedRequest traced => VersionOf(traced.Request),
+        GatewayForwardedPutRequest put when ContentTypes.IsStructured(put.Content.ContentType) => VersionOfStructures,
+        _ => MessageRegistry.Of(message).Version,
+    };
 
     /// <inheritdoc/>
     public void Encode(NodeId sender, ActorRole role, ulong number, Message message, IBufferWriter<byte> output)
     {
         var envelope = new V1.Envelope { Role = (uint)role, Number = number };
+        if (message is TracedRequest traced)
+            (envelope.TraceParent, message) = (traced.EncodeParent(), traced.Request);
         MessageRegistry.Of(message).Write(envelope, message, sender);
         int size = envelope.CalculateSize();
         envelope.WriteTo(output.GetSpan(size)[..size]);
@@ -60,6 +66,10 @@ public sealed class WireCodec : IMessageCodec
         }
 
         Message message = registration.Read(envelope, sender);
+
+        // A response may go directly to a caller, which would not unwrap it.
+        if (!envelope.TraceParent.IsEmpty && registration.ResponseTo(message) is not null)
+            message = TracedRequest.Read(message, envelope.TraceParent.Span);
         received = new Received(Fields.RoleOf(envelope.Role), envelope.Number, message);
         return true;
     }

@@ -26,8 +26,8 @@ public sealed class NodeMetricsTests
 
         await metrics.RefreshAsync(CancellationToken.None);
 
-        string[] samples = [.. Exposition.Of(metrics.Meter).Split('\n').Where(line => line.Length > 0 && line[0] != '#')];
-        samples.ShouldBe(
+        string[] samples = [.. (await Scrape.TextAsync(metrics.Meter)).Split('\n').Where(line => line.Length > 0 && line[0] != '#')];
+        samples.Order(StringComparer.Ordinal).ShouldBe(
         [
             "akkakv_clock_skew_seconds{member=\"node-2\"} -0.25",
             "akkakv_differing_keys{member=\"node-2\"} 5",
@@ -59,23 +59,24 @@ public sealed class NodeMetricsTests
         var node = new FakeAkkaKv { Report = Report() };
         using var metrics = new NodeMetrics(node, "node-1", TimeProvider.System);
         await metrics.RefreshAsync(CancellationToken.None);
-        Exposition.Of(metrics.Meter).ShouldContain("akkakv_phi");
+        using Exposition exposition = Scrape.Open(metrics.Meter);
+        (await Scrape.TextAsync(exposition)).ShouldContain("akkakv_phi");
 
         node.Report = NodeReport.Nothing;
         await metrics.RefreshAsync(CancellationToken.None);
 
-        string text = Exposition.Of(metrics.Meter);
+        string text = await Scrape.TextAsync(exposition);
         text.ShouldContain("akkakv_report_complete 0");
         text.ShouldNotContain("akkakv_phi");
         text.ShouldNotContain("akkakv_read_repairs_total");
     }
 
     [Fact]
-    public void A_program_that_collects_gets_the_present_without_a_refresh()
+    public async Task A_program_that_collects_gets_the_present_without_a_refresh()
     {
         using var metrics = new NodeMetrics(new FakeAkkaKv { Report = Report() }, "node-7", TimeProvider.System);
 
-        Exposition.Of(metrics.Meter).ShouldContain("akkakv_read_repairs_total 12");
+        (await Scrape.TextAsync(metrics.Meter)).ShouldContain("akkakv_read_repairs_total 12");
 
         metrics.Meter.Name.ShouldBe("AkkaKv");
         metrics.Meter.Tags.ShouldNotBeNull().ShouldContain(new KeyValuePair<string, object?>("akkakv.node", "node-7"));
@@ -128,7 +129,9 @@ public sealed class NodeMetricsTests
         var refused = await client.PostAsync("/metrics", null);
 
         answer.Content.Headers.ContentType!.ToString().ShouldBe("text/plain; version=0.0.4; charset=utf-8");
-        (await answer.Content.ReadAsStringAsync()).ShouldContain("\n# TYPE akkakv_phi gauge\nakkakv_phi{member=\"node-2\"} 9.5\n");
+        string text = await answer.Content.ReadAsStringAsync();
+        text.ShouldContain("\n# TYPE akkakv_phi gauge\n");
+        text.ShouldContain("\nakkakv_phi{member=\"node-2\"} 9.5\n");
         await refused.ProblemAsync(405, "method-not-allowed");
     }
 
@@ -151,7 +154,7 @@ public sealed class NodeMetricsTests
         };
     }
 
-    private static string Root()
+    internal static string Root()
     {
         var at = new DirectoryInfo(AppContext.BaseDirectory);
         while (!File.Exists(Path.Combine(at!.FullName, "AkkaKv.sln")))

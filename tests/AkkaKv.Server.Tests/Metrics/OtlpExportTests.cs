@@ -11,6 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace AkkaKv.Server.Tests.Metrics;
 
+[Collection(nameof(ObservedCluster))]
 public sealed class OtlpExportTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -35,6 +36,28 @@ public sealed class OtlpExportTests
     }
 
     [Fact]
+    public async Task A_collector_gets_only_the_traces_that_a_client_has_sampled_and_no_key()
+    {
+        var received = new TaskCompletionSource<(string, string?, string Body)>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using WebApplication collector = await CollectorAsync(received, "/v1/traces");
+        await using ObservedCluster cluster = await ObservedCluster.StartAsync();
+        var target = new OtlpTarget(new Uri(collector.Urls.Single() + "/v1/metrics"), TimeSpan.FromHours(1), "a", TracesPerMillion: 0);
+
+        await using (OtlpExport.Start(cluster.Metrics, target, TimeProvider.System))
+        {
+            (await cluster.Http.PutAsync("/kv/unsampled/secret", new StringContent("v"))).EnsureSuccessStatusCode();
+            cluster.Http.DefaultRequestHeaders.Add("traceparent", $"00-{Convert.ToHexStringLower("a client's trace"u8)}-{1:x16}-01");
+            (await cluster.Http.PutAsync("/kv/carts/secret", new StringContent("v"))).EnsureSuccessStatusCode();
+        }
+
+        string body = (await received.Task.WaitAsync(Patience)).Body;
+        body.ShouldContain("a client's trace");
+        body.ShouldContain("disk sync");
+        body.ShouldNotContain("unsampled");
+        body.ShouldNotContain("secret");
+    }
+
+    [Fact]
     public async Task Stopping_does_not_need_a_collector()
     {
         using var metrics = new NodeMetrics(new FakeAkkaKv(), "node-1", TimeProvider.System);
@@ -47,7 +70,8 @@ public sealed class OtlpExportTests
         await export.DisposeAsync().AsTask().WaitAsync(Patience);
     }
 
-    private static async Task<WebApplication> CollectorAsync(TaskCompletionSource<(string Path, string? Type, string Body)> received)
+    private static async Task<WebApplication> CollectorAsync(
+        TaskCompletionSource<(string Path, string? Type, string Body)> received, string? onlyPath = null)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore();
@@ -57,7 +81,8 @@ public sealed class OtlpExportTests
         {
             using var body = new MemoryStream();
             await context.Request.Body.CopyToAsync(body);
-            received.TrySetResult((context.Request.Path, context.Request.ContentType, Encoding.Latin1.GetString(body.ToArray())));
+            if (onlyPath is null || context.Request.Path == onlyPath)
+                received.TrySetResult((context.Request.Path, context.Request.ContentType, Encoding.Latin1.GetString(body.ToArray())));
         });
         await app.StartAsync();
         return app;

@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Replica;
 using AkkaKv.Wire.Codec;
 using AkkaKv.Wire.Frames;
 using Google.Protobuf;
@@ -61,6 +63,41 @@ public sealed class OlderReleaseTests(ITestOutputHelper output)
             byte[] again = Encoded(received.Message, received.Role, received.Number);
             Frozen1.Envelope.Parser.WithDiscardUnknownFields(true).ParseFrom(again).ShouldBe(older, message.GetType().Name);
         }
+    }
+
+    [Fact]
+    public void A_trace_reaches_this_release_and_does_not_change_the_request_for_an_older_one()
+    {
+        var read = new ReplicaReadRequest(StoreKey.Of("b", "k"u8), 5, new Address(MessageGenerator.Sender, ActorRole.Request, 9));
+        var traced = new TracedRequest(read, Parent);
+
+        Decoded(Encoded(traced)).ShouldBe(traced);
+        Frozen1.Envelope.Parser.WithDiscardUnknownFields(true).ParseFrom(Encoded(traced)).ToByteArray().ShouldBe(Encoded(read));
+        WireCodec.Instance.VersionOf(traced).ShouldBe(1);
+        WireCodec.Instance.RefusalOf(new Received(ActorRole.Replica, 0, traced), partitions: 1).ShouldBeNull();
+        WireCodec.Instance.RefusalOf(new Received(ActorRole.Caller, 0, traced), partitions: 1).ShouldNotBeNull();
+
+        V1.Envelope malformed = V1.Envelope.Parser.ParseFrom(Encoded(read));
+        malformed.TraceParent = ByteString.CopyFrom(1, 2, 3);
+        Decoded(malformed.ToByteArray()).ShouldBe(read);
+    }
+
+    [Fact]
+    public void The_trace_of_a_response_is_ignored()
+    {
+        var response = new ReplicaMergeResponse(5, ReplicaOutcome.Done);
+
+        Decoded(Encoded(new TracedRequest(response, Parent))).ShouldBe(response);
+    }
+
+    private static ActivityContext Parent => new(
+        ActivityTraceId.CreateFromBytes("0123456789abcdef"u8), ActivitySpanId.CreateFromBytes("ABCDEFGH"u8),
+        ActivityTraceFlags.Recorded, isRemote: true);
+
+    private static Message Decoded(byte[] body)
+    {
+        WireCodec.Instance.TryDecode(MessageGenerator.Sender, body, out Received received).ShouldBeTrue();
+        return received.Message;
     }
 
     // Every field that both know holds the same, at any depth.

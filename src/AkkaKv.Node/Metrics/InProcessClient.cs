@@ -1,0 +1,68 @@
+using System.Diagnostics;
+using AkkaKv.Api;
+using AkkaKv.Api.Budget;
+using AkkaKv.Api.Telemetry;
+
+namespace AkkaKv.Node.Metrics;
+
+/// <summary>Measures a program's calls to its own node. The protocols use the node directly, so no request counts twice.</summary>
+internal sealed class InProcessClient(IAkkaKvNode node) : IAkkaKvClient
+{
+    private readonly RequestMetrics _requests = RequestGate.Of(node).Metrics;
+
+    public KvLimits Limits => node.Limits;
+
+    public IIdService Ids => node.Ids;
+
+    public ValueTask<KvResult<EntrySnapshot>> GetAsync(EntryKey key, RequestOptions? options, CancellationToken cancellationToken) =>
+        MeasureAsync(Start("get", key?.Bucket), node.GetAsync(key!, options, cancellationToken));
+
+    public ValueTask<KvResult<WriteReceipt>> PutAsync(
+        EntryKey key, PutRequest put, RequestOptions? options, CancellationToken cancellationToken) => MeasureAsync(
+        Start(put?.ContentType == ContentTypes.Update ? "update" : "put", key?.Bucket),
+        node.PutAsync(key!, put!, options, cancellationToken));
+
+    public ValueTask<KvResult<WriteReceipt>> DeleteAsync(
+        EntryKey key, CausalContext? context, RequestOptions? options, CancellationToken cancellationToken) =>
+        MeasureAsync(Start("delete", key?.Bucket), node.DeleteAsync(key!, context, options, cancellationToken));
+
+    public ValueTask<KvResult<StrongResult>> ExecuteAsync(StrongRequest request, CancellationToken cancellationToken) =>
+        MeasureAsync(Start("execute", request?.Bucket), node.ExecuteAsync(request!, cancellationToken));
+
+    public ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken) =>
+        MeasureAsync(Start("list", query?.Bucket), node.ListKeysAsync(query!, cancellationToken));
+
+    public ValueTask<KvResult<KeyEventPage>> PollEventsAsync(WatchQuery query, CancellationToken cancellationToken) =>
+        node.PollEventsAsync(query, cancellationToken);
+
+    private Call? Start(string operation, string? bucket) =>
+        _requests.IsEnabled || OperationMetrics.OfProcess.IsEnabled ? new Call(operation, bucket, Stopwatch.GetTimestamp()) : null;
+
+    private ValueTask<KvResult<T>> MeasureAsync<T>(Call? call, ValueTask<KvResult<T>> running)
+        where T : class => call is { } measured ? RecordAsync(measured, running) : running;
+
+    private async ValueTask<KvResult<T>> RecordAsync<T>(Call call, ValueTask<KvResult<T>> running)
+        where T : class
+    {
+        RequestFailure? failure = null;
+        try
+        {
+            KvResult<T> result = await running.ConfigureAwait(false);
+            failure = RequestFailure.Of(result.Error);
+            return result;
+        }
+        catch (Exception cause)
+        {
+            failure = RequestFailure.Of(cause);
+            throw;
+        }
+        finally
+        {
+            TimeSpan duration = Stopwatch.GetElapsedTime(call.StartedAt);
+            _requests.Record("in-process", call.Operation, duration, failure);
+            OperationMetrics.OfProcess.Record(call.Operation, call.Bucket, server: null, duration, failure);
+        }
+    }
+
+    private readonly record struct Call(string Operation, string? Bucket, long StartedAt);
+}

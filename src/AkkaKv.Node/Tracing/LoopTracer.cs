@@ -1,0 +1,135 @@
+using System.Diagnostics;
+using AkkaKv.Core.Hosting;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Wire.Codec;
+
+namespace AkkaKv.Node.Tracing;
+
+/// <summary>Follows sampled requests through the actors of one event loop, on its thread. The actors know nothing of it.</summary>
+/// <remarks>
+/// A coordinator serves one request, so everything that it sends belongs to the trace in which it was spawned. A replica serves many,
+/// so its votes and store writes are assigned to its open spans by their key. See ADR 71.
+/// </remarks>
+internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider clock)
+{
+    // Open spans are searched one by one. Further requests are served without a span.
+    private const int OpenMax = 256;
+
+    // A coordinator loses its trace after this number of later sampled requests.
+    private const int OperationsMax = 1024;
+
+    private static readonly TimeSpan ResponseWaitMax = TimeSpan.FromMinutes(2);
+
+    // The oldest comes first.
+    private readonly List<OpenSpan> _open = [];
+    private (int Operation, ActivityContext Parent)[]? _operations;
+    private int _lastOperation;
+
+    /// <summary>False while no sent message can belong to a trace.</summary>
+    public bool IsActive => actors.Operation != 0 || _open.Count != 0;
+
+    /// <summary>The timestamps of the sync whose writes the store is acknowledging now.</summary>
+    public (long Start, long End)? Sync { get; set; }
+
+    /// <summary>Runs the handler of a traced request, or of an actor that was spawned for one.</summary>
+    public void Handle(ActorCell cell, Message message)
+    {
+        actors.Operation = cell.Operation;
+        if (message is TracedRequest traced)
+        {
+            message = traced.Request;
+            Activity? span = RequestStep.Of(message) is { } step ? Open(step, cell.Self, traced.Parent) : null;
+            if (cell.Self.Role == ActorRole.Gateway)
+                actors.Operation = BeginOperation(span?.Context ?? traced.Parent);
+        }
+
+        actors.Handle(cell, message);
+        actors.Operation = 0;
+    }
+
+    /// <returns>The message to send instead.</returns>
+    public Message OnSend(Address to, Message message)
+    {
+        if (RequestStep.EndOf(message) is var (ticket, error))
+            Close(to, message, ticket, error);
+        if (RequestStep.Of(message) is not { } step || ParentOf(message, step.Key) is not { } parent)
+            return message;
+        if (to.Role != ActorRole.Store)
+            return new TracedRequest(message, parent);
+        Open(step, to, parent);
+        return message;
+    }
+
+    /// <summary>Ends the spans of requests that their actors have dropped.</summary>
+    public void EndOverdue()
+    {
+        while (_open.Count > 0 && actors.NowTicks - _open[0].StartTicks > ResponseWaitMax.Ticks)
+        {
+            LoopSpans.End(_open[0].Span, "no-response");
+            _open.RemoveAt(0);
+        }
+    }
+
+    private int BeginOperation(ActivityContext parent)
+    {
+        _operations ??= new (int, ActivityContext)[OperationsMax];
+        _lastOperation = (_lastOperation % int.MaxValue) + 1;
+        _operations[_lastOperation % OperationsMax] = (_lastOperation, parent);
+        return _lastOperation;
+    }
+
+    private ActivityContext? ParentOf(Message request, StoreKey key)
+    {
+        if (actors.Operation != 0)
+        {
+            (int operation, ActivityContext parent) = _operations![actors.Operation % OperationsMax];
+            return operation == actors.Operation ? parent : null;
+        }
+
+        Type type = request.GetType();
+        foreach (OpenSpan open in _open)
+        {
+            if (open.Step.Causes != type || open.HasWritten || !open.Step.Key.Equals(key) || open.Actor != actors.Current?.Self)
+                continue;
+            open.HasWritten = request is StoreWriteRequest;
+            return open.Span.Context;
+        }
+
+        return null;
+    }
+
+    private Activity? Open(RequestStep step, Address actor, ActivityContext parent)
+    {
+        if (_open.Count == OpenMax || LoopSpans.Start(step.Name, parent, node) is not { } span)
+            return null;
+        _open.Add(new OpenSpan(step, actor, span, actors.NowTicks));
+        return span;
+    }
+
+    // A request that has waited for a newer ring has arrived twice, so it has two spans.
+    private void Close(Address to, Message response, ulong ticket, string? error)
+    {
+        for (int at = _open.Count - 1; at >= 0; at--)
+        {
+            OpenSpan open = _open[at];
+            if (open.Step.Ticket != ticket || open.Step.ReplyTo != to || open.Step.Response != response.GetType())
+                continue;
+            _open.RemoveAt(at);
+            if (response is StoreWriteResponse && Sync is var (start, end))
+                AddSync(open.Span, start, end, error);
+            LoopSpans.End(open.Span, error);
+        }
+    }
+
+    private void AddSync(Activity write, long start, long end, string? error)
+    {
+        DateTimeOffset startTime = clock.GetUtcNow() - clock.GetElapsedTime(start);
+        if (LoopSpans.Start("disk sync", write.Context, node, startTime) is { } sync)
+            LoopSpans.End(sync.SetEndTime((startTime + clock.GetElapsedTime(start, end)).UtcDateTime), error);
+    }
+
+    private sealed record OpenSpan(RequestStep Step, Address Actor, Activity Span, long StartTicks)
+    {
+        public bool HasWritten { get; set; }
+    }
+}

@@ -1,0 +1,54 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Hints;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Registers;
+using AkkaKv.Core.Replica;
+
+namespace AkkaKv.Node.Tracing;
+
+/// <summary>A request between actors that has a span. The span ends when its response is sent.</summary>
+/// <param name="Response">The type of the response.</param>
+internal readonly record struct RequestStep(string Name, StoreKey Key, Address ReplyTo, ulong Ticket, Type Response)
+{
+    /// <summary>The type of the requests for the same key that the receiver sends to carry out this step; null for none.</summary>
+    public Type? Causes { get; private init; }
+
+    /// <returns>Null for a message without a span.</returns>
+    public static RequestStep? Of(Message message) => message switch
+    {
+        GatewayForwardedPutRequest put => new("coordinate write", put.Key, put.ReplyTo, put.Ticket, typeof(PutResponse)),
+        ReplicaReadRequest read => new("replica read", read.Key, read.ReplyTo, read.Ticket, typeof(ReplicaReadResponse)),
+        ReplicaPutRequest put => Writing(new("replica put", put.Key, put.ReplyTo, put.Ticket, typeof(ReplicaPutResponse))),
+        ReplicaMergeRequest merge => Writing(new("replica merge", merge.Key, merge.ReplyTo, merge.Ticket, typeof(ReplicaMergeResponse))),
+        HintReadRequest read => new("hint read", read.Key, read.ReplyTo, read.Ticket, typeof(ReplicaReadResponse)),
+        HintStoreRequest hint => Writing(new("hint store", hint.Key, hint.ReplyTo, hint.Ticket, typeof(ReplicaMergeResponse))),
+        RegisterRequest call =>
+            new("propose", call.Key, call.ReplyTo, call.Ticket, typeof(RegisterResponse)) { Causes = typeof(RegisterVoteRequest) },
+        RegisterVoteRequest vote => Writing(new(NameOf(vote.Kind), vote.Key, vote.ReplyTo, vote.Ticket, typeof(RegisterVoteResponse))),
+        StoreWriteRequest write => new("store write", write.Key, write.ReplyTo, write.Ticket, typeof(StoreWriteResponse)),
+        _ => null,
+    };
+
+    /// <returns>Null for a message that ends no span. The error is null for a success.</returns>
+    public static (ulong Ticket, string? Error)? EndOf(Message message) => message switch
+    {
+        PutResponse done => (done.Ticket, done.Result.Error?.Slug),
+        ReplicaReadResponse done => (done.Ticket, ErrorOf(done.Outcome, ReplicaOutcome.Done)),
+        ReplicaPutResponse done => (done.Ticket, ErrorOf(done.Outcome, ReplicaOutcome.Done)),
+        ReplicaMergeResponse done => (done.Ticket, ErrorOf(done.Outcome, ReplicaOutcome.Done)),
+        RegisterResponse done => (done.Ticket, done.Result.Error?.Slug),
+        RegisterVoteResponse done => (done.Ticket, ErrorOf(done.Outcome, RegisterOutcome.Granted)),
+        StoreWriteResponse done => (done.Ticket, ErrorOf(done.Outcome, StoreOutcome.Done)),
+        _ => null,
+    };
+
+    private static RequestStep Writing(RequestStep step) => step with { Causes = typeof(StoreWriteRequest) };
+
+    private static string NameOf(VoteKind kind) =>
+        kind switch { VoteKind.Prepare => "vote prepare", VoteKind.Accept => "vote accept", _ => "vote read" };
+
+    private static string? ErrorOf<T>(T outcome, T success)
+        where T : struct, Enum => EqualityComparer<T>.Default.Equals(outcome, success) ? null : EnumText.Of(outcome);
+}

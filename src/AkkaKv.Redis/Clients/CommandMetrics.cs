@@ -1,0 +1,45 @@
+using System.Text;
+using AkkaKv.Api;
+using AkkaKv.Api.Telemetry;
+using AkkaKv.Redis.Protocol;
+
+namespace AkkaKv.Redis.Clients;
+
+/// <summary>Records the commands of one client.</summary>
+/// <param name="isKnown">Whether the protocol has a command of this name. Clients must not invent labels.</param>
+internal sealed class CommandMetrics(RedisClient client, string protocol, Func<string, bool> isKnown)
+{
+    private static readonly RequestFailure OtherFailure = new(TelemetryNames.Other, KvOutcome.NotAttempted);
+
+    private static readonly RequestFailure[] Failures =
+    [
+        new("INDETERMINATE", KvOutcome.Indeterminate),
+        .. "BUSY ERR ERROR CLIENT_ERROR CROSSSLOT EXECABORT LOADING NOAUTH NOPERM NOPROTO NOSCRIPT OOM TRYAGAIN WRONGPASS WRONGTYPE"
+            .Split(' ').Select(static kind => new RequestFailure(kind, KvOutcome.NotAttempted)),
+    ];
+
+    private readonly RequestMetrics _metrics = client.Node.Gate.Metrics;
+
+    public void Record(string command, Reply reply, long startedAt)
+    {
+        if (!_metrics.IsEnabled)
+            return;
+        RequestFailure? failure = reply.IsError ? FailureOf(reply.Bytes.Span[1..]) : null;
+
+        // Without a login a client must not use up the time series either.
+        bool isNamed = isKnown(command) && (failure is null || !client.Login.IsMissing);
+        _metrics.Record(protocol, isNamed ? command : TelemetryNames.Other, client.Node.Clock.GetElapsedTime(startedAt), failure);
+    }
+
+    private static RequestFailure FailureOf(ReadOnlySpan<byte> error)
+    {
+        ReadOnlySpan<byte> kind = error[..Math.Max(0, error.IndexOfAny(" \r"u8))];
+        foreach (RequestFailure failure in Failures)
+        {
+            if (Ascii.Equals(kind, failure.Type))
+                return failure;
+        }
+
+        return OtherFailure;
+    }
+}

@@ -1,0 +1,140 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using AkkaKv.Api;
+using AkkaKv.AspNetCore;
+using AkkaKv.Client;
+using AkkaKv.Client.Options;
+using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Node;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
+using AkkaKv.Node.Metrics;
+using AkkaKv.Node.Options;
+using AkkaKv.Node.Runtime;
+using AkkaKv.Node.Stores;
+using AkkaKv.Redis;
+using AkkaKv.Server.Metrics;
+using AkkaKv.Storage;
+using Microsoft.AspNetCore.Builder;
+
+namespace AkkaKv.Server.Tests.Metrics;
+
+/// <summary>Listeners of spans and meters see the whole process, so these tests run alone.</summary>
+[CollectionDefinition(nameof(ObservedCluster), DisableParallelization = true)]
+public sealed class ObservedClusterCollection;
+
+/// <summary>The nodes a, b and c on real disks and sockets, with N = R = W = 2. Node a serves clients and <c>/metrics</c>.</summary>
+internal sealed class ObservedCluster : IAsyncDisposable
+{
+    private const int Partitions = 8;
+    private const int Loops = 2;
+
+    private static readonly NodeId[] Names = [new("a"), new("b"), new("c")];
+
+    private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("akkakv-telemetry-");
+    private readonly WebApplication _app;
+
+    private ObservedCluster()
+    {
+        Nodes = [.. Names.Select(Open)];
+        foreach (KvNode node in Nodes)
+        {
+            foreach (KvNode peer in Nodes.Where(peer => peer != node))
+                node.SetPeerEndpoint(peer.Self, "127.0.0.1", peer.Bind().Port);
+            node.Start();
+        }
+
+        Metrics = new NodeMetrics(Nodes[0], "a", TimeProvider.System);
+        (var redis, var any) = (new RedisFacade(), new IPEndPoint(IPAddress.Loopback, 0));
+        var options = new HttpFacadeOptions
+        {
+            Listen = any,
+            OtherProtocols = [(any, redis.ServeAsync, "redis"), (any, redis.ServeMemcachedAsync, "memcached")],
+            MapOperatorRoutes = routes => MetricsRoute.Map(routes, Metrics),
+        };
+        _app = HttpFacade.Build(options, Nodes[0], TimeProvider.System);
+        redis.Open(Nodes[0], Nodes[0].Relay, _app.Services, TimeProvider.System);
+    }
+
+    public List<KvNode> Nodes { get; }
+
+    public NodeMetrics Metrics { get; }
+
+    public HttpClient Http { get; } = new();
+
+    public static async Task<ObservedCluster> StartAsync()
+    {
+        var cluster = new ObservedCluster();
+        await cluster._app.StartAsync();
+        cluster.Http.BaseAddress = new Uri(cluster._app.Urls.First());
+        foreach (KvNode node in cluster.Nodes)
+        {
+            await Wait.UntilAsync("all nodes reach each other", async () =>
+                (await node.HealthAsync()).Value.Ready && (await node.MembersAsync()).Value.Count(member => member.Reachable) == 3);
+        }
+
+        // Leaves the event loop.
+        await Task.Yield();
+        await cluster.ScrapeAsync();
+        return cluster;
+    }
+
+    public AkkaKvClient Connect() => new(
+        new AkkaKvClientOptions { Endpoints = [Http.BaseAddress!], AttemptTimeout = Wait.Long, Deadline = Wait.Long },
+        TimeProvider.System,
+        new Random(1));
+
+    public async Task<string[]> ScrapeAsync(string accept = "text/plain")
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, "/metrics") { Headers = { { "Accept", accept } } };
+        using HttpResponseMessage response = (await Http.SendAsync(request)).EnsureSuccessStatusCode();
+        return [.. (await response.Content.ReadAsStringAsync()).Split('\n').Where(line => line is [not '#', ..])];
+    }
+
+    /// <summary>Sends lines to the port of Redis or of memcached, and waits for all replies.</summary>
+    public async Task SendAsync(string protocol, params string[] lines)
+    {
+        using var connection = new TcpClient();
+        await connection.ConnectAsync(IPAddress.Loopback, new Uri(_app.Urls.ElementAt(protocol == "redis" ? 1 : 2)).Port);
+        await connection.GetStream().WriteAsync(Encoding.ASCII.GetBytes(string.Join("\r\n", [.. lines, "quit", ""])));
+        await connection.GetStream().CopyToAsync(Stream.Null).WaitAsync(Wait.Long);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        Http.Dispose();
+        await _app.StopAsync();
+        await _app.DisposeAsync();
+        Metrics.Dispose();
+        foreach (KvNode node in Nodes)
+            await node.DisposeAsync();
+        _data.Delete(recursive: true);
+    }
+
+    private KvNode Open(NodeId self)
+    {
+        var gateway = new GatewayOptions
+        {
+            ContextSecret = "s"u8.ToArray(),
+            Places = [],
+            Quorum = new QuorumDefaults(2, 2, 2),
+            Gateways = Loops,
+            Timeout = TimeSpan.FromSeconds(30),
+        };
+        var ring = new RingTopology(1, Partitions, 2, [.. Names.Select(name => new RingMember(name))]);
+        var store = new StoreOptions
+        {
+            Node = self.Name, Cluster = "test", Time = TimeProvider.System, DrawId = () => self.Name[0], SegmentBytes = 1 << 20,
+        };
+        string directory = _data.CreateSubdirectory(self.Name).FullName;
+        PeerEndpoint[] peers = [.. Names.Where(name => name != self).Select(name => new PeerEndpoint(name, "127.0.0.1", 0))];
+        var plan = new KvNodePlan(
+            new NodePlan(new NodeOptions(self, ring, gateway, new ReplicaOptions()), Loops, store, directory, SiblingsWarn: 25, _ => { }),
+            new RuntimeOptions { Self = self, Cluster = "test", RingPartitions = Partitions, Loops = Loops, Peers = peers });
+        return KvNode.Open(plan, TimeProvider.System);
+    }
+}

@@ -1,0 +1,138 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using AkkaKv.Api;
+using AkkaKv.Client;
+using AkkaKv.Cluster.Tests.Processes;
+using Microsoft.Extensions.DependencyInjection;
+using OpenTelemetry;
+using OpenTelemetry.Trace;
+
+namespace AkkaKv.Server.Tests.Metrics;
+
+[Collection(nameof(ObservedCluster))]
+public sealed class TraceTests : IAsyncLifetime
+{
+    private const string WebServer = "Microsoft.AspNetCore.Hosting.HttpRequestIn";
+
+    private static readonly PutRequest Put = new("secret value"u8.ToArray());
+
+    private readonly ConcurrentQueue<Activity> _spans = new();
+    private ObservedCluster _cluster = null!;
+    private AkkaKvClient _client = null!;
+    private TracerProvider _traces = null!;
+
+    public async Task InitializeAsync()
+    {
+        _cluster = await ObservedCluster.StartAsync();
+        _client = _cluster.Connect();
+        _traces = Sdk.CreateTracerProviderBuilder()
+            .AddAkkaKvInstrumentation().AddSource("Microsoft.AspNetCore", "System.Net.Http").AddProcessor(new Recorder(_spans)).Build();
+    }
+
+    public async Task DisposeAsync()
+    {
+        _traces.Dispose();
+        _client.Dispose();
+        await _cluster.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Each_of_concurrent_writes_is_one_trace_from_the_client_to_the_disks_of_both_owners()
+    {
+        WriteReceipt[] receipts = await Task.WhenAll(Enumerable.Range(0, 24).Select(
+            async number => (await _client.PutAsync(EntryKey.FromText($"b{number}", "secret"), Put)).Value));
+
+        receipts.Select(receipt => receipt.Quorum!.Coordinator == "a").Distinct().Count().ShouldBe(2, "some writes are forwarded");
+        foreach ((int number, WriteReceipt receipt) in receipts.Index())
+        {
+            string coordinator = receipt.Quorum!.Coordinator;
+            string start = $"put b{number} > {WebServer} > put b{number}{(coordinator == "a" ? "" : " > coordinate write")}";
+            Activity local = await SpanAsync($"{start} > replica put > store write > disk sync");
+            Activity remote = await SpanAsync($"{start} > replica merge > store write > disk sync");
+
+            local.GetTagItem("akkakv.node").ShouldBe(coordinator);
+            remote.GetTagItem("akkakv.node").ShouldNotBeNull().ShouldNotBe(coordinator);
+            remote.TraceId.ShouldBe(local.TraceId);
+        }
+
+        _spans.ShouldAllBe(span => !(span.DisplayName + string.Join(' ', span.TagObjects)).Contains("secret"));
+    }
+
+    [Fact]
+    public async Task A_strong_write_is_traced_to_the_sync_of_a_vote()
+    {
+        var request = new StrongRequest("strong:s", [new StrongStep(StepKind.Put, "k"u8.ToArray()) { Value = Put.Value }]);
+
+        await Wait.UntilAsync("the new nodes vote", async () => (await _client.ExecuteAsync(request)).IsSuccess);
+
+        await SpanAsync($"execute strong:s > {WebServer} > execute strong:s > propose > vote accept > store write > disk sync");
+    }
+
+    [Fact]
+    public async Task A_sampled_read_is_an_exemplar_of_the_histogram()
+    {
+        (await _client.GetAsync(EntryKey.FromText("carts", "k"))).IsSuccess.ShouldBeTrue();
+
+        Activity read = await SpanAsync($"get carts > {WebServer} > get carts > replica read");
+        string[] samples = await _cluster.ScrapeAsync("application/openmetrics-text");
+
+        samples.Where(line => line.Contains("trace_id")).ShouldHaveSingleItem()
+            .ShouldMatch($"^akkakv_request_duration_seconds_bucket.* # .*trace_id=\"{read.TraceId}\"");
+    }
+
+    [Fact]
+    public async Task The_span_of_a_refused_call_follows_the_conventions_for_databases()
+    {
+        await _client.GetAsync(EntryKey.FromText("carts", "secret"), new RequestOptions(N: 2, R: 3));
+
+        Activity call = await SpanAsync("get carts");
+
+        (call.Source.Name, call.Kind, call.Status).ShouldBe(("AkkaKv.Client", ActivityKind.Client, ActivityStatusCode.Error));
+        call.TagObjects.Select(tag => $"{tag.Key}={tag.Value}").ShouldBe(
+        [
+            "db.system.name=akkakv", "db.operation.name=get", "db.collection.name=carts", "server.address=127.0.0.1",
+            $"server.port={_cluster.Http.BaseAddress!.Port}", "error.type=invalid-quorum", "akkakv.outcome=not-attempted",
+        ]);
+    }
+
+    [Fact]
+    public async Task A_listener_that_throws_on_an_event_loop_does_not_stop_the_node()
+    {
+        var failed = new ConcurrentBag<string>();
+        using var listener = new ActivityListener
+        {
+            ShouldListenTo = source => source.Name == "AkkaKv",
+            ActivityStarted = span => FailAt("replica merge", span),
+            ActivityStopped = span => FailAt("replica put", span),
+        };
+        ActivitySource.AddActivityListener(listener);
+
+        (await _client.PutAsync(EntryKey.FromText("carts", "k"), Put)).Error.ShouldBeNull();
+
+        await Wait.UntilAsync("both callbacks have thrown", () => failed.Count >= 2);
+        _cluster.Nodes.ShouldAllBe(node => !node.Stopped.IsCompleted);
+
+        void FailAt(string name, Activity span)
+        {
+            if (span.DisplayName != name)
+                return;
+            failed.Add(name);
+            throw new InvalidOperationException("A defect of the listener.");
+        }
+    }
+
+    private Task<Activity> SpanAsync(string path) =>
+        Wait.ForAsync(path, () => Task.FromResult(_spans.FirstOrDefault(span => PathOf(span) == path)));
+
+    private string PathOf(Activity? span) => span switch
+    {
+        null => "(missing)",
+        { ParentId: null } => span.DisplayName,
+        _ => $"{PathOf(_spans.FirstOrDefault(parent => parent.Id == span.ParentId))} > {span.DisplayName}",
+    };
+
+    private sealed class Recorder(ConcurrentQueue<Activity> spans) : BaseProcessor<Activity>
+    {
+        public override void OnEnd(Activity data) => spans.Enqueue(data);
+    }
+}
