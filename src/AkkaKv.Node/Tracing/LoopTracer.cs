@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Wire.Codec;
@@ -52,10 +53,12 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
     {
         if (RequestStep.EndOf(message) is var (ticket, error))
             Close(to, message, ticket, error);
+        if (message is WriteHandBack && ParentOfOperation() is { } restarted)
+            return new TracedRequest(message, restarted);
         if (RequestStep.Of(message) is not { } step || ParentOf(message, step.Key) is not { } parent)
             return message;
         if (to.Role != ActorRole.Store)
-            return new TracedRequest(message, parent);
+            return new TracedRequest(message, to.Role == ActorRole.Gateway ? PassOn(step) ?? parent : parent);
         Open(step, to, parent);
         return message;
     }
@@ -78,14 +81,26 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
         return _lastOperation;
     }
 
+    private ActivityContext? ParentOfOperation() =>
+        actors.Operation != 0 && _operations![actors.Operation % OperationsMax] is var (operation, parent) && operation == actors.Operation
+            ? parent
+            : null;
+
+    // A gateway passes a forwarded write to the loop of its partition, so this loop never sees the response.
+    private ActivityContext? PassOn(RequestStep step)
+    {
+        if (_open.Find(open => open.Step == step) is not { } passed)
+            return null;
+        _open.Remove(passed);
+        passed.Span.DisplayName = "route write";
+        LoopSpans.End(passed.Span, error: null);
+        return passed.Parent;
+    }
+
     private ActivityContext? ParentOf(Message request, StoreKey key)
     {
         if (actors.Operation != 0)
-        {
-            (int operation, ActivityContext parent) = _operations![actors.Operation % OperationsMax];
-            return operation == actors.Operation ? parent : null;
-        }
-
+            return ParentOfOperation();
         Type type = request.GetType();
         foreach (OpenSpan open in _open)
         {
@@ -102,11 +117,10 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
     {
         if (_open.Count == OpenMax || LoopSpans.Start(step.Name, parent, node) is not { } span)
             return null;
-        _open.Add(new OpenSpan(step, actor, span, actors.NowTicks));
+        _open.Add(new OpenSpan(step, actor, parent, span, actors.NowTicks));
         return span;
     }
 
-    // A request that has waited for a newer ring has arrived twice, so it has two spans.
     private void Close(Address to, Message response, ulong ticket, string? error)
     {
         for (int at = _open.Count - 1; at >= 0; at--)
@@ -128,7 +142,7 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
             LoopSpans.End(sync.SetEndTime((startTime + clock.GetElapsedTime(start, end)).UtcDateTime), error);
     }
 
-    private sealed record OpenSpan(RequestStep Step, Address Actor, Activity Span, long StartTicks)
+    private sealed record OpenSpan(RequestStep Step, Address Actor, ActivityContext Parent, Activity Span, long StartTicks)
     {
         public bool HasWritten { get; set; }
     }

@@ -54,7 +54,7 @@ public sealed class DashboardTests
         {
             await cluster.Nodes[0].PutAsync(EntryKey.FromText("b", $"k{keys++}"), new PutRequest("v"u8.ToArray()), options);
             string[] samples = await cluster.ScrapeAsync();
-            return samples.Contains("akkakv_report_complete 1") && samples.Any(line => line.Contains("{target=")) ? samples : null;
+            return samples.Contains("akkakv_report_complete{} 1") && samples.Any(line => line.Contains("{target=")) ? samples : null;
         });
     }
 }

@@ -126,6 +126,7 @@ internal sealed class ObservedCluster : IAsyncDisposable
             Timeout = TimeSpan.FromSeconds(30),
         };
         var ring = new RingTopology(1, Partitions, 2, [.. Names.Select(name => new RingMember(name))]);
+        var actors = new NodeOptions(self, ring, gateway, new ReplicaOptions()) { Votes = true };
         var store = new StoreOptions
         {
             Node = self.Name, Cluster = "test", Time = TimeProvider.System, DrawId = () => self.Name[0], SegmentBytes = 1 << 20,
@@ -133,7 +134,7 @@ internal sealed class ObservedCluster : IAsyncDisposable
         string directory = _data.CreateSubdirectory(self.Name).FullName;
         PeerEndpoint[] peers = [.. Names.Where(name => name != self).Select(name => new PeerEndpoint(name, "127.0.0.1", 0))];
         var plan = new KvNodePlan(
-            new NodePlan(new NodeOptions(self, ring, gateway, new ReplicaOptions()), Loops, store, directory, SiblingsWarn: 25, _ => { }),
+            new NodePlan(actors, Loops, store, directory, SiblingsWarn: 25, _ => { }),
             new RuntimeOptions { Self = self, Cluster = "test", RingPartitions = Partitions, Loops = Loops, Peers = peers });
         return KvNode.Open(plan, TimeProvider.System);
     }

@@ -15,6 +15,7 @@ public sealed class TraceTests : IAsyncLifetime
     private const string WebServer = "Microsoft.AspNetCore.Hosting.HttpRequestIn";
 
     private static readonly PutRequest Put = new("secret value"u8.ToArray());
+    private static readonly RequestOptions Strict = new(Mode: QuorumMode.Strict);
 
     private readonly ConcurrentQueue<Activity> _spans = new();
     private ObservedCluster _cluster = null!;
@@ -40,7 +41,7 @@ public sealed class TraceTests : IAsyncLifetime
     public async Task Each_of_concurrent_writes_is_one_trace_from_the_client_to_the_disks_of_both_owners()
     {
         WriteReceipt[] receipts = await Task.WhenAll(Enumerable.Range(0, 24).Select(
-            async number => (await _client.PutAsync(EntryKey.FromText($"b{number}", "secret"), Put)).Value));
+            async number => (await _client.PutAsync(EntryKey.FromText($"b{number}", "secret"), Put, Strict)).Value));
 
         receipts.Select(receipt => receipt.Quorum!.Coordinator == "a").Distinct().Count().ShouldBe(2, "some writes are forwarded");
         foreach ((int number, WriteReceipt receipt) in receipts.Index())
