@@ -56,7 +56,7 @@ internal static class CallTelemetry
             "keys" => ("list", Uri.UnescapeDataString(second.ToString())),
             "batch" => ($"batch-{second}", null),
             "strong" => ("execute", shape.Bucket),
-            "ids" => ("ids", null),
+            "ids" when count == 3 => ("ids", null),
             _ => default,
         };
     }
