@@ -68,7 +68,7 @@ internal sealed partial class KvEndpoint
         var target = KvTarget.Parse(rawTarget);
         if (target.Kind == KvTargetKind.Elsewhere)
             return next(context);
-        if (!gate.Metrics.IsEnabled)
+        if (!gate.Metrics.IsEnabled || target.Kind == KvTargetKind.Placement)
             return AdmitAsync(context, guard, target, rawTarget);
         RequestTimer timer = HttpMetrics.Start(gate.Metrics, HttpOperation.OfKey(context.Request.Method));
         return HttpMetrics.StopAfterAsync(timer, AdmitAsync(context, guard, target, rawTarget), context);

@@ -15,13 +15,21 @@ internal static class MetricsRoute
     public static void Map(IEndpointRouteBuilder routes, NodeMetrics metrics)
     {
         // Made by the first scrape, so that it costs neither the start nor the requests of a node that is never scraped.
-        var exposition = new Lazy<Exposition>(() => Open(metrics, routes.ServiceProvider));
+        Exposition? exposition = null;
+        var opening = new Lock();
         SharedCall<ScrapeResponse> plain = ScrapesIn("text/plain; version=0.0.4");
         SharedCall<ScrapeResponse> withExemplars = ScrapesIn($"{OpenMetrics}; version=1.0.0");
         routes.MapMethods("/metrics", ReadMethods, context => AnswerAsync(context, TakesOpenMetrics(context) ? withExemplars : plain));
 
         SharedCall<ScrapeResponse> ScrapesIn(string mediaType) =>
-            new(() => Task.Run(() => ScrapeAsync(exposition.Value, metrics, mediaType)), SharedScrapePause, TimeProvider.System);
+            new(() => Task.Run(() => ScrapeAsync(Opened(), metrics, mediaType)), SharedScrapePause, TimeProvider.System);
+
+        // If it fails, for example for lack of memory, the next scrape tries again.
+        Exposition Opened()
+        {
+            lock (opening)
+                return exposition ??= Open(metrics, routes.ServiceProvider);
+        }
     }
 
     private static Exposition Open(NodeMetrics metrics, IServiceProvider services)

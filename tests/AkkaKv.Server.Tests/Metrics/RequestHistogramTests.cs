@@ -34,6 +34,7 @@ public sealed class RequestHistogramTests
         await client.GetManyAsync([Key, EntryKey.FromText("carts", "other")]);
         await client.ListKeysAsync(new KeyQuery("carts"));
         await cluster.Http.GetAsync("/ids/invented");
+        await cluster.Http.GetAsync("/kv/carts/k/placement");
         await cluster.Http.PatchAsync("/kv/carts/k", null);
         await cluster.Http.SendAsync(new(HttpMethod.Post, "/strong") { Headers = { { "Origin", "http://other.example" } } });
         await cluster.SendAsync("redis", "SET k v", "GET k", "GET none", "LPUSH k v", "INVENTED");
