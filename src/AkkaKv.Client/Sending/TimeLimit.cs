@@ -1,7 +1,9 @@
 namespace AkkaKv.Client.Sending;
 
 /// <summary>A token that ends after a time, with the call, or with the client. It needs one source, and linked ones need two.</summary>
+#pragma warning disable CA1001 // The rule overlooks that this struct is disposable.
 internal readonly struct TimeLimit : IDisposable
+#pragma warning restore CA1001
 {
     private readonly CancellationTokenSource _source;
     private readonly CancellationTokenRegistration _call;
