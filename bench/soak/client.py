@@ -10,6 +10,7 @@ more than one write, or descriptors, timers or memory grow.
 
 import argparse
 import asyncio
+import os
 import signal
 import time
 
@@ -17,11 +18,13 @@ from client_process import VERSIONS, ClientProcess, add_arguments, three_nodes
 
 WORKERS = 8
 GROWTH_MAX = {"descriptors": 24, "timers": 16, "heap": 8 << 20, "resident": 128 << 20}
+FAILURES = []
 
 
 def require(condition, text):
     if not condition:
-        raise SystemExit(f"FAILED: {text}")
+        FAILURES.append(text)
+        print(f"  FAILED: {text}, at a load average of {os.getloadavg()[0]:.0f}", flush=True)
 
 
 async def on_all(clients, label, command, number=0):
@@ -81,6 +84,8 @@ async def soak(options):
         for client, first, last in zip(clients, usages[len(clients) - 1], usages[-1]):
             for name, growth in GROWTH_MAX.items():
                 require(last[name] <= first[name] + growth, f"{name} of {client.name} grew from {first[name]} to {last[name]}")
+        if FAILURES:
+            raise SystemExit(f"FAILED: {FAILURES}")
         print(f"PASSED after {time.monotonic() - began:.0f} s")
 
 

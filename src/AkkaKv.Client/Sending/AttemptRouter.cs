@@ -71,9 +71,12 @@ internal sealed class AttemptRouter(
     /// <summary>Sends a read, and sends it to further endpoints while the earlier ones do not respond. Uses the first response.</summary>
     private async Task<Attempt> HedgeAsync(NodeEndpoint first, CallShape shape, Deadline deadline, CancellationToken cancellation)
     {
+        // The time in the queue does not count: the timers and the copies of thousands of waiting reads would keep it from draining.
+        if (!sender.TryEnter(first, shape) && await sender.EnterAsync(first, deadline, cancellation).ConfigureAwait(false) is { } unsent)
+            return unsent;
         using var answered = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         long since = time.GetTimestamp();
-        Task<Attempt> attempt = sender.SendAsync(first, shape, deadline, answered.Token);
+        Task<Attempt> attempt = sender.SendEnteredAsync(first, shape, deadline, answered.Token);
         await UntilSilenceAsync(attempt).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (attempt.IsCompleted)
             return await attempt.ConfigureAwait(false);

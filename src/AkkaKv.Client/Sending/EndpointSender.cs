@@ -29,14 +29,19 @@ internal sealed class EndpointSender : IDisposable
     /// <summary>Asks whether a node is ready. It needs no slot, because requests that hang may have them all.</summary>
     public CallShape Probe { get; }
 
-    public async Task<Attempt> SendAsync(NodeEndpoint endpoint, CallShape shape, Deadline deadline, CancellationToken cancellation)
+    public Task<Attempt> SendAsync(NodeEndpoint endpoint, CallShape shape, Deadline deadline, CancellationToken cancellation) =>
+        TryEnter(endpoint, shape)
+            ? SendEnteredAsync(endpoint, shape, deadline, cancellation)
+            : SendQueuedAsync(endpoint, shape, deadline, cancellation);
+
+    /// <summary>After true the caller must call <see cref="SendEnteredAsync"/>, which frees the slot.</summary>
+    public bool TryEnter(NodeEndpoint endpoint, CallShape shape) => !NeedsSlot(shape) || endpoint.Slots.TryEnter();
+
+    public async Task<Attempt> SendEnteredAsync(NodeEndpoint endpoint, CallShape shape, Deadline deadline, CancellationToken cancellation)
     {
-        ThrowIfEnded(cancellation);
-        bool needsSlot = !shape.IsLongPoll && !ReferenceEquals(shape, Probe);
-        if (needsSlot && !endpoint.Slots.TryEnter() && await WaitAsync(endpoint, deadline, cancellation).ConfigureAwait(false) is { } error)
-            return new Attempt(null, error, NothingSent: true);
         try
         {
+            ThrowIfEnded(cancellation);
             if (!shape.IsLongPoll)
                 endpoint.Health.Ask();
             TimeSpan span = TimeSpan.FromTicks(Math.Min(deadline.Left.Ticks, shape.AttemptTimeout.Ticks));
@@ -62,7 +67,7 @@ internal sealed class EndpointSender : IDisposable
         }
         finally
         {
-            if (needsSlot)
+            if (NeedsSlot(shape))
                 endpoint.Slots.Leave();
         }
     }
@@ -87,22 +92,28 @@ internal sealed class EndpointSender : IDisposable
         _closed.Dispose();
     }
 
-    /// <summary>Null when the caller has a slot.</summary>
-    private async Task<KvError?> WaitAsync(NodeEndpoint endpoint, Deadline deadline, CancellationToken cancellation)
+    /// <summary>Waits for a slot. Null means the same as true from <see cref="TryEnter"/>.</summary>
+    public async Task<Attempt?> EnterAsync(NodeEndpoint endpoint, Deadline deadline, CancellationToken cancellation)
     {
         var span = TimeSpan.FromTicks(Math.Max(0, (deadline.Left - _options.LeastForAttempt).Ticks));
         using var limit = new TimeLimit(span, _time, cancellation, Closed);
         if (!await endpoint.Slots.EnterAsync(limit.Token).ConfigureAwait(false))
         {
             ThrowIfEnded(cancellation);
-            return ClientErrors.NoSlot(endpoint.Url, _options.ConnectionsPerEndpointMax);
+            return new Attempt(null, ClientErrors.NoSlot(endpoint.Url, _options.ConnectionsPerEndpointMax), NothingSent: true);
         }
 
         if (!endpoint.IsSuspect || _endpoints.NextBut([endpoint]) is null)
             return null;
         endpoint.Slots.Leave();
-        return ClientErrors.NoConnection(endpoint.Url, "it has failed while this call waited for it");
+        return new Attempt(null, ClientErrors.NoConnection(endpoint.Url, "it has failed while this call waited for it"), NothingSent: true);
     }
+
+    private async Task<Attempt> SendQueuedAsync(NodeEndpoint endpoint, CallShape shape, Deadline deadline, CancellationToken token) =>
+        await EnterAsync(endpoint, deadline, token).ConfigureAwait(false)
+        ?? await SendEnteredAsync(endpoint, shape, deadline, token).ConfigureAwait(false);
+
+    private bool NeedsSlot(CallShape shape) => !shape.IsLongPoll && !ReferenceEquals(shape, Probe);
 
     private static void Record(NodeEndpoint endpoint, Attempt attempt)
     {

@@ -16,7 +16,7 @@ public sealed class ConcurrentCallTests : IDisposable
     private readonly FakeStore _store =
         new() { Before = request => request.Path.EndsWith("stuck", StringComparison.Ordinal) ? FakeAnswer.Hang : null };
     private readonly FakeStore _other = new();
-    private readonly FakeTimeProvider _time = new();
+    private readonly CountingTime _time = new();
 
     private AkkaKvClientOptions OneSlot => new() { Endpoints = [_store.Url], ConnectionsPerEndpointMax = 1 };
 
@@ -94,6 +94,19 @@ public sealed class ConcurrentCallTests : IDisposable
     }
 
     [Fact]
+    public async Task Reads_that_wait_in_the_client_are_not_hedged()
+    {
+        _other.Before = _store.Before;
+        using AkkaKvClient client = Connect(Both with { ConnectionsPerEndpointMax = 1 });
+
+        for (int read = 0; read < 100; read++)
+            _ = client.GetAsync(Stuck).AsTask();
+        await UntilRequestsAsync(1);
+
+        _time.HedgeTimers.ShouldBe(2);
+    }
+
+    [Fact]
     public async Task Concurrent_first_writes_share_one_probe_of_each_node()
     {
         _store.Before = _other.Before = _ => FakeAnswer.Hang;
@@ -149,6 +162,18 @@ public sealed class ConcurrentCallTests : IDisposable
     private Task UntilRequestsAsync(int count) => Wait.UntilAsync("the requests arrive", () => _store.Node.Requests.Count >= count);
 
     private AkkaKvClient Connect(AkkaKvClientOptions options) => new(options, _time, new Random(1));
+
+    private sealed class CountingTime : FakeTimeProvider
+    {
+        public int HedgeTimers { get; private set; }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            if (dueTime == new AkkaKvClientOptions().HedgeAfter)
+                HedgeTimers++;
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
+    }
 
     private sealed class BlockedContext : SynchronizationContext
     {

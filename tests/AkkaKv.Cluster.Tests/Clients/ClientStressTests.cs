@@ -24,8 +24,9 @@ public sealed class ClientStressTests(ITestOutputHelper output)
             Endpoints = [.. cluster.Nodes.Select(static node => node.Url)],
             Deadline = 3 * Wait.Long,
             AttemptTimeout = Wait.Long,
+            ConnectTimeout = Wait.Long,
             AttemptsMax = 100,
-            ConnectionsPerEndpointMax = 16,
+            ConnectionsPerEndpointMax = 32,
             ConnectionLifetime = TimeSpan.FromSeconds(1),
         };
         IPEndPoint[] before = ConnectionsTo(cluster);
