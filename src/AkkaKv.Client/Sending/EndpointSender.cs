@@ -97,17 +97,35 @@ internal sealed class EndpointSender : IDisposable
     {
         var span = TimeSpan.FromTicks(Math.Max(0, (deadline.Left - _options.LeastForAttempt).Ticks));
         using var limit = new TimeLimit(span, _time, cancellation, Closed);
-        if (!await endpoint.Slots.EnterAsync(limit.Token).ConfigureAwait(false))
+        Task<bool> entry = endpoint.Slots.EnterAsync(limit.Token);
+        _ = WatchQueueAsync(endpoint);
+        if (await entry.ConfigureAwait(false))
         {
-            ThrowIfEnded(cancellation);
-            return new Attempt(null, ClientErrors.NoSlot(endpoint.Url, _options.ConnectionsPerEndpointMax), NothingSent: true);
+            if (!ShouldAvoid(endpoint))
+                return null;
+            endpoint.Slots.Leave();
         }
 
-        if (!endpoint.IsSuspect || _endpoints.NextBut([endpoint]) is null)
-            return null;
-        endpoint.Slots.Leave();
-        return new Attempt(null, ClientErrors.NoConnection(endpoint.Url, "it has failed while this call waited for it"), NothingSent: true);
+        ThrowIfEnded(cancellation);
+        KvError error = limit.Token.IsCancellationRequested
+            ? ClientErrors.NoSlot(endpoint.Url, _options.ConnectionsPerEndpointMax)
+            : ClientErrors.NoConnection(endpoint.Url, "it has failed while this call waited for it");
+        return new Attempt(null, error, NothingSent: true);
     }
+
+    // A node that hangs frees no slot. One timer for its whole queue sends the waiting calls elsewhere.
+    private async Task WatchQueueAsync(NodeEndpoint endpoint)
+    {
+        while (endpoint.Slots.TryBeginWatch())
+        {
+            await Task.Delay(_options.HedgeAfter, _time, Closed).ConfigureAwait(false);
+            if (ShouldAvoid(endpoint))
+                endpoint.Slots.Evict();
+            endpoint.Slots.EndWatch();
+        }
+    }
+
+    private bool ShouldAvoid(NodeEndpoint endpoint) => endpoint.IsSuspect && _endpoints.NextBut([endpoint]) is not null;
 
     private async Task<Attempt> SendQueuedAsync(NodeEndpoint endpoint, CallShape shape, Deadline deadline, CancellationToken token) =>
         await EnterAsync(endpoint, deadline, token).ConfigureAwait(false)
@@ -117,9 +135,10 @@ internal sealed class EndpointSender : IDisposable
 
     private static void Record(NodeEndpoint endpoint, Attempt attempt)
     {
-        if (attempt.Received is null)
+        bool isLost = attempt is { Received: null, Error.Code: not KvErrorCode.Busy };
+        if (isLost)
             endpoint.Http2.Forget();
-        if (attempt.Received is null || attempt.IsAboutNode || attempt.EndsConnection)
+        if (isLost || attempt.IsAboutNode || attempt.EndsConnection)
             endpoint.Fail();
         else if (attempt.Error is not null)
             endpoint.Health.Refuse();

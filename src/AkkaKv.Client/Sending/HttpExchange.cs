@@ -20,6 +20,8 @@ internal sealed class HttpExchange(AkkaKvClientOptions options, TimeProvider tim
     private const long RefusedStream = 0x7;
     private const long Http11Required = 0xd;
 
+    private readonly bool _listsOnlyTls = options.Endpoints.All(static listed => listed.Scheme == Uri.UriSchemeHttps);
+
     /// <summary>Reports any cancellation as a timeout. The caller knows whether it was one.</summary>
     public async Task<Attempt> SendAsync(RentedPool rented, NodeEndpoint endpoint, CallShape shape, TimeSpan limit, CancellationToken ended)
     {
@@ -36,8 +38,16 @@ internal sealed class HttpExchange(AkkaKvClientOptions options, TimeProvider tim
                 ? default
                 : await ResponseBody.ReadAsync(message.Content, options.ResponseBytesMax, ended).ConfigureAwait(false);
             var received = new Received(endpoint.Url, message.StatusCode, message, body);
-            bool ends = message.Headers.ConnectionClose == true;
+
+            // A healthy node also closes a connection on which it has left a body unread.
+            bool ends = message.Headers.ConnectionClose == true
+                && message.StatusCode is not (HttpStatusCode.RequestTimeout or HttpStatusCode.RequestEntityTooLarge);
             return new Attempt(received, ErrorOf(received, shape), RetryAfter: RetryAfter(message), EndsConnection: ends);
+        }
+        catch (HttpRequestException failure) when (failure.GetBaseException() is HttpProtocolException { ErrorCode: RefusedStream })
+        {
+            endpoint.Health.Answer();
+            return new Attempt(null, NodeErrors.AtLimit("HTTP/2 streams (Limits:RequestBytesInFlightMax)"));
         }
         catch (HttpRequestException failure) when (IsConnectFailure(failure))
         {
@@ -62,8 +72,9 @@ internal sealed class HttpExchange(AkkaKvClientOptions options, TimeProvider tim
     // The options have checked their endpoints, but not the URLs that members report. Without TLS, any program may have such a port.
     private Attempt? RefusalOfSecrets(NodeEndpoint endpoint)
     {
-        if (endpoint.IsDiscovered && endpoint.Url.Scheme != Uri.UriSchemeHttps && !options.Security.AllowPlaintextCredentials)
-            return new Attempt(null, ClientErrors.NoConnection(endpoint.Url, "a discovered member needs TLS to log in"), NothingSent: true);
+        bool needsTls = endpoint.IsDiscovered || _listsOnlyTls;
+        if (needsTls && endpoint.Url.Scheme != Uri.UriSchemeHttps && !options.Security.AllowPlaintextCredentials)
+            return new Attempt(null, ClientErrors.NoConnection(endpoint.Url, "an unlisted member needs TLS to log in"), NothingSent: true);
         return options.Security.PlaintextRefusalOf(endpoint.Url) is { } refusal
             ? new Attempt(null, new KvError(KvErrorCode.Unauthenticated, refusal))
             : null;
@@ -82,7 +93,7 @@ internal sealed class HttpExchange(AkkaKvClientOptions options, TimeProvider tim
     private static bool IsConnectFailure(HttpRequestException failure) =>
         failure.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError
             or HttpRequestError.SecureConnectionError or HttpRequestError.VersionNegotiationError
-        || failure.GetBaseException() is HttpProtocolException { ErrorCode: RefusedStream or Http11Required };
+        || failure.GetBaseException() is HttpProtocolException { ErrorCode: Http11Required };
 
     private static HttpRequestMessage Build(NodeEndpoint endpoint, CallShape shape, string? authorization)
     {

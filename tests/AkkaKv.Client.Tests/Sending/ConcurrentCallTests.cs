@@ -103,7 +103,26 @@ public sealed class ConcurrentCallTests : IDisposable
             _ = client.GetAsync(Stuck).AsTask();
         await UntilRequestsAsync(1);
 
-        _time.HedgeTimers.ShouldBe(2);
+        _time.HedgeTimers.ShouldBe(4, "each node has one for its read in flight, and one for its queue");
+    }
+
+    [Fact]
+    public async Task A_write_leaves_the_queue_of_a_node_that_hangs()
+    {
+        _other.Before = request => request.Method == "GET" ? FakeAnswer.Problem(400, "invalid-quorum", "not-attempted", false) : null;
+        using AkkaKvClient client = Connect(Both with { ConnectionsPerEndpointMax = 1 });
+
+        // After its refusal the other node takes no turn of the first one.
+        await client.GetAsync(Key);
+        await client.GetAsync(Key);
+        _ = client.PutAsync(Stuck, Value).AsTask();
+        await client.GetAsync(Key);
+        var queued = client.PutAsync(Key, Value).AsTask();
+
+        _time.Advance(Both.HedgeAfter);
+
+        (await queued.WaitAsync(Wait.Long)).Error.ShouldBeNull();
+        (_other.KeyCount, client.Retries).ShouldBe((1, 1));
     }
 
     [Fact]

@@ -182,6 +182,17 @@ public sealed class SecurityTests : IDisposable
     }
 
     [Fact]
+    public async Task A_client_with_TLS_sends_no_token_to_a_member_that_is_listed_with_http()
+    {
+        using var plain = new FakeStore();
+        using var client = Client(Trusting with { Credentials = Credentials.FromToken("secret") });
+
+        (await client.DiagnosticsOf(plain.Url).HealthAsync()).ToString().ShouldContain("needs TLS");
+
+        plain.Node.Requests.ShouldBeEmpty();
+    }
+
+    [Fact]
     public async Task A_redirect_is_not_followed()
     {
         _store.Before = request => request.Path == "/other" ? null : new FakeAnswer(307, [], ("Location", "/other"));
