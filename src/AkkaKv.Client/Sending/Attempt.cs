@@ -11,6 +11,9 @@ namespace AkkaKv.Client.Sending;
 internal sealed record Attempt(
     Received? Received, KvError? Error, bool NothingSent = false, TimeSpan? RetryAfter = null, bool EndsConnection = false)
 {
+    /// <summary>True when the call left the client's queue for a suspect node. That does not count as an attempt.</summary>
+    public bool IsEvicted { get; init; }
+
     /// <summary>True when the TLS handshake was refused. Another endpoint may work, but a retry of this one does not.</summary>
     public bool IsUntrusted => NothingSent && Error is { Retryable: false };
 

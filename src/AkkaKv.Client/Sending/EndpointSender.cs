@@ -110,7 +110,7 @@ internal sealed class EndpointSender : IDisposable
         KvError error = limit.Token.IsCancellationRequested
             ? ClientErrors.NoSlot(endpoint.Url, _options.ConnectionsPerEndpointMax)
             : ClientErrors.NoConnection(endpoint.Url, "it has failed while this call waited for it");
-        return new Attempt(null, error, NothingSent: true);
+        return new Attempt(null, error, NothingSent: true) { IsEvicted = error.Code != KvErrorCode.Busy };
     }
 
     // A node that hangs frees no slot. One timer for its whole queue sends the waiting calls elsewhere.

@@ -55,6 +55,13 @@ internal sealed class RequestSender : IDisposable
             Attempt result = await sent.ConfigureAwait(false);
             if (result.Error is not { } error)
                 return result;
+            if (result.IsEvicted && deadline.Left >= _options.LeastForAttempt)
+            {
+                attempt--;
+                CountRetry();
+                continue;
+            }
+
             indeterminate |= error.Outcome == KvOutcome.Indeterminate;
             untrusted = result.IsUntrusted ? untrusted + 1 : 0;
             if (!MayRepeat(shape, result) || attempt >= _options.AttemptsMax || untrusted == _endpoints.Count)

@@ -110,7 +110,7 @@ public sealed class ConcurrentCallTests : IDisposable
     public async Task A_write_leaves_the_queue_of_a_node_that_hangs()
     {
         _other.Before = request => request.Method == "GET" ? FakeAnswer.Problem(400, "invalid-quorum", "not-attempted", false) : null;
-        using AkkaKvClient client = Connect(Both with { ConnectionsPerEndpointMax = 1 });
+        using AkkaKvClient client = Connect(Both with { ConnectionsPerEndpointMax = 1, AttemptsMax = 1 });
 
         // After its refusal the other node takes no turn of the first one.
         await client.GetAsync(Key);
