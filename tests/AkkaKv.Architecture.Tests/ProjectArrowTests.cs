@@ -10,6 +10,8 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Api"] = [],
         ["AkkaKv.Ids"] = [],
         ["AkkaKv.Arguments"] = [],
+        ["AkkaKv.Aspire"] = ["AkkaKv.Api", "AkkaKv.Client", "AkkaKv.Extensions", "AkkaKv.OpenTelemetry"],
+        ["AkkaKv.Aspire.Hosting"] = [],
         ["AkkaKv.Core"] = ["AkkaKv.Api", "AkkaKv.Ids"],
         ["AkkaKv.Wire"] = ["AkkaKv.Api", "AkkaKv.Core", "AkkaKv.Ids"],
         ["AkkaKv.Storage"] = ["AkkaKv.Core"],

@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace AkkaKv.Samples.Tests;
@@ -17,11 +18,14 @@ internal sealed class Collector : IAsyncDisposable
 
     public string Url => _app.Urls.Single();
 
-    public static async Task<Collector> StartAsync(params (string Path, string Text)[] expected)
+    public static Task<Collector> StartAsync(params (string Path, string Text)[] expected) => StartAsync(HttpProtocols.Http1, expected);
+
+    /// <summary>With HTTP/2 it takes gRPC.</summary>
+    public static async Task<Collector> StartAsync(HttpProtocols protocol, params (string Path, string Text)[] expected)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore();
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
+        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = protocol));
         WebApplication app = builder.Build();
         var collector = new Collector(app);
         foreach ((string Path, string Text) each in expected)

@@ -146,13 +146,10 @@ public sealed class EmbeddedTests : IAsyncLifetime, IDisposable
         return new Uri(program.Urls.Single());
     }
 
-    private async Task UntilReadyAsync(Uri program)
-    {
-        HttpStatusCode status;
-        do
-            status = (await _http.GetAsync(new Uri(program, "/healthz"), _over.Token)).StatusCode;
-        while (status != HttpStatusCode.OK);
-    }
+    private Task UntilReadyAsync(Uri program) => Wait.UntilAsync(
+        "the program is ready",
+        async () => (await _http.GetAsync(new Uri(program, "/healthz"), _over.Token)).StatusCode == HttpStatusCode.OK,
+        Patience);
 
     private async Task CommitJoinAsync(Uri program, string node)
     {

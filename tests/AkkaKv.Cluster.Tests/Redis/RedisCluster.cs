@@ -1,5 +1,4 @@
 using System.Globalization;
-using AkkaKv.Cluster.Tests.Faults;
 using AkkaKv.Cluster.Tests.Processes;
 
 namespace AkkaKv.Cluster.Tests.Redis;
@@ -27,12 +26,4 @@ internal static class RedisCluster
         await cluster.WaitWholeAsync();
         await check("returned");
     }
-}
-
-/// <summary>Skips a test when a program that <c>.ci/run</c> installs is missing, which a shell command finds out.</summary>
-[AttributeUsage(AttributeTargets.Method)]
-internal sealed class ToolFactAttribute : FactAttribute
-{
-    public ToolFactAttribute(string probe) =>
-        Skip = Commands.WhyNot("a program is missing; .ci/run installs it", () => Commands.Run("sh", "-c", $"({probe}) >/dev/null"));
 }

@@ -1,0 +1,11 @@
+using AkkaKv.Cluster.Tests.Faults;
+
+namespace AkkaKv.Cluster.Tests.Redis;
+
+/// <summary>Skips a test when a program that <c>.ci/run</c> installs is missing, which a shell command finds out.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+internal sealed class ToolFactAttribute : FactAttribute
+{
+    public ToolFactAttribute(string probe) =>
+        Skip = Commands.WhyNot("a program is missing; .ci/run installs it", () => Commands.Run("sh", "-c", $"({probe}) >/dev/null"));
+}
