@@ -66,6 +66,7 @@ internal static class LocalNodes
             $"--Cluster:W={Math.Min(2, nodes.Count)}",
             "--Node:Loops=1",
             "--Metrics:OtlpIntervalMillis=2000",
+            "--Metrics:OtlpTracesPerMillion=0",
             $"--Ids:IncrementNodes={nodes.Count}",
             $"--Ids:IncrementIndex={index}",
             $"--Ids:TicketPrimary={NameOf(0)}",

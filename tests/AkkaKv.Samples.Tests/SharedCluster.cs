@@ -23,7 +23,7 @@ public sealed class SharedCluster : IAsyncLifetime, IDisposable
     public string Urls { get; private set; } = "";
 
     internal static (string Path, string Text)[] Telemetry { get; } =
-        [(Metrics, "akkakv.store_keys"), (Metrics, "AkkaKv.Client"), (Traces, "AkkaKv.Client")];
+        [(Metrics, "akkakv.store_keys"), (Metrics, "AkkaKv.Client"), (Traces, "AkkaKv.Client"), (Traces, "kv-node-")];
 
     /// <summary>Takes the place of Aspire's dashboard.</summary>
     internal Collector Dashboard { get; private set; } = null!;

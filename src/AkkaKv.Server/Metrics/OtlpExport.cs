@@ -16,7 +16,7 @@ namespace AkkaKv.Server.Metrics;
 internal sealed record OtlpTarget(Uri Collector, TimeSpan Interval, string Node, int? TracesPerMillion = null);
 
 /// <summary>
-/// Sends the meter and spans to an OpenTelemetry collector as http/protobuf. If the collector does not respond, only these exports
+/// Sends the meter and spans to an OpenTelemetry collector over OTLP. If the collector does not respond, only these exports
 /// are lost. Values are cumulative, so the next export contains everything.
 /// </summary>
 internal sealed class OtlpExport : IAsyncDisposable
@@ -35,7 +35,9 @@ internal sealed class OtlpExport : IAsyncDisposable
     {
         _metrics = metrics;
         _reader = new BaseExportingMetricReader(new OtlpMetricExporter(OptionsOf(target.Collector, MetricsPath)));
-        ResourceBuilder resource = ResourceBuilder.CreateDefault().AddService("akkakv", serviceInstanceId: target.Node);
+        ResourceBuilder resource = ResourceBuilder.CreateDefault()
+            .AddService("akkakv", serviceInstanceId: target.Node)
+            .AddEnvironmentVariableDetector();
         _provider = NodeMeterProvider.BuilderOf(metrics.Meter).SetResourceBuilder(resource).AddReader(_reader).Build();
         _traces = target.TracesPerMillion is { } share ? TracesTo(target.Collector, resource, share / 1e6) : null;
         _running = RunAsync(target.Interval, clock);
@@ -65,6 +67,8 @@ internal sealed class OtlpExport : IAsyncDisposable
     /// <summary>Headers and other options come from OpenTelemetry's variables, such as <c>OTEL_EXPORTER_OTLP_HEADERS</c>.</summary>
     private static OtlpExporterOptions OptionsOf(Uri collector, string path)
     {
+        if (Environment.GetEnvironmentVariable("OTEL_EXPORTER_OTLP_PROTOCOL") == "grpc")
+            return new() { Protocol = OtlpExportProtocol.Grpc, Endpoint = collector, TimeoutMilliseconds = TimeoutMillis };
         string url = collector.ToString().TrimEnd('/');
         return new OtlpExporterOptions
         {
