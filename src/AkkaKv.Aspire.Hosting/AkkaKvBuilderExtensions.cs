@@ -64,7 +64,10 @@ public static class AkkaKvBuilderExtensions
         string server = builder.FullPathOf(path);
         bool isAssembly = server.EndsWith(".dll", StringComparison.OrdinalIgnoreCase);
         builder.Resource.ServerArguments = isAssembly ? ["exec", server] : [];
-        return builder.WithEachNode(node => node.WithCommand(isAssembly ? LocalNodes.Dotnet : server));
+        string command = isAssembly ? LocalNodes.Dotnet : server;
+        if (builder.Resource.Setup is { } setup)
+            builder.ApplicationBuilder.CreateResourceBuilder(setup).WithCommand(command);
+        return builder.WithEachNode(node => node.WithCommand(command));
     }
 
     /// <summary>Gives every node a setting of docs/configuration.md, as an argument. The last value of a setting counts.</summary>

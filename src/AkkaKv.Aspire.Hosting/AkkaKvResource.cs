@@ -15,6 +15,9 @@ public sealed class AkkaKvResource : Resource, IResourceWithConnectionString
     /// <summary>The arguments of the command before those of the server; null for the dotnet tool.</summary>
     internal string[]? ServerArguments { get; set; }
 
+    /// <summary>Runs the server once before the nodes start; null when the app is published.</summary>
+    internal ExecutableResource? Setup { get; set; }
+
     /// <summary>The parent of the nodes' directories. Without <c>WithDataDirectory</c> it is null until the start.</summary>
     internal string? DataDirectory { get; set; }
 }

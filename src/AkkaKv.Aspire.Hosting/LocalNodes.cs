@@ -20,6 +20,7 @@ internal static class LocalNodes
         ExecutableResource[] nodes = [.. Enumerable.Range(0, count)
             .Select(index => new ExecutableResource($"{name}-{NameOf(index)}", Dotnet, builder.AppHostDirectory))];
         var cluster = new AkkaKvResource(name, nodes, UrlsOf(nodes));
+        IResourceBuilder<ExecutableResource> setup = AddSetup(builder, cluster);
         foreach ((int index, ExecutableResource node) in nodes.Index())
         {
             builder.AddResource(node)
@@ -28,6 +29,7 @@ internal static class LocalNodes
                 .WithLoopbackEndpoint("peer", "tcp")
                 .WithLoopbackEndpoint("akka", "tcp")
                 .WithArgs(context => ArgumentsOf(cluster, index).ForEach(context.Args.Add))
+                .WaitForCompletion(setup)
                 .WithHttpHealthCheck("/ready")
                 .WithOtlpExporter();
         }
@@ -43,6 +45,21 @@ internal static class LocalNodes
 
     public static string AddressOf(this ExecutableResource node, string endpoint) => $"{Loopback}:{node.GetEndpoint(endpoint).Port}";
 
+    // Processes that download a tool at the same time fail on each other's files. So one runs first, and after those of other clusters.
+    private static IResourceBuilder<ExecutableResource> AddSetup(IDistributedApplicationBuilder builder, AkkaKvResource cluster)
+    {
+        IResourceBuilder<ExecutableResource> setup = builder.AddExecutable($"{cluster.Name}-setup", Dotnet, builder.AppHostDirectory)
+            .WithParentRelationship(cluster)
+            .WithArgs(context => Array.ForEach<string>([.. ServerOf(cluster), "--version"], context.Args.Add));
+        cluster.Setup = setup.Resource;
+        return builder.Resources.OfType<AkkaKvResource>().LastOrDefault()?.Setup is { } earlier
+            ? setup.WaitForCompletion(builder.CreateResourceBuilder(earlier))
+            : setup;
+    }
+
+    private static string[] ServerOf(AkkaKvResource cluster) =>
+        cluster.ServerArguments ?? ["tool", "exec", $"AkkaKv.Server@{Release}", "--yes", "--"];
+
     private static string NameOf(int index) => $"node-{index + 1}";
 
     private static ReferenceExpression UrlsOf(ExecutableResource[] nodes) => nodes
@@ -55,7 +72,7 @@ internal static class LocalNodes
         string[] standby = nodes.Count > 1 ? [$"--Ids:TicketStandby={NameOf(1)}"] : [];
         return
         [
-            .. cluster.ServerArguments ?? ["tool", "exec", $"AkkaKv.Server@{Release}", "--yes", "--"],
+            .. ServerOf(cluster),
             $"--node={NameOf(index)}",
             $"--data={Path.Combine(cluster.DataDirectory!, NameOf(index))}",
             .. nodes.Select(MemberOf),

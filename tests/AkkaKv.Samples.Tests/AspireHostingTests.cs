@@ -89,6 +89,20 @@ public sealed class AspireHostingTests
         builder.Resources.OfType<ExecutableResource>().ShouldBeEmpty();
     }
 
+    [Fact]
+    public void Only_one_process_at_a_time_can_download_the_tool()
+    {
+        var builder = DistributedApplication.CreateBuilder();
+        builder.AddAkkaKv("a", nodes: 2);
+        builder.AddAkkaKv("b", nodes: 1);
+
+        builder.Resources
+            .SelectMany(resource => resource.Annotations.OfType<WaitAnnotation>()
+                .Where(wait => wait.WaitType == WaitType.WaitForCompletion)
+                .Select(wait => $"{wait.Resource.Name} < {resource.Name}"))
+            .ShouldBe(["a-setup < a-node-1", "a-setup < a-node-2", "a-setup < b-setup", "b-setup < b-node-1"]);
+    }
+
     private static Task UntilAsync(DistributedApplication app, string name, string state) =>
         app.ResourceNotifications.WaitForResourceAsync(name, state).WaitAsync(SampleApp.Patience);
 
