@@ -73,7 +73,7 @@ public sealed record AkkaKvClientOptions
 
     /// <summary>
     /// Keeps the calls to a node on one HTTP/2 connection, with or without TLS. The client uses HTTP/1.1 until the node has responded to a
-    /// probe by HTTP/2. Off by default, because HTTP/1.1 is faster.
+    /// probe by HTTP/2. Off by default, because HTTP/1.1 allocates about half as much.
     /// </summary>
     public bool UseHttp2 { get; init; }
 
