@@ -285,12 +285,12 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
             (shape, cancellationToken) => _sender.OnceAsync(endpoint, shape, _sender.NewDeadline(), cancellationToken), attemptTimeout);
     }
 
-    /// <summary>The cluster's id, which any user may read; null if the node's release does not give it.</summary>
+    /// <summary>The cluster's id, which any user may read; null if an earlier release or a proxy withholds it.</summary>
     internal async Task<string?> ClusterIdAsync(CancellationToken cancellationToken)
     {
         CallShape shape = RingReader.ShapeOf(HttpMethod.Get, _options.AttemptTimeout);
         Attempt attempt = await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false);
-        return attempt.Received is { Status: HttpStatusCode.NotFound }
+        return attempt.Received is { Status: HttpStatusCode.NotFound or HttpStatusCode.Forbidden }
             ? null
             : AnswerReader.Read(attempt, _ => RingReader.IdentityOf(attempt)!).Value.ClusterId;
     }

@@ -6,7 +6,7 @@ namespace AkkaKv.Cli.Export;
 /// <summary>Identifies a cluster, so that an interrupted command does not continue with another one.</summary>
 internal static class ClusterIdentity
 {
-    /// <summary>The cluster's id. If an earlier release hides it from this user, a text that no later run matches.</summary>
+    /// <summary>The cluster's id. If it is hidden from this user, a text that no later run matches.</summary>
     public static async Task<string> OfAsync(AkkaKvClient client, CancellationToken cancellation)
     {
         KvResult<ClusterStatus> status = await client.Admin.StatusAsync(cancellation);
