@@ -91,6 +91,7 @@ public sealed record ClusterStatus(
     public IReadOnlyList<WorkerInfo> Workers { get; init; } = [];
 
     /// <summary>The configuration in the form that a joining node reads; empty when the status came over HTTP.</summary>
+    [JsonIgnore]
     public ReadOnlyMemory<byte> Encoded { get; init; }
 
     /// <summary>All members before or after the change, without those declared dead.</summary>

@@ -8,7 +8,7 @@ public static class AkkaKvEndpoints
 {
     /// <summary>
     /// Maps the requests of docs/http.md: keys below <c>/kv/</c>, unique ids, the ring, reports, probes, and changes of the
-    /// cluster's members. They run behind the program's middleware.
+    /// cluster's members, and the dashboard at <c>/ui</c>. They run behind the program's middleware.
     /// </summary>
     /// <param name="endpoints">The program's endpoints, or a group of them.</param>
     /// <param name="prefix">The path before all of them, such as <c>/akkakv</c>; empty for none.</param>
@@ -31,6 +31,7 @@ public static class AkkaKvEndpoints
         RouteGroupBuilder group = endpoints.MapGroup(prefix);
         AkkaKvRoutes.Map(group, shared.Node, shared.Guard, static _ => { });
         AkkaKvRoutes.MapManyKeys(group, shared);
+        new OverviewRoutes(shared).Map(group);
         group.Map("/kv/{**entry}", context => shared.Entries.Value.AnswerAsync(context))
             .WithDisplayName("AkkaKv keys").WithMetadata(RoutePermissions.ByHandler);
         DrainAtStop(group, shared);

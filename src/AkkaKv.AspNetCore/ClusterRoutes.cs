@@ -22,6 +22,7 @@ internal sealed class ClusterRoutes(Lazy<IAkkaKvNode> node, Lazy<RequestGuard> g
         "curl -X POST {url}/cluster/repair",
         "curl {url}/ids/snowflake?count=3",
         "curl {url}/ready",
+        "open {url}/ui",
     ];
 
     public static string Version => typeof(ClusterRoutes).Assembly

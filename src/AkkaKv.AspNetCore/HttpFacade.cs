@@ -64,6 +64,7 @@ public static partial class HttpFacade
         RouteGroupBuilder routes = app.MapGroup("");
         AkkaKvRoutes.Map(routes, shared.Node, shared.Guard, options.MapOperatorRoutes, "curl {url}/metrics", "open {url}/scalar");
         AkkaKvRoutes.MapManyKeys(routes, shared);
+        new OverviewRoutes(shared).Map(routes);
         return app;
     }
 

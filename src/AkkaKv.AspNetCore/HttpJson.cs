@@ -52,6 +52,7 @@ internal sealed record WelcomeBody(string Product, string Version, IReadOnlyList
 [JsonSerializable(typeof(NodeHealth))]
 [JsonSerializable(typeof(AliveBody))]
 [JsonSerializable(typeof(WelcomeBody))]
+[JsonSerializable(typeof(SessionBody))]
 [JsonSerializable(typeof(IdsBody))]
 [JsonSerializable(typeof(LeaseOrder))]
 [JsonSerializable(typeof(ReleaseOrder))]

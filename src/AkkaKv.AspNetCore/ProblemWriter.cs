@@ -6,6 +6,8 @@ namespace AkkaKv.AspNetCore;
 internal static class ProblemWriter
 {
     private const string ContentType = "application/problem+json";
+    private const string Bearer = "Bearer realm=\"AkkaKv\"";
+    private const string Basic = "Basic realm=\"AkkaKv\", charset=\"UTF-8\"";
     private static readonly byte[] NeverWritten = Encode(Problems.NotFound(deleted: false));
     private static readonly byte[] WasDeleted = Encode(Problems.NotFound(deleted: true));
 
@@ -17,8 +19,9 @@ internal static class ProblemWriter
         var response = context.Response;
         if (problem.Retryable && problem.Status is 429 or 503)
             response.Headers.RetryAfter = "1";
+        // A page with its own login form sends this header, because the challenge Basic opens the browser's dialog.
         if (problem.Status is 401)
-            response.Headers.WWWAuthenticate = new(["Bearer realm=\"AkkaKv\"", "Basic realm=\"AkkaKv\", charset=\"UTF-8\""]);
+            response.Headers.WWWAuthenticate = new(context.Request.Headers.XRequestedWith.Count > 0 ? [Bearer] : [Bearer, Basic]);
         if (problem.Status is 408 or 413 && !HttpProtocol.IsHttp2(context.Request.Protocol))
             response.Headers.Connection = "close";
         return WriteAsync(context, problem.Status, Encode(problem));

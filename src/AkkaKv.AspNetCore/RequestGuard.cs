@@ -56,10 +56,17 @@ internal sealed class RequestGuard(IAkkaKvNode node, bool ownsHost)
     }
 
     /// <summary>For a public route with details for operators. Missing credentials are no refusal here.</summary>
-    public async ValueTask<bool> IsOperatorAsync(HttpContext context) => node.Access is not { RequiresLogin: true }
-        || ((context.Request.Headers.Authorization.Count > 0 || context.Connection.ClientCertificate is not null)
-            && await AdmitAsync(context) is null
-            && Caller.Of(context).Principal?.Has(Permissions.Operator) == true);
+    public async ValueTask<bool> IsOperatorAsync(HttpContext context) =>
+        (await PrincipalOfAsync(context))?.Has(Permissions.Operator) == true;
+
+    /// <summary>The user of a request to a public route; null without valid credentials.</summary>
+    public async ValueTask<Principal?> PrincipalOfAsync(HttpContext context)
+    {
+        if (node.Access is not { RequiresLogin: true })
+            return Principal.Anonymous;
+        bool hasCredentials = context.Request.Headers.Authorization.Count > 0 || context.Connection.ClientCertificate is not null;
+        return hasCredentials && await AdmitAsync(context) is null ? Caller.Of(context).Principal : null;
+    }
 
     private async Task<ProblemDocument?> AdmitNewAsync(HttpContext context, string header)
     {

@@ -10,13 +10,15 @@ namespace AkkaKv.AspNetCore;
 /// <param name="stopping">Ends all waits, so that they do not delay the stop of the program.</param>
 internal sealed class WatchRoutes(Lazy<IAkkaKvNode> node, CancellationToken stopping)
 {
-    private const string EventStream = "text/event-stream";
+    public const string EventStream = "text/event-stream";
 
     public static KvError Stopping { get; } =
         new(KvErrorCode.NotReady, "The node is stopping. Watch on another node, with the last cursor.", Retryable: true);
 
     /// <summary>Adds the routes.</summary>
     public void Map(IEndpointRouteBuilder routes) => routes.MapMethods("/watch/{bucket?}", [HttpMethods.Get], AnswerAsync);
+
+    public static bool IsStream(HttpRequest request) => request.GetTypedHeaders().Accept.Any(static type => type.MediaType == EventStream);
 
     private static ProblemDocument? Parse(HttpRequest request, out WatchQuery watch)
     {
@@ -51,8 +53,7 @@ internal sealed class WatchRoutes(Lazy<IAkkaKvNode> node, CancellationToken stop
         context.Response.Headers.CacheControl = "no-store";
         try
         {
-            bool isStream = context.Request.GetTypedHeaders().Accept.Any(static type => type.MediaType == EventStream);
-            await (isStream ? StreamAsync(context, query, ended.Token) : PollAsync(context, query, ended.Token));
+            await (IsStream(context.Request) ? StreamAsync(context, query, ended.Token) : PollAsync(context, query, ended.Token));
         }
         catch (Exception failure) when (failure is AkkaKvException or OperationCanceledException)
         {

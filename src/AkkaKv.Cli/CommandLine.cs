@@ -80,6 +80,7 @@ internal static class CommandLine
         root.Subcommands.Add(new StatusCommand(terminal, connection).Build());
         root.Subcommands.Add(new HintsCommand(terminal, connection).Build());
         root.Subcommands.Add(new RepairCommand(terminal, connection).Build());
+        root.Subcommands.Add(new DrainCommand(terminal, connection).Build());
         root.Subcommands.Add(new TombstonesCommand(terminal, connection).Build());
         root.Subcommands.Add(new ClusterCommand(terminal, connection).Build());
         root.Subcommands.Add(new RevocationCommands(terminal, connection).AddTo(new CertCommand(terminal, connection).Build()));

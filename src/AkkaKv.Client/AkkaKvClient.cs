@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using AkkaKv.Api;
+using AkkaKv.Api.Overview;
 using AkkaKv.Api.Spelling;
 using AkkaKv.Api.Strong;
 using AkkaKv.Api.Structures;
@@ -284,6 +285,14 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
         return new DiagnosticsOverHttp(
             (shape, cancellationToken) => _sender.OnceAsync(endpoint, shape, _sender.NewDeadline(), cancellationToken), attemptTimeout);
     }
+
+    /// <summary>The whole cluster. It has rates if the last call was less than 10 s ago.</summary>
+    internal ValueTask<KvResult<ClusterOverview>> OverviewAsync(CancellationToken cancellationToken) =>
+        new OverviewCalls(_sender).OverviewAsync(cancellationToken);
+
+    /// <summary>Begins or ends the drain of a member.</summary>
+    internal ValueTask<KvResult<ActionReceipt>> DrainAsync(string member, bool isDrained, CancellationToken cancellationToken) =>
+        new OverviewCalls(_sender).DrainAsync(member, isDrained, cancellationToken);
 
     /// <summary>The cluster's id, which any user may read; null if an earlier release or a proxy withholds it.</summary>
     internal async Task<string?> ClusterIdAsync(CancellationToken cancellationToken)

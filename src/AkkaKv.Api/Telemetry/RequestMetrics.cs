@@ -15,8 +15,11 @@ internal sealed class RequestMetrics
 {
     private volatile Histogram<double>? _durations;
 
-    /// <summary>False while no listener collects the histogram.</summary>
-    public bool IsEnabled => _durations is { Enabled: true };
+    /// <summary>Counts for the dashboard; null while none is open.</summary>
+    public RequestTally? Tally { get; set; }
+
+    /// <summary>False while neither a dashboard nor a listener of the histogram needs the durations.</summary>
+    public bool IsEnabled => Tally is not null || _durations is { Enabled: true };
 
     /// <summary>Adds the histogram to the node's meter.</summary>
     public void AddTo(Meter meter) =>
@@ -29,18 +32,21 @@ internal sealed class RequestMetrics
     /// <summary>Allocates nothing. The current span, if it is sampled, becomes the exemplar.</summary>
     public void Record(string protocol, string operation, TimeSpan duration, RequestFailure? failure)
     {
+        Tally?.Add(protocol, operation, duration, failure is not null);
+        if (_durations is not { Enabled: true } durations)
+            return;
         KeyValuePair<string, object?> protocolTag = new(TelemetryNames.Protocol, protocol);
         KeyValuePair<string, object?> operationTag = new(TelemetryNames.Operation, operation);
         KeyValuePair<string, object?> outcomeTag = new(TelemetryNames.Outcome, failure is null ? "ok" : EnumText.Of(failure.Outcome));
         if (failure is null)
         {
-            _durations?.Record(duration.TotalSeconds, outcomeTag, protocolTag, operationTag);
+            durations.Record(duration.TotalSeconds, outcomeTag, protocolTag, operationTag);
             return;
         }
 
         ReadOnlySpan<KeyValuePair<string, object?>> tags =
             [outcomeTag, protocolTag, operationTag, new(TelemetryNames.ErrorType, failure.Type)];
-        _durations?.Record(duration.TotalSeconds, tags);
+        durations.Record(duration.TotalSeconds, tags);
     }
 }
 

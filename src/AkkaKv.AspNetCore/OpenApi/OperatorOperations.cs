@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Overview;
 using static AkkaKv.AspNetCore.OpenApi.Schemas;
 
 namespace AkkaKv.AspNetCore.OpenApi;
@@ -14,6 +15,7 @@ internal static class OperatorOperations
         DescribeMembers(api);
         DescribeBackups(api);
         DescribeUsers(api);
+        DescribeDashboard(api);
     }
 
     private static void DescribeNode(ApiDocument api)
@@ -59,6 +61,23 @@ internal static class OperatorOperations
         api.Add("GET /cluster/checkpoints/{id}/{file}/{offset}", "readCheckpoint", "Read a file of a checkpoint").Fails(404)
             .Returns(200, "Up to 1 MiB; empty when only zeros follow.").As("application/octet-stream", Text("binary"));
         api.Add("DELETE /cluster/checkpoints/{id}", "closeCheckpoint", "Close a checkpoint").Returns(Bodies.CheckpointInfo).Fails(404);
+    }
+
+    private static void DescribeDashboard(ApiDocument api)
+    {
+        (api.Tag, OverviewJson bodies) = ("Dashboard", OverviewJson.Default);
+        api.Add("GET /ui/{path}", "getDashboardFile", "Load the dashboard").Public().Fails(404, 429)
+            .Returns(200, "The file.", "ETag", "X-Content-Type-Options").As("*/*", Text("binary"));
+        api.Add("GET /security/session", "getSession", "Check the credentials, if any").Public().Returns(Bodies.SessionBody);
+        api.Add("GET /cluster/overview", "getOverview", "Show the whole cluster")
+            .Returns(200, "An overview, or by `Accept` one every 2 s.").As(bodies.ClusterOverview).As("text/event-stream", Text());
+        api.Add("GET /cluster/replicas/{bucket}", "getReplicas", "Show the versions of a key on each owner").Note("`key` is required.")
+            .Query(KvQueryScope.Placement).Returns(bodies.KeyReplicas);
+        Act("POST /cluster/members/{member}/repair", "repairMember", "Start the repair of a member");
+        Act("POST /cluster/members/{member}/drain", "drainMember", "Make a member report that it is not ready");
+        Act("DELETE /cluster/members/{member}/drain", "endDrain", "End the drain of a member");
+
+        void Act(string request, string id, string summary) => api.Add(request, id, summary).Returns(bodies.ActionReceipt).Fails(409);
     }
 
     private static void DescribeUsers(ApiDocument api)

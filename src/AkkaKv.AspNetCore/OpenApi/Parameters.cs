@@ -31,6 +31,7 @@ internal static class Parameters
         "Last-Event-ID" => Of(Text(), "Replaces `cursor`."),
         "Retry-After" => Of(Number(0, int.MaxValue), "The seconds until a retry may succeed."),
         "WWW-Authenticate" => Of(Text(), "The schemes Bearer and Basic."),
+        "X-Content-Type-Options" => Of(OneOf("nosniff"), "The browser must not guess the type."),
         _ => throw Unknown(name),
     };
 
@@ -41,6 +42,8 @@ internal static class Parameters
         "scheme" => Of(OneOf(EnumText.All<IdScheme>()), "The kind of ids."),
         "id" => Of(Text(), "The id from an earlier response."),
         "file" => Of(Text(), "The name of one of the checkpoint's files."),
+        "member" => Of(Text(), "The name of a member."),
+        "path" => Of(Text(), "A file of the dashboard, such as `index.html`."),
         "offset" => Of(new JsonObject { ["type"] = "integer", ["format"] = "int64", ["minimum"] = 0 }, "The first byte to read."),
         _ => throw Unknown(name),
     };

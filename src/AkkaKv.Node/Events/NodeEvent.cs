@@ -70,6 +70,9 @@ public enum NodeEventId
     /// <summary>The node runs on an operating system on which it was not tested.</summary>
     UntestedSystem = 1022,
 
+    /// <summary>An operator has drained the node, or has ended the drain.</summary>
+    Drained = 1030,
+
     /// <summary>A peer is connected in both directions.</summary>
     PeerConnected = 1101,
 

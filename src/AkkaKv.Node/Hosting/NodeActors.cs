@@ -5,6 +5,7 @@ using AkkaKv.Node.Dispatch;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Gateway;
 using AkkaKv.Node.Members;
+using AkkaKv.Node.Overview;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Settings;
 using AkkaKv.Node.Sharding;
@@ -54,6 +55,8 @@ internal sealed class NodeActors
             : null;
         if (region is not null)
             StopBeforeLeaving(system, region);
+        node.Member.Akka = new AkkaView(system, TimeProvider.System);
+        log += node.KeepEvent;
         if (akka.ClusterClients)
             ClusterClientReceptionist.Get(system).RegisterService(gateway);
         var rules = new MemberRules(akka.MemberEvents, akka.LeaveAfter);

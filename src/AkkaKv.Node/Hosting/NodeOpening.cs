@@ -59,7 +59,12 @@ public static class NodeOpening
         RequirePackage(settings, persistence);
         if (!OperatingSystem.IsLinux())
             log(new NodeEvent(NodeEventId.UntestedSystem, NodeEventLevel.Warning, "Use Linux in production: no other system is tested."));
-        NodePlan plan = SettingsPlan.Of(settings, log) with { KeepsHintsElsewhere = persistence is not null, Security = security };
+        var recent = new RecentEvents(TimeProvider.System);
+        log += recent.Add;
+        NodePlan plan = SettingsPlan.Of(settings, log) with
+        {
+            KeepsHintsElsewhere = persistence is not null, Security = security, RecentEvents = recent,
+        };
 
         // Opening takes seconds when there are many keys, so it runs on a thread of its own.
         NodeStore store = await Task.Run(() => NodeStore.Open(plan));
@@ -160,11 +165,13 @@ public static class NodeOpening
     public static void LogStart(NodeSettings settings, KvNode node, Action<NodeEvent> log)
     {
         StoreIdentity identity = node.StoreIdentity;
+        log += node.KeepEvent;
         log(new NodeEvent(
             NodeEventId.Started,
             NodeEventLevel.Information,
             $"{settings.Node.Name} runs: peers at {settings.Node.PeerListen}, data in {identity.Directory}, "
-            + $"writer {identity.WriterId:x16}."));
+            + $"writer {identity.WriterId:x16}."
+            + (settings.Self?.Http is { Length: > 0 } url ? $" Dashboard: {url.TrimEnd('/')}/ui" : "")));
         if (identity.RenewedBecause is { } because)
             log(new NodeEvent(NodeEventId.IdentityRenewed, NodeEventLevel.Warning, $"The store took a new writer id: {because}"));
     }

@@ -1,5 +1,6 @@
 using System.Net;
 using AkkaKv.Api;
+using AkkaKv.Api.Overview;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Node;
@@ -7,6 +8,7 @@ using AkkaKv.Core.Ring;
 using AkkaKv.Node.Connections;
 using AkkaKv.Node.Loops;
 using AkkaKv.Node.Options;
+using AkkaKv.Node.Overview;
 using AkkaKv.Node.Services;
 using AkkaKv.Node.Stores;
 using AkkaKv.Node.Watching;
@@ -21,11 +23,12 @@ namespace AkkaKv.Node.Runtime;
 /// <see cref="Start"/>, <see cref="DisposeAsync"/>. A node needs no actor system; one that is given a node's loops
 /// (<see cref="Loops"/>) can run its own actors on them.
 /// </remarks>
-public sealed class KvNode : NodeService, IAsyncDisposable
+public sealed class KvNode : NodeService, IObservedNode, IAsyncDisposable
 {
     private readonly INodeStore _store;
     private readonly INodeStoreLayer? _layer;
     private readonly NodeRuntime _runtime;
+    private readonly Lazy<ClusterObserver> _observer;
 
     private KvNode(KvNodePlan plan, NodeStore store, NodeRuntime runtime, IReadOnlyList<ActorPlan> actors, TimeProvider clock)
         : base(plan.Node, store, runtime, actors, clock)
@@ -42,6 +45,10 @@ public sealed class KvNode : NodeService, IAsyncDisposable
         _runtime.Spawn(ActorRole.Relay, 0, () => new RelayActor(relay));
         Relay = relay;
         Feed = new EventFeed(new EventCluster(runtime, relay, Events, Limits), clock);
+        Member = new MemberService(this, plan.Node, _store, Gateways, clock.GetUtcNow());
+        MemberCalls calls = relay.Members = new MemberCalls(relay, Member);
+        _observer = new(() => new ClusterObserver(
+            this, calls, new OverviewBuilder(this, Gateways, calls, plan.Node, plan.Runtime.Cluster, clock), () => Ring, clock));
     }
 
     /// <summary>Calls between a facade of this node and those of other nodes.</summary>
@@ -67,6 +74,10 @@ public sealed class KvNode : NodeService, IAsyncDisposable
 
     /// <inheritdoc cref="NodeRuntime.Poller"/>
     internal ISocketPoller Poller => _runtime.Poller;
+
+    internal MemberService Member { get; }
+
+    KvResult<IClusterObserver> IObservedNode.Observer => _observer.Value;
 
     private protected override EventFeed Feed { get; }
 

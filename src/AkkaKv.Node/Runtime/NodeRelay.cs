@@ -4,6 +4,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Ring;
 using AkkaKv.Node.Events;
+using AkkaKv.Node.Overview;
 using AkkaKv.Node.Services;
 using AkkaKv.Node.Watching;
 
@@ -26,6 +27,9 @@ internal sealed class NodeRelay(NodeRuntime runtime, NodeId self, GatewayCalls g
     public bool HasPeerWithoutStructures => runtime.PeerWithoutStructures is not null;
 
     public Func<ReadOnlyMemory<byte>, Task<ReadOnlyMemory<byte>>>? Handler { get; set; }
+
+    /// <summary>Serves the calls of other nodes' dashboards.</summary>
+    public MemberCalls? Members { get; set; }
 
     public IEnumerable<string> ReachableMembersAt(ulong token)
     {
@@ -87,6 +91,7 @@ internal sealed class NodeRelay(NodeRuntime runtime, NodeId self, GatewayCalls g
         {
             ReadOnlyMemory<byte> response = EventCodec.DecodePull(request.Payload) is { } position
                 ? EventCodec.Encode(await events.PullAsync(position))
+                : MemberCalls.IsCall(request.Payload) && Members is { } members ? await members.ServeAsync(request.Payload)
                 : Handler is { } serve ? await serve(request.Payload) : default;
             runtime.TryPost(_actor, new RelayServed(request.ReplyTo, request.Ticket, response));
         }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using AkkaKv.Api;
+using AkkaKv.Api.Overview;
 using AkkaKv.Storage;
 using AkkaKv.Storage.Backup;
 
@@ -19,6 +20,11 @@ internal sealed class CheckpointService(INodeStore store, TimeProvider clock) : 
 
     // Includes those that wait for the store's writer.
     private int _count;
+    private volatile BackupProgress? _lastEnded;
+
+    /// <summary>The open checkpoints, and the last one that has ended.</summary>
+    public IReadOnlyList<BackupProgress> Progress() =>
+        [.. _open.Values.Select(static open => open.ProgressAs(BackupState.Running)).Append(_lastEnded).OfType<BackupProgress>()];
 
     public async ValueTask<KvResult<CheckpointInfo>> OpenCheckpointAsync(CancellationToken cancellationToken = default)
     {
@@ -39,7 +45,10 @@ internal sealed class CheckpointService(INodeStore store, TimeProvider clock) : 
         {
             open.Expiry.Change(IdleMax, Timeout.InfiniteTimeSpan);
             // The caller may be a thread that serves sockets, which must not wait for the disk.
-            return await Task.Run(() => open.Files.Read(file, offset, ReadBytesMax), cancellationToken) is { } bytes ? bytes : Unknown();
+            if (await Task.Run(() => open.Files.Read(file, offset, ReadBytesMax), cancellationToken) is not { } bytes)
+                return Unknown();
+            open.MarkRead(file, bytes.Length == 0 ? long.MaxValue : offset + bytes.Length, clock.GetUtcNow());
+            return bytes;
         }
         catch (ObjectDisposedException)
         {
@@ -52,7 +61,7 @@ internal sealed class CheckpointService(INodeStore store, TimeProvider clock) : 
     }
 
     public ValueTask<KvResult<CheckpointInfo>> CloseCheckpointAsync(string id, CancellationToken cancellationToken = default) =>
-        new(Task.Run(() => Close(id), CancellationToken.None));
+        new(Task.Run(() => Close(id, BackupState.Closed), CancellationToken.None));
 
     // Runs even if the caller has stopped waiting, so that the checkpoint expires.
     private async Task<CheckpointInfo> RegisterAsync(Task<StoreCheckpoint> made)
@@ -63,14 +72,16 @@ internal sealed class CheckpointService(INodeStore store, TimeProvider clock) : 
             store.Identity.Node,
             store.Status.Keys,
             [.. files.Files().Select(static file => new CheckpointFile(file.Name, file.Bytes, file.Tag))]);
-        _open[info.Id] = new OpenCheckpoint(info, files, clock.CreateTimer(_ => Close(info.Id), null, IdleMax, Timeout.InfiniteTimeSpan));
+        ITimer expiry = clock.CreateTimer(_ => Close(info.Id, BackupState.Expired), null, IdleMax, Timeout.InfiniteTimeSpan);
+        _open[info.Id] = new OpenCheckpoint(info, files, expiry, clock.GetUtcNow());
         return info;
     }
 
-    private KvResult<CheckpointInfo> Close(string id)
+    private KvResult<CheckpointInfo> Close(string id, BackupState end)
     {
         if (!_open.TryRemove(id, out OpenCheckpoint? open))
             return Unknown();
+        _lastEnded = open.ProgressAs(end);
         open.Expiry.Dispose();
         open.Files.Dispose();
         Interlocked.Decrement(ref _count);
@@ -79,5 +90,22 @@ internal sealed class CheckpointService(INodeStore store, TimeProvider clock) : 
 
     private KvError Unknown() => NodeErrors.NoCheckpoint(store.Identity.Node);
 
-    private sealed record OpenCheckpoint(CheckpointInfo Info, StoreCheckpoint Files, ITimer Expiry);
+    private sealed record OpenCheckpoint(CheckpointInfo Info, StoreCheckpoint Files, ITimer Expiry, DateTimeOffset OpenedAt)
+    {
+        private readonly ConcurrentDictionary<string, (long End, DateTimeOffset At)> _reads = new(
+            Info.Files.Select(file => KeyValuePair.Create(file.Name, (0L, OpenedAt))), StringComparer.Ordinal);
+
+        public void MarkRead(string file, long end, DateTimeOffset now)
+        {
+            if (_reads.ContainsKey(file))
+                _reads[file] = (end, now);
+        }
+
+        public BackupProgress ProgressAs(BackupState state) => new(
+            OpenedAt,
+            _reads.Max(static read => read.Value.At),
+            Info.Files.Sum(file => Math.Min(file.Bytes, _reads[file.Name].End)),
+            Info.Files.Sum(static file => file.Bytes),
+            state);
+    }
 }

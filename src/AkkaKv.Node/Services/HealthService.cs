@@ -17,6 +17,9 @@ internal sealed class HealthService(
     private volatile bool _hasBelonged =
         !plan.IsJoining && plan.Actors.Configuration?.Everyone.Any(member => member.Node == plan.Actors.Self) != false;
 
+    /// <summary>An operator wants no clients on this node.</summary>
+    public bool IsDrained { get; set; }
+
     /// <summary>Makes the report.</summary>
     public async Task<NodeHealth> MakeAsync()
     {
@@ -28,6 +31,8 @@ internal sealed class HealthService(
             reasons.Add(outside);
         if (runtime.Stopped.IsCompleted)
             reasons.Add("The node has stopped; see its log.");
+        if (IsDrained)
+            reasons.Add($"The node is drained, so load balancers avoid it. End that with 'akkakv drain {_self} --undo'.");
         if (stored.ReadOnlyBecause is { } readOnly)
             reasons.Add($"The store takes no writes: {readOnly}");
         QuorumDefaults quorum = plan.Actors.Gateway.Quorum;

@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Budget;
+using AkkaKv.Api.Overview;
 using AkkaKv.Api.Strong;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Coordination;
@@ -13,27 +14,24 @@ using AkkaKv.Node.Metrics;
 using AkkaKv.Node.Security;
 using AkkaKv.Node.Stores;
 using AkkaKv.Node.Tracing;
+using AkkaKv.Node.Traffic;
 using AkkaKv.Node.Watching;
 using AkkaKv.Storage;
 
 namespace AkkaKv.Node.Services;
 
 /// <summary>The API of a node in this process. Derived classes start and stop the node.</summary>
-#pragma warning disable CA1001 // The semaphore has no wait handle, so there is nothing to dispose of.
 public abstract class NodeService : IAkkaKvNode
-#pragma warning restore CA1001
 {
     private const int ResponseShareOfEvents = 8;
 
     private static readonly TimeSpan RingWait = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan SharedCallPause = TimeSpan.FromMilliseconds(50);
 
     private readonly NodePlan _plan;
     private readonly INodeStore _store;
     private readonly INodeRuntime _runtime;
     private readonly TopologyService _topology;
-    private readonly SemaphoreSlim _startingRepair = new(1, 1);
-    private readonly SharedCall<NodeReport> _reports;
+    private readonly ReportService _reports;
     private readonly SharedCall<NodeHealth> _health;
     private readonly GatewayCalls _gateway;
     private readonly CheckpointService _checkpoints;
@@ -53,16 +51,17 @@ public abstract class NodeService : IAkkaKvNode
         Invariant.Require(
             plan.Actors.Topology.Partitions == store.Partitions, "the store is cut by the ring's partitions", store.Partitions);
         _topology = new TopologyService(runtime, self, clock, isThere: actors.Any(actor => actor.Role == ActorRole.Topology));
-        _reports = new SharedCall<NodeReport>(() => MakeReportAsync(startsRepair: false), SharedCallPause, clock);
 
         // The log and the copies of all members' logs share it.
         Events = new EventLog(() => Limits.ResponseBytesInFlightMax / ResponseShareOfEvents / (runtime.PeerNames.Count + 2), clock);
         _gateway = new GatewayCalls(runtime, self, store.Partitions, plan.Loops);
-        _strong = new StrongService(runtime, _gateway, Events, clock);
+        _reports = new ReportService(runtime, plan, _store, _gateway, clock);
+        Traffic = new TrafficMeter(clock);
+        _strong = new StrongService(runtime, _gateway, Events, Traffic, clock);
         Ids = new IdService(runtime, _strong, _gateway, self, plan.Actors.Ids, Limits, clock);
         _checkpoints = new CheckpointService(_store, clock);
-        var health = new HealthService(runtime, plan, _store, _gateway, _topology);
-        _health = new SharedCall<NodeHealth>(health.MakeAsync, pause: TimeSpan.Zero, clock);
+        Readiness = new HealthService(runtime, plan, _store, _gateway, _topology);
+        _health = new SharedCall<NodeHealth>(Readiness.MakeAsync, pause: TimeSpan.Zero, clock);
     }
 
     /// <inheritdoc/>
@@ -81,6 +80,12 @@ public abstract class NodeService : IAkkaKvNode
 
     /// <summary>The identity of the store.</summary>
     public StoreIdentity StoreIdentity => _store.Identity;
+
+    internal TrafficMeter Traffic { get; }
+
+    internal HealthService Readiness { get; }
+
+    internal IReadOnlyList<BackupProgress> Backups => _checkpoints.Progress();
 
     private protected EventLog Events { get; }
 
@@ -118,7 +123,9 @@ public abstract class NodeService : IAkkaKvNode
             return _gateway.Busy();
         try
         {
-            return ((GetResponse)await reply).Result;
+            KvResult<EntrySnapshot> result = ((GetResponse)await reply).Result;
+            Traffic.Keys?.Add(key, result.ValueOrDefault);
+            return result;
         }
         catch (NodeStoppedException)
         {
@@ -146,8 +153,8 @@ public abstract class NodeService : IAkkaKvNode
         EntryKey key, PutRequest put, RequestOptions? options, CancellationToken cancellationToken) => WriteAsync(
         put.ContentType == ContentTypes.Update ? KeyEventKind.Update : KeyEventKind.Put,
         key,
-        (key, put, options: ForWrite(options)),
-        static (ask, hashed, replyTo) => new GatewayPutRequest(ask.key, ask.put, ask.options, replyTo, hashed),
+        new PutCall(key, put, ForWrite(options)),
+        static (ask, hashed, replyTo) => new GatewayPutRequest(ask.Key, ask.Put, ask.Options, replyTo, hashed),
         cancellationToken);
 
     /// <inheritdoc/>
@@ -203,33 +210,8 @@ public abstract class NodeService : IAkkaKvNode
         RepairStatus.Of(await _reports.GetAsync(cancellationToken));
 
     /// <inheritdoc/>
-    public async ValueTask<KvResult<RepairStatus>> StartRepairAsync(CancellationToken cancellationToken = default)
-    {
-        // One start at a time, so that exactly one of several callers has started the repair and the others have joined it.
-        await _startingRepair.WaitAsync(cancellationToken);
-        try
-        {
-            RepairInfo? before = (await _reports.GetAsync(cancellationToken)).Repair;
-            if ((await MakeReportAsync(startsRepair: true)).Repair is not { } repair)
-                return NodeErrors.RepairTimeout();
-            bool isJoined = before is { FinishedAt: null } && before.StartedAt == repair.StartedAt;
-            if (!isJoined)
-                _store.StartScrub();
-            return new RepairStatus(RepairStatus.StateOf(repair, isComplete: true), repair, isJoined);
-        }
-        finally
-        {
-            _startingRepair.Release();
-        }
-    }
-
-    private async Task<NodeReport> MakeReportAsync(bool startsRepair)
-    {
-        var done = await _gateway.AskAsync<GatewayReportResponse>(replyTo => new GatewayReportRequest(startsRepair, replyTo), default);
-        long[] counted = [.. _runtime.CountedByActors];
-        counted[(int)Counter.ShedRequests] += _gateway.ShedRequests;
-        return _plan.Reported(done?.Report ?? NodeReport.Nothing) with { Counters = CounterNames.Of(counted, _runtime.MessagesDropped) };
-    }
+    public ValueTask<KvResult<RepairStatus>> StartRepairAsync(CancellationToken cancellationToken = default) =>
+        _reports.StartRepairAsync(cancellationToken);
 
     /// <inheritdoc/>
     public async ValueTask<KvResult<ClusterStatus>> StatusAsync(CancellationToken cancellationToken = default) =>
@@ -309,6 +291,9 @@ public abstract class NodeService : IAkkaKvNode
     /// <inheritdoc/>
     public void CountShedRequest() => _gateway.CountShedRequest();
 
+    /// <summary>Shows an event of the node's host in the dashboard.</summary>
+    internal void KeepEvent(NodeEvent logged) => _plan.RecentEvents?.Add(logged);
+
     // Checked here, because an exception in an actor would stop the node for a mistake of the caller.
     private static void Require(EntryKey key)
     {
@@ -354,6 +339,8 @@ public abstract class NodeService : IAkkaKvNode
         {
             KvResult<WriteReceipt> result = ((PutResponse)await reply).Result;
             Events.Record(kind, key, result);
+            if (Traffic.Keys is { } keys && result.IsSuccess)
+                keys.Add(key, kind == KeyEventKind.Update ? null : ask is PutCall call ? call.Put.Value.Length : 0);
             if (result.ValueOrDefault is { } receipt && receipt.Siblings == _plan.SiblingsWarn)
                 WarnOfSiblings(key, receipt.Siblings);
             return result;
@@ -395,4 +382,6 @@ public abstract class NodeService : IAkkaKvNode
         NodeEventLevel.Warning,
         $"{key} has {siblings} concurrent values. With more than {Limits.SiblingsMax}, writes are refused. Clients should send back "
             + "the context of their reads."));
+
+    private readonly record struct PutCall(EntryKey Key, PutRequest Put, RequestOptions Options);
 }

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Overview;
 
 namespace AkkaKv.Node.Services;
 
@@ -6,7 +7,7 @@ namespace AkkaKv.Node.Services;
 /// The API of a node that may be starting or stopping. It responds immediately, with "not ready" before the node is open and
 /// after it has closed.
 /// </summary>
-internal sealed class StartingNodeService : IAkkaKvNode
+internal sealed class StartingNodeService : IAkkaKvNode, IObservedNode
 {
     private volatile string node = "this node";
     private volatile KvLimits limits = new();
@@ -24,6 +25,8 @@ internal sealed class StartingNodeService : IAkkaKvNode
 
     /// <summary>Set before <see cref="Configure"/>, after which the routes of a program admit requests.</summary>
     public IAccessControl? Access { get; set; }
+
+    public KvResult<IClusterObserver> Observer => (inner as IObservedNode)?.Observer ?? NotReady();
 
     public bool IsOpen => inner is not null;
 

@@ -7,12 +7,14 @@ using AkkaKv.Core.Registers;
 using AkkaKv.Node.Callers;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Tracing;
+using AkkaKv.Node.Traffic;
 using AkkaKv.Node.Watching;
 
 namespace AkkaKv.Node.Services;
 
 /// <summary>The requests of a node's clients to strong buckets.</summary>
-internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways, EventLog events, TimeProvider clock) : IStrongStore
+internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways, EventLog events, TrafficMeter traffic, TimeProvider clock)
+    : IStrongStore
 {
     private const int PageKeysMax = 4096;
 
@@ -74,6 +76,14 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
 
     private static bool IsTag(EntryKey key) => StrongNames.IsStrong(key.Bucket) && !StrongNames.TagOf(key.Name.Span).IsEmpty;
 
+    private static long? BytesOf(StrongStep step, StepResult result) => step.Kind switch
+    {
+        StepKind.Get => result.Value.Length,
+        StepKind.Put when step.ContentType != ContentTypes.Update => step.Value.Length,
+        StepKind.Delete => 0,
+        _ => null,
+    };
+
     private static StrongStep CopyOf(StrongStep step)
     {
         ArgumentNullException.ThrowIfNull(step);
@@ -103,6 +113,8 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
 
         if (events.IsActive && !IsReserved(key) && result.ValueOrDefault is not { Succeeded: false })
             Record(request, result);
+        if (traffic.Keys is { } keys && !IsReserved(key) && result.ValueOrDefault is { } done)
+            keys.Add(key, done.Succeeded ? BytesOf(request.Steps[0], done.Steps[0]) : null);
         span?.End(result);
         return result;
     }

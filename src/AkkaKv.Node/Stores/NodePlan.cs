@@ -33,6 +33,9 @@ public sealed record NodePlan(
     /// <summary>A package may keep the hints in a database, and checks where they are.</summary>
     public bool KeepsHintsElsewhere { get; init; }
 
+    /// <summary>The last events of <see cref="Log"/>; null when they are not kept.</summary>
+    internal RecentEvents? RecentEvents { get; init; }
+
     /// <summary>The node has TLS, and its settings list its members with https only.</summary>
     internal bool ServesHttps { get; init; }
 

@@ -16,7 +16,8 @@ internal static class Banner
         text.Append($"\nAkkaKv is ready: {nodes.Count} {(nodes.Count == 1 ? "node" : "nodes")}.\n\n");
         foreach (var node in nodes)
             text.Append($"  {node.Plan.Name}  {node.Plan.Url.ToString().TrimEnd('/')}  pid {node.Id}\n");
-        text.Append($"\n  data  {dataDirectory}\n\nPut a value on one node and read it from another:\n\n");
+        text.Append($"\n  data  {dataDirectory}\n\nOpen the dashboard, which every node has: {first}/ui\n");
+        text.Append("\nPut a value on one node and read it from another:\n\n");
         text.Append($"  curl{curl} -i -X PUT -H 'Content-Type: text/plain' --data 'hello' {first}/kv/demo/greeting\n");
         text.Append($"  curl{curl} -i {last}/kv/demo/greeting\n");
         text.Append("\nOr use the command line, akkakv, from a checkout:\n\n");

@@ -19,7 +19,8 @@ public sealed class PermissionTableTests
 {
     private const string Served = "served";
 
-    private static readonly string[] ForAnyUser = ["/", "/alive", "/ready", "/cluster/routing", "/security/login", "/security/whoami"];
+    private static readonly string[] ForAnyUser =
+        ["/", "/alive", "/ready", "/cluster/routing", "/security/login", "/security/session", "/security/whoami", "/ui/{**path}"];
     private static readonly Permissions[] Each = Enum.GetValues<Permissions>()[1..];
 
     [Theory]

@@ -115,6 +115,15 @@ public sealed class OperatorCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_drain_is_begun_and_undone()
+    {
+        _store.Before = request => FakeAnswer.Json(200, $$"""{"detail":"{{request.Method}} {{request.Path}}"}""");
+
+        (await CliRun.AgainstAsync(_store, "drain", "b")).Out.ShouldBe("POST /cluster/members/b/drain\n");
+        (await CliRun.AgainstAsync(_store, "drain", "b", "--undo")).Out.ShouldBe("DELETE /cluster/members/b/drain\n");
+    }
+
+    [Fact]
     public async Task A_repair_is_followed_until_it_is_done()
     {
         int asked = 0;

@@ -25,8 +25,11 @@ internal sealed class DescribedClient
     public Dictionary<string, JsonNode> Operations { get; }
 
     /// <summary>The values of the paths' parameters.</summary>
-    public Dictionary<string, string> Arguments { get; } =
-        new() { ["bucket"] = "described", ["key"] = "k", ["scheme"] = "snowflake", ["id"] = "1", ["file"] = "f", ["offset"] = "0" };
+    public Dictionary<string, string> Arguments { get; } = new()
+    {
+        ["bucket"] = "described", ["key"] = "k", ["scheme"] = "snowflake", ["id"] = "1", ["file"] = "f", ["offset"] = "0",
+        ["member"] = "solo", ["path"] = "index.html",
+    };
 
     public static string RequestOf(JsonNode operation) =>
         $"{operation.GetPropertyName().ToUpperInvariant()} {operation.Parent!.GetPropertyName()}";

@@ -32,7 +32,7 @@ public sealed class OpenApiTests(ServedNode node)
             .. from endpoint in server.App.Services.GetRequiredService<EndpointDataSource>().Endpoints.Cast<RouteEndpoint>()
                from method in endpoint.Metadata.GetRequiredMetadata<IHttpMethodMetadata>().HttpMethods
                from path in new[] { endpoint.RoutePattern.RawText!, Regex.Replace(endpoint.RoutePattern.RawText!, @"/\{\w+\?\}", "") }
-               select $"{method} {Regex.Replace(path, "[:?][^}]*", "")}",
+               select $"{method} {Regex.Replace(path, "[:?][^}]*|[*]", "")}",
         ];
 
         // Keys are served before routing, and name their methods in a refusal.
@@ -62,9 +62,9 @@ public sealed class OpenApiTests(ServedNode node)
                 (client.Arguments["id"], client.Arguments["file"]) = ((string)body!["id"]!, (string)body["files"]![0]!["name"]!);
         }
 
-        // The keys have no value, and the examples have a past time and an unknown member.
+        // The keys have no value, and the examples have a past time and an unknown member. The replicas need a query.
         string.Join(", ", refused).ShouldBe("get 404, getHead 404, leaseWorker 503, "
-            + "stageChange 409, unstageChange 409, getPlan 409, getPlanHead 409, commit 409, abort 409, join 409");
+            + "stageChange 409, unstageChange 409, getPlan 409, getPlanHead 409, commit 409, abort 409, join 409, getReplicas 400");
     }
 
     [Fact]
@@ -80,6 +80,7 @@ public sealed class OpenApiTests(ServedNode node)
         await ExpectAsync(412, "put", header: "If-None-Match: *");
         await ExpectAsync(204, "put");
         await ExpectAsync(300, "get");
+        await ExpectAsync(200, "getReplicas", "?key=k");
         await ExpectAsync(400, "get", "?timeuot=1s");
         await ExpectAsync(200, "watchBucket", $"?cursor={cursor}");
         await ExpectAsync(200, "batchGet", body: """[{"bucket":"described","key":"k"},{"bucket":"?","key":"k"}]""");
@@ -87,12 +88,14 @@ public sealed class OpenApiTests(ServedNode node)
             412, "executeStrong", body: """{"bucket":"strong:described","steps":[{"op":"delete","key":"k","ifVersion":9}]}""");
         await ExpectAsync(200, "stageChange", body: """{"kind":"zone","member":{"name":"solo","zone":"east"}}""");
         await ExpectAsync(200, "getPlan");
+        await ExpectAsync(200, "getOverview");
         await ExpectAsync(200, "abort");
         long now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         await ExpectAsync(200, "leaseWorker", body: $$"""{"holder":"{{Guid.NewGuid()}}","nowMillis":{{now}}}""");
         facade.Close();
         await ExpectAsync(503, "ready");
         await ExpectAsync(503, "put");
+        await ExpectAsync(503, "getOverview");
 
         async Task ExpectAsync(int status, string id, string query = "", string? header = null, string? body = null)
         {

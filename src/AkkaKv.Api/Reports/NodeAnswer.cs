@@ -1,6 +1,4 @@
-using AkkaKv.Api;
-
-namespace AkkaKv.Client.Reports;
+namespace AkkaKv.Api.Reports;
 
 /// <summary>The report of one member about itself and about the hints that it stores for others.</summary>
 /// <param name="Member">The member, as the node reports it that listed the members.</param>

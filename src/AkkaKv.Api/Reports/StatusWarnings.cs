@@ -1,6 +1,4 @@
-using AkkaKv.Api;
-
-namespace AkkaKv.Client.Reports;
+namespace AkkaKv.Api.Reports;
 
 /// <summary>Warnings for the operator: each describes a problem and what to do.</summary>
 internal static class StatusWarnings
@@ -22,12 +20,13 @@ internal static class StatusWarnings
     /// <param name="answer">The member's report about itself, and its health as another node sees it.</param>
     /// <param name="answerer">That other node.</param>
     /// <param name="now">The time by this machine's clock.</param>
-    public static IReadOnlyList<string> Of(NodeAnswer answer, string answerer, DateTimeOffset now)
+    /// <param name="showsRestarts">Also warns of a short absence.</param>
+    public static IReadOnlyList<string> Of(NodeAnswer answer, string answerer, DateTimeOffset now, bool showsRestarts = false)
     {
         var warnings = new List<string>(answer.Health?.Warnings ?? []);
         if (answer.Member.Health is { } health)
         {
-            AddAbsence(warnings, health, answerer, now);
+            AddAbsence(warnings, health, answerer, now, showsRestarts);
             AddSkew(warnings, health, answerer);
             AddComparison(warnings, health, answerer, now);
         }
@@ -47,10 +46,10 @@ internal static class StatusWarnings
         return warnings;
     }
 
-    private static void AddAbsence(List<string> warnings, MemberHealth health, string answerer, DateTimeOffset now)
+    private static void AddAbsence(List<string> warnings, MemberHealth health, string answerer, DateTimeOffset now, bool showsRestarts)
     {
         TimeSpan? age = now - health.Since;
-        if (health.State == MemberState.Reachable || age < AbsenceMax)
+        if (health.State == MemberState.Reachable || (age < AbsenceMax && !showsRestarts))
             return;
         string since = age is null ? "an unknown time" : $"{Shown.Age(age)} (since {Shown.Moment(health.Since)})";
         warnings.Add(health.State switch

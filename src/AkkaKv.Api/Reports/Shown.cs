@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using AkkaKv.Api.Spelling;
 
-namespace AkkaKv.Client.Reports;
+namespace AkkaKv.Api.Reports;
 
 /// <summary>Numbers, times and bytes as people read them.</summary>
 internal static class Shown

@@ -1,6 +1,4 @@
-using AkkaKv.Api;
-
-namespace AkkaKv.Client.Reports;
+namespace AkkaKv.Api.Reports;
 
 /// <summary>A running comparison as text: <c>partition 12 with node-3 (moving objects, 40 keys differ, 12 moved)</c>.</summary>
 internal static class ExchangeText

@@ -1,0 +1,19 @@
+namespace AkkaKv.Api.Overview;
+
+/// <summary>A request between nodes: for the versions of a key, for an action, or without either for a sample.</summary>
+internal sealed record MemberRequest(EntryKey? Key = null, MemberAction? Action = null);
+
+/// <summary>It has the part that was requested, or the reason for the failure.</summary>
+internal sealed record MemberResponse(
+    MemberSample? Sample = null, HeldObject? Held = null, ActionReceipt? Receipt = null, string? Failure = null);
+
+/// <summary>One member's share of an overview.</summary>
+internal sealed record MemberSample(
+    MemberDetails Details, IReadOnlyList<OperationSample> Operations, IReadOnlyList<KeyLoad> Keys, IReadOnlyList<LoggedEvent> Events);
+
+/// <summary>A histogram, because the percentiles of members cannot be added. A tick is 100 ns.</summary>
+internal sealed record OperationSample(
+    string Protocol, string Operation, double ErrorsPerSecond, IReadOnlyDictionary<long, double> PerSecondByTicks);
+
+/// <summary>The object of a key without its values. The version vector has the newest counter of each writer.</summary>
+internal sealed record HeldObject(IReadOnlyDictionary<ulong, ulong> Seen, int Entries, IReadOnlyList<HeldVersion> Versions);

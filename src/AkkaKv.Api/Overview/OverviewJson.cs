@@ -1,0 +1,31 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using AkkaKv.Api.Spelling;
+
+namespace AkkaKv.Api.Overview;
+
+/// <summary>The JSON of overviews, for clients and between nodes. Readers ignore the names of later releases.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    GenerationMode = JsonSourceGenerationMode.Metadata,
+    Converters = [typeof(SignedDurationJson)])]
+[JsonSerializable(typeof(ClusterOverview))]
+[JsonSerializable(typeof(KeyReplicas))]
+[JsonSerializable(typeof(MemberRequest))]
+[JsonSerializable(typeof(MemberResponse))]
+internal sealed partial class OverviewJson : JsonSerializerContext;
+
+/// <summary>Unlike the durations of requests, a clock's skew may be negative.</summary>
+internal sealed class SignedDurationJson : JsonConverter<TimeSpan>
+{
+    public override TimeSpan Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => reader.GetString() switch
+    {
+        ['-', .. var text] when DurationText.TryParse(text, out TimeSpan length) => -length,
+        var text when DurationText.TryParse(text, out TimeSpan length) => length,
+        _ => throw new JsonException($"A duration must be {DurationText.Required}."),
+    };
+
+    public override void Write(Utf8JsonWriter writer, TimeSpan value, JsonSerializerOptions options) =>
+        writer.WriteStringValue(DurationText.Format(value));
+}

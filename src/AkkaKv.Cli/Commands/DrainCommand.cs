@@ -1,0 +1,30 @@
+using System.CommandLine;
+using AkkaKv.Cli.Output;
+using AkkaKv.Cli.Shell;
+
+namespace AkkaKv.Cli.Commands;
+
+/// <summary><c>akkakv drain</c>: takes a member out of its load balancers.</summary>
+internal sealed class DrainCommand(Terminal terminal, ConnectionFlags connection)
+{
+    private readonly Argument<string> _node = new("node") { Description = "The member's name." };
+    private readonly Option<bool> _undo = new("--undo") { Description = "Ends the drain." };
+
+    public Command Build()
+    {
+        var command = new Command("drain", "Makes a member report that it is not ready, so that load balancers avoid it.") { _node, _undo };
+        command.SetAction(RunAsync);
+        return command;
+    }
+
+    private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
+    {
+        using var client = connection.Connect(parse);
+        var receipt = (await client.DrainAsync(parse.GetRequiredValue(_node), !parse.GetValue(_undo), cancellation)).Value;
+        if (connection.IsJson(parse))
+            JsonText.Print(terminal, receipt);
+        else
+            await terminal.OutText.WriteLineAsync(receipt.Detail);
+        return ExitCode.Ok;
+    }
+}

@@ -1,0 +1,86 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Overview;
+using AkkaKv.Api.Reports;
+using AkkaKv.Core.Node;
+using AkkaKv.Core.Versions;
+using AkkaKv.Ids;
+using static AkkaKv.Api.Overview.ProblemSeverity;
+
+namespace AkkaKv.Node.Overview;
+
+/// <summary>The problems of an overview as text: the warnings of <c>akkakv status</c>, and those of the cluster as a whole.</summary>
+internal static class ClusterProblems
+{
+    /// <param name="own">The collecting node, which may be no member.</param>
+    /// <param name="noPlan">The reason why the staged changes cannot be committed.</param>
+    public static ClusterProblem[] Of(ClusterOverview overview, MemberDetails own, KvError? noPlan, NodeOptions options)
+    {
+        List<ClusterProblem> problems =
+        [
+            .. overview.Members.Any(static one => one.Member.Self) ? [] : OfReadiness(own),
+            .. overview.Members.SelectMany(member => OfMember(member, overview)),
+            .. OfRing(overview, Math.Max(options.Gateway.Quorum.R, options.Gateway.Quorum.W)),
+            .. OfChange(overview.Changes, noPlan),
+        ];
+        if (options.Ids is { Layout.HorizonUnixMillis: <= ValueContent.LastMillis } ids
+            && IdErrors.HorizonWarning(ids.Layout, overview.At) is { } horizon)
+            problems.Add(Split(Warning, null, horizon));
+        string[] versions = [.. overview.Members.Select(static one => one.Details?.Version).OfType<string>().Distinct()];
+        if (versions.Length > 1)
+            problems.Add(new(Info, null, $"The members run different releases: {string.Join(", ", versions)}.", "Finish the upgrade."));
+        return [.. problems.OrderBy(static problem => problem.Severity)];
+    }
+
+    private static IEnumerable<ClusterProblem> OfMember(MemberOverview member, ClusterOverview overview)
+    {
+        string name = member.Member.Name;
+        var answer = new NodeAnswer(member.Member, member.Details?.Health, member.Details?.Report, Error: null);
+        IReadOnlyList<string> warnings = StatusWarnings.Of(answer, overview.Node, overview.At, showsRestarts: true);
+        if (!member.Member.Reachable)
+            return [new(Error, name, $"{name} is unreachable.", warnings is [var absence, ..] ? absence : "Check that it runs.")];
+        IEnumerable<ClusterProblem> first = member.Details is { } details
+            ? OfReadiness(details)
+            : [new(Warning, name, $"The figures of {name} are missing.", member.Silence ?? "")];
+        return first.Concat(warnings.Select(warning => Split(Warning, name, warning)));
+    }
+
+    private static IEnumerable<ClusterProblem> OfReadiness(MemberDetails details) => details switch
+    {
+        { Health.Ready: true } => [],
+        { Draining: true, Health.Reasons: [var drained] } => [Split(Info, details.Health.Node, drained)],
+        _ => [new(Error, details.Health.Node, $"{details.Health.Node} is not ready.", string.Join(' ', details.Health.Reasons))],
+    };
+
+    private static IEnumerable<ClusterProblem> OfRing(ClusterOverview overview, int quorum)
+    {
+        var owners = RingViews.Replicas(overview.Ring, overview.Changes, overview.Members).ToList();
+        int critical = owners.Count(partition => partition.Reachable < Math.Min(quorum, partition.All));
+        if (critical > 0)
+        {
+            yield return new(Error, null, $"{critical} of {owners.Count} partitions have too few reachable owners for a quorum.",
+                "Their requests may fail or miss recent writes. Bring the unreachable members back.");
+        }
+
+        if (overview.Ring.UnderReplicated.Count - critical is > 0 and var reduced)
+        {
+            yield return new(Warning, null, $"{reduced} of {owners.Count} partitions lack a replica.",
+                "The other owners serve them. Stop no further member. Replace a lost member with 'akkakv cluster replace'.");
+        }
+    }
+
+    private static IEnumerable<ClusterProblem> OfChange(ClusterStatus status, KvError? noPlan) => status switch
+    {
+        { Next: not null } => [new(Info, null, $"A change of the members is {(status.TakenBack ? "being reverted" : "running")}.",
+            status.Waiting)],
+        { Staged.Count: 0 } => [],
+        _ when noPlan is not null => [new(Warning, null, "The staged changes cannot be committed.", noPlan.Detail)],
+        _ => [new(Info, null, "A change of the members is staged.", "Review its plan, then commit or abort it.")],
+    };
+
+    // The first sentence of a warning names the problem. In a terminal it follows the node's name, so it may begin in lower case.
+    private static ClusterProblem Split(ProblemSeverity severity, string? node, string warning)
+    {
+        int end = warning.IndexOf(". ", StringComparison.Ordinal) is >= 0 and var stop ? stop + 1 : warning.Length;
+        return new(severity, node, node is null ? warning[..end] : $"{node}: {warning[..end]}", warning[end..].TrimStart());
+    }
+}

@@ -1,0 +1,92 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Overview;
+using AkkaKv.Api.Telemetry;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Node;
+using AkkaKv.Core.Topology;
+using AkkaKv.Core.Versions;
+using AkkaKv.Node.Services;
+using AkkaKv.Node.Stores;
+using AkkaKv.Node.Traffic;
+
+namespace AkkaKv.Node.Overview;
+
+/// <summary>Collects the samples of all members and merges them. One call runs at a time.</summary>
+internal sealed class OverviewBuilder(
+    IClusterAdmin admin, GatewayCalls gateways, MemberCalls calls, NodePlan node, string cluster, TimeProvider clock)
+{
+    private const int EventsMax = 100;
+
+    private static readonly TimeSpan SampleTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly RingViews _rings = new(admin, clock);
+
+    private NodeOptions Options => node.Actors;
+
+    public async Task<KvResult<ClusterOverview>> BuildAsync()
+    {
+        var topology = new Address(Options.Self, ActorRole.Topology, 0);
+        if (await gateways.AskAsync<TopologyViewResponse>(topology, static to => new TopologyViewRequest(to), default) is not { } view)
+            return gateways.Busy();
+
+        // The view arrives on an event loop.
+        await Task.Yield();
+        ClusterStatus status = node.Reported(TopologyText.Of(view)).Value;
+        string self = Options.Self.Name;
+        string[] names = [.. status.Everyone().Select(static member => member.Name).Union([self])];
+        MemberResponse[] responses = await Task.WhenAll(names.Select(name => calls.CallAsync(name, new(), SampleTimeout)));
+        Dictionary<string, MemberResponse> byName = names.Zip(responses).ToDictionary(StringComparer.Ordinal);
+        MemberSample[] samples = [.. responses.Select(static response => response.Sample).OfType<MemberSample>()];
+        IReadOnlyList<MemberInfo> seen = byName[self].Sample!.Details.Report.Members;
+        MemberOverview[] members = [.. status.Everyone().Select(member => MemberOf(member, byName[member.Name], seen, samples))];
+        KeyLoad[] keys = KeysOf(samples);
+        KvResult<ChangePlanInfo> plan = await _rings.PlanAsync(status);
+        var overview = new ClusterOverview(
+            clock.GetUtcNow(),
+            self,
+            cluster,
+            Options.Membership.Phi.Threshold,
+            Problems: [],
+            members,
+            _rings.Of(view.Configuration, status, members),
+            status,
+            plan.ValueOrDefault,
+            OperationsOf(samples),
+            [.. keys.Where(static key => key.PerSecond > 0).OrderByDescending(static key => key.PerSecond)],
+            [.. keys.Where(static key => key.Bytes >= KeyTally.LargeBytesMin).OrderByDescending(static key => key.Bytes)],
+            IdsOf(Options),
+            [.. samples.SelectMany(static sample => sample.Events).OrderByDescending(static logged => logged.At).Take(EventsMax)]);
+        return overview with { Problems = ClusterProblems.Of(overview, byName[self].Sample!.Details, plan.Error, Options) };
+    }
+
+    private static IdsOverview? IdsOf(NodeOptions options) => options.Ids?.Layout is { } ids
+        ? new(DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(ids.HorizonUnixMillis, ValueContent.LastMillis)), ids.WorkerMax + 1)
+        : null;
+
+    private static OperationLoad[] OperationsOf(MemberSample[] samples) =>
+    [
+        .. samples.SelectMany(static sample => sample.Operations)
+            .GroupBy(static one => (one.Protocol, one.Operation))
+            .Select(static same => RequestTally.Sum(same.Key.Protocol, same.Key.Operation, [.. same]))
+            .OrderByDescending(static load => load.PerSecond),
+    ];
+
+    private static KeyLoad[] KeysOf(MemberSample[] samples) =>
+    [
+        .. samples.SelectMany(static sample => sample.Keys)
+            .GroupBy(static key => new EntryKey(key.Bucket, key.KeyBase64))
+            .Select(static same => same.MaxBy(key => key.Bytes)! with { PerSecond = Math.Round(same.Sum(key => key.PerSecond), 1) }),
+    ];
+
+    // In the last phase of its leave, a member is no longer in the ring.
+    private MemberOverview MemberOf(ClusterMember member, MemberResponse response, IReadOnlyList<MemberInfo> seen, MemberSample[] samples)
+    {
+        (string name, bool isReachable) = (member.Name, response != MemberCalls.Unreachable);
+        return new MemberOverview(
+            seen.FirstOrDefault(one => one.Name == name)
+                ?? new(name, member.Endpoint, member.Http, member.Zone, member.Weight, isReachable, name == Options.Self.Name, 0),
+            samples.SelectMany(static one => one.Details.Report.Hints).Where(hints => hints.Target == name).Sum(static hints => hints.Keys),
+            response.Failure,
+            response.Sample?.Details is { } details ? details with { Report = details.Report with { Members = [] } } : null);
+    }
+}
