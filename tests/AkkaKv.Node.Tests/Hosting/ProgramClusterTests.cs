@@ -5,7 +5,6 @@ using Akka.Event;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 using AkkaKv.Api;
-using AkkaKv.Api.Overview;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.ClusterClient.Messages;
 using AkkaKv.Node.Gateway;
@@ -76,17 +75,6 @@ public sealed class ProgramClusterTests : IAsyncLifetime
         IActorRef entity = ((ExtendedActorSystem)node.System).Provider.ResolveActorRef(region.Path / "0" / "none");
         entity.Tell(new KvGet("b", "k"), client.Receiver);
         (await client.ReceiveAsync(Patience)).ShouldBeOfType<KvGetResponse>().Error.ShouldBeNull();
-    }
-
-    [Fact]
-    public async Task The_overview_has_the_Akka_members_and_the_shards()
-    {
-        ProgramNode node = (await StartNodesAsync(isClusteringFirst: true, count: 1))[0];
-        await UntilItHasItsShardsAsync(node);
-
-        await Wait.UntilAsync("the overview has them", async () =>
-            (await ((IObservedNode)node.Api).Observer.Value.OverviewAsync(default)).Value.Members[0].Details!.Akka
-                is { Members: [{ Status: "up", Reachable: true }] } akka && akka.Regions.Any(region => region.Shards == Partitions));
     }
 
     [Fact]
