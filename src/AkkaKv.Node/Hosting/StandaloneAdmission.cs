@@ -37,12 +37,21 @@ internal sealed class StandaloneAdmission(
         }
 
         if (Joins)
-            return (await JoinAsync(cancellation), true);
+            return (await JoinAsync(Node.Join, cancellation), true);
+        if (!store.HoldsData && await IsFoundedAsync(cancellation))
+            return (await JoinAsync(Node.OtherFounders, cancellation), true);
         ClusterOptions configured = options.Cluster;
         if (!Node.Bootstrap && configured.Members.Count < configured.N)
             throw new NodeRefusedException(
                 NodeRefusal.Configuration, OptionsChecks.TooFewMembers(configured) + " Or found a cluster that grows with --bootstrap.");
         return (null, false);
+    }
+
+    // Founding needs every founder. So an empty founder of an existing cluster has lost its disk, and its list may be outdated.
+    private async Task<bool> IsFoundedAsync(CancellationToken cancellation)
+    {
+        string?[] ids = await Task.WhenAll(Node.OtherFounders.Select(founder => cluster.ClusterIdOfAsync(founder, cancellation)));
+        return ids.Any(static id => !string.IsNullOrEmpty(id));
     }
 
     private async Task<(ClusterConfiguration?, bool)> GoOnAsync(ClusterConfiguration stored, CancellationToken cancellation)
@@ -64,7 +73,7 @@ internal sealed class StandaloneAdmission(
 
         await RequireSameClusterAsync(stored, cancellation);
         if (IsWaitingToJoin(stored, Node.Name!))
-            return (await JoinAsync(cancellation), true);
+            return (await JoinAsync(Node.Join, cancellation), true);
         if (stored.Everyone.All(member => member.Node.Name != Node.Name))
         {
             say($"{Node.Name} was in cluster {stored.ClusterId:x16} and is not a member in epoch {stored.Epoch}. --join does not let it "
@@ -100,7 +109,7 @@ internal sealed class StandaloneAdmission(
         }
     }
 
-    private async Task<ClusterConfiguration> JoinAsync(CancellationToken cancellation)
+    private async Task<ClusterConfiguration> JoinAsync(IReadOnlyList<Uri> nodes, CancellationToken cancellation)
     {
         ClusterFacts facts = SettingsPlan.FactsOf(options);
         ClusterMember member = MemberOf(options.Self!, store);
@@ -109,7 +118,7 @@ internal sealed class StandaloneAdmission(
         while (true)
         {
             var tried = new List<string>();
-            foreach (Uri node in Node.Join)
+            foreach (Uri node in nodes)
             {
                 JoinAnswer answer = await cluster.AskAsync(node, facts, member, cancellation);
                 if (answer.Configuration is { } configuration)

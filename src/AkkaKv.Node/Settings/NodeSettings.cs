@@ -103,6 +103,9 @@ public sealed record LocalNodeOptions
     /// <summary>Nodes of the cluster to join; empty for none.</summary>
     public IReadOnlyList<Uri> Join { get; init; } = [];
 
+    /// <summary>For a node of <c>Cluster:Founders</c>: the others, through which it returns after it has lost its disk.</summary>
+    internal IReadOnlyList<Uri> OtherFounders { get; init; } = [];
+
     /// <summary>On SIGTERM the node leaves the cluster before it ends.</summary>
     public bool LeaveOnStop { get; init; }
 

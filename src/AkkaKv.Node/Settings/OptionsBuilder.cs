@@ -10,12 +10,14 @@ internal sealed class OptionsBuilder
     private readonly IReadOnlyDictionary<string, SettingValue> values;
     private readonly List<string> errors;
     private readonly bool isEmbedded;
+    private readonly MemberPattern? pattern;
 
     private OptionsBuilder(IReadOnlyDictionary<string, SettingValue> values, List<string> errors, bool isEmbedded)
     {
         this.values = values;
         this.errors = errors;
         this.isEmbedded = isEmbedded;
+        pattern = MemberPattern.Of(values);
     }
 
     /// <summary>Makes the options, and adds errors for settings that contradict each other.</summary>
@@ -33,7 +35,7 @@ internal sealed class OptionsBuilder
             R = Number("Cluster:R"),
             W = Number("Cluster:W"),
             ContextSecret = Optional(SettingsCatalog.ContextSecret),
-            Members = Members(),
+            Members = pattern is null ? Members() : MembersOf(pattern),
         };
         var options = new NodeSettings
         {
@@ -90,6 +92,9 @@ internal sealed class OptionsBuilder
         return members;
     }
 
+    private List<MemberOptions> MembersOf(MemberPattern names) =>
+        IsFounder ? [.. names.Founders.Select(names.MemberOf)] : [names.MemberOf(values["Node:Name"].Text)];
+
     private IPEndPoint? ClientListen(string setting, string launcherFlag)
     {
         if (Optional(setting) is not { } address)
@@ -113,13 +118,15 @@ internal sealed class OptionsBuilder
         var name = Optional("Node:Name");
         var self = members.FirstOrDefault(member => member.Name == name);
         var redis = ClientListen("Node:RedisListen", "--redis-port");
+        IReadOnlyList<Uri> founders = pattern?.FounderUrlsExcept(name) ?? [];
         return new LocalNodeOptions
         {
             Name = name,
             DataDirectory = Path.GetFullPath(Optional("Node:DataDirectory") ?? (name is null ? "data" : Path.Combine("data", name))),
             Loops = Number("Node:Loops"),
             Bootstrap = bool.Parse(values["Node:Bootstrap"].Text),
-            Join = Optional("Node:Join") is { } urls ? [.. SettingRule.AsUrls(urls).OfType<Uri>()] : [],
+            Join = Optional("Node:Join") is { } urls ? [.. SettingRule.AsUrls(urls).OfType<Uri>()] : IsFounder ? [] : founders,
+            OtherFounders = IsFounder ? founders : [],
             LeaveOnStop = bool.Parse(values["Node:LeaveOnStop"].Text),
             HttpListen = self is null || isEmbedded
                 ? null
@@ -226,6 +233,9 @@ internal sealed class OptionsBuilder
 
     private static (string Host, int Port)? HostPort(string? url) =>
         url is not null && SettingRule.AsUrl(url) is { } parsed ? (parsed.Host.Trim('[', ']'), parsed.Port) : null;
+
+    private bool IsFounder =>
+        pattern is not null && Optional("Node:Join") is null && pattern.Founders.Contains(Optional("Node:Name"), StringComparer.Ordinal);
 
     private bool AreHintsInDatabase => !values["Akka:Hints"].Text.Equals("log", StringComparison.OrdinalIgnoreCase);
 

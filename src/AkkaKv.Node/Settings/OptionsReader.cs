@@ -41,6 +41,8 @@ public static class OptionsReader
             Take(setting, values, members, errors);
         foreach (var member in OfHighestSource(members))
             values[member.Name] = member;
+        if (errors.Count == 0)
+            errors.AddRange(MemberPattern.Faults(values, isEmbedded));
         var options = errors.Count == 0 ? OptionsBuilder.Build(values, errors, isEmbedded) : null;
         return new OptionsResult(errors.Count == 0 ? options : null, Ordered(values), errors);
     }

@@ -37,6 +37,7 @@ internal static class SettingsCatalog
         new("Cluster:Members:*:Http", null, SettingRule.HttpUrl, "Where clients reach it."),
         new("Cluster:Members:*:Zone", "", SettingRule.Zone, "Its failure zone: replicas go to distinct zones first."),
         new("Cluster:Members:*:Weight", "1", SettingRule.Weight, "Its share of the data relative to the others."),
+        .. MemberPattern.All,
         new("Node:Name", null, SettingRule.Name, "Which member this process is; without it a local cluster is started."),
         new("Node:DataDirectory", null, SettingRule.Text,
             "The node's own directory; by default data/<node name> below the current directory (for a local cluster: data)."),
