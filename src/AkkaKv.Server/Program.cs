@@ -9,9 +9,8 @@ static async Task<int> RunAsync(string[] arguments)
     SocketThreads.Prefer();
     SocketThreads.AvoidBufferPools();
     using ITimer? trimming = NativeHeap.TrimRegularly(TimeProvider.System);
-    return await Entry.RunAsync(
-        arguments,
-        (settings, facade, security, log) => new StandaloneNodeHost(settings, facade, security, log),
-        Console.Out,
-        new LossyWriter(Console.Error));
+    NodeHostFactory factory = (settings, facade, security, log) => new StandaloneNodeHost(settings, facade, security, log);
+    return OperatingSystem.IsWindows() && WindowsService.IsThisProcess
+        ? WindowsService.Run(arguments, factory)
+        : await Entry.RunAsync(arguments, factory, Console.Out, new LossyWriter(Console.Error));
 }

@@ -9,7 +9,9 @@ namespace AkkaKv.Server.Launch;
 /// <summary>Runs the program: from the arguments to the exit code.</summary>
 internal static class Entry
 {
-    public static async Task<int> RunAsync(string[] arguments, NodeHostFactory factory, TextWriter output, TextWriter errors)
+    /// <param name="serviceStop">For a service that gets no signals: completes when the node must stop.</param>
+    public static async Task<int> RunAsync(
+        string[] arguments, NodeHostFactory factory, TextWriter output, TextWriter errors, Task? serviceStop = null)
     {
         errors = new VisibleLineWriter(errors);
         var line = CommandLine.Parse(arguments);
@@ -30,7 +32,9 @@ internal static class Entry
         if (line.Kind == CommandKind.ConfigShow)
             return ExitCodes.Ok;
         if (options.Node.Name is not null)
-            return await new NodeRunner(options, factory, errors).RunAsync(line.ExitWithParent ? ParentGoneAsync() : Never);
+            return await new NodeRunner(options, factory, errors).RunAsync(line.ExitWithParent ? ParentGoneAsync() : serviceStop ?? Never);
+        if (serviceStop is not null)
+            return await RefuseAsync(errors, ["A service runs one node, not a local cluster. Add --node NAME."]);
         return await LaunchAsync(line, configured, Configuration.FileOf(line, directory), output, errors);
     }
 

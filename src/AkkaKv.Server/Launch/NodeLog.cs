@@ -23,6 +23,9 @@ internal static class NodeLog
         // The host prints a stack trace for a port that is in use. The program itself reports this with a sentence instead.
         log.AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.Critical);
 
+        if (OperatingSystem.IsWindows() && WindowsService.IsThisProcess)
+            WindowsService.AddLog(log);
+
         // Made by the container, which disposes it after the last entry.
         log.Services.AddSingleton<ILoggerProvider>(_ => new LineLogProvider(
             new LogLineFormatter(node, TimeProvider.System), new LineWriter(Console.Out, TimeProvider.System, node, QueuedLinesMax)));

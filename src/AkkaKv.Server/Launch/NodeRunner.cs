@@ -30,6 +30,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
     private static readonly TimeSpan ForwardsWaitMax = TimeSpan.FromSeconds(1);
 
     private readonly RedisFacade _redis = new(options.Node.RedisClusterEndpoint);
+    private readonly SystemdService? _systemd = SystemdService.OfProcess(errors);
     private volatile INodeRelay? _relay;
     private volatile ISocketPoller? _poller;
 
@@ -99,6 +100,8 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
             service.Open(host.Node);
             if (stopping.IsCancellationRequested)
                 service.Close();
+            else if (_systemd is not null)
+                await _systemd.NotifyReadyAsync();
             Task shutdown = app.WaitForShutdownAsync(CancellationToken.None);
             if (await Task.WhenAny(shutdown, host.Failed) == shutdown)
                 return ExitCodes.Ok;
@@ -126,6 +129,8 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         var stopping = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var registration = app.Lifetime.ApplicationStopping.Register(() => stopping.TrySetResult());
         await Task.WhenAny(signals.First, parentGone, stopping.Task);
+        if (_systemd is not null)
+            await _systemd.NotifyStoppingAsync();
         using var atOnce = CancellationTokenSource.CreateLinkedTokenSource(signals.Second, app.Lifetime.ApplicationStopping);
         try
         {

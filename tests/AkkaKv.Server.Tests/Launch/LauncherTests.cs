@@ -214,6 +214,25 @@ public sealed class LauncherTests : IDisposable
     }
 
     [Fact]
+    public async Task A_service_stops_its_node_without_a_signal()
+    {
+        var host = new FakeHost();
+        host.Started.SetResult();
+        Task<int> run = Entry.RunAsync(
+            Single(FreePort(), directory), (_, _, _, _) => host, TextWriter.Null, TextWriter.Null, Task.CompletedTask);
+        (await run.WaitAsync(TimeSpan.FromMinutes(2))).ShouldBe(ExitCodes.Ok);
+        host.Disposed.ShouldBeTrue();
+    }
+
+    [Fact]
+    public async Task A_service_refuses_to_run_a_local_cluster()
+    {
+        using var errors = new StringWriter();
+        (await Entry.RunAsync([], Unused, TextWriter.Null, errors, Task.CompletedTask)).ShouldBe(ExitCodes.BadConfiguration);
+        errors.ToString().ShouldContain("Add --node NAME");
+    }
+
+    [Fact]
     public async Task A_host_that_refuses_to_start_gives_its_exit_code_and_reason()
     {
         using var errors = new StringWriter();
