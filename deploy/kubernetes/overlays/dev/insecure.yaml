@@ -1,0 +1,24 @@
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: akkakv
+spec:
+  template:
+    spec:
+      containers:
+        - name: akkakv
+          args:
+            - --Cluster:Founders=akkakv-0,akkakv-1,akkakv-2
+            - --Cluster:EndpointPattern={name}.akkakv-nodes.$(POD_NAMESPACE).svc:7101
+            - --Cluster:HttpPattern=http://{name}.akkakv-nodes.$(POD_NAMESPACE).svc:7001
+            - --Security:AllowedHosts=akkakv,akkakv.$(POD_NAMESPACE).svc
+            - --insecure
+          startupProbe: {httpGet: {scheme: HTTP}}
+          livenessProbe: {httpGet: {scheme: HTTP}}
+          readinessProbe: {httpGet: {scheme: HTTP}}
+          resources:
+            requests: {cpu: 100m, memory: 256Mi}
+          volumeMounts:
+            - {mountPath: /run/akkakv/certs, $patch: delete}
+            - {mountPath: /run/akkakv/context, $patch: delete}
+      volumes: null
