@@ -5,6 +5,7 @@ using Akka.Event;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 using AkkaKv.Api;
+using AkkaKv.Api.Overview;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.ClusterClient.Messages;
 using AkkaKv.Node.Gateway;
@@ -75,6 +76,24 @@ public sealed class ProgramClusterTests : IAsyncLifetime
         IActorRef entity = ((ExtendedActorSystem)node.System).Provider.ResolveActorRef(region.Path / "0" / "none");
         entity.Tell(new KvGet("b", "k"), client.Receiver);
         (await client.ReceiveAsync(Patience)).ShouldBeOfType<KvGetResponse>().Error.ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task The_overview_has_the_Akka_members_and_the_shards()
+    {
+        ProgramNode node = (await StartNodesAsync(isClusteringFirst: true, count: 1))[0];
+        await UntilItHasItsShardsAsync(node);
+
+        using var over = new CancellationTokenSource(Patience);
+        using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+        AkkaOverview? akka = null;
+        while (akka?.Regions.Any(IsOurs) != true && await ticks.WaitForNextTickAsync(over.Token))
+            akka = (await ((IObservedNode)node.Api).Observer.Value.OverviewAsync(over.Token)).Value.Members[0].Details!.Akka;
+
+        akka!.Members.ShouldHaveSingleItem().Address.ShouldBe(node.Address.ToString());
+        akka.Regions.Single(IsOurs).Shards.ShouldBePositive();
+
+        static bool IsOurs(RegionOverview region) => region is { Name: "akkakv-replica", Entities: Partitions };
     }
 
     [Fact]
