@@ -11,6 +11,7 @@ using AkkaKv.Cli.Export;
 using AkkaKv.Cli.Ids;
 using AkkaKv.Cli.Load;
 using AkkaKv.Cli.Output;
+using AkkaKv.Cli.Pbm;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Cli.Store;
 
@@ -86,6 +87,7 @@ internal static class CommandLine
         root.Subcommands.Add(new RevocationCommands(terminal, connection).AddTo(new CertCommand(terminal, connection).Build()));
         root.Subcommands.Add(new RingCommand(terminal, connection).Build());
         root.Subcommands.Add(new WhereCommand(terminal, connection).Build());
+        root.Subcommands.Add(new PbmCommand(terminal, connection).Build());
         root.Subcommands.Add(new IdCommand(terminal, connection).Build());
         root.Subcommands.Add(new StoreCommand(terminal, connection).Build());
         root.Subcommands.Add(new BenchCommand(terminal, connection).Build());

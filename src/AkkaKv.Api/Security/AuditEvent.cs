@@ -3,7 +3,9 @@ using System.Net;
 namespace AkkaKv.Api.Security;
 
 /// <summary>The origin of a request.</summary>
-/// <param name="Protocol"><c>http</c>, <c>redis</c>, <c>memcached</c>, <c>peer</c>, <c>akka</c>, or <c>node</c> for its own.</param>
+/// <param name="Protocol">
+/// <c>http</c>, <c>redis</c>, <c>memcached</c>, <c>pbm</c>, <c>peer</c>, <c>akka</c>, or <c>node</c> for its own.
+/// </param>
 /// <param name="Address">The other end of the connection; null when it has none.</param>
 public sealed record RequestSource(string Protocol, IPAddress? Address);
 

@@ -75,6 +75,13 @@ internal sealed class NodeTls(NodeCertificates certificates, Action<AuditEvent> 
             return stream.AuthenticateAsClientAsync(dialled, cancellation);
         }
 
+        return AcceptAsync(stream, protocols, own, cancellation);
+    }
+
+    /// <summary>The server's side of a handshake. The stream's callback decides about the other certificate.</summary>
+    public Task AcceptAsync(
+        SslStream stream, List<SslApplicationProtocol>? protocols, SslStreamCertificateContext own, CancellationToken cancellation)
+    {
         var accepted = new SslServerAuthenticationOptions
         {
             ClientCertificateRequired = true,

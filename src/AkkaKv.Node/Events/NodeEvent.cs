@@ -124,6 +124,12 @@ public enum NodeEventId
     /// <summary>An error of Akka.NET.</summary>
     AkkaError = 1405,
 
+    /// <summary>The command host cannot listen at its port.</summary>
+    CommandPortTaken = 1410,
+
+    /// <summary>The server has left the Akka cluster on command, and stays out of it.</summary>
+    AkkaMemberLeft = 1411,
+
     /// <summary>The node listens beyond loopback without TLS or logins.</summary>
     Insecure = 1501,
 

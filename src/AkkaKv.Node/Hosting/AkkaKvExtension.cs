@@ -7,6 +7,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Topology;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Metrics;
+using AkkaKv.Node.Pbm;
 using AkkaKv.Node.Remoting;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Security;
@@ -91,6 +92,8 @@ public sealed class AkkaKvExtension : IExtension
         SecurityMetrics.Add(metrics.Meter, _security, TimeProvider.System);
         _system.RegisterOnTermination(metrics.Dispose);
         Gateway = NodeActors.StartGateway(_system, _api, options.Settings);
+        var target = new CommandTarget(_api, _security.Tls, () => _system, TimeProvider.System) { Backups = () => Node?.Backups ?? [] };
+        CommandHost.Start(options.Settings.Akka.CommandPort ?? 0, target, log)?.StopWith(_system);
         _opening = NodeOpening.OpenAsync(
             options.Settings,
             _security,

@@ -6,6 +6,7 @@ using Akka.Cluster;
 using Akka.Configuration;
 using AkkaKv.Api;
 using AkkaKv.Node.Events;
+using AkkaKv.Node.Pbm;
 using AkkaKv.Node.Remoting;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Settings;
@@ -15,6 +16,7 @@ namespace AkkaKv.Node.Hosting;
 /// <summary>
 /// The actor system of a stand-alone node. When the Akka cluster has downed the member, which shuts its
 /// actor system down, a new one starts and joins again (<see cref="AkkaJoining"/>). The store serves meanwhile.
+/// After a leave, the new one waits for <c>akkakv pbm cluster join</c>.
 /// </summary>
 public sealed class StandaloneActorSystem : IAsyncDisposable
 {
@@ -27,7 +29,9 @@ public sealed class StandaloneActorSystem : IAsyncDisposable
     private readonly INodePersistence? _persistence;
     private readonly Action<NodeEvent> _log;
     private readonly CancellationTokenSource _stop = new();
-    private ActorSystem _system = null!;
+    private volatile ActorSystem _system = null!;
+    private volatile TaskCompletionSource<Address?> _rejoin = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private CommandHost? _commands;
     private Task _running = Task.CompletedTask;
     private Task _joining = Task.CompletedTask;
 
@@ -49,8 +53,14 @@ public sealed class StandaloneActorSystem : IAsyncDisposable
         NodeSettings settings, KvNode node, IAkkaKvNode api, INodePersistence? persistence, Action<NodeEvent> log)
     {
         var standalone = new StandaloneActorSystem(settings, node, api, persistence, log);
-        await standalone.StartSystemAsync(await standalone.CreateAsync());
+        await standalone.StartSystemAsync(await standalone.CreateAsync(), seed: null);
         standalone._running = standalone.ReplaceWhenDownedAsync();
+        var target = new CommandTarget(api, node.Tls, () => standalone._system, TimeProvider.System)
+        {
+            Backups = () => node.Backups,
+            Rejoin = seed => standalone._rejoin.TrySetResult(seed),
+        };
+        standalone._commands = CommandHost.Start(settings.Akka.CommandPortOfServer(settings.Node.PeerListen!.Port), target, log);
         return standalone;
     }
 
@@ -66,6 +76,8 @@ public sealed class StandaloneActorSystem : IAsyncDisposable
         Task shutdown = CoordinatedShutdown.Get(_system).Run(CoordinatedShutdown.ActorSystemTerminateReason.Instance);
         if (await Task.WhenAny(shutdown, Task.Delay(StopTimeout, CancellationToken.None)) != shutdown)
             await _system.Terminate();
+        if (_commands is not null)
+            await _commands.DisposeAsync();
         _stop.Dispose();
     }
 
@@ -101,7 +113,7 @@ public sealed class StandaloneActorSystem : IAsyncDisposable
     }
 
     // A system whose actors cannot start is ended, so that its port is free for the next attempt.
-    private async Task StartSystemAsync(ActorSystem system)
+    private async Task StartSystemAsync(ActorSystem system, Address? seed)
     {
         _system = system;
         try
@@ -114,7 +126,11 @@ public sealed class StandaloneActorSystem : IAsyncDisposable
             throw;
         }
 
-        _joining = AkkaJoining.JoinAsync(system, _settings, _node, _stop.Token);
+        _rejoin = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (seed is not null)
+            Cluster.Get(system).JoinSeedNodes([seed]);
+        else
+            _joining = AkkaJoining.JoinAsync(system, _settings, _node, _stop.Token);
     }
 
     private async Task ReplaceWhenDownedAsync()
@@ -126,16 +142,32 @@ public sealed class StandaloneActorSystem : IAsyncDisposable
             await Task.WhenAny(_system.WhenTerminated, stopping.Task);
             if (_stop.IsCancellationRequested)
                 return;
+            if (CoordinatedShutdown.Get(_system).ShutdownReason is CoordinatedShutdown.ClusterLeavingReason)
+            {
+                await StayOutAsync(stopping.Task);
+                continue;
+            }
+
             _log(new NodeEvent(
                 NodeEventId.AkkaMemberRemoved,
                 NodeEventLevel.Warning,
                 "The Akka cluster has removed this member, so its actor system has ended. The store continues to serve. A new actor system "
                     + "joins as soon as the store reaches a majority of the members."));
-            await ReplaceAsync();
+            await ReplaceAsync(seed: null);
         }
     }
 
-    private async Task ReplaceAsync()
+    private async Task StayOutAsync(Task stopping)
+    {
+        _log(new NodeEvent(
+            NodeEventId.AkkaMemberLeft,
+            NodeEventLevel.Information,
+            "This member has left the Akka cluster. The store continues to serve. To return, restart or run 'akkakv pbm cluster join'."));
+        if (await Task.WhenAny(stopping, _rejoin.Task) != stopping)
+            await ReplaceAsync(await _rejoin.Task);
+    }
+
+    private async Task ReplaceAsync(Address? seed)
     {
         await _joining;
         int port = ((ExtendedActorSystem)_system).Provider.DefaultAddress.Port ?? _settings.AkkaPort;
@@ -147,7 +179,7 @@ public sealed class StandaloneActorSystem : IAsyncDisposable
             try
             {
                 // At the same port as before: the other members know this one by it.
-                await StartSystemAsync(await CreateAsync(port));
+                await StartSystemAsync(await CreateAsync(port), seed);
                 return;
             }
             catch (Exception failure) when (SocketFailure(failure) is { } taken)

@@ -1,10 +1,14 @@
 using System.Globalization;
+using AkkaKv.Api.Pbm;
 
 namespace AkkaKv.Node.Settings;
 
 /// <summary>The settings of Akka.NET: their definitions and values.</summary>
 public sealed record AkkaSettings
 {
+    private const int FirstPeerPort = 7101;
+    private const int LastPeerPort = 7109;
+
     /// <summary>The actor system's name, the same on every member. A node in another program uses that program's name.</summary>
     public required string System { get; init; }
 
@@ -53,6 +57,9 @@ public sealed record AkkaSettings
     /// <summary>The gateway is registered with the cluster client's receptionist.</summary>
     public required bool ClusterClients { get; init; }
 
+    /// <summary>The loopback port of the command host; 0 for none, null for the default.</summary>
+    public int? CommandPort { get; init; }
+
     internal static IReadOnlyList<SettingDefinition> All { get; } =
     [
         new("Akka:System", "akkakv", SettingRule.Name,
@@ -90,7 +97,14 @@ public sealed record AkkaSettings
                 + "rolling restart must be faster, or the data of each node moves away and back."),
         new("Akka:ClusterClients", "true", SettingRule.OneOf("true", "false"),
             "Actor systems outside the cluster may read and write through the cluster client."),
+        new("Akka:CommandPort", null, SettingRule.Whole(0, 65_535),
+            "The loopback port for akkakv pbm; 0 for none. When unset, servers with peer ports 7101 to 7109 use 9110 to 9118, and other "
+                + "nodes none."),
     ];
+
+    // Not the first free port: the order of starts must not decide which node a 'cluster leave' reaches.
+    internal int CommandPortOfServer(int peerPort) =>
+        CommandPort ?? (peerPort is >= FirstPeerPort and <= LastPeerPort ? PbmGreeting.DefaultPort + peerPort - FirstPeerPort : 0);
 
     internal static AkkaSettings Of(IReadOnlyDictionary<string, SettingValue> values) => new()
     {
@@ -109,6 +123,9 @@ public sealed record AkkaSettings
         MemberEvents = Enum.Parse<MemberEventMode>(values["Akka:MemberEvents"].Text, ignoreCase: true),
         LeaveAfter = TimeSpan.FromMilliseconds(long.Parse(values["Akka:LeaveAfterMillis"].Text, CultureInfo.InvariantCulture)),
         ClusterClients = bool.Parse(values["Akka:ClusterClients"].Text),
+        CommandPort = values.TryGetValue("Akka:CommandPort", out var command)
+            ? int.Parse(command.Text, CultureInfo.InvariantCulture)
+            : null,
     };
 }
 

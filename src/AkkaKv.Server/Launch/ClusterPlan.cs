@@ -56,7 +56,7 @@ internal static class ClusterPlan
                 [
                     $"--node={name}", $"--data={data}", .. members, .. config, .. certs, .. quorum, .. loops, .. memory,
                     .. ListenFlag("Node:RedisListen", redisPort), .. ListenFlag("Node:MemcachedListen", memcachedPort),
-                    .. IdSettings.LocalFlags(index, line.Nodes, configured), .. line.Shared,
+                    .. IdSettings.LocalFlags(index, line.Nodes, configured), .. SharedFlags(line, configured.Options.Akka, index),
                 ])
             {
                 Tls = tls,
@@ -65,6 +65,12 @@ internal static class ClusterPlan
             };
         })];
     }
+
+    // A configured command port is that of the first node, and the others follow.
+    private static IEnumerable<string> SharedFlags(CommandLine line, AkkaSettings akka, int index) => akka.CommandPort > 0
+        ? line.Shared.Where(flag => !flag.StartsWith("--Akka:CommandPort=", StringComparison.OrdinalIgnoreCase))
+            .Append($"--Akka:CommandPort={akka.CommandPort + index}")
+        : line.Shared;
 
     private static string[] ListenFlag(string setting, int? port) => port is null ? [] : [$"--{setting}=127.0.0.1:{port}"];
 

@@ -16,6 +16,9 @@ internal static class AkkaShape
     /// <summary>HOCON with which Akka.NET hides no warning and no dead letter.</summary>
     public static string EveryWarning { get; } = FileOf("every-warning.conf");
 
+    /// <summary>HOCON without a split brain resolver.</summary>
+    public static string NoDowning { get; } = FileOf("no-downing.conf");
+
     /// <summary>Servers with the given settings; their HOCON is the server's own unless a file is given.</summary>
     public static ClusterShape Of(int nodes, string? hocon, params string[] settings) => new()
     {

@@ -49,6 +49,19 @@ public sealed class LauncherTests : IDisposable
             Read([.. node.Arguments]).Configured.Options!.Node.DataDirectory.ShouldBe(Path.Combine(directory, node.Name));
     }
 
+    [Theory]
+    [InlineData("--nodes 3", new[] { 9110, 9111, 9112 })]
+    [InlineData("--peer-port 8101", new[] { 0, 0, 0 })]
+    [InlineData("--Akka:CommandPort 0", new[] { 0, 0, 0 })]
+    [InlineData("--akka:commandport 9200", new[] { 9200, 9201, 9202 })]
+    public void No_two_nodes_share_a_command_port(string arguments, int[] ports)
+    {
+        var (line, configured) = Read(arguments.Split(' '));
+        ClusterPlan.Of(line, configured, null)
+            .Select(node => Read([.. node.Arguments]).Configured.Options!.Akka.CommandPortOfServer(node.PeerPort))
+            .ShouldBe(ports);
+    }
+
     [Fact]
     public void Each_node_gets_the_next_ports_for_Redis_and_memcached()
     {
