@@ -294,6 +294,17 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
     internal ValueTask<KvResult<ActionReceipt>> DrainAsync(string member, bool isDrained, CancellationToken cancellationToken) =>
         new OverviewCalls(_sender).DrainAsync(member, isDrained, cancellationToken);
 
+    /// <summary>The version on a node's welcome page; null if it does not respond, or if a program has its own page there.</summary>
+    internal async Task<string?> VersionOfAsync(Uri endpoint, CancellationToken cancellationToken)
+    {
+        CallShape shape = new(HttpMethod.Get, "/", IsRead: true, [HttpStatusCode.OK], _options.AttemptTimeout)
+        {
+            Accept = "application/json",
+        };
+        Attempt attempt = await _sender.OnceAsync(endpoint, shape, _sender.NewDeadline(), cancellationToken).ConfigureAwait(false);
+        return AnswerReader.Read(attempt, ClusterReader.Version).ValueOrDefault;
+    }
+
     /// <summary>The cluster's id, which any user may read; null if an earlier release or a proxy withholds it.</summary>
     internal async Task<string?> ClusterIdAsync(CancellationToken cancellationToken)
     {

@@ -55,6 +55,12 @@ internal static class ClusterReader
             root.TryGetProperty("fallbacks", out var fallbacks) ? MemberList(fallbacks) : []);
     }
 
+    public static string Version(Received received)
+    {
+        using var document = JsonDocument.Parse(received.Body);
+        return Text(document.RootElement, "version") ?? throw new FormatException("a welcome page has a version");
+    }
+
     public static NodeHealth Health(Received received)
     {
         using var document = JsonDocument.Parse(received.Body);

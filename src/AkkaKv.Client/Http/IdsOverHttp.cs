@@ -38,7 +38,11 @@ internal sealed class IdsOverHttp(RequestSender sender, TimeSpan attemptTimeout)
             Body = Encoding.UTF8.GetBytes(json),
             ContentType = "application/json",
         };
-        return await sender.SendAsync(shape, cancellationToken).ConfigureAwait(false);
+        Attempt attempt = await sender.SendToUpgradedAsync(shape, cancellationToken).ConfigureAwait(false);
+        if (attempt.Received is not { Status: HttpStatusCode.NotFound } older)
+            return attempt;
+        string detail = $"{older.Endpoint} does not lease worker numbers to clients, and no other endpoint did. Upgrade the nodes.";
+        return attempt with { Error = new KvError(KvErrorCode.IdsUnavailable, detail, Retryable: true) };
     }
 
     private Task<Attempt> SendAsync(string target, CancellationToken cancellationToken) =>

@@ -1,3 +1,4 @@
+using System.Net;
 using AkkaKv.Api;
 using AkkaKv.Client.Options;
 
@@ -74,6 +75,26 @@ internal sealed class RequestSender : IDisposable
                 return Final(result, indeterminate, attempt);
             CountRetry();
         }
+    }
+
+    /// <summary>Sends a repeatable call that the previous release lacks. After a 404, it asks each of the other endpoints once.</summary>
+    public async Task<Attempt> SendToUpgradedAsync(CallShape shape, CancellationToken cancellation)
+    {
+        Deadline deadline = NewDeadline();
+        Attempt result = await SendAsync(shape, deadline, cancellation).ConfigureAwait(false);
+        if (result.Received is not { Status: HttpStatusCode.NotFound, Endpoint: var older })
+            return result;
+        foreach (NodeEndpoint other in _endpoints.Listed.Where(each => each.Url != older).OrderBy(static each => each.IsSuspect))
+        {
+            if (result.Error is null || deadline.Left < _options.LeastForAttempt)
+                break;
+            CountRetry();
+            Attempt next = await OnceAsync(other.Url, shape, deadline, cancellation).ConfigureAwait(false);
+            if (next.Received is { Status: not HttpStatusCode.NotFound })
+                result = next;
+        }
+
+        return result;
     }
 
     /// <summary>One attempt at one endpoint, no other.</summary>

@@ -38,6 +38,9 @@ internal sealed class NodeProcess(
     /// <summary>The node's entry in the member list on the command line.</summary>
     public string Member => $"name={name},endpoint={host}:{peerPort},http={Scheme}://{host}:{httpPort}";
 
+    /// <summary>The server's assembly for the next start.</summary>
+    public string Server { get; set; } = Programs.Server;
+
     /// <summary>The settings for the next start.</summary>
     public IReadOnlyList<string> Arguments { get; set; } = [];
 
@@ -52,7 +55,7 @@ internal sealed class NodeProcess(
     public ChildProcess Life => _lives[^1];
 
     private IReadOnlyList<string> Program => prefix.Length == 0
-        ? [Programs.Server, "--node", name, "--data", DataDirectory, .. Arguments, "--exit-with-parent"]
+        ? [Server, "--node", name, "--data", DataDirectory, .. Arguments, "--exit-with-parent"]
         : [Programs.Embedded, .. Arguments];
 
     public string Text => string.Join("\n--- restarted ---\n", _lives.Select(life => life.Text + life.Ending));
