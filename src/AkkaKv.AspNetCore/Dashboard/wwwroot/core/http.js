@@ -1,0 +1,81 @@
+const retryMillis = 1000;
+const requestMillisMax = 30_000;
+const silenceMillisMax = 10_000;
+
+export const delay = millis => new Promise(resolve => setTimeout(resolve, millis));
+
+/** Sends a request to the node of this page. A failure is an Error with a text for the user. */
+export async function request(method, path, { json, body, headers, signal = AbortSignal.timeout(requestMillisMax) } = {}) {
+  const token = sessionStorage.getItem('akkakv.token');
+  const message = new Request(`../${path}`, {
+    method,
+    signal,
+    cache: 'no-store',
+    body: json ? JSON.stringify(json) : body,
+    headers: {
+      'X-Requested-With': 'fetch',
+      ...token && { Authorization: `Bearer ${token}` },
+      ...json && { 'Content-Type': 'application/json' },
+      ...headers,
+    },
+  });
+  const response = await fetch(message).catch(() => {
+    throw new Error(`The node did not respond.${method === 'GET' ? '' : ' A change may still take effect: check before you repeat it.'}`);
+  });
+  if (response.status < 400) return response;
+  if (response.status === 401 || response.status === 403) dispatchEvent(new Event('accessrefused'));
+  const problem = await response.json().catch(() => ({}));
+  throw new Error(problem.detail ?? `The node responded with status ${response.status}. See its log.`);
+}
+
+export const call = async (method, path, options) => (await request(method, path, options)).json();
+
+/**
+ * Follows a stream of server-sent events while the page is visible, and reconnects. EventSource cannot send a token.
+ * Returns a function that stops it.
+ */
+export function subscribe(path, onEvent, onFailure) {
+  let current;
+  async function follow() {
+    current?.abort();
+    const { signal } = current = new AbortController();
+    while (!signal.aborted && !document.hidden) {
+      await readEvents(path, signal, onEvent).catch(error => signal.aborted || onFailure(error));
+      await delay(retryMillis);
+    }
+  }
+
+  document.addEventListener('visibilitychange', follow);
+  follow();
+  return () => {
+    document.removeEventListener('visibilitychange', follow);
+    current.abort();
+  };
+}
+
+async function readEvents(path, stopped, onEvent) {
+  // A frozen node or a cut network does not close the connection.
+  const ended = new AbortController();
+  const watchSilence = () => setTimeout(() => ended.abort(), silenceMillisMax);
+  let timer = watchSilence();
+  try {
+    const signal = AbortSignal.any([stopped, ended.signal]);
+    const response = await request('GET', path, { signal, headers: { Accept: 'text/event-stream' } });
+    const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+    for (let rest = '', isFirst = true; ;) {
+      const { value } = await reader.read().catch(() => ({}));
+      if (value === undefined || stopped.aborted) throw new Error('The connection to the node has ended.');
+      clearTimeout(timer);
+      timer = watchSilence();
+      const lines = (rest + value).split('\n');
+      rest = lines.pop();
+      for (const line of lines.filter(text => text.startsWith('data:'))) {
+        onEvent(JSON.parse(line.slice('data:'.length)), isFirst);
+        isFirst = false;
+      }
+    }
+  } finally {
+    clearTimeout(timer);
+    ended.abort();
+  }
+}

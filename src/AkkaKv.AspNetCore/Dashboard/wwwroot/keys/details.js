@@ -1,0 +1,61 @@
+import { keyText, visible } from '../core/bytes.js';
+import { h } from '../core/dom.js';
+import { bytes, count, date, time, unknown } from '../core/format.js';
+import { state } from '../core/state.js';
+import { button, checkbox } from '../parts/controls.js';
+import { badge, banner, card, columns, empty, nodeName, note, row, table } from '../parts/layout.js';
+import { ringPicture } from '../parts/ring.js';
+import { editorCard, updateCard } from './editor.js';
+
+const previewLettersMax = 1000;
+const tones = { current: 'good', reachable: 'good', empty: 'info', behind: 'warning' };
+
+export function entryDetails(entry) {
+  const { values, placement, failure } = entry;
+  return [
+    h('div.row.spread', h('h2', `${entry.bucket} / ${keyText(entry.key)}`), button('Read again', () => entry.read())),
+    failure && h('div', { role: 'alert' }, banner('error', 'The key could not be read.', failure)),
+    placement ? columns(
+      values && h('div.stack', valuesCard(entry), editorCard(entry), values.length === 1 && updateCard(entry)),
+      h('div.stack', placementCard(placement), watchCard(entry))) : !failure && empty('Reading…'),
+  ];
+}
+
+function valuesCard(entry) {
+  const { values } = entry;
+  function choose(value) {
+    entry.edit(value);
+    entry.draft.isChosen = true;
+    document.querySelector('textarea').focus();
+  }
+
+  return card('Values',
+    values.length === 0 && empty('This key has no value. Enter one below.'),
+    values.length > 1 && banner('warning', `Conflict: ${values.length} concurrent values.`, 'Choose one or merge them, then resolve.'),
+    values.map((value, index) => h('div.value', { key: value.tag },
+      h('div.row.spread',
+        row(badge('info', value.type), h('code', value.tag), value.expiresAt && badge('warning', `expires ${date(value.expiresAt)}`)),
+        values.length > 1 && button(`Choose value ${index + 1}`, () => choose(value))),
+      h('pre', value.text.slice(0, previewLettersMax).replace(/[^\n\t]+/g, visible), value.text.length > previewLettersMax && '…'),
+      h('small', `${bytes(value.data.length)}, ${value.contentType ?? 'no content type'}, written ${date(value.writtenAt)}`))));
+}
+
+const placementCard = ({ partition, replicas }) => card('Replicas',
+  table(replicas, {
+    Owner: replica => nodeName(replica.node),
+    State: replica => badge(tones[replica.state] ?? 'error', replica.state),
+    Holds: ({ versions = [], entries }) => versions.length === 0 && !entries ? unknown : [
+      versions.map(version => h('div', h('code', version.tag), version.deleted && ' (deleted)')),
+      entries > 0 && `a structured value of ${count(entries, 'part')}`,
+    ],
+  }),
+  state.overview ? ringPicture(state.overview.ring, { pointed: partition }) : note(`Partition ${partition}`));
+
+const watchCard = entry => card('Watch',
+  checkbox('Show writes as they happen', entry, 'isWatched'),
+  note(entry.isWatched ? entry.watchState : 'During a watch the members report all writes to this node, which costs throughput.'),
+  entry.writes.length > 0 && table(entry.writes, {
+    Seen: write => time(write.at),
+    Write: write => write.kind === 'lost' ? 'writes may be missing' : write.kind,
+    Version: write => h('code', write.tag ?? unknown),
+  }));

@@ -1,0 +1,121 @@
+import { fromBase64, toBase64, toPercent } from '../core/bytes.js';
+import { call, delay, request, subscribe } from '../core/http.js';
+import { refresh } from '../core/state.js';
+import { decode } from './types.js';
+
+const writesMax = 10;
+const rereadMillis = 500;
+
+/**
+ * The key that is open in the explorer.
+ * An edited draft keeps the context of the values that it started from, so a save never replaces a value that arrived later.
+ */
+export class Entry {
+  writes = [];
+  operation = { op: 'increment', path: '', argument: '', ttl: '' };
+  #reads = 0;
+  #stopWatch;
+  #isStale = false;
+  #isRereading = false;
+
+  constructor({ bucket, key }) {
+    Object.assign(this, { bucket, key, isStrong: bucket.startsWith('strong:'), query: `?key=${toPercent(key)}` });
+  }
+
+  get isWatched() {
+    return this.#stopWatch !== undefined;
+  }
+
+  set isWatched(isWanted) {
+    this.#stopWatch?.();
+    this.watchState = 'Connecting…';
+    const onFailure = error => {
+      this.watchState = error.message;
+      refresh();
+    };
+    const path = `watch/${this.bucket}${this.query}&wait=4s`;
+    this.#stopWatch = isWanted ? subscribe(path, (event, isFirst) => this.#receive(event, isFirst), onFailure) : undefined;
+  }
+
+  /** Starts a draft from one of the current values. */
+  edit(value = { type: 'text', text: '' }) {
+    this.draft = { type: value.type, text: value.text, ttl: '', base: value, context: this.context, isChosen: false };
+  }
+
+  /** `isDraftSpent` replaces even an edited draft. */
+  async read(isDraftSpent) {
+    const number = ++this.#reads;
+    if (isDraftSpent) this.draft.isSpent = true;
+    const found = { failure: undefined };
+    try {
+      // The replicas come first, because reading the value repairs them.
+      found.placement = await this.#readPlacement();
+      const { context, siblings } = await this.#readValues();
+      Object.assign(found, { context, values: siblings.map(value => ({ ...value, ...decode(value) })) });
+    } catch (error) {
+      found.failure = error.message;
+    }
+    if (number !== this.#reads) return;
+    Object.assign(this, found);
+    if (!found.failure && !this.#keepsDraft()) this.edit(this.values[0]);
+    refresh();
+  }
+
+  async write(method, { context, ttl, headers, body }) {
+    const path = `kv/${this.bucket}${this.query}${ttl ? `&ttl=${encodeURIComponent(ttl)}` : ''}`;
+    const response = await request(method, path, { body, headers: { ...headers, ...context && { 'X-AkkaKv-Context': context } } });
+    await response.arrayBuffer();
+    await this.read(method !== 'POST');
+  }
+
+  #keepsDraft() {
+    const { base, type, text, ttl, isChosen, isSpent } = this.draft ?? { isSpent: true };
+    return !isSpent && (isChosen || ttl !== '' || type !== base.type || text !== base.text);
+  }
+
+  async #readPlacement() {
+    if (!this.isStrong) return call('GET', `cluster/replicas/${this.bucket}${this.query}`);
+    const { partition, owners } = await call('GET', `kv/${this.bucket}//placement${this.query}`);
+    return { partition, replicas: owners.map(owner => ({ node: owner.name, state: owner.reachable ? 'reachable' : 'unreachable' })) };
+  }
+
+  // A batch reports an absent key without an error status, but refuses large values.
+  async #readValues() {
+    const withData = ({ context, siblings }) =>
+      ({ context, siblings: siblings.map(({ value, valueBase64, ...rest }) => ({ ...rest, data: fromBase64(valueBase64 ?? value) })) });
+    const [result] = await call('POST', 'batch/get', { json: [{ bucket: this.bucket, keyBase64: toBase64(this.key) }] });
+    if (!result.error) return withData(result);
+    if (!result.error.type.endsWith(':object-too-large')) throw new Error(result.error.detail);
+
+    const response = await request('GET', `kv/${this.bucket}${this.query}`, { headers: { Accept: 'application/json' } });
+    if (response.status === 300) return withData(await response.json());
+    const header = name => response.headers.get(name) ?? undefined;
+    const value = {
+      tag: header('ETag')?.replaceAll('"', ''),
+      contentType: header('Content-Type'),
+      writtenAt: header('X-AkkaKv-Written-At'),
+      expiresAt: header('X-AkkaKv-Expires'),
+      data: new Uint8Array(await response.arrayBuffer()),
+    };
+    return { context: header('X-AkkaKv-Context'), siblings: [value] };
+  }
+
+  // A hot key has more events than the page can draw, so they share their reads.
+  async #receive(event, isFirst) {
+    if (event.kind === 'progress') {
+      this.watchState = event.missingNodes?.length ? `Watching. Writes through ${event.missingNodes.join(', ')} come later.` : 'Watching.';
+      if (!isFirst) return;
+    } else {
+      this.writes = [{ ...event, at: Date.now() }, ...this.writes].slice(0, writesMax);
+    }
+    this.#isStale = true;
+    if (this.#isRereading) return;
+    this.#isRereading = true;
+    while (this.#isStale && this.isWatched) {
+      this.#isStale = false;
+      await this.read();
+      await delay(rereadMillis);
+    }
+    this.#isRereading = false;
+  }
+}

@@ -1,0 +1,48 @@
+import { fromBase64, fromText, toBase64, toText } from '../core/bytes.js';
+
+export const structuredType = 'application/vnd.akkakv.structured+json';
+
+// Values stay text: JSON.parse would round numbers of more than 53 bits.
+export function checkedJson(text) {
+  try {
+    JSON.parse(text);
+    return text;
+  } catch (error) {
+    throw new Error(`The value must be JSON. ${error.message}`);
+  }
+}
+
+export function checked(text, pattern, rule) {
+  if (!pattern.test(text.trim())) throw new Error(`The value must be ${rule}.`);
+  return text.trim();
+}
+
+export const wholeNumber = text => checked(text, /^-?\d+$/, 'a whole number');
+const lines = text => text.split('\n').filter(Boolean);
+const joined = items => items.every(item => typeof item === 'string' && /^\P{Cc}+$/u.test(item)) ? items.join('\n') : undefined;
+const structured = (hint, show, encode) => ({ contentType: structuredType, hint, show, encode: text => fromText(encode(text)) });
+
+/** The types of the editor. `show` returns undefined for the notation of another structured type. */
+export const types = {
+  text: { contentType: 'text/plain; charset=utf-8', hint: 'any text', encode: fromText },
+  JSON: { contentType: 'application/json', hint: '{"name": "Ada"}', encode: text => fromText(checkedJson(text)) },
+  bytes: { contentType: 'application/octet-stream', hint: 'base64', encode: text => fromBase64(checked(text, /^[\w+/\s]*=*$/, 'base64')) },
+  counter: structured('a whole number', json => /^{"\$counter":(-?\d+)}$/.exec(json)?.[1], text => `{"$counter":${wholeNumber(text)}}`),
+  set: structured('one member a line',
+    json => json.startsWith('{"$set":') ? joined(JSON.parse(json).$set) : undefined, text => JSON.stringify({ $set: lines(text) })),
+  list: structured('one element a line',
+    json => json.startsWith('[') ? joined(JSON.parse(json)) : undefined, text => JSON.stringify(lines(text))),
+  flag: structured('true or false',
+    json => /^{"\$flag":(\w+)}$/.exec(json)?.[1], text => `{"$flag":${checked(text, /^(true|false)$/, 'true or false')}}`),
+  document: structured('{"visits": {"$counter": 1}}', json => json, checkedJson),
+};
+
+/** The type and text from which the editor can write the same value again. A textarea would change control characters such as CR. */
+export function decode({ data, contentType = '' }) {
+  const text = toText(data);
+  if (contentType === structuredType) {
+    return Object.entries(types).map(([type, { show }]) => ({ type, text: show?.(text) })).find(shown => shown.text !== undefined);
+  }
+  if (text === undefined || /[^\P{Cc}\n\t]/u.test(text)) return { type: 'bytes', text: toBase64(data) };
+  return { type: /[/+]json\b/.test(contentType) ? 'JSON' : 'text', text };
+}

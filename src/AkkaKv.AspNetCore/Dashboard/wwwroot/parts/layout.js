@@ -1,0 +1,41 @@
+import { h } from '../core/dom.js';
+import { state } from '../core/state.js';
+
+const colours = 8;
+
+export const card = (title, ...content) => h('section.card', { 'aria-label': title }, h('h2', title), content);
+export const columns = (...cards) => h('div.columns', cards);
+export const row = (...content) => h('div.row', content);
+export const badge = (tone, text) => h(`span.badge.${tone}`, text);
+export const empty = text => h('p.empty', prose(text));
+export const note = text => h('small', prose(text));
+export const link = (view, text) => h('a', { href: `#/${view}` }, text);
+export const tiles = figures => h('dl.tiles', Object.entries(figures).map(([name, value]) => h('div', h('dt', name), h('dd', value))));
+export const banner = (tone, title, ...content) => h(`div.banner.${tone}`, h('strong', prose(title)), content);
+export const legend = entries => h('ul.legend', entries.map(([tone, text]) => h('li', h(`span.swatch.${tone}`), text)));
+export const seriesTone = index => `series-${index % colours}`;
+export const nodeName = name => h('span.name', h(`span.swatch.${nodeTone(name)}`), name);
+
+/** A sentence of the node, with its quoted commands as code. */
+export const prose = text => h('span.prose', text.split(/'(akkakv [^']+)'/).map((part, index) => index % 2 ? h('code', part) : part));
+
+export const progress = (done, total, text) =>
+  [h('progress', { max: 1, value: total > 0 ? done / total : 0, 'aria-label': text }), h('small', text)];
+
+/** A member has the same colour in all views. */
+export function nodeTone(name) {
+  const { members = [], plan } = state.overview ?? {};
+  const index = [...new Set([...members.map(({ member }) => member.name), ...plan?.after.map(load => load.node) ?? []])].indexOf(name);
+  return index < 0 ? 'absent' : seriesTone(index);
+}
+
+/** `cells` maps each heading to a function of a row. Rows with controls need `keyOf`, so that the focus stays with its row. */
+export function table(rows, cells, { whenEmpty = 'None.', keyOf } = {}) {
+  if (rows.length === 0) return empty(whenEmpty);
+  const [[, header], ...others] = Object.entries(cells);
+  return h(others.length > 5 ? 'table.wide' : others.length > 1 ? 'table.medium' : 'table',
+    h('thead', h('tr', Object.keys(cells).map(name => h('th', { scope: 'col' }, name)))),
+    h('tbody', rows.map(item => h('tr', { key: keyOf?.(item) },
+      h('th', { scope: 'row' }, header(item)),
+      others.map(([name, cell]) => h('td', { 'data-label': name }, cell(item)))))));
+}

@@ -1,0 +1,67 @@
+import { h } from '../core/dom.js';
+import { call } from '../core/http.js';
+import { refusal } from '../core/session.js';
+import { confirmByName } from '../parts/confirm.js';
+import { checkbox, fields, form, input, select, submit } from '../parts/controls.js';
+import { card, note, row } from '../parts/layout.js';
+
+const kinds = {
+  leave: { parts: ['node', 'dead'], describe: () => 'leaves' },
+  join: { parts: ['name', 'endpoint', 'http', 'zone', 'weight'], describe: member => `joins at ${member.endpoint}` },
+  replace: { parts: ['node', 'name', 'endpoint', 'http', 'zone', 'weight', 'dead'], describe: member => `is replaced by ${member.name}` },
+  weight: { parts: ['node', 'weight'], describe: member => `gets the weight ${member.weight}` },
+  zone: { parts: ['node', 'zone'], describe: member => member.zone ? `gets the zone ${member.zone}` : 'gets no zone' },
+  move: { parts: ['node', 'endpoint', 'http'], describe: member => `moves to ${member.endpoint}` },
+};
+
+const draft = { kind: 'leave', node: '', name: '', endpoint: '', http: '', zone: '', weight: '1', dead: false };
+const has = part => kinds[draft.kind].parts.includes(part);
+
+export const describeChange = ({ kind, node, member, dead }) => `${node}${dead ? ' is dead and' : ''} ${kinds[kind].describe(member)}`;
+
+export function stageCard({ changes }) {
+  const names = changes.members.map(member => member.name);
+  if (!names.includes(draft.node)) draft.node = names.at(-1);
+  return card('Stage a change', form(stage,
+    fields(
+      select('Change', draft, 'kind', Object.keys(kinds)),
+      has('node') && select('Member', draft, 'node', names),
+      has('name') && input('New name', draft, 'name', { required: true }),
+      has('endpoint') && input('Peer address', draft, 'endpoint', { required: true, placeholder: 'host:port' }),
+      has('http') && input('URL for clients', draft, 'http', { type: 'url' }),
+      has('zone') && input('Zone', draft, 'zone'),
+      has('weight') && input('Weight', draft, 'weight', { required: true, inputmode: 'decimal', pattern: '\\d+(\\.\\d+)?' })),
+    has('dead') && checkbox('The member is dead and will never return', draft, 'dead'),
+    row(submit('Stage and plan', refusal('members')))));
+}
+
+async function stage() {
+  const { name, node = name, dead = false, weight = 1, endpoint = '', http = '', zone = '' } =
+    Object.fromEntries(kinds[draft.kind].parts.map(part => [part, draft[part]]));
+  const member = draft.kind === 'leave' ? undefined : { name: name ?? node, endpoint, http, zone, weight: Number(weight) };
+  const content = () => 'After the commit nothing is fetched from this member. Writes that only it holds are lost.';
+  if (dead && !await confirmByName({ title: `Declare ${node} dead`, name: node, content })) return undefined;
+  const { detail } = await call('POST', 'cluster/changes', { json: { kind: draft.kind, node, member, dead } });
+  draft.dead = false;
+  return detail;
+}
+
+export function joinCard({ cluster, changes: { members, staged } }) {
+  const taken = [...members, ...staged.flatMap(change => change.member ?? [])];
+  let index = members.length + 1;
+  while (taken.some(member => member.name === `node-${index}`)) index++;
+  const isLocal = members.every(member => member.endpoint.startsWith('127.'));
+  const portAfter = part => 1 + Math.max(7000, ...taken.map(member => Number(/:(\d+)\/?$/.exec(member[part])?.[1] ?? 0)));
+  const [peer, http] = isLocal ? ['endpoint', 'http'].map(part => `127.0.0.1:${portAfter(part)}`) : ['HOST:7101', 'HOST:7001'];
+  const command = [
+    `akkakv-server --node node-${index}`,
+    `--member name=node-${index},endpoint=${peer},http=${location.protocol}//${http}`,
+    `--join ${new URL('..', location).href}`,
+    cluster !== 'akkakv' && `--Cluster:Name=${cluster}`,
+    location.protocol === 'https:' ? '--certs certs' : !isLocal && '--insecure',
+  ];
+  return card('Add a node',
+    h('p', 'Start it with the settings of the other members. It stages its own join, which you then commit here.'),
+    h('pre', command.filter(Boolean).join(' \\\n  ')),
+    note('In a checkout, the program is: dotnet run -c Release --project src/AkkaKv.Server --'));
+}

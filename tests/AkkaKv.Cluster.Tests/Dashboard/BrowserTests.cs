@@ -1,0 +1,35 @@
+using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Cluster.Tests.Redis;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Cluster.Tests.Dashboard;
+
+/// <summary>The dashboard in Chromium. The scripts start their own nodes, so they also run alone: see docs/dashboard.md.</summary>
+public sealed class BrowserTests(ITestOutputHelper output)
+{
+    private const string Tools = """command -v chromium && node -e 'require.resolve("playwright-core"); require.resolve("axe-core")'""";
+    private const int NodesMax = 5;
+
+    [ToolFact(Tools)]
+    public Task A_newcomer_resolves_a_conflict_sees_a_node_die_and_grows_the_cluster_by_keyboard() => RunAsync("journey.mjs");
+
+    [ToolFact(Tools)]
+    public Task Users_log_in_and_edit_hostile_and_typed_values_within_their_permissions() => RunAsync("users.mjs");
+
+    private async Task RunAsync(string script)
+    {
+        using var work = new TempDirectory();
+        await using var node = ChildProcess.Start(
+            [
+                "node", Path.Combine(AppContext.BaseDirectory, "Dashboard", "Scripts", script),
+                $"--dotnet={Programs.Dotnet}", $"--server={Programs.Server}", $"--port={FreePorts.TakeRow(2 * NodesMax)}",
+                $"--record={Path.Combine(AppContext.BaseDirectory, "Dashboard", "Recordings")}",
+            ],
+            work.Path);
+
+        int code = await node.WaitForExitAsync(TimeSpan.FromMinutes(10));
+
+        output.WriteLine(node.Text);
+        code.ShouldBe(0, node.Text);
+    }
+}

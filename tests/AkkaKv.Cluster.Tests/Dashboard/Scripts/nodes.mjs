@@ -1,0 +1,97 @@
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { setInterval } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+
+export const { values: options } = parseArgs({
+  options: {
+    dotnet: { type: 'string', default: 'dotnet' },
+    server: { type: 'string', default: 'src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll' },
+    // The first of ten free ports: five for HTTP, then five for peers.
+    port: { type: 'string', default: '8001' },
+    record: { type: 'string', default: 'artifacts/dashboard' },
+    // A folder that replaces the files in the server.
+    files: { type: 'string' },
+    // Audits and photographs each view in both themes, instead of in alternating ones.
+    all: { type: 'boolean' },
+  },
+});
+
+/** Ends the wait for a broken product; it is not a timing assertion. */
+export const waitMillisMax = 90_000;
+
+export async function until(what, holds) {
+  const deadline = Date.now() + waitMillisMax;
+  if (await holds()) return;
+  for await (const _ of setInterval(40)) {
+    if (await holds()) return;
+    assert.ok(Date.now() < deadline, `Timed out waiting until: ${what}`);
+  }
+}
+
+const directory = mkdtempSync(join(tmpdir(), 'akkakv-browser-'));
+const commonFlags = [
+  '--exit-with-parent', '--Store:SegmentBytes=4194304', '--Cluster:Partitions=64',
+  // Otherwise Akka stages the leave of a killed node, at a moment that depends on the machine.
+  '--Akka:MemberEvents=ignore',
+  // A loaded machine must not look like a fault.
+  '--Limits:RequestTimeoutMillis=20000', '--Gossip:AcceptablePauseMillis=30000',
+];
+const started = new Set();
+
+export class Node {
+  log = '';
+
+  constructor(number, headers = {}) {
+    const port = Number(options.port) + number - 1;
+    Object.assign(this, { name: `node-${number}`, url: `http://127.0.0.1:${port}`, endpoint: `127.0.0.1:${port + 5}`, headers });
+    this.member = `--member=name=${this.name},endpoint=${this.endpoint},http=${this.url}`;
+  }
+
+  start(flags = this.flags) {
+    this.flags = flags;
+    this.process = spawn(options.dotnet, [resolve(options.server), ...flags, ...commonFlags], { cwd: directory });
+    this.exited = once(this.process, 'exit');
+    for (const stream of [this.process.stdout, this.process.stderr]) stream.on('data', text => { this.log += text; });
+    started.add(this);
+  }
+
+  waitFor(path, status = 200) {
+    return until(`${this.name} answers ${path} with ${status}`, async () => {
+      assert.equal(this.process.exitCode, null, this.log);
+      return (await this.fetch('GET', path).catch(() => ({}))).status === status;
+    });
+  }
+
+  async kill() {
+    this.process.kill('SIGKILL');
+    await this.exited;
+  }
+
+  async fetch(method, path, body, type = 'text/plain') {
+    const response = await fetch(this.url + path, { method, body, headers: { ...this.headers, ...body && { 'Content-Type': type } } });
+    const bytes = Buffer.from(await response.arrayBuffer());
+    return { status: response.status, headers: response.headers, bytes, text: bytes.toString() };
+  }
+
+  async send(...request) {
+    const response = await this.fetch(...request);
+    assert.ok(response.status < 300, `${request.slice(0, 2).join(' ')}: ${response.status} ${response.text}`);
+    return response;
+  }
+
+  async json(method, path, body) {
+    return JSON.parse((await this.send(method, path, body && JSON.stringify(body), 'application/json')).text);
+  }
+}
+
+export const logs = () => [...started].map(node => `=== ${node.name}\n${node.log.slice(-1200)}`).join('\n');
+
+export async function stopNodes() {
+  await Promise.all([...started].map(node => node.kill()));
+  rmSync(directory, { recursive: true });
+}

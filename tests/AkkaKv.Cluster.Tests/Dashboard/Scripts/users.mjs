@@ -1,0 +1,175 @@
+// Logins, permissions and the key explorer on one node.
+import assert from 'node:assert/strict';
+import { audit, tour, views, violations } from './audit.mjs';
+import { act, card, choose, confirm, jump, named, open, page, press, run, see, type } from './browser.mjs';
+import { Node } from './nodes.mjs';
+
+const password = 'correct-horse-ßattery';
+const node = new Node(1, { Authorization: `Basic ${Buffer.from(`admin:${password}`).toString('base64')}` });
+const stored = path => node.send('GET', `/kv${path}`);
+
+async function logInWith(name, grants) {
+  await node.json('POST', '/security', { action: 'set-role', name, grants });
+  await node.json('POST', '/security', { action: 'set-user', name, roles: [name] });
+  const { secret, token } = await node.json('POST', '/security', { action: 'create-token', name });
+  await type('Token', secret);
+  await press('Use token');
+  await see(new RegExp(`Logged in as ${name}`), page.locator('header'));
+  return token;
+}
+
+async function save(text) {
+  await type('Value', text);
+  await act('Save', /Saved/);
+}
+
+await run({
+  async 'A wrong password or token is refused'() {
+    node.start(['--node=node-1', node.member, '--Cluster:N=1', '--Cluster:R=1', '--Cluster:W=1',
+      '--Security:Authentication=true', `--Security:AdminPassword=${password}`]);
+    await node.waitFor('/ready');
+    await node.waitFor('/security');
+    await open(node);
+    await type('Token', 'wrong');
+    await act('Use token', /The token is wrong/);
+    await type('User', 'admin');
+    await type('Password', 'wrong');
+    await act('Log in', /credentials|password/);
+    await audit('Login');
+    await type('Password', password);
+    await press('Log in');
+    await see(/1 of 1/);
+    return /401.*security\/login/;
+  },
+
+  async 'The audit finds a large text of 3.2:1'() {
+    await page.locator('h1').evaluate(heading => { heading.style.color = '#888'; });
+    assert.match((await violations()).join(), /^color-contrast/);
+    await page.locator('h1').evaluate(heading => { heading.style.color = ''; });
+  },
+
+  async 'A pause closes the stream, and a theme survives a reload'() {
+    const closed = page.waitForEvent('requestfailed', request => request.url().endsWith('/cluster/overview'));
+    await press('Pause', 'checkbox');
+    await closed;
+    await choose('Theme', 'dark');
+    await page.reload();
+    await see(/1 of 1/);
+    assert.equal(await page.evaluate(() => getComputedStyle(document.body).colorScheme), 'dark');
+    await choose('Theme', 'system');
+  },
+
+  async 'Markup in keys and values is shown as text'() {
+    const markup = `<img src=x onerror=alert(1)>/#?%41${'w'.repeat(200)}`;
+    await node.send('PUT', `/kv/hostile?key=${encodeURIComponent(`${markup}\u202e`)}`, markup, 'text/html');
+    await jump('Keys');
+    await type('Bucket', 'hostile');
+    await press('List keys');
+    await press(`${markup}\\u{202e}`, 'link');
+    assert.equal(await card('Values').locator('pre').innerText(), markup);
+    assert.equal(await page.locator('main img').count(), 0);
+    await audit('Hostile key');
+    await type('Key or prefix', '..');
+    await press('Open');
+    await see(/has no value/);
+    await save('dots');
+    assert.equal((await stored('/hostile?key=..')).text, 'dots');
+  },
+
+  async 'A save keeps the bytes and the content type'() {
+    const values = { '%00%ff': [0, 255, 13], lines: 'a\r\nb', mark: '\ufeffa', large: `${'x'.repeat(69)}\n`.repeat(1000) };
+    for (const [key, value] of Object.entries(values)) {
+      await node.send('PUT', `/kv/raw?key=${key}`, Buffer.from(value), 'application/x-own');
+      await jump('Keys', `/raw/${key}`);
+      await act('Save', /Saved/);
+      const { bytes, headers } = await stored(`/raw?key=${key}`);
+      assert.deepEqual([bytes, headers.get('Content-Type')], [Buffer.from(value), 'application/x-own']);
+    }
+  },
+
+  async 'Typed values are written, shown and updated'() {
+    const cases = [
+      ['JSON', '{"id":9007199254740993}', '{"id":9007199254740993}'],
+      ['set', 'milk\ntea', '{"$set":["milk","tea"]}'],
+      ['list', 'b\na', '["b","a"]'],
+      ['flag', 'true', '{"$flag":true}'],
+      ['document', '{"visits":{"$counter":1}}', '{"visits":{"$counter":1}}'],
+      ['counter', '9007199254740993', '{"$counter":9007199254740993}'],
+    ];
+    for (const [name, text, notation] of cases) {
+      await jump('Keys', `/typed/${name}`);
+      await choose('Type', name);
+      await save(text);
+      assert.equal((await stored(`/typed/${name}`)).text, notation);
+      assert.deepEqual([await named('combobox', 'Type').inputValue(), await named('textbox', 'Value').inputValue()], [name, text]);
+    }
+    await type('By', '2');
+    await act('Apply', /Updated/);
+    await see(/9007199254740995/, card('Values'));
+    await type('Value', 'many');
+    await act('Save', /must be a whole number/);
+  },
+
+  async 'A time to live survives an edit, and can be changed and removed'() {
+    for (const path of ['/typed/counter', '/demo/session', '/strong:names/ada']) {
+      const expiry = async () => Date.parse((await stored(path)).headers.get('X-AkkaKv-Expires'));
+      await jump('Keys', path);
+      await type('Time to live', '1h');
+      await save('1');
+      await see(/expires/, card('Values'));
+      const before = await expiry();
+      await save('2');
+      assert.equal(await expiry(), before);
+      await type('Expire in', '7d');
+      await act('Set expiry', /Updated/);
+      assert.ok(await expiry() > before);
+      await act('Remove expiry', /Updated/);
+      assert.equal(await expiry(), NaN);
+    }
+  },
+
+  async 'A watch shows the write of another client, and an older edit does not replace it'() {
+    await jump('Keys', '/demo/session');
+    await type('Value', 'mine');
+    await press('Show writes as they happen', 'checkbox');
+    await see(/Watching/);
+    await node.send('PUT', '/kv/demo/session?lww=true', 'theirs');
+    await see(/theirs.*has changed since you began.* put /);
+    await act('Save', /Saved/);
+    await see(/Conflict: 2(?=.*mine)(?=.*theirs)/, card('Values'));
+    await press('Delete');
+    await confirm('session');
+    await see(/has no value/);
+    assert.equal((await node.fetch('GET', '/kv/demo/session')).status, 404);
+  },
+
+  async 'A logout revokes its token'() {
+    const secret = await page.evaluate(() => sessionStorage.getItem('akkakv.token'));
+    await press('Log out');
+    await card('With a token').waitFor();
+    assert.equal((await new Node(1, { Authorization: `Bearer ${secret}` }).fetch('GET', '/security/whoami')).status, 401);
+    return /401/;
+  },
+
+  async 'Without rights each view names the missing permission'() {
+    await logInWith('guest', ['read@typed/s']);
+    const refusals = Object.fromEntries(views.map(view => [view, /guest lacks the permission operator/]));
+    await tour('No rights', { ...refusals, Keys: /lacks the permission read/ }, { key: '/typed/list', audited: ['Overview'] });
+    await jump('Keys', '/typed/set');
+    await see(/milk tea/);
+    await act('Save', /lacks the permission write/);
+    await act('Delete', /lacks the permission delete/);
+    await press('Log out');
+  },
+
+  async 'An operator cannot change members, and a revoked token ends the view'() {
+    const token = await logInWith('oncall', ['operator']);
+    await jump('Members');
+    await act('Drain node-1', /lacks the permission members/);
+    await jump('Changes');
+    await act('Stage and plan', /lacks the permission members/);
+    await node.json('POST', '/security', { action: 'revoke-token', name: token.id });
+    await card('With a token').waitFor();
+    return /401.*cluster\/overview/;
+  },
+});
