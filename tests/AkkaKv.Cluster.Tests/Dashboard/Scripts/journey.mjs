@@ -180,6 +180,8 @@ await run({
 
   async 'The command on the page grows the cluster'() {
     fourth.start((await card('Add a node').locator('pre').innerText()).split(/[\s\\]+/).slice(1));
+    await go('Overview');
+    await press('Review the change of members', 'link');
     await see(/node-4 joins.*moves (\d+) partition replicas.*Before.*node-1 64 .*After.*node-4 \1 /);
     await record('7. Plan a fourth node');
     await audit('Plan', 'dark');
