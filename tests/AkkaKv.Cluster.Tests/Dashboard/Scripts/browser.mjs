@@ -55,7 +55,7 @@ export async function run(steps) {
 }
 
 export async function open(node) {
-  await page.goto(`${node.url}/ui`);
+  assert.equal((await page.goto(`${node.url}/ui`)).status(), 200);
   const paint = await page.evaluate(() => new Promise(resolve => new PerformanceObserver(list => {
     for (const entry of list.getEntriesByName('first-contentful-paint')) resolve(entry.startTime);
   }).observe({ type: 'paint', buffered: true })));
