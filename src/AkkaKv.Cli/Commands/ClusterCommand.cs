@@ -29,6 +29,7 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
         Description = "The epoch of the plan that you have reviewed. Default: the current plan.",
         HelpName = "N",
     };
+    private readonly Option<bool> _commit = new("--commit") { Description = "Also commits the move, and waits until it is done." };
     private readonly MemberFlags _member = new();
 
     public Command Build()
@@ -108,7 +109,8 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
             "Stages a member's new addresses; no data moves.",
             parse => new ClusterChange(
                 ChangeKind.Move, NodeOf(parse), _member.ReadAddresses(parse, NodeOf(parse), required: !parse.GetValue(_undo))),
-            _undo);
+            _undo,
+            _commit);
         _member.AddAddressesTo(command);
         return command;
     }
@@ -148,11 +150,25 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
 
     private async Task<int> StageAsync(ParseResult parse, ClusterChange change, CancellationToken cancellation)
     {
+        if (parse.GetValue(_commit))
+            return await CommitMoveAsync(parse, change, cancellation);
         using var client = connection.Connect(parse);
         var result = parse.GetValue(_undo)
             ? await client.Admin.UnstageAsync(change.Node, cancellation)
             : await client.Admin.StageAsync(change, cancellation);
         return Answer(parse, result, "'akkakv cluster plan' shows the partitions that move");
+    }
+
+    private async Task<int> CommitMoveAsync(ParseResult parse, ClusterChange move, CancellationToken cancellation)
+    {
+        if (parse.GetValue(_undo))
+            throw new UsageException("--commit starts a move and --undo removes it; found both");
+        using var client = connection.Connect(parse);
+        KvResult<ChangeReceipt> result = await MoveCommit.RunAsync(client.Admin, move, terminal.Error, cancellation);
+        int code = Answer(parse, result, "'akkakv cluster abort' restores the old address");
+        return result.ValueOrDefault is { } begun
+            ? await new ChangeProgress(terminal).FollowAsync(begun.Epoch, client.Admin.StatusAsync, cancellation)
+            : code;
     }
 
     private async Task<int> PlanAsync(ParseResult parse, CancellationToken cancellation)

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Topology;
 using AkkaKv.Node.Settings;
 
 namespace AkkaKv.Node.Hosting;
@@ -17,7 +18,8 @@ internal static class AkkaSeeds
     {
         if (settings.Akka.Seeds.Count > 0)
             return settings.Akka.Seeds;
-        IReadOnlyList<MemberOptions> listed = settings.Cluster.Members;
+        HashSet<string> moved = MovedOf(known);
+        MemberOptions[] listed = [.. settings.Cluster.Members.Where(own => own.Name == settings.Node.Name || !moved.Contains(own.Name))];
         IEnumerable<(string Name, string Endpoint)> members = known is { ClusterId.Length: > 0 }
             ? known
                 .Everyone()
@@ -31,6 +33,12 @@ internal static class AkkaSeeds
     /// <summary>Whether this node is the seed that founds the Akka cluster if no other member is in one.</summary>
     public static bool IsFounder(NodeSettings settings, ClusterStatus? known) =>
         Of(settings, known).FirstOrDefault() == SeedOf(settings.Node.Name!, settings.Self!.Endpoint, settings);
+
+    // The settings may still have the former address of these members.
+    private static HashSet<string> MovedOf(ClusterStatus? known) =>
+        known is not null && ConfigurationCodec.TryDecode(known.Encoded, out ClusterConfiguration? configuration)
+            ? [.. configuration.Everyone.Where(member => member.IsMoved).Select(member => member.Node.Name)]
+            : [];
 
     private static string SeedOf(string name, string endpoint, NodeSettings settings)
     {

@@ -118,8 +118,8 @@ internal static class SettingsPlan
             if (listed is null || member.Endpoint.Length == 0 || listed.Endpoint == member.Endpoint || !(isSelf || member.IsMoved))
                 continue;
             say($"{member.Node} is at {listed.Endpoint} in the settings, and the members agreed on {member.Endpoint}: that counts for all. "
-                + $"Correct the settings, or, if it has moved, run 'akkakv cluster move {member.Node} --peer HOST:PORT --http URL' and "
-                + "commit.");
+                + $"Correct the settings, or, if it has moved, run 'akkakv cluster move {member.Node} --peer HOST:PORT --http URL "
+                + "--commit'.");
         }
     }
 

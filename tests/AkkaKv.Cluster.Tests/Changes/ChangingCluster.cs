@@ -86,7 +86,7 @@ internal sealed class ChangingCluster : IAsyncDisposable
         Work.Dispose();
     }
 
-    private static string[] ProgramArguments(NodeProcess node, NodeProcess[] members) =>
+    public static string[] ProgramArguments(NodeProcess node, NodeProcess[] members) =>
     [
         $"--Urls={node.Url.GetLeftPart(UriPartial.Authority)}",
         "--Logging:LogLevel:Default=Warning",
@@ -102,7 +102,7 @@ internal sealed class ChangingCluster : IAsyncDisposable
         }),
     ];
 
-    private async Task<(int Code, string Text)> RunAsync(NodeProcess at, TimeSpan limit, params string[] arguments)
+    public async Task<(int Code, string Text)> RunAsync(NodeProcess at, TimeSpan limit, params string[] arguments)
     {
         await using ChildProcess command = Start(at, arguments);
         int code = await command.WaitForExitAsync(limit);

@@ -1,6 +1,9 @@
 using Akka.Configuration;
 using Akka.Remote;
 using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Topology;
 using AkkaKv.Node.Hosting;
 using AkkaKv.Node.Settings;
 
@@ -29,6 +32,20 @@ public sealed class AkkaJoiningTests
     [Fact]
     public void Every_other_member_asks_all_seeds_in_one_order() =>
         SeedsOf("node-1", reachable: 2).ShouldBe(["127.0.0.1:7200", "127.0.0.1:7201", "127.0.0.1:7202"]);
+
+    [Fact]
+    public void A_moved_member_is_asked_at_its_new_address_although_the_settings_have_the_old_one()
+    {
+        RingMember[] agreed = [.. Enumerable.Range(0, 3).Select(
+            index => new RingMember(new NodeId($"node-{index}")) { Endpoint = $"10.0.0.{index}:8100", IsMoved = index == 0 })];
+        ClusterMember[] members = [.. agreed.Select(member => new ClusterMember(member.Node.Name, member.Endpoint))];
+        var known = new ClusterStatus(9, "aa", TopologyPhase.Settled, 16, 3, members, Next: null, [], [], [], "")
+        {
+            Encoded = ConfigurationCodec.Encode(new ClusterConfiguration(9, 0xaa, 16, 3, agreed)),
+        };
+
+        AkkaSeeds.Of(SettingsOf("node-1"), known).ShouldBe(["10.0.0.0:8200", "127.0.0.1:7201", "127.0.0.1:7202"]);
+    }
 
     /// <summary>
     /// A connection that another member began during a network cut holds back its response until it has timed out. A first seed that
