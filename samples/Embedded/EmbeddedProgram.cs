@@ -5,6 +5,7 @@ using Akka.Remote.Hosting;
 using AkkaKv.Api;
 using AkkaKv.AspNetCore;
 using AkkaKv.ClusterClient.Messages;
+using AkkaKv.Management;
 using AkkaKv.Node.Hosting;
 using Microsoft.AspNetCore.Diagnostics.HealthChecks;
 using OpenTelemetry;
@@ -16,7 +17,7 @@ namespace Embedded;
 /// <summary>The program, built and not yet started.</summary>
 public static class EmbeddedProgram
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Reads the settings of appsettings.json, the environment and the command line.</summary>
     public static WebApplication Build(string[] args)
@@ -26,6 +27,7 @@ public static class EmbeddedProgram
         builder.Services.AddAkka("program", akka => akka
             .WithRemoting(configuration.GetSection("Remote").Get<RemoteOptions>()!)
             .WithClustering(new ClusterOptions { SeedNodes = configuration.GetSection("Seeds").Get<string[]>() })
+            .WithDiscovery(configuration.GetSection("Management"))
             .WithAkkaKv(configuration.GetSection("AkkaKv"))
             .WithActorSystemLivenessCheck()
             .WithActors((system, registry, resolver) =>
@@ -41,9 +43,16 @@ public static class EmbeddedProgram
         if (configuration["OTEL_EXPORTER_OTLP_ENDPOINT"] is not null)
             builder.Services.AddOpenTelemetry().UseOtlpExporter();
         WebApplication app = builder.Build();
+        app.UseAkkaKvDrain();
         MapEndpoints(app);
         return app;
     }
+
+    // With the section "Management" the programs find each other by discovery instead of "Seeds".
+    private static AkkaConfigurationBuilder WithDiscovery(this AkkaConfigurationBuilder akka, IConfigurationSection section) =>
+        section.Get<ManagementOptions>() is { } options
+            ? akka.AddHocon("akka.cluster.seed-nodes = []", HoconAddMode.Prepend).WithAkkaKvManagement(options)
+            : akka;
 
     private static void MapEndpoints(WebApplication app)
     {

@@ -38,6 +38,28 @@ public static class AkkaKvEndpoints
         return group;
     }
 
+    /// <summary>
+    /// Closes each HTTP/1.1 connection after its response once the program begins to stop, also on the program's own routes. A load
+    /// balancer that routes connections, such as a service of Kubernetes, then sends the next request to another program.
+    /// </summary>
+    public static IApplicationBuilder UseAkkaKvDrain(this IApplicationBuilder app)
+    {
+        ArgumentNullException.ThrowIfNull(app);
+        CancellationToken stopping = app.ApplicationServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        Func<object, Task> closeAtStop = state =>
+        {
+            if (stopping.IsCancellationRequested && state is HttpResponse { StatusCode: >= StatusCodes.Status200OK } response)
+                response.Headers.Connection = "close";
+            return Task.CompletedTask;
+        };
+        return app.Use(next => context =>
+        {
+            if (HttpProtocol.IsHttp11(context.Request.Protocol))
+                context.Response.OnStarting(closeAtStop, context.Response);
+            return next(context);
+        });
+    }
+
     // The program's web server stops after all callbacks of ApplicationStopping have returned, so this one blocks.
     private static void DrainAtStop(IEndpointConventionBuilder endpoints, RouteServices shared)
     {

@@ -20,6 +20,7 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Node"] =
             ["AkkaKv.Api", "AkkaKv.ClusterClient", "AkkaKv.Core", "AkkaKv.Ids", "AkkaKv.Security", "AkkaKv.Storage", "AkkaKv.Wire"],
         ["AkkaKv.Persistence.Sql"] = ["AkkaKv.Core", "AkkaKv.Node", "AkkaKv.Storage"],
+        ["AkkaKv.Management"] = ["AkkaKv.Api", "AkkaKv.Node"],
         ["AkkaKv.EntityFrameworkCore"] = ["AkkaKv.Api", "AkkaKv.Extensions"],
         ["AkkaKv.Client"] = ["AkkaKv.Api"],
         ["AkkaKv.OpenTelemetry"] = ["AkkaKv.Api"],
@@ -73,7 +74,7 @@ public sealed class ProjectArrowTests
     [Fact]
     public void Only_the_node_its_packages_the_lease_and_the_cluster_client_use_Akka_types()
     {
-        string[] users = ["AkkaKv.Node", "AkkaKv.Persistence.Sql", "AkkaKv.ClusterClient", "AkkaKv.Coordination"];
+        string[] users = ["AkkaKv.Node", "AkkaKv.Persistence.Sql", "AkkaKv.ClusterClient", "AkkaKv.Coordination", "AkkaKv.Management"];
         foreach (string path in SourceTree.CSharpFiles("src").Where(path => !users.Any(project => IsIn(path, project))))
             SourceTree.Lines(path).ShouldNotContain(line => line.StartsWith("using Akka.", StringComparison.Ordinal), path);
     }

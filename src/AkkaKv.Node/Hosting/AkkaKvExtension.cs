@@ -101,7 +101,8 @@ public sealed class AkkaKvExtension : IExtension
             NodeOpening.WithProgress(log, progress => _api.StartsWith(() => progress)),
             isInProgram: true,
             store => AdmitAsync(options, store, log));
-        CoordinatedShutdown.Get(_system).AddTask(CoordinatedShutdown.PhaseServiceStop, "akkakv", StopAsync);
+        string phase = DrainSetup.IsIn(_system) ? CoordinatedShutdown.PhaseClusterShutdown : CoordinatedShutdown.PhaseServiceStop;
+        CoordinatedShutdown.Get(_system).AddTask(phase, "akkakv", StopAsync);
         _ = RunAsync(options, log, _opening);
     }
 
@@ -181,6 +182,8 @@ public sealed class AkkaKvExtension : IExtension
         _api.Close();
         lock (_startOrStop)
             _stopping.Cancel();
+        if (DrainSetup.IsIn(_system) && Node is { Stopped.IsCompleted: false } running)
+            await ForwardDrain.DeclineAsync(running.Relay, untilIdle: true, CancellationToken.None);
 
         // If the node is still opening, its store must be closed too. If it failed to open, the reason was logged.
         Task<KvNode> opening = _opening!;

@@ -96,6 +96,28 @@ public static class AkkaKvHosting
     }
 
     /// <summary>
+    /// Stops the program without a lost request. It reports "not ready" and serves for <paramref name="delay"/>. Then it hands its shards
+    /// over, and closes the store after it has left the Akka cluster, so its entities and singletons can use the store until they end.
+    /// </summary>
+    /// <param name="delay">The time that the load balancer needs to notice.</param>
+    public static AkkaConfigurationBuilder WithAkkaKvDrain(this AkkaConfigurationBuilder builder, TimeSpan delay)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
+        return builder.AddSetup(new DrainSetup()).WithActors((system, _, services) =>
+        {
+            AkkaKvExtension extension = AkkaKvExtension.Of(system);
+
+            // The program's web server stops after all callbacks have returned, so this one blocks. A downed member does not wait.
+            services.GetService<IHostApplicationLifetime>()?.ApplicationStopping.Register(() =>
+            {
+                extension.AnnounceStop();
+                system.WhenTerminated.Wait(delay, CancellationToken.None);
+            });
+        });
+    }
+
+    /// <summary>
     /// Starts a proxy to the shard region on a member without a node, for <c>IRequiredActor&lt;AkkaKvRegion&gt;</c>.
     /// </summary>
     /// <param name="partitions">Q of the cluster's ring.</param>

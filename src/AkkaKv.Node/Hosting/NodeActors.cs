@@ -53,7 +53,9 @@ internal sealed class NodeActors
                 () => node.Ring,
                 new KvRequestHandler(api, settings.Cluster.Name, MemberOf(settings)))
             : null;
-        if (region is not null)
+        if (DrainSetup.IsIn(system))
+            PrepareHandOver(system);
+        else if (region is not null)
             StopBeforeLeaving(system, region);
         node.Member.Akka = new AkkaView(system, TimeProvider.System);
         log += node.KeepEvent;
@@ -75,6 +77,16 @@ internal sealed class NodeActors
     private static ClusterMember MemberOf(NodeSettings settings) => settings.Self is { } self
         ? new ClusterMember(self.Name, self.Endpoint, self.Http ?? "", self.Weight, self.Zone)
         : new ClusterMember(settings.Node.Name!);
+
+    // Akka hands the shards over, so the region delivers the requests that it has buffered. Meanwhile the node must not start shards
+    // again, nor stage leaves: a member that has left sees all others as removed.
+    private static void PrepareHandOver(ActorSystem system) =>
+        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "akkakv-hand-over", () =>
+        {
+            system.ActorSelection($"/user/{ShardStarter.ActorName}").Tell(PoisonPill.Instance);
+            system.ActorSelection($"/user/{MemberEventActor.ActorName}").Tell(PoisonPill.Instance);
+            return Task.FromResult(Akka.Done.Instance);
+        });
 
     // Entities have no state, so there is no hand-over: the region ends immediately, and the coordinator places its shards on other nodes.
     // A graceful hand-over would take seconds in every restart.

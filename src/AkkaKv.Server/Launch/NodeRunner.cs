@@ -24,11 +24,6 @@ namespace AkkaKv.Server.Launch;
 /// </summary>
 internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, TextWriter errors)
 {
-    private const int IdleTimesMin = 5;
-
-    private static readonly TimeSpan ForwardsPause = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan ForwardsWaitMax = TimeSpan.FromSeconds(1);
-
     private readonly RedisFacade _redis = new(options.Node.RedisClusterEndpoint);
     private readonly SystemdService? _systemd = SystemdService.OfProcess(errors);
     private volatile INodeRelay? _relay;
@@ -139,10 +134,10 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
             if (service.IsOpen && !stopping.Task.IsCompleted)
             {
                 service.AnnounceStop();
-                await DeclineForwardsAsync(untilIdle: false, atOnce.Token);
+                await ForwardDrain.DeclineAsync(_relay, untilIdle: false, atOnce.Token);
                 await _redis.HandOverAsync().WaitAsync(atOnce.Token);
                 await app.Services.GetRequiredService<ConnectionDrain>().DrainAsync(atOnce.Token);
-                await DeclineForwardsAsync(untilIdle: true, atOnce.Token);
+                await ForwardDrain.DeclineAsync(_relay, untilIdle: true, atOnce.Token);
             }
         }
         catch (OperationCanceledException) when (atOnce.IsCancellationRequested)
@@ -151,31 +146,6 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
         }
 
         app.Lifetime.StopApplication();
-    }
-
-    // A forwarded write that is pending at the stop has an unknown outcome. One that was accepted may still be on its way, so the node
-    // must be idle several times in a row.
-    private async Task DeclineForwardsAsync(bool untilIdle, CancellationToken cancellation)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(ForwardsWaitMax);
-        using var ticks = new PeriodicTimer(ForwardsPause);
-        try
-        {
-            int idleTimes = 0;
-            do
-            {
-                idleTimes = _relay is null || await _relay.DeclineForwardsAsync(limit.Token) ? idleTimes + 1 : 0;
-            }
-            while (untilIdle && idleTimes < IdleTimesMin && await ticks.WaitForNextTickAsync(limit.Token));
-        }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-        {
-            // The node's own clients keep it busy, or a loop is stuck.
-        }
-
-        // The reply has arrived on an event loop.
-        await Task.Yield();
     }
 
     private async Task LeaveAsync(StartingNodeService service, Action<NodeEvent> log, CancellationToken cancellation)

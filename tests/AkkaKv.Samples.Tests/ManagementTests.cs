@@ -1,0 +1,168 @@
+using System.Net;
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Hosting;
+using Akka.Remote;
+using Akka.Remote.Hosting;
+using Akka.Remote.Transport;
+using AkkaKv.Api;
+using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.ClusterClient.Messages;
+using AkkaKv.Management;
+using AkkaKv.Node.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using AkkaCluster = Akka.Cluster.Cluster;
+
+namespace AkkaKv.Samples.Tests;
+
+/// <summary>Programs with AkkaKv.Management in this process. RollingUpdateTests cover the Kubernetes API.</summary>
+public sealed class ManagementTests : IAsyncLifetime, IDisposable
+{
+    // The adapter "trttl" can cut the network.
+    private const string Hocon = """
+        akka {
+          loglevel = ERROR
+          remote.dot-netty.tcp.applied-adapters = [trttl]
+          cluster {
+            failure-detector.acceptable-heartbeat-pause = 8s
+            split-brain-resolver { stable-after = 5s, down-all-when-unstable = off }
+            down-removal-margin = 500ms
+          }
+        }
+        """;
+
+    private readonly TempDirectory _work = new();
+    private readonly int[] _ports = FreePorts.Take(3);
+    private readonly int[] _peerPorts = FreePorts.Take(3);
+    private readonly HttpClient _http = new();
+    private readonly List<IHost> _programs = [];
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        foreach (IHost program in _programs.AsEnumerable().Reverse())
+        {
+            await program.StopAsync();
+            program.Dispose();
+        }
+    }
+
+    public void Dispose()
+    {
+        _http.Dispose();
+        _work.Dispose();
+    }
+
+    [Fact]
+    public async Task Listed_programs_wait_for_the_founders_and_down_a_member_that_is_cut_off()
+    {
+        ActorSystem[] majority = [await StartAsync(Listed(0)), await StartAsync(Listed(1))];
+        await UntilAsync(0, "/ready", HttpStatusCode.ServiceUnavailable, "akkakv: Healthy");
+        await UntilAsync(0, "/alive", HttpStatusCode.OK, "akkakv-alive: Healthy");
+        ActorSystem isolated = await StartAsync(Listed(2));
+        for (int program = 0; program < 3; program++)
+            await UntilAsync(program, "/ready", HttpStatusCode.OK, "akkakv-member: Healthy");
+        await UntilAllShardsRespondAsync(isolated);
+
+        foreach (ActorSystem other in majority)
+            await Task.WhenAll(CutAsync(isolated, other), CutAsync(other, isolated));
+
+        await _programs[2].WaitForShutdownAsync().WaitAsync(SampleApp.Patience);
+        await Wait.UntilAsync("the member is removed", () => AkkaCluster.Get(majority[0]).State.Members.Count == 2);
+        await UntilAllShardsRespondAsync(majority[0]);
+    }
+
+    [Fact]
+    public async Task A_program_joins_by_DNS_and_can_use_the_store_until_its_singletons_end()
+    {
+        ActorSystem first = await StartAsync(ByDns("127.0.0.1"));
+        ActorSystem second = await StartAsync(ByDns("127.0.0.2"));
+        await Wait.UntilAsync("both are members", () => AkkaCluster.Get(second).State.Members.Count == 2);
+        await UntilAllShardsRespondAsync(second);
+        EntryKey key = EntryKey.FromText("state", "singleton");
+        IAkkaKvNode leaving = AkkaKvExtension.Of(second).Api;
+        CoordinatedShutdown.Get(second).AddTask(CoordinatedShutdown.PhaseClusterExiting, "save", async () =>
+        {
+            await leaving.PutAsync(key, new PutRequest("saved"u8.ToArray()));
+            return Akka.Done.Instance;
+        });
+
+        await _programs[1].StopAsync();
+
+        (await AkkaKvExtension.Of(first).Api.GetAsync(key, new RequestOptions(R: 1))).Value.Siblings.ShouldHaveSingleItem();
+    }
+
+    [Fact]
+    public async Task A_program_whose_node_cannot_start_is_not_alive()
+    {
+        using var taken = FreePorts.Hold(_peerPorts[0]);
+
+        await StartAsync(ByDns("127.0.0.1"));
+
+        await UntilAsync(0, "/alive", HttpStatusCode.ServiceUnavailable, "akkakv-alive: Unhealthy");
+    }
+
+    [Fact]
+    public void Invalid_options_are_refused_with_all_reasons()
+    {
+        var options = new ManagementOptions { Host = "0.0.0.0", Port = 0, Endpoints = { "shop-0" } };
+
+        var refused = Should.Throw<AkkaKvConfigurationException>(
+            () => new AkkaConfigurationBuilder(new ServiceCollection(), "shop").WithAkkaKvManagement(options));
+
+        refused.Reasons.Select(reason => reason.Split("; found ")[1]).ShouldBe(["'0.0.0.0'.", "0.", "'shop-0'.", "1."]);
+    }
+
+    private static Task<bool> CutAsync(ActorSystem from, ActorSystem to) =>
+        ((IRemoteActorRefProvider)((ExtendedActorSystem)from).Provider).Transport.ManagementCommand(
+            new SetThrottle(AkkaCluster.Get(to).SelfAddress, ThrottleTransportAdapter.Direction.Both, Blackhole.Instance));
+
+    private static async Task UntilAllShardsRespondAsync(ActorSystem system)
+    {
+        IActorRef region = await ActorRegistry.For(system).GetAsync<AkkaKvRegion>().WaitAsync(Wait.Long);
+        await Wait.UntilAsync("all shards respond", async () =>
+        {
+            Task<KvGetResponse[]> reads = Task.WhenAll(
+                Enumerable.Range(0, 64).Select(key => region.Ask<KvGetResponse>(new KvGet("carts", $"{key}"), TimeSpan.FromSeconds(3))));
+            await ((Task)reads).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return reads.IsCompletedSuccessfully && (await reads).All(read => read.Error is null);
+        });
+    }
+
+    private ManagementOptions Listed(int program) =>
+        new() { Port = _ports[program], Endpoints = { $"127.0.0.1:{_ports[0]}", $"127.0.0.1:{_ports[1]}", $"127.0.0.1:{_ports[2]}" } };
+
+    private ManagementOptions ByDns(string host) =>
+        new() { Discovery = DiscoveryMethod.Dns, Service = "localhost", Host = host, Port = _ports[0], Founders = 1 };
+
+    private async Task<ActorSystem> StartAsync(ManagementOptions options)
+    {
+        (options.StableMillis, options.DrainMillis) = (0, 0);
+        string name = $"node-{_programs.Count}";
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.AddHealthChecks();
+        builder.Services.AddAkka("shop", akka => akka
+            .AddHocon(Hocon, HoconAddMode.Prepend)
+            .WithRemoting("127.0.0.1", port: 0)
+            .WithClustering()
+            .WithAkkaKv(node =>
+            {
+                (node.NodeName, node.DataDirectory, node.Partitions) = (name, _work.Of(name), 16);
+                foreach ((int index, int port) in _peerPorts.Index())
+                    node.Members.Add(new AkkaKvMember($"node-{index}", $"127.0.0.1:{port}"));
+            })
+            .WithAkkaKvManagement(options));
+        _programs.Add(builder.Build());
+        await _programs[^1].StartAsync();
+        return _programs[^1].Services.GetRequiredService<ActorSystem>();
+    }
+
+    private Task UntilAsync(int program, string route, HttpStatusCode status, string line) =>
+        Wait.UntilAsync($"{route} of node-{program} returns {status} with '{line}'", async () =>
+        {
+            using HttpResponseMessage response = await _http.GetAsync(new Uri($"http://127.0.0.1:{_ports[program]}{route}"));
+            return response.StatusCode == status && (await response.Content.ReadAsStringAsync()).Contains(line, StringComparison.Ordinal);
+        });
+}
