@@ -7,8 +7,11 @@ using AkkaKv.Cli.Backup;
 using AkkaKv.Cli.Bench;
 using AkkaKv.Cli.Certificates;
 using AkkaKv.Cli.Commands;
+using AkkaKv.Cli.Completion;
+using AkkaKv.Cli.Doctor;
 using AkkaKv.Cli.Export;
 using AkkaKv.Cli.Ids;
+using AkkaKv.Cli.Live;
 using AkkaKv.Cli.Load;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Pbm;
@@ -20,12 +23,41 @@ namespace AkkaKv.Cli;
 /// <summary>The tree of commands, and how a run of it ends.</summary>
 internal static class CommandLine
 {
+    private static readonly string[] Watchable = ["status", "hints", "tombstones", "ring", "where", "cluster status"];
+
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments, Terminal terminal, CancellationToken cancellation)
     {
+        try
+        {
+            return await InvokeAsync(arguments, terminal, isRepetition: false, cancellation);
+        }
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        {
+            await terminal.Error.WriteLineAsync("akkakv: interrupted; a write that was under way may or may not have taken effect");
+            return ExitCode.Interrupted;
+        }
+    }
+
+    public static RootCommand Build(Terminal terminal, ConnectionFlags connection, RefreshFlags refresh)
+    {
+        RootCommand root = Tree(terminal, connection);
+        new CompletionCommands(terminal, connection, root).Add();
+        foreach (string path in Watchable)
+            refresh.AddWatchTo(path.Split(' ').Aggregate<string, Command>(root, ChildOf));
+        return root;
+
+        static Command ChildOf(Command parent, string name) => parent.Subcommands.Single(child => child.Name == name);
+    }
+
+    private static async Task<int> InvokeAsync(
+        IReadOnlyList<string> arguments, Terminal terminal, bool isRepetition, CancellationToken cancellation)
+    {
         var connection = new ConnectionFlags(terminal);
-        (ParseResult parse, IReadOnlyList<string> errors) = ArgumentParser.Parse(Tree(terminal, connection), arguments);
+        var refresh = new RefreshFlags(connection);
+        (ParseResult parse, IReadOnlyList<string> errors) = ArgumentParser.Parse(Build(terminal, connection, refresh), arguments);
         if (errors.Count > 0)
             return Misused(terminal, parse, errors);
+        terminal.ShowsAllColumns = connection.IsWide(parse);
         var configuration = new InvocationConfiguration
         {
             Output = terminal.OutText,
@@ -35,26 +67,19 @@ internal static class CommandLine
         };
         try
         {
-            return await parse.InvokeAsync(configuration, cancellation);
-        }
-        catch (UsageException misuse)
-        {
-            await terminal.Error.WriteLineAsync($"akkakv: {misuse.Message}");
-            return ExitCode.Usage;
+            if (isRepetition || refresh.ReadWatch(parse) is not { } options)
+                return await parse.InvokeAsync(configuration, cancellation);
+            var loop = new RefreshLoop(terminal, options, (screen, end) => InvokeAsync(arguments, screen, isRepetition: true, end));
+            return await loop.RunAsync($"akkakv {PathOf(parse.CommandResult).TrimEnd()}", cancellation);
         }
         catch (AkkaKvException failure)
         {
             return new ErrorPrinter(terminal, connection.IsJson(parse)).Print(failure.Error);
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception failure) when (failure is UsageException or IOException or UnauthorizedAccessException)
         {
-            await terminal.Error.WriteLineAsync($"akkakv: {failure.Message}");
+            TextPrinter.ForError(terminal).WriteLine($"akkakv: {failure.Message}", Tone.Bad);
             return ExitCode.Usage;
-        }
-        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
-        {
-            await terminal.Error.WriteLineAsync("akkakv: interrupted; a write that was under way may or may not have taken effect");
-            return ExitCode.Interrupted;
         }
     }
 
@@ -79,6 +104,8 @@ internal static class CommandLine
         root.Subcommands.Add(new BackupCommand(terminal, connection).Build());
         root.Subcommands.Add(new RestoreCommand(terminal, connection).Build());
         root.Subcommands.Add(new StatusCommand(terminal, connection).Build());
+        root.Subcommands.Add(new TopCommand(terminal, connection).Build());
+        root.Subcommands.Add(new DoctorCommand(terminal, connection).Build());
         root.Subcommands.Add(new HintsCommand(terminal, connection).Build());
         root.Subcommands.Add(new RepairCommand(terminal, connection).Build());
         root.Subcommands.Add(new DrainCommand(terminal, connection).Build());
@@ -93,6 +120,7 @@ internal static class CommandLine
         root.Subcommands.Add(new BenchCommand(terminal, connection).Build());
         foreach (Command command in new AccessCommands(terminal, connection).Build())
             root.Subcommands.Add(command);
+        root.Subcommands.Add(new ProfileCommand(terminal, connection).Build());
         return root;
     }
 
@@ -103,7 +131,7 @@ internal static class CommandLine
     private static int Misused(Terminal terminal, ParseResult parse, IReadOnlyList<string> errors)
     {
         foreach (string error in errors)
-            terminal.Error.WriteLine($"akkakv: {error}");
+            TextPrinter.ForError(terminal).WriteLine($"akkakv: {error}", Tone.Bad);
         terminal.Error.WriteLine($"Run 'akkakv {PathOf(parse.CommandResult)}--help' for its options.");
         return ExitCode.Usage;
     }

@@ -79,7 +79,7 @@ internal sealed class LoginCommand(Terminal terminal, ConnectionFlags connection
     private static ClientSecurityOptions Only(ClientSecurityOptions security, Credentials? credentials) =>
         security with { Credentials = credentials, TokenFile = null, CertificateFile = null };
 
-    private static Profile ProfileOf(AkkaKvClientOptions options, AccessChanged? created, bool isFirst) => new()
+    public static Profile ProfileOf(AkkaKvClientOptions options, AccessChanged? created, bool isFirst) => new()
     {
         Endpoints = options.Endpoints,
         AuthorityFile = FullPathOf(options.Security.AuthorityFile),

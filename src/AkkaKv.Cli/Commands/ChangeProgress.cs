@@ -99,7 +99,7 @@ internal sealed class ChangeProgress(Terminal terminal)
     {
         if (terminal.ErrorIsTerminal)
         {
-            terminal.Error.Write("\r\x1b[K" + line);
+            TextPrinter.ForError(terminal).ReplaceLine(line);
             return;
         }
 
@@ -112,6 +112,6 @@ internal sealed class ChangeProgress(Terminal terminal)
     private void End()
     {
         if (terminal.ErrorIsTerminal)
-            terminal.Error.Write("\r\x1b[K");
+            TextPrinter.ForError(terminal).ReplaceLine("");
     }
 }

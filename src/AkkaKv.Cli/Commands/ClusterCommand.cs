@@ -222,7 +222,7 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
         if (connection.IsJson(parse))
             PrintJson(done: true, receipt.Detail, receipt.Epoch, ExitCode.Ok);
         else
-            terminal.OutText.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{receipt.Detail} (epoch "
+            TextPrinter.ForOut(terminal).WriteLine(string.Create(CultureInfo.InvariantCulture, $"{receipt.Detail} (epoch "
                 + $"{receipt.Epoch}{(next.Length > 0 ? "; " + next : "")})"));
         return ExitCode.Ok;
     }
@@ -236,7 +236,7 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
         if (connection.IsJson(parse))
             PrintJson(done: false, error.Detail, 0, code);
         else
-            terminal.Error.WriteLine($"akkakv: {error.Detail}");
+            TextPrinter.ForError(terminal).WriteLine($"akkakv: {error.Detail}", Tone.Bad);
         return code;
     }
 

@@ -62,8 +62,7 @@ internal sealed class GetCommand(Terminal terminal, ConnectionFlags connection)
         if (entry.Siblings.Count > 1)
             await terminal.Error.WriteLineAsync(
                 $"akkakv: {key} has {entry.Siblings.Count} siblings with the same bytes. Any write with the context merges them");
-        await terminal.WriteBytesAsync(entry.Siblings[0].Value, cancellation);
-        return ExitCode.Ok;
+        return await WriteValueAsync(entry.Siblings[0].Value, cancellation);
     }
 
     private async Task<int> WriteSiblingAsync(EntryKey key, EntrySnapshot entry, string tag, CancellationToken cancellation)
@@ -74,7 +73,16 @@ internal sealed class GetCommand(Terminal terminal, ConnectionFlags connection)
                 $"akkakv: {key} has no sibling '{tag}'; it has: {string.Join(", ", entry.Siblings.Select(each => each.Tag))}");
             return ExitCode.NotFound;
         }
-        await terminal.WriteBytesAsync(sibling.Value, cancellation);
+        return await WriteValueAsync(sibling.Value, cancellation);
+    }
+
+    private async Task<int> WriteValueAsync(ReadOnlyMemory<byte> value, CancellationToken cancellation)
+    {
+        await terminal.WriteBytesAsync(value, cancellation);
+
+        // Otherwise the prompt would continue the value.
+        if (terminal.OutIsTerminal && value.Span is [.., not (byte)'\n'])
+            await terminal.WriteBytesAsync("\n"u8.ToArray(), cancellation);
         return ExitCode.Ok;
     }
 

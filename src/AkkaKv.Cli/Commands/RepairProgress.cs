@@ -1,3 +1,4 @@
+using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client.Reports;
 
@@ -18,7 +19,7 @@ internal sealed class RepairProgress(Terminal terminal)
     {
         if (terminal.ErrorIsTerminal)
         {
-            terminal.Error.Write("\r\x1b[K" + string.Join(" | ", runs.Where(run => !run.IsOver).Select(run => run.Line())));
+            TextPrinter.ForError(terminal).ReplaceLine(string.Join(" | ", runs.Where(run => !run.IsOver).Select(run => run.Line())));
             return;
         }
 
@@ -39,6 +40,6 @@ internal sealed class RepairProgress(Terminal terminal)
     public void End()
     {
         if (terminal.ErrorIsTerminal)
-            terminal.Error.Write("\r\x1b[K");
+            TextPrinter.ForError(terminal).ReplaceLine("");
     }
 }

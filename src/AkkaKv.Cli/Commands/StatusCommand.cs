@@ -8,6 +8,10 @@ namespace AkkaKv.Cli.Commands;
 /// <summary><c>akkakv status</c>: one node's view of the members, each member's own report, and warnings for the operator.</summary>
 internal sealed class StatusCommand(Terminal terminal, ConnectionFlags connection)
 {
+    private static readonly string[] OptionalColumns =
+        ["KEYS", "HINTS", "LIVE BYTES", "ZONE", "HTTP", "PARTITIONS", "PHI", "SKEW", "COMPARED", "HEARTBEAT", "DIFFERING", "WEIGHT",
+            "DURABILITY"];
+
     public Command Build()
     {
         var command = new Command(
@@ -26,13 +30,13 @@ internal sealed class StatusCommand(Terminal terminal, ConnectionFlags connectio
         if (connection.IsJson(parse))
             JsonText.Print(terminal, rows.Select(Json));
         else
-            ReportPrinter.Print(terminal, StatusReport.Of(rows, report.IsComplete, answerer, Last(rows)));
+            ReportPrinter.Print(terminal, StatusReport.Of(rows, report.IsComplete, answerer, Last(rows)), OptionalColumns);
         return ExitCode.Ok;
     }
 
     private static string Last(StatusRow[] rows) =>
-        $"{rows.Count(row => row.Answer.Health is { Ready: true })} of {rows.Length} nodes are ready. (* reported the state, phi, "
-            + "heartbeat, skew and comparisons of the others.)";
+        $"{rows.Count(row => row.Answer.Health is { Ready: true })} of {rows.Length} nodes are ready. "
+            + "(* reported the state of the others.)";
 
     private static object Json(StatusRow row) => new
     {

@@ -50,7 +50,7 @@ internal sealed class WriteReport(Terminal terminal, bool json)
         string quorum = receipt.Quorum is { } q ? $", on the disks of {q.Got} replicas (required: w={q.Needed} of n={q.N})" : "";
         terminal.OutText.WriteLine($"{verb} {key}{quorum}");
         if (warningOf(receipt) is { } warning)
-            terminal.Error.WriteLine($"akkakv: {key} {warning}");
+            TextPrinter.ForError(terminal).WriteLine($"akkakv: {key} {warning}", Tone.Attention);
         return ExitCode.Ok;
     }
 }

@@ -23,12 +23,17 @@ internal sealed class LoadProgress(Terminal terminal, LoadCounts counts, Func<lo
         try
         {
             while (await ticks.WaitForNextTickAsync(end))
-                await terminal.Error.WriteAsync(terminal.ErrorIsTerminal ? "\r\x1b[K" + Line() : Line() + "\n");
+            {
+                if (terminal.ErrorIsTerminal)
+                    TextPrinter.ForError(terminal).ReplaceLine(Line());
+                else
+                    await terminal.Error.WriteLineAsync(Line());
+            }
         }
         catch (OperationCanceledException) when (end.IsCancellationRequested)
         {
             if (terminal.ErrorIsTerminal)
-                await terminal.Error.WriteAsync("\r\x1b[K");
+                TextPrinter.ForError(terminal).ReplaceLine("");
         }
     }
 

@@ -10,7 +10,7 @@ internal sealed class ClusterPrinter(Terminal terminal)
 {
     public void Print(ClusterStatus info)
     {
-        TextWriter output = terminal.OutText;
+        var output = TextPrinter.ForOut(terminal);
         string id = info.ClusterId.Length > 0 ? "cluster " + info.ClusterId : "not founded yet";
         string phase = EnumText.Of(info.Phase) + (info.TakenBack ? " (reverting)" : "");
         output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{id}, epoch {info.Epoch}, {phase}; {info.Partitions} "
@@ -33,7 +33,8 @@ internal sealed class ClusterPrinter(Terminal terminal)
             ],
             info.Members.Concat((info.Next ?? []).Where(next => info.Members.All(member => member.Name != next.Name)))
                 .OrderBy(member => member.Name, StringComparer.Ordinal)
-                .Select(member => Cells(info, member)));
+                .Select(member => Cells(info, member)),
+            ["PARTITIONS", "WAITS FOR", "BYTES/S", "ZONE", "HTTP", "WEIGHT", "EPOCH", "PEERS AT", "BYTES", "KEYS", "WORKER"]);
         foreach (ClusterChange change in info.Staged)
             output.WriteLine("staged: " + Text(change));
         if (info.Waiting.Length > 0)

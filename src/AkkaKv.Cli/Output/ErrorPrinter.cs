@@ -43,13 +43,14 @@ internal sealed class ErrorPrinter(Terminal terminal, bool json)
 
     private void PrintText(KvError error, string advice)
     {
-        terminal.Error.WriteLine($"akkakv: {error.Slug}: {error.Detail}");
+        var text = TextPrinter.ForError(terminal);
+        text.WriteLine($"akkakv: {error.Slug}: {error.Detail}", Tone.Bad);
         if (error.Needed is { } needed)
         {
             string silent = error.Nodes is { Count: > 0 } nodes ? $"; without: {string.Join(", ", nodes)}" : "";
-            terminal.Error.WriteLine($"  needed {needed} replies, got {error.Got ?? 0}{silent}");
+            text.WriteLine($"  needed {needed} replies, got {error.Got ?? 0}{silent}");
         }
-        terminal.Error.WriteLine("  " + advice);
+        text.WriteLine("  " + advice);
     }
 
     private static string Advice(KvError error)

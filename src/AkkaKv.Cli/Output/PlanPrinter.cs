@@ -11,7 +11,7 @@ internal sealed class PlanPrinter(Terminal terminal)
 {
     public void Print(ChangePlanInfo plan, PlanEstimate estimate)
     {
-        TextWriter output = terminal.OutText;
+        var output = TextPrinter.ForOut(terminal);
         foreach (ClusterChange change in plan.Staged)
             output.WriteLine("staged: " + ClusterPrinter.Text(change));
         if (plan.Moves.Count > 0)
@@ -50,10 +50,10 @@ internal sealed class PlanPrinter(Terminal terminal)
                 .Union(after.Keys, StringComparer.Ordinal)
                 .Order(StringComparer.Ordinal)
                 .Select(node => Cells(node, before.GetValueOrDefault(node), after.GetValueOrDefault(node))));
-        terminal.OutText.WriteLine(string.Create(
+        TextPrinter.ForOut(terminal).WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"balance {Balance(plan.Before):0.000} before, {Balance(plan.After):0.000} after (mean ÷ hottest; 1 is even)"));
-        terminal.OutText.WriteLine($"zones {Zones(plan.Before)} before, {Zones(plan.After)} after (replicas in each)");
+        TextPrinter.ForOut(terminal).WriteLine($"zones {Zones(plan.Before)} before, {Zones(plan.After)} after (replicas in each)");
     }
 
     private static IReadOnlyList<string> Cells(string node, LoadInfo? before, LoadInfo? after)

@@ -6,17 +6,18 @@ namespace AkkaKv.Cli.Output;
 /// <summary>Writes a report for people to standard output.</summary>
 internal static class ReportPrinter
 {
-    public static void Print(Terminal terminal, TextReport report)
+    /// <param name="optional">The columns that a narrow terminal may leave out, the most important first.</param>
+    public static void Print(Terminal terminal, TextReport report, params IReadOnlyList<string> optional)
     {
         WriteLines(terminal, report.Head);
         if (report.Table.Rows.Count > 0)
-            TablePrinter.ForOut(terminal).Print(report.Table.Columns, report.Table.Rows);
+            TablePrinter.ForOut(terminal).Print(report.Table.Columns, report.Table.Rows, optional);
         WriteLines(terminal, report.Foot);
     }
 
     private static void WriteLines(Terminal terminal, IEnumerable<string> lines)
     {
         foreach (string line in lines)
-            terminal.OutText.WriteLine(line);
+            TextPrinter.ForOut(terminal).WriteLine(line);
     }
 }

@@ -15,7 +15,8 @@ internal static class SiblingTable
             sibling.ContentType ?? "",
             Shown.Moment(sibling.WrittenAt),
             Shown.Preview(sibling.Value.Span),
-        ]));
+        ]),
+        ["WRITTEN", "BYTES", "TYPE"]);
 
     public static object Json(EntrySnapshot entry) => new
     {

@@ -21,14 +21,14 @@ internal sealed class ConnectionFlags(Terminal terminal)
 
     private readonly Option<string?> _output = new("--output", "-o")
     {
-        Description = "json, or table for people (the default).",
-        HelpName = "json|table",
+        Description = "json, table for people (the default), or wide: a table with all its columns.",
+        HelpName = "json|table|wide",
         Recursive = true,
     };
 
     private readonly Option<string?> _profile = new("--profile")
     {
-        Description = $"The cluster and the login that 'akkakv login' stored under this name. Default: {ProfileVariable}, then 'default'.",
+        Description = $"A stored cluster and login. Default: {ProfileVariable}, then that of 'akkakv profile use', then 'default'.",
         HelpName = "NAME",
         Recursive = true,
     };
@@ -37,7 +37,7 @@ internal sealed class ConnectionFlags(Terminal terminal)
 
     public void AddTo(Command root)
     {
-        _output.AcceptOnlyFromAmong("json", "table");
+        _output.AcceptOnlyFromAmong("json", "table", "wide");
         root.Options.Add(_endpoints);
         root.Options.Add(_output);
         root.Options.Add(_profile);
@@ -46,7 +46,9 @@ internal sealed class ConnectionFlags(Terminal terminal)
 
     public bool IsJson(ParseResult parse) => parse.GetValue(_output) == "json";
 
-    public bool IsTable(ParseResult parse) => parse.GetValue(_output) == "table";
+    public bool IsTable(ParseResult parse) => parse.GetValue(_output) is "table" or "wide";
+
+    public bool IsWide(ParseResult parse) => parse.GetResult(_output) is { Tokens: [{ Value: "wide" }] };
 
     /// <summary>The endpoints of the options or the environment; null for none.</summary>
     public IReadOnlyList<string>? Named(ParseResult parse)
@@ -61,7 +63,11 @@ internal sealed class ConnectionFlags(Terminal terminal)
     /// <summary>The endpoints of the options alone; null for none.</summary>
     public IReadOnlyList<string>? Flagged(ParseResult parse) => parse.GetValue(_endpoints) is { Length: > 0 } flags ? flags : null;
 
-    public ProfileFile ProfileOf(ParseResult parse) => new(terminal, ChosenProfile(parse) ?? "default");
+    /// <summary>The names of the variables that are set and choose a cluster or a login.</summary>
+    public IEnumerable<string> SetVariables() =>
+        SecurityFlags.LoginVariables.Concat([ProfileVariable, EndpointsVariable]).Where(name => terminal.Variable(name) is not null);
+
+    public ProfileFile ProfileOf(ParseResult parse) => new(terminal, ChosenProfile(parse) ?? new ProfileDirectory(terminal).Selected());
 
     /// <summary>The options, then the environment, then the profile.</summary>
     public AkkaKvClientOptions Read(ParseResult parse)
@@ -104,7 +110,16 @@ internal sealed class ConnectionFlags(Terminal terminal)
         ProfileFile file = ProfileOf(parse);
         bool isChosen = ChosenProfile(parse) is not null;
         if (file.Read() is not { } profile)
-            return isChosen ? throw new UsageException($"there is no such profile. Run 'akkakv login --profile {file.Name}'") : null;
+        {
+            if (isChosen)
+                throw new UsageException($"there is no such profile. Run 'akkakv login --profile {file.Name}'");
+
+            // The default endpoints would be another cluster than the user expects.
+            if (endpoints.Count == 0 && file.Name != ProfileDirectory.DefaultName)
+                throw new UsageException($"the selected profile '{file.Name}' no longer exists. Run 'akkakv profile use default'");
+            return null;
+        }
+
         if (endpoints.Except(profile.Endpoints).FirstOrDefault() is not { } foreign)
             return profile;
         string reason = $"the profile '{file.Name}' is not used for {foreign}. To add a node, run 'akkakv login' with all endpoints";

@@ -7,24 +7,21 @@ namespace AkkaKv.Cli.Shell;
 /// <summary>The file of a named <see cref="Profile"/>, which only its owner may read or write.</summary>
 internal sealed class ProfileFile
 {
-    private const string DirectoryVariable = "AKKAKV_CONFIG_DIR";
-    private const int NameCharsMax = 64;
     private const UnixFileMode Shared = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
 
     private readonly string? _path;
 
     public ProfileFile(Terminal terminal, string name)
     {
-        if (name.Length is 0 or > NameCharsMax || !name.All(static one => char.IsAsciiLetterOrDigit(one) || one is '-' or '_'))
-            throw new UsageException($"a profile's name must be 1 to {NameCharsMax} of a-z A-Z 0-9 _ -; found '{name}'");
+        if (!ProfileDirectory.IsName(name))
+            throw new UsageException($"a profile's name must be 1 to {ProfileDirectory.NameCharsMax} of a-z A-Z 0-9 _ -; found '{name}'");
         Name = name;
-        if ((terminal.Variable(DirectoryVariable) ?? terminal.ConfigDirectory) is { } directory)
-            _path = Path.Combine(directory, name + ".json");
+        _path = new ProfileDirectory(terminal).PathOf(name + ".json");
     }
 
     public string Name { get; }
 
-    public string Location => _path ?? throw new UsageException($"this user has no directory for profiles. Set {DirectoryVariable}");
+    public string Location => _path ?? throw ProfileDirectory.Missing();
 
     /// <returns>Null when there is no such profile.</returns>
     public Profile? Read()

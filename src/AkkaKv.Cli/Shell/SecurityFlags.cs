@@ -30,6 +30,15 @@ internal sealed class SecurityFlags(Terminal terminal)
     public static bool HasLogin(ClientSecurityOptions security) =>
         security is not { Credentials: null, TokenFile: null, CertificateFile: null };
 
+    public static string LoginKindOf(ClientSecurityOptions security) => security switch
+    {
+        { Credentials.User: not null } => "password",
+        { Credentials: not null } => "token",
+        { TokenFile: not null } => "token file",
+        { CertificateFile: not null } => "certificate",
+        _ => "none",
+    };
+
     /// <summary>Fills the gaps of the first. The login comes from only one of them, because a mix could name two users.</summary>
     public static ClientSecurityOptions Merge(ClientSecurityOptions first, ClientSecurityOptions second) =>
         (HasLogin(first) ? first : second) with

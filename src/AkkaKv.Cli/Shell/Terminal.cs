@@ -4,9 +4,10 @@ using AkkaKv.Arguments;
 namespace AkkaKv.Cli.Shell;
 
 /// <summary>The streams, the environment and the clock of a command. Tests replace them.</summary>
-internal sealed class Terminal : IDisposable
+internal sealed record Terminal : IDisposable
 {
     private static readonly UTF8Encoding PlainUtf8 = new(encoderShouldEmitUTF8Identifier: false);
+    private static readonly (int, int) UsualSize = (80, 24);
 
     public required Stream In { get; init; }
 
@@ -22,6 +23,15 @@ internal sealed class Terminal : IDisposable
     public required bool OutIsTerminal { get; init; }
 
     public required bool ErrorIsTerminal { get; init; }
+
+    /// <summary>The current size of the window.</summary>
+    public Func<(int Columns, int Rows)> Size { get; init; } = static () => UsualSize;
+
+    /// <summary>True when the terminal has neither colours nor movement of the cursor.</summary>
+    public bool IsDumb => Variable("TERM") == "dumb";
+
+    /// <summary>Set by <c>-o wide</c>.</summary>
+    public bool ShowsAllColumns { get; set; }
 
     /// <summary>Whether the reader of standard output has left. A command without an end of its own has to ask.</summary>
     public Func<bool> OutIsClosed { get; init; } = () => false;
@@ -51,6 +61,7 @@ internal sealed class Terminal : IDisposable
             Error = new LossyWriter(Console.Error),
             OutIsTerminal = !Console.IsOutputRedirected,
             ErrorIsTerminal = !Console.IsErrorRedirected,
+            Size = ConsoleSize,
             OutIsClosed = OutputPipe.IsClosed,
             Environment = System.Environment.GetEnvironmentVariable,
             OpenKeyboard = Console.IsInputRedirected ? null : OpenConsoleKeyboard,
@@ -83,6 +94,9 @@ internal sealed class Terminal : IDisposable
         Out.Dispose();
         In.Dispose();
     }
+
+    // A serial line or a container's terminal may report no size.
+    private static (int, int) ConsoleSize() => (Console.WindowWidth, Console.WindowHeight) is ( > 0, > 0) size ? size : UsualSize;
 
     private static Func<char> OpenConsoleKeyboard()
     {

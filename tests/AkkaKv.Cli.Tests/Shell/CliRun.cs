@@ -11,9 +11,30 @@ internal sealed record CliRun(int Code, byte[] OutBytes, string Error)
 
     public static Task<CliRun> AgainstAsync(FakeStore store, params string[] arguments) => RunAsync([.. arguments, "-e", store.Url.ToString()]);
 
+    /// <summary>Makes both outputs a terminal.</summary>
+    public static Func<Terminal, Terminal> Window(int columns, int rows = 24) =>
+        terminal => terminal with { OutIsTerminal = true, ErrorIsTerminal = true, Size = () => (columns, rows) };
+
+    /// <summary>A terminal without colours, for the parts of the tool.</summary>
+    public static Terminal TerminalOf(TextWriter output, int columns = 80, int rows = 24) => new()
+    {
+        In = Stream.Null,
+        Out = Stream.Null,
+        OutText = output,
+        Error = output,
+        OutIsTerminal = true,
+        ErrorIsTerminal = true,
+        Size = () => (columns, rows),
+        Environment = NoColour,
+        Time = new ShortTime(),
+        Random = new Random(1),
+    };
+
+    public static string? NoColour(string variable) => variable == "NO_COLOR" ? "1" : null;
+
     public static async Task<CliRun> RunAsync(
         string[] arguments, byte[]? input = null, Func<string, string?>? environment = null, TimeProvider? time = null, string? keys = null,
-        CancellationToken cancellation = default)
+        Func<Terminal, Terminal>? adjust = null, CancellationToken cancellation = default)
     {
         var typed = new Queue<char>(keys ?? "");
         using var output = new MemoryStream();
@@ -31,7 +52,7 @@ internal sealed record CliRun(int Code, byte[] OutBytes, string Error)
             Time = time ?? new ShortTime(),
             Random = new Random(1),
         };
-        int code = await CommandLine.RunAsync(arguments, terminal, cancellation);
+        int code = await CommandLine.RunAsync(arguments, adjust?.Invoke(terminal) ?? terminal, cancellation);
         terminal.Flush();
         return new CliRun(code, output.ToArray(), error.ToString());
     }
