@@ -15,10 +15,11 @@ internal sealed class CursorPosition
     {
         _path = [root];
 
-        // The letter keeps the last word when it is empty.
-        string[] parts = [.. CommandLineParser.SplitCommandLine(line.Replace('\'', '"') + "x")];
+        // The letter keeps the last word when it is empty. The library drops a word whose quote is not closed.
+        string text = line.Replace('\'', '"') + "x";
+        string[] parts = [.. CommandLineParser.SplitCommandLine(text.AsSpan().Count('"') % 2 == 0 ? text : text + '"')];
         Before = [.. parts.Skip(1).SkipLast(1).Where(static part => part != "\\")];
-        Word = parts.Length > 0 ? parts[^1][..^1] : "";
+        Word = parts is [.., [.. var last, _]] ? last : "";
         foreach (string part in Before)
             Pass(part);
         if (Word.Split('=', 2) is [var name, var value] && Find(name) is { } option)

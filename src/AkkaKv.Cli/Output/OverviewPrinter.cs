@@ -33,7 +33,7 @@ internal sealed class OverviewPrinter(Terminal terminal)
     {
         foreach (ClusterProblem problem in problems)
         {
-            string node = problem.Node is { } name && !problem.Text.StartsWith(name, StringComparison.Ordinal) ? name + ": " : "";
+            string node = problem.Node is { } name && !problem.Text.Contains(name, StringComparison.Ordinal) ? name + ": " : "";
             _text.WriteLine(
                 $"{EnumText.Of(problem.Severity)}: {node}{problem.Text} {problem.Advice}".TrimEnd(),
                 problem.Severity switch { ProblemSeverity.Error => Tone.Bad, ProblemSeverity.Warning => Tone.Attention, _ => Tone.Plain });
