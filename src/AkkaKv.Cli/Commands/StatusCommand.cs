@@ -9,7 +9,7 @@ namespace AkkaKv.Cli.Commands;
 internal sealed class StatusCommand(Terminal terminal, ConnectionFlags connection)
 {
     private static readonly string[] OptionalColumns =
-        ["KEYS", "HINTS", "LIVE BYTES", "ZONE", "HTTP", "PARTITIONS", "PHI", "SKEW", "COMPARED", "HEARTBEAT", "DIFFERING", "WEIGHT",
+        ["KEYS", "HINTS", "ZONE", "HTTP", "LIVE BYTES", "PARTITIONS", "PHI", "SKEW", "COMPARED", "HEARTBEAT", "DIFFERING", "WEIGHT",
             "DURABILITY"];
 
     public Command Build()

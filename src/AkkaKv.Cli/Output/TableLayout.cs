@@ -6,7 +6,7 @@ namespace AkkaKv.Cli.Output;
 internal sealed partial class ColumnLayout(string name, string[] cells)
 {
     /// <summary>Shorter cells are names, times and states, which are harder to read on two lines.</summary>
-    private const int UnwrappedCharsMax = 28;
+    public const int UnwrappedCharsMax = 28;
 
     public string Name => name;
 
@@ -39,8 +39,11 @@ internal static class TableLayout
             return null;
         foreach (ColumnLayout column in optional.SelectMany(name => all.Where(each => each.Name == name && !each.IsEmpty)))
         {
+            // Filling the rest with narrower columns would change them at each report of a watch. Only a very wide one is skipped.
             if (column.LeastWidth() + Gap.Length <= Free())
                 widths[column] = column.LeastWidth();
+            else if (column.LeastWidth() <= ColumnLayout.UnwrappedCharsMax)
+                break;
         }
 
         foreach (ColumnLayout column in all.Where(widths.ContainsKey).OrderBy(static column => column.FullWidth()))

@@ -31,7 +31,7 @@ public sealed class TerminalOutputTests : IDisposable
     [Fact]
     public async Task Status_has_one_line_for_a_node_and_uses_a_wider_terminal()
     {
-        (await RunAsync("status", 80)).ShouldMatch(@"^NODE .*\nnode-1 \* .*reachable +yes .* 7\n\(1 more column with -o wide\)\n");
+        (await RunAsync("status", 80)).ShouldMatch(@"^NODE .*\nnode-1 \* .*reachable +yes .* 7\n\(2 more columns with -o wide\)\n");
         (await RunAsync("status", 160)).ShouldMatch(@"^NODE .* WEIGHT .*\nnode-1 .*\n1 of 1 nodes");
         (await RunAsync("status -o wide", 80)).ShouldMatch(@"\nWEIGHT +1\n");
     }
