@@ -10,6 +10,7 @@ namespace AkkaKv.Cluster.Tests.Terminals;
 public sealed class NewcomerJourneyTests : IDisposable
 {
     private const string RewriteVariable = "AKKAKV_REWRITE_JOURNEY";
+    private const string LogLine = @"(?m)^\d{4}-\d\d-\d\dT.*\n?";
 
     private readonly Recording _recording = new();
     private readonly HttpClient _http = KvHttp.NewClient();
@@ -96,7 +97,8 @@ public sealed class NewcomerJourneyTests : IDisposable
         TmuxPane fourth = await _tmux.OpenAsync("fourth");
         await fourth.StartAsync($"akkakv-server --node node-4 --join {Url} "
             + $"--member name=node-4,endpoint=127.0.0.1:{_peerPort + 3},http=http://127.0.0.1:{_httpPort + 3}");
-        await Wait.UntilAsync("the join is staged", async () => (await Node.GetAsync("/cluster/plan")).Status == 200);
+        await Wait.UntilAsync("the join is staged", async () =>
+            await Node.GetAsync("/cluster/plan") is { Status: 200 } plan && plan.Text.Contains("node-4", StringComparison.Ordinal));
         Record("Start a fourth node", await fourth.ColouredAsync());
         await ShowAsync("Review the plan", "staged: node-4 joins", "akkakv cluster plan");
         string advice = await FindAsync(_user, @"akkakv cluster commit --epoch \d+");
@@ -144,7 +146,7 @@ public sealed class NewcomerJourneyTests : IDisposable
 
     private void Record(string caption, string screen) => _recording.Add(
         caption,
-        Regex.Replace(screen, $@"\S+ exec {Regex.Escape(Programs.Server)}", "akkakv-server")
+        Regex.Replace(Regex.Replace(screen, LogLine, ""), $@"\S+ exec {Regex.Escape(Programs.Server)}", "akkakv-server")
             .Replace(_tmux.Work.Path, "/tmp/demo", StringComparison.Ordinal));
 
     private void CompareWithThePage()

@@ -19,11 +19,11 @@ internal sealed class Tmux : IAsyncDisposable
         foreach ((string name, string program) in new[] { ("akkakv", Programs.CommandLineTool), ("akkakv-server", Programs.Server) })
             File.WriteAllText(Work.Of("bin/" + name), $"#!/bin/sh\nexec '{Programs.Dotnet}' exec '{program}' \"$@\"\n");
 
-        // The input ends if the tests die.
+        // The input ends if the tests die. Member events would stage the leave of a restarted node for a moment, and so change a plan.
         _server = ChildProcess.Start(["sh", "-c", $"""
             chmod +x bin/*
             env -i HOME="$PWD" PATH="$PATH" DOTNET_ROOT='{Programs.DotnetRoot}' LANG=C.UTF-8 SHELL=/bin/sh \
-              AKKAKV__STORE__SEGMENTBYTES=4194304 tmux -D -S socket -f /dev/null &
+              AKKAKV__STORE__SEGMENTBYTES=4194304 AKKAKV__AKKA__MEMBEREVENTS=ignore tmux -D -S socket -f /dev/null &
             read end
             tmux -S socket kill-server
             """], Work.Path);
