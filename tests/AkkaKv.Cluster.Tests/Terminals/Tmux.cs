@@ -1,3 +1,4 @@
+using AkkaKv.Architecture.Tests;
 using AkkaKv.Cluster.Tests.Processes;
 
 namespace AkkaKv.Cluster.Tests.Terminals;
@@ -18,15 +19,8 @@ internal sealed class Tmux : IAsyncDisposable
         Directory.CreateDirectory(Work.Of("bin"));
         foreach ((string name, string program) in new[] { ("akkakv", Programs.CommandLineTool), ("akkakv-server", Programs.Server) })
             File.WriteAllText(Work.Of("bin/" + name), $"#!/bin/sh\nexec '{Programs.Dotnet}' exec '{program}' \"$@\"\n");
-
-        // The input ends if the tests die. Member events would stage the leave of a restarted node for a moment, and so change a plan.
-        _server = ChildProcess.Start(["sh", "-c", $"""
-            chmod +x bin/*
-            env -i HOME="$PWD" PATH="$PATH" DOTNET_ROOT='{Programs.DotnetRoot}' LANG=C.UTF-8 SHELL=/bin/sh \
-              AKKAKV__STORE__SEGMENTBYTES=4194304 AKKAKV__AKKA__MEMBEREVENTS=ignore tmux -D -S socket -f /dev/null &
-            read end
-            tmux -S socket kill-server
-            """], Work.Path);
+        string script = Path.Combine(SourceTree.Root, "tests/AkkaKv.Cluster.Tests/Terminals/server.sh");
+        _server = ChildProcess.Start(["sh", script, Programs.DotnetRoot], Work.Path);
     }
 
     public TempDirectory Work { get; } = new();
