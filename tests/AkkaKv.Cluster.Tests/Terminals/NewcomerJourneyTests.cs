@@ -113,9 +113,9 @@ public sealed class NewcomerJourneyTests : IDisposable
         report.ShouldNotContain("colour");
 
         TmuxPane load = await _tmux.OpenAsync("load");
-        await load.StartAsync("akkakv bench --rate 300 --connections 2 --keys 3 --duration 5m");
+        await load.StartAsync("akkakv bench -b carts --rate 300 --connections 2 --keys 3 --duration 5m");
         await _user.StartAsync("akkakv top --interval 1s");
-        RecordFitting("Watch a load with top", await _user.WaitForAsync(@"(?s)4 of 4 nodes.*^http get +[1-9].*^bench/"));
+        RecordFitting("Watch a load with top", await _user.WaitForAsync(@"(?s)4 of 4 nodes.*^http get +[1-9].*^carts/"));
         await _user.TypeAsync("q");
         (await _user.ExitCodeAsync()).ShouldBe(0);
     }
