@@ -12,9 +12,15 @@ internal sealed partial class SecretMask(IEnumerable<string?> known) : JsonConve
     private const string Token = @"\bakv_[\w-]+";
     private const string UrlLogin = @"(?<=://)[^\s/]+(?=@)";
 
+    // 32 bytes in Base64, as in the file of the encryption keys.
+    private const string RawKey = "(?<![a-z0-9+/])[a-z0-9+/]{43}=";
+
+    // Kubernetes has the name of a variable on one line, and its value on the next.
+    private const string Variable = @"(?<=(?:password|secret|token|key)[""']?\s{1,80}value:).+";
+
     // A value may contain spaces and quotes, so the rest of its line is masked.
     private const string Named =
-        @"(?<=(?:password|pwd|secret|token|authorization|headers)[""']? {0,40}[:=]|--[\w:]*(?:password|secret) ).+";
+        @"(?<=(?:password|pwd|secret|token|authorization|headers|(?:access|account|api)_?key)[""']? {0,40}[:=]|--[\w:]*(?:password|secret) ).+";
 
     private readonly string[] _known =
         [.. known.OfType<string>().Where(static secret => secret.Length > 0).OrderByDescending(static secret => secret.Length)];
@@ -32,7 +38,7 @@ internal sealed partial class SecretMask(IEnumerable<string?> known) : JsonConve
 
     public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) => writer.WriteStringValue(Apply(value));
 
-    [GeneratedRegex($"{Named}|{Token}|{UrlLogin}", RegexOptions.IgnoreCase, matchTimeoutMilliseconds: 60_000)]
+    [GeneratedRegex($"{Named}|{Variable}|{Token}|{UrlLogin}|{RawKey}", RegexOptions.IgnoreCase, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Secret();
 
     [GeneratedRegex(

@@ -42,6 +42,10 @@ public sealed class DoctorTests : IDisposable
             Host=db;Pwd = hunter2;Port=1
             postgres://ann:a@hunter2@db/hints
             Authorization: Basic hunter2
+            AWS_SECRET_ACCESS_KEY=hunter2
+            hunter2AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA= # key 1
+            - name: AKKAKV__Cluster__ContextSecret
+              value: hunter2
             secret: -----BEGIN EC PRIVATE KEY-----
             hunter2
             -----END EC PRIVATE KEY-----
