@@ -67,6 +67,8 @@ public sealed class ManagementOptions
             yield return $"Management:Endpoints must each be host:port; found '{endpoint}'.";
         if (Discovery == DiscoveryMethod.Config && Endpoints.Count < Founders)
             yield return $"Management:Endpoints must list at least {Founders} programs (Management:Founders); found {Endpoints.Count}.";
+        if (Discovery == DiscoveryMethod.Config && Founders >= 1 && Founders <= Endpoints.Count / 2)
+            yield return $"Management:Founders must exceed half of the {Endpoints.Count} endpoints, to prevent a split; found {Founders}.";
         if (Discovery == DiscoveryMethod.Kubernetes && !File.Exists(Path.Combine(ServiceAccount, "token")))
             yield return $"{ServiceAccount} has no token, so discovery cannot list the pods. Set automountServiceAccountToken in the pod.";
     }

@@ -115,6 +115,17 @@ public sealed class ManagementTests : IAsyncLifetime, IDisposable
         refused.Reasons.Select(reason => reason.Split("; found ")[1]).ShouldBe(["'0.0.0.0'.", "0.", "'shop-0'.", "1."]);
     }
 
+    [Fact]
+    public void Half_of_the_programs_may_not_found_a_cluster()
+    {
+        var options = new ManagementOptions { Founders = 2, Endpoints = { "a:1", "b:1", "c:1", "d:1" } };
+
+        var refused = Should.Throw<AkkaKvConfigurationException>(
+            () => new AkkaConfigurationBuilder(new ServiceCollection(), "shop").WithAkkaKvManagement(options));
+
+        refused.Reasons.ShouldHaveSingleItem().ShouldContain("exceed half of the 4 endpoints");
+    }
+
     private static Task<bool> CutAsync(ActorSystem from, ActorSystem to) =>
         ((IRemoteActorRefProvider)((ExtendedActorSystem)from).Provider).Transport.ManagementCommand(
             new SetThrottle(AkkaCluster.Get(to).SelfAddress, ThrottleTransportAdapter.Direction.Both, Blackhole.Instance));
@@ -150,6 +161,7 @@ public sealed class ManagementTests : IAsyncLifetime, IDisposable
             .WithAkkaKv(node =>
             {
                 (node.NodeName, node.DataDirectory, node.Partitions) = (name, _work.Of(name), 16);
+                node.Settings["Limits:RequestTimeoutMillis"] = "20000";
                 foreach ((int index, int port) in _peerPorts.Index())
                     node.Members.Add(new AkkaKvMember($"node-{index}", $"127.0.0.1:{port}"));
             })
