@@ -53,6 +53,7 @@ internal static class StoreCommands
 
     public static async Task RepairAsync(CommandCall call)
     {
+        call.Audit("this node");
         RepairInfo? repair = (await call.Target.Node.StartRepairAsync(call.Cancellation)).Value.Repair;
         string? shown = null;
         while (repair?.FinishedAt is null)
