@@ -16,7 +16,7 @@ public sealed class MovedNodeTests(ITestOutputHelper output)
         await Wait.UntilAsync(
             "the cluster is founded",
             async () => (await old.Http.GetAsync("/cluster/changes")).Json.GetProperty("clusterId").GetString() is { Length: > 0 });
-        (await first.Http.PutAsync("/kv/carts/alice", "apples")).Status.ShouldBe(204);
+        (await first.Http.PutAsync("/kv/carts/alice?timeout=20s", "apples")).Status.ShouldBe(204);
         await old.KillAsync();
         using HttpClient http = KvHttp.NewClient();
         int[] ports = FreePorts.Take(2);

@@ -71,7 +71,6 @@ public sealed class RollingUpdateTests(ITestOutputHelper output) : IAsyncLifetim
             "--Management:Service=shop",
             $"--Management:Port={_managementPorts[pod]}",
             "--Management:StableMillis=0",
-            "--Management:DrainMillis=1000",
         ];
         node.Start();
         return Wait.UntilAsync($"{node.Name} is ready", () => IsReadyAsync(pod));
