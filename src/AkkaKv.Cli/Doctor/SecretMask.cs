@@ -20,7 +20,8 @@ internal sealed partial class SecretMask(IEnumerable<string?> known) : JsonConve
 
     // A value may contain spaces and quotes, so the rest of its line is masked.
     private const string Named =
-        @"(?<=(?:password|pwd|secret|token|authorization|headers|(?:access|account|api)_?key)[""']? {0,40}[:=]|--[\w:]*(?:password|secret) ).+";
+        @"(?<=(?:password|pwd|secret|token|authorization|headers|(?:access|account|api)_?key)[""']? {0,40}[:=]"
+        + @"|--[\w:]*(?:password|secret) ).+";
 
     private readonly string[] _known =
         [.. known.OfType<string>().Where(static secret => secret.Length > 0).OrderByDescending(static secret => secret.Length)];
