@@ -96,6 +96,11 @@ internal sealed class PeerDialler(
         {
             await await Task.WhenAny(watching, reading);
         }
+        catch (Exception cause) when (IsOfTheNetwork(cause) && sender.Failure is { } failure && IsClosedByPeer(failure))
+        {
+            // A write noticed the end first and closed the socket, so the read was only aborted.
+            throw new PeerClosedException($"{link.Node} closed the connection.");
+        }
         finally
         {
             link.Down(group);

@@ -26,6 +26,7 @@ internal sealed class PeerSender(
     private long _counted;
     private bool _isSending;
     private bool _isClosed;
+    private volatile Exception? _failure;
     private long _progressAt = clock.GetTimestamp();
 
     /// <summary>The version of the protocol that both sides speak.</summary>
@@ -33,6 +34,9 @@ internal sealed class PeerSender(
 
     /// <summary>When the network last took bytes.</summary>
     public long ProgressAt => Volatile.Read(ref _progressAt);
+
+    /// <summary>Why a write has failed; null if none has.</summary>
+    public Exception? Failure => _failure;
 
     /// <summary>True while a write is in flight.</summary>
     public bool IsBusy
@@ -139,6 +143,7 @@ internal sealed class PeerSender(
         catch (Exception cause) when (SocketConnection.IsEnd(cause))
         {
             // The dialler's reading half also sees the end, and dials again. Here only the buffers are released.
+            _failure = cause;
             Dispose();
             lock (_gate)
                 _inFlight.Dispose();

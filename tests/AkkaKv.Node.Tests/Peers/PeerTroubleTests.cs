@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net.Sockets;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Callers;
@@ -68,6 +69,31 @@ public sealed class PeerTroubleTests
         connection.Close();
 
         connection.From.ShouldContain(":");
+    }
+
+    [Fact]
+    public async Task A_closed_connection_is_no_warning_when_a_write_notices_it_first()
+    {
+        using var peer = new RawPeer();
+        var dialled = new ConcurrentQueue<Socket>();
+        await using var node = new TestNode("a", ["b"], Impatient, hook: hooks => hooks with { OpenSocket = Open });
+        node.Runtime.SetPeerEndpoint(new NodeId("b"), "127.0.0.1", peer.Port);
+        node.Runtime.Start();
+        Socket[] first = await peer.AcceptAllAsync("b");
+
+        // The next sign of life meets a broken pipe, while the read still waits.
+        Array.ForEach([.. dialled], socket => socket.Shutdown(SocketShutdown.Send));
+        Socket[] second = await peer.AcceptAllAsync("b");
+
+        node.CountLogged("No ").ShouldBe(0);
+        Array.ForEach([.. first, .. second], socket => socket.Dispose());
+
+        Socket Open()
+        {
+            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            dialled.Enqueue(socket);
+            return socket;
+        }
     }
 
     private static RuntimeOptions Impatient(RuntimeOptions options) => options with
