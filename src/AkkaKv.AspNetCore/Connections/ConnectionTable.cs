@@ -1,4 +1,5 @@
 using AkkaKv.Api.Security;
+using AkkaKv.Security.Logins;
 using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.AspNetCore.Connections;
@@ -23,7 +24,7 @@ internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider cloc
 
     private readonly Lock turn = new();
     private readonly HashSet<OpenConnection> open = [];
-    private readonly PendingLogins pending = new();
+    private readonly PendingLogins<OpenConnection> pending = new();
 
     // The open connections that are neither pending nor reserved.
     private int authenticated;
@@ -171,7 +172,8 @@ internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider cloc
     private void AwaitLogin(OpenConnection connection)
     {
         connection.AwaitLogin(this);
-        pending.Add(connection, clock.CreateTimer(_ => OnDeadline(), state: null, ConnectionLimits.LoginTimeout, Timeout.InfiniteTimeSpan));
+        ITimer deadline = clock.CreateTimer(_ => OnDeadline(), state: null, ConnectionLimits.LoginTimeout, Timeout.InfiniteTimeSpan);
+        pending.Add(connection, AttemptLimiter.BucketOf(connection.Source.Address), deadline);
 
         // A probe leaves an idle connection behind, and a refused request has its own event.
         void OnDeadline() => Evict(connection, connection.HasSentHttp ? null : "The client did not log in before the deadline.");
