@@ -2,6 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using AkkaKv.Node.Hosting;
+using AkkaKv.Security.Logins;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -18,14 +20,22 @@ internal sealed class ManagementPort(RequestDelegate routes) : IHttpApplication<
     // Each bootstrapping program and each probe needs one. Strangers must not use up the descriptors of the store.
     private const int ConnectionsMax = 128;
 
+    // A probe sends a few short headers.
+    private const int HeaderBytesMax = 8 << 10;
+
+    private readonly Lock _gate = new();
+    private readonly PendingLogins<ConnectionContext> _connections = new();
+
     public async Task OpenAsync(ActorSystem system, ManagementOptions options, ILoggerFactory logs)
     {
-        var kestrel = new KestrelServerOptions { Limits = { MaxConcurrentConnections = ConnectionsMax, MaxRequestBodySize = 0 } };
+        var kestrel = new KestrelServerOptions { Limits = { MaxRequestHeadersTotalSize = HeaderBytesMax, MaxRequestBodySize = 0 } };
         kestrel.Limits.KeepAliveTimeout = kestrel.Limits.RequestHeadersTimeout = TimeSpan.FromSeconds(10);
         try
         {
-            kestrel.Listen((await Dns.GetHostAddressesAsync(options.Host, AddressFamily.InterNetwork))[0], options.Port);
-            var sockets = new SocketTransportFactory(Options.Create(new SocketTransportOptions()), logs);
+            IPAddress address = (await Dns.GetHostAddressesAsync(options.Host, AddressFamily.InterNetwork))[0];
+            kestrel.Listen(address, options.Port, listen => listen.Use(next => connection => ServeAsync(connection, next)));
+            var transport = new SocketTransportOptions { MaxReadBufferSize = 2 * HeaderBytesMax };
+            var sockets = new SocketTransportFactory(Options.Create(transport), logs);
             var server = new KestrelServer(Options.Create(kestrel), sockets, logs);
             system.RegisterOnTermination(server.Dispose);
             await server.StartAsync(this, CancellationToken.None);
@@ -39,10 +49,43 @@ internal sealed class ManagementPort(RequestDelegate routes) : IHttpApplication<
 
     public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
 
-    public Task ProcessRequestAsync(HttpContext context) => routes(context);
+    public Task ProcessRequestAsync(HttpContext context)
+    {
+        // Further requests would renew the timeouts.
+        context.Response.Headers.Connection = "close";
+        return routes(context);
+    }
 
     public void DisposeContext(HttpContext context, Exception? exception)
     {
         // A context holds no resources, and Kestrel has logged the exception.
+    }
+
+    private async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        try
+        {
+            Add(connection)?.Abort();
+            await next(connection);
+        }
+        finally
+        {
+            lock (_gate)
+                _connections.Remove(connection);
+        }
+    }
+
+    /// <returns>A connection to close.</returns>
+    private ConnectionContext? Add(ConnectionContext connection)
+    {
+        lock (_gate)
+        {
+            _connections.Add(connection, (connection.RemoteEndPoint as IPEndPoint)?.Address.GetHashCode() ?? 0, deadline: null);
+            if (_connections.Count <= ConnectionsMax)
+                return null;
+            ConnectionContext evicted = _connections.NextToEvict();
+            _connections.Remove(evicted);
+            return evicted;
+        }
     }
 }

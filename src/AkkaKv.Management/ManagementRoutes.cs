@@ -13,13 +13,19 @@ internal sealed class ManagementRoutes(Cluster cluster, HealthCheckService check
     public const string Liveness = "liveness";
     public const string Readiness = "ready";
 
-    public Task AnswerAsync(HttpContext context) => (context.Request.Method, context.Request.Path.Value) switch
+    // Any client can call these; see docs/permissions-akka.md.
+    private static readonly OrderedDictionary<string, Func<ManagementRoutes, HttpContext, Task>> Routes = new(StringComparer.Ordinal)
     {
-        ("GET", "/alive") => CheckAsync(context, Liveness),
-        ("GET", "/ready") => CheckAsync(context, Readiness),
-        ("GET", "/bootstrap/seed-nodes") => WriteAsync(context, StatusCodes.Status200OK, Seeds(), "application/json"),
-        _ => WriteAsync(context, StatusCodes.Status404NotFound, "This port serves GET /alive, /ready and /bootstrap/seed-nodes.\n"),
+        ["GET /alive"] = static (self, context) => self.CheckAsync(context, Liveness),
+        ["GET /ready"] = static (self, context) => self.CheckAsync(context, Readiness),
+        ["GET /bootstrap/seed-nodes"] =
+            static (self, context) => WriteAsync(context, StatusCodes.Status200OK, self.Seeds(), "application/json"),
     };
+
+    public Task AnswerAsync(HttpContext context) =>
+        Routes.TryGetValue($"{context.Request.Method} {context.Request.Path.Value}", out var answer)
+            ? answer(this, context)
+            : WriteAsync(context, StatusCodes.Status404NotFound, $"This port serves {string.Join(", ", Routes.Keys)}.\n");
 
     // The port has no logins, so it shows no descriptions.
     private async Task CheckAsync(HttpContext context, string tag)

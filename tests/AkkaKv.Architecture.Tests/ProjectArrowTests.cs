@@ -20,7 +20,7 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Node"] =
             ["AkkaKv.Api", "AkkaKv.ClusterClient", "AkkaKv.Core", "AkkaKv.Ids", "AkkaKv.Security", "AkkaKv.Storage", "AkkaKv.Wire"],
         ["AkkaKv.Persistence.Sql"] = ["AkkaKv.Core", "AkkaKv.Node", "AkkaKv.Storage"],
-        ["AkkaKv.Management"] = ["AkkaKv.Api", "AkkaKv.Node"],
+        ["AkkaKv.Management"] = ["AkkaKv.Api", "AkkaKv.Node", "AkkaKv.Security"],
         ["AkkaKv.EntityFrameworkCore"] = ["AkkaKv.Api", "AkkaKv.Extensions"],
         ["AkkaKv.Client"] = ["AkkaKv.Api"],
         ["AkkaKv.OpenTelemetry"] = ["AkkaKv.Api"],

@@ -1,4 +1,6 @@
 using System.Net;
+using System.Net.Sockets;
+using System.Text;
 using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Hosting;
@@ -6,6 +8,7 @@ using Akka.Remote;
 using Akka.Remote.Hosting;
 using Akka.Remote.Transport;
 using AkkaKv.Api;
+using AkkaKv.Architecture.Tests;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.ClusterClient.Messages;
 using AkkaKv.Management;
@@ -105,6 +108,42 @@ public sealed class ManagementTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_flood_of_connections_displaces_only_its_own()
+    {
+        await StartAsync(ByDns("127.0.0.1"));
+        await UntilAsync(0, "/alive", HttpStatusCode.OK, "akkakv-alive: Healthy");
+        using TcpClient earlier = Connect("127.0.0.1");
+
+        TcpClient[] flood = [.. Enumerable.Range(0, 200).Select(_ => Connect("127.0.0.2"))];
+
+        await Wait.UntilAsync("128 are left", () => flood.Count(tcp => !tcp.Client.Poll(0, SelectMode.SelectRead)) < 128);
+        (await SendAsync(Connect("127.0.0.1"), "GET /alive")).ShouldStartWith("HTTP/1.1 200");
+        (await SendAsync(earlier, "GET /alive")).ShouldMatch("(?s)^HTTP/1.1 200.*Connection: close");
+        (await SendAsync(Connect("127.0.0.1"), "GET /alive", $"A: {new string('a', 9000)}\r\n")).ShouldStartWith("HTTP/1.1 431");
+        Array.ForEach(flood, tcp => tcp.Dispose());
+    }
+
+    [Fact]
+    public async Task The_port_serves_only_the_documented_routes_and_ignores_credentials()
+    {
+        await StartAsync(ByDns("127.0.0.1"));
+        var rows = new List<string>();
+        foreach (string route in (await SendAsync(Connect("127.0.0.1"), "GET /")).Split("serves ")[1].Split(".\n")[0].Split(", "))
+        {
+            string path = route.Split(' ')[1];
+            string[] responses = await Task.WhenAll(
+            [
+                SendAsync(Connect("127.0.0.1"), route), SendAsync(Connect("127.0.0.1"), route, "Authorization: Basic YTpi\r\n"),
+                .. "POST PUT DELETE".Split(' ').Select(method => SendAsync(Connect("127.0.0.1"), $"{method} {path}")),
+            ]);
+            IEnumerable<string> cells = responses.Select(response => response[9..12] is "200" or "503" ? "served" : response[9..12]);
+            rows.Add($"| `{route}` | {string.Join(" | ", cells)} |");
+        }
+
+        rows.ShouldBe(SourceTree.Lines("docs/permissions-akka.md").Where(line => line.StartsWith("| `GET", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public void Invalid_options_are_refused_with_all_reasons()
     {
         var options = new ManagementOptions { Host = "0.0.0.0", Port = 0, Endpoints = { "shop-0" } };
@@ -140,6 +179,20 @@ public sealed class ManagementTests : IAsyncLifetime, IDisposable
             await ((Task)reads).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return reads.IsCompletedSuccessfully && (await reads).All(read => read.Error is null);
         });
+    }
+
+    private static async Task<string> SendAsync(TcpClient tcp, string request, string headers = "")
+    {
+        using var reader = new StreamReader(tcp.GetStream());
+        await tcp.Client.SendAsync(Encoding.ASCII.GetBytes($"{request} HTTP/1.1\r\nHost: a\r\n{headers}\r\n"));
+        return await reader.ReadToEndAsync().WaitAsync(Wait.Long);
+    }
+
+    private TcpClient Connect(string source)
+    {
+        var tcp = new TcpClient(new IPEndPoint(IPAddress.Parse(source), 0));
+        tcp.Connect(IPAddress.Loopback, _ports[0]);
+        return tcp;
     }
 
     private ManagementOptions Listed(int program) =>
