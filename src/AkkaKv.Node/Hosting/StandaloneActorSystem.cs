@@ -22,6 +22,7 @@ public sealed class StandaloneActorSystem : IAsyncDisposable
 {
     private static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(3);
+    private static readonly Task<Address?> OwnSeeds = Task.FromResult<Address?>(null);
 
     private readonly NodeSettings _settings;
     private readonly KvNode _node;
@@ -30,7 +31,7 @@ public sealed class StandaloneActorSystem : IAsyncDisposable
     private readonly Action<NodeEvent> _log;
     private readonly CancellationTokenSource _stop = new();
     private volatile ActorSystem _system = null!;
-    private volatile TaskCompletionSource<Address?> _rejoin = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile TaskCompletionSource<Task<Address?>> _rejoin = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private CommandHost? _commands;
     private Task _running = Task.CompletedTask;
     private Task _joining = Task.CompletedTask;
@@ -53,7 +54,7 @@ public sealed class StandaloneActorSystem : IAsyncDisposable
         NodeSettings settings, KvNode node, IAkkaKvNode api, INodePersistence? persistence, Action<NodeEvent> log)
     {
         var standalone = new StandaloneActorSystem(settings, node, api, persistence, log);
-        await standalone.StartSystemAsync(await standalone.CreateAsync(), seed: null);
+        await standalone.StartSystemAsync(await standalone.CreateAsync(), OwnSeeds);
         standalone._running = standalone.ReplaceWhenDownedAsync();
         var target = new CommandTarget(api, node.Tls, () => standalone._system, TimeProvider.System)
         {
@@ -113,7 +114,7 @@ public sealed class StandaloneActorSystem : IAsyncDisposable
     }
 
     // A system whose actors cannot start is ended, so that its port is free for the next attempt.
-    private async Task StartSystemAsync(ActorSystem system, Address? seed)
+    private async Task StartSystemAsync(ActorSystem system, Task<Address?> seed)
     {
         _system = system;
         try
@@ -127,10 +128,18 @@ public sealed class StandaloneActorSystem : IAsyncDisposable
         }
 
         _rejoin = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        if (seed is not null)
-            Cluster.Get(system).JoinSeedNodes([seed]);
+        _joining = JoinAsync(system, seed);
+    }
+
+    private async Task JoinAsync(ActorSystem system, Task<Address?> seed)
+    {
+        await ((Task)seed).WaitAsync(_stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_stop.IsCancellationRequested)
+            return;
+        if (await seed is { } address)
+            Cluster.Get(system).JoinSeedNodes([address]);
         else
-            _joining = AkkaJoining.JoinAsync(system, _settings, _node, _stop.Token);
+            await AkkaJoining.JoinAsync(system, _settings, _node, _stop.Token);
     }
 
     private async Task ReplaceWhenDownedAsync()
@@ -153,7 +162,7 @@ public sealed class StandaloneActorSystem : IAsyncDisposable
                 NodeEventLevel.Warning,
                 "The Akka cluster has removed this member, so its actor system has ended. The store continues to serve. A new actor system "
                     + "joins as soon as the store reaches a majority of the members."));
-            await ReplaceAsync(seed: null);
+            await ReplaceAsync(OwnSeeds);
         }
     }
 
@@ -167,7 +176,7 @@ public sealed class StandaloneActorSystem : IAsyncDisposable
             await ReplaceAsync(await _rejoin.Task);
     }
 
-    private async Task ReplaceAsync(Address? seed)
+    private async Task ReplaceAsync(Task<Address?> seed)
     {
         await _joining;
         int port = ((ExtendedActorSystem)_system).Provider.DefaultAddress.Port ?? _settings.AkkaPort;

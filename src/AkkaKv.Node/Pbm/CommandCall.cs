@@ -20,6 +20,8 @@ internal sealed record CommandCall(
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
+    private readonly long _start = Target.Clock.GetTimestamp();
+
     public TimeSpan Timeout { get; } = Request.Options?.GetValueOrDefault(PbmOption.Timeout.Name) switch
     {
         null => DefaultTimeout,
@@ -54,13 +56,12 @@ internal sealed record CommandCall(
         await WriteAsync($"Count: {count} {noun}");
     }
 
-    /// <returns>False after <see cref="Timeout"/>.</returns>
+    /// <returns>False when the command has run for <see cref="Timeout"/>.</returns>
     public async Task<bool> WaitUntilAsync(Func<bool> holds)
     {
-        long start = Target.Clock.GetTimestamp();
         while (!holds())
         {
-            if (Target.Clock.GetElapsedTime(start) >= Timeout)
+            if (Target.Clock.GetElapsedTime(_start) >= Timeout)
                 return false;
             await Task.Delay(Pause, Target.Clock, Cancellation);
         }

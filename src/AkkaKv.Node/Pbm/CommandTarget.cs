@@ -15,9 +15,10 @@ internal sealed record CommandTarget(IAkkaKvNode Node, NodeTls? Tls, Func<ActorS
     public required Func<IReadOnlyList<BackupProgress>> Backups { get; init; }
 
     /// <summary>
-    /// Lets a server that has left join again, at an address or at its seeds. Null in a program, whose node ends with its actor system.
+    /// Lets a server that has left start a new actor system. That joins at the task's address, or for null at the server's seeds.
+    /// Null in a program, whose node ends with its actor system.
     /// </summary>
-    public Action<Address?>? Rejoin { get; init; }
+    public Action<Task<Address?>>? Rejoin { get; init; }
 
     /// <summary>It may have terminated.</summary>
     public Cluster Cluster => ((ExtendedActorSystem)System()).Provider is IClusterActorRefProvider

@@ -7,6 +7,8 @@ namespace AkkaKv.Node.Pbm;
 /// <summary>The commands that change the Akka cluster. Each is audited before it acts, because it may end this node.</summary>
 internal static class MemberCommands
 {
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
+
     public static async Task LeaveAsync(CommandCall call)
     {
         Cluster cluster = call.Target.Cluster;
@@ -32,7 +34,7 @@ internal static class MemberCommands
         Cluster cluster = call.Target.Cluster;
         Address? seed = call[PbmOption.Seed] is { } text ? SeedOf(text, cluster.SelfAddress) : null;
         if (OwnStatus(cluster) == MemberStatus.Removed)
-            BeginJoin(call, cluster, seed);
+            await BeginJoinAsync(call, cluster, seed);
         else if (seed is not null && cluster.State.Members.All(member => member.Address != seed))
             throw new CommandException(PbmEnd.Invalid, $"This node is in an Akka cluster without {seed}. It must leave that one first.");
         if (!await call.WaitUntilAsync(() => OwnStatus(call.Target.Cluster) == MemberStatus.Up))
@@ -61,17 +63,49 @@ internal static class MemberCommands
         await call.ListAsync(members.Select(static member => $"{member.Address} is down."), "nodes");
     }
 
-    private static void BeginJoin(CommandCall call, Cluster cluster, Address? seed)
+    private static async Task BeginJoinAsync(CommandCall call, Cluster cluster, Address? seed)
     {
         if (seed is null && call.Target.Rejoin is null)
             throw new CommandException(PbmEnd.Invalid, "In a program, 'cluster join' needs --address.");
         if (seed == cluster.SelfAddress)
             Confirmation.Require(call, "This founds a new Akka cluster, which never merges with an existing one.", [seed]);
         call.Audit(seed?.ToString() ?? "the seeds");
-        if (cluster.IsTerminated)
-            (call.Target.Rejoin ?? throw call.Target.Ended())(seed);
-        else if (seed is not null)
-            cluster.JoinSeedNodes([seed]);
+        var verified = new TaskCompletionSource<Address?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        bool hasLeft = cluster.IsTerminated;
+        if (hasLeft)
+            (call.Target.Rejoin ?? throw call.Target.Ended())(verified.Task);
+        try
+        {
+            if (seed is null)
+                return;
+            await RequireResponseAsync(call, seed);
+            if (hasLeft)
+                verified.SetResult(seed);
+            else
+                cluster.JoinSeedNodes([seed]);
+        }
+        finally
+        {
+            verified.TrySetResult(null);
+        }
+    }
+
+    // Akka would retry a wrong address without end, instead of the node's seeds.
+    private static async Task RequireResponseAsync(CommandCall call, Address seed)
+    {
+        ActorPath daemon = new RootActorPath(seed) / "system" / "cluster" / "core" / "daemon";
+        Task? probe = null;
+        if (await call.WaitUntilAsync(HasResponded))
+            return;
+        string effect = call.Target.Rejoin is null ? "Nothing has changed." : "This server joins at its own seeds instead.";
+        throw new CommandException(PbmEnd.Unavailable, $"No Akka cluster node responded at {seed} in time. {effect} Check the address.");
+
+        bool HasResponded()
+        {
+            if ((probe is null || probe.IsCanceled || probe.Exception is not null) && call.Target.Cluster is { IsTerminated: false } own)
+                probe = own.System.ActorSelection(daemon).ResolveOne(ProbeTimeout, call.Cancellation);
+            return probe is { IsCompletedSuccessfully: true };
+        }
     }
 
     // Akka would only log another scheme or system name.

@@ -23,6 +23,7 @@ public sealed class PbmServerTests(ITestOutputHelper output)
             await InspectStoreAsync(pbm, cluster.Nodes[0]);
             await LeaveAndReturnAsync(pbm, cluster.Nodes[2]);
             await tail.ExpectAsync($"| MemberRemoved | {AddressOf(cluster.Nodes[2])}");
+            await ReturnByAddressAsync(cluster.Nodes[0], cluster.Nodes[2]);
             await LoseMajorityAsync(pbm, cluster);
             await tail.ExpectAsync($"| UnreachableMember | {AddressOf(cluster.Nodes[2])}");
             await pbm.ExpectAsync("cluster leave --yes", "has left");
@@ -64,7 +65,8 @@ public sealed class PbmServerTests(ITestOutputHelper output)
         await cluster.Nodes[1].KillAsync();
         await cluster.Nodes[2].KillAsync();
         await pbm.WaitForAsync("cluster show", @"(?s)(\| up \| unreachable \| .*){2}");
-        await cluster.Nodes[0].Http.PutAsync("/kv/carts/42?w=1", "[]");
+        await Wait.UntilAsync(
+            "the last node takes a write", async () => (await cluster.Nodes[0].Http.PutAsync("/kv/carts/42?w=1", "[]")).Status == 204);
         await pbm.WaitForAsync("akkakv hints", @"node-[23] \| \d+ keys");
         await pbm.ExpectAsync("cluster down-unreachable", "only 1 of 3 members.*--yes", code: 4);
         (await pbm.RunAsync("cluster down -a node-2", "no\n", isTerminal: true)).Code.ShouldBe(4);
@@ -87,6 +89,20 @@ public sealed class PbmServerTests(ITestOutputHelper output)
         await _tools[node].WaitForAsync("akkakv status", "is ready");
         await _tools[node].ExpectAsync("cluster join", "is up");
         await other.WaitUpAsync(3);
+    }
+
+    private async Task ReturnByAddressAsync(NodeProcess other, NodeProcess node)
+    {
+        await ReturnAsync("akka.tcp://akkakv@127.0.0.1:1 -t 200ms", "its own seeds instead", code: 5);
+        await ReturnAsync(AddressOf(other), "is up", code: 0);
+
+        async Task ReturnAsync(string address, string pattern, int code)
+        {
+            await _tools[node].ExpectAsync("cluster leave --yes", "has left");
+            await _tools[other].WaitUpAsync(2);
+            await _tools[node].ExpectAsync($"cluster join -a {address}", pattern, code);
+            await Task.WhenAll(_tools[other].WaitUpAsync(3), _tools[node].WaitUpAsync(3));
+        }
     }
 
     private void AddCommandPort(NodeProcess node)
