@@ -10,7 +10,8 @@ internal sealed class PbmLines(Stream stream)
     /// <summary>A text of this length fits a line even if JSON escapes every character.</summary>
     public const int TextCharsMax = BytesMax / 8;
 
-    private readonly byte[] _buffer = new byte[BytesMax];
+    // It grows with the line, so a silent stranger costs little.
+    private byte[] _buffer = new byte[BytesMax / 32];
     private int _count;
 
     /// <exception cref="JsonException">The line is too long, or not such a message.</exception>
@@ -22,6 +23,8 @@ internal sealed class PbmLines(Stream stream)
         {
             if (_count == BytesMax)
                 throw new JsonException("The line is too long.");
+            if (_count == _buffer.Length)
+                Array.Resize(ref _buffer, 2 * _count);
             int read = await stream.ReadAsync(_buffer.AsMemory(_count), cancellation).ConfigureAwait(false);
             _count += read > 0 ? read : throw new EndOfStreamException("The connection was closed.");
         }

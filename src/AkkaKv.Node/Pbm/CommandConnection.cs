@@ -20,10 +20,11 @@ internal sealed class CommandConnection(PbmLines lines, CommandTarget target, Co
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(1);
 
+    /// <param name="beginLogin">Reports that a well-formed request has arrived.</param>
     /// <param name="tryAdmit">Takes a place for a command; the argument is true for a change of members.</param>
     [SuppressMessage("Security", "CA5359", Justification = "The login validates a client's certificate, and can explain a refusal.")]
     [SuppressMessage("Security", "MA0039", Justification = "As above.")]
-    public static async Task ServeAsync(Socket socket, CommandTarget target, Func<bool, bool> tryAdmit)
+    public static async Task ServeAsync(Socket socket, CommandTarget target, Action beginLogin, Func<bool, bool> tryAdmit)
     {
         using var opening = new CancellationTokenSource(SilenceMax, target.Clock);
         try
@@ -43,7 +44,7 @@ internal sealed class CommandConnection(PbmLines lines, CommandTarget target, Co
 
             var caller = new CommandCaller(target.Node.Access, secure?.RemoteCertificate as X509Certificate2);
             var connection = new CommandConnection(lines, target, caller);
-            await connection.SendAsync(await connection.AnswerAsync(tryAdmit, opening.Token));
+            await connection.SendAsync(await connection.AnswerAsync(beginLogin, tryAdmit, opening.Token));
         }
         catch (Exception refused) when (refused is AuthenticationException or CryptographicException)
         {
@@ -58,13 +59,14 @@ internal sealed class CommandConnection(PbmLines lines, CommandTarget target, Co
     private static bool IsClosed(Exception failure) =>
         failure is IOException or SocketException or ObjectDisposedException or OperationCanceledException;
 
-    private async Task<PbmResponse> AnswerAsync(Func<bool, bool> tryAdmit, CancellationToken opening)
+    private async Task<PbmResponse> AnswerAsync(Action beginLogin, Func<bool, bool> tryAdmit, CancellationToken opening)
     {
         try
         {
             PbmRequest request = await lines.ReadAsync<PbmRequest>(opening);
             await Task.Yield();
             PbmVerb verb = CommandTable.VerbOf(request);
+            beginLogin();
             await caller.LoginAsync(request, opening);
             await RunAsync(verb, request, tryAdmit);
             return new PbmResponse(End: PbmEnd.Ok);

@@ -1,18 +1,37 @@
 using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
+using AkkaKv.Api.Security;
 using AkkaKv.Node.Events;
+using AkkaKv.Node.Settings;
+using AkkaKv.Security.Logins;
 
 namespace AkkaKv.Node.Pbm;
 
 /// <summary>Accepts the connections of <c>akkakv pbm</c> on loopback. See docs/pbm.md.</summary>
 internal sealed class CommandHost : IAsyncDisposable
 {
-    /// <summary>Connections without a permitted command. Another one closes the oldest, so silent clients block no operator.</summary>
-    public const int PendingMax = 8;
+    /// <summary>Connections without a permitted command. Another one evicts one, so silent clients block no operator.</summary>
+    public static readonly int PendingMax = Math.Min(64, NodeBudget.OfProcess.Handshakes);
 
     /// <summary>Commands that change members, and again the others: forgotten tails must not block a preStop hook.</summary>
     public const int RunningMax = 4;
+
+    /// <summary>Slows a flood, so that a client has time to log in before its connection is the oldest.</summary>
+    public static readonly TimeSpan EvictionPause = TimeSpan.FromMilliseconds(50);
+
+    // A full queue drains within the 30 s that a client waits for the greeting.
+    private const int Backlog = 400;
+
+    // A local client can choose any loopback address. So the stage of a connection counts as its source.
+    private const int BeforeRequest = 0;
+    private const int InLogin = 1;
+
+    private static readonly AuditEvent Eviction =
+        new(CommandCaller.Source, User: null, "connection", "Too many connections have not logged in, so the node closed this one.")
+        {
+            IsRefusal = true,
+        };
 
     private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(200);
 
@@ -22,7 +41,7 @@ internal sealed class CommandHost : IAsyncDisposable
     private readonly Socket _listener;
     private readonly CommandTarget _target;
     private readonly Lock _gate = new();
-    private readonly List<Socket> _pending = [];
+    private readonly PendingLogins<Socket> _pending = new();
     private readonly Dictionary<Socket, (bool IsChange, Task Ended)> _running = [];
     private volatile bool _isClosed;
 
@@ -37,7 +56,7 @@ internal sealed class CommandHost : IAsyncDisposable
         try
         {
             listener.Bind(new IPEndPoint(IPAddress.Loopback, port));
-            listener.Listen();
+            listener.Listen(Backlog);
         }
         catch (SocketException refused)
         {
@@ -81,7 +100,7 @@ internal sealed class CommandHost : IAsyncDisposable
         lock (_gate)
         {
             _isClosed = true;
-            open = [_listener, .. _pending, .. _running.Keys];
+            open = [_listener, .. _pending.Connections, .. _running.Keys];
         }
 
         open.ForEach(static socket => socket.Dispose());
@@ -96,8 +115,9 @@ internal sealed class CommandHost : IAsyncDisposable
                 // The thread that polls all sockets must not run a session.
                 Socket socket = await _listener.AcceptAsync();
                 await Task.Yield();
-                Add(socket)?.Dispose();
+                Task pause = Add(socket) is { } evicted ? EvictAsync(evicted) : Task.CompletedTask;
                 _ = ServeAsync(socket);
+                await pause;
             }
             catch (Exception failure) when (failure is SocketException or ObjectDisposedException)
             {
@@ -112,13 +132,21 @@ internal sealed class CommandHost : IAsyncDisposable
     {
         lock (_gate)
         {
-            _pending.Add(socket);
+            _pending.Add(socket, BeforeRequest, deadline: null);
             if (!_isClosed && _pending.Count <= PendingMax)
                 return null;
-            Socket closed = _isClosed ? socket : _pending[0];
+            Socket closed = _isClosed ? socket : _pending.NextToEvict();
             _pending.Remove(closed);
             return closed;
         }
+    }
+
+    private Task EvictAsync(Socket socket)
+    {
+        if (!_isClosed)
+            _target.Node.Access?.Audit(Eviction);
+        socket.Dispose();
+        return Task.Delay(EvictionPause, _target.Clock);
     }
 
     private async Task ServeAsync(Socket socket)
@@ -126,7 +154,7 @@ internal sealed class CommandHost : IAsyncDisposable
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         try
         {
-            await CommandConnection.ServeAsync(socket, _target, TryAdmit);
+            await CommandConnection.ServeAsync(socket, _target, BeginLogin, TryAdmit);
         }
         finally
         {
@@ -138,6 +166,15 @@ internal sealed class CommandHost : IAsyncDisposable
 
             socket.Dispose();
             ended.SetResult();
+        }
+
+        void BeginLogin()
+        {
+            lock (_gate)
+            {
+                if (_pending.Remove(socket))
+                    _pending.Add(socket, InLogin, deadline: null);
+            }
         }
 
         bool TryAdmit(bool isChange)

@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using AkkaKv.Cli.Tests.Shell;
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Node.Settings;
 
 namespace AkkaKv.Cluster.Tests.Pbm;
 
@@ -24,6 +25,7 @@ public sealed class PbmProgramTests
         await a.Pbm.ExpectAsync("cluster-sharding entities -r echo", @"^ü\* \| shard \d\nCount: 1 entities$");
         await a.Pbm.ExpectAsync("cluster-sharding shards", "no region akkakv-replica", code: 1);
         await a.Pbm.ExpectAsync("actor hierarchy -s /system/sharding/echo -d 1", @"^(/system/sharding/echo)\n\1/\d\nCount: 2 actors$");
+        await b.Pbm.ExpectAsync("cluster join -a akka.tcp://program@127.0.0.1:1 -t 200ms", "Nothing has changed", code: 5);
         await Task.WhenAll(b.JoinAsync(a), c.JoinAsync(a));
         await b.Pbm.WaitForAsync("cluster-sharding where -r echo -i ü*", $@"\| {a.Node.Address} \| running$");
         await a.Pbm.WaitUpAsync(3);
@@ -59,7 +61,7 @@ public sealed class PbmProgramTests
         await pbm.ExpectAsync("cluster leave", "0 of 1 members", code: 4);
 
         var open = new List<RawConnection>();
-        while (open.Count < 4 + 9)
+        while (open.Count < 4 + Math.Min(64, NodeBudget.OfProcess.Handshakes) + 1)
             open.Add(await (open.Count < 4 ? RawConnection.TailAsync(pbm.Port) : RawConnection.OpenAsync(pbm.Port)));
         await open[4].ExpectEndAsync();
         await pbm.ExpectAsync("cluster show", "already runs 4", code: 5);
