@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the cost of TLS with a token, and of encryption at rest. Three clusters of three nodes take turns. Under four minutes.
+"""Measures the cost of TLS with a token, and of encryption at rest. Three clusters of three nodes take turns. About ten minutes.
 
     dotnet build AkkaKv.sln -c Release && python3 bench/compare/security.py
 
@@ -23,6 +23,7 @@ import compare
 VARIANTS = "plain", "TLS and token", "also encrypted at rest"
 PROTOCOLS = "Redis", "HTTP"
 READ_SHARES = {"get": 1, "put": 0}
+ROWS = [(protocol, pipeline, operation) for protocol, pipeline in (("Redis", 1), ("Redis", 16), ("HTTP", 1)) for operation in READ_SHARES]
 CONNECTIONS, PATIENCE_SECONDS, UNAVAILABLE = 50, 90, 5
 
 
@@ -53,36 +54,36 @@ def start(options, data, systems):
     akkakv(options, "cert", "init", certs)
     akkakv(options, "store", "key", "create", key)
     settings = [f"--certs={certs}", f"--Store:EncryptionKeyFile={key}"]
-    for number, variant in enumerate(VARIANTS):
+    for number, variant in enumerate(options.variants):
         for protocol, system in zip(PROTOCOLS, compare.start_akkakv(options, "akkakv", f"{data}/{number}", settings[:number])):
             system.name = f"{protocol}, {variant}"
             systems[variant, protocol] = system
-    for variant in VARIANTS[1:]:
+    for variant in options.variants[1:]:
         log_in(options, [systems[variant, protocol] for protocol in PROTOCOLS], certs, f"{data}/{variant}.token")
 
 
 def measure(options, systems):
-    """The rates of the rounds, by protocol, operation and variant."""
+    """The rates of the rounds, by protocol, pipeline, operation and variant."""
     data, rates = compare.SMALL._replace(keys=options.keys), collections.defaultdict(list)
     for system in systems.values():
         if compare.run_load(options, system, 0.5, CONNECTIONS, options.first_warmup, 0.1, True, data) is None:
             raise SystemExit(f"{system.name} does not serve")
-    for number, protocol, operation in itertools.product(range(options.rounds), PROTOCOLS, READ_SHARES):
-        workload, first = compare.Workload(data, "uniform", READ_SHARES[operation], CONNECTIONS, 1), number % len(VARIANTS)
-        for variant in VARIANTS[first:] + VARIANTS[:first]:
+    for number, (protocol, pipeline, operation) in itertools.product(range(options.rounds), ROWS):
+        workload, first = compare.Workload(data, "uniform", READ_SHARES[operation], CONNECTIONS, pipeline), number % len(options.variants)
+        for variant in options.variants[first:] + options.variants[:first]:
             row = compare.measure(options, systems[variant, protocol], workload)
             if row["void"]:
                 raise SystemExit(f"The measurement is void: {row['void']}")
-            rates[protocol, operation, variant].append(row["rate"])
+            rates[protocol, pipeline, operation, variant].append(row["rate"])
     return rates
 
 
-def print_table(rates):
-    print(f"| ops/s, {CONNECTIONS} connections | {VARIANTS[0]} |" + "".join(f" {variant} | ratio (range) |" for variant in VARIANTS[1:]))
-    print("|---|---:|---:|---:|---:|---:|")
-    for protocol, operation in itertools.product(PROTOCOLS, READ_SHARES):
-        plain, *others = (rates[protocol, operation, variant] for variant in VARIANTS)
-        line = f"| {protocol} {operation} | {statistics.median(plain):,.0f} |"
+def print_table(variants, rates):
+    print(f"| ops/s, {CONNECTIONS} connections | {variants[0]} |" + "".join(f" {variant} | ratio (range) |" for variant in variants[1:]))
+    print("|---|---:|" + "---:|---:|" * len(variants[1:]))
+    for protocol, pipeline, operation in ROWS:
+        plain, *others = (rates[protocol, pipeline, operation, variant] for variant in variants)
+        line = f"| {protocol} {operation}, pipeline {pipeline} | {statistics.median(plain):,.0f} |"
         for other in others:
             ratios = [rate / base for rate, base in zip(other, plain)]
             line += f" {statistics.median(other):,.0f} | {statistics.median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f}) |"
@@ -94,9 +95,10 @@ def read_options():
     parser.add_argument("--root", default=str(pathlib.Path(__file__).resolve().parents[2]), help="the checkout")
     parser.add_argument("--rounds", type=int, default=3, help="each variant is first in one of three")
     parser.add_argument("--seconds", type=float, default=1.5, help="of each measurement")
-    parser.add_argument("--warmup", type=float, default=0.7, help="seconds before each measurement")
-    parser.add_argument("--first-warmup", type=float, default=12, help="seconds for each cluster and protocol")
+    parser.add_argument("--warmup", type=float, default=1.5, help="seconds before each measurement")
+    parser.add_argument("--first-warmup", type=float, default=20, help="seconds for each cluster and protocol")
     parser.add_argument("--keys", type=int, default=compare.SMALL.keys, help="with values of 100 bytes")
+    parser.add_argument("--only-tls", dest="variants", action="store_const", const=VARIANTS[:2], default=VARIANTS, help="two clusters")
     # No measurement is repeated, which bounds the time of the run.
     parser.set_defaults(deadline=0)
     return parser.parse_args()
@@ -109,7 +111,7 @@ def main():
         os.environ["AKKAKV_CONFIG_DIR"] = data
         try:
             start(options, data, systems)
-            print_table(measure(options, systems))
+            print_table(options.variants, measure(options, systems))
         finally:
             for system in systems.values():
                 system.stop()
