@@ -6,6 +6,7 @@ using AkkaKv.Api.Spelling;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Topology;
 using AkkaKv.Node.Events;
+using AkkaKv.Node.Members;
 using AkkaKv.Node.Metrics;
 using AkkaKv.Node.Pbm;
 using AkkaKv.Node.Remoting;
@@ -145,7 +146,8 @@ public sealed class AkkaKvExtension : IExtension
                 node.Start();
             }
 
-            NodeActors actors = await NodeActors.StartAsync(_system, node, _api, options.Settings, log, Gateway);
+            NodeActors actors = await NodeActors.StartAsync(
+                _system, node, _api, options.Settings, MemberRules.OfProgram(options.Settings.Akka), log, Gateway);
             Region = actors.Region ?? ActorRefs.Nobody;
             await node.KnowsRingAsync();
             _api.Open(node);

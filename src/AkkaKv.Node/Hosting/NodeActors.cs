@@ -36,7 +36,8 @@ internal sealed class NodeActors
     /// <param name="gateway">The gateway, if it has been started; null starts it.</param>
     /// <param name="api">The node's API, which also responds before the node is ready and after it has stopped.</param>
     public static async Task<NodeActors> StartAsync(
-        ActorSystem system, KvNode node, IAkkaKvNode api, NodeSettings settings, Action<NodeEvent> log, IActorRef? gateway = null)
+        ActorSystem system, KvNode node, IAkkaKvNode api, NodeSettings settings, MemberRules rules, Action<NodeEvent> log,
+        IActorRef? gateway = null)
     {
         LoopDispatchers.Register(system, node.Loops);
         gateway ??= StartGateway(system, api, settings);
@@ -61,7 +62,6 @@ internal sealed class NodeActors
         log += node.KeepEvent;
         if (akka.ClusterClients)
             ClusterClientReceptionist.Get(system).RegisterService(gateway);
-        var rules = new MemberRules(akka.MemberEvents, akka.LeaveAfter);
         if (rules.Mode != MemberEventMode.Ignore)
             system.ActorOf(Props.Create(() => new MemberEventActor(api, members, rules, log)), MemberEventActor.ActorName);
         return new NodeActors(gateway, region);

@@ -6,6 +6,7 @@ using Akka.Cluster;
 using Akka.Configuration;
 using AkkaKv.Api;
 using AkkaKv.Node.Events;
+using AkkaKv.Node.Members;
 using AkkaKv.Node.Pbm;
 using AkkaKv.Node.Remoting;
 using AkkaKv.Node.Runtime;
@@ -60,6 +61,7 @@ public sealed class StandaloneActorSystem : IAsyncDisposable
         {
             Backups = () => node.Backups,
             Rejoin = seed => standalone._rejoin.TrySetResult(seed),
+            StagesLeaves = MemberRules.OfServer(settings.Akka).LeavesOnCommand,
         };
         standalone._commands = CommandHost.Start(settings.Akka.CommandPortOfServer(settings.Node.PeerListen!.Port), target, log);
         return standalone;
@@ -119,7 +121,7 @@ public sealed class StandaloneActorSystem : IAsyncDisposable
         _system = system;
         try
         {
-            await NodeActors.StartAsync(system, _node, _api, _settings, _log);
+            await NodeActors.StartAsync(system, _node, _api, _settings, MemberRules.OfServer(_settings.Akka), _log);
         }
         catch
         {

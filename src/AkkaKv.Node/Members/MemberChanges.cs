@@ -30,7 +30,9 @@ internal static class MemberChanges
         {
             if (NeededFor(change, info) is { } needed)
             {
-                if (leads)
+                if (rules.LeavesOnCommand && needed is { Change.Kind: ChangeKind.Leave, TakenBack: false })
+                    done.Add(change);
+                else if (leads)
                     log.Add(await StageAsync(api, change, needed, describe));
             }
             else if (!waits && !IsLeaving(change, info))

@@ -15,7 +15,15 @@ internal sealed record PendingMemberChange(string Name, Akka.Actor.Address Addre
 
 /// <summary>The changes that member events may make.</summary>
 /// <param name="LeaveAfter">The time for which a member must have been away before its leave is committed without an operator.</param>
-internal sealed record MemberRules(MemberEventMode Mode, TimeSpan LeaveAfter);
+internal sealed record MemberRules(MemberEventMode Mode, TimeSpan LeaveAfter, bool IsServer)
+{
+    /// <summary>Whether a leave needs an operator's command, because Akka also removes a server that only restarts (ADR 81).</summary>
+    public bool LeavesOnCommand => IsServer && Mode == MemberEventMode.Stage;
+
+    public static MemberRules OfServer(AkkaSettings akka) => new(akka.MemberEvents, akka.LeaveAfter, IsServer: true);
+
+    public static MemberRules OfProgram(AkkaSettings akka) => new(akka.MemberEvents, akka.LeaveAfter, IsServer: false);
+}
 
 /// <summary>Decides which node makes the changes.</summary>
 /// <param name="Self">This node; null when the member has no node.</param>

@@ -20,6 +20,9 @@ internal sealed record CommandTarget(IAkkaKvNode Node, NodeTls? Tls, Func<ActorS
     /// </summary>
     public Action<Task<Address?>>? Rejoin { get; init; }
 
+    /// <summary>Whether a command that removes a member stages its leave, because the member events do not.</summary>
+    public bool StagesLeaves { get; init; }
+
     /// <summary>It may have terminated.</summary>
     public Cluster Cluster => ((ExtendedActorSystem)System()).Provider is IClusterActorRefProvider
         ? Cluster.Get(System())

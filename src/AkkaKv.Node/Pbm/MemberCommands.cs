@@ -23,6 +23,7 @@ internal static class MemberCommands
         Member member = ClusterCommands.Find(call.Target.RunningCluster, call[PbmOption.Member]);
         await Confirmation.RequireForMajorityAsync(call, cluster, [member]);
         call.Audit($"{member.Address}");
+        await LeaveStaging.StageAsync(call, member, isDead: false);
         cluster.Leave(member.Address);
         await call.WriteAsync($"{member.Address} is leaving.");
         await WaitAsync(call, cluster, member, MemberStatus.Removed);
@@ -55,6 +56,7 @@ internal static class MemberCommands
         foreach (Member member in members)
         {
             call.Audit($"{member.Address}");
+            await LeaveStaging.StageAsync(call, member, isDead: true);
             cluster.Down(member.Address);
         }
 

@@ -91,7 +91,8 @@ public sealed record AkkaSettings
         { Secret = true },
         new("Akka:MemberEvents", "stage", SettingRule.OneOf("ignore", "stage", "commit"),
             "What member events of the Akka cluster do to the topology: a member that is up is staged to join, a removed one is "
-                + "staged to leave; commit also commits these changes without an operator."),
+                + "staged to leave; commit also commits these changes without an operator. With stage, a server stages a leave only "
+                + "on command."),
         new("Akka:LeaveAfterMillis", "60000", SettingRule.Whole(0, 86_400_000),
             "With Akka:MemberEvents commit: how long a member that Akka removed must be absent before its leave is committed. A "
                 + "rolling restart must be faster, or the data of each node moves away and back."),

@@ -15,7 +15,7 @@ public sealed class ShardSpecs(ITestOutputHelper output)
 
     [Fact]
     public Task Shards_follow_the_ring_and_return_to_a_killed_server() => ProcessCluster.RunAsync(
-        output, AkkaShape.Of(nodes: 3, AkkaShape.QuickDowning, "--Akka:MemberEvents=stage"), async cluster =>
+        output, AkkaShape.Of(nodes: 3, AkkaShape.QuickDowning), async cluster =>
         {
             await using AkkaObserver observer = await AkkaObserver.JoinAsync(cluster, AkkaShape.QuickDowning);
             Print("three servers", await observer.UntilShardsFollowTheRingAsync(cluster.Nodes));
@@ -38,8 +38,8 @@ public sealed class ShardSpecs(ITestOutputHelper output)
         string placed = await observer.UntilShardsFollowTheRingAsync(others);
         Print($"{killed.Name} killed{(isCoordinator ? ", with the shard coordinator" : "")}",
             $"downed after {downed.TotalSeconds:0.0} s; its shards moved after {watch.Elapsed.TotalSeconds:0.0} s: {placed}");
-        await TopologyView.UntilAsync(others[0], $"the leave of {killed.Name} is staged", topology => topology.StagesDeathOf(killed));
         await WriteAndReadByKeyAsync(observer, others, $"without {killed.Name}");
+        await TopologyView.UntilAsync(others[0], "no leave is staged", topology => topology.IsSettledAs(cluster.Nodes));
 
         await BackAsync(cluster, observer, killed);
         await TopologyView.UntilAsync(others[0], "nothing is staged", topology => topology.IsSettledAs(cluster.Nodes));

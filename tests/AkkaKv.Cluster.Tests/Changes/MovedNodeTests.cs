@@ -25,7 +25,7 @@ public sealed class MovedNodeTests(ITestOutputHelper output)
         moved.Start();
         string[] move = ["cluster", "move", old.Name, "--peer", $"127.0.0.1:{moved.PeerPort}", "--http", moved.Url.ToString(), "--commit"];
 
-        // Akka's member events stage this leave too, and may be faster.
+        // The move replaces a staged leave of its node.
         await cluster.RunAsync(first, Wait.Long, "cluster", "leave", old.Name);
         await cluster.CommandAsync(first, "cluster", "weight", second.Name, "2");
         (int code, string text) = await cluster.RunAsync(first, Wait.Long, move);

@@ -13,7 +13,7 @@ public sealed class PbmServerTests(ITestOutputHelper output)
     [Fact]
     public Task An_operator_inspects_and_changes_the_Akka_cluster_of_servers() => ProcessCluster.RunAsync(
         output,
-        AkkaShape.Of(3, AkkaShape.NoDowning, "--Akka:MemberEvents=ignore") with { Prepare = AddCommandPort },
+        AkkaShape.Of(3, AkkaShape.NoDowning) with { Prepare = AddCommandPort },
         async cluster =>
         {
             PbmTool pbm = _tools[cluster.Nodes[0]];
@@ -74,6 +74,7 @@ public sealed class PbmServerTests(ITestOutputHelper output)
         await pbm.ExpectAsync("cluster leave -a node-2 -y -t 1ms", $"waits for the unreachable.*{AddressOf(cluster.Nodes[2])}", code: 6);
         CliRun confirmed = await pbm.RunAsync("cluster down-unreachable", "yes\n", isTerminal: true);
         confirmed.Error.ShouldContain("Type yes");
+        confirmed.Out.ShouldContain("The store has no reachable majority.");
         confirmed.Out.ShouldEndWith("is down.\nCount: 2 nodes\n");
         await pbm.WaitUpAsync(1);
     }
@@ -83,12 +84,14 @@ public sealed class PbmServerTests(ITestOutputHelper output)
         await _tools[node].WaitUpAsync(3);
         await _tools[node].ExpectAsync("cluster leave --yes", $"{AddressOf(node)} has left");
         await node.Life.WaitForTextAsync(" 1411 ");
+        await TopologyView.UntilAsync(node, "its leave is staged", topology => topology.Staged is [_] && !topology.StagesDeathOf(node));
         await other.WaitUpAsync(2);
         await _tools[node].ExpectAsync("cluster leave", "is not in an Akka cluster");
         await _tools[node].ExpectAsync("cluster show", "cluster join", code: 5);
         await _tools[node].WaitForAsync("akkakv status", "is ready");
         await _tools[node].ExpectAsync("cluster join", "is up");
         await other.WaitUpAsync(3);
+        await TopologyView.UntilAsync(node, "its leave is unstaged", topology => topology.Staged is []);
     }
 
     private async Task ReturnByAddressAsync(NodeProcess other, NodeProcess node)

@@ -12,8 +12,8 @@ public sealed class MemberChangesTests
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
     private static readonly PendingMemberChange Up = new("b", Address, IsThere: true, IsDead: false, Since: TimeSpan.Zero);
     private static readonly PendingMemberChange Gone = new("b", Address, IsThere: false, IsDead: false, Since: TimeSpan.Zero);
-    private static readonly MemberRules Stage = new(MemberEventMode.Stage, Minute);
-    private static readonly MemberRules Commit = new(MemberEventMode.Commit, Minute);
+    private static readonly MemberRules Stage = new(MemberEventMode.Stage, Minute, IsServer: false);
+    private static readonly MemberRules Commit = new(MemberEventMode.Commit, Minute, IsServer: false);
 
     [Fact]
     public void A_member_that_is_up_and_does_not_belong_joins() =>
@@ -94,6 +94,21 @@ public sealed class MemberChangesTests
         node.Cluster = Of(["a", "c"]);
         await MemberChanges.MakeAsync(node, [Up], order, Stage, TimeSpan.Zero, Describe);
         orders.ShouldBe(["stage join b h:2"]);
+    }
+
+    [Theory]
+    [InlineData(true, MemberEventMode.Stage, 0)]
+    [InlineData(true, MemberEventMode.Commit, 2)]
+    [InlineData(false, MemberEventMode.Stage, 2)]
+    public async Task A_stop_or_a_death_stages_a_leave_only_in_a_program_or_with_commit(bool isServer, MemberEventMode mode, int leaves)
+    {
+        var orders = new List<string>();
+        PendingMemberChange[] removed = [Gone, Gone with { Name = "c", IsDead = true }];
+
+        ChangesMade made = await MemberChanges.MakeAsync(
+            NodeOf(orders, Of(["a", "b", "c"])), removed, new MemberOrder("a", ["a"]), new(mode, Minute, isServer), Minute, Describe);
+
+        (orders.Count, made.Done.Count).ShouldBe((leaves, removed.Length - leaves));
     }
 
     [Fact]

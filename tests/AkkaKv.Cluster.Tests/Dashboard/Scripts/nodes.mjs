@@ -36,8 +36,6 @@ export async function until(what, holds) {
 const directory = mkdtempSync(join(tmpdir(), 'akkakv-browser-'));
 const commonFlags = [
   '--exit-with-parent', '--Store:SegmentBytes=4194304', '--Cluster:Partitions=64',
-  // Otherwise Akka stages the leave of a killed node, at a moment that depends on the machine.
-  '--Akka:MemberEvents=ignore',
   // A loaded machine must not look like a fault.
   '--Limits:RequestTimeoutMillis=20000', '--Gossip:AcceptablePauseMillis=30000',
 ];
