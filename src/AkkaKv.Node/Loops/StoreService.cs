@@ -16,7 +16,15 @@ internal sealed class StoreService : ILoopService
         _port = store.OpenPort(loop.Loop, loop.PostCompletion);
     }
 
-    public void Deliver(Message message) => _port.Submit(message, _send);
+    /// <summary>Sees each fact before it is written.</summary>
+    public Action<FactWriteRequest>? WritingFact { get; init; }
+
+    public void Deliver(Message message)
+    {
+        if (message is FactWriteRequest fact)
+            WritingFact?.Invoke(fact);
+        _port.Submit(message, _send);
+    }
 
     public void Complete(object completion) => _port.Complete((StoreCompletion)completion, _send);
 

@@ -5,7 +5,9 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Node;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Topology;
 using AkkaKv.Node.Connections;
+using AkkaKv.Node.Events;
 using AkkaKv.Node.Loops;
 using AkkaKv.Node.Options;
 using AkkaKv.Node.Overview;
@@ -135,9 +137,10 @@ public sealed class KvNode : NodeService, IObservedNode, IAsyncDisposable
     private static NodeRuntime RuntimeOf(KvNodePlan plan, INodeStore store, TimeProvider clock)
     {
         NodeRuntime? runtime = null;
+        var topology = new TopologyEvents(plan.Node.Actors.Configuration, plan.Node.Log);
         var hooks = new RuntimeHooks
         {
-            MakeStore = port => new StoreService(store, port),
+            MakeStore = port => new StoreService(store, port) { WritingFact = LogTopology },
             PeerConnected = peer => TellMembership(new PeerConnected(peer)),
             PeerDisconnected = peer => TellMembership(new PeerDisconnected(peer)),
             Log = plan.Node.Log,
@@ -147,5 +150,12 @@ public sealed class KvNode : NodeService, IObservedNode, IAsyncDisposable
 
         // Called only after the start of the node, so the runtime is known.
         void TellMembership(Message message) => runtime!.PostAlways(new Address(plan.Runtime.Self, ActorRole.Membership, 0), message);
+
+        // The topology's actor stores each decided configuration. The ring alone would show neither an abort nor the end of a change.
+        void LogTopology(FactWriteRequest fact)
+        {
+            if (fact.Name == NodeStore.ConfigurationFact && ConfigurationCodec.TryDecode(fact.Value, out ClusterConfiguration? decided))
+                topology.Observe(decided);
+        }
     }
 }

@@ -168,7 +168,7 @@ await run({
       Traffic: /Large keys/,
       Ids: /node-1 \d/,
       Akka: /akka\.tcp/,
-      Events: /node-1 information/,
+      Events: /node-1 information A change is committed \(spare joins\)/,
     }, { key, audited: ['Changes'] });
     await go('Changes');
     await press('Abort');
@@ -192,6 +192,8 @@ await run({
     await go('Overview');
     await see(/All is well.*4 of 4/);
     await record('8. Four nodes');
+    await go('Events');
+    await see(/Members: node-1, node-2, node-3, node-4.*write-new.*write-both-read-new.*committed \(node-4 joins\).*aborted \(spare/);
     await go('Ring');
     await type('Partition', '5');
     await see(new RegExp((await fourth.json('GET', '/cluster/ring')).owners[5].join(' ')), card('One partition'));

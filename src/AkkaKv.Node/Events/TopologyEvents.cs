@@ -1,0 +1,50 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Topology;
+
+namespace AkkaKv.Node.Events;
+
+/// <summary>Logs the commit, the phases and the end of each change of the members. Only the loop of the topology's actor uses it.</summary>
+/// <param name="known">The configuration at the node's start; null on a new founder.</param>
+internal sealed class TopologyEvents(ClusterConfiguration? known, Action<NodeEvent> log)
+{
+    private (long RingEpoch, TopologyPhase Phase) _logged = (known?.RingEpoch ?? 1, known?.Phase ?? TopologyPhase.Settled);
+
+    /// <summary>A node may skip epochs, so each text depends on one configuration only.</summary>
+    public void Observe(ClusterConfiguration decided)
+    {
+        if (_logged == (decided.RingEpoch, decided.Phase))
+            return;
+        _logged = (decided.RingEpoch, decided.Phase);
+        string text = $"{TextOf(decided)} Epoch {decided.Epoch}, phase {EnumText.Of(decided.Phase)}.";
+        log(new NodeEvent(NodeEventId.TopologyChanged, NodeEventLevel.Information, text));
+    }
+
+    private static string TextOf(ClusterConfiguration decided) => decided.Phase switch
+    {
+        TopologyPhase.Settled => $"The change has ended. Members: {string.Join(", ", decided.Members.Select(one => one.Node.Name))}.",
+        _ when decided.IsTakenBack => $"The change is being aborted ({ChangesOf(decided)}). Reads go to the old owners.",
+        TopologyPhase.WriteBothReadOld => $"A change is committed ({ChangesOf(decided)}). The new owners fetch their partitions.",
+        TopologyPhase.WriteBothReadNew => "The new owners have their partitions, and serve the reads.",
+        _ => "Writes go only to the new owners. The former owners delete their copies.",
+    };
+
+    private static string ChangesOf(ClusterConfiguration decided)
+    {
+        IReadOnlyList<RingMember> next = decided.Next ?? [];
+        IEnumerable<string> leaves = decided.Members.ExceptBy(next.Select(one => one.Node), one => one.Node)
+            .Select(one => $"{one.Node.Name} leaves{(decided.Gone.Contains(one.Node) ? " as dead" : "")}");
+        IEnumerable<string> others = next.Except(decided.Members)
+            .Select(one => $"{one.Node.Name} {ChangeOf(decided.Members.FirstOrDefault(old => old.Node == one.Node), one)}");
+        return string.Join(", ", leaves.Concat(others).DefaultIfEmpty("the same members"));
+    }
+
+    private static string ChangeOf(RingMember? before, RingMember after) => before switch
+    {
+        null => "joins",
+        _ when before.Endpoint != after.Endpoint => $"moves to {after.Endpoint}",
+        _ when before.Zone != after.Zone => $"gets the zone \"{after.Zone}\"",
+        _ when !before.Weight.Equals(after.Weight) => FormattableString.Invariant($"gets the weight {after.Weight}"),
+        _ => "is updated",
+    };
+}
