@@ -38,7 +38,7 @@ public static class OptionsReader
 
         var members = new List<SettingValue>();
         foreach (var setting in found)
-            Take(setting, values, members, errors);
+            Take(setting, values, members, errors, isEmbedded);
         foreach (var member in OfHighestSource(members))
             values[member.Name] = member;
         if (errors.Count == 0)
@@ -47,7 +47,8 @@ public static class OptionsReader
         return new OptionsResult(errors.Count == 0 ? options : null, Ordered(values), errors);
     }
 
-    private static void Take(SettingValue setting, Dictionary<string, SettingValue> values, List<SettingValue> members, List<string> errors)
+    private static void Take(
+        SettingValue setting, Dictionary<string, SettingValue> values, List<SettingValue> members, List<string> errors, bool isEmbedded)
     {
         // A client in the same program or environment reads and checks this section.
         if (setting.Name.StartsWith("Client:", StringComparison.OrdinalIgnoreCase))
@@ -59,12 +60,13 @@ public static class OptionsReader
         }
 
         var value = setting with { Name = known.Name };
+        var rule = isEmbedded && known.Definition.Rule == SettingRule.HttpUrl ? SettingRule.ProgramUrl : known.Definition.Rule;
         if (known.Definition.Secret && SecretFile.Resolve(ref value) is { } unreadable)
             errors.Add(unreadable);
         else if (!(known.Definition.Secret ? StrictText.IsIntact(value.Text) : StrictText.IsName(value.Text)))
             errors.Add($"{known.Name} must be {StrictText.Required} without control characters ({value.Origin}). Correct it there.");
-        else if (!known.Definition.Rule.Holds(value.Text))
-            errors.Add($"{known.Name} must be {known.Definition.Rule.Required}; found {Shown(known.Definition, value)} "
+        else if (!rule.Holds(value.Text))
+            errors.Add($"{known.Name} must be {rule.Required}; found {Shown(known.Definition, value)} "
                 + $"({value.Origin}). Change it there, or remove it for {DefaultOf(known.Definition)}.");
         else if (known.Name.StartsWith(SettingsCatalog.MembersPrefix, StringComparison.Ordinal))
             members.Add(value);

@@ -21,6 +21,11 @@ internal sealed partial record SettingRule(string Required, Func<string, bool> H
 
     public static SettingRule HttpUrl { get; } = new("a URL, as in http://127.0.0.1:7001", text => AsUrl(text) is not null);
 
+    /// <summary>A program may serve the HTTP API below a prefix.</summary>
+    public static SettingRule ProgramUrl { get; } = new(
+        "a URL, as in http://127.0.0.1:5000/akkakv",
+        text => Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", Query: "", Fragment: "" });
+
     public static SettingRule HttpUrls { get; } = new(
         "one or more URLs separated by commas, as in http://10.0.0.1:7001,http://10.0.0.2:7001",
         text => AsUrls(text) is { Count: > 0 } urls && urls.All(url => url is not null));
