@@ -17,7 +17,7 @@ export function entryDetails(entry) {
     failure && h('div', { role: 'alert' }, banner('error', 'The key could not be read.', failure)),
     placement ? columns(
       values && h('div.stack', valuesCard(entry), editorCard(entry), values.length === 1 && updateCard(entry)),
-      h('div.stack', placementCard(placement), watchCard(entry))) : !failure && empty('Reading…'),
+      h('div.stack', placementCard(entry), watchCard(entry))) : !failure && empty('Reading…'),
   ];
 }
 
@@ -40,15 +40,20 @@ function valuesCard(entry) {
       h('small', `${bytes(value.data.length)}, ${value.contentType ?? 'no content type'}, written ${date(value.writtenAt)}`))));
 }
 
-const placementCard = ({ partition, replicas }) => card('Replicas',
+const heldBy = ({ versions = [], entries }) => versions.length === 0 && !entries ? unknown : [
+  versions.map(version => h('div', h('code', version.tag), version.deleted && ' (deleted)')),
+  entries > 0 && `a structured value of ${count(entries, 'part')}`,
+];
+
+const placementCard = ({ placement: { partition, replicas }, isStrong, values, failure }) => card('Replicas',
   table(replicas, {
     Owner: replica => nodeName(replica.node),
     State: replica => badge(tones[replica.state] ?? 'error', replica.state),
-    Holds: ({ versions = [], entries }) => versions.length === 0 && !entries ? unknown : [
-      versions.map(version => h('div', h('code', version.tag), version.deleted && ' (deleted)')),
-      entries > 0 && `a structured value of ${count(entries, 'part')}`,
-    ],
+    ...!isStrong && { Holds: heldBy },
   }),
+  isStrong && !failure && h('p', 'A majority of the owners agrees ',
+    values.length > 0 ? ['on version ', h('code', values[0].tag), '.'] : 'that the key has no value.'),
+  isStrong && note('One owner of a strong key holds only a vote, which may never take effect. The page does not show the votes.'),
   state.overview ? ringPicture(state.overview.ring, { pointed: partition }) : note(`Partition ${partition}`));
 
 const watchCard = entry => card('Watch',
