@@ -23,6 +23,7 @@ public sealed class BrowserTests(ITestOutputHelper output)
             [
                 "node", Path.Combine(AppContext.BaseDirectory, "Dashboard", "Scripts", script),
                 $"--dotnet={Programs.Dotnet}", $"--server={Programs.Server}", $"--port={FreePorts.TakeRow(2 * NodesMax)}",
+                $"--cli={Programs.CommandLineTool}", $"--program={Programs.Embedded}",
                 $"--record={Path.Combine(AppContext.BaseDirectory, "Dashboard", "Recordings")}",
             ],
             work.Path);

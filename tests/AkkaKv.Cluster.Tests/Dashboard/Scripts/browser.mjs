@@ -13,7 +13,7 @@ const browser = await require('playwright-core').chromium.launch({
   executablePath: execSync('command -v chromium').toString().trim(),
   args: ['--disable-gpu', '--no-proxy-server'],
 });
-export const page = await browser.newPage({ viewport });
+export const page = await browser.newPage({ viewport, ignoreHTTPSErrors: true });
 page.setDefaultTimeout(waitMillisMax);
 
 const errors = [];

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,6 +11,8 @@ export const { values: options } = parseArgs({
   options: {
     dotnet: { type: 'string', default: 'dotnet' },
     server: { type: 'string', default: 'src/AkkaKv.Server/bin/Release/net10.0/AkkaKv.Server.dll' },
+    cli: { type: 'string', default: 'src/AkkaKv.Cli/bin/Release/net10.0/akkakv.dll' },
+    program: { type: 'string', default: 'samples/Embedded/bin/Release/net10.0/Embedded.dll' },
     // The first of ten free ports: five for HTTP, then five for peers.
     port: { type: 'string', default: '8001' },
     record: { type: 'string', default: 'artifacts/dashboard' },
@@ -35,24 +37,46 @@ export async function until(what, holds) {
 
 const directory = mkdtempSync(join(tmpdir(), 'akkakv-browser-'));
 const commonFlags = [
-  '--exit-with-parent', '--Store:SegmentBytes=4194304', '--Cluster:Partitions=64',
+  '--Store:SegmentBytes=4194304', '--Cluster:Partitions=64',
   // A loaded machine must not look like a fault.
   '--Limits:RequestTimeoutMillis=20000', '--Gossip:AcceptablePauseMillis=30000',
 ];
 const started = new Set();
 
+/** Creates the folder for `--certs=certs`. Neither this script nor the browser checks the certificates. */
+export function createCertificates() {
+  execFileSync(options.dotnet, [resolve(options.cli), 'cert', 'init'], { cwd: directory });
+  process.env.NODE_TLS_REJECT_UNAUTHORIZED = '0';
+}
+
 export class Node {
   log = '';
 
-  constructor(number, headers = {}) {
+  constructor(number, headers = {}, { scheme = 'http', prefix = '' } = {}) {
     const port = Number(options.port) + number - 1;
-    Object.assign(this, { name: `node-${number}`, url: `http://127.0.0.1:${port}`, endpoint: `127.0.0.1:${port + 5}`, headers });
+    const url = `${scheme}://127.0.0.1:${port}${prefix}`;
+    Object.assign(this, { name: `node-${number}`, url, endpoint: `127.0.0.1:${port + 5}`, headers });
     this.member = `--member=name=${this.name},endpoint=${this.endpoint},http=${this.url}`;
   }
 
   start(flags = this.flags) {
     this.flags = flags;
-    this.process = spawn(options.dotnet, [resolve(options.server), ...flags, ...commonFlags], { cwd: directory });
+    this.#spawn(options.server, ['--exit-with-parent', ...flags, ...commonFlags]);
+  }
+
+  /** Starts samples/Embedded as a cluster of one. `settings` are flags as the server takes them. */
+  startProgram(settings, akkaEndpoint) {
+    const { name, endpoint, url } = this;
+    const member = Object.entries({ name, endpoint, http: url }).map(([part, text]) => `--Cluster:Members:0:${part}=${text}`);
+    this.#spawn(options.program, [
+      `--Urls=${new URL(url).origin}`, '--Logging:LogLevel:Microsoft.AspNetCore=Warning',
+      '--Remote:HostName=127.0.0.1', `--Remote:Port=${akkaEndpoint.split(':')[1]}`, `--Seeds:0=akka.tcp://program@${akkaEndpoint}`,
+      ...[`--Node:Name=${name}`, ...member, ...settings, ...commonFlags].map(flag => flag.replace('--', '--AkkaKv:')),
+    ]);
+  }
+
+  #spawn(program, flags) {
+    this.process = spawn(options.dotnet, [resolve(program), ...flags], { cwd: directory });
     this.exited = once(this.process, 'exit');
     for (const stream of [this.process.stdout, this.process.stderr]) stream.on('data', text => { this.log += text; });
     started.add(this);
@@ -60,7 +84,7 @@ export class Node {
 
   waitFor(path, status = 200) {
     return until(`${this.name} answers ${path} with ${status}`, async () => {
-      assert.equal(this.process.exitCode, null, this.log);
+      assert.equal(this.process.exitCode ?? this.process.signalCode, null, this.log);
       return (await this.fetch('GET', path).catch(() => ({}))).status === status;
     });
   }

@@ -1,11 +1,13 @@
-// Logins, permissions and the key explorer on one node.
+// Logins, permissions and the key explorer on one server with TLS, then in a program with a path prefix.
 import assert from 'node:assert/strict';
 import { audit, tour, views, violations } from './audit.mjs';
 import { act, card, choose, confirm, jump, named, open, page, press, run, see, type } from './browser.mjs';
-import { Node } from './nodes.mjs';
+import { createCertificates, Node } from './nodes.mjs';
 
 const password = 'correct-horse-ßattery';
-const node = new Node(1, { Authorization: `Basic ${Buffer.from(`admin:${password}`).toString('base64')}` });
+const admin = { Authorization: `Basic ${Buffer.from(`admin:${password}`).toString('base64')}` };
+const node = new Node(1, admin, { scheme: 'https' });
+const settings = ['--Cluster:N=1', '--Cluster:R=1', '--Cluster:W=1', `--Security:AdminPassword=${password}`];
 const stored = path => node.send('GET', `/kv${path}`);
 
 async function logInWith(name, grants) {
@@ -25,8 +27,8 @@ async function save(text) {
 
 await run({
   async 'A wrong password or token is refused'() {
-    node.start(['--node=node-1', node.member, '--Cluster:N=1', '--Cluster:R=1', '--Cluster:W=1',
-      '--Security:Authentication=true', `--Security:AdminPassword=${password}`]);
+    createCertificates();
+    node.start(['--node=node-1', node.member, '--certs=certs', ...settings]);
     await node.waitFor('/ready');
     await node.waitFor('/security');
     await open(node);
@@ -128,6 +130,15 @@ await run({
     }
   },
 
+  async 'A strong key shows its value, its version and its owners'() {
+    await jump('Keys', '/strong:names/grace');
+    await see(/node-1 reachable A majority of the owners agrees that the key has no value/, card('Replicas'));
+    await save('admiral');
+    await see(/admiral/, card('Values'));
+    const version = (await stored('/strong:names/grace')).headers.get('ETag').replaceAll('"', '');
+    await see(new RegExp(`agrees on version ${version}\\..*only a vote`), card('Replicas'));
+  },
+
   async 'A watch shows the write of another client, and an older edit does not replace it'() {
     await jump('Keys', '/demo/session');
     await type('Value', 'mine');
@@ -147,7 +158,7 @@ await run({
     const secret = await page.evaluate(() => sessionStorage.getItem('akkakv.token'));
     await press('Log out');
     await card('With a token').waitFor();
-    assert.equal((await new Node(1, { Authorization: `Bearer ${secret}` }).fetch('GET', '/security/whoami')).status, 401);
+    assert.equal((await fetch(`${node.url}/security/whoami`, { headers: { Authorization: `Bearer ${secret}` } })).status, 401);
     return /401/;
   },
 
@@ -171,5 +182,44 @@ await run({
     await node.json('POST', '/security', { action: 'revoke-token', name: token.id });
     await card('With a token').waitFor();
     return /401.*cluster\/overview/;
+  },
+
+  async 'A program serves all views and actions below its prefix'() {
+    const program = new Node(2, admin, { prefix: '/akkakv' });
+    program.startProgram([...settings, '--Security:Authentication=true'], new Node(3).endpoint);
+    await program.waitFor('/ready');
+    await program.waitFor('/security');
+    assert.equal((await program.json('GET', '/cluster/overview')).members[0].member.httpEndpoint, program.url);
+    await open(program);
+    await type('User', 'admin');
+    await type('Password', password);
+    await press('Log in');
+    await see(/1 of 1/);
+    await jump('Keys', '/demo/a%2Fb');
+    await press('Show writes as they happen', 'checkbox');
+    await see(/Watching/);
+    await save('embedded');
+    await see(/ put /, card('Watch'));
+    assert.equal((await program.send('GET', '/kv/demo?key=a/b')).text, 'embedded');
+    await jump('Members');
+    for (const action of ['Drain', 'Resume', 'Repair']) {
+      await press(`${action} node-2`);
+      await confirm('node-2');
+    }
+    await tour('Program', {
+      Overview: /1 of 1/,
+      Keys: /node-2 reachable/,
+      Members: /node-2 .*ready/,
+      Ring: /Moving 0/,
+      Changes: /Add a node If the nodes are embedded/,
+      Maintenance: /node-2 finished/,
+      Traffic: /Large keys/,
+      Ids: /node-2 \d/,
+      Akka: /akka\.tcp:\/\/program/,
+      Events: /1030 Drained/,
+    }, { key: '/strong:names/ada', audited: [] });
+    await press('Log out');
+    await card('With a token').waitFor();
+    return /401/;
   },
 });

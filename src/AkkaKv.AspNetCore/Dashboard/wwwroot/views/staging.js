@@ -47,21 +47,27 @@ async function stage() {
 }
 
 export function joinCard({ cluster, changes: { members, staged } }) {
+  // A server joins only at a URL without a path. The path of this page may come from a proxy.
+  const seed = [new URL('..', location).href, ...members.map(member => member.http)].find(url => /^https?:\/\/[^/]+\/?$/.test(url));
+  const inProgram = 'If the nodes are embedded in your program, start another instance with Akka:Join. Then commit its join here.';
+  if (!seed) return card('Add a node', h('p', inProgram));
   const taken = [...members, ...staged.flatMap(change => change.member ?? [])];
   let index = members.length + 1;
   while (taken.some(member => member.name === `node-${index}`)) index++;
   const isLocal = members.every(member => member.endpoint.startsWith('127.'));
   const portAfter = part => 1 + Math.max(7000, ...taken.map(member => Number(/:(\d+)\/?$/.exec(member[part])?.[1] ?? 0)));
   const [peer, http] = isLocal ? ['endpoint', 'http'].map(part => `127.0.0.1:${portAfter(part)}`) : ['HOST:7101', 'HOST:7001'];
+  const { protocol } = new URL(seed);
   const command = [
     `akkakv-server --node node-${index}`,
-    `--member name=node-${index},endpoint=${peer},http=${location.protocol}//${http}`,
-    `--join ${new URL('..', location).href}`,
+    `--member name=node-${index},endpoint=${peer},http=${protocol}//${http}`,
+    `--join ${seed}`,
     cluster !== 'akkakv' && `--Cluster:Name=${cluster}`,
-    location.protocol === 'https:' ? '--certs certs' : !isLocal && '--insecure',
+    protocol === 'https:' ? '--certs certs' : !isLocal && '--insecure',
   ];
   return card('Add a node',
     h('p', 'Start it with the settings of the other members. It stages its own join, which you then commit here.'),
     h('pre', command.filter(Boolean).join(' \\\n  ')),
-    note('In a checkout, the program is: dotnet run -c Release --project src/AkkaKv.Server --'));
+    note('In a checkout, the program is: dotnet run -c Release --project src/AkkaKv.Server --'),
+    note(inProgram));
 }
