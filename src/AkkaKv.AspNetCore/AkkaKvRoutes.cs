@@ -27,6 +27,7 @@ internal static class AkkaKvRoutes
         Action<IEndpointRouteBuilder> mapMore,
         params IReadOnlyList<string> moreIdeas)
     {
+        RequestBodies.RefuseInReads(routes);
         RequestGuard.Protect(routes, guard);
         HttpMetrics.Measure(routes, node);
         new SecurityRoutes(node).Map(routes);

@@ -10,6 +10,17 @@ internal static class RequestBodies
         || (HttpProtocol.IsHttp2(request.Protocol) && request.ContentLength is null
             && request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: true });
 
+    /// <summary>Makes all routes refuse a GET or HEAD with a body, which none of them reads.</summary>
+    public static void RefuseInReads(IEndpointConventionBuilder routes) => routes.Finally(static endpoint =>
+    {
+        if (endpoint.RequestDelegate is not { } answer)
+            return;
+        endpoint.RequestDelegate = context =>
+            (HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method)) && IsAnnounced(context.Request)
+                ? ProblemWriter.WriteAsync(context, Problems.UnexpectedBody())
+                : answer(context);
+    });
+
     /// <summary>The problem of a body that the web server could not read.</summary>
     /// <remarks>
     /// The server reports most malformed bodies as a <see cref="BadHttpRequestException"/>, and a chunk size that overflows as a plain

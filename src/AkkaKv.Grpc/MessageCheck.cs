@@ -35,6 +35,7 @@ internal static class MessageCheck
     // No request type contains itself, so the recursion is as deep as akkakv.proto.
     private static ProblemDocument? ProblemOf(ArraySegment<byte> rest, MessageDescriptor type, ref int fields)
     {
+        Span<bool> isSet = stackalloc bool[type.Fields.InDeclarationOrder().Count];
         while (rest.Count > 0)
         {
             if (++fields > FieldsMax)
@@ -43,6 +44,12 @@ internal static class MessageCheck
             uint tag = input.ReadTag();
             if (type.FindFieldByNumber(WireFormat.GetTagFieldNumber(tag)) is not { } field)
                 return CallErrors.Invalid($"{type.Name} has no field {WireFormat.GetTagFieldNumber(tag)} in the release of this node.");
+
+            // The parser would keep only the last value. The fields of a oneof count as one.
+            int slot = (field.ContainingOneof?.Fields[0] ?? field).Index;
+            if (isSet[slot] && !field.IsRepeated)
+                return CallErrors.Invalid($"{type.Name} must have one {field.RealContainingOneof?.Name ?? field.Name} at most; found two.");
+            isSet[slot] = true;
             bool hasLength = field.FieldType is FieldType.Message or FieldType.String or FieldType.Bytes;
             if (WireFormat.GetTagWireType(tag) != (hasLength ? WireFormat.WireType.LengthDelimited : WireFormat.WireType.Varint))
                 return Malformed(type);

@@ -43,6 +43,14 @@ public class RequestBodyTests
         (await PutAsync(server, ValueBytes / 2)).ShouldBe(HttpStatusCode.NoContent);
     }
 
+    [Fact]
+    public async Task A_GET_with_a_body_is_refused()
+    {
+        await using var server = await TestServer.StartAsync();
+        foreach (string path in (string[])["/cluster/overview", "/security/whoami", "/security/session", "/ids/ulid", "/alive"])
+            await (await server.SendAsync("GET", path, new StringContent("x"))).ProblemAsync(400, "unexpected-body");
+    }
+
     private static async Task<HttpStatusCode> PutAsync(TestServer server, int bytes) =>
         (await server.SendAsync("PUT", "/kv/b/k?lww=true", new ByteArrayContent(new byte[bytes]))).StatusCode;
 

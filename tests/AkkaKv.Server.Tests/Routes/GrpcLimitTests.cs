@@ -158,6 +158,17 @@ public sealed class GrpcLimitTests(ServedNode node)
         await server.Kv.GetAsync(get);
     }
 
+    [Fact]
+    public void A_second_condition_does_not_replace_the_first()
+    {
+        V1.PutRequest tag = new() { Condition = new() { Tag = "t" } }, exists = new() { Condition = new() { Exists = true } };
+
+        MessageCheck.ProblemOf(Framed(tag.ToByteArray()), V1.PutRequest.Descriptor).ShouldBeNull();
+        MessageCheck.ProblemOf(Framed([.. tag.ToByteArray(), .. exists.ToByteArray()]), V1.PutRequest.Descriptor).ShouldNotBeNull();
+        MessageCheck.ProblemOf(Framed([.. tag.Condition.ToByteArray(), .. exists.Condition.ToByteArray()]), V1.Condition.Descriptor)
+            .ShouldNotBeNull();
+    }
+
     [Theory]
     [InlineData(128, false)]
     [InlineData(100_000, true)]
