@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using AkkaKv.Api.Spelling;
 using AkkaKv.Client.Options;
 
 namespace AkkaKv.Coordination;
@@ -20,7 +21,7 @@ internal sealed record LeaseSecurity(ClientSecurityOptions Files, string? User, 
 
     public ClientSecurityOptions Read()
     {
-        string password = PasswordFile is null ? "" : File.ReadAllText(PasswordFile).TrimEnd('\r', '\n');
+        string password = PasswordFile is null ? "" : SmallFile.Read(PasswordFile, SmallFile.Text).TrimEnd('\r', '\n');
         return (User ?? PasswordFile) is null ? Files : Files with { Credentials = Credentials.FromPassword(User ?? "", password) };
     }
 

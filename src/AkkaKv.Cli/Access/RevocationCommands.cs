@@ -40,7 +40,7 @@ internal sealed class RevocationCommands(Terminal terminal, ConnectionFlags conn
     {
         try
         {
-            using var certificate = X509Certificate2.CreateFromPem(UsageException.Guard(() => TlsFiles.ReadText(path)));
+            using var certificate = X509Certificate2.CreateFromPem(UsageException.Guard(() => TlsFiles.ReadPem(path)));
             return certificate.Extensions.Any(static one => one is X509BasicConstraintsExtension { CertificateAuthority: true })
                 ? throw new UsageException($"{path} is an authority, which cannot be revoked. Remove it from the ca.crt of each node")
                 : certificate.SerialNumber;

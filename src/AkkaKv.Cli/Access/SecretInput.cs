@@ -1,5 +1,5 @@
 using System.Text;
-using System.Text.Unicode;
+using AkkaKv.Api.Spelling;
 using AkkaKv.Cli.Shell;
 
 namespace AkkaKv.Cli.Access;
@@ -20,7 +20,7 @@ internal static class SecretInput
         string secret = await Task.Run(
                 () => terminal.OpenKeyboard is { } open ? Prompt(terminal, open(), subject) : FirstLine(terminal.In), cancellation)
             .WaitAsync(cancellation);
-        return secret.Length is > 0 and < LengthMax
+        return secret.Length is > 0 and < LengthMax && StrictText.IsIntact(secret)
             ? secret
             : throw new UsageException($"{subject} is empty, too long or not UTF-8. Type it, or give it as one line of standard input");
     }
@@ -58,6 +58,6 @@ internal static class SecretInput
         int length = 0;
         for (int next = input.ReadByte(); next is not (-1 or '\n') && length < LengthMax; next = input.ReadByte())
             line[length++] = (byte)next;
-        return length < LengthMax && Utf8.IsValid(line[..length]) ? Encoding.UTF8.GetString(line[..length]).TrimEnd('\r') : "";
+        return length < LengthMax && StrictText.TryDecode(line[..length], out string? text) ? text.TrimEnd('\r') : "";
     }
 }

@@ -1,3 +1,4 @@
+using AkkaKv.Api.Spelling;
 using AkkaKv.Security;
 
 namespace AkkaKv.Cli.Shell;
@@ -24,7 +25,8 @@ internal sealed class ProfileDirectory(Terminal terminal)
     public IEnumerable<string> Names() => (Directory.Exists(_path) ? Directory.GetFiles(_path, "*.json") : [])
         .Select(static file => Path.GetFileNameWithoutExtension(file)).Where(IsName).Order(StringComparer.Ordinal);
 
-    public string Selected() => PathOf(SelectionFile) is { } file && File.Exists(file) ? File.ReadAllText(file).Trim() : DefaultName;
+    public string Selected() =>
+        PathOf(SelectionFile) is { } file && File.Exists(file) ? SmallFile.Read(file, SmallFile.Text).Trim() : DefaultName;
 
     public void Select(string name) => PrivateFile.Write(PathOf(SelectionFile) ?? throw Missing(), name + "\n");
 }

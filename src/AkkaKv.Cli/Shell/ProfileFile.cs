@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using AkkaKv.Api.Spelling;
 using AkkaKv.Security;
 
 namespace AkkaKv.Cli.Shell;
@@ -33,7 +34,7 @@ internal sealed class ProfileFile
             throw new UsageException($"other users can read or change {_path}. Run 'chmod 600' on it, and replace its token");
         try
         {
-            Profile? profile = JsonSerializer.Deserialize(file, ProfileJson.Default.Profile);
+            Profile? profile = JsonSerializer.Deserialize(SmallFile.Text(file), ProfileJson.Default.Profile);
             return profile?.Endpoints is [_, ..] urls && urls.All(static url => url is { IsAbsoluteUri: true }) ? profile : throw Invalid();
         }
         catch (JsonException)
@@ -60,6 +61,7 @@ internal sealed class ProfileFile
 }
 
 [JsonSourceGenerationOptions(
-    JsonSerializerDefaults.Web, WriteIndented = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]
+    JsonSerializerDefaults.Web, WriteIndented = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
+    UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow, AllowDuplicateProperties = false)]
 [JsonSerializable(typeof(Profile))]
 internal sealed partial class ProfileJson : JsonSerializerContext;

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using AkkaKv.Api.Spelling;
 using AkkaKv.Client.Options;
 
 namespace AkkaKv.Client.Sending;
@@ -10,23 +11,22 @@ internal sealed record TlsFiles(string? Authorities, string? Certificate)
 {
     private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
 
-    /// <summary>A bundle of all public authorities has a quarter of this.</summary>
-    private const int CharsMax = 1 << 20;
-
     /// <exception cref="ArgumentException">A file cannot be read.</exception>
-    public static TlsFiles Read(ClientSecurityOptions options) => new(ReadText(options.AuthorityFile), ReadText(options.CertificateFile));
+    public static TlsFiles Read(ClientSecurityOptions options) => new(ReadPem(options.AuthorityFile), ReadPem(options.CertificateFile));
 
     /// <exception cref="ArgumentException">The file cannot be read.</exception>
-    public static string? ReadText(string? path)
+    public static string? ReadText(string? path) => Read(path, SmallFile.Text);
+
+    /// <exception cref="ArgumentException">The file cannot be read.</exception>
+    public static string? ReadPem(string? path) => Read(path, SmallFile.Pem);
+
+    private static string? Read(string? path, Func<FileStream, string> read)
     {
         if (path is null)
             return null;
         try
         {
-            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            using var reader = new StreamReader(file);
-            var text = new char[Math.Min(file.Length, CharsMax)];
-            return new string(text, 0, reader.ReadBlock(text));
+            return SmallFile.Read(path, file => file.CanSeek ? read(file) : throw new IOException("A pipe cannot be read again."));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or NotSupportedException)
         {

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using System.Text;
 using AkkaKv.Api;
+using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.Extensions.Configuration;
 
@@ -34,7 +34,7 @@ internal sealed class SettingsReader(IAkkaKvClient client, KeyQuery query, int k
         foreach (EntryKey[] keys in stale.Chunk(Batch.KeysMax))
         {
             foreach (var (key, read) in keys.Zip(await client.GetManyAsync(keys, OwnersOnly, cancellation).ConfigureAwait(false)))
-                values[key] = TextOf(read.Value);
+                values[key] = TextOf(key, read.Value);
         }
 
         _values = values;
@@ -46,10 +46,15 @@ internal sealed class SettingsReader(IAkkaKvClient client, KeyQuery query, int k
         return settings;
     }
 
-    private static string? TextOf(EntrySnapshot entry) =>
-        entry.Siblings.MaxBy(static sibling => sibling.WrittenAt) is { } latest ? Encoding.UTF8.GetString(latest.Value.Span) : null;
+    private static string? TextOf(EntryKey key, EntrySnapshot entry) =>
+        entry.Siblings.MaxBy(static sibling => sibling.WrittenAt) is { } latest ? Decode(key, latest.Value.Span) : null;
 
-    private string NameOf(EntryKey key) => Encoding.UTF8.GetString(key.Name.Span[query.Prefix.Length..]);
+    private string NameOf(EntryKey key) => Decode(key, key.Name.Span[query.Prefix.Length..]);
+
+    private static string Decode(EntryKey key, ReadOnlySpan<byte> bytes) => StrictText.TryDecode(bytes, out string? text)
+        ? text
+        : throw new InvalidDataException(
+            $"The name and the value of the setting {key} must be {StrictText.Required}. Correct or delete it.");
 
     private async Task<HashSet<EntryKey>> ListAsync(CancellationToken cancellation)
     {

@@ -50,7 +50,7 @@ internal static class StandaloneHocon
             return Config.Empty;
         try
         {
-            if (!StrictText.TryDecodeFile(File.ReadAllBytes(path), out string? text, out int invalidAt))
+            if (!StrictText.TryDecodeFile(SmallFile.Read(path, SmallFile.Bytes), out string? text, out int invalidAt))
                 throw Unusable($"{path} is not {StrictText.Required} at byte {invalidAt}.");
             Config hocon = ConfigurationFactory.ParseString(text);
             return HoconSettings.Of(hocon) is [var unread, ..]

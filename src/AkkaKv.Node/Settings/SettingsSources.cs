@@ -22,7 +22,7 @@ internal static class SettingsSources
     {
         try
         {
-            if (!StrictText.TryDecodeFile(System.IO.File.ReadAllBytes(path), out string? text, out int invalidAt))
+            if (!StrictText.TryDecodeFile(SmallFile.Read(path, SmallFile.Bytes), out string? text, out int invalidAt))
             {
                 errors.Add($"The file {path} must be {StrictText.Required}; its byte {invalidAt} is not. Save it as UTF-8.");
                 return [];

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.Security.Certificates;
 
@@ -18,7 +19,7 @@ public sealed class PemFile
     {
         try
         {
-            return new PemFile(path, File.ReadAllText(path));
+            return new PemFile(path, SmallFile.Read(path, SmallFile.Pem));
         }
         catch (IOException cause) when (cause is FileNotFoundException or DirectoryNotFoundException)
         {

@@ -60,6 +60,9 @@ internal sealed record AccessDocument(
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, DocumentJson.Default.AccessDocument);
 }
 
-[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+// An unknown field would be lost at the next change, so a new field needs a new format.
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true,
+    UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow, AllowDuplicateProperties = false)]
 [JsonSerializable(typeof(AccessDocument))]
 internal sealed partial class DocumentJson : JsonSerializerContext;

@@ -77,6 +77,19 @@ public sealed class LoginTests : IDisposable
         (await _shell.RunAsync("whoami", ExitCode.Usage)).Error.ShouldContain("chmod 600");
     }
 
+    [Theory]
+    [InlineData("authorityFiel")]
+    [InlineData("token")]
+    public async Task A_profile_with_an_unknown_or_repeated_field_is_refused(string name)
+    {
+        await _shell.LoginAsync("right");
+        string profile = await File.ReadAllTextAsync(_shell.ProfilePath);
+
+        await File.WriteAllTextAsync(_shell.ProfilePath, profile.Insert(1, $"\"{name}\":\"x\","));
+
+        (await _shell.RunAsync("whoami", ExitCode.Usage)).Error.ShouldContain("is not a profile");
+    }
+
     [Fact]
     public async Task A_profile_is_used_only_for_its_own_endpoints()
     {

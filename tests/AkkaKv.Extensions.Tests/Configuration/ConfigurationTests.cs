@@ -114,6 +114,15 @@ public sealed class ConfigurationTests(ClusterFixture cluster) : IDisposable
         _errors.First().ShouldBeOfType<InvalidDataException>();
     }
 
+    [Theory]
+    [InlineData(0xFE, 0x61)]
+    [InlineData(0x61, 0xE9)]
+    public async Task A_name_or_value_that_is_not_UTF8_is_refused(byte name, byte value)
+    {
+        (await cluster.Nodes[1].PutAsync(new EntryKey(_bucket, new[] { name }), new(new[] { value }))).Error.ShouldBeNull();
+        Should.Throw<InvalidDataException>(() => _settings.AddAkkaKv(cluster.Client, _bucket)).Message.ShouldContain("UTF-8");
+    }
+
     public void Dispose() => _settings.Dispose();
 
     private Task UntilAsync(string name, string? value) => Wait.UntilAsync($"{name} is {value}", () => _settings[name] == value);

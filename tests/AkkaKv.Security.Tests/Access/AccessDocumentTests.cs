@@ -1,0 +1,17 @@
+using System.Text.Json;
+using AkkaKv.Security.Users;
+
+namespace AkkaKv.Security.Tests.Access;
+
+public sealed class AccessDocumentTests
+{
+    [Fact]
+    public void Unknown_and_repeated_fields_are_refused()
+    {
+        byte[] json = AccessDocument.Empty("c", DateTimeOffset.UnixEpoch).Encode();
+
+        AccessDocument.Decode(json).Cluster.ShouldBe("c");
+        Should.Throw<JsonException>(() => AccessDocument.Decode([.. json[..^1], .. ",\"banned\":[]}"u8]));
+        Should.Throw<JsonException>(() => AccessDocument.Decode([.. json[..^1], .. ",\"revoked\":[]}"u8]));
+    }
+}
