@@ -44,12 +44,16 @@ public static class AkkaKvManagement
         IDependencyResolver services = DependencyResolver.For(system).Resolver;
         if (services.GetService<HealthCheckService>() is not { } checks)
             throw new AkkaKvConfigurationException(["The program has no health checks for /ready. Call services.AddHealthChecks()."]);
-        var routes = new ManagementRoutes(Cluster.Get(system), checks);
-        await new ManagementPort(routes.AnswerAsync).OpenAsync(system, options, services.GetService<ILoggerFactory>());
+        ManagementTls? tls = AkkaKvExtension.Of(system).Tls is { } certificates ? new ManagementTls(certificates) : null;
+        var routes = new ManagementRoutes(Cluster.Get(system), checks, tls);
+        await new ManagementPort(routes.AnswerAsync, tls).OpenAsync(system, options, services.GetService<ILoggerFactory>());
 
         // This call gives the bootstrap its own address.
         AkkaManagement.Get(system).Routes();
-        await ClusterBootstrap.Get(system).Start();
+        if (tls is null)
+            await ClusterBootstrap.Get(system).Start();
+        else
+            _ = new TlsBootstrap(system, tls).RunAsync();
     }
 
     private static HealthCheckResult CheckMember(ActorSystem system)

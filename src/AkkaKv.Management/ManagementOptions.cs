@@ -24,7 +24,7 @@ public sealed class ManagementOptions
     /// <summary>The address of this program as discovery reports it. The management port listens there.</summary>
     public string Host { get; set; } = "127.0.0.1";
 
-    /// <summary>The management port: plain HTTP without logins.</summary>
+    /// <summary>The management port. It uses HTTPS if Akka.Remote or the node has AkkaKv's certificates.</summary>
     public int Port { get; set; } = 8558;
 
     /// <summary>The programs that must respond before one founds an Akka cluster. More than half of all prevents a second one.</summary>

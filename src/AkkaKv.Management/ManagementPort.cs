@@ -2,23 +2,25 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using AkkaKv.Node.Hosting;
+using AkkaKv.Node.Settings;
 using AkkaKv.Security.Logins;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace AkkaKv.Management;
 
 /// <summary>A web server that runs as long as the actor system. It replaces the one of Akka.Management; see ADR 77.</summary>
-internal sealed class ManagementPort(RequestDelegate routes) : IHttpApplication<HttpContext>
+internal sealed class ManagementPort(RequestDelegate routes, ManagementTls? tls) : IHttpApplication<HttpContext>
 {
     // Each bootstrapping program and each probe needs one. Strangers must not use up the descriptors of the store.
-    private const int ConnectionsMax = 128;
+    private static readonly int ConnectionsMax = Math.Min(128, NodeBudget.OfProcess.Handshakes);
 
     // A probe sends a few short headers.
     private const int HeaderBytesMax = 8 << 10;
@@ -28,17 +30,19 @@ internal sealed class ManagementPort(RequestDelegate routes) : IHttpApplication<
 
     public async Task OpenAsync(ActorSystem system, ManagementOptions options, ILoggerFactory logs)
     {
-        var kestrel = new KestrelServerOptions { Limits = { MaxRequestHeadersTotalSize = HeaderBytesMax, MaxRequestBodySize = 0 } };
-        kestrel.Limits.KeepAliveTimeout = kestrel.Limits.RequestHeadersTimeout = TimeSpan.FromSeconds(10);
         try
         {
             IPAddress address = (await Dns.GetHostAddressesAsync(options.Host, AddressFamily.InterNetwork))[0];
-            kestrel.Listen(address, options.Port, listen => listen.Use(next => connection => ServeAsync(connection, next)));
-            var transport = new SocketTransportOptions { MaxReadBufferSize = 2 * HeaderBytesMax };
-            var sockets = new SocketTransportFactory(Options.Create(transport), logs);
-            var server = new KestrelServer(Options.Create(kestrel), sockets, logs);
-            system.RegisterOnTermination(server.Dispose);
-            await server.StartAsync(this, CancellationToken.None);
+            WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+            builder.Services.AddSingleton(logs);
+            builder.WebHost.UseKestrelCore()
+                .UseSockets(static sockets => sockets.MaxReadBufferSize = 2 * HeaderBytesMax)
+                .ConfigureKestrel(kestrel => Configure(kestrel, new IPEndPoint(address, options.Port)));
+
+            // Only its server starts, because a second host would handle the program's signals.
+            WebApplication host = builder.Build();
+            system.RegisterOnTermination(((IDisposable)host).Dispose);
+            await host.Services.GetRequiredService<IServer>().StartAsync(this, CancellationToken.None);
         }
         catch (Exception cause) when (cause is SocketException or IOException)
         {
@@ -59,6 +63,18 @@ internal sealed class ManagementPort(RequestDelegate routes) : IHttpApplication<
     public void DisposeContext(HttpContext context, Exception? exception)
     {
         // A context holds no resources, and Kestrel has logged the exception.
+    }
+
+    private void Configure(KestrelServerOptions kestrel, IPEndPoint endpoint)
+    {
+        (kestrel.Limits.MaxRequestHeadersTotalSize, kestrel.Limits.MaxRequestBodySize) = (HeaderBytesMax, 0);
+        kestrel.Limits.KeepAliveTimeout = kestrel.Limits.RequestHeadersTimeout = TimeSpan.FromSeconds(10);
+        kestrel.Listen(endpoint, listen =>
+        {
+            listen.Protocols = HttpProtocols.Http1;
+            listen.Use(next => connection => ServeAsync(connection, next));
+            tls?.Secure(listen);
+        });
     }
 
     private async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)

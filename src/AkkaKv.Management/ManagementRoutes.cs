@@ -8,22 +8,22 @@ using static Akka.Management.Cluster.Bootstrap.ContactPoint.HttpBootstrapJsonPro
 namespace AkkaKv.Management;
 
 /// <summary>The contact point of cluster bootstrap, and the program's health checks.</summary>
-internal sealed class ManagementRoutes(Cluster cluster, HealthCheckService checks)
+internal sealed class ManagementRoutes(Cluster cluster, HealthCheckService checks, ManagementTls? tls)
 {
     public const string Liveness = "liveness";
     public const string Readiness = "ready";
+    public const string SeedsPath = "/bootstrap/seed-nodes";
 
-    // Any client can call these; see docs/permissions-akka.md.
+    // docs/permissions-akka.md shows which clients can call these.
     private static readonly OrderedDictionary<string, Func<ManagementRoutes, HttpContext, Task>> Routes = new(StringComparer.Ordinal)
     {
         ["GET /alive"] = static (self, context) => self.CheckAsync(context, Liveness),
         ["GET /ready"] = static (self, context) => self.CheckAsync(context, Readiness),
-        ["GET /bootstrap/seed-nodes"] =
-            static (self, context) => WriteAsync(context, StatusCodes.Status200OK, self.Seeds(), "application/json"),
+        [$"GET {SeedsPath}"] = static (self, context) => self.ListSeedsAsync(context),
     };
 
     public Task AnswerAsync(HttpContext context) =>
-        Routes.TryGetValue($"{context.Request.Method} {context.Request.Path.Value}", out var answer)
+        Routes.TryGetValue($"{context.Request.Method} {context.Request.Path.Value}{context.Request.QueryString}", out var answer)
             ? answer(this, context)
             : WriteAsync(context, StatusCodes.Status404NotFound, $"This port serves {string.Join(", ", Routes.Keys)}.\n");
 
@@ -36,6 +36,10 @@ internal sealed class ManagementRoutes(Cluster cluster, HealthCheckService check
             report.Status == HealthStatus.Unhealthy ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status200OK,
             string.Concat(report.Entries.Select(check => $"{check.Key}: {check.Value.Status}\n")));
     }
+
+    private Task ListSeedsAsync(HttpContext context) => tls?.RefusalOf(context) is null
+        ? WriteAsync(context, StatusCodes.Status200OK, Seeds(), "application/json")
+        : WriteAsync(context, StatusCodes.Status403Forbidden, "This route needs a valid node certificate. The node logs the reason.\n");
 
     private string Seeds()
     {

@@ -13,6 +13,7 @@ using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.ClusterClient.Messages;
 using AkkaKv.Management;
 using AkkaKv.Node.Hosting;
+using AkkaKv.Security.Certificates;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using AkkaCluster = Akka.Cluster.Cluster;
@@ -20,7 +21,7 @@ using AkkaCluster = Akka.Cluster.Cluster;
 namespace AkkaKv.Samples.Tests;
 
 /// <summary>Programs with AkkaKv.Management in this process. RollingUpdateTests cover the Kubernetes API.</summary>
-public sealed class ManagementTests : IAsyncLifetime, IDisposable
+public sealed partial class ManagementTests : IAsyncLifetime, IDisposable
 {
     // The adapter "trttl" can cut the network.
     private const string Hocon = """
@@ -128,7 +129,7 @@ public sealed class ManagementTests : IAsyncLifetime, IDisposable
     {
         await StartAsync(ByDns("127.0.0.1"));
         var rows = new List<string>();
-        foreach (string route in (await SendAsync(Connect("127.0.0.1"), "GET /")).Split("serves ")[1].Split(".\n")[0].Split(", "))
+        foreach (string route in RoutesOf(await SendAsync(Connect("127.0.0.1"), "GET /")))
         {
             string path = route.Split(' ')[1];
             string[] responses = await Task.WhenAll(
@@ -136,10 +137,10 @@ public sealed class ManagementTests : IAsyncLifetime, IDisposable
                 SendAsync(Connect("127.0.0.1"), route), SendAsync(Connect("127.0.0.1"), route, "Authorization: Basic YTpi\r\n"),
                 .. "POST PUT DELETE".Split(' ').Select(method => SendAsync(Connect("127.0.0.1"), $"{method} {path}")),
             ]);
-            IEnumerable<string> cells = responses.Select(response => response[9..12] is "200" or "503" ? "served" : response[9..12]);
-            rows.Add($"| `{route}` | {string.Join(" | ", cells)} |");
+            rows.Add($"| `{route}` | {string.Join(" | ", responses.Select(CellOf))} |");
         }
 
+        (await SendAsync(Connect("127.0.0.1"), "GET /ready?x=1")).ShouldStartWith("HTTP/1.1 404");
         rows.ShouldBe(SourceTree.Lines("docs/permissions-akka.md").Where(line => line.StartsWith("| `GET", StringComparison.Ordinal)));
     }
 
@@ -181,10 +182,17 @@ public sealed class ManagementTests : IAsyncLifetime, IDisposable
         });
     }
 
-    private static async Task<string> SendAsync(TcpClient tcp, string request, string headers = "")
+    private static string[] RoutesOf(string notFound) => notFound.Split("serves ")[1].Split(".\n")[0].Split(", ");
+
+    private static string CellOf(string response) => response[9..12] is "200" or "503" ? "served" : response[9..12];
+
+    private static Task<string> SendAsync(TcpClient tcp, string request, string headers = "") =>
+        SendAsync(tcp.GetStream(), request, headers);
+
+    private static async Task<string> SendAsync(Stream stream, string request, string headers = "")
     {
-        using var reader = new StreamReader(tcp.GetStream());
-        await tcp.Client.SendAsync(Encoding.ASCII.GetBytes($"{request} HTTP/1.1\r\nHost: a\r\n{headers}\r\n"));
+        using var reader = new StreamReader(stream);
+        await stream.WriteAsync(Encoding.ASCII.GetBytes($"{request} HTTP/1.1\r\nHost: a\r\n{headers}\r\n"));
         return await reader.ReadToEndAsync().WaitAsync(Wait.Long);
     }
 
@@ -201,13 +209,14 @@ public sealed class ManagementTests : IAsyncLifetime, IDisposable
     private ManagementOptions ByDns(string host) =>
         new() { Discovery = DiscoveryMethod.Dns, Service = "localhost", Host = host, Port = _ports[0], Founders = 1 };
 
-    private async Task<ActorSystem> StartAsync(ManagementOptions options)
+    private async Task<ActorSystem> StartAsync(ManagementOptions options, CertificateDirectory? authority = null)
     {
         (options.StableMillis, options.DrainMillis) = (0, 0);
         string name = $"node-{_programs.Count}";
+        string? certificates = Path.GetDirectoryName(authority?.IssueNode(name, ["localhost"]));
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Services.AddHealthChecks();
-        builder.Services.AddAkka("shop", akka => akka
+        builder.Services.AddAkka("shop", akka => (certificates is null ? akka : akka.WithAkkaKvTls(certificates, name))
             .AddHocon(Hocon, HoconAddMode.Prepend)
             .WithRemoting("127.0.0.1", port: 0)
             .WithClustering()
@@ -215,6 +224,8 @@ public sealed class ManagementTests : IAsyncLifetime, IDisposable
             {
                 (node.NodeName, node.DataDirectory, node.Partitions) = (name, _work.Of(name), 16);
                 node.Settings["Limits:RequestTimeoutMillis"] = "20000";
+                if (certificates is not null)
+                    node.Settings["Security:Certificates"] = certificates;
                 foreach ((int index, int port) in _peerPorts.Index())
                     node.Members.Add(new AkkaKvMember($"node-{index}", $"127.0.0.1:{port}"));
             })

@@ -14,6 +14,8 @@ internal sealed class NodeTls(NodeCertificates certificates, Action<AuditEvent> 
     /// <summary>Unfinished and failed handshakes of one address at once: enough for 64 nodes behind it.</summary>
     public const int AttemptsMax = 256;
 
+    public const string TooManyAttempts = "Too many TLS handshakes from this address have failed. It may retry in a moment.";
+
     // Akka's own transport, and macOS as a server, may have only TLS 1.2.
 #pragma warning disable CA5398 // The system's default may allow older versions.
     private const SslProtocols Versions = SslProtocols.Tls12 | SslProtocols.Tls13;
@@ -60,38 +62,32 @@ internal sealed class NodeTls(NodeCertificates certificates, Action<AuditEvent> 
     public Task AuthenticateAsync(SslStream stream, TlsOptions options, SslStreamCertificateContext own, CancellationToken cancellation)
     {
         List<SslApplicationProtocol> protocols = [new($"akkakv-{options.Protocol}")];
-        if (options.IsDialled)
-        {
-            var dialled = new SslClientAuthenticationOptions
-            {
-                TargetHost = NodeCertificates.NodeServerName,
-                ClientCertificateContext = own,
-                CertificateChainPolicy = certificates.ChainPolicy(),
-                ApplicationProtocols = protocols,
-                EnabledSslProtocols = Versions,
-                AllowRenegotiation = false,
-                AllowTlsResume = false,
-            };
-            return stream.AuthenticateAsClientAsync(dialled, cancellation);
-        }
-
-        return AcceptAsync(stream, protocols, own, cancellation);
+        return options.IsDialled
+            ? stream.AuthenticateAsClientAsync(ClientOptions(protocols, own), cancellation)
+            : stream.AuthenticateAsServerAsync(ServerOptions(protocols, own), cancellation);
     }
 
-    /// <summary>The server's side of a handshake. The stream's callback decides about the other certificate.</summary>
-    public Task AcceptAsync(
-        SslStream stream, List<SslApplicationProtocol>? protocols, SslStreamCertificateContext own, CancellationToken cancellation)
+    /// <summary>The client's side of a handshake. The caller's callback decides about the other certificate.</summary>
+    public SslClientAuthenticationOptions ClientOptions(List<SslApplicationProtocol>? protocols, SslStreamCertificateContext own) => new()
     {
-        var accepted = new SslServerAuthenticationOptions
-        {
-            ClientCertificateRequired = true,
-            ServerCertificateContext = own,
-            CertificateChainPolicy = certificates.ChainPolicy(),
-            ApplicationProtocols = protocols,
-            EnabledSslProtocols = Versions,
-            AllowRenegotiation = false,
-            AllowTlsResume = false,
-        };
-        return stream.AuthenticateAsServerAsync(accepted, cancellation);
-    }
+        TargetHost = NodeCertificates.NodeServerName,
+        ClientCertificateContext = own,
+        CertificateChainPolicy = certificates.ChainPolicy(),
+        ApplicationProtocols = protocols,
+        EnabledSslProtocols = Versions,
+        AllowRenegotiation = false,
+        AllowTlsResume = false,
+    };
+
+    /// <summary>The server's side, likewise.</summary>
+    public SslServerAuthenticationOptions ServerOptions(List<SslApplicationProtocol>? protocols, SslStreamCertificateContext own) => new()
+    {
+        ClientCertificateRequired = true,
+        ServerCertificateContext = own,
+        CertificateChainPolicy = certificates.ChainPolicy(),
+        ApplicationProtocols = protocols,
+        EnabledSslProtocols = Versions,
+        AllowRenegotiation = false,
+        AllowTlsResume = false,
+    };
 }

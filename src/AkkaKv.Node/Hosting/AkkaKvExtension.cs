@@ -5,6 +5,7 @@ using AkkaKv.Api.Budget;
 using AkkaKv.Api.Spelling;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Topology;
+using AkkaKv.Node.Connections;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Members;
 using AkkaKv.Node.Metrics;
@@ -48,6 +49,9 @@ public sealed class AkkaKvExtension : IExtension
 
     /// <summary>Completes when the node serves; fails with the reason when it cannot start.</summary>
     public Task Started => _started.Task;
+
+    /// <summary>The certificates of Akka.Remote, or else those of the node; null without TLS.</summary>
+    internal NodeTls? Tls => AkkaKvTlsSetup.Of(_system)?.Started ?? _security?.Tls;
 
     /// <summary>The one of an actor system.</summary>
     public static AkkaKvExtension Of(ActorSystem system)

@@ -38,7 +38,8 @@ internal sealed class CommandConnection(PbmLines lines, CommandTarget target, Co
             await lines.WriteAsync(new PbmGreeting(PbmGreeting.Current, secure is not null, requiresLogin), opening.Token);
             if (secure is not null)
             {
-                await target.Tls!.AcceptAsync(secure, protocols: null, target.Tls.Certificates.PeerContext, opening.Token);
+                await secure.AuthenticateAsServerAsync(
+                    target.Tls!.ServerOptions(protocols: null, target.Tls.Certificates.PeerContext), opening.Token);
                 lines = new PbmLines(secure);
             }
 

@@ -36,6 +36,9 @@ public sealed class AkkaKvTlsSetup : Setup
 
     internal static string TransportClass => $"{typeof(TlsTransport).FullName}, AkkaKv.Node";
 
+    /// <summary>Set when Akka.Remote has read the files.</summary>
+    internal NodeTls? Started { get; private set; }
+
     internal static AkkaKvTlsSetup? Of(ActorSystem system) =>
         system.Settings.Setup.Get<AkkaKvTlsSetup>() is { HasValue: true } setup ? setup.Value : null;
 
@@ -53,7 +56,7 @@ public sealed class AkkaKvTlsSetup : Setup
             IsRevoked = serial => _node?.Certificates.IsRevoked(serial) ?? false,
         };
         system.Scheduler.Advanced.ScheduleRepeatedly(ReloadInterval, ReloadInterval, () => _ = Task.Run(certificates.Reload));
-        return new NodeTls(certificates, refusal => Audit(refusal, log), TimeProvider.System);
+        return Started = new NodeTls(certificates, refusal => Audit(refusal, log), TimeProvider.System);
     }
 
     private void Audit(AuditEvent refusal, ILoggingAdapter log)
