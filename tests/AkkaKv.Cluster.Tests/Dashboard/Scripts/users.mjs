@@ -89,6 +89,31 @@ await run({
     }
   },
 
+  async 'The editor stores no base64 as text, and no UTF-8 under another charset'() {
+    await jump('Keys', '/raw/lines');
+    await choose('Type', 'text');
+    await act('Save', /does not convert/);
+    assert.equal((await stored('/raw/lines')).text, 'a\r\nb');
+    await node.send('PUT', '/kv/raw?key=%20a%20b%20', 'cafe', 'text/csv; charset=iso-8859-1');
+    await jump('Keys', '/raw/%20a%20b%20');
+    await see(/raw \/ \\u\{20\}a b\\u\{20\}/);
+    await save('café');
+    assert.equal((await stored('/raw?key=%20a%20b%20')).headers.get('Content-Type'), 'text/csv; charset=utf-8');
+  },
+
+  async 'A merge with a permanent value is permanent, and an edit can replace a newer value'() {
+    for (const ttl of ['?ttl=1h', '', '?ttl=2h']) await node.send('PUT', `/kv/demo/mixed${ttl}`, `value${ttl}`);
+    await jump('Keys', '/demo/mixed');
+    await type('Value', 'merged');
+    await act('Resolve with this value', /Saved/);
+    assert.equal((await stored('/demo/mixed')).headers.get('X-AkkaKv-Expires'), null);
+    await type('Value', 'mine');
+    await node.send('PUT', '/kv/demo/mixed?lww=true', 'theirs');
+    await press('Read again');
+    await act('Replace it with my edit', /Saved/);
+    assert.equal((await stored('/demo/mixed')).text, 'mine');
+  },
+
   async 'Typed values are written, shown and updated'() {
     const cases = [
       ['JSON', '{"id":9007199254740993}', '{"id":9007199254740993}'],

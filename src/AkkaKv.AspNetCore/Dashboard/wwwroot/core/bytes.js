@@ -18,6 +18,10 @@ export function toText(bytes) {
   }
 }
 
+const escaped = letter => `\\u{${letter.codePointAt(0).toString(16)}}`;
+
 /** Escapes the characters that could hide or reorder text. */
-export const visible = text => text.replace(/[\p{Cc}\p{Cf}]/gu, letter => `\\u{${letter.codePointAt(0).toString(16)}}`);
-export const keyText = bytes => visible(toText(bytes) ?? toPercent(bytes));
+export const visible = text => text.replace(/[\p{Cc}\p{Cf}]/gu, escaped);
+
+/** Also escapes the spaces that a page would drop, and those that only look like ordinary ones. */
+export const keyText = bytes => visible(toText(bytes) ?? toPercent(bytes)).replace(/(?<=^| ) | $|[^\S ]/g, escaped);

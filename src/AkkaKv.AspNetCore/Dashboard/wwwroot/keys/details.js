@@ -25,7 +25,6 @@ function valuesCard(entry) {
   const { values } = entry;
   function choose(value) {
     entry.edit(value);
-    entry.draft.isChosen = true;
     document.querySelector('textarea').focus();
   }
 

@@ -1,5 +1,5 @@
 import { keyText } from '../core/bytes.js';
-import { count } from '../core/format.js';
+import { count, date } from '../core/format.js';
 import { refusal } from '../core/session.js';
 import { confirmByName } from '../parts/confirm.js';
 import { button, fields, form, input, select, submit, textarea } from '../parts/controls.js';
@@ -25,10 +25,13 @@ export function editorCard(entry) {
   const canConflict = values.length > 0 && !entry.isStrong && types[draft.type].contentType !== structuredType;
   return card('Edit', form(() => save(entry, draft.context),
     draft.context !== entry.context && banner('warning', 'The key has changed since you began to edit.',
-      'A save does not replace the newer value.', row(button('Discard my edit', () => entry.edit(values[0])))),
+      'A save does not replace the newer value.', row(
+        button('Discard my edit', () => entry.edit()),
+        button('Replace it with my edit', () => save(entry, entry.context), { refusal: refused }))),
     fields(
       select('Type', draft, 'type', Object.keys(types)),
-      input('Time to live', draft, 'ttl', { placeholder: draft.base.expiresAt ? 'as before' : 'none, or 30s, 12h, 7d' })),
+      input('Time to live', draft, 'ttl', { placeholder: draft.expiresAt ? 'as before' : 'none, or 30s, 12h, 7d' })),
+    draft.expiresAt && draft.ttl === '' && note(`The saved value will expire ${date(draft.expiresAt)}.`),
     textarea('Value', draft, 'text', types[draft.type].hint),
     row(
       submit(values.length > 1 ? 'Resolve with this value' : 'Save', refused),
@@ -38,14 +41,24 @@ export function editorCard(entry) {
 }
 
 async function save(entry, context) {
-  const { type, text, ttl, base } = entry.draft;
+  const { type, text, ttl, expiresAt, base } = entry.draft;
+  if (text !== '' && text === base.text && (type === 'bytes') !== (base.type === 'bytes')) {
+    throw new Error(`The editor does not convert between base64 and text. Choose the type ${base.type} again, or enter a new value.`);
+  }
+  if (!ttl && Date.parse(expiresAt) <= Date.now()) throw new Error('The value has expired. Enter a new time to live.');
   const headers = {
-    'Content-Type': type === base.type && base.contentType || types[type].contentType,
-    ...!ttl && base.expiresAt && { 'X-AkkaKv-Expires': base.expiresAt },
+    'Content-Type': contentTypeOf(entry.draft),
+    ...!ttl && expiresAt && { 'X-AkkaKv-Expires': expiresAt },
     ...entry.isStrong && !context && { 'If-None-Match': '*' },
   };
   await entry.write('PUT', { context, ttl, headers, body: types[type].encode(text) });
   return 'Saved.';
+}
+
+// The editor writes text as UTF-8, whatever the value's charset was.
+function contentTypeOf({ type, text, base }) {
+  if (type !== base.type || !base.contentType) return types[type].contentType;
+  return type === 'bytes' || text === base.text ? base.contentType : base.contentType.replace(/(?<=;\s*charset=)[^;]*/i, 'utf-8');
 }
 
 async function remove(entry) {

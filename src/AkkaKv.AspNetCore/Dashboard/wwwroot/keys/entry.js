@@ -37,9 +37,12 @@ export class Entry {
     this.#stopWatch = isWanted ? subscribe(path, (event, isFirst) => this.#receive(event, isFirst), onFailure) : undefined;
   }
 
-  /** Starts a draft from one of the current values. */
-  edit(value = { type: 'text', text: '' }) {
-    this.draft = { type: value.type, text: value.text, ttl: '', base: value, context: this.context, isChosen: false };
+  /** Starts a draft from the chosen value. Without a choice it may become a merge, so it lives as long as the longest-lived value. */
+  edit(chosen) {
+    const base = chosen ?? this.values[0] ?? { type: 'text', text: '' };
+    const expiries = (chosen ? [chosen] : this.values).map(value => value.expiresAt);
+    const expiresAt = expiries.every(Boolean) ? expiries.sort((one, other) => Date.parse(other) - Date.parse(one))[0] : undefined;
+    this.draft = { type: base.type, text: base.text, ttl: '', expiresAt, base, context: this.context, isChosen: Boolean(chosen) };
   }
 
   /** `isDraftSpent` replaces even an edited draft. */
@@ -57,7 +60,7 @@ export class Entry {
     }
     if (number !== this.#reads) return;
     Object.assign(this, found);
-    if (!found.failure && !this.#keepsDraft()) this.edit(this.values[0]);
+    if (!found.failure && !this.#keepsDraft()) this.edit();
     refresh();
   }
 
