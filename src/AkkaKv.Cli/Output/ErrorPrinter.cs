@@ -70,6 +70,8 @@ internal sealed class ErrorPrinter(Terminal terminal, bool json)
             return "Read the key again to get its own context: 'akkakv get KEY --context-out FILE'";
         if (error.Code is KvErrorCode.UpdateFailed or KvErrorCode.PreconditionFailed)
             return "Read the key and its context with 'akkakv get KEY --context-out FILE'";
+        if (error is { Code: KvErrorCode.QuorumNotReached, Needed: null })
+            return "Nothing was changed. Check that the endpoints are HTTP ports of nodes, and then the nodes with 'akkakv status'";
         if (IsUnavailable(error.Code))
             return "Nothing was changed. Check the nodes with 'akkakv status'. For get, put and delete, --r or --w require fewer replicas";
         return "Nothing was sent to a replica. Correct the request";

@@ -16,7 +16,11 @@ internal sealed class PbmClient(Uri url, Func<(ClientSecurityOptions All, Client
     // A host sends a heartbeat every second.
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(30);
 
+    private static readonly TimeSpan NoticeDelay = TimeSpan.FromSeconds(3);
+
     public string Host => url.Authority;
+
+    public Action<string>? ReportWait { get; init; }
 
     /// <param name="print">Gets each line, and null for a heartbeat. It returns false when the output has no reader.</param>
     /// <returns>The last response, also for a failed connection.</returns>
@@ -58,7 +62,11 @@ internal sealed class PbmClient(Uri url, Func<(ClientSecurityOptions All, Client
     private async Task<(PbmLines Lines, Credentials? Login)> OpenAsync(Stream plain, SslStream secure, CancellationToken cancellation)
     {
         var lines = new PbmLines(plain);
-        PbmGreeting greeting = await lines.ReadAsync<PbmGreeting>(cancellation);
+        Task<PbmGreeting> reading = lines.ReadAsync<PbmGreeting>(cancellation);
+        await ((Task)reading).WaitAsync(NoticeDelay, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!reading.IsCompleted)
+            ReportWait?.Invoke($"Waiting for a greeting from {Host}. The command host usually has the port {PbmGreeting.DefaultPort}.");
+        PbmGreeting greeting = await reading;
         if (greeting.Protocol != PbmGreeting.Current)
             throw new JsonException();
         BenchSecurity security = BenchSecurity.Read(SecurityFor(greeting), greeting.Tls ? [] : [url]);
@@ -97,7 +105,8 @@ internal sealed class PbmClient(Uri url, Func<(ClientSecurityOptions All, Client
         if (!isSent)
         {
             return new PbmResponse(
-                $"No command host of AkkaKv is at {Host} ({reason}). Run this on the node's machine, and check its Akka:CommandPort.",
+                $"No command host of AkkaKv is at {Host} ({reason}). Run this on the node's machine, and check its Akka:CommandPort "
+                    + $"(usually {PbmGreeting.DefaultPort}).",
                 PbmEnd.Unavailable);
         }
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using AkkaKv.Api.Pbm;
 using AkkaKv.Arguments;
+using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 
 namespace AkkaKv.Cli.Pbm;
@@ -81,7 +82,10 @@ internal sealed class PbmCommand(Terminal terminal, ConnectionFlags connection)
             throw new UsageException($"'{host}' must be HOST:PORT or one of {string.Join(", ", Palettes.Select(each => each.Name))}");
         if (connection.Flagged(parse) is not null)
             throw new UsageException("--endpoint does not choose the node of pbm. Write 'akkakv pbm HOST:PORT'");
-        var client = new PbmClient(url, () => (connection.Read(parse).Security, connection.Security.Named(parse)));
+        var client = new PbmClient(url, () => (connection.Read(parse).Security, connection.Security.Named(parse)))
+        {
+            ReportWait = terminal.ErrorIsTerminal ? TextPrinter.ForError(terminal).WriteLine : null,
+        };
         return new PbmSession(terminal, client, connection.IsJson(parse));
     }
 
@@ -105,7 +109,7 @@ internal sealed class PbmCommand(Terminal terminal, ConnectionFlags connection)
         if (line is "" or "help")
         {
             foreach (PbmVerb verb in line == "help" ? PbmVerb.All : [])
-                await terminal.OutText.WriteLineAsync($"{verb.Name,-27}{verb.Description}");
+                TextPrinter.ForOut(terminal).WriteLine($"{verb.Name,-27}{verb.Description}");
             return ExitCode.Ok;
         }
 

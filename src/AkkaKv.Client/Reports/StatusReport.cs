@@ -39,6 +39,13 @@ internal static class StatusReport
             .Select(nodes => $"The compaction of {string.Join(", ", nodes)} {nodes.Key}."));
         foreach (var row in rows)
             foot.AddRange(row.Warnings.Select(warning => $"! {row.Answer.Member.Name}: {warning}"));
+        int away = rows.Count(row => !row.Answer.Member.Reachable);
+        if (away > 1)
+        {
+            foot.Add($"! {answerer} cannot reach {away} of {rows.Count} members, so partitions may have too few reachable owners for a "
+                + "quorum. Bring these members back. 'akkakv doctor' counts the partitions.");
+        }
+
         if (!isComplete)
             foot.Add($"! {answerer} did not report the state of every member in time, so some cells are empty.");
         foot.Add(last);

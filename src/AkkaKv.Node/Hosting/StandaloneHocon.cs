@@ -3,6 +3,7 @@ using Akka.Configuration;
 using AkkaKv.Api.Spelling;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Members;
+using AkkaKv.Node.Overview;
 using AkkaKv.Node.Remoting;
 using AkkaKv.Node.Settings;
 
@@ -114,6 +115,8 @@ internal static class StandaloneHocon
           # Only the cluster's own timers, of seconds, run on Akka's scheduler: a coarse tick saves most of an idle node's wake-ups.
           scheduler.tick-duration = 100ms
           cluster {
+            # Akka reads the version of the assembly, which has only the major number.
+            app-version = "{{MemberService.Version.Split('-')[0]}}"
             downing-provider-class = "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster"
             split-brain-resolver.active-strategy = keep-majority
             # A member leaves and joins in a few rounds of gossip. With the default of 1 s a leave takes longer than a stop may take.

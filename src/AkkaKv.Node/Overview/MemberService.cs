@@ -22,7 +22,8 @@ internal sealed class MemberService(NodeService node, NodePlan plan, INodeStore 
     /// <summary>Null outside of an Akka cluster.</summary>
     public AkkaView? Akka { get; set; }
 
-    private static string Version => field ??= typeof(MemberService).Assembly
+    /// <summary>The release of this build, such as 0.1.0-alpha.3.</summary>
+    public static string Version => field ??= typeof(MemberService).Assembly
         .GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "";
 
     public async Task<MemberResponse> ServeAsync(MemberRequest request) => request switch

@@ -46,6 +46,7 @@ public sealed class OperatorCommandTests : IDisposable
         status.Out.ShouldContain("! node-4: node-1 has never reached it, for 1h 0m");
         status.Out.ShouldContain("! node-1: it keeps 7 keys for node-2, the oldest for 2h 0m");
         status.Out.ShouldContain("! node-1: it did not report everything in time");
+        status.Out.ShouldContain("! node-1 cannot reach 2 of 4 members, so partitions may have too few reachable owners");
         status.Out.ShouldContain("! node-1 did not report the state of every member in time");
         using var document = JsonDocument.Parse(json.Out);
         document.RootElement[1].GetProperty("warnings").GetArrayLength().ShouldBe(2);

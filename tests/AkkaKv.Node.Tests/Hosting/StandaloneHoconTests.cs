@@ -20,6 +20,10 @@ public sealed class StandaloneHoconTests : IDisposable
     }
 
     [Fact]
+    public void Akka_shows_the_release_of_a_server() =>
+        Read("akka.loglevel = INFO"u8).GetString("akka.cluster.app-version").ShouldMatch(@"^(?!0\.0\.0)\d+\.\d+\.\d+$");
+
+    [Fact]
     public void Settings_that_a_server_does_not_read_there_are_refused() =>
         Refusal("akkakv.cluster.w = 3"u8).ShouldContain("akkakv.cluster.w, which a server does not read there. Set cluster:w instead.");
 
