@@ -32,7 +32,7 @@ internal static class MemberChanges
             {
                 if (rules.LeavesOnCommand && needed is { Change.Kind: ChangeKind.Leave, TakenBack: false })
                     done.Add(change);
-                else if (leads)
+                else if (leads && !WouldBypassOperator(needed.Change, info, rules))
                     log.Add(await StageAsync(api, change, needed, describe));
             }
             else if (!waits && !IsLeaving(change, info))
@@ -61,6 +61,10 @@ internal static class MemberChanges
             return staged is null ? (new ClusterChange(ChangeKind.Leave, pending.Name, Dead: pending.IsDead), false) : null;
         return staged is { Kind: ChangeKind.Join } ? (staged, true) : null;
     }
+
+    // During a change, a dead leave takes effect without a commit.
+    private static bool WouldBypassOperator(ClusterChange change, ClusterStatus info, MemberRules rules) =>
+        rules.Mode == MemberEventMode.Stage && change.Dead && info.Phase != TopologyPhase.Settled;
 
     // The member has returned while the change that removes it is running. It joins after that change.
     private static bool IsLeaving(PendingMemberChange pending, ClusterStatus info) =>

@@ -112,6 +112,18 @@ public sealed class MemberChangesTests
     }
 
     [Fact]
+    public async Task With_stage_only_an_operator_declares_a_member_dead_during_a_change()
+    {
+        var orders = new List<string>();
+        FakeAkkaKv node = NodeOf(orders, Of(["a", "b"]) with { Next = [new ClusterMember("a")], Phase = TopologyPhase.WriteBothReadOld });
+
+        ChangesMade made = await MemberChanges.MakeAsync(node, [Gone with { IsDead = true }], new("a", ["a"]), Stage, Minute, Describe);
+
+        orders.ShouldBeEmpty();
+        made.Done.ShouldBeEmpty();
+    }
+
+    [Fact]
     public async Task With_stage_a_staged_change_waits_for_the_operator()
     {
         var orders = new List<string>();
