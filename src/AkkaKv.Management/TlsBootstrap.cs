@@ -11,7 +11,7 @@ using static Akka.Management.Cluster.Bootstrap.ContactPoint.HttpBootstrapJsonPro
 
 namespace AkkaKv.Management;
 
-/// <summary>Cluster bootstrap over mutual TLS, which the probes of Akka.Management cannot use. Its join decider decides. ADR 82.</summary>
+/// <summary>Cluster bootstrap over mutual TLS, which the probes of Akka.Management cannot use. Its join decider decides. ADR 80.</summary>
 internal sealed class TlsBootstrap
 {
     // The seeds of a thousand members fit.
