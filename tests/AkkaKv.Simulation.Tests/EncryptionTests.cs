@@ -13,4 +13,8 @@ public class EncryptionTests
         result.Violation.ShouldBeNull(result.Options.Command);
         result.Counts.RetiredKeys.ShouldBePositive();
     }
+
+    [Fact]
+    public void An_older_copy_of_a_disk_opens_with_its_retired_keys() =>
+        SimulationRun.Of(new SimulationOptions(108) { Encryption = true }).Violation.ShouldBeNull();
 }

@@ -50,6 +50,7 @@ internal sealed class SimDisks(SimWorld world)
         node.StoreId = 0; // The new one is unknown until the disk is opened; the old one votes no more.
         backup.AddMissing(node.Disk, ".index");
         node.Disk = backup;
+        world.KeyFiles?.Restore(node);
         world.Trace.Note(world.Now, node.Index, "gets its disk back as it was");
         LoseData(node);
     }

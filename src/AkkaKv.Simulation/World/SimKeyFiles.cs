@@ -11,6 +11,7 @@ internal sealed class SimKeyFiles(SimWorld world)
 {
     private readonly RandomSource _random = world.Streams.Of("key-files");
     private readonly Dictionary<int, List<EncryptionKey>> _files = [];
+    private readonly Dictionary<int, EncryptionKey[]> _retired = [];
     private readonly List<EncryptionKey> _archive = [];
 
     /// <summary>All keys that were ever made, as backups need them; null before the first.</summary>
@@ -36,11 +37,19 @@ internal sealed class SimKeyFiles(SimWorld world)
         };
     }
 
+    /// <summary>An older copy of a disk may need retired keys, so the operator puts them back.</summary>
+    public void Restore(SimNode node)
+    {
+        if (_retired.Remove(node.Index, out EncryptionKey[]? keys))
+            _files[node.Index].AddRange(keys);
+    }
+
     private List<EncryptionKey> Edit(SimNode node, List<EncryptionKey> file)
     {
         if (node.Life!.Store.Log.Status.Encryption is { OlderKeys.Count: 0, Fault: null } status && status.CurrentKey == file[0].ToString())
         {
             Retired += file.Count - 1;
+            _retired[node.Index] = [.. _retired.GetValueOrDefault(node.Index, []), .. file.Skip(1)];
             file.RemoveRange(1, file.Count - 1);
         }
 
