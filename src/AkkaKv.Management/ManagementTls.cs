@@ -18,6 +18,9 @@ namespace AkkaKv.Management;
 [SuppressMessage("Security", "MA0039", Justification = "A node's certificate names the node, not the address that discovery reports.")]
 internal sealed class ManagementTls(NodeTls tls)
 {
+    // A stranger can complete a handshake here, so each one counts. Programs and probes need about one a second.
+    private readonly AttemptLimiter _handshakes = new(NodeTls.AttemptsMax, TimeSpan.FromMilliseconds(50), tls.Clock);
+
     public void Secure(ListenOptions listen)
     {
         listen.Use(next => connection => LimitAsync(connection, next));
@@ -46,17 +49,14 @@ internal sealed class ManagementTls(NodeTls tls)
     private async Task LimitAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         IPAddress? address = (connection.RemoteEndPoint as IPEndPoint)?.Address;
-        int source = AttemptLimiter.BucketOf(address);
-        if (!tls.Attempts.TryTake(source))
+        if (!_handshakes.TryTake(AttemptLimiter.BucketOf(address)))
         {
-            Audit(address, NodeTls.TooManyAttempts);
+            Audit(address, "This address opens too many connections. It may retry in a moment.");
             return;
         }
 
         await next(connection);
-        if (connection.Items.ContainsKey(this))
-            tls.Attempts.Return(source);
-        else
+        if (!connection.Items.ContainsKey(this))
             Audit(address, "The TLS handshake failed. The port needs https, and other programs need certificates of the same authority.");
     }
 

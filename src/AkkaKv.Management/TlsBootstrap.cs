@@ -45,6 +45,9 @@ internal sealed class TlsBootstrap
         {
             switch (await TryAsync("Discovery", DecideAsync))
             {
+                case null:
+                    _contacts = [];
+                    break;
                 case JoinSelf when IsNeeded:
                     _cluster.Join(_cluster.SelfAddress);
                     return;
@@ -68,7 +71,10 @@ internal sealed class TlsBootstrap
             (_contacts, _contactsChangedAt) = ([.. found.Addresses], now);
         SeedNodesObservation?[] probes =
             await Task.WhenAll(_contacts.Select(contact => TryAsync($"The probe of {UrlOf(contact)}", () => ProbeAsync(contact))));
-        return await _decider.Decide(new(now, _contactsChangedAt, _contacts, [.. probes.OfType<SeedNodesObservation>()]));
+
+        // An attacker on the network can relay all probes to one program, even to this one. So each program counts once.
+        var responses = probes.OfType<SeedNodesObservation>().DistinctBy(static response => response.SourceAddress);
+        return await _decider.Decide(new(now, _contactsChangedAt, _contacts, [.. responses]));
     }
 
     private async Task<SeedNodesObservation> ProbeAsync(ResolvedTarget contact)

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
@@ -43,7 +44,7 @@ public sealed partial class ManagementTests
     public async Task Bootstrap_sends_no_request_to_a_program_of_another_authority()
     {
         using var forged = X509Certificate2.CreateFromPemFile(Authority("other").IssueNode("node-1"));
-        using var impostor = new TcpListener(System.Net.IPAddress.Loopback, _ports[1]);
+        using var impostor = new TcpListener(IPAddress.Loopback, _ports[1]);
         impostor.Start();
         await StartAsync(Listed(0), Authority("own"));
 
@@ -56,6 +57,26 @@ public sealed partial class ManagementTests
         });
 
         (end is IOException or AuthenticationException).ShouldBeTrue($"{end}");
+    }
+
+    [Fact]
+    public async Task A_program_whose_probes_are_relayed_back_to_it_founds_no_cluster()
+    {
+        using var relay = new TcpListener(IPAddress.Parse("127.0.0.2"), _ports[0]);
+        relay.Start();
+        ActorSystem system = await StartAsync(
+            new() { Port = _ports[0], Founders = 2, Endpoints = { $"127.0.0.1:{_ports[0]}", $"{relay.LocalEndpoint}" } }, Authority("own"));
+
+        // A program that has founded a cluster sends no further probe.
+        for (int round = 0; round < 4; round++)
+        {
+            using TcpClient probe = await relay.AcceptTcpClientAsync().WaitAsync(Wait.Long);
+            using TcpClient back = Connect("127.0.0.1");
+            (Stream from, Stream to) = (probe.GetStream(), back.GetStream());
+            await Task.WhenAny(from.CopyToAsync(to), to.CopyToAsync(from));
+        }
+
+        AkkaCluster.Get(system).State.Members.ShouldBeEmpty();
     }
 
     private static async Task RevokeAsync(ActorSystem system, string file, string adminFile)

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using AkkaKv.Cli.Shell;
 
 namespace AkkaKv.Cli.Load;
@@ -10,6 +11,12 @@ namespace AkkaKv.Cli.Load;
 /// </summary>
 internal sealed class FailedFileReader(ByteSource source, string keyField, int recordBytesMax) : IRecordReader
 {
+    // People edit these files. Without its misspelt header, a row of CSV would be read as JSON.
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    {
+        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow, AllowDuplicateProperties = false,
+    };
+
     /// <summary>A record in a JSON string: a control character takes six bytes.</summary>
     private readonly int _lineBytesMax = (recordBytesMax * 6) + (64 * 1024);
 
@@ -28,7 +35,7 @@ internal sealed class FailedFileReader(ByteSource source, string keyField, int r
     {
         try
         {
-            var failed = JsonSerializer.Deserialize<FailedRecord>(line.Source.Span, JsonSerializerOptions.Web);
+            var failed = JsonSerializer.Deserialize<FailedRecord>(line.Source.Span, Json);
             if (failed is { Record: null, RecordBase64: null })
                 return LoadItem.TooLong(line.Line, "the earlier load did not keep this record, because it was too long");
             byte[] record = failed!.Record is { } text ? Encoding.UTF8.GetBytes(text) : Convert.FromBase64String(failed.RecordBase64!);

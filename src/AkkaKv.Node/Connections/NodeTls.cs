@@ -14,8 +14,6 @@ internal sealed class NodeTls(NodeCertificates certificates, Action<AuditEvent> 
     /// <summary>Unfinished and failed handshakes of one address at once: enough for 64 nodes behind it.</summary>
     public const int AttemptsMax = 256;
 
-    public const string TooManyAttempts = "Too many TLS handshakes from this address have failed. It may retry in a moment.";
-
     // Akka's own transport, and macOS as a server, may have only TLS 1.2.
 #pragma warning disable CA5398 // The system's default may allow older versions.
     private const SslProtocols Versions = SslProtocols.Tls12 | SslProtocols.Tls13;

@@ -40,7 +40,7 @@ internal sealed class TlsSession(RecordStream records, IPAddress? address, NodeT
         bool isStranger = !IsDialled && Node is null;
         int source = AttemptLimiter.BucketOf(address);
         if (isStranger && !tls.Attempts.TryTake(source))
-            throw Refuse(NodeTls.TooManyAttempts);
+            throw Refuse("Too many TLS handshakes from this address have failed. It may retry in a moment.");
         var slot = new HandshakeSlot(isStranger ? tls.Slots : null);
         records.Handshake = slot;
         try

@@ -50,8 +50,8 @@ internal sealed record AccessDocument(
 
     /// <exception cref="JsonException">The bytes are damaged, or have a newer format.</exception>
     public static AccessDocument Decode(ReadOnlySpan<byte> json) =>
-        JsonSerializer.Deserialize(json, DocumentJson.Default.AccessDocument) is { Format: PresentFormat } document
-            ? document
+        JsonSerializer.Deserialize(json, DocumentJson.Default.DocumentFormat) is { Format: PresentFormat }
+            ? JsonSerializer.Deserialize(json, DocumentJson.Default.AccessDocument)!
             : throw new JsonException($"This release reads only format {PresentFormat}.");
 
     /// <summary>A cluster gets a second document only when empty nodes find none. The first one has its users.</summary>
@@ -60,9 +60,14 @@ internal sealed record AccessDocument(
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, DocumentJson.Default.AccessDocument);
 }
 
+/// <summary>Read first, because a newer format has unknown fields.</summary>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Skip)]
+internal sealed record DocumentFormat(int Format);
+
 // An unknown field would be lost at the next change, so a new field needs a new format.
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow, AllowDuplicateProperties = false)]
 [JsonSerializable(typeof(AccessDocument))]
+[JsonSerializable(typeof(DocumentFormat))]
 internal sealed partial class DocumentJson : JsonSerializerContext;
