@@ -41,6 +41,8 @@ public sealed class FailedFileTests : IDisposable
         string[] still = File.ReadAllLines(_scratch.File("still"));
         var record = JsonNode.Parse(still.ShouldHaveSingleItem()).ShouldNotBeNull();
         record["record"] = corrected;
+        string misspelt = _scratch.Write("misspelt", record.ToJsonString().Insert(1, "\"recrod\":\"\","));
+        (await CliRun.AgainstAsync(_store, "load", misspelt, "--key", "id", "--format", "failed")).Code.ShouldBe(ExitCode.LoadIncomplete);
         string mended = _scratch.Write("mended", record.ToJsonString());
         var last = await CliRun.AgainstAsync(_store, "load", mended, "--key", "id", "--format", "failed");
 
