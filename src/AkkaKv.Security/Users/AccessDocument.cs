@@ -49,10 +49,20 @@ internal sealed record AccessDocument(
         text.Replace(":", "", StringComparison.Ordinal).TrimStart('0').PadLeft(1, '0').ToUpperInvariant();
 
     /// <exception cref="JsonException">The bytes are damaged, or have a newer format.</exception>
-    public static AccessDocument Decode(ReadOnlySpan<byte> json) =>
-        JsonSerializer.Deserialize(json, DocumentJson.Default.DocumentFormat) is { Format: PresentFormat }
-            ? JsonSerializer.Deserialize(json, DocumentJson.Default.AccessDocument)!
-            : throw new JsonException($"This release reads only format {PresentFormat}.");
+    public static AccessDocument Decode(ReadOnlySpan<byte> json)
+    {
+        try
+        {
+            if (JsonSerializer.Deserialize(json, DocumentJson.Default.AccessDocument) is { Format: PresentFormat } document)
+                return document;
+        }
+        catch (JsonException) when (JsonSerializer.Deserialize(json, DocumentJson.Default.DocumentFormat) is { Format: not PresentFormat })
+        {
+            // The unknown fields of a newer format are not damage.
+        }
+
+        throw new JsonException($"This release reads only format {PresentFormat}.");
+    }
 
     /// <summary>A cluster gets a second document only when empty nodes find none. The first one has its users.</summary>
     public bool Supersedes(AccessDocument? other) => other is null || (Id == other.Id ? Revision > other.Revision : Id < other.Id);
@@ -60,7 +70,7 @@ internal sealed record AccessDocument(
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, DocumentJson.Default.AccessDocument);
 }
 
-/// <summary>Read first, because a newer format has unknown fields.</summary>
+/// <summary>The field that all formats have.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Skip)]
 internal sealed record DocumentFormat(int Format);
 

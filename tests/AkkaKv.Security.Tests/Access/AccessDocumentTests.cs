@@ -14,4 +14,8 @@ public sealed class AccessDocumentTests
         Should.Throw<JsonException>(() => AccessDocument.Decode([.. json[..^1], .. ",\"banned\":[]}"u8]));
         Should.Throw<JsonException>(() => AccessDocument.Decode([.. json[..^1], .. ",\"revoked\":[]}"u8]));
     }
+
+    [Fact]
+    public void A_newer_format_is_reported_instead_of_its_unknown_fields() =>
+        Should.Throw<JsonException>(() => AccessDocument.Decode("""{"format":2,"banned":[]}"""u8)).Message.ShouldContain("only format 1");
 }
