@@ -11,7 +11,7 @@ namespace AkkaKv.Cli.Load;
 /// </summary>
 internal sealed class FailedFileReader(ByteSource source, string keyField, int recordBytesMax) : IRecordReader
 {
-    // People edit these files. Without its misspelt header, a row of CSV would be read as JSON.
+    // People edit these files. If a misspelt "header" were ignored, a row of CSV would be read as JSON.
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow, AllowDuplicateProperties = false,
