@@ -18,7 +18,7 @@ internal sealed class CommandHost : IAsyncDisposable
     public const int RunningMax = 4;
 
     /// <summary>Slows a flood, so that a client has time to log in before its connection is the oldest.</summary>
-    public static readonly TimeSpan EvictionPause = TimeSpan.FromMilliseconds(50);
+    public static readonly TimeSpan FloodPause = TimeSpan.FromMilliseconds(50);
 
     // A full queue drains within the 30 s that a client waits for the greeting.
     private const int Backlog = 400;
@@ -44,6 +44,7 @@ internal sealed class CommandHost : IAsyncDisposable
     private readonly PendingLogins<Socket> _pending = new();
     private readonly Dictionary<Socket, (bool IsChange, Task Ended)> _running = [];
     private volatile bool _isClosed;
+    private int _owedPauses;
 
     private CommandHost(Socket listener, CommandTarget target) => (_listener, _target) = (listener, target);
 
@@ -115,6 +116,7 @@ internal sealed class CommandHost : IAsyncDisposable
                 // The thread that polls all sockets must not run a session.
                 Socket socket = await _listener.AcceptAsync();
                 await Task.Yield();
+                await PauseIfOwedAsync();
                 Task pause = Add(socket) is { } evicted ? EvictAsync(evicted) : Task.CompletedTask;
                 _ = ServeAsync(socket);
                 await pause;
@@ -125,6 +127,19 @@ internal sealed class CommandHost : IAsyncDisposable
                 await Task.Delay(AcceptPause, _target.Clock);
             }
         }
+    }
+
+    // A replayed ClientHello costs its sender nothing. All clients are one source, so a refusal would lock the operators out too.
+    private Task PauseIfOwedAsync()
+    {
+        lock (_gate)
+        {
+            if (_owedPauses == 0)
+                return Task.CompletedTask;
+            _owedPauses--;
+        }
+
+        return Task.Delay(FloodPause, _target.Clock);
     }
 
     /// <returns>A connection to close.</returns>
@@ -146,12 +161,13 @@ internal sealed class CommandHost : IAsyncDisposable
         if (!_isClosed)
             _target.Node.Access?.Audit(Eviction);
         socket.Dispose();
-        return Task.Delay(EvictionPause, _target.Clock);
+        return Task.Delay(FloodPause, _target.Clock);
     }
 
     private async Task ServeAsync(Socket socket)
     {
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        bool hasRequest = false;
         try
         {
             await CommandConnection.ServeAsync(socket, _target, BeginLogin, TryAdmit);
@@ -160,7 +176,9 @@ internal sealed class CommandHost : IAsyncDisposable
         {
             lock (_gate)
             {
-                _pending.Remove(socket);
+                // An evicted connection has had its pause.
+                if (_pending.Remove(socket) && !hasRequest && _target.Tls is not null)
+                    _owedPauses++;
                 _running.Remove(socket);
             }
 
@@ -170,6 +188,7 @@ internal sealed class CommandHost : IAsyncDisposable
 
         void BeginLogin()
         {
+            hasRequest = true;
             lock (_gate)
             {
                 if (_pending.Remove(socket))

@@ -48,6 +48,13 @@ internal sealed class CommandClient : IDisposable
         }
     }
 
+    /// <summary>A reset counts too.</summary>
+    public async Task WaitUntilClosedAsync()
+    {
+        await _stream.CopyToAsync(Stream.Null, _limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _limit.Token.ThrowIfCancellationRequested();
+    }
+
     public void Dispose()
     {
         _stream.Dispose();

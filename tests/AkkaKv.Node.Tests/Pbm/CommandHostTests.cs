@@ -131,6 +131,26 @@ public sealed class CommandHostTests : IDisposable
     }
 
     [Fact]
+    public async Task A_failed_handshake_delays_only_the_next_connection()
+    {
+        using TestAccess test = await TestAccess.StartAsync();
+        await using CommandHost host = Start(test, new NodeTls(test.Certificates, test.Events.Enqueue, test.Clock));
+        CommandClient stranger = await ConnectAsync();
+        await stranger.SendAsync(Ring);
+        await stranger.WaitUntilClosedAsync();
+
+        Task<CommandClient> connecting = ConnectAsync();
+        await _clock.EndPauseAsync();
+
+        CommandClient next = await connecting;
+        await next.SecureAsync(test.Certificates.ChainPolicy(), certificate: null);
+        await next.SendAsync(Ring);
+        (await next.ReadEndAsync()).End.ShouldBe(PbmEnd.Ok);
+        await next.WaitUntilClosedAsync();
+        await ConnectAsync();
+    }
+
+    [Fact]
     public async Task An_unfinished_request_has_a_deadline()
     {
         using TestAccess test = await TestAccess.StartAsync();
@@ -201,7 +221,7 @@ public sealed class CommandHostTests : IDisposable
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
             ITimer timer = base.CreateTimer(callback, state, dueTime, period);
-            if (dueTime == CommandHost.EvictionPause)
+            if (dueTime == CommandHost.FloodPause)
                 _pauses.Writer.TryWrite(dueTime);
             return timer;
         }
