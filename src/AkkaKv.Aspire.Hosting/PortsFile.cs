@@ -50,7 +50,9 @@ internal static class PortsFile
     {
         try
         {
-            return JsonSerializer.Deserialize<Contents>(File.ReadAllText(path)) is { Format: Format, Nodes: { } nodes }
+            using FileStream json = File.OpenRead(path);
+            return JsonSerializer.Deserialize<Contents>(json, JsonSerializerOptions.Strict) is { Format: Format, Nodes: { } nodes }
+                && Array.TrueForAll(nodes, static ports => ports is { Http: > 0 and <= ushort.MaxValue, Peer: > 0 and <= ushort.MaxValue })
                 ? nodes
                 : throw new JsonException($"It does not have the format {Format}.");
         }

@@ -66,6 +66,8 @@ public sealed class AspireHostingTests
     [InlineData("""{"Format":1,"Nodes":[{"Http":1,"Peer":2},{"Http":3,"Peer":4}]}""", "has the data of 2 nodes")]
     [InlineData("""{"Format":1,"Nodes":[{"Http":1,"Peer":2}]}""", "has the port 1, not 5")]
     [InlineData("""{"Format":2,"Nodes":[]}""", "does not have the format 1")]
+    [InlineData("""{"Format":1,"Nodes":[{"Http":5}]}""", "does not have the format 1")]
+    [InlineData("""{"Format":1,"Nodes":[{"Http":1,"Peer":2,"Redis":3}]}""", "cannot be read")]
     [InlineData("", "cannot be read")]
     public async Task A_data_directory_that_does_not_fit_is_refused(string ports, string reason)
     {

@@ -16,7 +16,9 @@ public static class AkkaKvOpenApi
         ArgumentNullException.ThrowIfNull(endpoints);
         ArgumentNullException.ThrowIfNull(prefix);
         var document = new Lazy<byte[]>(() => Encoding.UTF8.GetBytes(ApiDocument.TextOf(prefix)));
-        return endpoints.MapGroup(prefix).MapGet("/openapi.json", async context =>
+        RouteGroupBuilder group = endpoints.MapGroup(prefix);
+        RequestBodies.RefuseInReads(group);
+        return group.MapGet("/openapi.json", async context =>
         {
             (context.Response.ContentType, context.Response.ContentLength) = (Operation.Json, document.Value.Length);
             await ResponseBytes.WriteAsync(context.Response.BodyWriter, document.Value, context.RequestAborted);

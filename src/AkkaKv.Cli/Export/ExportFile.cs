@@ -1,4 +1,5 @@
 using System.Text.Json;
+using AkkaKv.Api.Spelling;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Storage.Disk;
 
@@ -90,7 +91,8 @@ internal sealed class ExportFile : IDisposable
         try
         {
             return File.Exists(path)
-                ? JsonSerializer.Deserialize<ExportPosition>(File.ReadAllBytes(path), JsonSerializerOptions.Strict)
+                ? JsonSerializer.Deserialize<ExportPosition>(SmallFile.Read(path, SmallFile.Bytes), JsonSerializerOptions.Strict)
+                    ?? throw new JsonException()
                 : null;
         }
         catch (JsonException)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using AkkaKv.Api.Spelling;
 using AkkaKv.Storage;
 using AkkaKv.Storage.Disk;
 
@@ -51,12 +52,12 @@ public sealed record HintLocation(string Kind, string Owner, int Partitions)
     {
         try
         {
-            return File.ReadAllLines(path);
+            return SmallFile.Read(path, SmallFile.Text).Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
             throw new StoreOpenException($"{path} says where the node's hints are and must be readable: {unreadable.Message} Give "
-                + "this process the right to read it.", unreadable);
+                + "this process the right to read it, or restore it from a backup.", unreadable);
         }
     }
 }

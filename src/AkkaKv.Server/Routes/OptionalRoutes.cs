@@ -43,6 +43,7 @@ internal static class OptionalRoutes
     private static void MapReference(IEndpointRouteBuilder routes)
     {
         RouteGroupBuilder group = routes.MapGroup("").WithMetadata(RoutePermissions.Public);
+        RequestBodies.RefuseInReads(group);
         group.MapAkkaKvOpenApi();
         group.MapScalarApiReference(Page, static page => page
             .WithTitle("AkkaKv").WithOpenApiRoutePattern(Document)

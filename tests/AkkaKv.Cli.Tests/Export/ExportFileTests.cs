@@ -48,6 +48,17 @@ public sealed class ExportFileTests : IDisposable
         file.Start.Cursor.ShouldBe(7UL);
     }
 
+    [Theory]
+    [InlineData("null")]
+    [InlineData("{")]
+    public void A_damaged_position_is_refused(string position)
+    {
+        string partial = _scratch.Write("old.partial", "first\n"u8.ToArray());
+        _scratch.Write("old.position", Encoding.UTF8.GetBytes(position));
+        Should.Throw<UsageException>(() => new ExportFile(Path.ChangeExtension(partial, null), "c1", null, resumes: true))
+            .Message.ShouldContain("is damaged");
+    }
+
     [Fact]
     public void Only_one_export_at_a_time_has_a_file()
     {

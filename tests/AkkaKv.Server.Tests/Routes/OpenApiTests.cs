@@ -120,6 +120,16 @@ public sealed class OpenApiTests(ServedNode node)
             (await server.Http.GetAsync(new Uri(page.RequestMessage!.RequestUri!, script))).StatusCode.ShouldBe(HttpStatusCode.OK);
     }
 
+    [Theory]
+    [InlineData("/openapi.json")]
+    [InlineData("/scalar/")]
+    public async Task The_reference_refuses_a_body(string path)
+    {
+        await using RoutesServer server = await RoutesServer.StartAsync(node.Facade());
+        using var request = new HttpRequestMessage(HttpMethod.Get, path) { Content = new StringContent("unread") };
+        (await server.Http.SendAsync(request)).StatusCode.ShouldBe(HttpStatusCode.BadRequest);
+    }
+
     private static async Task<DescribedClient> ClientOfAsync(RoutesServer server) =>
         new(server.Http, await server.Http.GetStringAsync("/openapi.json"));
 }
