@@ -20,11 +20,12 @@ internal sealed class CommandConnection(PbmLines lines, CommandTarget target, Co
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(1);
 
+    /// <param name="beginHandshake">Reports that a ClientHello has arrived.</param>
     /// <param name="beginLogin">Reports that a well-formed request has arrived.</param>
     /// <param name="tryAdmit">Takes a place for a command; the argument is true for a change of members.</param>
     [SuppressMessage("Security", "CA5359", Justification = "The login validates a client's certificate, and can explain a refusal.")]
     [SuppressMessage("Security", "MA0039", Justification = "As above.")]
-    public static async Task ServeAsync(Socket socket, CommandTarget target, Action beginLogin, Func<bool, bool> tryAdmit)
+    public static async Task ServeAsync(Socket socket, CommandTarget target, Action beginHandshake, Action beginLogin, Func<bool, bool> tryAdmit)
     {
         using var opening = new CancellationTokenSource(SilenceMax, target.Clock);
         try
@@ -38,8 +39,7 @@ internal sealed class CommandConnection(PbmLines lines, CommandTarget target, Co
             await lines.WriteAsync(new PbmGreeting(PbmGreeting.Current, secure is not null, requiresLogin), opening.Token);
             if (secure is not null)
             {
-                await secure.AuthenticateAsServerAsync(
-                    target.Tls!.ServerOptions(protocols: null, target.Tls.Certificates.PeerContext), opening.Token);
+                await secure.AuthenticateAsServerAsync((_, _, _, _) => new(AnswerHello()), state: null, opening.Token);
                 lines = new PbmLines(secure);
             }
 
@@ -54,6 +54,12 @@ internal sealed class CommandConnection(PbmLines lines, CommandTarget target, Co
         catch (Exception closed) when (IsClosed(closed))
         {
             // The client has left or is silent, or the host has closed the connection.
+        }
+
+        SslServerAuthenticationOptions AnswerHello()
+        {
+            beginHandshake();
+            return target.Tls!.ServerOptions(protocols: null, target.Tls.Certificates.PeerContext);
         }
     }
 

@@ -167,17 +167,17 @@ internal sealed class CommandHost : IAsyncDisposable
     private async Task ServeAsync(Socket socket)
     {
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        bool hasRequest = false;
+        bool owesPause = false;
         try
         {
-            await CommandConnection.ServeAsync(socket, _target, BeginLogin, TryAdmit);
+            await CommandConnection.ServeAsync(socket, _target, beginHandshake: () => owesPause = true, BeginLogin, TryAdmit);
         }
         finally
         {
             lock (_gate)
             {
                 // An evicted connection has had its pause.
-                if (_pending.Remove(socket) && !hasRequest && _target.Tls is not null)
+                if (_pending.Remove(socket) && owesPause)
                     _owedPauses++;
                 _running.Remove(socket);
             }
@@ -188,7 +188,7 @@ internal sealed class CommandHost : IAsyncDisposable
 
         void BeginLogin()
         {
-            hasRequest = true;
+            owesPause = false;
             lock (_gate)
             {
                 if (_pending.Remove(socket))

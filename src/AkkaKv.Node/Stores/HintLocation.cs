@@ -52,7 +52,7 @@ public sealed record HintLocation(string Kind, string Owner, int Partitions)
     {
         try
         {
-            return SmallFile.Read(path, SmallFile.Text).Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
+            return SmallFile.Read(path, SmallFile.Text).TrimEnd().Split(["\r\n", "\n"], StringSplitOptions.None);
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {

@@ -131,12 +131,16 @@ public sealed class CommandHostTests : IDisposable
     }
 
     [Fact]
-    public async Task A_failed_handshake_delays_only_the_next_connection()
+    public async Task Only_a_handshake_without_a_request_delays_the_next_connection()
     {
         using TestAccess test = await TestAccess.StartAsync();
         await using CommandHost host = Start(test, new NodeTls(test.Certificates, test.Events.Enqueue, test.Clock));
+        CommandClient plain = await ConnectAsync();
+        await plain.SendAsync(Ring);
+        await plain.WaitUntilClosedAsync();
         CommandClient stranger = await ConnectAsync();
-        await stranger.SendAsync(Ring);
+        await stranger.SecureAsync(test.Certificates.ChainPolicy(), certificate: null);
+        await stranger.SendAsync("?\n"u8.ToArray());
         await stranger.WaitUntilClosedAsync();
 
         Task<CommandClient> connecting = ConnectAsync();
