@@ -62,6 +62,18 @@ def start(options, data, systems):
         log_in(options, [systems[variant, protocol] for protocol in PROTOCOLS], certs, f"{data}/{variant}.token")
 
 
+def start_apart(options, data, systems):
+    """Keeps one core for the load generator, so that its own TLS takes no time from the nodes. A process inherits its parent's cores."""
+    *others, own = sorted(os.sched_getaffinity(0))
+    if not others:
+        raise SystemExit("--own-core needs two cores")
+    # On a single core, .NET would otherwise wait ten times as long before it optimizes code.
+    os.environ["DOTNET_TC_DelaySingleProcMultiplier"] = "1"
+    os.sched_setaffinity(0, others)
+    start(options, data, systems)
+    os.sched_setaffinity(0, {own})
+
+
 def measure(options, systems):
     """The rates of the rounds, by protocol, pipeline, operation and variant."""
     data, rates = compare.SMALL._replace(keys=options.keys), collections.defaultdict(list)
@@ -99,6 +111,7 @@ def read_options():
     parser.add_argument("--first-warmup", type=float, default=20, help="seconds for each cluster and protocol")
     parser.add_argument("--keys", type=int, default=compare.SMALL.keys, help="with values of 100 bytes")
     parser.add_argument("--only-tls", dest="variants", action="store_const", const=VARIANTS[:2], default=VARIANTS, help="two clusters")
+    parser.add_argument("--own-core", action="store_true", help="the load generator has one core, and the nodes have the others")
     # No measurement is repeated, which bounds the time of the run.
     parser.set_defaults(deadline=0)
     return parser.parse_args()
@@ -110,7 +123,7 @@ def main():
     with tempfile.TemporaryDirectory(prefix="akkakv-security-") as data:
         os.environ["AKKAKV_CONFIG_DIR"] = data
         try:
-            start(options, data, systems)
+            (start_apart if options.own_core else start)(options, data, systems)
             print_table(options.variants, measure(options, systems))
         finally:
             for system in systems.values():
