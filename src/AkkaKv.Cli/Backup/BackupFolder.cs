@@ -84,7 +84,7 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest)
         string path = Path.Combine(folder, ManifestName);
         try
         {
-            // Its size grows with the cluster's data. As a stream, any other file is refused at its first wrong byte.
+            // A manifest grows with the data, so it has no size limit. Streaming stops at the first invalid byte.
             using FileStream json = File.OpenRead(path);
             if (JsonSerializer.Deserialize<BackupManifest>(json, Json) is { Format: Format, Nodes.Count: > 0 } manifest
                 && manifest.Nodes.All(static node => node is not null && node.Files.All(static file => file is not null)))

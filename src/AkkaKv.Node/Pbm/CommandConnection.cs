@@ -25,7 +25,8 @@ internal sealed class CommandConnection(PbmLines lines, CommandTarget target, Co
     /// <param name="tryAdmit">Takes a place for a command; the argument is true for a change of members.</param>
     [SuppressMessage("Security", "CA5359", Justification = "The login validates a client's certificate, and can explain a refusal.")]
     [SuppressMessage("Security", "MA0039", Justification = "As above.")]
-    public static async Task ServeAsync(Socket socket, CommandTarget target, Action beginHandshake, Action beginLogin, Func<bool, bool> tryAdmit)
+    public static async Task ServeAsync(
+        Socket socket, CommandTarget target, Action beginHandshake, Action beginLogin, Func<bool, bool> tryAdmit)
     {
         using var opening = new CancellationTokenSource(SilenceMax, target.Clock);
         try
