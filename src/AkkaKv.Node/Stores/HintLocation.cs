@@ -52,7 +52,8 @@ public sealed record HintLocation(string Kind, string Owner, int Partitions)
     {
         try
         {
-            return SmallFile.Read(path, SmallFile.Text).TrimEnd().Split(["\r\n", "\n"], StringSplitOptions.None);
+            string[] lines = SmallFile.Read(path, SmallFile.Text).Split(["\r\n", "\n"], StringSplitOptions.None);
+            return lines is [.., ""] ? lines[..^1] : lines;
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {

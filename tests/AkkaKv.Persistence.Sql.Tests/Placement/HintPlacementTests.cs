@@ -131,7 +131,7 @@ public sealed class HintPlacementTests : IDisposable
         var location = new HintLocation("sqlite", "akkakv-hints-1", 16);
         location.WriteTo(_directory.Path);
         HintLocation.ReadFrom(_directory.Path).ShouldBe(location);
-        foreach (string damaged in new[] { "", "sqlite\n", "sqlite\nx\nmany\n", "\n\n\n", "sqlite\nakkakv-\u00ff\n16\n" })
+        foreach (string damaged in new[] { "", "sqlite\n", "sqlite\nx\nmany\n", "\n\n\n", "sqlite\n\u00ff\n16\n", "sqlite\nx\n16\n\n" })
         {
             File.WriteAllText(Path.Combine(_directory.Path, HintLocation.FileName), damaged, System.Text.Encoding.Latin1);
             Should.Throw<StoreOpenException>(() => HintLocation.ReadFrom(_directory.Path)).Message.ShouldContain(HintLocation.FileName);
