@@ -4,6 +4,7 @@ using AkkaKv.Api;
 using AkkaKv.Cli.Export;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client;
+using AkkaKv.Storage.Backup;
 using AkkaKv.Storage.Disk;
 
 namespace AkkaKv.Cli.Backup;
@@ -60,28 +61,21 @@ internal sealed class BackupCreateCommand(Terminal terminal, ConnectionFlags con
         string folder = Path.Combine(directory, manifest.StartedAt.ToString("yyyyMMdd'T'HHmmss.fff'Z'", CultureInfo.InvariantCulture));
         if (Path.Exists(folder))
             throw new UsageException($"{folder} exists. Start the backup again");
-        var backup = new BackupFolder(new LocalDisk(folder).Directory, manifest);
+        var backup = new BackupFolder(folder, manifest);
         var printer = new BackupPrinter(terminal, connection.IsJson(parse));
-        bool isComplete = false;
-        try
+        var writer = new BackupWriter(new LocalVolume(), folder, previous?.Folder);
+        if (!await writer.WriteAsync([.. nodes.Select(node => node.ToSource(previous, cancellation))], Verify, backup.EncodeManifest()))
+            return ExitCode.StoreDamaged;
+        printer.PrintCreated(backup, nodes.Sum(static node => node.BytesCopied), writer.BytesLinked);
+        return ExitCode.Ok;
+
+        bool Verify()
         {
-            await Task.WhenAll(nodes.Select(node => node.CopyAsync(backup, previous, cancellation)));
-            string remedy = nodes.Any(static node => node.BytesLinked > 0)
+            string remedy = writer.BytesLinked > 0
                 ? "The damage may be in a file of the earlier backups: verify them, and back up with --full"
                 : "Run 'akkakv repair', then back up again";
-            if (!printer.Verify(backup, keys: null, $"No backup was made. {remedy}", cancellation))
-                return ExitCode.StoreDamaged;
-            backup.Save();
-            isComplete = true;
+            return printer.Verify(backup, keys: null, $"No backup was made. {remedy}", cancellation);
         }
-        finally
-        {
-            if (!isComplete)
-                Directory.Delete(folder, recursive: true);
-        }
-
-        printer.PrintCreated(backup, nodes.Sum(static node => node.BytesCopied), nodes.Sum(static node => node.BytesLinked));
-        return ExitCode.Ok;
     }
 
     // While partitions move, a key may reach one node after its checkpoint and leave another before its checkpoint.

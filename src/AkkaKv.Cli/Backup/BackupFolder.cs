@@ -1,6 +1,7 @@
 using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Cli.Shell;
+using AkkaKv.Storage.Backup;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Inspection;
@@ -17,8 +18,6 @@ internal sealed record BackupManifest(
 internal sealed record BackupFolder(string Folder, BackupManifest Manifest)
 {
     public const int Format = 1;
-
-    private const string ManifestName = "backup.json";
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Strict)
     {
@@ -54,7 +53,7 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest)
 
     public string FolderOf(CheckpointInfo node) => Below(Folder, node.Node);
 
-    public void Save() => WholeFile.Replace(new LocalDisk(Folder), ManifestName, JsonSerializer.SerializeToUtf8Bytes(Manifest, Json));
+    public byte[] EncodeManifest() => JsonSerializer.SerializeToUtf8Bytes(Manifest, Json);
 
     /// <summary>The files of a node that are missing or have another length.</summary>
     public IReadOnlyList<StoreDamage> MissingFilesOf(CheckpointInfo node) =>
@@ -77,11 +76,11 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest)
         return store.Check().Damage;
     }
 
-    private static bool IsBackup(string folder) => File.Exists(Path.Combine(folder, ManifestName));
+    private static bool IsBackup(string folder) => File.Exists(Path.Combine(folder, BackupWriter.ManifestName));
 
     private static BackupFolder Read(string folder)
     {
-        string path = Path.Combine(folder, ManifestName);
+        string path = Path.Combine(folder, BackupWriter.ManifestName);
         try
         {
             // A manifest grows with the data, so it has no size limit. Streaming stops at the first invalid byte.

@@ -1,11 +1,11 @@
 using AkkaKv.Api;
 using AkkaKv.Cli.Export;
 using AkkaKv.Client.Reports;
-using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Backup;
 
 namespace AkkaKv.Cli.Backup;
 
-/// <summary>Copies a checkpoint of one node into a backup. Files that the previous backup has become hard links to these.</summary>
+/// <summary>Reads a checkpoint of one node for a backup, with retries and progress.</summary>
 internal sealed class NodeDownload(string name, ICheckpoints node, ProgressLine progress) : IAsyncDisposable
 {
     private const int AttemptsMax = 10;
@@ -18,9 +18,6 @@ internal sealed class NodeDownload(string name, ICheckpoints node, ProgressLine 
     /// <summary>The bytes that came over the network.</summary>
     public long BytesCopied { get; private set; }
 
-    /// <summary>The bytes of the files that are shared with the previous backup.</summary>
-    public long BytesLinked { get; private set; }
-
     public async Task OpenAsync(CancellationToken cancellation)
     {
         Checkpoint = await RetryAsync(() => node.OpenCheckpointAsync(cancellation), cancellation);
@@ -31,21 +28,11 @@ internal sealed class NodeDownload(string name, ICheckpoints node, ProgressLine 
         }
     }
 
-    public async Task CopyAsync(BackupFolder backup, BackupFolder? previous, CancellationToken cancellation)
-    {
-        var disk = new LocalDisk(backup.FolderOf(Checkpoint!));
-        HashSet<CheckpointFile> known = [.. previous?.Manifest.Nodes.FirstOrDefault(before => before.Node == name)?.Files ?? []];
-        foreach ((int number, CheckpointFile file) in Checkpoint!.Files.Index())
-        {
-            bool isKnown = file.Tag is not null && known.Contains(file);
-            if (isKnown && disk.TryLink(BackupFolder.Below(previous!.FolderOf(Checkpoint), file.Name), file.Name))
-                BytesLinked += file.Bytes;
-            else
-                await CopyAsync(disk, file, number, cancellation);
-        }
-
-        disk.SyncDirectory();
-    }
+    public BackupSource ToSource(BackupFolder? previous, CancellationToken cancellation) => new(
+        BackupFolder.Below("", name),
+        [.. Checkpoint!.Files.Select(static file => (BackupFolder.Below("", file.Name), file.Bytes, file.Tag))],
+        [.. FilesIn(previous).Select(static file => (file.Name, file.Bytes, file.Tag))],
+        (index, offset) => ReadAsync(index, offset, cancellation));
 
     // A checkpoint that cannot be closed expires.
     public async ValueTask DisposeAsync()
@@ -54,26 +41,16 @@ internal sealed class NodeDownload(string name, ICheckpoints node, ProgressLine 
             await node.CloseCheckpointAsync(Checkpoint.Id, CancellationToken.None);
     }
 
-    private async Task CopyAsync(LocalDisk disk, CheckpointFile file, int number, CancellationToken cancellation)
+    private IReadOnlyList<CheckpointFile> FilesIn(BackupFolder? backup) =>
+        backup?.Manifest.Nodes.FirstOrDefault(copy => copy.Node == name)?.Files ?? [];
+
+    private async Task<byte[]> ReadAsync(int index, long offset, CancellationToken cancellation)
     {
-        using IStoreFile copy = disk.Create(BackupFolder.Below("", file.Name));
-        for (long offset = 0; offset < file.Bytes;)
-        {
-            byte[] part = await RetryAsync(() => node.ReadCheckpointAsync(Checkpoint!.Id, file.Name, offset, cancellation), cancellation);
-            if (part.Length == 0)
-            {
-                // The zeros at the end of the last segment take no disk space this way.
-                copy.WriteAt(file.Bytes - 1, [0]);
-                break;
-            }
-
-            copy.WriteAt(offset, part);
-            offset += part.Length;
-            BytesCopied += part.Length;
-            progress.Update($"{name}: file {number + 1} of {Checkpoint!.Files.Count}, {Shown.Count(BytesCopied)} bytes copied");
-        }
-
-        copy.Sync();
+        string file = Checkpoint!.Files[index].Name;
+        byte[] part = await RetryAsync(() => node.ReadCheckpointAsync(Checkpoint.Id, file, offset, cancellation), cancellation);
+        BytesCopied += part.Length;
+        progress.Update($"{name}: file {index + 1} of {Checkpoint.Files.Count}, {Shown.Count(BytesCopied)} bytes copied");
+        return part;
     }
 
     private async Task<T> RetryAsync<T>(Func<ValueTask<KvResult<T>>> call, CancellationToken cancellation)

@@ -22,6 +22,9 @@ internal sealed class SimDisk(string directory, RandomSource random) : IStoreDis
     /// <summary>The power fails in the n-th call from now on; 0 for never.</summary>
     public int CallsUntilPowerCut { get; set; }
 
+    /// <summary>Replaces <see cref="CallsUntilPowerCut"/> for disks that fail together. It may throw the error of a call.</summary>
+    public Func<bool>? SharedFaults { get; init; }
+
     /// <summary>The number of next syncs that fail.</summary>
     public int FailingSyncs { get; set; }
 
@@ -68,7 +71,16 @@ internal sealed class SimDisk(string directory, RandomSource random) : IStoreDis
         return file;
     }
 
-    public IStoreFile Open(string name) => _names.TryGetValue(name, out SimFile? file) ? file : throw new FileNotFoundException(name);
+    public IStoreFile Open(string name) => Find(name) ?? throw new FileNotFoundException(name);
+
+    public SimFile? Find(string name) => _names.GetValueOrDefault(name);
+
+    /// <summary>Adds a hard link to the file of the same name in another folder.</summary>
+    public void Link(string name, SimDisk other)
+    {
+        Step();
+        _names.Add(name, other._names[name]);
+    }
 
     public void Delete(string name)
     {
@@ -135,7 +147,7 @@ internal sealed class SimDisk(string directory, RandomSource random) : IStoreDis
     }
 
     /// <summary>Counts a call that changes the disk; true when the power fails in this one.</summary>
-    public bool PowerGoesNow() => CallsUntilPowerCut > 0 && --CallsUntilPowerCut == 0;
+    public bool PowerGoesNow() => SharedFaults?.Invoke() ?? (CallsUntilPowerCut > 0 && --CallsUntilPowerCut == 0);
 
     private void Step()
     {

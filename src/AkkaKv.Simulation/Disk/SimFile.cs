@@ -21,6 +21,8 @@ internal sealed class SimFile(SimDisk disk) : IStoreFile
 
     public long Length { get; private set; }
 
+    public ReadOnlySpan<byte> Content => _current.AsSpan(0, (int)Length);
+
     /// <summary>
     /// Everything before this offset was durable before something else was written and synced after it: damage there
     /// must be reported as corruption and cannot be taken for a torn tail.
@@ -90,7 +92,8 @@ internal sealed class SimFile(SimDisk disk) : IStoreFile
         }
 
         _pending.Clear();
-        _current = (byte[])_durable.Clone();
+        if (!_current.AsSpan().SequenceEqual(_durable))
+            _current = (byte[])_durable.Clone();
         Length = Math.Min(Length, _current.Length);
         _written = Math.Min(_written, Length);
         _synced = Math.Min(_synced, Length);

@@ -1,7 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Simulation.Disk;
 using AkkaKv.Simulation.World;
-using AkkaKv.Storage.Backup;
 using AkkaKv.Storage.Inspection;
 
 namespace AkkaKv.Simulation.Running;
@@ -19,6 +18,10 @@ internal sealed class BackupDrill(SimWorld world)
     private const int PauseTicksMax = 2 * (int)TimeSpan.TicksPerSecond;
 
     private readonly RandomSource _random = world.Streams.Of("backups");
+    private readonly List<CheckpointSnapshot> _checkpoints = [];
+
+    /// <summary>The checkpoints that were copied, in that order.</summary>
+    public IReadOnlyList<CheckpointSnapshot> Checkpoints => _checkpoints;
 
     public void Start()
     {
@@ -34,23 +37,12 @@ internal sealed class BackupDrill(SimWorld world)
         {
             using (checkpoint)
             {
-                if (!life.Node.IsRotten)
-                    Compare(life.Node, CopyOf(checkpoint, _random), served);
+                if (life.Node.IsRotten)
+                    return;
+                _checkpoints.Add(new CheckpointSnapshot(life.Node.Id, checkpoint));
+                Compare(life.Node, _checkpoints[^1].ToDisk(_random), served);
             }
         })));
-
-    public static SimDisk CopyOf(StoreCheckpoint checkpoint, RandomSource random)
-    {
-        var disk = new SimDisk("/backup", random);
-        foreach ((string name, long bytes, _) in checkpoint.Files())
-        {
-            var content = new byte[bytes];
-            checkpoint.Read(name, 0, content.Length)!.CopyTo(content, 0);
-            disk.Create(name).WriteAt(0, content);
-        }
-
-        return disk;
-    }
 
     private void Compare(SimNode node, SimDisk copy, IReadOnlyList<(StoreKey Key, ReadOnlyMemory<byte> Object)> served)
     {

@@ -72,7 +72,7 @@ internal sealed class RestoreDrill(SimWorld world)
         }
 
         using (made)
-            backup.Add(BackupDrill.CopyOf(made!, _random));
+            backup.Add(new CheckpointSnapshot(node.Id, made!).ToDisk(_random));
     }
 
     private KvError? Restore(DrillCluster cluster, ClusterCopy backup, EntryKey key)

@@ -28,6 +28,7 @@ public sealed class SimulationRun
     private readonly List<PlannedFault> _schedule;
     private readonly OperatorSession[] _operators;
     private readonly HealedCluster _healed;
+    private readonly BackupDrill _backups;
     private readonly IdSession[] _idSessions;
     private readonly StructureWorkload? _structures;
     private readonly StrongWorkload? _strong;
@@ -56,6 +57,7 @@ public sealed class SimulationRun
         _schedule.RemoveAll(fault => options.Without.Contains(fault.Index));
         _operators = shape.Changes ? [new OperatorSession(_world, _network, 0), new OperatorSession(_world, _network, 1)] : [];
         _healed = new HealedCluster(_world, _network, _checkers.Reachability, _plan, _clients, _history);
+        _backups = new BackupDrill(_world);
         _structures = options.Structures ? new StructureWorkload(_world, _plan.FaultTicks, isVaried: options.Seed % 2 == 1) : null;
         _strong = options.Strong ? new StrongWorkload(_world, _plan.FaultTicks) : null;
         _idSessions =
@@ -122,6 +124,7 @@ public sealed class SimulationRun
         new IdRevival(_world).Run();
         new SilenceDrill(_world, _network, _checkers.Reachability).Run();
         new DeclaredDeadDrill(_world).Run();
+        new BackupCrashDrill(_world, _backups.Checkpoints).Run();
         new RestoreDrill(_world).Run();
     }
 
@@ -146,7 +149,7 @@ public sealed class SimulationRun
 
     private bool WorkUnderFaults()
     {
-        new BackupDrill(_world).Start();
+        _backups.Start();
         _faults.Start(_schedule);
         foreach (ClientSession session in _sessions)
             session.StartBusy();

@@ -16,6 +16,9 @@ public sealed record WorldSeams
     /// <summary>The disk as the store sees it, each time a node starts.</summary>
     public Func<IStoreDisk, IStoreDisk> Disk { get; init; } = disk => disk;
 
+    /// <summary>A folder of a backup as its writer sees it.</summary>
+    public Func<IStoreDisk, IStoreDisk> BackupDisk { get; init; } = disk => disk;
+
     /// <summary>Changes the shape that the seed drew.</summary>
     internal Func<WorldShape, WorldShape> Shape { get; init; } = shape => shape;
 

@@ -86,10 +86,6 @@ public sealed class LocalDisk : IStoreDisk
     /// <inheritdoc/>
     public void SyncDirectory() => Guard(() => SystemCalls.Current.SyncDirectory(Directory));
 
-    /// <summary>Adds a hard link to a file of another directory.</summary>
-    /// <returns>False when that is not possible, for example on a file system without hard links.</returns>
-    public bool TryLink(string existingPath, string name) => SystemCalls.Current.TryLink(existingPath, PathOf(name));
-
     // The process id only explains the lock to others. A node must be able to start on a full disk.
     private static void WriteHolder(SafeFileHandle file)
     {

@@ -11,6 +11,7 @@ using AkkaKv.Core.Ring;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Running;
 using AkkaKv.Simulation.World;
+using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Simulation.Tests.Mutants;
@@ -72,6 +73,10 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         new("never scrubs", HealedCluster.DamageIsRemoved, new WorldSeams { Store = options => options with { ScrubDelay = TimeSpan.MaxValue } }),
         OfActor("leaves a key out of a scan", ScanInspection.Promise, ActorRole.Replica, () => new ListsOneKeyLess()),
         new("empties a replaced file that a backup still reads", BackupDrill.Promise, new WorldSeams { Disk = disk => new EmptiesDeletedFiles(disk) }),
+        OfBackup("syncs no file of a backup", disk => new SyncsNoFile(disk)),
+        OfBackup("does not sync the nodes' folders in a backup", disk => new SyncsOnlyTheTopFolder(disk)),
+        OfBackup("writes the manifest of a backup in place", disk => new WritesTheManifestInPlace(disk)),
+        OfBackup("deletes a failed backup in any order", disk => new KeepsTheManifest(disk)),
         new("restores a key without its context", RestoreDrill.Promise, new WorldSeams { RestoreContext = _ => null }),
         new("keeps the writer id of a restored directory", Dots, new WorldSeams { Store = options => options with { RenewWriter = false } }),
         OfActor("does not update its Merkle tree", Agreement, ActorRole.Replica, () => new LeavesTreeAsItWas()),
@@ -230,6 +235,9 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
     {
         Seams = mutant.Seams with { Shape = shape => shape with { DeclaresLiving = true, FarewellTime = 20 * TimeSpan.TicksPerSecond } },
     };
+
+    private static Mutant OfBackup(string name, Func<IStoreDisk, IStoreDisk> disk) =>
+        new(name, BackupCrashDrill.Promise, new WorldSeams { BackupDisk = disk });
 
     private static Mutant OfRead(string name, string promise, Func<Mutation> make) =>
         new(name, promise, Changing(ActorRole.Gateway, () => new Unchanged(), actor => actor is ReadCoordinator ? make() : null));

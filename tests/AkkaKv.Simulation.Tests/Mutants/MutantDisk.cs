@@ -15,7 +15,7 @@ internal abstract class MutantDisk(IStoreDisk inner) : IStoreDisk
 
     public IReadOnlyList<string> List() => Inner.List();
 
-    public IStoreFile Create(string name) => Change(Inner.Create(name));
+    public virtual IStoreFile Create(string name) => Change(Inner.Create(name));
 
     public IStoreFile Open(string name) => Change(Inner.Open(name));
 
@@ -23,7 +23,7 @@ internal abstract class MutantDisk(IStoreDisk inner) : IStoreDisk
 
     public virtual void Rename(string from, string to) => Inner.Rename(from, to);
 
-    public void SyncDirectory() => Inner.SyncDirectory();
+    public virtual void SyncDirectory() => Inner.SyncDirectory();
 
     /// <summary>Puts a mutant in the place of a file.</summary>
     protected virtual IStoreFile Change(IStoreFile file) => file;

@@ -44,7 +44,7 @@ public sealed class LocalDiskTests : IDisposable
         var disk = new LocalDisk(_directory.Path);
         using IStoreFile file = disk.Create("segment");
         file.WriteAt(0, new byte[100]);
-        disk.TryLink(Path.Combine(disk.Directory, "segment"), "copy").ShouldBeTrue();
+        SystemCalls.Current.TryLink(Path.Combine(disk.Directory, "segment"), Path.Combine(disk.Directory, "copy")).ShouldBeTrue();
 
         disk.Delete("segment");
         (file.TryShrinkDeleted(10), file.Length).ShouldBe((false, 100));
