@@ -26,6 +26,8 @@ internal static class StoreSpace
             for (int write = 0; write < 300; write++)
                 store.Write([write % 8], value);
         });
+        Measure("250,000 keys of 1 KiB, 12 random overwrites for each", store => Overwrite(store, 250_000, 1024, TurnWrites));
+        Measure("250 keys of 1 MiB, 12 random overwrites for each", store => Overwrite(store, 250, LargeBytes, turnWrites: 4));
         Measure("200,000 keys of 100 bytes, each written and removed 15 times, half of them live", store =>
         {
             byte[] value = Samples.Bytes(100);
@@ -41,6 +43,14 @@ internal static class StoreSpace
         });
     }
 
+    private static void Overwrite(RunningStore store, int keys, int valueBytes, int turnWrites)
+    {
+        byte[] value = Samples.Bytes(valueBytes);
+        var random = new Random(1);
+        foreach (int[] turn in Enumerable.Range(0, 13 * keys).Select(write => write < keys ? write : random.Next(keys)).Chunk(turnWrites))
+            store.Write(turn, value);
+    }
+
     private static void Measure(string name, Action<RunningStore> churn) => BenchDirectory.Use(path => Measure(name, path, churn));
 
     private static void Measure(string name, string directory, Action<RunningStore> churn)
@@ -51,14 +61,15 @@ internal static class StoreSpace
         TimeSpan took = Stopwatch.GetElapsedTime(began);
         long most = store.BytesMax;
         store.WaitUntilCompacted();
+        TimeSpan settling = Stopwatch.GetElapsedTime(began) - took;
         StoreStatus status = store.Status;
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{name}: {status.BytesWritten / 1e6:0} MB written in {took.TotalSeconds:0.0} s, {status.LiveBytes / 1e6:0.0} MB live"));
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"    files: at most {most / 1e6:0} MB meanwhile, {store.FileBytes() / 1e6:0} MB once idle, of which the log uses " +
-                $"{status.LogBytes / 1e6:0.0} MB; {status.Compaction!.Runs} compactions copied " +
+            $"    files: at most {most / 1e6:0} MB meanwhile, {store.FileBytes() / 1e6:0} MB after {settling.TotalSeconds:0} s idle, " +
+                $"of which the log uses {status.LogBytes / 1e6:0.0} MB; {status.Compaction!.Runs} compactions copied " +
                 $"{status.Compaction.BytesCopied / 1e6:0.0} MB"));
     }
 }
@@ -114,9 +125,10 @@ internal sealed class RunningStore : IDisposable
     /// <summary>Serves the compaction until it has found nothing to do for two intervals.</summary>
     public void WaitUntilCompacted()
     {
-        for (long runs = -1; runs != Status.Compaction!.Runs;)
+        // Silence is not enough: the compaction asks the loop nothing while it writes indexes or deletes files.
+        for (CompactionStatus? before = null; before != Status.Compaction || before!.Percent is not null;)
         {
-            runs = Status.Compaction.Runs;
+            before = Status.Compaction;
             while (_completed.TryTake(out StoreCompletion? completion, TimeSpan.FromSeconds(2.5)))
                 _port.Complete(completion, Receive);
         }

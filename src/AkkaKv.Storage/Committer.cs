@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Storage.Compaction;
 using AkkaKv.Core.Replica;
 using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Index;
@@ -49,8 +50,8 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     /// <summary>The oldest comes first. Safe to read from any thread, because the list is replaced and never changed.</summary>
     public IReadOnlyList<SlowCommit> LastSlowCommits { get; private set; } = [];
 
-    /// <summary>The time that all commits took, in timestamps of <see cref="StoreOptions.Time"/>. Safe to read from any thread.</summary>
-    public long CommitTicks => Volatile.Read(ref _commitTicks);
+    /// <summary>Times are in timestamps of <see cref="StoreOptions.Time"/>. Safe to read from any thread.</summary>
+    public WriterFigures Figures => new(engine.BytesWritten, Commits, Volatile.Read(ref _commitTicks));
 
     /// <summary>The time until <see cref="RunIdle"/> has work; null when it has none.</summary>
     public TimeSpan? IdleDelay

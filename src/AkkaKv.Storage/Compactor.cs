@@ -36,7 +36,7 @@ internal sealed class Compactor
     private volatile int _awaited;
     private bool _isResting;
     private bool _isNoticed;
-    private bool _isUrgent;
+    private long _urgentAfterBytes = long.MaxValue;
     private bool _isCramped;
     private bool _stopping;
 
@@ -136,6 +136,8 @@ internal sealed class Compactor
 
     private bool IsShort => _space.Status.Shortage is not null;
 
+    private bool IsUrgent => _log.Engine.BytesWritten >= _urgentAfterBytes;
+
     private bool IsHeld => _scope.Segments.Files.Any(static file => file.IsHeld);
 
     private IEnumerable<CompactionStep> Run()
@@ -143,7 +145,7 @@ internal sealed class Compactor
         long looked = -1;
         while (true)
         {
-            _pace.Observe(Figures(), isCompacting: false);
+            _pace.Observe(_committer.Figures, isCompacting: false);
             // Read before the loops are asked for damaged keys: only then do their answers cover these segments.
             uint complete = _sealed;
             foreach (CompactionStep step in DamageAndRotationSteps(complete))
@@ -160,8 +162,9 @@ internal sealed class Compactor
                 var use = new IReadOnlyDictionary<uint, long>[_loops.Length];
                 yield return new CompactionStep(OnLoops: (loop, index) => use[loop] = index.Files.Copy());
                 IReadOnlyList<LogFile> run = _options.Compacts || IsShort || _isCramped ? Choose(use, last) : [];
-                // The files that are replaced next need no index any more.
-                foreach (CompactionStep step in _indexes.Write(_scope.Segments.Files.TakeWhile(file => file.Name.Last <= last).Except(run)))
+                // The files that are replaced next need no index any more. The others wait for an urgent run.
+                IEnumerable<LogFile> kept = _scope.Segments.Files.TakeWhile(file => file.Name.Last <= last).Except(run);
+                foreach (CompactionStep step in _indexes.Write(kept.TakeWhile(_ => run.Count == 0 || !IsUrgent)))
                     yield return step;
                 if (_indexes.HasFailed)
                     looked = -1;
@@ -176,7 +179,7 @@ internal sealed class Compactor
 
             if (Scrubber.IsScrubDue)
             {
-                _isUrgent = false;
+                _urgentAfterBytes = long.MaxValue;
                 foreach (CompactionStep step in Scrubber.VerifyNextFile())
                     yield return step;
                 continue;
@@ -208,11 +211,13 @@ internal sealed class Compactor
             .. _scope.Segments.Files.TakeWhile(file => file.Name.Last <= last)
                 .Select(file => new FileNeed(file, staying.Contains(file) ? TooMuch(file) : live.GetValueOrDefault(file.Name.Id))),
         ];
-        _isUrgent = IsShort || files.Sum(file => file.File.Bytes) > (2 * files.Sum(file => file.LiveBytes)) + _options.SegmentBytes;
+        long headroom = CompactionPace.UrgentLogBytes(files.Sum(file => file.LiveBytes), _options.SegmentBytes) - _log.Engine.LogBytes;
+        _urgentAfterBytes = IsShort ? 0 : _log.Engine.BytesWritten + headroom;
         double gainMin = IsShort ? RunChoice.GainWhileFull : _pace.IsIdle ? RunChoice.GainWhileIdle : RunChoice.GainWhileBusy;
-        (int filesMax, long copyBytesMax) = _isCramped ? (1, _space.ForCompaction) : (RunChoice.FilesMax, long.MaxValue);
+        long runBytesMax = _isCramped ? 0 : IsUrgent ? (long)(RunChoice.UrgentRunSegments * _options.SegmentBytes) : long.MaxValue;
+        long copyBytesMax = _isCramped ? _space.ForCompaction : long.MaxValue;
         _isCramped = false;
-        ChosenRun best = RunChoice.Of(files, _options.SegmentBytes, gainMin, filesMax, copyBytesMax);
+        ChosenRun best = RunChoice.Of(files, _options.SegmentBytes, gainMin, runBytesMax, copyBytesMax);
         return _sweep.Choose(files, best, _space.ForCompaction, IsShort);
     }
 
@@ -292,9 +297,9 @@ internal sealed class Compactor
 
         if (step.Bytes == 0)
             return _options.CompactionInterval;
-        _pace.Observe(Figures(), isCompacting: true);
-        _report.Advance(step.Bytes, _pace.IsSlowed && !_isUrgent);
-        return _isUrgent ? TimeSpan.Zero : _pace.PauseAfter(step.Bytes);
+        _pace.Observe(_committer.Figures, isCompacting: true);
+        _report.Advance(step.Bytes, _pace.IsSlowed && !IsUrgent);
+        return IsUrgent ? TimeSpan.Zero : _pace.PauseAfter(step.Bytes);
     }
 
     // The store knows no partitions. The gateway finds the actor of each key.
@@ -326,8 +331,6 @@ internal sealed class Compactor
                 Monitor.PulseAll(_gate);
         }
     }
-
-    private WriterFigures Figures() => new(_log.Engine.BytesWritten, _committer.Commits, _committer.CommitTicks);
 
     private uint TakeNotice()
     {

@@ -15,6 +15,7 @@ internal sealed class CompactedFile : IDisposable
     private readonly ulong _storeId;
     private readonly uint _seed;
     private readonly uint _number;
+    private readonly int _pieceBytes;
     private readonly LogPosition _start;
     private readonly IStoreFile _file;
     private byte[] _buffer;
@@ -26,7 +27,7 @@ internal sealed class CompactedFile : IDisposable
     /// <param name="number">Larger than that of every other compacted file.</param>
     public CompactedFile(CompactionScope scope, uint number)
     {
-        (_disk, _storeId, _number, _buffer) = (scope.Disk, scope.StoreId, number, scope.WriteBuffer);
+        (_disk, _storeId, _number, _pieceBytes, _buffer) = (scope.Disk, scope.StoreId, number, scope.PieceBytes, scope.WriteBuffer);
         _seed = RecordFormat.StoreSeed(_storeId);
         _start = new LogPosition(LogFileName.Compacted(1, 1, number).Id, SegmentHeader.Bytes);
         DeleteUnfinished(_disk);
@@ -35,6 +36,9 @@ internal sealed class CompactedFile : IDisposable
 
     /// <summary>The length of the file so far.</summary>
     public long Bytes => _written + _buffered;
+
+    /// <summary>The part of <see cref="Bytes"/> that takes disk space already.</summary>
+    public long WrittenBytes => _written;
 
     /// <summary>Deletes the file of a compaction that failed.</summary>
     public static void DeleteUnfinished(IStoreDisk disk)
@@ -46,23 +50,14 @@ internal sealed class CompactedFile : IDisposable
     public void Append(RecordType type, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         int size = RecordFormat.SizeOf(key.Length, value.Length);
-        if (_buffered + size > _buffer.Length)
-            Array.Resize(ref _buffer, Math.Max(_buffered + size, 2 * _buffer.Length));
+        if (_buffered + size > _pieceBytes)
+            Write();
+        if (size > _buffer.Length)
+            _buffer = new byte[Math.Max(size, 2 * _buffer.Length)];
         // Recovery does not use the floor of a compacted record, but every record has one.
         RecordFormat.Write(_buffer.AsSpan(_buffered), _seed, _start with { Offset = (uint)Bytes }, _start, type, key, value);
         _digest = RecordFormat.Digest(_digest, _buffer.AsSpan(_buffered));
         _buffered += size;
-    }
-
-    /// <summary>Writes what was appended, and syncs it: a single sync of the whole file would block the disk for too long.</summary>
-    public void Write()
-    {
-        if (_buffered == 0)
-            return;
-        _file.WriteAt(_written, _buffer.AsSpan(0, _buffered));
-        _file.Sync();
-        _written += _buffered;
-        _buffered = 0;
     }
 
     /// <summary>Completes the file, still under its other name.</summary>
@@ -95,5 +90,16 @@ internal sealed class CompactedFile : IDisposable
     {
         if (!_isPublished)
             _file.Dispose();
+    }
+
+    // One sync for each full piece. A larger one would delay commits; with smaller ones, the compaction falls behind fast clients.
+    private void Write()
+    {
+        if (_buffered == 0)
+            return;
+        _file.WriteAt(_written, _buffer.AsSpan(0, _buffered));
+        _file.Sync();
+        _written += _buffered;
+        _buffered = 0;
     }
 }

@@ -15,8 +15,12 @@ internal sealed class CompactionPace(TimeProvider time, long idleBytesPerSecond)
     private const double ShareMin = 1.0 / 16;
     private static readonly TimeSpan Window = TimeSpan.FromMilliseconds(100);
 
+    // Longer than a window, because a window without a commit may be one slow commit.
+    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(1);
+
     private WriterFigures _last;
     private long _lastAt = time.GetTimestamp();
+    private long _lastCommitAt;
     private double _bytesPerSecond = double.MaxValue;
     private double _usualCommit;
     private double _share = 1;
@@ -27,6 +31,13 @@ internal sealed class CompactionPace(TimeProvider time, long idleBytesPerSecond)
     /// <summary>Whether commits are slow, so that compaction is slow too.</summary>
     public bool IsSlowed => _share < 1;
 
+    /// <summary>
+    /// The length of the log from which compaction makes no pauses: a segment before its bound, because clients write during a run.
+    /// A small log may have two segments of garbage; otherwise all its runs would be urgent.
+    /// </summary>
+    public static long UrgentLogBytes(long liveBytes, long segmentBytes) =>
+        Math.Max((2 * liveBytes) - segmentBytes, liveBytes + (2 * segmentBytes));
+
     /// <summary>Takes the figures of the log's writer.</summary>
     public void Observe(in WriterFigures now, bool isCompacting)
     {
@@ -36,7 +47,15 @@ internal sealed class CompactionPace(TimeProvider time, long idleBytesPerSecond)
             return;
         _bytesPerSecond = (now.Bytes - _last.Bytes) / elapsed.TotalSeconds;
         if (now.Commits > _last.Commits)
+        {
             ObserveCommits((double)(now.CommitTicks - _last.CommitTicks) / (now.Commits - _last.Commits), isCompacting);
+            _lastCommitAt = at;
+        }
+        else if (time.GetElapsedTime(_lastCommitAt, at) >= Silence)
+        {
+            _share = 1;
+        }
+
         (_last, _lastAt) = (now, at);
     }
 

@@ -61,6 +61,7 @@ internal sealed class RunRewrite(
             needed.Restore(salvage);
         needed.CopyRest();
         LogFile complete = target.Complete(run[0].Name.First, last, needed.RemovalBytes, encryption.KeyId);
+        TemporaryBytes = target.WrittenBytes;
         complete.CleanThrough = lastSealed;
         yield return new CompactionStep(SyncsLog: true);
 
@@ -118,8 +119,7 @@ internal sealed class RunRewrite(
             yield return new CompactionStep(OnLoops: (loop, index) => mark(piece, loop, index));
             long before = target.Bytes;
             copy(piece);
-            target.Write();
-            TemporaryBytes = target.Bytes;
+            TemporaryBytes = target.WrittenBytes;
             yield return new CompactionStep(Bytes: piece.Bytes + target.Bytes - before);
         }
     }

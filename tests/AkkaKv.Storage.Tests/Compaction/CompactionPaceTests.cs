@@ -41,6 +41,20 @@ public sealed class CompactionPaceTests
     }
 
     [Theory]
+    [InlineData(500, true)]
+    [InlineData(1000, false)]
+    public void It_returns_to_full_speed_a_second_after_the_last_slow_commit(int silentMillis, bool isSlowed)
+    {
+        PassSecond(MiB, commitTicks: 10, isCompacting: false);
+        PassSecond(MiB, commitTicks: 100, isCompacting: true);
+
+        _time.Advance(TimeSpan.FromMilliseconds(silentMillis));
+        _pace.Observe(_figures, isCompacting: true);
+
+        _pace.IsSlowed.ShouldBe(isSlowed);
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void Only_a_nearly_full_disk_removes_the_pauses_while_most_of_the_log_is_needed(bool isFull)

@@ -1,0 +1,88 @@
+using AkkaKv.Storage.Tests.Faults;
+
+namespace AkkaKv.Storage.Tests.Compaction;
+
+/// <summary>Clients do not wait for the compaction, so it must keep up with them.</summary>
+public sealed class FastClientTests
+{
+    private const int SegmentBytes = 256 << 10;
+    private const int PieceBytes = 4 << 10;
+    private const int Keys = 4000;
+    private const int RecordBytes = 256;
+
+    private static readonly byte[] Value = new byte[RecordBytes - 40];
+
+    // For each piece that clients write, the compaction has time for five steps. A sync takes two more; pauses take none.
+    [Fact]
+    public void The_files_stay_within_their_bound_while_clients_write_without_a_pause()
+    {
+        using StoreDriver driver = Loaded();
+        var random = new Random(1);
+        int credit = 0;
+        long bytesMax = 0;
+        driver.Disk.OnSync = () => credit -= driver.IsInCompaction ? 2 : 0;
+        for (int write = 1; write <= 10 * Keys; write++)
+        {
+            driver.Stage($"key-{random.Next(Keys)}", Value);
+            if (write % (PieceBytes / RecordBytes) != 0)
+                continue;
+            driver.Commit();
+            for (credit += 5; credit > 0; credit--)
+                driver.CompactionStep();
+            bytesMax = Math.Max(bytesMax, driver.Disk.UsedBytes);
+        }
+
+        bytesMax.ShouldBeLessThanOrEqualTo((2 * driver.Store.Status.LiveBytes) + (3 * SegmentBytes));
+    }
+
+    [Fact]
+    public void A_backlog_is_freed_file_by_file_and_indexes_follow_later()
+    {
+        using StoreDriver driver = Loaded();
+        Overwrite(driver, 3 * Keys);
+        while (driver.Store.Status.Compaction!.Runs == 0)
+            driver.CompactionStep();
+
+        driver.Store.Status.Compaction.BytesFreed.ShouldBeLessThanOrEqualTo(SegmentBytes);
+        driver.Disk.List().ShouldNotContain(name => name.EndsWith(".index", StringComparison.Ordinal));
+        driver.Compact();
+        driver.Disk.List().Count(name => name.EndsWith(".index", StringComparison.Ordinal)).ShouldBeGreaterThanOrEqualTo(3);
+    }
+
+    [Fact]
+    public void A_running_compaction_stops_pausing_when_the_log_nears_its_bound()
+    {
+        using StoreDriver driver = Loaded();
+        Overwrite(driver, Keys / 3);
+        driver.Time.Advance(TimeSpan.FromSeconds(1));
+        NextPause().ShouldBeGreaterThan(TimeSpan.Zero);
+
+        Overwrite(driver, Keys);
+        NextPause().ShouldBe(TimeSpan.Zero);
+
+        TimeSpan NextPause()
+        {
+            TimeSpan? pause;
+            while ((pause = driver.Store.RunCompaction()) is null)
+                driver.Commit();
+            return pause.Value;
+        }
+    }
+
+    private static StoreDriver Loaded()
+    {
+        StoreOptions options = StoreDriver.Options() with { SegmentBytes = SegmentBytes, CompactionPieceBytes = PieceBytes };
+        var driver = new StoreDriver(new FakeDisk(), options);
+        Overwrite(driver, Keys);
+        return driver;
+    }
+
+    private static void Overwrite(StoreDriver driver, int writes)
+    {
+        foreach (int[] batch in Enumerable.Range(0, writes).Chunk(100))
+        {
+            Array.ForEach(batch, write => driver.Stage($"key-{write % Keys}", Value));
+            driver.Commit();
+        }
+    }
+}
