@@ -16,16 +16,7 @@ public sealed class LocalDisk : IStoreDisk
     public LocalDisk(string directory)
     {
         Directory = Path.GetFullPath(directory);
-        Guard(() =>
-        {
-            if (System.IO.Directory.Exists(Directory))
-                return;
-            PrivateFiles.CreateDirectory(Directory);
-            // Without this sync a power failure could remove the new directory together with its synced files. Only the
-            // last path component is synced.
-            if (Path.GetDirectoryName(Directory) is { } parent)
-                SystemCalls.Current.SyncDirectory(parent);
-        });
+        Guard(() => PrivateFiles.CreateDirectory(Directory));
         _drive = new DriveInfo(Directory);
     }
 

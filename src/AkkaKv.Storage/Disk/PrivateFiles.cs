@@ -10,13 +10,18 @@ public static class PrivateFiles
     private const UnixFileMode GroupAndOthers = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute
         | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
 
-    /// <summary>Creates a directory with mode 0700, unless it exists. Missing parents get the usual mode.</summary>
+    /// <summary>Creates a directory with mode 0700, unless it exists. Missing parents get the usual mode. Durable on return.</summary>
     public static void CreateDirectory(string path)
     {
+        var changed = new List<string>();
+        for (var missing = new DirectoryInfo(path); !missing.Exists && missing.Parent is { } parent; missing = parent)
+            changed.Add(parent.FullName);
         if (OperatingSystem.IsWindows())
             Directory.CreateDirectory(path);
         else
             Directory.CreateDirectory(path, OwnerAll);
+        // Without these syncs, a power failure could remove a new directory together with its synced files.
+        changed.ForEach(SystemCalls.Current.SyncDirectory);
     }
 
     /// <summary>Opens a file. A new one has mode 0600 from its first moment; an existing one keeps its mode.</summary>
