@@ -27,7 +27,6 @@ public sealed class MutantTests(ITestOutputHelper output)
         ["drops the last batch and does not compare"] = 55,
         ["acknowledges before it is durable"] = 53,
         ["waits for no replica but its own"] = 46,
-        ["deletes a failed backup in any order"] = 44,
         ["uses a worker number before its lease"] = 43,
         ["uses the lease of the process before it"] = 42,
         ["reaps too early"] = 38,

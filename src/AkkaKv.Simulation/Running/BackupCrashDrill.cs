@@ -53,6 +53,10 @@ internal sealed class BackupCrashDrill
             Attempt(errorStep: Never, crashStep: step);
             Attempt(errorStep: step, crashStep: step + _random.Between(1, steps));
         }
+
+        // Only after an error in the last step does the cleanup find a manifest, so each step of that cleanup gets a crash.
+        for (int step = Attempt(errorStep: steps, crashStep: Never); step > steps && _world.Violation is null; step--)
+            Attempt(errorStep: steps, crashStep: step);
     }
 
     /// <returns>The number of steps that ran.</returns>
@@ -77,13 +81,20 @@ internal sealed class BackupCrashDrill
     {
         try
         {
-            // Every read is complete when it returns. BackupDrill has verified the checkpoints.
-            return writer.WriteAsync([.. nodes.Zip(_previous, SourceOf)], verify: static () => true, Manifest).GetAwaiter().GetResult();
+            // All reads are synchronous, so this does not block.
+            return writer.WriteAsync([.. nodes.Zip(_previous, SourceOf)], Verify, Manifest).GetAwaiter().GetResult();
         }
         catch (Exception fault) when (fault is IOException or PowerCutException)
         {
             return false;
         }
+    }
+
+    // BackupDrill has verified the checkpoints. This rejects a backup that has its manifest too early.
+    private bool Verify()
+    {
+        _volume.Step();
+        return Find(Next, BackupWriter.ManifestName) is null;
     }
 
     // An error in a read is a node that fails during the download.

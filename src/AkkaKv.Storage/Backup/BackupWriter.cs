@@ -15,7 +15,8 @@ public sealed class BackupWriter(IBackupVolume volume, string folder, string? pr
     /// <summary>The bytes of the files that are shared with the previous backup.</summary>
     public long BytesLinked => Interlocked.Read(ref _bytesLinked);
 
-    /// <summary>Copies the nodes concurrently, verifies the copies, and writes the manifest. Any failure deletes the folder.</summary>
+    /// <summary>Copies the nodes concurrently, verifies the copies, and writes the manifest.</summary>
+    /// <remarks>After a failure the folder is deleted, unless the disk fails again.</remarks>
     /// <returns>True when the backup is durable; false when <paramref name="verify"/> rejected it.</returns>
     /// <exception cref="IOException">The disk failed.</exception>
     public async Task<bool> WriteAsync(IReadOnlyList<BackupSource> nodes, Func<bool> verify, byte[] manifest)
