@@ -70,7 +70,7 @@ internal static class StoreSpace
             CultureInfo.InvariantCulture,
             $"    files: at most {most / 1e6:0} MB meanwhile, {store.FileBytes() / 1e6:0} MB after {settling.TotalSeconds:0} s idle, " +
                 $"of which the log uses {status.LogBytes / 1e6:0.0} MB; {status.Compaction!.Runs} compactions copied " +
-                $"{status.Compaction.BytesCopied / 1e6:0.0} MB"));
+                $"{status.Compaction.BytesCopied / 1e6:0.0} MB; {status.SlowCommits} slow commits"));
     }
 }
 

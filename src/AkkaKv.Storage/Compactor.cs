@@ -24,7 +24,7 @@ internal sealed class Compactor
     private readonly DiskSpace _space;
     private readonly CompactionScope _scope;
     private readonly CompactionPace _pace;
-    private readonly RemovalSweep _sweep;
+    private readonly RunPlanner _planner;
     private readonly CompactionReport _report;
     private readonly Action<StoreCompletion>?[] _loops;
     private readonly MissingIndexes _indexes;
@@ -36,23 +36,22 @@ internal sealed class Compactor
     private volatile int _awaited;
     private bool _isResting;
     private bool _isNoticed;
-    private long _urgentAfterBytes = long.MaxValue;
-    private bool _isCramped;
     private bool _stopping;
 
     public Compactor(
         OpenedLog log, StoreOptions options, Func<ulong, int> loopOfHash, CommitQueue queue, Committer committer, DiskSpace space)
     {
         (_log, _options, _queue, _committer, _space, _manifest) = (log, options, queue, committer, space, log.Manifest);
+        Damaged = new DamagedFiles(log.Identity.Directory, log.Engine.Segments, options.FoundDamage);
+        _planner = new RunPlanner(log, options, space, Damaged);
         _scope = new CompactionScope(
             log.Disk, log.Identity.StoreId, log.Engine.Segments, log.Facts, loopOfHash, options.SegmentBytes, options.CompactionPieceBytes)
         {
             Floor = () => log.Engine.Floor,
+            IsUrgent = () => _planner.IsUrgent,
         };
         _pace = new CompactionPace(options.Time, options.SegmentBytes / 64);
-        _sweep = new RemovalSweep(options.SegmentBytes);
         _report = new CompactionReport(options);
-        Damaged = new DamagedFiles(log.Identity.Directory, log.Engine.Segments, options.FoundDamage);
         Scrubber = new Scrubber(_scope, options, log.Indexes.Length, Damaged, _report);
         Rotation = log.Encryption is { } encryption ? new KeyRotation(encryption, _scope, options, space, Damaged) : null;
         _indexes = new MissingIndexes(_scope, () => space.HasSpaceForIndex, _report.BeginIndex, Damaged.Add);
@@ -136,7 +135,7 @@ internal sealed class Compactor
 
     private bool IsShort => _space.Status.Shortage is not null;
 
-    private bool IsUrgent => _log.Engine.BytesWritten >= _urgentAfterBytes;
+    private bool LacksSpace => IsShort || _planner.IsCramped;
 
     private bool IsHeld => _scope.Segments.Files.Any(static file => file.IsHeld);
 
@@ -161,10 +160,10 @@ internal sealed class Compactor
                 uint last = TakeNotice();
                 var use = new IReadOnlyDictionary<uint, long>[_loops.Length];
                 yield return new CompactionStep(OnLoops: (loop, index) => use[loop] = index.Files.Copy());
-                IReadOnlyList<LogFile> run = _options.Compacts || IsShort || _isCramped ? Choose(use, last) : [];
-                // The files that are replaced next need no index any more. The others wait for an urgent run.
-                IEnumerable<LogFile> kept = _scope.Segments.Files.TakeWhile(file => file.Name.Last <= last).Except(run);
-                foreach (CompactionStep step in _indexes.Write(kept.TakeWhile(_ => run.Count == 0 || !IsUrgent)))
+                IReadOnlyList<LogFile> run = _options.Compacts || LacksSpace
+                    ? _planner.Choose(use, last, _pace.IsIdle, isRotating: Rotation is { HasRewritten: true })
+                    : [];
+                foreach (CompactionStep step in _indexes.Write(FilesToIndex(run, last)))
                     yield return step;
                 if (_indexes.HasFailed)
                     looked = -1;
@@ -179,7 +178,7 @@ internal sealed class Compactor
 
             if (Scrubber.IsScrubDue)
             {
-                _urgentAfterBytes = long.MaxValue;
+                _planner.ClearUrgency();
                 foreach (CompactionStep step in Scrubber.VerifyNextFile())
                     yield return step;
                 continue;
@@ -196,38 +195,18 @@ internal sealed class Compactor
 
     private IEnumerable<CompactionStep> DamageAndRotationSteps(uint complete) =>
         Scrubber.RemoveDamage((file, check) => ReplaceDamaged(file, check, complete))
-            .Concat(Rotation?.Steps(complete, IsShort || _isCramped, (file, keys) => Rewrite([file], salvage: null, complete, keys)) ?? []);
+            .Concat(Rotation?.Steps(complete, LacksSpace, (file, keys) => Rewrite([file], salvage: null, complete, keys)) ?? []);
 
-    private IReadOnlyList<LogFile> Choose(IReadOnlyDictionary<uint, long>[] use, uint last)
-    {
-        var live = new Dictionary<uint, long>();
-        _log.Facts.AddTo(live);
-        foreach ((uint file, long bytes) in use.SelectMany(loop => loop))
-            live[file] = live.GetValueOrDefault(file) + bytes;
-        // The copy of a file that a checkpoint holds would take space and free none.
-        HashSet<LogFile> staying = [.. Damaged.Files, .. _scope.Segments.Files.Where(static file => file.IsHeld)];
-        FileNeed[] files =
-        [
-            .. _scope.Segments.Files.TakeWhile(file => file.Name.Last <= last)
-                .Select(file => new FileNeed(file, staying.Contains(file) ? TooMuch(file) : live.GetValueOrDefault(file.Name.Id))),
-        ];
-        long headroom = CompactionPace.UrgentLogBytes(files.Sum(file => file.LiveBytes), _options.SegmentBytes) - _log.Engine.LogBytes;
-        _urgentAfterBytes = IsShort ? 0 : _log.Engine.BytesWritten + headroom;
-        double gainMin = IsShort ? RunChoice.GainWhileFull : _pace.IsIdle ? RunChoice.GainWhileIdle : RunChoice.GainWhileBusy;
-        long runBytesMax = _isCramped ? 0 : IsUrgent ? (long)(RunChoice.UrgentRunSegments * _options.SegmentBytes) : long.MaxValue;
-        long copyBytesMax = _isCramped ? _space.ForCompaction : long.MaxValue;
-        _isCramped = false;
-        ChosenRun best = RunChoice.Of(files, _options.SegmentBytes, gainMin, runBytesMax, copyBytesMax);
-        return _sweep.Choose(files, best, _space.ForCompaction, IsShort);
-    }
-
-    // So much live data keeps a file out of every run, while the files before and after it are compacted.
-    private long TooMuch(LogFile file) => Math.Max(file.Bytes, _options.SegmentBytes) + 1;
+    // The files of the run need no index any more. When it is urgent, the list ends early: the run or the next choice comes first.
+    private IEnumerable<LogFile> FilesToIndex(IReadOnlyList<LogFile> run, uint last) => _scope.Segments.Files
+        .TakeWhile(file => file.Name.Last <= last)
+        .Except(run)
+        .TakeWhile(_ => !_planner.IsUrgent || (run.Count == 0 && _sealed == last));
 
     // On a full disk the reserved space is for the compactions that free more.
     private IEnumerable<CompactionStep> ReplaceDamaged(LogFile file, FileCheck check, uint complete)
     {
-        if (IsShort || _isCramped)
+        if (LacksSpace)
             return [];
         if (file.Name.Last <= complete)
             return Rewrite([file], new Salvage(check, _log.Session, _committer.DotsReserved), complete);
@@ -298,8 +277,8 @@ internal sealed class Compactor
         if (step.Bytes == 0)
             return _options.CompactionInterval;
         _pace.Observe(_committer.Figures, isCompacting: true);
-        _report.Advance(step.Bytes, _pace.IsSlowed && !IsUrgent);
-        return IsUrgent ? TimeSpan.Zero : _pace.PauseAfter(step.Bytes);
+        _report.Advance(step.Bytes, _pace.IsSlowed && !_planner.IsUrgent);
+        return _planner.IsUrgent ? TimeSpan.Zero : _pace.PauseAfter(step.Bytes);
     }
 
     // The store knows no partitions. The gateway finds the actor of each key.
@@ -350,7 +329,7 @@ internal sealed class Compactor
             return Stopped(failure.Message, isFault: true);
         // The removals that must stay may make the copy of several files larger than the reserved space. So may files from a time with
         // larger segments. Next, a single file is chosen that fits.
-        _isCramped = failure is DiskFullException;
+        _planner.IsCramped = failure is DiskFullException;
         _steps = Run().GetEnumerator();
         _report.Fail(failure.Message, "It is tried again.");
         try

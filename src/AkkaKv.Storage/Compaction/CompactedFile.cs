@@ -92,7 +92,7 @@ internal sealed class CompactedFile : IDisposable
             _file.Dispose();
     }
 
-    // One sync for each full piece. A larger one would delay commits; with smaller ones, the compaction falls behind fast clients.
+    // One sync for each full piece. Larger pieces delay commits; with smaller ones, the compaction falls behind fast clients.
     private void Write()
     {
         if (_buffered == 0)

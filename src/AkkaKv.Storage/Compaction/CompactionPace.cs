@@ -31,13 +31,6 @@ internal sealed class CompactionPace(TimeProvider time, long idleBytesPerSecond)
     /// <summary>Whether commits are slow, so that compaction is slow too.</summary>
     public bool IsSlowed => _share < 1;
 
-    /// <summary>
-    /// The length of the log from which compaction makes no pauses: a segment before its bound, because clients write during a run.
-    /// A small log may have two segments of garbage; otherwise all its runs would be urgent.
-    /// </summary>
-    public static long UrgentLogBytes(long liveBytes, long segmentBytes) =>
-        Math.Max((2 * liveBytes) - segmentBytes, liveBytes + (2 * segmentBytes));
-
     /// <summary>Takes the figures of the log's writer.</summary>
     public void Observe(in WriterFigures now, bool isCompacting)
     {

@@ -36,6 +36,9 @@ internal sealed record CompactionScope(
     /// <summary>Returns the position before which the log is durable.</summary>
     public required Func<Log.LogPosition> Floor { get; init; }
 
+    /// <summary>Returns whether free space matters more than the latency of commits.</summary>
+    public required Func<bool> IsUrgent { get; init; }
+
     public byte[] ReadBuffer => field ??= new byte[PieceBytes];
 
     /// <summary>An index is written once it has a piece's bytes, so it may have nearly twice as many.</summary>

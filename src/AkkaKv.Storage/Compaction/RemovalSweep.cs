@@ -21,13 +21,15 @@ internal sealed class RemovalSweep(long segmentBytes)
     /// <param name="isFull">The disk is nearly full, so the smallest gain is worth a sweep. That ends when it has space again.</param>
     public IReadOnlyList<LogFile> Choose(IReadOnlyList<FileNeed> files, ChosenRun best, long copyBytesMax, bool isFull)
     {
-        if (!Remaining(files).Any() || (_wasFull && !isFull))
+        if (!IsRunning(files) || (_wasFull && !isFull))
             _end = RunChoice.EndOfSweep(files, segmentBytes, best.Gain, copyBytesMax);
         _wasFull = isFull;
         LogFile[] next = [.. Remaining(files).Take(1).Where(need => RunChoice.CanBeCopied(need, copyBytesMax)).Select(need => need.File)];
         _hadLastTurn = next.Length > 0 && (!_hadLastTurn || best.Files.Count == 0);
         return _hadLastTurn ? next : best.Files;
     }
+
+    public bool IsRunning(IReadOnlyList<FileNeed> files) => Remaining(files).Any();
 
     private IEnumerable<FileNeed> Remaining(IReadOnlyList<FileNeed> files) => files
         .TakeWhile(need => need.File.Name.Last <= _end)

@@ -28,16 +28,13 @@ internal static class RunChoice
     /// <summary>The same when the disk is nearly full: any garbage, beyond the unused ends of segments.</summary>
     public const double GainWhileFull = 0.001;
 
-    /// <summary>The length of an urgent run, in segments. A run frees nothing before its end, and clients write meanwhile.</summary>
-    public const double UrgentRunSegments = 1.5;
-
     /// <summary>More would hold the positions of many files until the last one is copied.</summary>
     private const int FilesMax = 64;
 
     // The header, and the records of a session and of reserved dots, which stay in every compacted file.
     private const int FixedBytes = SegmentHeader.Bytes + 128;
 
-    /// <param name="runBytesMax">The most bytes that several files of a run have together. A single file may have more.</param>
+    /// <param name="runBytesMax">The size limit of a run with several files.</param>
     /// <param name="copyBytesMax">The disk space for the copy. A file that needs more must wait, and others free the space for it.</param>
     public static ChosenRun Of(IReadOnlyList<FileNeed> files, long segmentBytes, double gainMin, long runBytesMax, long copyBytesMax)
     {

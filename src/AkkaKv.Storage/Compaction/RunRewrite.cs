@@ -21,6 +21,9 @@ internal sealed class RunRewrite(
 {
     private const long PiecesFreedAtOnce = 8;
 
+    // Each slice may wait for the sync of a commit, so it must be larger than the commits of fast clients.
+    private const long PiecesFreedUrgently = 64;
+
     /// <summary>The disk space that is free again at the end: that of the new file, and later that of the old ones.</summary>
     public long TemporaryBytes { get; private set; }
 
@@ -97,13 +100,17 @@ internal sealed class RunRewrite(
         if (file.IndexBytes > 0)
             scope.Disk.Delete(IndexHeader.FileNameOf(file.Name));
         TemporaryBytes -= file.IndexBytes;
-        long sliceBytes = PiecesFreedAtOnce * scope.PieceBytes;
-        if (file.IsHeld || file.Bytes <= sliceBytes)
+        long usualBytes = PiecesFreedAtOnce * scope.PieceBytes;
+        if (file.IsHeld || file.Bytes <= usualBytes)
             yield break;
         // A power failure must not bring the name back with a part of the file.
         scope.Disk.SyncDirectory();
-        for (long length = file.Bytes - sliceBytes; length > 0 && file.Content.TryShrinkDeleted(length); length -= sliceBytes)
+        for (long length = file.Bytes; length > usualBytes;)
         {
+            long sliceBytes = scope.IsUrgent() ? Math.Min(length, PiecesFreedUrgently * scope.PieceBytes) : usualBytes;
+            length -= sliceBytes;
+            if (!file.Content.TryShrinkDeleted(length))
+                yield break;
             TemporaryBytes -= sliceBytes;
             // Freeing costs the disk time too: 22 MB within 100 ms have delayed a sync by 80 ms.
             yield return new CompactionStep(Bytes: sliceBytes / 2);

@@ -41,12 +41,13 @@ public sealed class FastClientTests
         using StoreDriver driver = Loaded();
         Overwrite(driver, 3 * Keys);
         while (driver.Store.Status.Compaction!.Runs == 0)
-            driver.CompactionStep();
+            driver.CompactionStep().ShouldBeTrue();
 
         driver.Store.Status.Compaction.BytesFreed.ShouldBeLessThanOrEqualTo(SegmentBytes);
-        driver.Disk.List().ShouldNotContain(name => name.EndsWith(".index", StringComparison.Ordinal));
+        driver.Disk.Shrinks.ShouldBe(1, "an urgent slice has 64 pieces");
+        Indexes(driver).ShouldBe(0);
         driver.Compact();
-        driver.Disk.List().Count(name => name.EndsWith(".index", StringComparison.Ordinal)).ShouldBeGreaterThanOrEqualTo(3);
+        Indexes(driver).ShouldBeGreaterThanOrEqualTo(3);
     }
 
     [Fact]
@@ -55,6 +56,8 @@ public sealed class FastClientTests
         using StoreDriver driver = Loaded();
         Overwrite(driver, Keys / 3);
         driver.Time.Advance(TimeSpan.FromSeconds(1));
+        while (!driver.Disk.List().Contains("compacted.new"))
+            driver.CompactionStep().ShouldBeTrue();
         NextPause().ShouldBeGreaterThan(TimeSpan.Zero);
 
         Overwrite(driver, Keys);
@@ -68,6 +71,22 @@ public sealed class FastClientTests
             return pause.Value;
         }
     }
+
+    [Fact]
+    public void Missing_indexes_wait_when_the_log_nears_its_bound()
+    {
+        using StoreDriver driver = Loaded();
+        while (!driver.Disk.List().Contains("index.new"))
+            driver.CompactionStep().ShouldBeTrue();
+
+        Overwrite(driver, 2 * Keys);
+        for (int step = 0; step < 1000 && !driver.Disk.List().Contains("compacted.new"); step++)
+            driver.CompactionStep();
+
+        Indexes(driver).ShouldBe(1);
+    }
+
+    private static int Indexes(StoreDriver driver) => driver.Disk.List().Count(name => name.EndsWith(".index", StringComparison.Ordinal));
 
     private static StoreDriver Loaded()
     {

@@ -5,24 +5,27 @@ namespace AkkaKv.Storage.Tests.Compaction;
 
 public class LargeFileTests
 {
-    [Fact]
-    public void A_replaced_file_is_freed_in_slices_and_a_power_failure_between_them_loses_nothing()
+    // Ten writes fill one segment. Forty make the compaction urgent, so that its slices are larger.
+    [Theory]
+    [InlineData(10, 3)]
+    [InlineData(40, 6)]
+    public void A_replaced_file_is_freed_in_slices_and_a_power_failure_between_them_loses_nothing(int writes, int slices)
     {
-        StoreDriver driver = Overwritten();
-        for (int step = 0; step < 2000 && driver.Disk.Shrinks < 6; step++)
+        StoreDriver driver = Overwritten(writes);
+        for (int step = 0; step < 2000 && driver.Disk.Shrinks < slices; step++)
         {
             driver.CompactionStep();
             using var reopened = new StoreDriver(driver.Disk.Restart(Survival.Nothing));
             reopened.Value("key")!.Length.ShouldBe(539);
         }
 
-        driver.Disk.Shrinks.ShouldBe(6);
+        driver.Disk.Shrinks.ShouldBe(slices);
     }
 
     [Fact]
     public void A_checkpoint_that_begins_during_a_compaction_keeps_its_files_whole()
     {
-        StoreDriver driver = Overwritten();
+        StoreDriver driver = Overwritten(40);
         for (int step = 0; step < 2000 && !driver.Disk.List().Contains("compacted.new"); step++)
             driver.CompactionStep();
         StoreCheckpoint? checkpoint = null;
@@ -51,10 +54,10 @@ public class LargeFileTests
         (driver.Disk.BytesWritten - before).ShouldBeLessThan(11 * value.Length);
     }
 
-    private static StoreDriver Overwritten()
+    private static StoreDriver Overwritten(int writes)
     {
         var driver = new StoreDriver(new FakeDisk(), StoreDriver.Options() with { CompactionPieceBytes = 128 });
-        for (int length = 500; length < 540; length++)
+        for (int length = 540 - writes; length < 540; length++)
             driver.Write("key", new byte[length]);
         return driver;
     }
