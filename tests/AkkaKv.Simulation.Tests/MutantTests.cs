@@ -20,11 +20,13 @@ public sealed class MutantTests(ITestOutputHelper output)
         ["never accepts writes again after its disk was full"] = 430,
         ["strong: votes after losing its disk"] = 290,
         ["takes a full disk for a broken one"] = 174,
+        ["hides what else a replica held"] = 173,
         ["never scrubs"] = 81,
         ["empties a replaced file that a backup still reads"] = 79,
         ["keeps the writer id of a restored directory"] = 74,
         ["proposes another value than the accepted one"] = 55,
         ["drops the last batch and does not compare"] = 55,
+        ["overwrites with hints"] = 54,
         ["acknowledges before it is durable"] = 53,
         ["waits for no replica but its own"] = 46,
         ["uses a worker number before its lease"] = 43,
@@ -38,9 +40,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         ["touches the sequence before it looks for a rollback"] = 24,
         ["forgets facts when it compacts"] = 23,
         ["forwards a write without asking, and again without a response"] = 19,
-        ["reads one replica"] = 17,
-        ["hides what else a replica held"] = 17,
-        ["overwrites with hints"] = 17,
+        ["reads one replica"] = 19,
     };
 
     [Fact]

@@ -18,7 +18,7 @@ public sealed class ReplayTests
     [Theory]
     [InlineData(1, "4cd363fb5880f598")]
     [InlineData(2, "c0ff96616b06a5fe")]
-    [InlineData(3, "c400bd9e1e27ff08")]
+    [InlineData(3, "f2c57704f02dd9fe")]
     public void A_seed_has_the_recorded_trace(ulong seed, string hash) =>
         SimulationRun.Of(new SimulationOptions(seed)).TraceHash.ToString("x16").ShouldBe(hash);
 

@@ -75,11 +75,11 @@ internal sealed class SimDisk(string directory, RandomSource random) : IStoreDis
 
     public SimFile? Find(string name) => _names.GetValueOrDefault(name);
 
-    /// <summary>Adds a hard link to the file of the same name in another folder.</summary>
-    public void Link(string name, SimDisk other)
+    /// <summary>Adds a hard link to a file of another folder.</summary>
+    public void Link(string name, SimFile file)
     {
         Step();
-        _names.Add(name, other._names[name]);
+        _names.Add(name, file);
     }
 
     public void Delete(string name)

@@ -35,9 +35,10 @@ internal sealed class SimVolume(RandomSource random, Func<IStoreDisk, IStoreDisk
 
     public bool TryLink(string existingPath, string path)
     {
-        if (_hasLinks)
-            _folders[Path.GetDirectoryName(path)!].Link(Path.GetFileName(path), _folders[Path.GetDirectoryName(existingPath)!]);
-        return _hasLinks;
+        if (!_hasLinks || Find(Path.GetDirectoryName(existingPath)!)?.Find(Path.GetFileName(existingPath)) is not { } file)
+            return false;
+        _folders[Path.GetDirectoryName(path)!].Link(Path.GetFileName(path), file);
+        return true;
     }
 
     public void DeleteFolder(string path)
