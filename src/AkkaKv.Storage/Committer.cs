@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Text;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Storage.Compaction;
 using AkkaKv.Core.Replica;
+using AkkaKv.Storage.Compaction;
 using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Index;
 using AkkaKv.Storage.Log;
