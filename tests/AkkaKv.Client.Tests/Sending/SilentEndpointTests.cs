@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Client.Options;
+using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Fakes;
 
 namespace AkkaKv.Client.Tests.Sending;
@@ -32,7 +33,7 @@ public sealed class SilentEndpointTests : IDisposable
     public async Task The_first_read_of_a_client_turns_to_another_endpoint()
     {
         var get = _client.GetAsync(Key).AsTask();
-        await _time.PassSilenceAsync();
+        await PassSilenceAsync();
 
         (await get).Error.ShouldBeNull();
     }
@@ -41,7 +42,7 @@ public sealed class SilentEndpointTests : IDisposable
     public async Task The_first_write_of_a_client_is_sent_once_and_to_an_endpoint_that_answers()
     {
         var put = _client.PutAsync(Key, Value).AsTask();
-        await _time.PassSilenceAsync();
+        await PassSilenceAsync();
 
         (await put).Error.ShouldBeNull();
         _store.Texts("/kv/default/k").ShouldBe(["v"]);
@@ -52,7 +53,7 @@ public sealed class SilentEndpointTests : IDisposable
     public async Task Later_calls_pass_it_over()
     {
         var first = _client.GetAsync(Key).AsTask();
-        await _time.PassSilenceAsync();
+        await PassSilenceAsync();
         await first;
 
         for (int call = 0; call < 10; call++)
@@ -68,7 +69,7 @@ public sealed class SilentEndpointTests : IDisposable
     public async Task It_is_used_again_once_it_answers()
     {
         var first = _client.GetAsync(Key).AsTask();
-        await _time.PassSilenceAsync();
+        await PassSilenceAsync();
         await first;
         _silent.Before = _ => null;
 
@@ -84,7 +85,7 @@ public sealed class SilentEndpointTests : IDisposable
         _store.Before = _ => FakeAnswer.Hang;
 
         var put = _client.PutAsync(Key, Value).AsTask();
-        await _time.PassSilenceAsync();
+        await PassSilenceAsync();
         while (!put.IsCompleted)
         {
             _time.Advance(TimeSpan.FromSeconds(1));
@@ -93,5 +94,12 @@ public sealed class SilentEndpointTests : IDisposable
 
         (await put).Error.ShouldNotBeNull().Outcome.ShouldBe(KvOutcome.NotAttempted);
         _store.Node.Requests.Concat(_silent.Node.Requests).ShouldAllBe(request => request.Path == "/ready");
+    }
+
+    // If time passed earlier, the other endpoint's response could cancel the first request before it is sent.
+    private async Task PassSilenceAsync()
+    {
+        await Wait.UntilAsync("the silent endpoint has a request", () => !_silent.Node.Requests.IsEmpty);
+        await _time.PassSilenceAsync();
     }
 }
