@@ -60,7 +60,7 @@ internal sealed class LogOpening : IDisposable
         var segments = new SegmentTable();
         try
         {
-            if (_disk.List().Contains(StoreCheckpoint.MarkerName, StringComparer.Ordinal))
+            if (_disk.Exists(StoreCheckpoint.MarkerName))
                 throw StoreErrors.Backup(_disk.Directory);
             held = _disk.Lock();
             return Open(held, segments);
@@ -81,7 +81,7 @@ internal sealed class LogOpening : IDisposable
     private OpenedLog Open(IDisposable held, SegmentTable segments)
     {
         KeyRing? keys = _options.Encryption?.ReadKeys();
-        Manifest manifest = _disk.List().Contains(Manifest.FileName, StringComparer.Ordinal) ? Manifest.Load(_disk) : Create(keys);
+        Manifest manifest = _disk.Exists(Manifest.FileName) ? Manifest.Load(_disk) : Create(keys);
         manifest.RequireOwner(_disk.Directory, _options.Node, _options.Cluster);
         RequireKeys(manifest, keys);
         using var recovery = new LogRecovery(_disk, manifest.StoreId, segments, Take, Report);
@@ -189,8 +189,7 @@ internal sealed class LogOpening : IDisposable
         }
 
         string first = LogFileName.Segment(1).ToString();
-        if (_disk.List().Contains(first, StringComparer.Ordinal))
-            _disk.Delete(first);
+        _disk.DeleteIfExists(first);
     }
 
     private bool HoldsRecords(string name)

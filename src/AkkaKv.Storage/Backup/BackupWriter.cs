@@ -44,7 +44,7 @@ public sealed class BackupWriter(IBackupVolume volume, string folder, string? pr
     // If only the last sync failed, the manifest exists. It must not outlive any of its files.
     private void Discard(IStoreDisk disk)
     {
-        if (disk.List().Contains(ManifestName, StringComparer.Ordinal))
+        if (disk.Exists(ManifestName))
         {
             disk.Delete(ManifestName);
             disk.SyncDirectory();

@@ -41,11 +41,7 @@ internal sealed class CompactedFile : IDisposable
     public long WrittenBytes => _written;
 
     /// <summary>Deletes the file of a compaction that failed.</summary>
-    public static void DeleteUnfinished(IStoreDisk disk)
-    {
-        if (disk.List().Contains(UnfinishedName, StringComparer.Ordinal))
-            disk.Delete(UnfinishedName);
-    }
+    public static void DeleteUnfinished(IStoreDisk disk) => disk.DeleteIfExists(UnfinishedName);
 
     public void Append(RecordType type, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {

@@ -32,8 +32,7 @@ internal sealed class IndexFileWriter : IDisposable
         (_disk, _data, _pieceBytes) = (scope.Disk, data, scope.PieceBytes);
         _records = new RecordReader(scope, data);
         _buffer = scope.WriteBuffer;
-        if (_disk.List().Contains(UnfinishedName, StringComparer.Ordinal))
-            _disk.Delete(UnfinishedName);
+        _disk.DeleteIfExists(UnfinishedName);
         _file = _disk.Create(UnfinishedName);
     }
 

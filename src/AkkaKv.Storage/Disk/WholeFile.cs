@@ -16,8 +16,7 @@ public static class WholeFile
     /// <param name="unfinished">The name of the temporary file. An existing file of this name is lost.</param>
     internal static void Replace(IStoreDisk disk, string name, ReadOnlySpan<byte> bytes, string unfinished)
     {
-        if (disk.List().Contains(unfinished, StringComparer.Ordinal))
-            disk.Delete(unfinished);
+        disk.DeleteIfExists(unfinished);
         using (IStoreFile file = disk.Create(unfinished))
         {
             file.WriteAt(0, bytes);

@@ -236,7 +236,7 @@ public sealed class StoppedStore : IDisposable
     {
         try
         {
-            if (_disk.List().Contains(Manifest.FileName, StringComparer.Ordinal))
+            if (_disk.Exists(Manifest.FileName))
             {
                 Manifest manifest = Manifest.Load(_disk);
                 _keyUse = manifest.Keys;
@@ -316,7 +316,7 @@ public sealed class StoppedStore : IDisposable
     private long CheckIndex(LogFileName name, List<StoreDamage> damage)
     {
         string index = IndexHeader.FileNameOf(name);
-        if (!_disk.List().Contains(index, StringComparer.Ordinal))
+        if (!_disk.Exists(index))
             return 0;
         Span<byte> data = stackalloc byte[SegmentHeader.Bytes];
         using (IStoreFile file = _disk.Open(name.ToString()))

@@ -130,10 +130,5 @@ internal sealed class NextSegment(IStoreDisk disk, ulong storeId)
         _ready = false;
     }
 
-    private void DeleteUnfinished(uint number)
-    {
-        string name = SegmentHeader.UnfinishedFileName(number);
-        if (disk.List().Contains(name, StringComparer.Ordinal))
-            disk.Delete(name);
-    }
+    private void DeleteUnfinished(uint number) => disk.DeleteIfExists(SegmentHeader.UnfinishedFileName(number));
 }

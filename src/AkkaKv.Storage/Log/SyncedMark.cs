@@ -27,7 +27,7 @@ internal sealed class SyncedMark(IStoreDisk disk, ulong storeId) : IDisposable
     /// <summary>The position in the file; the start of the log when there is no valid one of this store.</summary>
     public static LogPosition Read(IStoreDisk disk, ulong storeId)
     {
-        if (!disk.List().Contains(FileName, StringComparer.Ordinal))
+        if (!disk.Exists(FileName))
             return default;
         Span<byte> bytes = stackalloc byte[Bytes];
         using IStoreFile file = disk.Open(FileName);
@@ -54,7 +54,7 @@ internal sealed class SyncedMark(IStoreDisk disk, ulong storeId) : IDisposable
     {
         try
         {
-            _file ??= disk.List().Contains(FileName, StringComparer.Ordinal) ? disk.Open(FileName) : disk.Create(FileName);
+            _file ??= disk.Exists(FileName) ? disk.Open(FileName) : disk.Create(FileName);
             _file.WriteAt(0, BytesOf(storeId, floor));
         }
         catch (IOException)

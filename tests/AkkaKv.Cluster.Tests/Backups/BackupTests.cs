@@ -227,8 +227,7 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
     private static async Task WriteSpecialKeysAsync(ProcessCluster cluster)
     {
         KvHttp http = cluster.Nodes[0].Http;
-        await Wait.UntilAsync("the cluster is founded", async () =>
-            (await http.GetAsync("/cluster/changes")).Json.GetProperty("clusterId").GetString() != "");
+        await cluster.Nodes[0].WaitFoundedAsync();
         // They fill a segment that is never compacted.
         for (int number = 0; number < 10 * (cluster.Nodes.Count - 1); number++)
             (await http.PutAsync($"/kv/large/{number}", new string('x', 60_000))).Status.ShouldBe(204);

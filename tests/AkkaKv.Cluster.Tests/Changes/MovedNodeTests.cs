@@ -13,9 +13,7 @@ public sealed class MovedNodeTests(ITestOutputHelper output)
         await using var cluster = new ChangingCluster(output, nodes: 3);
         await cluster.StartAsync(members: 3);
         (NodeProcess first, NodeProcess second, NodeProcess old) = (cluster.All[0], cluster.All[1], cluster.All[2]);
-        await Wait.UntilAsync(
-            "the cluster is founded",
-            async () => (await old.Http.GetAsync("/cluster/changes")).Json.GetProperty("clusterId").GetString() is { Length: > 0 });
+        await old.WaitFoundedAsync();
         (await first.Http.PutAsync("/kv/carts/alice?timeout=20s", "apples")).Status.ShouldBe(204);
         await old.KillAsync();
         using HttpClient http = KvHttp.NewClient();

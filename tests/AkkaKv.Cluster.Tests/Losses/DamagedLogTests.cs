@@ -14,8 +14,7 @@ public sealed class DamagedLogTests(ITestOutputHelper output)
         ProcessCluster.RunAsync(output, new ClusterShape(), async cluster =>
     {
         (NodeProcess first, NodeProcess second) = (cluster.Nodes[0], cluster.Nodes[1]);
-        await Wait.UntilAsync("the cluster is founded", async () =>
-            (await second.Http.GetAsync("/cluster/changes")).Json.GetProperty("clusterId").GetString() != "");
+        await second.WaitFoundedAsync();
         await PutAllAsync(first, "before");
         await cluster.Nodes[2].KillAsync();
         await DamageAndStartAsync(first);

@@ -70,6 +70,9 @@ internal sealed class NodeProcess(
         return (await Http.TryGetAsync("/ready"))?.Status == 200;
     });
 
+    public Task WaitFoundedAsync() => Wait.UntilAsync("the cluster is founded", async () =>
+        (await Http.GetAsync("/cluster/changes")).Json.GetProperty("clusterId").GetString() is { Length: > 0 });
+
     /// <summary>Kills the process without warning; unlike a power failure, the system's memory survives.</summary>
     public async Task KillAsync()
     {

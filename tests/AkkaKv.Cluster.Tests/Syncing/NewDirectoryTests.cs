@@ -17,8 +17,7 @@ public sealed class NewDirectoryTests(ITestOutputHelper output)
     public Task A_node_and_a_backup_sync_the_parent_of_each_new_directory() => ProcessCluster.RunAsync(output, Traced, async cluster =>
     {
         NodeProcess node = cluster.Nodes[0];
-        await Wait.UntilAsync("the cluster is founded", async () =>
-            (await node.Http.GetAsync("/cluster/changes")).Json.GetProperty("clusterId").GetString() != "");
+        await node.WaitFoundedAsync();
         string[] backup = ["backup", "create", "--to", "new/backups/", "--endpoint", node.Url.ToString()];
         await using var command = ChildProcess.Start(
             [.. Tracer(cluster.Work.Of("backup.txt")), Programs.Dotnet, "exec", Programs.CommandLineTool, .. backup], cluster.Work.Path);
