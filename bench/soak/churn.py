@@ -4,7 +4,8 @@
     python3 bench/soak/churn.py --page artifacts/churn.md
 
 Half of the requests are reads. The page has space, throughput, latencies and restart times as a table and as plots. It needs about 20 GB
-of disk. Exit code 1: a goal was missed. Standard library only.
+of disk. To explain slow commits, it needs root and tracefs (see page_reports.py).
+Exit code 1: a goal was missed. Standard library only.
 """
 
 import argparse
@@ -100,10 +101,10 @@ async def measure_slice(options, nodes, pauses, compactions, reports, number, di
     sampling.cancel()
     counted = {name: sum(int(new[name]) - int(old[name]) for _, old, new in facts) for name in churn_page.COUNTERS}
     steady_compactions = sum(int(new["compactions"]) - int(old["compactions"]) for _, old, new in facts[-len(nodes):])
-    reported, paused, compacted = reports.all(), pauses.take(), compactions.take()
-    slow = [commit for node, old, new in facts for commit in slow_commits.between(node.name, old, new, reported, paused, compacted)]
+    reported, paused, compacted, rests = reports.all(), pauses.take(), compactions.take(), compactions.rests.take()
+    slow = [commit for node, old, new in facts for commit in slow_commits.between(node.name, old, new, reported, paused, compacted, rests)]
     return {"slow": slow, "restarting": restarting, "steady": steady, "restartSeconds": restart_seconds, **counted,
-            "compactionSeconds": sum(work.seconds for work in compacted),
+            "compactionSeconds": sum(work.seconds for work in compacted), "tracesReports": reports.is_traced(),
             "steadyCompactions": steady_compactions, "liveBytes": max(int(new["liveBytes"]) for _, _, new in facts), "fileBytes": max(file_bytes)}
 
 

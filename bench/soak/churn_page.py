@@ -51,6 +51,12 @@ def row(slices):
     return f"| {' | '.join(cells)} |"
 
 
+def unexplained(slices):
+    """Counts the commits whose bound exceeds the threshold. A store lists only its latest slow commits; all others count too."""
+    waits = [slow_commits.wait_for_compaction(commit) for each in slices for commit in each["slow"]]
+    return total(slices, "slowCommits") - sum(wait <= slow_commits.THRESHOLD_MILLIS for wait in waits)
+
+
 def goals(slices):
     """Whether each goal is met, and its figures."""
     on, off = ([each for each in slices if each["compacts"] == compacts] for compacts in (True, False))
@@ -58,11 +64,9 @@ def goals(slices):
         working = [each for each in phases(slices)[distribution, True] if each["steadyCompactions"]]
         ratio = median(working, "steady", "p999") / median(phases(slices)[distribution, False], "steady", "p999") if working else float("nan")
         yield ratio <= 2, f"p99.9 in the {len(working)} slices with compactions is {ratio:.2f} times that without ({distribution}); the goal is 2"
-    waits = [slow_commits.wait_for_compaction(commit) for each in on for commit in each["slow"]]
-    # A store lists only its latest slow commits. The others are not explained.
-    unexplained = total(on, "slowCommits") - sum(wait <= slow_commits.THRESHOLD_MILLIS for wait in waits)
-    yield unexplained == 0, (
-        f"{unexplained} commits may have waited more than 50 ms for a compaction; the goal is 0. For any reason, "
+    waiting = unexplained(on)
+    yield waiting == 0, (
+        f"{waiting} commits may have waited more than 50 ms for a compaction; the goal is 0. For any reason, "
         f"{total(on, 'slowCommits')} took that long with compaction and {total(off, 'slowCommits')} without")
     share = max(each["fileBytes"] / (2 * each["liveBytes"] + 2 * SEGMENT_BYTES) for each in on)
     yield share <= 1, f"the files took at most {share:.0%} of twice the live data and two segments"
@@ -74,16 +78,20 @@ def slow_table(slices):
     """Shows whether slow commits come with compactions, with pauses of the machine (pauses.py) or with page reports (page_reports.py)."""
     if not total(slices, "slowCommits"):
         return
+    off = [each for each in slices if not each["compacts"]]
     yield "These are the slow commits, in milliseconds. During a page report the host takes memory back and stops the disk."
     yield "The last column bounds the wait for a compaction: the commit, less the longest of the three other causes, plus the processor time"
-    yield f"of all compactions during it. In the whole run they took {total(slices, 'compactionSeconds'):.0f} s of processor time.\n"
-    yield "| slice | compactions | node | ended | commit | page report | pause of a core | garbage collection | compactions on a core | at most |"
-    yield "|---:|---:|---|---|---:|---:|---:|---:|---:|---:|"
+    yield f"of all compactions during it. In the whole run they took {total(slices, 'compactionSeconds'):.0f} s of processor time."
+    yield "*Awake* is the time in which any compaction's thread ran, waited for a core or the disk, or was unknown. It does not change the bound."
+    yield f"As a control: with compaction off, the bound exceeds 50 ms for {unexplained(off)} commits.\n"
+    yield "| slice | compactions | node | ended | commit | page report | pause of a core | garbage collection | compactions on a core | awake | at most |"
+    yield "|---:|---:|---|---|---:|---:|---:|---:|---:|---:|---:|"
     for number, each in enumerate(slices, 1):
         for commit in sorted(each["slow"], key=lambda commit: commit.ended):
-            yield (f"| {number} | {each['compactions']} | {commit.node} | {commit.ended:%H:%M:%S} | {commit.millis} | {commit.report_millis:.0f} "
+            report = f"{commit.report_millis:.0f}" if each["tracesReports"] else "unknown"
+            yield (f"| {number} | {each['compactions']} | {commit.node} | {commit.ended:%H:%M:%S} | {commit.millis} | {report} "
                    f"| {commit.pause_millis:.0f} | {commit.collection_millis}{', full' * commit.had_full_collection} "
-                   f"| {commit.compaction_millis:.0f} | {slow_commits.wait_for_compaction(commit):.0f} |")
+                   f"| {commit.compaction_millis:.0f} | {commit.millis - commit.rest_millis:.0f} | {slow_commits.wait_for_compaction(commit):.0f} |")
     yield ""
 
 

@@ -47,12 +47,15 @@ class PageReports:
         return self
 
     def __exit__(self, *_):
-        if os.path.exists(self.instance):
+        if self.is_traced():
             self.instance.rmdir()
+
+    def is_traced(self):
+        return os.path.exists(self.instance)
 
     def all(self):
         """The kernel runs one report at a time."""
-        events = EVENT.findall((self.instance / "trace").read_text()) if os.path.exists(self.instance) else []
+        events = EVENT.findall((self.instance / "trace").read_text()) if self.is_traced() else []
         offset = time.time() - time.monotonic()
         return [Report(float(began) + offset, float(ended) + offset) for (began, edge), (ended, _) in zip(events, events[1:]) if edge == "start"]
 

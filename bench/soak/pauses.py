@@ -1,7 +1,9 @@
-"""Records two things that can delay a commit without showing in its own times: pauses of the machine, and the compaction's use of a core."""
+"""Records what can delay a commit without showing in its own times: pauses of the machine, and the compaction's use of a core or the disk."""
 
 import collections
+import functools
 import glob
+import itertools
 import multiprocessing
 import os
 import pathlib
@@ -37,17 +39,50 @@ def pauses_of(parent, core):
             yield Span(before + SLEEP_SECONDS, after, after - before - SLEEP_SECONDS)
 
 
+@functools.lru_cache(maxsize=16)
+def file_of(thread, name):
+    """Stays open, because opening it for each sample would take a tenth of a core."""
+    return open(f"/proc/{thread}/task/{thread}/{name}", "rb", buffering=0)
+
+
+def read(thread, name):
+    return os.pread(file_of(thread, name).fileno(), 1024, 0)
+
+
 def work_of(parent, threads):
     nanoseconds = {}
     for before, after in ticks(parent):
         for thread in threads:
             try:
-                now = int(pathlib.Path(f"/proc/{thread}/task/{thread}/schedstat").read_text().split()[0])
+                now = int(read(thread, "schedstat").split()[0])
             except OSError:
                 continue  # The node restarts.
             if now > nanoseconds.get(thread, now):
                 yield Span(before, after, (now - nanoseconds[thread]) / 1e9)
             nanoseconds[thread] = now
+
+
+def sleep_mark(thread):
+    """A text that stays the same until the thread runs again. None unless it sleeps: waiting for a core or the disk is not sleep."""
+    try:
+        mark = read(thread, "schedstat")
+        is_asleep = b") S " in read(thread, "stat")
+        return mark if is_asleep and mark == read(thread, "schedstat") else None
+    except OSError:
+        return None  # The node restarts, and its new thread is not known yet.
+
+
+def rests_of(samples):
+    """Each sample has the times before and after it was taken, and the sleep marks of all threads."""
+    for (_, began, old), (ended, _, new) in itertools.pairwise(samples):
+        if old == new and all(new):
+            yield Span(began, ended, ended - began)
+
+
+def sleep_samples(parent, threads):
+    for _, before in ticks(parent):
+        marks = [sleep_mark(thread) for thread in threads]
+        yield before, time.time(), marks
 
 
 class Recording:
@@ -76,11 +111,12 @@ class Pauses(Recording):
 
 
 class CompactionTime(Recording):
-    """The processor time of the compactions of all nodes."""
+    """The processor time of the compactions of all nodes, and the rests in which all of them slept."""
 
     def __init__(self, nodes):
         self.nodes, self.threads = nodes, multiprocessing.RawArray("i", len(nodes))
         super().__init__(work_of(os.getpid(), self.threads))
+        self.rests = Recording(rests_of(sleep_samples(os.getpid(), self.threads)))
 
     def follow(self):
         """Call it whenever a node has become ready."""

@@ -9,14 +9,14 @@ import slow_commits
 import soak
 import verdict
 from history import KeyHistory
-from pauses import Span
+from pauses import Span, rests_of
 
 
 class SlowCommits(unittest.TestCase):
-    def wait(self, collection, pauses=(), compactions=()):
+    def wait(self, collection, pauses=(), compactions=(), rests=()):
         """Of a commit of 100 ms that ends at second 1."""
         text = f"1970-01-01T00:00:01.000Z: 0 ms to write and 100 ms to sync, including {collection} ms of garbage collection"
-        [commit] = slow_commits.between("node", {"slowCommits": 0}, {"slowCommits": 1, "lastSlowCommits": text}, [], pauses, compactions)
+        [commit] = slow_commits.between("node", {"slowCommits": 0}, {"slowCommits": 1, "lastSlowCommits": text}, [], pauses, compactions, rests)
         return round(slow_commits.wait_for_compaction(commit))
 
     def test_time_without_another_cause_counts(self):
@@ -27,6 +27,13 @@ class SlowCommits(unittest.TestCase):
 
     def test_a_collection_that_waited_for_a_compaction_counts(self):
         self.assertEqual(70, self.wait(90, compactions=[Span(0.9, 1, 0.06), Span(2, 3, 1)]))
+
+    def test_a_rest_of_the_compaction_excuses_nothing(self):
+        self.assertEqual(100, self.wait(0, rests=[Span(0, 2, 2)]))
+
+    def test_a_rest_needs_every_thread_asleep_between_two_samples(self):
+        marks = [["a", "b"], ["a", "b"], ["a", "c"], ["a", None], ["a", None], ["a", "d"]]
+        self.assertEqual([Span(1, 10, 9)], list(rests_of((10 * at, 10 * at + 1, each) for at, each in enumerate(marks))))
 
 
 class Writes(unittest.TestCase):
