@@ -16,17 +16,10 @@ public static class PrivateFile
     /// <exception cref="IOException">The file cannot be written, or it exists and <paramref name="overwrite"/> is false.</exception>
     public static void Write(string path, ReadOnlySpan<byte> bytes, bool overwrite = true, UnixFileMode mode = Mode)
     {
-        string directory = Path.GetDirectoryName(Path.GetFullPath(path))!;
+        CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (OperatingSystem.IsWindows())
-        {
-            Directory.CreateDirectory(directory);
-        }
-        else
-        {
-            Directory.CreateDirectory(directory, Mode | UnixFileMode.UserExecute);
+        if (!OperatingSystem.IsWindows())
             options.UnixCreateMode = mode;
-        }
 
         string unfinished = $"{path}.{Guid.NewGuid():N}.new";
         try
@@ -34,7 +27,7 @@ public static class PrivateFile
             using (var file = new FileStream(unfinished, options))
             {
                 file.Write(bytes);
-                file.Flush(flushToDisk: true);
+                FileSync.SyncData(file);
             }
 
             File.Move(unfinished, path, overwrite);
@@ -43,5 +36,19 @@ public static class PrivateFile
         {
             File.Delete(unfinished);
         }
+
+        FileSync.SyncName(path);
+    }
+
+    private static void CreateDirectory(string path)
+    {
+        var created = new List<string>();
+        for (var missing = new DirectoryInfo(path); missing is { Exists: false }; missing = missing.Parent)
+            created.Add(missing.FullName);
+        if (OperatingSystem.IsWindows())
+            Directory.CreateDirectory(path);
+        else
+            Directory.CreateDirectory(path, Mode | UnixFileMode.UserExecute);
+        created.ForEach(FileSync.SyncName);
     }
 }

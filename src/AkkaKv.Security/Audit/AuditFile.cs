@@ -37,11 +37,23 @@ internal sealed class AuditFile(string path, long bytesMax)
     {
         if (new FileInfo(path) is { Exists: true } present && present.Length + lines.Length > bytesMax)
             present.MoveTo(path + ".1", overwrite: true);
-        var options = new FileStreamOptions { Mode = FileMode.Append, Access = FileAccess.Write, Share = FileShare.Read };
+        var options = new FileStreamOptions { Mode = FileMode.Append, Access = FileAccess.Write, Share = FileShare.Read, BufferSize = 0 };
         if (!OperatingSystem.IsWindows())
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         using var file = new FileStream(path, options);
-        file.Write(lines);
-        file.Flush(flushToDisk: true);
+        long length = file.CanSeek ? file.Length : 0;
+        if (length == 0)
+            FileSync.SyncName(path);
+        try
+        {
+            file.Write(lines);
+            FileSync.SyncData(file);
+        }
+        catch (IOException) when (file.CanSeek && file.Length > length)
+        {
+            // The next call writes these lines again. Their copies must not fill the file and push out older events.
+            file.SetLength(length);
+            throw;
+        }
     }
 }

@@ -34,8 +34,10 @@ public sealed class CertificateDirectory(string directory, TimeProvider clock)
     /// <summary>Creates the directory and its first authority.</summary>
     public void Init(TimeSpan? lifetime = null)
     {
-        if (File.Exists(AuthorityPath) || File.Exists(AuthorityKeyPath))
+        if (File.Exists(AuthorityKeyPath))
             throw new CertificateException($"{directory} already has an authority. Use `akkakv cert issue`, or another directory.");
+        if (File.Exists(AuthorityPath))
+            throw new CertificateException($"{AuthorityPath} exists, but its key is not in that directory. Use an empty directory.");
         WriteAuthority(previous: null, lifetime);
     }
 
