@@ -4,7 +4,7 @@
     python3 bench/soak/churn.py --page artifacts/churn.md
 
 Half of the requests are reads. The page has space, throughput, latencies and restart times as a table and as plots. It needs about 20 GB
-of disk. To explain slow commits, it needs root and tracefs (see page_reports.py).
+of disk. To explain slow commits, it needs root and tracefs (see kernel_trace.py).
 Exit code 1: a goal was missed. Standard library only.
 """
 
@@ -21,6 +21,7 @@ import time
 import churn_page
 import nodes as node_processes
 import slow_commits
+from kernel_trace import Discards
 from page_reports import PageReports
 from pauses import CompactionTime, Pauses
 
@@ -70,7 +71,7 @@ def bytes_in(directory):
             continue  # A compaction has deleted a file meanwhile.
 
 
-async def measure_slice(options, nodes, pauses, compactions, reports, number, distribution):
+async def measure_slice(options, nodes, pauses, compactions, reports, discards, number, distribution):
     """The first half has the kill and the restart. They would hide the cost of the compaction, so the second half is measured apart."""
     def half(seed):
         return bench(options, nodes, SLICE_SECONDS / 2 - 1, "--no-preload", "--distribution", distribution, "--seed", str(seed))
@@ -101,14 +102,14 @@ async def measure_slice(options, nodes, pauses, compactions, reports, number, di
     sampling.cancel()
     counted = {name: sum(int(new[name]) - int(old[name]) for _, old, new in facts) for name in churn_page.COUNTERS}
     steady_compactions = sum(int(new["compactions"]) - int(old["compactions"]) for _, old, new in facts[-len(nodes):])
-    reported, paused, compacted, rests = reports.all(), pauses.take(), compactions.take(), compactions.rests.take()
-    slow = [commit for node, old, new in facts for commit in slow_commits.between(node.name, old, new, reported, paused, compacted, rests)]
+    seen = slow_commits.Observations(reports.all(), pauses.take(), compactions.take(), compactions.rests.take(), discards.all())
+    slow = [commit for node, old, new in facts for commit in slow_commits.between(node.name, old, new, seen)]
     return {"slow": slow, "restarting": restarting, "steady": steady, "restartSeconds": restart_seconds, **counted,
-            "compactionSeconds": sum(work.seconds for work in compacted), "tracesReports": reports.is_traced(),
+            "compactionSeconds": sum(work.seconds for work in seen.compactions), "tracesReports": reports.is_traced(),
             "steadyCompactions": steady_compactions, "liveBytes": max(int(new["liveBytes"]) for _, _, new in facts), "fileBytes": max(file_bytes)}
 
 
-async def churn(options, nodes, reports):
+async def churn(options, nodes, reports, discards):
     pauses, compactions = Pauses(), CompactionTime(nodes)
     for node in nodes:
         node.start()
@@ -129,7 +130,7 @@ async def churn(options, nodes, reports):
                 node.command.append("--Store:Compaction=false")
                 await restart(node)
         for _ in range(max(1, round(60 * options.minutes / SLICE_SECONDS / len(PHASES)))):
-            figures = await measure_slice(options, nodes, pauses, compactions, reports, len(slices), distribution)
+            figures = await measure_slice(options, nodes, pauses, compactions, reports, discards, len(slices), distribution)
             slices.append({"distribution": distribution, "compacts": compacts, **figures})
             print(churn_page.row(slices[-1:]), flush=True)
     return slices
@@ -143,11 +144,11 @@ def main():
     options = parser.parse_args()
     os.makedirs(os.path.dirname(os.path.abspath(options.page)), exist_ok=True)
     publish()
-    with tempfile.TemporaryDirectory(prefix="akkakv-churn-") as data, PageReports() as reports:
+    with tempfile.TemporaryDirectory(prefix="akkakv-churn-") as data, PageReports() as reports, Discards() as discards:
         port = compare.free_ports(320)
         nodes = [node_processes.Node(number, f"{PROGRAMS}/Server/AkkaKv.Server.dll", data, port) for number in range(3)]
         try:
-            slices = asyncio.run(churn(options, nodes, reports))
+            slices = asyncio.run(churn(options, nodes, reports, discards))
         finally:
             node_processes.stop_all(nodes)
     print(churn_page.write(options, slices))

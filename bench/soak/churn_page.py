@@ -13,6 +13,11 @@ SEGMENT_BYTES = 64 << 20
 COLOURS = ["#0072b2", "#009e73", "#d55e00"]
 LEFT, WIDTH, HEIGHT, PITCH = 60, 720, 110, 160
 
+BOUNDS = {
+    "The commit, less the longest of the three other causes, plus the compactions on a core": slow_commits.bound_by_other_causes,
+    "The time awake, plus the time of the disk's discards": slow_commits.bound_by_activity,
+}
+
 HEADER = """| keys | compaction | ops/s | p50 | p99 | p99.9 | ops/s at a restart | p99.9 at a restart | restart, s | files ÷ live, most \
 | compactions | commits over 50 ms | failed requests |
 |---|---|""" + "---:|" * 11
@@ -39,6 +44,10 @@ def phases(slices):
     return {phase: list(group) for phase, group in itertools.groupby(slices, lambda each: (each["distribution"], each["compacts"]))}
 
 
+def with_and_without(slices):
+    return ([each for each in slices if each["compacts"] == compacts] for compacts in (True, False))
+
+
 def row(slices):
     cells = [
         slices[0]["distribution"], "on" if slices[0]["compacts"] else "off", f"{median(slices, 'steady'):,.0f}",
@@ -51,15 +60,15 @@ def row(slices):
     return f"| {' | '.join(cells)} |"
 
 
-def unexplained(slices):
+def unexplained(slices, bound=slow_commits.wait_for_compaction):
     """Counts the commits whose bound exceeds the threshold. A store lists only its latest slow commits; all others count too."""
-    waits = [slow_commits.wait_for_compaction(commit) for each in slices for commit in each["slow"]]
+    waits = [bound(commit) for each in slices for commit in each["slow"]]
     return total(slices, "slowCommits") - sum(wait <= slow_commits.THRESHOLD_MILLIS for wait in waits)
 
 
 def goals(slices):
     """Whether each goal is met, and its figures."""
-    on, off = ([each for each in slices if each["compacts"] == compacts] for compacts in (True, False))
+    on, off = with_and_without(slices)
     for distribution in ("uniform", "zipf"):
         working = [each for each in phases(slices)[distribution, True] if each["steadyCompactions"]]
         ratio = median(working, "steady", "p999") / median(phases(slices)[distribution, False], "steady", "p999") if working else float("nan")
@@ -78,20 +87,24 @@ def slow_table(slices):
     """Shows whether slow commits come with compactions, with pauses of the machine (pauses.py) or with page reports (page_reports.py)."""
     if not total(slices, "slowCommits"):
         return
-    off = [each for each in slices if not each["compacts"]]
+    on, off = with_and_without(slices)
     yield "These are the slow commits, in milliseconds. During a page report the host takes memory back and stops the disk."
-    yield "The last column bounds the wait for a compaction: the commit, less the longest of the three other causes, plus the processor time"
-    yield f"of all compactions during it. In the whole run they took {total(slices, 'compactionSeconds'):.0f} s of processor time."
-    yield "*Awake* is the time in which any compaction's thread ran, waited for a core or the disk, or was unknown. It does not change the bound."
-    yield f"As a control: with compaction off, the bound exceeds 50 ms for {unexplained(off)} commits.\n"
-    yield "| slice | compactions | node | ended | commit | page report | pause of a core | garbage collection | compactions on a core | awake | at most |"
-    yield "|---:|---:|---|---|---:|---:|---:|---:|---:|---:|---:|"
+    yield "*Awake* is the time in which any compaction's thread ran, waited for a core or the disk, or was unknown."
+    yield f"In the whole run the compactions took {total(slices, 'compactionSeconds'):.0f} s of processor time."
+    yield "The last column is the smaller of two bounds of the wait for a compaction:\n"
+    for text, bound in BOUNDS.items():
+        yield f"- {text}. Alone, it exceeds 50 ms for {unexplained(on, bound)} commits with compaction and {unexplained(off, bound)} without."
+    yield ("\n| slice | compactions | node | ended | commit | page report | pause of a core | garbage collection | compactions on a core "
+           "| awake | discards | at most |")
+    yield "|---:|---:|---|---|" + "---:|" * 8
     for number, each in enumerate(slices, 1):
         for commit in sorted(each["slow"], key=lambda commit: commit.ended):
             report = f"{commit.report_millis:.0f}" if each["tracesReports"] else "unknown"
+            discards = "unknown" if commit.discard_millis is None else f"{commit.discard_millis:.0f}"
             yield (f"| {number} | {each['compactions']} | {commit.node} | {commit.ended:%H:%M:%S} | {commit.millis} | {report} "
                    f"| {commit.pause_millis:.0f} | {commit.collection_millis}{', full' * commit.had_full_collection} "
-                   f"| {commit.compaction_millis:.0f} | {commit.millis - commit.rest_millis:.0f} | {slow_commits.wait_for_compaction(commit):.0f} |")
+                   f"| {commit.compaction_millis:.0f} | {commit.millis - commit.rest_millis:.0f} | {discards} "
+                   f"| {slow_commits.wait_for_compaction(commit):.0f} |")
     yield ""
 
 

@@ -9,15 +9,12 @@ It needs root and a mounted tracefs (mount -t tracefs none /sys/kernel/tracing).
 
 import collections
 import os
-import pathlib
-import re
 import subprocess
 import sys
 import tempfile
 import time
 
-TRACING = pathlib.Path("/sys/kernel/tracing/instances")
-EVENT = re.compile(r"([\d.]+): workqueue_execute_(start|end):")
+from kernel_trace import KernelTrace
 
 
 class Report(collections.namedtuple("Report", "began ended")):
@@ -27,37 +24,15 @@ class Report(collections.namedtuple("Report", "began ended")):
         return max(0, min(ended, self.ended) - max(began, self.began))
 
 
-class PageReports:
-    """Traces while it is entered as a context."""
-
+class PageReports(KernelTrace):
     def __init__(self):
-        self.instance = TRACING / f"akkakv-{os.getpid()}"
-
-    def __enter__(self):
-        try:
-            self.instance.mkdir()
-            (self.instance / "trace_clock").write_text("mono")
-            for edge in ("start", "end"):
-                event = self.instance / f"events/workqueue/workqueue_execute_{edge}"
-                (event / "filter").write_text("function.function == page_reporting_process")
-                (event / "enable").write_text("1")
-        except OSError as error:
-            print(f"Page reports are not traced, because that needs root, tracefs and Linux 6.4 with page reporting: {error}", flush=True)
-            self.__exit__()
-        return self
-
-    def __exit__(self, *_):
-        if self.is_traced():
-            self.instance.rmdir()
-
-    def is_traced(self):
-        return os.path.exists(self.instance)
+        events = [f"workqueue/workqueue_execute_{edge}" for edge in ("start", "end")]
+        super().__init__("page reports", events, "function.function == page_reporting_process")
 
     def all(self):
         """The kernel runs one report at a time."""
-        events = EVENT.findall((self.instance / "trace").read_text()) if self.is_traced() else []
-        offset = time.time() - time.monotonic()
-        return [Report(float(began) + offset, float(ended) + offset) for (began, edge), (ended, _) in zip(events, events[1:]) if edge == "start"]
+        events = self.find("workqueue_execute_(start|end):")
+        return [Report(began, ended) for (began, edge), (ended, _) in zip(events, events[1:]) if edge == "start"]
 
 
 def sync_for(seconds, file):

@@ -9,14 +9,16 @@ import slow_commits
 import soak
 import verdict
 from history import KeyHistory
+from kernel_trace import requests_of
 from pauses import Span, rests_of
 
 
 class SlowCommits(unittest.TestCase):
-    def wait(self, collection, pauses=(), compactions=(), rests=()):
+    def wait(self, collection, **seen):
         """Of a commit of 100 ms that ends at second 1."""
         text = f"1970-01-01T00:00:01.000Z: 0 ms to write and 100 ms to sync, including {collection} ms of garbage collection"
-        [commit] = slow_commits.between("node", {"slowCommits": 0}, {"slowCommits": 1, "lastSlowCommits": text}, [], pauses, compactions, rests)
+        facts = {"slowCommits": 0}, {"slowCommits": 1, "lastSlowCommits": text}
+        [commit] = slow_commits.between("node", *facts, slow_commits.Observations(**seen))
         return round(slow_commits.wait_for_compaction(commit))
 
     def test_time_without_another_cause_counts(self):
@@ -28,8 +30,18 @@ class SlowCommits(unittest.TestCase):
     def test_a_collection_that_waited_for_a_compaction_counts(self):
         self.assertEqual(70, self.wait(90, compactions=[Span(0.9, 1, 0.06), Span(2, 3, 1)]))
 
-    def test_a_rest_of_the_compaction_excuses_nothing(self):
+    def test_a_rest_excuses_nothing_without_a_trace_of_the_discards(self):
         self.assertEqual(100, self.wait(0, rests=[Span(0, 2, 2)]))
+
+    def test_a_compaction_that_is_awake_counts_although_it_uses_no_core(self):
+        self.assertEqual(80, self.wait(0, rests=[Span(0, 0.92, 0.92)], discards=[]))
+
+    def test_a_discard_during_a_rest_counts(self):
+        self.assertEqual(60, self.wait(0, rests=[Span(0, 2, 2)], discards=[Span(0.94, 1.5, 0.56), Span(2, 3, 1)]))
+
+    def test_a_discard_lasts_until_its_own_completion(self):
+        events = [(0, "complete", "a"), (1, "issue", "a"), (2, "issue", "b"), (4, "complete", "a")]
+        self.assertEqual([Span(1, 4, 3), Span(2, 9, 7)], list(requests_of(events, now=9)))
 
     def test_a_rest_needs_every_thread_asleep_between_two_samples(self):
         marks = [["a", "b"], ["a", "b"], ["a", "c"], ["a", None], ["a", None], ["a", "d"]]
