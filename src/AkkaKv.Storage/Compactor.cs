@@ -142,6 +142,7 @@ internal sealed class Compactor
     private IEnumerable<CompactionStep> Run()
     {
         long looked = -1;
+        uint last = 0;
         while (true)
         {
             _pace.Observe(_committer.Figures, isCompacting: false);
@@ -153,11 +154,12 @@ internal sealed class Compactor
                 yield return step;
             }
 
-            // Without writes since a thorough look, another one finds nothing, unless the disk has become full.
-            if (_sealed > 0 && (IsShort || looked != _log.Engine.BytesWritten))
+            // Without writes since a thorough look, another one finds nothing, unless the disk has become full. But a commit seals
+            // its segment after its writes, and the look may have come between the two.
+            if (_sealed > 0 && (IsShort || looked != _log.Engine.BytesWritten || last != _sealed))
             {
                 looked = _pace.IsIdle && !IsHeld ? _log.Engine.BytesWritten : -1;
-                uint last = TakeNotice();
+                last = _sealed;
                 var use = new IReadOnlyDictionary<uint, long>[_loops.Length];
                 yield return new CompactionStep(OnLoops: (loop, index) => use[loop] = index.Files.Copy());
                 IReadOnlyList<LogFile> run = _options.Compacts || LacksSpace
@@ -311,15 +313,6 @@ internal sealed class Compactor
         }
     }
 
-    private uint TakeNotice()
-    {
-        lock (_gate)
-        {
-            _isNoticed = false;
-            return _sealed;
-        }
-    }
-
     // A new file that may have its name replaces the old ones at the next open: until then nothing may change which files it covers.
     private TimeSpan? GiveUp(IOException failure)
     {
@@ -372,6 +365,9 @@ internal sealed class Compactor
                 Monitor.Wait(_gate, pause.Value);
             }
 
+            // A notice ends only one rest. Otherwise the thread would spin whenever the next step does not look at the files.
+            if (_isResting)
+                _isNoticed = false;
             return !_stopping;
         }
     }

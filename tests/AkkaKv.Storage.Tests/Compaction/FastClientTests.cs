@@ -86,6 +86,28 @@ public sealed class FastClientTests
         Indexes(driver).ShouldBe(1);
     }
 
+    [Fact]
+    public void A_segment_that_the_last_commit_seals_during_a_look_gets_its_index()
+    {
+        using StoreDriver driver = Loaded();
+        driver.Compact();
+        int before = Indexes(driver);
+        driver.Stage("large", new byte[SegmentBytes - 1000]);
+        driver.EndTurn();
+        driver.Store.WriteQueued();
+        for (int step = 0; step < 10; step++)
+        {
+            driver.Time.Advance(TimeSpan.FromMinutes(1));
+            driver.Store.RunCompaction();
+            driver.Complete();
+        }
+
+        driver.Store.FinishWritten();
+        driver.Compact();
+
+        Indexes(driver).ShouldBe(before + 1);
+    }
+
     private static int Indexes(StoreDriver driver) => driver.Disk.List().Count(name => name.EndsWith(".index", StringComparison.Ordinal));
 
     private static StoreDriver Loaded()
