@@ -91,7 +91,7 @@ def slow_table(slices):
     yield "These are the slow commits, in milliseconds. During a page report the host takes memory back and stops the disk."
     yield "*Awake* is the time in which any compaction's thread ran, waited for a core or the disk, or was unknown."
     yield f"In the whole run the compactions took {total(slices, 'compactionSeconds'):.0f} s of processor time."
-    yield "The last column is the smaller of two bounds of the wait for a compaction:\n"
+    yield "The last column is the smaller of two estimates of the longest wait for a compaction:\n"
     for text, bound in BOUNDS.items():
         yield f"- {text}. Alone, it exceeds 50 ms for {unexplained(on, bound)} commits with compaction and {unexplained(off, bound)} without."
     yield ("\n| slice | compactions | node | ended | commit | page report | pause of a core | garbage collection | compactions on a core "

@@ -50,8 +50,8 @@ class Discards(KernelTrace):
         super().__init__("discards", ["block/block_rq_issue", "block/block_rq_complete"], 'rwbs ~ "*D*"')
 
     def all(self):
-        """None when they are not traced."""
-        return list(requests_of(self.find(r"block_rq_(issue|complete): (\S+) .*?\(\) (\d+) "), time.time())) if self.is_traced() else None
+        """None when there are none, because the trace may then be broken."""
+        return list(requests_of(self.find(r"block_rq_(issue|complete): (\S+) .*?\(\) (\d+) "), time.time())) or None
 
 
 def requests_of(events, now):

@@ -5,7 +5,8 @@ import datetime
 import re
 
 THRESHOLD_MILLIS = 50
-TEXT = re.compile(r"(\S+)Z: (\d+) ms to write and (\d+) ms to sync, including (\d+) ms of garbage collection( \(full\))?")
+TEXT = re.compile(
+    r"(\S+)Z: (\d+) ms to write and (\d+) ms to sync, (\d+) ms for maintenance, including (\d+) ms of garbage collection( \(full\))?")
 
 SlowCommit = collections.namedtuple(
     "SlowCommit",
@@ -18,8 +19,8 @@ Observations = collections.namedtuple("Observations", "reports pauses compaction
 def between(node, old_facts, new_facts, seen):
     """A store remembers only its latest slow commits, so there may be fewer than it has counted."""
     count = int(new_facts["slowCommits"]) - int(old_facts["slowCommits"])
-    for time, write, sync, collection, full in TEXT.findall(new_facts["lastSlowCommits"])[-count:] if count else []:
-        ended, millis = datetime.datetime.fromisoformat(f"{time}+00:00"), int(write) + int(sync)
+    for time, *parts, collection, full in TEXT.findall(new_facts["lastSlowCommits"])[-count:] if count else []:
+        ended, millis = datetime.datetime.fromisoformat(f"{time}+00:00"), sum(map(int, parts))
         first, last = ended.timestamp() - millis / 1000, ended.timestamp()
         reported, rested = (sum(overlaps(spans, first, last)) for spans in (seen.reports, seen.rests))
         paused = max(overlaps(seen.pauses, first, last), default=0)
@@ -45,7 +46,8 @@ def bound_by_activity(commit):
     """The time in which any compaction was awake, plus that of all discards.
 
     A compaction syncs what it writes before it sleeps. But the file system may discard a deleted file's blocks later, so without their
-    trace a rest excuses nothing.
+    trace a rest excuses nothing. This is an estimate: it omits the metadata of renames and truncations, the event loops' work for a
+    compaction, and page reports of the cache that it has freed.
     """
     return commit.millis if commit.discard_millis is None else commit.millis - commit.rest_millis + commit.discard_millis
 

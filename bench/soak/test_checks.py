@@ -16,7 +16,7 @@ from pauses import Span, rests_of
 class SlowCommits(unittest.TestCase):
     def wait(self, collection, **seen):
         """Of a commit of 100 ms that ends at second 1."""
-        text = f"1970-01-01T00:00:01.000Z: 0 ms to write and 100 ms to sync, including {collection} ms of garbage collection"
+        text = f"1970-01-01T00:00:01.000Z: 0 ms to write and 70 ms to sync, 30 ms for maintenance, including {collection} ms of garbage collection"
         facts = {"slowCommits": 0}, {"slowCommits": 1, "lastSlowCommits": text}
         [commit] = slow_commits.between("node", *facts, slow_commits.Observations(**seen))
         return round(slow_commits.wait_for_compaction(commit))

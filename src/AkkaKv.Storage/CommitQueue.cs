@@ -28,6 +28,15 @@ internal sealed class CommitQueue(long bytesMax)
 
     public long PendingBytes => Interlocked.Read(ref _pendingBytes);
 
+    public bool HasBatches
+    {
+        get
+        {
+            lock (_gate)
+                return _waiting.Count + _large.Count > 0;
+        }
+    }
+
     /// <summary>The bytes that the disk has space for. They limit the pending bytes too, so that an accepted write has its space.</summary>
     public long BytesLeft { set => Volatile.Write(ref _bytesLeft, value); }
 
@@ -77,9 +86,9 @@ internal sealed class CommitQueue(long bytesMax)
     {
         lock (_gate)
         {
-            if (_waiting.Count + _large.Count == 0 && !_stopping)
+            if (!HasBatches && !_stopping)
                 Monitor.Wait(_gate, atMost is { } delay ? (int)Math.Ceiling(delay.TotalMilliseconds) : Timeout.Infinite);
-            return _waiting.Count + _large.Count > 0 || !_stopping;
+            return HasBatches || !_stopping;
         }
     }
 

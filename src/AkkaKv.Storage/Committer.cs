@@ -26,6 +26,8 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     private long _lastCommit = options.Time.GetTimestamp();
     private long _floorSaved = options.Time.GetTimestamp();
     private long _writing;
+    private long _began;
+    private bool _hasWaitedForIdleWork;
     private TimeSpan _pausedBefore;
     private int _fullCollectionsBefore;
     private long _commitTicks;
@@ -79,8 +81,9 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     /// <summary>First half of a commit: writes the records of all batches without waiting for the disk.</summary>
     public void Write(List<StoreCompletion> batches) => Guard("writing", () =>
     {
-        _writing = options.Time.GetTimestamp();
-        (_pausedBefore, _fullCollectionsBefore) = (GC.GetTotalPauseDuration(), GC.CollectionCount(GC.MaxGeneration));
+        if (!_hasWaitedForIdleWork)
+            StartTiming();
+        (_writing, _hasWaitedForIdleWork) = (options.Time.GetTimestamp(), false);
         foreach (StoreCompletion batch in batches)
         {
             _mustSync |= batch.MustSync;
@@ -102,7 +105,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         if (syncs)
             Guard("syncing", Sync);
         Batches += batches.Count;
-        CountCommit(syncing);
+        CountCommit();
         foreach (StoreCompletion batch in batches)
         {
             batch.Outcome = _fault is null ? StoreOutcome.Done : StoreOutcome.Failed;
@@ -116,14 +119,17 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         });
         if (_fault is null && Remaining(_floorSaved, options.MarkDelay) == TimeSpan.Zero)
             SaveFloor();
+        NoteIfSlow(syncing);
     }
 
     /// <summary>Finds out whether the disk has space before the first write.</summary>
     public void Start() => Guard("opening", space.Measure);
 
     /// <summary>Work between commits: the interval's sync, preparing the next segment, and the mark.</summary>
-    public void RunIdle() => Guard("syncing", () =>
+    /// <param name="queue">If a batch arrives meanwhile, the time of this work counts for its commit.</param>
+    public void RunIdle(CommitQueue queue) => Guard("syncing", () =>
     {
+        StartTiming();
         if (options.Durability == Durability.Interval && SyncIsDue())
             Sync();
         if (engine.CanPrepare)
@@ -131,6 +137,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         if (_markWanted && !_unsyncedWrites && Remaining(_lastCommit, options.MarkDelay) == TimeSpan.Zero)
             Mark();
         space.Measure();
+        _hasWaitedForIdleWork = queue.HasBatches;
     });
 
     /// <summary>Makes everything durable, then records a clean close in the log.</summary>
@@ -143,21 +150,31 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         SaveFloor();
     });
 
-    private void CountCommit(long syncing)
+    private void StartTiming() => (_began, _pausedBefore, _fullCollectionsBefore) =
+        (options.Time.GetTimestamp(), GC.GetTotalPauseDuration(), GC.CollectionCount(GC.MaxGeneration));
+
+    private void CountCommit()
     {
-        TimeProvider time = options.Time;
-        _lastCommit = time.GetTimestamp();
+        _lastCommit = options.Time.GetTimestamp();
         Commits++;
 
         // A read-only store writes nothing, so its commits have no start.
-        if (_fault is not null)
-            return;
-        Volatile.Write(ref _commitTicks, _commitTicks + _lastCommit - _writing);
-        if (time.GetElapsedTime(_writing, _lastCommit) <= SlowCommit.Threshold)
+        if (_fault is null)
+            Volatile.Write(ref _commitTicks, _commitTicks + _lastCommit - _writing);
+    }
+
+    private void NoteIfSlow(long syncing)
+    {
+        TimeProvider time = options.Time;
+        TimeSpan whole = time.GetElapsedTime(_began);
+        if (_fault is not null || whole <= SlowCommit.Threshold)
             return;
         var slow = new SlowCommit(
             time.GetUtcNow(), time.GetElapsedTime(_writing, syncing), time.GetElapsedTime(syncing, _lastCommit),
-            GC.GetTotalPauseDuration() - _pausedBefore, GC.CollectionCount(GC.MaxGeneration) > _fullCollectionsBefore);
+            GC.GetTotalPauseDuration() - _pausedBefore, GC.CollectionCount(GC.MaxGeneration) > _fullCollectionsBefore)
+        {
+            Maintenance = whole - time.GetElapsedTime(_writing, _lastCommit),
+        };
         LastSlowCommits = [.. LastSlowCommits.TakeLast(SlowCommit.RememberedMax - 1), slow];
         SlowCommits++;
     }

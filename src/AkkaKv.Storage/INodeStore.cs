@@ -113,7 +113,7 @@ public sealed record StoreStatus(
 {
     public bool Writable => ReadOnlyBecause is null;
 
-    /// <summary>Commits whose write and sync took more than 50 ms.</summary>
+    /// <summary>Commits that took more than 50 ms.</summary>
     public long SlowCommits { get; init; }
 
     /// <summary>At most <see cref="SlowCommit.RememberedMax"/>; the oldest comes first.</summary>

@@ -162,7 +162,7 @@ public sealed class LogStore : INodeStore
     public void RunIdle()
     {
         RequireInline();
-        _committer.RunIdle();
+        _committer.RunIdle(_queue);
     }
 
     /// <summary>
@@ -211,7 +211,7 @@ public sealed class LogStore : INodeStore
             if (WriteWaiting())
                 FinishCommit();
             else
-                _committer.RunIdle();
+                _committer.RunIdle(_queue);
         }
     }
 

@@ -36,6 +36,40 @@ public class LogStoreTests
     }
 
     [Fact]
+    public void A_commit_is_slow_when_its_response_waits_for_the_next_segment()
+    {
+        using var driver = new StoreDriver(new FakeDisk(), StoreDriver.Options() with { SegmentBytes = 1 << 16 });
+        driver.Disk.OnSync = () => driver.Time.Advance(TimeSpan.FromMilliseconds(IsPreparing(driver) ? 60 : 0));
+        while (!driver.Disk.List().Contains("segment-0000000002.log"))
+            driver.Write("key", new byte[1000]);
+
+        driver.Store.Status.LastSlowCommits.ShouldHaveSingleItem().ToString().ShouldContain("0 ms to sync, 60 ms for maintenance");
+    }
+
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public void Work_between_commits_counts_only_for_a_commit_that_waits_for_it(bool isWaiting, int slow)
+    {
+        using var driver = new StoreDriver(new FakeDisk(), StoreDriver.Options() with { Durability = Durability.Interval });
+        driver.Write("a", [1]);
+        driver.Time.Advance(TimeSpan.FromSeconds(1));
+        driver.Stage("b", [2]);
+        driver.Disk.OnSync = () =>
+        {
+            if (isWaiting)
+                driver.EndTurn();
+            driver.Time.Advance(TimeSpan.FromMilliseconds(60));
+        };
+        driver.Store.RunIdle();
+        driver.Disk.OnSync = null;
+        driver.Commit();
+        driver.Write("c", [3]);
+
+        driver.Store.Status.LastSlowCommits.Select(commit => commit.Maintenance.Milliseconds).ShouldBe(Enumerable.Repeat(60, slow));
+    }
+
+    [Fact]
     public void Only_the_latest_slow_commits_are_remembered()
     {
         using var driver = new StoreDriver(new FakeDisk());
@@ -306,6 +340,8 @@ public class LogStoreTests
         driver.Dispose();
         return driver.Disk;
     }
+
+    private static bool IsPreparing(StoreDriver driver) => driver.Disk.List().Contains(SegmentHeader.UnfinishedFileName(2));
 
     private static void CommitIn(StoreDriver driver, int millis)
     {

@@ -30,7 +30,7 @@ internal static class StoreMetrics
     public static IReadOnlyList<MetricText> Counters { get; } =
     [
         new("commits", "store_commits", "Groups of records that were written together."),
-        new("slowCommits", "store_slow_commits", "Commits whose write and sync took more than 50 ms."),
+        new("slowCommits", "store_slow_commits", "Commits that took more than 50 ms."),
         new("syncs", "store_syncs", "Syncs of the disk."),
         new("scrubs", "store_scrubs", "Finished verifications of every record."),
         new("compactions", "store_compactions", "Files of the log that were replaced by one without superseded records."),
