@@ -10,6 +10,8 @@ public sealed class KeyFile(string path)
     private const int KeysMax = 4096;
     private const int BytesMax = 1 << 20;
 
+    private static readonly string[] LineEnds = ["\r\n", "\n", "\r"];
+
     private (string Text, KeyRing Keys)? _last;
 
     /// <exception cref="EncryptionKeyException">The file is missing, unreadable or malformed.</exception>
@@ -65,7 +67,10 @@ public sealed class KeyFile(string path)
             {
                 var bytes = new byte[file.Length];
                 file.ReadExactly(bytes);
-                return Encoding.UTF8.GetString(bytes).TrimStart('\uFEFF');
+
+                // Keys are ASCII, but comments may have any encoding. Latin-1 replaces no byte.
+                ReadOnlySpan<byte> mark = Encoding.UTF8.Preamble;
+                return Encoding.Latin1.GetString(bytes.AsSpan().StartsWith(mark) ? bytes.AsSpan(mark.Length) : bytes);
             }
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -80,7 +85,7 @@ public sealed class KeyFile(string path)
     {
         var keys = new List<EncryptionKey>();
         Span<byte> secret = stackalloc byte[EncryptionKey.Bytes];
-        foreach ((int index, string line) in text.Split('\n').Index())
+        foreach ((int index, string line) in text.Split(LineEnds, StringSplitOptions.None).Index())
         {
             string encoded = line.Split('#')[0].Trim();
             if (encoded.Length == 0)

@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaKv.Cli.Tests.Shell;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Encryption;
@@ -76,6 +77,21 @@ public sealed class StoreKeyTests : IDisposable
         (await RunAsync(0, "dump", directory.Path, "--key-file", Keys)).ShouldContain("\"AQID\"");
         (await RunAsync(2, "check", directory.Path, "--key-file", Other)).ShouldContain($"needs the encryption key {IdsIn(Keys)[0]}");
         await RunAsync(0, "check", directory.Path, "--key-file", Other, "--key-file", Keys);
+    }
+
+    [Theory]
+    [InlineData("\r", "utf-8")]
+    [InlineData("\r\n", "utf-8")]
+    [InlineData("\n", "latin1")]
+    public async Task A_rotation_keeps_every_key_of_a_file_that_an_editor_has_saved(string lineEnd, string encoding)
+    {
+        await RunAsync(0, "key", "create", Keys);
+        await RunAsync(0, "key", "rotate", Keys);
+        string[] ids = IdsIn(Keys);
+        IEnumerable<string> lines = (await File.ReadAllLinesAsync(Keys)).Skip(1).Select(line => $"{line} by Åsa{lineEnd}");
+        await File.WriteAllTextAsync(Keys, string.Concat(lines), Encoding.GetEncoding(encoding));
+        await RunAsync(0, "key", "rotate", Keys);
+        IdsIn(Keys)[1..].ShouldBe(ids);
     }
 
     [Theory]
