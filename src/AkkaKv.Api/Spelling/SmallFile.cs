@@ -15,15 +15,17 @@ internal static class SmallFile
         return read(file);
     }
 
+    public static byte[] Bytes(FileStream file) => Bytes(file, BytesMax);
+
     /// <summary>Counts the bytes, because a pipe or a device has no length and may have no end.</summary>
-    public static byte[] Bytes(FileStream file)
+    public static byte[] Bytes(FileStream file, int bytesMax)
     {
         using var bytes = new MemoryStream();
         Span<byte> block = stackalloc byte[4096];
         for (int count = file.Read(block); count > 0; count = file.Read(block))
         {
-            if (bytes.Length + count > BytesMax)
-                throw new IOException($"{file.Name} must have at most {BytesMax} bytes; found more.");
+            if (bytes.Length + count > bytesMax)
+                throw new IOException($"{file.Name} must have at most {bytesMax} bytes; found more.");
             bytes.Write(block[..count]);
         }
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using AkkaKv.Api.Spelling;
 using AkkaKv.Security.Users;
 
 namespace AkkaKv.Security.Access;
@@ -7,6 +8,9 @@ namespace AkkaKv.Security.Access;
 /// <param name="path">Null keeps no file.</param>
 internal sealed class AccessCopy(string? path)
 {
+    // The document is one value, and no setting allows a larger one.
+    private const int BytesMax = 16 << 20;
+
     private AccessSnapshot? _saved;
 
     /// <summary>Null for a missing or damaged file. The node then accepts no credentials until it has read the cluster's users.</summary>
@@ -14,7 +18,9 @@ internal sealed class AccessCopy(string? path)
     {
         try
         {
-            return _saved = File.Exists(path) ? new AccessSnapshot(AccessDocument.Decode(File.ReadAllBytes(path))) : null;
+            return _saved = File.Exists(path)
+                ? new AccessSnapshot(AccessDocument.Decode(SmallFile.Read(path, static file => SmallFile.Bytes(file, BytesMax))))
+                : null;
         }
         catch (Exception unreadable) when (unreadable is JsonException or IOException or UnauthorizedAccessException)
         {

@@ -72,6 +72,19 @@ public sealed class AdminTests
     }
 
     [Theory]
+    [InlineData(15, true)]
+    [InlineData(16, false)]
+    public async Task A_file_of_users_that_is_larger_than_any_value_counts_as_damaged(int paddingMebibytes, bool isUsed)
+    {
+        using TestAccess test = await WithAnnAsync();
+        (await LoadedNodeOfAsync(test)).SaveCopy().ShouldBeNull();
+        test.Store.Error = NoMajority;
+        await File.AppendAllTextAsync(test.PathOf("access.json"), new string(' ', paddingMebibytes << 20));
+        KvResult<ILogin> login = await NodeOf(test).LoginAsync("ann", Password, Source, default);
+        (login.Error?.Code).ShouldBe(isUsed ? null : KvErrorCode.NotReady);
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Lost_disks_do_not_bring_back_a_removed_user(bool isKeyLost)
