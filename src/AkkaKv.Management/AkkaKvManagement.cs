@@ -20,7 +20,8 @@ public static class AkkaKvManagement
     /// drains the program when it stops (<see cref="AkkaKvHosting.WithAkkaKvDrain"/>).
     /// </summary>
     /// <exception cref="AkkaKvConfigurationException">
-    /// The options are invalid. At the start: the program has seeds, or has not called <c>AddHealthChecks</c>.
+    /// The options are invalid. At the start: the program has seeds, or has not called <c>AddHealthChecks</c>; or the port would be
+    /// plain beyond loopback, and the node lacks <c>Security:Insecure</c>.
     /// </exception>
     public static AkkaConfigurationBuilder WithAkkaKvManagement(this AkkaConfigurationBuilder builder, ManagementOptions options)
     {
@@ -31,6 +32,7 @@ public static class AkkaKvManagement
         return builder
             .AddHocon(ManagementHocon.Of(options, builder.Configuration.GetOrElse(Config.Empty)), HoconAddMode.Prepend)
             .AddHocon(ManagementHocon.Defaults, HoconAddMode.Append)
+            .AddSetup(new ManagementSetup(options.Host))
             .WithAkkaKvDrain(TimeSpan.FromMilliseconds(options.DrainMillis))
             .WithHealthCheck("akkakv-member", (system, _, _) => Task.FromResult(CheckMember(system)), tags: [ManagementRoutes.Readiness])
             .WithHealthCheck("akkakv-alive", (system, _, _) => Task.FromResult(CheckNode(system)), tags: [ManagementRoutes.Liveness])

@@ -166,6 +166,19 @@ public sealed partial class ManagementTests : IAsyncLifetime, IDisposable
         refused.Reasons.ShouldHaveSingleItem().ShouldContain("exceed half of the 4 endpoints");
     }
 
+    // The address is for documentation (RFC 5737), so a start that passes the check fails when it opens the port.
+    [Theory]
+    [InlineData(false, false, "The management port listens at 192.0.2.1 without TLS")]
+    [InlineData(false, true, "Cannot listen at 192.0.2.1")]
+    [InlineData(true, false, "Cannot listen at 192.0.2.1")]
+    public async Task A_port_beyond_loopback_needs_certificates_or_the_consent_to_be_insecure(bool hasTls, bool isInsecure, string text)
+    {
+        var refused = await Should.ThrowAsync<AkkaKvConfigurationException>(
+            () => StartAsync(ByDns("192.0.2.1"), hasTls ? Authority("own") : null, isInsecure));
+
+        refused.Reasons.ShouldHaveSingleItem().ShouldContain(text);
+    }
+
     private static Task<bool> CutAsync(ActorSystem from, ActorSystem to) =>
         ((IRemoteActorRefProvider)((ExtendedActorSystem)from).Provider).Transport.ManagementCommand(
             new SetThrottle(AkkaCluster.Get(to).SelfAddress, ThrottleTransportAdapter.Direction.Both, Blackhole.Instance));
@@ -209,7 +222,7 @@ public sealed partial class ManagementTests : IAsyncLifetime, IDisposable
     private ManagementOptions ByDns(string host) =>
         new() { Discovery = DiscoveryMethod.Dns, Service = "localhost", Host = host, Port = _ports[0], Founders = 1 };
 
-    private async Task<ActorSystem> StartAsync(ManagementOptions options, CertificateDirectory? authority = null)
+    private async Task<ActorSystem> StartAsync(ManagementOptions options, CertificateDirectory? authority = null, bool isInsecure = false)
     {
         (options.StableMillis, options.DrainMillis) = (0, 0);
         string name = $"node-{_programs.Count}";
@@ -224,6 +237,7 @@ public sealed partial class ManagementTests : IAsyncLifetime, IDisposable
             {
                 (node.NodeName, node.DataDirectory, node.Partitions) = (name, _work.Of(name), 16);
                 node.Settings["Limits:RequestTimeoutMillis"] = "20000";
+                node.Settings["Security:Insecure"] = isInsecure ? "true" : "false";
                 if (certificates is not null)
                     node.Settings["Security:Certificates"] = certificates;
                 foreach ((int index, int port) in _peerPorts.Index())

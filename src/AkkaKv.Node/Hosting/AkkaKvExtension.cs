@@ -113,7 +113,8 @@ public sealed class AkkaKvExtension : IExtension
 
     private NodeSecurity OpenSecurity(NodeSettings settings)
     {
-        string? exposure = PlainRemoting.ExposureOf(_system);
+        bool hasCertificates = settings.Tls is not null || AkkaKvTlsSetup.Of(_system)?.Started is not null;
+        string? exposure = PlainRemoting.ExposureOf(_system) ?? (hasCertificates ? null : ManagementSetup.ExposureOf(_system));
         if (exposure is not null && !settings.Security.Insecure)
         {
             throw new AkkaKvConfigurationException(

@@ -18,12 +18,13 @@ internal static class PlainRemoting
                 + "read and change all keys."
             : null;
 
+    public static bool IsLoopback(string host) => IPAddress.TryParse(host, out IPAddress? address)
+        ? IPAddress.IsLoopback(address)
+        : host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
+
     private static bool IsExposed(Config transport)
     {
-        string host = TlsTransport.HostOf(transport);
-        bool isLoopback = IPAddress.TryParse(host, out IPAddress? address)
-            ? IPAddress.IsLoopback(address)
-            : host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
+        bool isLoopback = IsLoopback(TlsTransport.HostOf(transport));
         bool hasAkkaTls = transport.GetBoolean("enable-ssl")
             && transport.GetBoolean("ssl.require-mutual-authentication", @default: true)
             && !transport.GetBoolean("ssl.suppress-validation");
