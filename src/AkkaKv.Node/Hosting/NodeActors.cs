@@ -62,8 +62,9 @@ internal sealed class NodeActors
         log += node.KeepEvent;
         if (akka.ClusterClients)
             ClusterClientReceptionist.Get(system).RegisterService(gateway);
+        var admin = new AuditedAdmin(api, "member event");
         if (rules.Mode != MemberEventMode.Ignore)
-            system.ActorOf(Props.Create(() => new MemberEventActor(api, members, rules, log)), MemberEventActor.ActorName);
+            system.ActorOf(Props.Create(() => new MemberEventActor(admin, members, rules, log)), MemberEventActor.ActorName);
         return new NodeActors(gateway, region);
     }
 

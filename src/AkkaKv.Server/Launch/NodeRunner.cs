@@ -5,6 +5,7 @@ using AkkaKv.Api.Spelling;
 using AkkaKv.AspNetCore;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Hosting;
+using AkkaKv.Node.Members;
 using AkkaKv.Node.Metrics;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Security;
@@ -152,7 +153,8 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
     {
         try
         {
-            await new Leaving(service, options.Node.Name!, TimeProvider.System, Say).LeaveAsync(cancellation);
+            var admin = new AuditedAdmin(service, "leave on stop");
+            await new Leaving(admin, options.Node.Name!, TimeProvider.System, Say).LeaveAsync(cancellation);
         }
         catch (OperationCanceledException)
         {

@@ -27,6 +27,8 @@ public sealed class MemberEventSpecs(ITestOutputHelper output)
             output.WriteLine($"{killed.Name} killed: no member {watch.Elapsed.TotalSeconds:0.0} s later");
             await load.StopAsync();
             OnlyWritesThatTheOwnerHadAcceptedFail(load, killed, kill);
+            await Wait.UntilAsync("the leave is audited", () => others.Any(
+                node => node.Text.Contains($"\"member event\",\"detail\":\"stage leave of {killed.Name}", StringComparison.Ordinal)));
 
             watch.Restart();
             NodeProcess joiner = cluster.Join(at: others[1]);

@@ -30,6 +30,8 @@ public sealed class QuietLogSpecs(ITestOutputHelper output)
             }
 
             await LeaveAsync(cluster, observer, cluster.Nodes[3]);
+            (await File.ReadAllTextAsync(Path.Combine(cluster.Nodes[3].DataDirectory, "audit.log")))
+                .ShouldMatch("(?s)leave on stop.*stage leave of node-4.*leave on stop.*commit plan");
         });
 
     private static void LeaveOnStop(NodeProcess node)

@@ -1,0 +1,50 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Security;
+
+namespace AkkaKv.Node.Members;
+
+/// <summary>Audits the changes of the members that a node makes without a user's request. One call at a time.</summary>
+/// <param name="cause">The <see cref="AuditEvent.Action"/> of the events.</param>
+internal sealed class AuditedAdmin(IAkkaKvNode api, string cause) : IClusterAdmin
+{
+    private string _last = "";
+
+    public ClusterFacts? Facts => api.Facts;
+
+    public ValueTask<KvResult<ClusterStatus>> StatusAsync(CancellationToken cancellationToken = default) =>
+        api.StatusAsync(cancellationToken);
+
+    public ValueTask<KvResult<ChangePlanInfo>> PlanAsync(CancellationToken cancellationToken = default) => api.PlanAsync(cancellationToken);
+
+    public ValueTask<KvResult<ChangeReceipt>> StageAsync(ClusterChange change, CancellationToken cancellationToken = default) => AuditAsync(
+        $"stage {EnumText.Of(change.Kind)} of {change.Node}{(change.Dead ? " (dead)" : "")}", api.StageAsync(change, cancellationToken));
+
+    public ValueTask<KvResult<ChangeReceipt>> UnstageAsync(string node, CancellationToken cancellationToken = default) =>
+        AuditAsync($"unstage {node}", api.UnstageAsync(node, cancellationToken));
+
+    public ValueTask<KvResult<ChangeReceipt>> CommitAsync(long epoch, CancellationToken cancellationToken = default) =>
+        AuditAsync($"commit plan {epoch}", api.CommitAsync(epoch, cancellationToken));
+
+    public ValueTask<KvResult<ChangeReceipt>> AbortAsync(
+        IReadOnlyList<string>? dead = null, CancellationToken cancellationToken = default) =>
+        AuditAsync($"abort, dead [{string.Join(' ', dead ?? [])}]", api.AbortAsync(dead, cancellationToken));
+
+    // A failed or cancelled change may still take effect, so it is audited too. Its retries are not, because they come every second.
+    private async ValueTask<KvResult<ChangeReceipt>> AuditAsync(string change, ValueTask<KvResult<ChangeReceipt>> call)
+    {
+        bool isDone = false;
+        try
+        {
+            KvResult<ChangeReceipt> result = await call;
+            isDone = result.IsSuccess;
+            return result;
+        }
+        finally
+        {
+            string detail = $"{change}; {(isDone ? "done" : "not confirmed")}";
+            if (isDone || detail != _last)
+                api.Access?.Audit(new AuditEvent(new RequestSource("node", null), User: null, cause, detail) { IsAdministrative = true });
+            _last = detail;
+        }
+    }
+}
