@@ -40,7 +40,8 @@ internal static class OptionalRoutes
         await reference.AnswerAsync(context);
     }
 
-    private static void MapReference(IEndpointRouteBuilder routes)
+    /// <summary>These routes need no login.</summary>
+    internal static void MapReference(IEndpointRouteBuilder routes)
     {
         RouteGroupBuilder group = routes.MapGroup("").WithMetadata(RoutePermissions.Public);
         RequestBodies.RefuseInReads(group);

@@ -1,5 +1,7 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using AkkaKv.Cluster.Tests.Processes;
 using Xunit.Abstractions;
 
@@ -33,6 +35,8 @@ public sealed class TlsLauncherTests(ITestOutputHelper output) : IDisposable
             (await ShellAsync($"! curl -ksS --tlsv1.1 --tls-max 1.1 --ciphers DEFAULT@SECLEVEL=0 {url}")).ShouldContain("protocol version");
             (await PlainReplyAsync(redis)).ShouldStartWith("-ERR This port requires TLS.");
             (await PlainReplyAsync(memcached)).ShouldBe("CLIENT_ERROR This port requires TLS.");
+            (await MemcachedRepliesAsync(memcached, hasCertificate: true)).ShouldBe(["STORED", "VALUE k 0 2", "hi", "END"]);
+            (await MemcachedRepliesAsync(memcached, hasCertificate: false)).ShouldAllBe(line => line.StartsWith("CLIENT_ERROR"));
             await JoinAsync(url);
         });
     }
@@ -69,6 +73,27 @@ public sealed class TlsLauncherTests(ITestOutputHelper output) : IDisposable
         await client.GetStream().WriteAsync("get k\r\n"u8.ToArray());
         using var reader = new StreamReader(client.GetStream());
         return await reader.ReadLineAsync().WaitAsync(Wait.Long);
+    }
+
+    private async Task<string[]> MemcachedRepliesAsync(int port, bool hasCertificate)
+    {
+        using var authority = X509CertificateLoader.LoadCertificateFromFile(_work.Of("certs/ca.crt"));
+        using var admin = X509Certificate2.CreateFromPemFile(_work.Of("certs/client.admin.pem"));
+        using var client = new TcpClient("127.0.0.1", port);
+        await using var tls = new SslStream(client.GetStream());
+        await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
+        {
+            TargetHost = "127.0.0.1",
+            ClientCertificates = hasCertificate ? [admin] : null,
+            CertificateChainPolicy = new X509ChainPolicy
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust, CustomTrustStore = { authority },
+                RevocationMode = X509RevocationMode.NoCheck,
+            },
+        });
+        await tls.WriteAsync("set k 0 0 2\r\nhi\r\nget k\r\nquit\r\n"u8.ToArray());
+        using var reader = new StreamReader(tls);
+        return (await reader.ReadToEndAsync().WaitAsync(Wait.Long)).TrimEnd().Split("\r\n");
     }
 
     private async Task<string> ShellAsync(string line)

@@ -1,8 +1,11 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using AkkaKv.Api.Security;
 using AkkaKv.Grpc.V1;
 using AkkaKv.Tests.Shared;
 using Grpc.Core;
 using Grpc.Health.V1;
+using Grpc.Net.Client;
 using Grpc.Reflection.V1;
 using static AkkaKv.Server.Tests.Routes.RoutesServer;
 
@@ -42,6 +45,39 @@ public sealed class GrpcAccessTests(ServedNode node)
             if (permission != "ids")
                 await RefusedAsync(call(KeyOf(bucket, "eu"), ann), StatusCode.PermissionDenied, "forbidden");
         }
+    }
+
+    [Theory]
+    [InlineData("none", false)]
+    [InlineData("wrong password", false)]
+    [InlineData("expired token", false)]
+    [InlineData("revoked certificate", false)]
+    [InlineData("foreign certificate", false)]
+    [InlineData("password", true)]
+    [InlineData("token", true)]
+    [InlineData("certificate", true)]
+    public async Task Over_TLS_each_method_serves_only_valid_credentials_with_a_permission(string kind, bool isValid)
+    {
+        using TestAccess test = await TestAccess.StartAsync();
+        await using RoutesServer server = await StartAsync(node.Facade(test.Access), certificates: test.Certificates);
+        await test.SetUserAsync("ann", All);
+        (Metadata headers, X509Certificate2? certificate) = await CredentialsAsync(test, kind);
+        var handler = new SocketsHttpHandler { UseProxy = false };
+        handler.SslOptions.CertificateChainPolicy = test.Certificates.ChainPolicy();
+        handler.SslOptions.LocalCertificateSelectionCallback = (_, _, _, _, _) => certificate!;
+        using var channel = GrpcChannel.ForAddress(
+            $"https://{server.Http.BaseAddress!.Authority}", new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true });
+        Func<Task>[] calls =
+        [
+            .. KeyValue.Descriptor.Methods.Select(method => CallOf(new KeyValue.KeyValueClient(channel), method.Name).Call)
+                .Select(call => new Func<Task>(() => call(KeyOf("tls"), headers))),
+        ];
+
+        foreach (Func<Task> call in calls)
+            await (isValid ? call() : RefusedAsync(call(), StatusCode.Unauthenticated, "unauthenticated"));
+        await test.SetUserAsync("ann");
+        foreach (Func<Task> call in isValid ? calls : [])
+            await RefusedAsync(call(), StatusCode.PermissionDenied, "forbidden");
     }
 
     [Fact]
@@ -87,6 +123,22 @@ public sealed class GrpcAccessTests(ServedNode node)
     }
 
     private static Metadata Bearer(string token) => new() { { "authorization", $"Bearer {token}" } };
+
+    private static Metadata Basic(string password) =>
+        new() { { "authorization", $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"ann:{password}"))}" } };
+
+    private static async Task<(Metadata, X509Certificate2?)> CredentialsAsync(TestAccess test, string kind) => kind switch
+    {
+        "none" => ([], null),
+        "wrong password" => (Basic("a-wrong-password"), null),
+        "expired token" => (Bearer(await test.ExpiredTokenAsync("ann")), null),
+        "revoked certificate" => ([], await test.RevokedCertificateAsync("ann")),
+        "foreign certificate" => ([], test.ForeignCertificate("ann")),
+        "password" => (Basic(TestAccess.Password), null),
+        "token" => (Bearer(await test.TokenAsync("ann")), null),
+        "certificate" => ([], test.Certificate("ann")),
+        _ => throw new ArgumentException($"Add the credentials '{kind}' to this test."),
+    };
 
     private static async Task<Metadata> LoginAsync(TestAccess test, params string[] grants)
     {

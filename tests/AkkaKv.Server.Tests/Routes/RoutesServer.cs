@@ -5,6 +5,7 @@ using AkkaKv.AspNetCore;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Grpc.V1;
 using AkkaKv.Node.Metrics;
+using AkkaKv.Security.Certificates;
 using AkkaKv.Server.Metrics;
 using AkkaKv.Server.Routes;
 using Google.Protobuf;
@@ -27,12 +28,12 @@ internal sealed class RoutesServer(WebApplication app, RequestGate gate, NodeMet
 
     public KeyValue.KeyValueClient Kv => new(Channel);
 
-    public static async Task<RoutesServer> StartAsync(IAkkaKvNode node, int connectionsMax = 1024)
+    public static async Task<RoutesServer> StartAsync(IAkkaKvNode node, int connectionsMax = 1024, NodeCertificates? certificates = null)
     {
         var metrics = new NodeMetrics(node, "solo", TimeProvider.System);
         var options = new HttpFacadeOptions
         {
-            Listen = new IPEndPoint(IPAddress.Loopback, 0), ConnectionsMax = connectionsMax,
+            Listen = new IPEndPoint(IPAddress.Loopback, 0), ConnectionsMax = connectionsMax, Certificates = certificates,
             UseMoreRoutes = OptionalRoutes.Use, MapOperatorRoutes = routes => MetricsRoute.Map(routes, metrics),
         };
         WebApplication app = HttpFacade.Build(options, node, TimeProvider.System);
