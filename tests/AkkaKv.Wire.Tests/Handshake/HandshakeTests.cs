@@ -2,11 +2,10 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Wire.Codec;
 using AkkaKv.Wire.Frames;
 using AkkaKv.Wire.Handshake;
-using Xunit.Abstractions;
 
 namespace AkkaKv.Wire.Tests.Handshake;
 
-public sealed class HandshakeTests(ITestOutputHelper output)
+public sealed class HandshakeTests
 {
     private static readonly Hello FromB = new(1, 3, "c", "b", "a", 256, MessageClass.Bulk, 0xAB);
 
@@ -46,11 +45,12 @@ public sealed class HandshakeTests(ITestOutputHelper output)
         bytes.ShouldBe(whole.Length);
     }
 
-    [Fact]
-    public void Noise_is_a_format_error_and_nothing_else()
+    [Theory]
+    [InlineData(1UL)]
+    [InlineData(2UL)]
+    [InlineData(3UL)]
+    public void Noise_is_a_format_error_and_nothing_else(ulong seed)
     {
-        ulong seed = (ulong)Random.Shared.NextInt64();
-        output.WriteLine($"seed {seed}");
         var random = new RandomSource(seed);
         byte[] whole = Written(buffer => HandshakeCodec.Write(new HelloAnswer(FromB, "because"), buffer));
         for (int i = 0; i < 20_000; i++)
