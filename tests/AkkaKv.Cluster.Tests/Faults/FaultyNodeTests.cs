@@ -1,9 +1,15 @@
+using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using AkkaKv.Cluster.Tests.Faults.Loads;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Replica;
+using AkkaKv.Node.Tests.Support;
+using AkkaKv.Wire.Codec;
+using AkkaKv.Wire.Handshake;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Faults;
@@ -44,6 +50,22 @@ public sealed class FaultyNodeTests(ITestOutputHelper output)
         await faulty.KillAsync();
         await faulty.RestartAsync();
         (await Settling.FactAsync(faulty, "keys")).ShouldBe(Keys.Length + 1);
+    });
+
+    [Fact]
+    public Task Invalid_messages_of_a_member_are_dropped_and_logged_and_fail_no_request() =>
+        ProcessCluster.RunAsync(output, new ClusterShape(), async cluster =>
+    {
+        (NodeProcess node, NodeProcess faulty) = (cluster.Nodes[0], cluster.Nodes[2]);
+        await faulty.KillAsync();
+        await Wait.UntilAsync("the invalid message is logged", async () =>
+        {
+            await SendInvalidMessagesAsync(node, faulty.Name);
+            return node.Text.Contains($"Dropped a message of {faulty.Name}", StringComparison.Ordinal);
+        });
+
+        (await node.Http.PutAsync(PathOf("after"), "invalid")).Status.ShouldBe(204);
+        node.Text.Split("Dropped a message of").Length.ShouldBeLessThanOrEqualTo(1 + 10, "a repeated fault must not fill the log");
     });
 
     // These nodes hold 12 MiB of large objects for each peer, and the paused one takes nothing.
@@ -98,6 +120,34 @@ public sealed class FaultyNodeTests(ITestOutputHelper output)
         catch (IOException)
         {
             // Reset.
+        }
+    }
+
+    // The node refuses the connection until it has noticed the end of the member's process.
+    private static async Task SendInvalidMessagesAsync(NodeProcess node, string member)
+    {
+        var address = new IPEndPoint(IPAddress.Loopback, node.PeerPort);
+        Hello guess = RawPeer.HelloFrom(member, node.Name, MessageClass.Data);
+        (Socket asking, HelloAnswer known) = await RawPeer.DialAsync(address, guess);
+        asking.Dispose();
+        Hello fitting = known.Hello with { Node = member, ExpectedPeer = node.Name };
+        (Socket socket, HelloAnswer answer) = await RawPeer.DialAsync(address, fitting);
+        using (socket)
+        {
+            if (answer.Refusal is not null)
+                return;
+            await RawPeer.SendAsync(socket, frames =>
+            {
+                for (int count = 0; count < 100; count++)
+                {
+                    int start = frames.BeginFrame();
+                    var unfit = new ReplicaMergeResponse(1, ReplicaOutcome.Done);
+                    WireCodec.Instance.Encode(new NodeId(member), ActorRole.RingManager, 0, unfit, frames);
+                    frames.EndFrame(start);
+                }
+            });
+            socket.Shutdown(SocketShutdown.Send);
+            await RawPeer.UntilClosedAsync(socket);
         }
     }
 

@@ -25,9 +25,3 @@ internal sealed class CollectingActor(int expected) : Actor
             _all.TrySetResult([.. _got]);
     }
 }
-
-internal static class Waiting
-{
-    /// <summary>Far more than anything here takes; only a hang reaches it.</summary>
-    public static readonly TimeSpan Max = TimeSpan.FromSeconds(60);
-}
