@@ -22,7 +22,7 @@ import compare
 
 VARIANTS = "plain", "TLS and token", "also encrypted at rest"
 PROTOCOLS = "Redis", "HTTP"
-READ_SHARES = {"get": 1, "put": 0}
+READ_SHARES = {"get": 1, "half of each": 0.5, "put": 0}
 ROWS = [(protocol, pipeline, operation) for protocol, pipeline in (("Redis", 1), ("Redis", 16), ("HTTP", 1)) for operation in READ_SHARES]
 CONNECTIONS, PATIENCE_SECONDS, UNAVAILABLE = 50, 90, 5
 
