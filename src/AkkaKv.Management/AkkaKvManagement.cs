@@ -47,6 +47,7 @@ public static class AkkaKvManagement
         if (services.GetService<HealthCheckService>() is not { } checks)
             throw new AkkaKvConfigurationException(["The program has no health checks for /ready. Call services.AddHealthChecks()."]);
         ManagementTls? tls = AkkaKvExtension.Of(system).Tls is { } certificates ? new ManagementTls(certificates) : null;
+        ManagementSetup.Of(system)!.IsOpenWithoutTls = tls is null;
         var routes = new ManagementRoutes(Cluster.Get(system), checks, tls);
         await new ManagementPort(routes.AnswerAsync, tls).OpenAsync(system, options, services.GetService<ILoggerFactory>());
 

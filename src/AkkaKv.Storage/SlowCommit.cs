@@ -16,7 +16,10 @@ public sealed record SlowCommit(DateTimeOffset Ended, TimeSpan Write, TimeSpan S
     /// <summary>A commit is slow if its write, its sync and its <see cref="Maintenance"/> together take longer.</summary>
     public static TimeSpan Threshold { get; } = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The writer's other work that delayed the commit or its responses, such as preparing the next segment.</summary>
+    /// <summary>
+    /// The writer's other work that delayed the commit or its responses, such as preparing the next segment. It is an upper bound: work
+    /// that had begun before the commit's first write arrived counts in full.
+    /// </summary>
     public TimeSpan Maintenance { get; init; }
 
     /// <inheritdoc/>

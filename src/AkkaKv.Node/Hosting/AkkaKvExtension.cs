@@ -114,7 +114,7 @@ public sealed class AkkaKvExtension : IExtension
     private NodeSecurity OpenSecurity(NodeSettings settings)
     {
         bool hasCertificates = settings.Tls is not null || AkkaKvTlsSetup.Of(_system)?.Started is not null;
-        string? exposure = PlainRemoting.ExposureOf(_system) ?? (hasCertificates ? null : ManagementSetup.ExposureOf(_system));
+        string? exposure = PlainRemoting.ExposureOf(_system) ?? ManagementSetup.Of(_system)?.ExposureOf(hasCertificates);
         if (exposure is not null && !settings.Security.Insecure)
         {
             throw new AkkaKvConfigurationException(

@@ -4,15 +4,17 @@ using AkkaKv.Node.Remoting;
 
 namespace AkkaKv.Node.Hosting;
 
-/// <summary>Marks an actor system that will open a management port at this host.</summary>
+/// <summary>Marks an actor system that opens a management port at this host.</summary>
 internal sealed class ManagementSetup(string host) : Setup
 {
-    /// <summary>For a program without certificates.</summary>
-    /// <returns>Null when there is no such port, or it uses loopback; otherwise the risk as a sentence.</returns>
-    public static string? ExposureOf(ActorSystem system) =>
-        system.Settings.Setup.Get<ManagementSetup>() is { HasValue: true } setup ? setup.Value.Exposure : null;
+    /// <summary>The port is open without TLS. A node that starts later cannot secure it with its certificates.</summary>
+    public bool IsOpenWithoutTls { get; set; }
 
-    private string? Exposure => PlainRemoting.IsLoopback(host)
+    public static ManagementSetup? Of(ActorSystem system) =>
+        system.Settings.Setup.Get<ManagementSetup>() is { HasValue: true } setup ? setup.Value : null;
+
+    /// <summary>Null when the port has TLS or uses loopback; otherwise the risk as a sentence.</summary>
+    public string? ExposureOf(bool hasCertificates) => (hasCertificates && !IsOpenWithoutTls) || PlainRemoting.IsLoopback(host)
         ? null
         : $"The management port listens at {host} without TLS, so any program in its network can disturb the forming of the cluster.";
 }

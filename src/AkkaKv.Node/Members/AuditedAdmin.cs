@@ -7,7 +7,8 @@ namespace AkkaKv.Node.Members;
 /// <param name="cause">The <see cref="AuditEvent.Action"/> of the events.</param>
 internal sealed class AuditedAdmin(IAkkaKvNode api, string cause) : IClusterAdmin
 {
-    private string _last = "";
+    // The changes that have failed since the last success.
+    private readonly HashSet<string> _failed = new(StringComparer.Ordinal);
 
     public ClusterFacts? Facts => api.Facts;
 
@@ -42,9 +43,10 @@ internal sealed class AuditedAdmin(IAkkaKvNode api, string cause) : IClusterAdmi
         finally
         {
             string detail = $"{change}; {(isDone ? "done" : "not confirmed")}";
-            if (isDone || detail != _last)
+            if (isDone)
+                _failed.Clear();
+            if (isDone || _failed.Add(change))
                 api.Access?.Audit(new AuditEvent(new RequestSource("node", null), User: null, cause, detail) { IsAdministrative = true });
-            _last = detail;
         }
     }
 }

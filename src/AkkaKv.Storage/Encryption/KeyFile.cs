@@ -68,9 +68,8 @@ public sealed class KeyFile(string path)
                 var bytes = new byte[file.Length];
                 file.ReadExactly(bytes);
 
-                // Keys are ASCII, but comments may have any encoding. Latin-1 replaces no byte.
-                ReadOnlySpan<byte> mark = Encoding.UTF8.Preamble;
-                return Encoding.Latin1.GetString(bytes.AsSpan().StartsWith(mark) ? bytes.AsSpan(mark.Length) : bytes);
+                // Comments may have any encoding. An invalid byte never becomes data, because a key with one is not base64.
+                return Encoding.UTF8.GetString(bytes).TrimStart('\uFEFF');
             }
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

@@ -81,7 +81,7 @@ public sealed class StoreKeyTests : IDisposable
 
     [Theory]
     [InlineData("\r", "utf-8")]
-    [InlineData("\r\n", "utf-8")]
+    [InlineData("\r\n\u00A0\r\n", "utf-8")]
     [InlineData("\n", "latin1")]
     public async Task A_rotation_keeps_every_key_of_a_file_that_an_editor_has_saved(string lineEnd, string encoding)
     {

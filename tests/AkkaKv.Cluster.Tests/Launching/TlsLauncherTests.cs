@@ -36,7 +36,8 @@ public sealed class TlsLauncherTests(ITestOutputHelper output) : IDisposable
             (await PlainReplyAsync(redis)).ShouldStartWith("-ERR This port requires TLS.");
             (await PlainReplyAsync(memcached)).ShouldBe("CLIENT_ERROR This port requires TLS.");
             (await MemcachedRepliesAsync(memcached, hasCertificate: true)).ShouldBe(["STORED", "VALUE k 0 2", "hi", "END"]);
-            (await MemcachedRepliesAsync(memcached, hasCertificate: false)).ShouldAllBe(line => line.StartsWith("CLIENT_ERROR"));
+            (await MemcachedRepliesAsync(memcached, hasCertificate: false))
+                .ShouldAllBe(line => line.StartsWith("CLIENT_ERROR", StringComparison.Ordinal));
             await JoinAsync(url);
         });
     }

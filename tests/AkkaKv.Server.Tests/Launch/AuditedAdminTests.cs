@@ -17,14 +17,21 @@ public sealed class AuditedAdminTests
         var leave = new ClusterChange(ChangeKind.Leave, "b", Dead: true);
 
         for (int attempt = 0; attempt < 3; attempt++)
+        {
             (await admin.StageAsync(leave)).IsSuccess.ShouldBeFalse();
+            await admin.UnstageAsync("c");
+        }
+
         node.Order = order => new ChangeReceipt(order, 8);
         await admin.StageAsync(leave);
         await admin.UnstageAsync("b");
         await admin.CommitAsync(7);
 
         test.Events.Select(entry => entry.Detail).ShouldBe(
-            ["stage leave of b (dead); not confirmed", "stage leave of b (dead); done", "unstage b; done", "commit plan 7; done"]);
+        [
+            "stage leave of b (dead); not confirmed", "unstage c; not confirmed",
+            "stage leave of b (dead); done", "unstage b; done", "commit plan 7; done",
+        ]);
         test.Events.ShouldAllBe(entry => entry.IsAdministrative && entry.Source.Protocol == "node" && entry.Action == "cause");
     }
 }

@@ -16,7 +16,8 @@ public sealed class PublicRouteTests(ServedNode node)
 
         OptionalRoutes.MapReference(routes);
 
-        routes.DataSources.SelectMany(source => source.Endpoints).Cast<RouteEndpoint>().Select(route => route.RoutePattern.RawText).ShouldBe(
+        IEnumerable<RouteEndpoint> endpoints = routes.DataSources.SelectMany(source => source.Endpoints).Cast<RouteEndpoint>();
+        endpoints.Select(endpoint => endpoint.RoutePattern.RawText).ShouldBe(
             ["/openapi.json", "/scalar/{documentName?}", "/scalar/favicon.svg", "/scalar/scalar.aspnetcore.js", "/scalar/scalar.js"],
             ignoreOrder: true);
     }
