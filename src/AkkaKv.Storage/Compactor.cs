@@ -49,6 +49,8 @@ internal sealed class Compactor
         {
             Floor = () => log.Engine.Floor,
             IsUrgent = () => _planner.IsUrgent,
+            BytesWritten = () => log.Engine.BytesWritten,
+            Time = options.Time,
         };
         _pace = new CompactionPace(options.Time, options.SegmentBytes / 64);
         _report = new CompactionReport(options);
@@ -162,6 +164,7 @@ internal sealed class Compactor
                 last = _sealed;
                 var use = new IReadOnlyDictionary<uint, long>[_loops.Length];
                 yield return new CompactionStep(OnLoops: (loop, index) => use[loop] = index.Files.Copy());
+                _planner.ClearUrgency();
                 IReadOnlyList<LogFile> run = _options.Compacts || LacksSpace
                     ? _planner.Choose(use, last, _pace.IsIdle, isRotating: Rotation is { HasRewritten: true })
                     : [];
@@ -180,7 +183,9 @@ internal sealed class Compactor
 
             if (Scrubber.IsScrubDue)
             {
-                _planner.ClearUrgency();
+                // If it is urgent already, no run was found, so hurrying would free nothing. Later urgency ends the scrub's pauses.
+                if (_planner.IsUrgent)
+                    _planner.ClearUrgency();
                 foreach (CompactionStep step in Scrubber.VerifyNextFile())
                     yield return step;
                 continue;
@@ -280,7 +285,8 @@ internal sealed class Compactor
             return _options.CompactionInterval;
         _pace.Observe(_committer.Figures, isCompacting: true);
         _report.Advance(step.Bytes, _pace.IsSlowed && !_planner.IsUrgent);
-        return _planner.IsUrgent ? TimeSpan.Zero : _pace.PauseAfter(step.Bytes);
+        TimeSpan pause = _planner.IsUrgent ? TimeSpan.Zero : _pace.PauseAfter(step.Bytes);
+        return pause > step.PauseMin ? pause : step.PauseMin;
     }
 
     // The store knows no partitions. The gateway finds the actor of each key.

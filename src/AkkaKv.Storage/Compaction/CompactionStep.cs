@@ -11,12 +11,14 @@ namespace AkkaKv.Storage.Compaction;
 /// <param name="Bytes">The bytes read and written since the last step. A pause in proportion keeps the disk free for commits.</param>
 /// <param name="SealsSegment">The writer must continue in the next segment, if the disk has space for it.</param>
 /// <param name="Notices">Messages for the node's actors.</param>
+/// <param name="PauseMin">The shortest pause after a step with <paramref name="Bytes"/>, even when the compaction is urgent.</param>
 internal readonly record struct CompactionStep(
     Action<int, LoopIndex>? OnLoops = null,
     bool SyncsLog = false,
     long Bytes = 0,
     bool SealsSegment = false,
-    IReadOnlyList<StoreRecordDamaged>? Notices = null);
+    IReadOnlyList<StoreRecordDamaged>? Notices = null,
+    TimeSpan PauseMin = default);
 
 /// <summary>What a compaction works on.</summary>
 /// <remarks>
@@ -38,6 +40,11 @@ internal sealed record CompactionScope(
 
     /// <summary>Returns whether free space matters more than the latency of commits.</summary>
     public required Func<bool> IsUrgent { get; init; }
+
+    /// <summary>Returns the bytes that this process has appended to the log.</summary>
+    public required Func<long> BytesWritten { get; init; }
+
+    public required TimeProvider Time { get; init; }
 
     public byte[] ReadBuffer => field ??= new byte[PieceBytes];
 

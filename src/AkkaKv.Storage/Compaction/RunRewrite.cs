@@ -20,9 +20,10 @@ internal sealed class RunRewrite(
     CompactionScope scope, IReadOnlyList<LogFile> run, Salvage? salvage, uint lastSealed, RunEncryption encryption)
 {
     private const long PiecesFreedAtOnce = 8;
+    private const long PiecesFreedAtOnceMax = 64;
 
-    // Each slice may wait for the sync of a commit, so it must be larger than the commits of fast clients.
-    private const long PiecesFreedUrgently = 64;
+    // Each slice may wait for the sync of a commit, so an urgent one must be larger than the commits of fast clients.
+    private const long BytesFreedPerByteWritten = 8;
 
     /// <summary>The disk space that is free again at the end: that of the new file, and later that of the old ones.</summary>
     public long TemporaryBytes { get; private set; }
@@ -103,17 +104,23 @@ internal sealed class RunRewrite(
         long usualBytes = PiecesFreedAtOnce * scope.PieceBytes;
         if (file.IsHeld || file.Bytes <= usualBytes)
             yield break;
+        long written = scope.BytesWritten();
         // A power failure must not bring the name back with a part of the file.
         scope.Disk.SyncDirectory();
         for (long length = file.Bytes; length > usualBytes;)
         {
-            long sliceBytes = scope.IsUrgent() ? Math.Min(length, PiecesFreedUrgently * scope.PieceBytes) : usualBytes;
+            (long before, written) = (written, scope.BytesWritten());
+            long wantedBytes = scope.IsUrgent() ? BytesFreedPerByteWritten * (written - before) : 0;
+            long sliceBytes = Math.Clamp(wantedBytes, usualBytes, Math.Min(length, PiecesFreedAtOnceMax * scope.PieceBytes));
             length -= sliceBytes;
+            long began = scope.Time.GetTimestamp();
             if (!file.Content.TryShrinkDeleted(length))
                 yield break;
             TemporaryBytes -= sliceBytes;
-            // Freeing costs the disk time too: 22 MB within 100 ms have delayed a sync by 80 ms.
-            yield return new CompactionStep(Bytes: sliceBytes / 2);
+            // Freeing costs the disk time too: 22 MB within 100 ms have delayed a sync by 80 ms. Unless the clients are faster than
+            // the usual slices, commits get as much time as the slice took.
+            TimeSpan pause = wantedBytes > usualBytes ? TimeSpan.Zero : scope.Time.GetElapsedTime(began);
+            yield return new CompactionStep(Bytes: sliceBytes / 2, PauseMin: pause);
         }
     }
 

@@ -44,10 +44,37 @@ public sealed class FastClientTests
             driver.CompactionStep().ShouldBeTrue();
 
         driver.Store.Status.Compaction.BytesFreed.ShouldBeLessThanOrEqualTo(SegmentBytes);
-        driver.Disk.Shrinks.ShouldBe(1, "an urgent slice has 64 pieces");
         Indexes(driver).ShouldBe(0);
         driver.Compact();
         Indexes(driver).ShouldBeGreaterThanOrEqualTo(3);
+    }
+
+    // A slice has eight times the bytes of the clients, but at least 8 pieces and at most 64.
+    [Theory]
+    [InlineData(0, 8, 8, true)]
+    [InlineData(8, 8, 8, true)]
+    [InlineData(48, 20, 28, false)]
+    [InlineData(300, 64, 64, false)]
+    public void An_urgent_compaction_frees_large_slices_without_a_pause_only_for_fast_clients(
+        int writesPerSlice, int piecesMin, int piecesMax, bool pauses)
+    {
+        using StoreDriver driver = Loaded(4 * SegmentBytes);
+        Overwrite(driver, 4 * Keys);
+        var duration = TimeSpan.FromMilliseconds(40);
+        long freed = 0;
+        driver.Disk.OnShrink = bytes =>
+        {
+            freed = bytes;
+            driver.Time.Advance(duration);
+        };
+        for (int step = 0; step < 10_000 && driver.Disk.Shrinks == 0; step++)
+            driver.CompactionStep();
+
+        Overwrite(driver, writesPerSlice);
+
+        driver.Store.RunCompaction().ShouldBe(pauses ? duration : TimeSpan.Zero);
+        driver.Disk.Shrinks.ShouldBe(2);
+        freed.ShouldBeInRange(piecesMin * PieceBytes, piecesMax * PieceBytes);
     }
 
     [Fact]
@@ -58,18 +85,22 @@ public sealed class FastClientTests
         driver.Time.Advance(TimeSpan.FromSeconds(1));
         while (!driver.Disk.List().Contains("compacted.new"))
             driver.CompactionStep().ShouldBeTrue();
-        NextPause().ShouldBeGreaterThan(TimeSpan.Zero);
+        NextPause(driver).ShouldBeGreaterThan(TimeSpan.Zero);
 
         Overwrite(driver, Keys);
-        NextPause().ShouldBe(TimeSpan.Zero);
+        NextPause(driver).ShouldBe(TimeSpan.Zero);
+    }
 
-        TimeSpan NextPause()
-        {
-            TimeSpan? pause;
-            while ((pause = driver.Store.RunCompaction()) is null)
-                driver.Commit();
-            return pause.Value;
-        }
+    [Fact]
+    public void A_running_scrub_stops_pausing_when_the_log_nears_its_bound()
+    {
+        using StoreDriver driver = Loaded();
+        driver.Compact();
+        driver.Store.StartScrub();
+        NextPause(driver).ShouldBeGreaterThan(TimeSpan.Zero);
+
+        Overwrite(driver, 2 * Keys);
+        NextPause(driver).ShouldBe(TimeSpan.Zero);
     }
 
     [Fact]
@@ -108,11 +139,19 @@ public sealed class FastClientTests
         Indexes(driver).ShouldBe(before + 1);
     }
 
+    private static TimeSpan NextPause(StoreDriver driver)
+    {
+        TimeSpan? pause;
+        while ((pause = driver.Store.RunCompaction()) is null)
+            driver.Commit();
+        return pause.Value;
+    }
+
     private static int Indexes(StoreDriver driver) => driver.Disk.List().Count(name => name.EndsWith(".index", StringComparison.Ordinal));
 
-    private static StoreDriver Loaded()
+    private static StoreDriver Loaded(int segmentBytes = SegmentBytes)
     {
-        StoreOptions options = StoreDriver.Options() with { SegmentBytes = SegmentBytes, CompactionPieceBytes = PieceBytes };
+        StoreOptions options = StoreDriver.Options() with { SegmentBytes = segmentBytes, CompactionPieceBytes = PieceBytes };
         var driver = new StoreDriver(new FakeDisk(), options);
         Overwrite(driver, Keys);
         return driver;

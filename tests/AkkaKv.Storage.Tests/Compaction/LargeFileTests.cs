@@ -5,7 +5,7 @@ namespace AkkaKv.Storage.Tests.Compaction;
 
 public class LargeFileTests
 {
-    // Ten writes fill one segment. Forty make the compaction urgent, so that its slices are larger.
+    // Ten writes fill one segment. Forty make the compaction urgent.
     [Theory]
     [InlineData(10, 3)]
     [InlineData(40, 6)]

@@ -145,6 +145,9 @@ public sealed class FakeDisk : IStoreDisk
     /// <summary>The number of times that a deleted file was shrunk.</summary>
     public int Shrinks { get; private set; }
 
+    /// <summary>Called with the bytes that a deleted file loses.</summary>
+    public Action<long>? OnShrink { get; set; }
+
     /// <summary>The current content of a file, to inspect or to corrupt.</summary>
     public byte[] Content(string name) => _names[name].Current;
 
@@ -263,6 +266,7 @@ public sealed class FakeDisk : IStoreDisk
         {
             disk.CountCall();
             disk.Shrinks++;
+            disk.OnShrink?.Invoke(Current.Length - length);
             (Current, Durable) = (Current[..(int)length], Durable[..(int)length]);
             return true;
         }
