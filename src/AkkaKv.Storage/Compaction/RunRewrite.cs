@@ -107,10 +107,11 @@ internal sealed class RunRewrite(
         long written = scope.BytesWritten();
         // A power failure must not bring the name back with a part of the file.
         scope.Disk.SyncDirectory();
-        for (long length = file.Bytes; length > usualBytes;)
+        for (long length = file.Bytes, wantedBytes = 0; length > usualBytes;)
         {
             (long before, written) = (written, scope.BytesWritten());
-            long wantedBytes = scope.IsUrgent() ? BytesFreedPerByteWritten * (written - before) : 0;
+            // A large commit may outlast several slices, so their size falls slowly.
+            wantedBytes = scope.IsUrgent() ? Math.Max(BytesFreedPerByteWritten * (written - before), wantedBytes / 2) : 0;
             long sliceBytes = Math.Clamp(wantedBytes, usualBytes, Math.Min(length, PiecesFreedAtOnceMax * scope.PieceBytes));
             length -= sliceBytes;
             long began = scope.Time.GetTimestamp();

@@ -75,6 +75,11 @@ public sealed class FastClientTests
         driver.Store.RunCompaction().ShouldBe(pauses ? duration : TimeSpan.Zero);
         driver.Disk.Shrinks.ShouldBe(2);
         freed.ShouldBeInRange(piecesMin * PieceBytes, piecesMax * PieceBytes);
+
+        long before = freed;
+        driver.Store.RunCompaction();
+        driver.Disk.Shrinks.ShouldBe(3);
+        freed.ShouldBeInRange(before / 2, before);
     }
 
     [Fact]
