@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Security;
 
 namespace AkkaKv.AspNetCore;
 
@@ -54,8 +55,7 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
         }
 
         var change = new ClusterChange(kind, order!.Node ?? order.Member!.Name, order.Member, order.Dead);
-        string audited = $"stage {order.Kind} of {change.Node}{(change.Dead ? " (dead)" : "")} {change.Member}".TrimEnd();
-        await AnswerAsync(context, audited, node.Value.StageAsync(change, context.RequestAborted));
+        await AnswerAsync(context, ChangeAuditText.Stage(change), node.Value.StageAsync(change, context.RequestAborted));
     }
 
     private async Task UnstageAsync(HttpContext context)
@@ -66,7 +66,7 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
         if (problem is not null)
             await ProblemWriter.WriteAsync(context, problem);
         else
-            await AnswerAsync(context, $"unstage {name}", node.Value.UnstageAsync(name!, context.RequestAborted));
+            await AnswerAsync(context, ChangeAuditText.Unstage(name!), node.Value.UnstageAsync(name!, context.RequestAborted));
     }
 
     private static ProblemDocument? ProblemOf(ChangeOrder order) => order.Kind is null
@@ -96,9 +96,13 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
         if (problem is null && order!.Epoch is null)
             problem = Problems.OrderIncomplete("\"epoch\", the epoch of the plan that you have read (GET /cluster/plan)");
         if (problem is not null)
+        {
             await ProblemWriter.WriteAsync(context, problem);
-        else
-            await AnswerAsync(context, $"commit plan {order!.Epoch}", node.Value.CommitAsync(order.Epoch!.Value, context.RequestAborted));
+            return;
+        }
+
+        long epoch = order!.Epoch!.Value;
+        await AnswerAsync(context, ChangeAuditText.Commit(epoch), node.Value.CommitAsync(epoch, context.RequestAborted));
     }
 
     private async Task AbortAsync(HttpContext context)
@@ -110,6 +114,6 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
         if (problem is not null)
             await ProblemWriter.WriteAsync(context, problem);
         else
-            await AnswerAsync(context, $"abort, dead [{string.Join(' ', dead!)}]", node.Value.AbortAsync(dead, context.RequestAborted));
+            await AnswerAsync(context, ChangeAuditText.Abort(dead!), node.Value.AbortAsync(dead, context.RequestAborted));
     }
 }

@@ -17,18 +17,18 @@ internal sealed class AuditedAdmin(IAkkaKvNode api, string cause) : IClusterAdmi
 
     public ValueTask<KvResult<ChangePlanInfo>> PlanAsync(CancellationToken cancellationToken = default) => api.PlanAsync(cancellationToken);
 
-    public ValueTask<KvResult<ChangeReceipt>> StageAsync(ClusterChange change, CancellationToken cancellationToken = default) => AuditAsync(
-        $"stage {EnumText.Of(change.Kind)} of {change.Node}{(change.Dead ? " (dead)" : "")}", api.StageAsync(change, cancellationToken));
+    public ValueTask<KvResult<ChangeReceipt>> StageAsync(ClusterChange change, CancellationToken cancellationToken = default) =>
+        AuditAsync(ChangeAuditText.Stage(change), api.StageAsync(change, cancellationToken));
 
     public ValueTask<KvResult<ChangeReceipt>> UnstageAsync(string node, CancellationToken cancellationToken = default) =>
-        AuditAsync($"unstage {node}", api.UnstageAsync(node, cancellationToken));
+        AuditAsync(ChangeAuditText.Unstage(node), api.UnstageAsync(node, cancellationToken));
 
     public ValueTask<KvResult<ChangeReceipt>> CommitAsync(long epoch, CancellationToken cancellationToken = default) =>
-        AuditAsync($"commit plan {epoch}", api.CommitAsync(epoch, cancellationToken));
+        AuditAsync(ChangeAuditText.Commit(epoch), api.CommitAsync(epoch, cancellationToken));
 
     public ValueTask<KvResult<ChangeReceipt>> AbortAsync(
         IReadOnlyList<string>? dead = null, CancellationToken cancellationToken = default) =>
-        AuditAsync($"abort, dead [{string.Join(' ', dead ?? [])}]", api.AbortAsync(dead, cancellationToken));
+        AuditAsync(ChangeAuditText.Abort(dead ?? []), api.AbortAsync(dead, cancellationToken));
 
     // A failed or cancelled change may still take effect, so it is audited too. Its retries are not, because they come every second.
     private async ValueTask<KvResult<ChangeReceipt>> AuditAsync(string change, ValueTask<KvResult<ChangeReceipt>> call)

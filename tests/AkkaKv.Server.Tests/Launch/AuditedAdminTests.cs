@@ -34,4 +34,16 @@ public sealed class AuditedAdminTests
         ]);
         test.Events.ShouldAllBe(entry => entry.IsAdministrative && entry.Source.Protocol == "node" && entry.Action == "cause");
     }
+
+    [Fact]
+    public async Task The_audit_of_a_join_has_the_address_of_the_new_member()
+    {
+        using TestAccess test = await TestAccess.StartAsync();
+        test.Events.Clear();
+        var node = new FakeAkkaKv { Access = test.Access, Order = order => new ChangeReceipt(order, 8) };
+
+        await new AuditedAdmin(node, "cause").StageAsync(new ClusterChange(ChangeKind.Join, "d", new ClusterMember("d", "10.0.0.4:7101")));
+
+        test.Events.ShouldHaveSingleItem().Detail.ShouldContain("10.0.0.4:7101");
+    }
 }

@@ -1,0 +1,14 @@
+namespace AkkaKv.Api.Security;
+
+/// <summary>The <see cref="AuditEvent.Detail"/> of a change of the members, whether a user or a node asks for it.</summary>
+internal static class ChangeAuditText
+{
+    public static string Stage(ClusterChange change) =>
+        $"stage {EnumText.Of(change.Kind)} of {change.Node}{(change.Dead ? " (dead)" : "")} {change.Member}".TrimEnd();
+
+    public static string Unstage(string node) => $"unstage {node}";
+
+    public static string Commit(long epoch) => $"commit plan {epoch}";
+
+    public static string Abort(IEnumerable<string> dead) => $"abort, dead [{string.Join(' ', dead)}]";
+}
