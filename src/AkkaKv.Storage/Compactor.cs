@@ -183,8 +183,8 @@ internal sealed class Compactor
 
             if (Scrubber.IsScrubDue)
             {
-                // If it is urgent already, no run was found, so hurrying would free nothing. Later urgency ends the scrub's pauses.
-                if (_planner.IsUrgent)
+                // If the last choice was urgent, it found no run, so hurrying would free nothing. Later urgency ends the scrub's pauses.
+                if (_planner.WasChoiceUrgent)
                     _planner.ClearUrgency();
                 foreach (CompactionStep step in Scrubber.VerifyNextFile())
                     yield return step;

@@ -15,6 +15,9 @@ internal sealed class RunPlanner(OpenedLog log, StoreOptions options, DiskSpace 
     /// <summary>The disk is nearly full, or the log is near its bound. Writes during a run can make it urgent.</summary>
     public bool IsUrgent => log.Engine.BytesWritten >= _urgentAfterBytes;
 
+    /// <summary>The value of <see cref="IsUrgent"/> at the last choice.</summary>
+    public bool WasChoiceUrgent { get; private set; }
+
     /// <summary>The last copy did not fit on the disk, so the next run is a single file that fits.</summary>
     public bool IsCramped { get; set; }
 
@@ -30,6 +33,7 @@ internal sealed class RunPlanner(OpenedLog log, StoreOptions options, DiskSpace 
         bool isFull = space.Status.Shortage is not null;
         long headroom = UrgentLogBytes(files.Sum(static file => file.LiveBytes)) - log.Engine.LogBytes;
         _urgentAfterBytes = isFull ? 0 : log.Engine.BytesWritten + headroom;
+        WasChoiceUrgent = IsUrgent;
         double gainMin = isFull ? RunChoice.GainWhileFull : isIdle ? RunChoice.GainWhileIdle : RunChoice.GainWhileBusy;
         // A sweep and a key rotation rewrite a file between any two runs. Short runs would give them most of the time.
         bool isRunShort = IsUrgent && !isRotating && !_sweep.IsRunning(files);

@@ -58,8 +58,8 @@ public sealed class FastClientTests
     public void An_urgent_compaction_frees_large_slices_without_a_pause_only_for_fast_clients(
         int writesPerSlice, int piecesMin, int piecesMax, bool pauses)
     {
-        using StoreDriver driver = Loaded(4 * SegmentBytes);
-        Overwrite(driver, 4 * Keys);
+        using StoreDriver driver = Loaded(8 * SegmentBytes);
+        Overwrite(driver, 8 * Keys);
         var duration = TimeSpan.FromMilliseconds(40);
         long freed = 0;
         driver.Disk.OnShrink = bytes =>
@@ -76,10 +76,15 @@ public sealed class FastClientTests
         driver.Disk.Shrinks.ShouldBe(2);
         freed.ShouldBeInRange(piecesMin * PieceBytes, piecesMax * PieceBytes);
 
-        long before = freed;
-        driver.Store.RunCompaction();
-        driver.Disk.Shrinks.ShouldBe(3);
-        freed.ShouldBeInRange(before / 2, before);
+        List<long> slices = [freed];
+        for (int slice = 0; slice < 5; slice++)
+        {
+            driver.Store.RunCompaction();
+            freed.ShouldBeInRange(slices[^1] / 2, slices[^1]);
+            slices.Add(freed);
+        }
+
+        (driver.Disk.Shrinks, freed).ShouldBe((7, 8 * PieceBytes));
     }
 
     [Fact]
@@ -106,6 +111,21 @@ public sealed class FastClientTests
 
         Overwrite(driver, 2 * Keys);
         NextPause(driver).ShouldBe(TimeSpan.Zero);
+    }
+
+    [Fact]
+    public void A_scrub_does_not_pause_when_the_log_has_neared_its_bound_during_the_indexing_before_it()
+    {
+        using StoreDriver driver = Loaded();
+        while (!driver.Disk.List().Contains("index.new"))
+            driver.CompactionStep().ShouldBeTrue();
+        driver.Store.StartScrub();
+
+        Overwrite(driver, 2 * Keys);
+
+        for (int step = 0; step < 1000 && !driver.Disk.List().Contains("compacted.new"); step++)
+            NextPause(driver).ShouldBe(TimeSpan.Zero);
+        driver.Disk.List().ShouldContain("compacted.new");
     }
 
     [Fact]
