@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Security;
 
 namespace AkkaKv.AspNetCore;
 

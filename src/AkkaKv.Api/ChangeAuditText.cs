@@ -1,6 +1,6 @@
-namespace AkkaKv.Api.Security;
+namespace AkkaKv.Api;
 
-/// <summary>The <see cref="AuditEvent.Detail"/> of a change of the members, whether a user or a node asks for it.</summary>
+/// <summary>Describes a change of the members for the audit log, whether a user or a node asks for it.</summary>
 internal static class ChangeAuditText
 {
     public static string Stage(ClusterChange change) =>
