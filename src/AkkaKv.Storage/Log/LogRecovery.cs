@@ -45,6 +45,7 @@ internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable s
     : IDisposable
 {
     private const int PieceBytes = 1 << 20;
+    private const long BytesFreedAtOnce = 2 << 20;
 
     // The errors of a bad sector: EIO and ERROR_CRC.
     private const int InputOutputError = 5;
@@ -110,7 +111,7 @@ internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable s
             // The store's names have one dot. The node may be writing a file such as "access.json.new" right now.
             bool isUnfinished = name.EndsWith(SegmentHeader.UnfinishedExtension, StringComparison.Ordinal) && name.AsSpan().Count('.') == 1;
             if (isLostIndex || isUnfinished)
-                disk.Delete(name);
+                DeleteInSlices(name);
         }
 
         if (layout.Replaced.Count == 0)
@@ -118,7 +119,34 @@ internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable s
         // The process that compacted may have ended before the new name was durable.
         disk.SyncDirectory();
         foreach (LogFileName name in layout.Replaced)
-            disk.Delete(name.ToString());
+            DeleteInSlices(name.ToString());
+    }
+
+    // A file system that frees a whole segment at once delays the commits of other nodes on the same disk.
+    private void DeleteInSlices(string name)
+    {
+        using IStoreFile? file = TryOpen(name);
+        disk.Delete(name);
+        if (file is not { Length: > BytesFreedAtOnce })
+            return;
+        // A power failure must not bring the name back with a part of the file.
+        disk.SyncDirectory();
+        long length = file.Length - BytesFreedAtOnce;
+        while (length > 0 && file.TryShrinkDeleted(length))
+            length -= BytesFreedAtOnce;
+    }
+
+    // A file that cannot be opened can still be deleted.
+    private IStoreFile? TryOpen(string name)
+    {
+        try
+        {
+            return disk.Open(name);
+        }
+        catch (IOException)
+        {
+            return null;
+        }
     }
 
     /// <returns>The floor when the file was replayed from its index; null when its content was loaded instead.</returns>

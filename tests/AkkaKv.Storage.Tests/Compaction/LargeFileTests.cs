@@ -23,6 +23,26 @@ public class LargeFileTests
     }
 
     [Fact]
+    public void A_start_frees_the_file_of_an_interrupted_compaction_in_slices()
+    {
+        FakeDisk disk = Overwritten(1).Disk.Restart(Survival.All);
+        using (var unfinished = disk.Create("compacted.new"))
+        {
+            unfinished.WriteAt(0, new byte[7 << 20]);
+            unfinished.Sync();
+        }
+
+        List<long> slices = [];
+        disk.OnShrink = slices.Add;
+
+        using var reopened = new StoreDriver(disk);
+
+        slices.ShouldBe([2 << 20, 2 << 20, 2 << 20]);
+        disk.List().ShouldNotContain("compacted.new");
+        reopened.Value("key")!.Length.ShouldBe(539);
+    }
+
+    [Fact]
     public void A_checkpoint_that_begins_during_a_compaction_keeps_its_files_whole()
     {
         StoreDriver driver = Overwritten(40);

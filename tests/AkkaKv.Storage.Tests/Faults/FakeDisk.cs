@@ -267,7 +267,7 @@ public sealed class FakeDisk : IStoreDisk
             disk.CountCall();
             disk.Shrinks++;
             disk.OnShrink?.Invoke(Current.Length - length);
-            (Current, Durable) = (Current[..(int)length], Durable[..(int)length]);
+            (Current, Durable) = (Current[..(int)length], Durable[..(int)Math.Min(length, Durable.Length)]);
             return true;
         }
 
