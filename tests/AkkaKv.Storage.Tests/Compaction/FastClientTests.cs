@@ -129,6 +129,23 @@ public sealed class FastClientTests
     }
 
     [Fact]
+    public void Without_compaction_the_indexing_pauses_again_once_a_full_disk_has_space()
+    {
+        StoreOptions options = StoreDriver.Options() with { SegmentBytes = SegmentBytes, CompactionPieceBytes = PieceBytes };
+        using var driver = new StoreDriver(new FakeDisk { CapacityBytes = 12 * SegmentBytes }, options with { Compacts = false });
+        driver.Fill();
+        driver.Compact();
+
+        driver.Disk.CapacityBytes = long.MaxValue;
+        driver.Rest();
+        Overwrite(driver, Keys);
+        while (!driver.Disk.List().Contains("index.new"))
+            driver.CompactionStep().ShouldBeTrue();
+
+        NextPause(driver).ShouldBeGreaterThan(TimeSpan.Zero);
+    }
+
+    [Fact]
     public void Missing_indexes_wait_when_the_log_nears_its_bound()
     {
         using StoreDriver driver = Loaded();
