@@ -1,11 +1,11 @@
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
-using System.Text.RegularExpressions;
 using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore.Tests.Access;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Tests.Shared;
+using static AkkaKv.Tests.Shared.RequestMutator;
 
 namespace AkkaKv.AspNetCore.Tests;
 
@@ -36,12 +36,6 @@ public sealed class FuzzTests
         "GET /security/session HTTP/1.1\r\nAuthorization: Bearer akv_a\r\nSec-Fetch-Site: same-origin",
         "POST /security/login HTTP/1.1\r\nAuthorization: Basic YWRtaW46eA==\r\nContent-Length: 0",
         "OPTIONS /kv/b/k HTTP/1.1\r\nOrigin: https://a.b\r\nAccess-Control-Request-Method: PUT",
-    ];
-
-    private static readonly string[] Parts =
-    [
-        "", "%", "%0", "%00", "%ff", "%2F", "..", "/", "?", "&", "=", ",", ";", "-1", "0", "1e999", "99999999999999999999", "NaN", "null",
-        "[", "{}", "\"", "\\ud800", "\u00ff", "\0", new('9', 400),
     ];
 
     [Fact]
@@ -176,19 +170,5 @@ public sealed class FuzzTests
         {
             // A connection with unread bytes ends with a reset.
         }
-    }
-
-    // Splits at the characters that structure a request, so that a change replaces a name, a value or a separator.
-    private static string Change(Random random, string text)
-    {
-        string[] tokens = Regex.Split(text, """([/?&=;,"{}\[\]]|: | |\r\n)""");
-        for (int changes = random.Next(1, 3); changes > 0; changes--)
-        {
-            int at = random.Next(tokens.Length);
-            if (tokens[at] != "\r\n")
-                tokens[at] = random.Next(4) == 0 ? tokens[at] + tokens[at] : random.GetItems(Parts, 1)[0];
-        }
-
-        return string.Concat(tokens);
     }
 }

@@ -98,18 +98,23 @@ public sealed partial class ManagementTests
 
     private async Task<string> SendByTlsAsync(CertificateDirectory authority, string? file, string request)
     {
+        using TcpClient tcp = Connect("127.0.0.1");
+        await using var stream = new SslStream(tcp.GetStream());
+        await HandshakeAsync(stream, authority, file);
+        return await SendAsync(stream, request);
+    }
+
+    private static async Task HandshakeAsync(SslStream stream, CertificateDirectory authority, string? file)
+    {
         using X509Certificate2? certificate = file is null ? null : X509Certificate2.CreateFromPemFile(file);
         var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         trust.CustomTrustStore.ImportFromPemFile(authority.AuthorityPath);
-        using TcpClient tcp = Connect("127.0.0.1");
-        await using var stream = new SslStream(tcp.GetStream());
         await stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
         {
             TargetHost = "localhost",
             CertificateChainPolicy = trust,
             ClientCertificateContext = certificate is null ? null : SslStreamCertificateContext.Create(certificate, null, offline: true),
         });
-        return await SendAsync(stream, request);
     }
 
     private Task UntilAuditedAsync(string reason)

@@ -202,10 +202,13 @@ public sealed partial class ManagementTests : IAsyncLifetime, IDisposable
     private static Task<string> SendAsync(TcpClient tcp, string request, string headers = "") =>
         SendAsync(tcp.GetStream(), request, headers);
 
-    private static async Task<string> SendAsync(Stream stream, string request, string headers = "")
+    private static Task<string> SendAsync(Stream stream, string request, string headers = "") =>
+        SendHeadAsync(stream, $"{request} HTTP/1.1\r\nHost: a\r\n{headers}");
+
+    private static async Task<string> SendHeadAsync(Stream stream, string lines)
     {
         using var reader = new StreamReader(stream);
-        await stream.WriteAsync(Encoding.ASCII.GetBytes($"{request} HTTP/1.1\r\nHost: a\r\n{headers}\r\n"));
+        await stream.WriteAsync(Encoding.Latin1.GetBytes($"{lines}\r\n"));
         return await reader.ReadToEndAsync().WaitAsync(Wait.Long);
     }
 
