@@ -46,9 +46,7 @@ public sealed partial class ManagementTests
     {
         CertificateDirectory own = Authority("own");
         await StartAsync(Listed(0), own);
-        using var hello = new MemoryStream();
-        await using var client = new SslStream(hello);
-        await Should.ThrowAsync<IOException>(() => client.AuthenticateAsClientAsync("localhost"));
+        byte[] hello = await ClientHello.BytesAsync();
         for (int seed = 0; seed < Seeds; seed++)
         {
             (byte[] bytes, var random) = (hello.ToArray(), new Random(seed));

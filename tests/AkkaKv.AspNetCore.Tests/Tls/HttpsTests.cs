@@ -8,6 +8,7 @@ using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Security.Tests.Certificates;
+using AkkaKv.Tests.Shared;
 
 namespace AkkaKv.AspNetCore.Tests.Tls;
 
@@ -138,7 +139,7 @@ public sealed class HttpsTests
     public async Task Damaged_handshakes_and_records_end_only_their_connection(int seed)
     {
         await using var server = await TlsServer.StartAsync();
-        (byte[] hello, var random) = (await TlsServer.ClientHelloAsync(), new Random(seed));
+        (byte[] hello, var random) = (await ClientHello.BytesAsync(), new Random(seed));
         var ends = new List<Task>();
         for (int round = 0; round < 200; round++)
         {

@@ -98,15 +98,6 @@ internal sealed class TlsServer : IAsyncDisposable
         return stream;
     }
 
-    /// <summary>The first message of a real client.</summary>
-    public static async Task<byte[]> ClientHelloAsync()
-    {
-        using var sent = new MemoryStream();
-        await using var client = new SslStream(sent);
-        await Should.ThrowAsync<IOException>(() => client.AuthenticateAsClientAsync("localhost"));
-        return sent.ToArray();
-    }
-
     /// <summary>True when bytes arrive; false when the server closes or resets the connection.</summary>
     public static async Task<bool> ReceivesAsync(Socket socket)
     {

@@ -5,6 +5,7 @@ using AkkaKv.AspNetCore.Connections;
 using AkkaKv.AspNetCore.Tls;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Security.Tests.Certificates;
+using AkkaKv.Tests.Shared;
 using static AkkaKv.AspNetCore.Tests.Tls.TlsServer;
 
 namespace AkkaKv.AspNetCore.Tests.Tls;
@@ -21,7 +22,7 @@ public sealed class UnauthenticatedTests
         await ShouldBeServedAsync(idle);
         server.Clock.Advance(TimeSpan.FromMinutes(1));
         Socket slow = await server.ConnectAsync();
-        byte[] hello = await ClientHelloAsync();
+        byte[] hello = await ClientHello.BytesAsync();
 
         var flood = new List<Socket>();
         while (flood.Count < floodSize)
@@ -91,7 +92,7 @@ public sealed class UnauthenticatedTests
     public async Task A_replayed_ClientHello_gets_a_limited_number_of_signatures()
     {
         await using var server = await StartAsync();
-        byte[] hello = await ClientHelloAsync();
+        byte[] hello = await ClientHello.BytesAsync();
 
         // A completed handshake does not count.
         await ShouldBeServedAsync(server.Client(server.Certs.Alice, connected: await server.ConnectAsync(Attacker)));
