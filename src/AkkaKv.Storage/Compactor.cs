@@ -50,6 +50,7 @@ internal sealed class Compactor
             Floor = () => log.Engine.Floor,
             IsUrgent = () => _planner.IsUrgent,
             BytesWritten = () => log.Engine.BytesWritten,
+            FreedSliceBytes = options.FreedSliceBytes,
             Time = options.Time,
         };
         _pace = new CompactionPace(options.Time, options.SegmentBytes / 64);

@@ -56,6 +56,9 @@ public sealed record StoreOptions
     /// <summary>The bytes that a compaction reads, writes and syncs at once: no commit waits for more of its work.</summary>
     public int CompactionPieceBytes { get; init; } = 256 << 10;
 
+    /// <summary>The usual bytes of a deleted file that are freed at once. Unless it is positive, eight pieces.</summary>
+    public long FreedSliceBytes { get => field > 0 ? field : 8L * CompactionPieceBytes; init; }
+
     /// <summary>The time between two looks for superseded records when nothing else starts one.</summary>
     public TimeSpan CompactionInterval { get; init; } = TimeSpan.FromSeconds(1);
 

@@ -88,10 +88,17 @@ internal sealed class SimDisk(string directory, RandomSource random) : IStoreDis
         _names.Remove(name);
     }
 
+    public bool TryShrink(string name, long length)
+    {
+        Step();
+        _names[name].Shrink(length);
+        return true;
+    }
+
     public void Rename(string from, string to)
     {
         Step();
-        _names[to] = _names[from];
+        _names[to] = Find(from) ?? throw new FileNotFoundException(from);
         _names.Remove(from);
     }
 

@@ -79,6 +79,14 @@ internal sealed class SimFile(SimDisk disk) : IStoreFile
         _synced = _written;
     }
 
+    /// <summary>The worst case: the new length is durable at once.</summary>
+    public void Shrink(long length)
+    {
+        LimitTo(length);
+        (_current, _durable) = (_current[..(int)Length], _durable[..(int)Math.Min(Length, _durable.Length)]);
+        _pending.RemoveAll(write => write.Offset + write.Bytes.Length > length);
+    }
+
     public void LosePower(double survives)
     {
         RandomSource random = disk.Random;
@@ -94,10 +102,7 @@ internal sealed class SimFile(SimDisk disk) : IStoreFile
         _pending.Clear();
         if (!_current.AsSpan().SequenceEqual(_durable))
             _current = (byte[])_durable.Clone();
-        Length = Math.Min(Length, _current.Length);
-        _written = Math.Min(_written, Length);
-        _synced = Math.Min(_synced, Length);
-        Vouched = Math.Min(Vouched, Length);
+        LimitTo(_current.Length);
     }
 
     /// <summary>The durable content, in a file of another disk.</summary>
@@ -124,6 +129,14 @@ internal sealed class SimFile(SimDisk disk) : IStoreFile
     public void Dispose()
     {
         // The content belongs to the disk; closing a handle has no effect.
+    }
+
+    private void LimitTo(long length)
+    {
+        Length = Math.Min(Length, length);
+        _written = Math.Min(_written, Length);
+        _synced = Math.Min(_synced, Length);
+        Vouched = Math.Min(Vouched, Length);
     }
 
     private static void Apply(ref byte[] content, long offset, ReadOnlySpan<byte> bytes)

@@ -291,6 +291,7 @@ internal sealed class SimWorld
             SpaceInterval = TimeSpan.FromMilliseconds(100),
             CompactionInterval = TimeSpan.FromMilliseconds(100),
             CompactionPieceBytes = (int)Shape.SegmentBytes / 4,
+            FreedSliceBytes = Shape.SegmentBytes / 2,
             ScrubDelay = TimeSpan.FromSeconds(2),
             ScrubInterval = TimeSpan.FromSeconds(5),
             RenewWriter = node.RenewsActor,

@@ -40,6 +40,7 @@ public sealed class StoreCheckpoint : IDisposable
     /// <summary>Reads a part of a file.</summary>
     /// <returns>No bytes when only zeros follow; null when there is no such file.</returns>
     /// <exception cref="IOException">The disk failed.</exception>
+    /// <exception cref="ObjectDisposedException">The checkpoint was disposed before the read ended.</exception>
     public byte[]? Read(string name, long offset, int bytesMax)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
@@ -50,6 +51,8 @@ public sealed class StoreCheckpoint : IDisposable
         long end = file.Name.Id == _floor.Segment ? _floor.Offset : file.Bytes;
         var bytes = new byte[Math.Clamp(end - offset, 0, bytesMax)];
         file.Content.ReadAt(offset, bytes);
+        // After the read, because a released file may shrink, and its missing end would look like zeros.
+        ObjectDisposedException.ThrowIf(Volatile.Read(ref _isDisposed) == 1, this);
         return bytes;
     }
 

@@ -40,8 +40,12 @@ internal sealed class CompactedFile : IDisposable
     /// <summary>The part of <see cref="Bytes"/> that takes disk space already.</summary>
     public long WrittenBytes => _written;
 
-    /// <summary>Deletes the file of a compaction that failed.</summary>
-    public static void DeleteUnfinished(IStoreDisk disk) => disk.DeleteIfExists(UnfinishedName);
+    /// <summary>Deletes the temporary files of a compaction that failed. It does so at once, because the disk may be full.</summary>
+    public static void DeleteUnfinished(IStoreDisk disk)
+    {
+        foreach (string name in disk.List().Where(static name => name is UnfinishedName or SlicedDeletion.TrashName))
+            disk.Delete(name);
+    }
 
     public void Append(RecordType type, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {

@@ -44,6 +44,9 @@ internal sealed record CompactionScope(
     /// <summary>Returns the bytes that this process has appended to the log.</summary>
     public required Func<long> BytesWritten { get; init; }
 
+    /// <summary>The usual bytes of a deleted file that are freed at once.</summary>
+    public required long FreedSliceBytes { get; init; }
+
     public required TimeProvider Time { get; init; }
 
     public byte[] ReadBuffer => field ??= new byte[PieceBytes];

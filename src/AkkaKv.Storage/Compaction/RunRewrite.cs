@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Index;
 using AkkaKv.Storage.Log;
 
@@ -19,8 +20,7 @@ namespace AkkaKv.Storage.Compaction;
 internal sealed class RunRewrite(
     CompactionScope scope, IReadOnlyList<LogFile> run, Salvage? salvage, uint lastSealed, RunEncryption encryption)
 {
-    private const long PiecesFreedAtOnce = 8;
-    private const long PiecesFreedAtOnceMax = 64;
+    private const long SlicesFreedAtOnceMax = 8;
 
     // Each slice may wait for the sync of a commit, so an urgent one must be larger than the commits of fast clients.
     private const long BytesFreedPerByteWritten = 8;
@@ -80,48 +80,66 @@ internal sealed class RunRewrite(
             yield break;
         // From here on a failure leaves files that the next open deletes.
         IsPublishing = false;
+        foreach (CompactionStep step in DeleteReplaced())
+            yield return step;
+    }
+
+    // Closing a file frees its last slice, so each is closed before the next is deleted.
+    private IEnumerable<CompactionStep> DeleteReplaced()
+    {
+        var open = new Queue<LogFile>(Replaced);
         try
         {
-            foreach (CompactionStep step in Replaced.SelectMany(Delete))
-                yield return step;
+            while (open.TryPeek(out LogFile? file))
+            {
+                foreach (CompactionStep step in Delete(file))
+                    yield return step;
+                scope.Segments.Remove(open.Dequeue());
+            }
         }
         finally
         {
             TemporaryBytes = 0;
-            foreach (LogFile file in Replaced)
+            foreach (LogFile file in open)
                 scope.Segments.Remove(file);
         }
     }
 
-    // A file system that frees a whole segment at once delays the syncs of the log: by 30 ms on ext4 with "discard". RocksDB's
-    // DeleteScheduler shrinks its files for the same reason.
     private IEnumerable<CompactionStep> Delete(LogFile file)
     {
-        scope.Disk.Delete(file.Name.ToString());
-        if (file.IndexBytes > 0)
-            scope.Disk.Delete(IndexHeader.FileNameOf(file.Name));
-        TemporaryBytes -= file.IndexBytes;
-        long usualBytes = PiecesFreedAtOnce * scope.PieceBytes;
-        if (file.IsHeld || file.Bytes <= usualBytes)
-            yield break;
-        long written = scope.BytesWritten();
-        // A power failure must not bring the name back with a part of the file.
-        scope.Disk.SyncDirectory();
-        for (long length = file.Bytes, wantedBytes = 0; length > usualBytes;)
+        foreach (CompactionStep step in file.IndexBytes > 0 ? Free(IndexHeader.FileNameOf(file.Name), file.IndexBytes) : [])
+            yield return step;
+        if (file.IsHeld)
         {
-            (long before, written) = (written, scope.BytesWritten());
-            // A large commit may outlast several slices, so their size falls slowly.
-            wantedBytes = scope.IsUrgent() ? Math.Max(BytesFreedPerByteWritten * (written - before), wantedBytes / 2) : 0;
-            long sliceBytes = Math.Clamp(wantedBytes, usualBytes, Math.Min(length, PiecesFreedAtOnceMax * scope.PieceBytes));
-            length -= sliceBytes;
-            long began = scope.Time.GetTimestamp();
-            if (!file.Content.TryShrinkDeleted(length))
-                yield break;
+            file.DeleteHeld(scope.Disk, scope.FreedSliceBytes);
+            yield break;
+        }
+
+        foreach (CompactionStep step in Free(file.Name.ToString(), file.Bytes))
+            yield return step;
+    }
+
+    private IEnumerable<CompactionStep> Free(string name, long length)
+    {
+        long temporaryAfter = TemporaryBytes - length;
+        (long written, long wantedBytes, long began) = (scope.BytesWritten(), 0, 0);
+        foreach (long sliceBytes in SlicedDeletion.Steps(scope.Disk, name, length, scope.FreedSliceBytes, BeginSlice))
+        {
             TemporaryBytes -= sliceBytes;
             // Freeing costs the disk time too: 22 MB within 100 ms have delayed a sync by 80 ms. Unless the clients are faster than
             // the usual slices, commits get as much time as the slice took.
-            TimeSpan pause = wantedBytes > usualBytes ? TimeSpan.Zero : scope.Time.GetElapsedTime(began);
+            TimeSpan pause = wantedBytes > scope.FreedSliceBytes ? TimeSpan.Zero : scope.Time.GetElapsedTime(began);
             yield return new CompactionStep(Bytes: sliceBytes / 2, PauseMin: pause);
+        }
+
+        TemporaryBytes = temporaryAfter;
+
+        long BeginSlice()
+        {
+            (long before, written, began) = (written, scope.BytesWritten(), scope.Time.GetTimestamp());
+            // A large commit may outlast several slices, so their size falls slowly.
+            wantedBytes = scope.IsUrgent() ? Math.Max(BytesFreedPerByteWritten * (written - before), wantedBytes / 2) : 0;
+            return Math.Min(wantedBytes, SlicesFreedAtOnceMax * scope.FreedSliceBytes);
         }
     }
 

@@ -33,6 +33,10 @@ public interface IStoreDisk
     /// <summary>Removes a file.</summary>
     void Delete(string name);
 
+    /// <summary>Frees the end of a file that is about to be deleted.</summary>
+    /// <returns>False when that fails, or when the file may have another name. It is not changed then.</returns>
+    bool TryShrink(string name, long length) => false;
+
     /// <summary>
     /// Renames a file and replaces a file of that name. Atomic; durable after <see cref="SyncDirectory"/>.
     /// </summary>

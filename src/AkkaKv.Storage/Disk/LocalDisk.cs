@@ -72,6 +72,25 @@ public sealed class LocalDisk : IStoreDisk
     public void Delete(string name) => Guard(() => File.Delete(PathOf(name)));
 
     /// <inheritdoc/>
+    public bool TryShrink(string name, long length)
+    {
+        try
+        {
+            string path = PathOf(name);
+            // The file is closed inside the guard, which can then take its spare descriptor back.
+            return Guard(() =>
+            {
+                using SafeFileHandle file = OpenHandle(path, FileMode.Open);
+                return new FileInfo(path).LinkTarget is null && SystemCalls.Current.TryShrink(file, length, links: 1);
+            });
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
+    /// <inheritdoc/>
     public void Rename(string from, string to) => Guard(() => File.Move(PathOf(from), PathOf(to), overwrite: true));
 
     /// <inheritdoc/>
@@ -180,7 +199,18 @@ internal sealed class LocalFile(string path, SafeFileHandle handle) : IStoreFile
     public bool TryAllocate(long offset, long bytes) => SystemCalls.Current.TryAllocate(handle, offset, bytes);
 
     /// <inheritdoc/>
-    public bool TryShrinkDeleted(long length) => SystemCalls.Current.TryShrinkDeleted(handle, length);
+    public bool TryShrinkDeleted(long length)
+    {
+        try
+        {
+            return SystemCalls.Current.TryShrink(handle, length, links: 0);
+        }
+        catch (ObjectDisposedException)
+        {
+            // A checkpoint may outlive its store.
+            return false;
+        }
+    }
 
     public void Dispose() => handle.Dispose();
 

@@ -31,8 +31,8 @@ internal abstract class SystemCalls
     /// <inheritdoc cref="IStoreFile.TryAllocate"/>
     public virtual bool TryAllocate(SafeFileHandle file, long offset, long bytes) => false;
 
-    /// <inheritdoc cref="IStoreFile.TryShrinkDeleted"/>
-    public virtual bool TryShrinkDeleted(SafeFileHandle file, long length) => false;
+    /// <summary>Shortens a file, if it is known to have exactly so many hard links.</summary>
+    public virtual bool TryShrink(SafeFileHandle file, long length, int links) => false;
 
     /// <param name="code">The error as <see cref="Exception.HResult"/> has it on this system.</param>
     protected static IOException Failure(string text, int code) =>

@@ -71,15 +71,15 @@ internal sealed partial class UnixCalls : SystemCalls
     public override bool TryAllocate(SafeFileHandle file, long offset, long bytes) =>
         IsLinux64 && fallocate(file, mode: 0, offset, bytes) == 0;
 
-    public override bool TryShrinkDeleted(SafeFileHandle file, long length)
+    public override bool TryShrink(SafeFileHandle file, long length, int links)
     {
         const int EmptyPath = 0x1000;
         const uint Links = 0x4;
         // The number of links is at 16.
         Span<byte> status = stackalloc byte[256];
         bool isKnown = IsLinux64 && HasStatx && statx(file, "", EmptyPath, Links, status) == 0;
-        bool hasNoName = isKnown && (BitConverter.ToUInt32(status) & Links) != 0 && BitConverter.ToUInt32(status[16..]) == 0;
-        return hasNoName && ftruncate(file, length) == 0;
+        bool isUnshared = isKnown && (BitConverter.ToUInt32(status) & Links) != 0 && BitConverter.ToUInt32(status[16..]) == links;
+        return isUnshared && ftruncate(file, length) == 0;
     }
 
     private static void Sync(SafeFileHandle file, string path, string linuxName, Func<SafeFileHandle, int> linuxCall)

@@ -8,6 +8,9 @@ internal sealed class LogFile(SegmentHeader header, IStoreFile content)
     // The log, and each checkpoint with this file.
     private int _holders = 1;
 
+    // 0 unless the file was deleted while a checkpoint held it.
+    private long _freedSliceBytes;
+
     public SegmentHeader Header { get; } = header;
 
     public IStoreFile Content { get; } = content;
@@ -50,10 +53,23 @@ internal sealed class LogFile(SegmentHeader header, IStoreFile content)
     /// <summary>Keeps the file open until one more <see cref="Release"/>.</summary>
     public void Hold() => Interlocked.Increment(ref _holders);
 
-    /// <summary>The last holder closes the file.</summary>
+    /// <summary>Deletes the name of a file that a checkpoint still reads. The last holder frees its space in slices.</summary>
+    public void DeleteHeld(IStoreDisk disk, long sliceBytes)
+    {
+        disk.Delete(Name.ToString());
+        // A power failure must not bring the name back with a part of the file.
+        disk.SyncDirectory();
+        _freedSliceBytes = sliceBytes;
+    }
+
+    /// <summary>The last holder closes the file, which may wait for the disk.</summary>
     public void Release()
     {
-        if (Interlocked.Decrement(ref _holders) == 0)
-            Content.Dispose();
+        if (Interlocked.Decrement(ref _holders) > 0)
+            return;
+        long length = _freedSliceBytes > 0 ? Bytes - _freedSliceBytes : 0;
+        while (length > 0 && Content.TryShrinkDeleted(length))
+            length -= _freedSliceBytes;
+        Content.Dispose();
     }
 }

@@ -45,7 +45,6 @@ internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable s
     : IDisposable
 {
     private const int PieceBytes = 1 << 20;
-    private const long BytesFreedAtOnce = 2 << 20;
 
     // The errors of a bad sector: EIO and ERROR_CRC.
     private const int InputOutputError = 5;
@@ -58,6 +57,9 @@ internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable s
     private NativeArray<byte> _image = new(0);
     private LogPosition _floor;
     private uint _digest;
+
+    /// <summary>The bytes of a leftover file that are freed at once.</summary>
+    public required long FreedSliceBytes { get; init; }
 
     /// <exception cref="StoreOpenException">The log is corrupt, incomplete, or newer than this program.</exception>
     public LogTail Run()
@@ -105,13 +107,14 @@ internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable s
     private void RemoveLeftovers(LogLayout layout)
     {
         HashSet<string> indexes = [.. layout.Files.Select(IndexHeader.FileNameOf)];
-        foreach (string name in disk.List())
+        // The trash goes first, because the next file would replace it and so free it at once.
+        foreach (string name in disk.List().OrderBy(static name => name != SlicedDeletion.TrashName))
         {
             bool isLostIndex = name.EndsWith(IndexHeader.Extension, StringComparison.Ordinal) && !indexes.Contains(name);
             // The store's names have one dot. The node may be writing a file such as "access.json.new" right now.
             bool isUnfinished = name.EndsWith(SegmentHeader.UnfinishedExtension, StringComparison.Ordinal) && name.AsSpan().Count('.') == 1;
             if (isLostIndex || isUnfinished)
-                DeleteInSlices(name);
+                SlicedDeletion.Run(disk, name, FreedSliceBytes);
         }
 
         if (layout.Replaced.Count == 0)
@@ -119,34 +122,7 @@ internal sealed class LogRecovery(IStoreDisk disk, ulong storeId, SegmentTable s
         // The process that compacted may have ended before the new name was durable.
         disk.SyncDirectory();
         foreach (LogFileName name in layout.Replaced)
-            DeleteInSlices(name.ToString());
-    }
-
-    // A file system that frees a whole segment at once delays the commits of other nodes on the same disk.
-    private void DeleteInSlices(string name)
-    {
-        using IStoreFile? file = TryOpen(name);
-        disk.Delete(name);
-        if (file is not { Length: > BytesFreedAtOnce })
-            return;
-        // A power failure must not bring the name back with a part of the file.
-        disk.SyncDirectory();
-        long length = file.Length - BytesFreedAtOnce;
-        while (length > 0 && file.TryShrinkDeleted(length))
-            length -= BytesFreedAtOnce;
-    }
-
-    // A file that cannot be opened can still be deleted.
-    private IStoreFile? TryOpen(string name)
-    {
-        try
-        {
-            return disk.Open(name);
-        }
-        catch (IOException)
-        {
-            return null;
-        }
+            SlicedDeletion.Run(disk, name.ToString(), FreedSliceBytes);
     }
 
     /// <returns>The floor when the file was replayed from its index; null when its content was loaded instead.</returns>

@@ -21,6 +21,8 @@ internal abstract class MutantDisk(IStoreDisk inner) : IStoreDisk
 
     public virtual void Delete(string name) => Inner.Delete(name);
 
+    public bool TryShrink(string name, long length) => Inner.TryShrink(name, length);
+
     public virtual void Rename(string from, string to) => Inner.Rename(from, to);
 
     public virtual void SyncDirectory() => Inner.SyncDirectory();

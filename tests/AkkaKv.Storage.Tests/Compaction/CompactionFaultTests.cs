@@ -8,6 +8,8 @@ namespace AkkaKv.Storage.Tests.Compaction;
 /// <summary>Compaction when the power, the disk or the data fails.</summary>
 public class CompactionFaultTests
 {
+    private static StoreOptions Sliced => StoreDriver.Options() with { FreedSliceBytes = 2048 };
+
     [Theory]
     [InlineData(Survival.Nothing)]
     [InlineData(Survival.AnyPieces)]
@@ -18,7 +20,7 @@ public class CompactionFaultTests
         for (bool isOver = false; !isOver; calls++)
         {
             FakeDisk copy = disk.Restart(Survival.All);
-            var driver = new StoreDriver(copy);
+            var driver = new StoreDriver(copy, Sliced);
             copy.CallsUntilPowerCut = calls + 1;
             try
             {
@@ -47,7 +49,7 @@ public class CompactionFaultTests
         int calls = 0;
         for (bool hasHung = true; hasHung; calls++)
         {
-            var driver = new StoreDriver(disk.Restart(Survival.All));
+            var driver = new StoreDriver(disk.Restart(Survival.All), Sliced);
             int callsLeft = calls;
             driver.Disk.OnChange = () =>
             {

@@ -50,6 +50,31 @@ public sealed class LocalDiskTests : IDisposable
         (file.TryShrinkDeleted(10), file.Length).ShouldBe((false, 100));
         disk.Delete("copy");
         (file.TryShrinkDeleted(10), file.Length).ShouldBe((true, 10));
+        file.Dispose();
+        file.TryShrinkDeleted(5).ShouldBeFalse();
+    }
+
+    [Theory]
+    [InlineData("copy", 9)]
+    [InlineData("hard link", 0)]
+    [InlineData("symbolic link", 0)]
+    public void A_deletion_in_slices_leaves_an_operators_file_whole(string kind, int slices)
+    {
+        var disk = new LocalDisk(_directory.Path);
+        (string own, string kept) = (Path.Combine(disk.Directory, "segment"), Path.Combine(disk.Directory, "kept"));
+        File.WriteAllBytes(kept, new byte[100]);
+        if (kind == "copy")
+            File.Copy(kept, own);
+        else if (kind == "hard link")
+            SystemCalls.Current.TryLink(kept, own).ShouldBeTrue();
+        else
+            File.CreateSymbolicLink(own, kept);
+
+        SlicedDeletion.Steps(disk, "segment", 100, sliceBytesMin: 10, () => 10).Count().ShouldBe(slices);
+
+        disk.List().ShouldBe(["kept"]);
+        new FileInfo(kept).Length.ShouldBe(100);
+        SlicedDeletion.Steps(disk, "missing", 100, sliceBytesMin: 10, () => 10).ShouldBeEmpty();
     }
 
     [Fact]

@@ -53,6 +53,9 @@ public sealed class FakeDisk : IStoreDisk
 
     public bool FailCreates { get; set; }
 
+    /// <summary>A rename to this name finds the disk full.</summary>
+    public string? NameWithoutSpace { get; set; }
+
     public bool FailFreeBytes { get; set; }
 
     /// <summary>The size of the disk.</summary>
@@ -85,6 +88,9 @@ public sealed class FakeDisk : IStoreDisk
 
     /// <summary>Called before each call that changes the disk; may block.</summary>
     public Action? OnChange { get; set; }
+
+    /// <summary>Called before each read.</summary>
+    public Action? OnRead { get; set; }
 
     public IDisposable Lock()
     {
@@ -125,12 +131,16 @@ public sealed class FakeDisk : IStoreDisk
             _names.Remove(name);
     }
 
+    public bool TryShrink(string name, long length) => Open(name).TryShrinkDeleted(length);
+
     public void Rename(string from, string to)
     {
         CountCall();
+        if (to == NameWithoutSpace)
+            throw new DiskFullException("injected: no space left on device");
         lock (_gate)
         {
-            _names[to] = _names[from];
+            _names[to] = (FakeFile)Open(from);
             _names.Remove(from);
         }
     }
@@ -224,6 +234,7 @@ public sealed class FakeDisk : IStoreDisk
 
         public int ReadAt(long offset, Span<byte> buffer)
         {
+            disk.OnRead?.Invoke();
             lock (disk._gate)
             {
                 if (disk.Unreadable.Contains(this))
