@@ -11,6 +11,7 @@ import collections
 import itertools
 import os
 import pathlib
+import shutil
 import signal
 import statistics
 import subprocess
@@ -23,6 +24,8 @@ import compare
 VARIANTS = "plain", "TLS and token", "also encrypted at rest"
 PROTOCOLS = "Redis", "HTTP"
 READ_SHARES = {"get": 1, "half of each": 0.5, "put": 0}
+REFERENCE = "redis-server"
+REFERENCE_ROWS = [(REFERENCE, pipeline, "get") for pipeline in (1, 16)]
 ROWS = [(protocol, pipeline, operation) for protocol, pipeline in (("Redis", 1), ("Redis", 16), ("HTTP", 1)) for operation in READ_SHARES]
 CONNECTIONS, PATIENCE_SECONDS, UNAVAILABLE = 50, 90, 5
 
@@ -60,6 +63,20 @@ def start(options, data, systems):
             systems[variant, protocol] = system
     for variant in options.variants[1:]:
         log_in(options, [systems[variant, protocol] for protocol in PROTOCOLS], certs, f"{data}/{variant}.token")
+    if options.reference:
+        start_reference(data, certs, systems)
+
+
+def start_reference(data, certs, systems):
+    """One Redis without persistence or a login, with a plain port and one for TLS."""
+    port, pem = compare.free_ports(2), f"{certs}/node.node-1.pem"
+    plain = compare.System("redis", [f"redis://127.0.0.1:{port}"], ["--w", "1"], f"{REFERENCE}, plain")
+    secure = compare.System("redis", [f"rediss://127.0.0.1:{port + 1}"], ["--w", "1", "--ca", f"{certs}/ca.crt"], f"{REFERENCE}, TLS")
+    systems |= {(VARIANTS[0], REFERENCE): plain, (VARIANTS[1], REFERENCE): secure}
+    plain.start(
+        [REFERENCE, "--bind", "127.0.0.1", "--port", str(port), "--dir", data, "--save", "", "--tls-port", str(port + 1),
+         "--tls-cert-file", pem, "--tls-key-file", pem, "--tls-auth-clients", "no"],
+        f"{data}/{REFERENCE}.log")
 
 
 def start_apart(options, data, systems):
@@ -80,7 +97,7 @@ def measure(options, systems):
     for system in systems.values():
         if compare.run_load(options, system, 0.5, CONNECTIONS, options.first_warmup, 0.1, True, data) is None:
             raise SystemExit(f"{system.name} does not serve")
-    for number, (protocol, pipeline, operation) in itertools.product(range(options.rounds), ROWS):
+    for number, (protocol, pipeline, operation) in itertools.product(range(options.rounds), options.rows):
         workload, first = compare.Workload(data, "uniform", READ_SHARES[operation], CONNECTIONS, pipeline), number % len(options.variants)
         for variant in options.variants[first:] + options.variants[:first]:
             row = compare.measure(options, systems[variant, protocol], workload)
@@ -90,10 +107,10 @@ def measure(options, systems):
     return rates
 
 
-def print_table(variants, rates):
+def print_table(variants, rows, rates):
     print(f"| ops/s, {CONNECTIONS} connections | {variants[0]} |" + "".join(f" {variant} | ratio (range) |" for variant in variants[1:]))
     print("|---|---:|" + "---:|---:|" * len(variants[1:]))
-    for protocol, pipeline, operation in ROWS:
+    for protocol, pipeline, operation in rows:
         plain, *others = (rates[protocol, pipeline, operation, variant] for variant in variants)
         line = f"| {protocol} {operation}, pipeline {pipeline} | {statistics.median(plain):,.0f} |"
         for other in others:
@@ -112,9 +129,14 @@ def read_options():
     parser.add_argument("--keys", type=int, default=compare.SMALL.keys, help="with values of 100 bytes")
     parser.add_argument("--only-tls", dest="variants", action="store_const", const=VARIANTS[:2], default=VARIANTS, help="two clusters")
     parser.add_argument("--own-core", action="store_true", help="the load generator has one core, and the nodes have the others")
+    parser.add_argument("--reference", action="store_true", help="also measures the cost of TLS in a single redis-server")
     # No measurement is repeated, which bounds the time of the run.
     parser.set_defaults(deadline=0)
-    return parser.parse_args()
+    options = parser.parse_args()
+    if options.reference and (options.variants == VARIANTS or not shutil.which(REFERENCE)):
+        parser.error("--reference needs --only-tls, and Redis (apt-get install redis-server)")
+    options.rows = ROWS + REFERENCE_ROWS if options.reference else ROWS
+    return options
 
 
 def main():
@@ -124,7 +146,7 @@ def main():
         os.environ["AKKAKV_CONFIG_DIR"] = data
         try:
             (start_apart if options.own_core else start)(options, data, systems)
-            print_table(options.variants, measure(options, systems))
+            print_table(options.variants, options.rows, measure(options, systems))
         finally:
             for system in systems.values():
                 system.stop()
