@@ -84,7 +84,10 @@ internal sealed class LogOpening : IDisposable
         Manifest manifest = _disk.Exists(Manifest.FileName) ? Manifest.Load(_disk) : Create(keys);
         manifest.RequireOwner(_disk.Directory, _options.Node, _options.Cluster);
         RequireKeys(manifest, keys);
-        using var recovery = new LogRecovery(_disk, manifest.StoreId, segments, Take, Report) { FreedSliceBytes = _options.FreedSliceBytes };
+        using var recovery = new LogRecovery(_disk, manifest.StoreId, segments, Take, Report)
+        {
+            FreedSliceBytes = _options.FreedSliceBytes,
+        };
         LogTail tail = recovery.Run();
         _loader.Apply();
         if (keys is not null)
