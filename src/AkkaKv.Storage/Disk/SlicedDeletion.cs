@@ -46,6 +46,20 @@ internal static class SlicedDeletion
         }
     }
 
+    /// <summary>Returns false on a full disk. The caller must then free its file at once.</summary>
+    public static bool TrySyncDirectory(IStoreDisk disk)
+    {
+        try
+        {
+            disk.SyncDirectory();
+            return true;
+        }
+        catch (DiskFullException)
+        {
+            return false;
+        }
+    }
+
     // A full disk may have no space for a new name, and an operator may delete an index at any time.
     private static bool TryMoveToTrash(IStoreDisk disk, string name)
     {
@@ -56,20 +70,6 @@ internal static class SlicedDeletion
             return true;
         }
         catch (IOException)
-        {
-            return false;
-        }
-    }
-
-    // A full disk must still be able to free space.
-    private static bool TrySyncDirectory(IStoreDisk disk)
-    {
-        try
-        {
-            disk.SyncDirectory();
-            return true;
-        }
-        catch (DiskFullException)
         {
             return false;
         }

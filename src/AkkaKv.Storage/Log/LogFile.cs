@@ -58,8 +58,8 @@ internal sealed class LogFile(SegmentHeader header, IStoreFile content)
     {
         disk.Delete(Name.ToString());
         // A power failure must not bring the name back with a part of the file.
-        disk.SyncDirectory();
-        _freedSliceBytes = sliceBytes;
+        if (SlicedDeletion.TrySyncDirectory(disk))
+            _freedSliceBytes = sliceBytes;
     }
 
     /// <summary>The last holder closes the file, which may wait for the disk.</summary>

@@ -70,15 +70,9 @@ public class LargeFileTests
     public void A_failed_sync_of_the_new_name_leaves_no_trash_and_is_a_fault_unless_the_disk_is_full(bool isFull)
     {
         StoreDriver driver = Overwritten(10);
-        driver.Disk.OnChange = () =>
-        {
-            if (!driver.Disk.Exists(SlicedDeletion.TrashName))
-                return;
-            driver.Disk.OnChange = null;
-            throw isFull ? new DiskFullException("injected") : new IOException("injected");
-        };
+        IOException failure = isFull ? new DiskFullException("injected") : new IOException("injected");
 
-        StepUntil(driver, () => driver.Disk.OnChange is null);
+        FailOneChange(driver, () => driver.Disk.Exists(SlicedDeletion.TrashName), failure);
 
         driver.Disk.List().ShouldNotContain(name => name == First || name == SlicedDeletion.TrashName);
         (driver.Disk.Shrinks, driver.Store.Status.Compaction!.Fault).ShouldBe((0, isFull ? null : "injected"));
@@ -129,21 +123,32 @@ public class LargeFileTests
     public void A_checkpoint_that_begins_during_a_compaction_keeps_its_files_whole_and_frees_them_in_slices()
     {
         StoreDriver driver = Overwritten(40);
-        StepUntil(driver, () => driver.Disk.List().Contains("compacted.new"));
-        StoreCheckpoint? checkpoint = null;
-        driver.Store.TryBeginCheckpoint(made => checkpoint = made);
-        driver.Commit();
+        StoreCheckpoint checkpoint = CheckpointDuringCompaction(driver);
         StepUntil(driver, () => !driver.Disk.Exists(First));
         driver.Disk.Restart(Survival.Nothing).List().ShouldNotContain(First);
         driver.Compact();
 
         driver.Disk.List().ShouldNotContain(First);
-        checkpoint!.Read(First, 0, 4096)!.Length.ShouldBe(4096);
+        checkpoint.Read(First, 0, 4096)!.Length.ShouldBe(4096);
         driver.Disk.Shrinks.ShouldBe(0);
 
         driver.Disk.OnRead = checkpoint.Dispose;
         Should.Throw<ObjectDisposedException>(() => checkpoint.Read(First, 0, 4096));
         driver.Disk.Shrinks.ShouldBe(3);
+    }
+
+    [Fact]
+    public void A_full_disk_deletes_a_held_file_without_a_fault_and_does_not_shrink_it_while_its_name_may_return()
+    {
+        StoreDriver driver = Overwritten(40);
+        IStoreFile first = driver.Disk.Open(First);
+        StoreCheckpoint checkpoint = CheckpointDuringCompaction(driver);
+
+        FailOneChange(driver, () => !driver.Disk.Exists(First), new DiskFullException("injected"));
+        checkpoint.Dispose();
+
+        driver.Store.Status.Compaction!.Fault.ShouldBeNull();
+        first.Length.ShouldBe(4096);
     }
 
     [Fact]
@@ -160,6 +165,27 @@ public class LargeFileTests
         }
 
         (driver.Disk.BytesWritten - before).ShouldBeLessThan(11 * value.Length);
+    }
+
+    private static StoreCheckpoint CheckpointDuringCompaction(StoreDriver driver)
+    {
+        StepUntil(driver, () => driver.Disk.Exists("compacted.new"));
+        StoreCheckpoint? checkpoint = null;
+        driver.Store.TryBeginCheckpoint(made => checkpoint = made);
+        driver.Commit();
+        return checkpoint.ShouldNotBeNull();
+    }
+
+    private static void FailOneChange(StoreDriver driver, Func<bool> isDue, IOException failure)
+    {
+        driver.Disk.OnChange = () =>
+        {
+            if (!isDue())
+                return;
+            driver.Disk.OnChange = null;
+            throw failure;
+        };
+        StepUntil(driver, () => driver.Disk.OnChange is null);
     }
 
     private static void StepUntil(StoreDriver driver, Func<bool> isReached)
