@@ -30,7 +30,11 @@ internal sealed class Faketime
 
     /// <summary>The command prefix that starts a program with this clock.</summary>
     public IReadOnlyList<string> Wrapper =>
-        ["env", $"LD_PRELOAD={Library()}", $"FAKETIME_TIMESTAMP_FILE={_file}", "FAKETIME_NO_CACHE=1", "DONT_FAKE_MONOTONIC=1"];
+    [
+        "env", $"LD_PRELOAD={Library()}", $"FAKETIME_TIMESTAMP_FILE={_file}", "FAKETIME_NO_CACHE=1", "DONT_FAKE_MONOTONIC=1",
+        // This workaround for glibc ends timed waits early, so the idle threads of a node would spin.
+        "FAKETIME_FORCE_MONOTONIC_FIX=0",
+    ];
 
     /// <summary>Sets the clock's offset from the machine's clock in milliseconds.</summary>
     public void Shift(long millis)
