@@ -24,33 +24,53 @@ internal sealed class HealthService(
     public async Task<NodeHealth> MakeAsync()
     {
         var cluster = topology.StatusAsync(default);
-        var known = await gateway.AskAsync<GatewayMembersResponse>(static replyTo => new GatewayMembersRequest(replyTo), default);
+        GatewayMembersResponse[] views = await AskGatewaysAsync();
         StoreStatus stored = store.Status;
         var reasons = new List<string>();
         if ((await cluster).ValueOrDefault is { } status && WhyNoMember(status) is { } outside)
             reasons.Add(outside);
+        else if (views.Any(static view => view.Members.Count > 0 && !view.Members.Any(static member => member.Self)))
+            reasons.Add("The node is not in the current ring: it is joining or leaving. Keep it running, and see 'akkakv cluster status'.");
         if (runtime.Stopped.IsCompleted)
             reasons.Add("The node has stopped; see its log.");
         if (IsDrained)
             reasons.Add($"The node is drained, so load balancers avoid it. End that with 'akkakv drain {_self} --undo'.");
         if (stored.ReadOnlyBecause is { } readOnly)
             reasons.Add($"The store takes no writes: {readOnly}");
-        QuorumDefaults quorum = plan.Actors.Gateway.Quorum;
-
-        // Before the first ring no member is known or reachable.
-        int needed = Math.Min(
-            Math.Max(quorum.R, quorum.W), known is { Members.Count: > 0 } ? known.Members.Count : plan.Actors.Topology.Members.Count);
-
-        // Without a response the node is only busy, and still ready.
-        int reachable = known?.Members.Count(member => member.Reachable) ?? needed;
-        if (reachable < needed)
-            reasons.Add($"A default quorum needs {needed} reachable members; this node reaches {reachable}. {runtime.PeerProblems}");
+        if (WhyNoQuorum(views) is { } noQuorum)
+            reasons.Add(noQuorum);
         if (plan.Security?.NotReadyBecause is { } noUsers)
             reasons.Add(noUsers);
         return new NodeHealth(_self.Name, reasons.Count == 0, reasons, StoreFacts.Of(stored, store.Identity))
         {
-            Warnings = await WarningsAsync(known),
+            Warnings = await WarningsAsync(views.FirstOrDefault()),
         };
+    }
+
+    // Each gateway learns the ring by itself, and refuses its share of the keys until then.
+    private async Task<GatewayMembersResponse[]> AskGatewaysAsync()
+    {
+        GatewayMembersResponse?[] views = await Task.WhenAll(Enumerable.Range(0, plan.Loops).Select(loop =>
+            gateway.AskAsync<GatewayMembersResponse>(static replyTo => new GatewayMembersRequest(replyTo), default, loop).AsTask()));
+
+        // Without a response the node is only busy, and still ready.
+        return [.. views.OfType<GatewayMembersResponse>()];
+    }
+
+    private string? WhyNoQuorum(GatewayMembersResponse[] views)
+    {
+        QuorumDefaults quorum = plan.Actors.Gateway.Quorum;
+        foreach (GatewayMembersResponse view in views)
+        {
+            if (view.Members.Count == 0)
+                return $"The node does not know its ring yet. If this lasts, check the other members. {runtime.PeerProblems}".TrimEnd();
+            int needed = Math.Min(Math.Max(quorum.R, quorum.W), view.Members.Count);
+            int reachable = view.Members.Count(static member => member.Reachable);
+            if (reachable < needed)
+                return $"A default quorum needs {needed} reachable members; this node reaches {reachable}. {runtime.PeerProblems}";
+        }
+
+        return null;
     }
 
     private async Task<List<string>> WarningsAsync(GatewayMembersResponse? known)

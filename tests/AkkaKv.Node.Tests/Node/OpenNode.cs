@@ -15,7 +15,9 @@ namespace AkkaKv.Node.Tests.Node;
 /// <summary>A whole node named "a" with a store in memory.</summary>
 internal static class OpenNode
 {
-    public static KvNode Of(int loops, params PeerEndpoint[] peers)
+    public static KvNode Of(int loops, params PeerEndpoint[] peers) => Of(loops, TimeProvider.System, peers);
+
+    public static KvNode Of(int loops, TimeProvider clock, params PeerEndpoint[] peers)
     {
         var self = new NodeId("a");
         var gateway = new GatewayOptions
@@ -35,7 +37,7 @@ internal static class OpenNode
                 SiblingsWarn: 25,
                 _ => { }),
             new RuntimeOptions { Self = self, Cluster = "test", RingPartitions = 64, Loops = loops, Peers = peers });
-        KvNode node = KvNode.Open(plan, TimeProvider.System);
+        KvNode node = KvNode.Open(plan, clock);
         node.Start();
         return node;
     }

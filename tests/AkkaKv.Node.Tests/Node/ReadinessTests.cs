@@ -1,0 +1,88 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
+using AkkaKv.Node.Inboxes;
+using AkkaKv.Node.Runtime;
+
+namespace AkkaKv.Node.Tests.Node;
+
+public sealed class ReadinessTests
+{
+    private const int Loops = 3;
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_node_is_not_ready_before_its_last_loop_has_started(int lateLoop)
+    {
+        var clock = new BlockingClock($"a-loop-{lateLoop}");
+        await using KvNode node = OpenNode.Of(Loops, clock);
+        Task<NodeHealth> early;
+        Task<KvError[]> refusals;
+        try
+        {
+            while ((await node.MembersAsync()).Value.Count == 0)
+                await Task.Yield();
+
+            // Unlike HealthAsync, this sends its requests before it returns.
+            early = node.Readiness.MakeAsync();
+            refusals = ErrorsOfWritesAsync(node);
+        }
+        finally
+        {
+            clock.Release();
+        }
+
+        (await refusals).ShouldContain(NodeErrors.NoRing());
+        (await early).Reasons.ShouldHaveSingleItem().ShouldContain("does not know its ring yet");
+        await OpenNode.WaitReadyAsync(node);
+        (await ErrorsOfWritesAsync(node)).ShouldBeEmpty();
+    }
+
+    // A node that joins knows the new configuration at once, but its gateways get the ring only after a sync.
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task A_node_is_not_ready_while_the_ring_of_a_gateway_lacks_it(ulong loop)
+    {
+        await using KvNode node = OpenNode.Of(Loops);
+        await OpenNode.WaitReadyAsync(node);
+
+        Adopt(epoch: 2, "b");
+        (await ErrorsOfWritesAsync(node)).ShouldContain(error => error.Code == KvErrorCode.NotReady);
+        (await node.HealthAsync(default)).Value.Reasons.ShouldContain(reason => reason.Contains("not in the current ring"));
+
+        Adopt(epoch: 3, "a");
+        (await node.HealthAsync(default)).Value.Ready.ShouldBeTrue();
+
+        void Adopt(long epoch, string member)
+        {
+            var ring = RingSnapshot.Of(new RingTopology(epoch, node.Partitions, 1, [new RingMember(new NodeId(member))]));
+            node.Loops[(int)loop].Inbox.PostPastBound(new Delivery(ActorRole.Gateway, loop, new RingChanged(ring)));
+        }
+    }
+
+    // Enough keys to reach every loop.
+    private static async Task<KvError[]> ErrorsOfWritesAsync(KvNode node)
+    {
+        var put = new PutRequest("v"u8.ToArray());
+        var results = await Task.WhenAll(
+            Enumerable.Range(0, 32).Select(key => node.PutAsync(EntryKey.FromText("b", $"k{key}"), put).AsTask()));
+        return [.. results.Select(result => result.Error).OfType<KvError>()];
+    }
+
+    /// <summary>Blocks one thread when it reads the time. An event loop does that before it starts its actors.</summary>
+    private sealed class BlockingClock(string thread) : TimeProvider
+    {
+        private readonly TaskCompletionSource _released = new();
+
+        public void Release() => _released.SetResult();
+
+        public override long GetTimestamp()
+        {
+            if (Thread.CurrentThread.Name == thread)
+                _released.Task.Wait();
+            return base.GetTimestamp();
+        }
+    }
+}
