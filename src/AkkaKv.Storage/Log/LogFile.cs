@@ -54,6 +54,7 @@ internal sealed class LogFile(SegmentHeader header, IStoreFile content)
     public void Hold() => Interlocked.Increment(ref _holders);
 
     /// <summary>Deletes the name of a file that a checkpoint still reads. The last holder frees its space in slices.</summary>
+    /// <remarks>If a full disk prevents the sync of the directory, the space is freed in one piece.</remarks>
     public void DeleteHeld(IStoreDisk disk, long sliceBytes)
     {
         disk.Delete(Name.ToString());
