@@ -59,14 +59,14 @@ public static class NodeErrors
         FormattableString.Invariant($"The clock of {node} is {ahead.TotalSeconds:#,0} s ahead of every other member's, so a value that ")
             + "expires would expire at the wrong time. Correct the clock.");
 
-    /// <summary>The node has left the cluster.</summary>
+    /// <summary>The node is no longer in the ring. It may still hand over its data.</summary>
     public static KvError HasLeft() => new(
-        KvErrorCode.NotReady, "The node has left the cluster. Nothing was sent. Ask a member.", Retryable: true);
+        KvErrorCode.NotReady, "The node is leaving the cluster, or has left it. Nothing was sent. Ask a member.", Retryable: true);
 
-    /// <summary>The node is not a member yet.</summary>
+    /// <summary>The node has not been in the ring since its start.</summary>
     public static KvError NotMemberYet() => new(
         KvErrorCode.NotReady,
-        "The node is not a member yet: it becomes one when the staged changes are committed. Nothing was sent. Ask a member.",
+        "The node is not in the ring: its join is not committed yet, or it is leaving or has left. Nothing was sent. Ask a member.",
         Retryable: true);
 
     /// <summary>A request was sent, and no usable response arrived. A write may have had an effect.</summary>

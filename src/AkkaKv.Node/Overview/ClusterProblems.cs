@@ -4,6 +4,7 @@ using AkkaKv.Api.Reports;
 using AkkaKv.Core.Node;
 using AkkaKv.Core.Versions;
 using AkkaKv.Ids;
+using AkkaKv.Node.Services;
 using static AkkaKv.Api.Overview.ProblemSeverity;
 
 namespace AkkaKv.Node.Overview;
@@ -17,7 +18,7 @@ internal static class ClusterProblems
     {
         List<ClusterProblem> problems =
         [
-            .. overview.Members.Any(static one => one.Member.Self) ? [] : OfReadiness(own),
+            .. overview.Members.Any(static one => one.Member.Self) ? [] : OfReadiness(own.Health, own.Draining),
             .. overview.Members.SelectMany(member => OfMember(member, overview)),
             .. OfRing(overview, Math.Max(options.Gateway.Quorum.R, options.Gateway.Quorum.W)),
             .. OfChange(overview.Changes, noPlan),
@@ -31,6 +32,15 @@ internal static class ClusterProblems
         return [.. problems.OrderBy(static problem => problem.Severity)];
     }
 
+    /// <summary>A node that is not ready is an error, unless a drain and a change of the members explain all its reasons.</summary>
+    public static IEnumerable<ClusterProblem> OfReadiness(NodeHealth health, bool isDrained)
+    {
+        int planned = (isDrained ? 1 : 0) + (health.Reasons.Contains(HealthService.OutsideRing) ? 1 : 0);
+        return health.Reasons.Count <= planned
+            ? health.Reasons.Select(reason => Split(Info, health.Node, reason))
+            : [new(Error, health.Node, $"{health.Node} is not ready.", string.Join(' ', health.Reasons))];
+    }
+
     private static IEnumerable<ClusterProblem> OfMember(MemberOverview member, ClusterOverview overview)
     {
         string name = member.Member.Name;
@@ -39,17 +49,10 @@ internal static class ClusterProblems
         if (!member.Member.Reachable)
             return [new(Error, name, $"{name} is unreachable.", warnings is [var absence, ..] ? absence : "Check that it runs.")];
         IEnumerable<ClusterProblem> first = member.Details is { } details
-            ? OfReadiness(details)
+            ? OfReadiness(details.Health, details.Draining)
             : [new(Warning, name, $"The figures of {name} are missing.", member.Silence ?? "")];
         return first.Concat(warnings.Select(warning => Split(Warning, name, warning)));
     }
-
-    private static IEnumerable<ClusterProblem> OfReadiness(MemberDetails details) => details switch
-    {
-        { Health.Ready: true } => [],
-        { Draining: true, Health.Reasons: [var drained] } => [Split(Info, details.Health.Node, drained)],
-        _ => [new(Error, details.Health.Node, $"{details.Health.Node} is not ready.", string.Join(' ', details.Health.Reasons))],
-    };
 
     private static IEnumerable<ClusterProblem> OfRing(ClusterOverview overview, int quorum)
     {

@@ -13,6 +13,10 @@ namespace AkkaKv.Node.Services;
 internal sealed class HealthService(
     INodeRuntime runtime, NodePlan plan, INodeStore store, GatewayCalls gateway, TopologyService topology)
 {
+    /// <summary>The reason of a member that is not ready because of a running change. It is not a fault.</summary>
+    public const string OutsideRing =
+        "The node is not in the current ring: it is joining or leaving. Keep it running, and see 'akkakv cluster status'.";
+
     private readonly NodeId _self = plan.Actors.Self;
     private volatile bool _hasBelonged =
         !plan.IsJoining && plan.Actors.Configuration?.Everyone.Any(member => member.Node == plan.Actors.Self) != false;
@@ -30,7 +34,7 @@ internal sealed class HealthService(
         if ((await cluster).ValueOrDefault is { } status && WhyNoMember(status) is { } outside)
             reasons.Add(outside);
         else if (views.Any(static view => view.Members.Count > 0 && !view.Members.Any(static member => member.Self)))
-            reasons.Add("The node is not in the current ring: it is joining or leaving. Keep it running, and see 'akkakv cluster status'.");
+            reasons.Add(OutsideRing);
         if (runtime.Stopped.IsCompleted)
             reasons.Add("The node has stopped; see its log.");
         if (IsDrained)

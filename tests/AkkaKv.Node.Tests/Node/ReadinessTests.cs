@@ -2,7 +2,9 @@ using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using AkkaKv.Node.Inboxes;
+using AkkaKv.Node.Overview;
 using AkkaKv.Node.Runtime;
+using AkkaKv.Node.Services;
 
 namespace AkkaKv.Node.Tests.Node;
 
@@ -39,7 +41,7 @@ public sealed class ReadinessTests
         (await ErrorsOfWritesAsync(node)).ShouldBeEmpty();
     }
 
-    // A node that joins knows the new configuration at once, but its gateways get the ring only after a sync.
+    // In the last phase of its leave, a node is still a member of the configuration, but not of the ring.
     [Theory]
     [InlineData(0)]
     [InlineData(2)]
@@ -60,6 +62,18 @@ public sealed class ReadinessTests
             var ring = RingSnapshot.Of(new RingTopology(epoch, node.Partitions, 1, [new RingMember(new NodeId(member))]));
             node.Loops[(int)loop].Inbox.PostPastBound(new Delivery(ActorRole.Gateway, loop, new RingChanged(ring)));
         }
+    }
+
+    [Theory]
+    [InlineData("Info", false, HealthService.OutsideRing)]
+    [InlineData("Info", true, HealthService.OutsideRing, "The node is drained.")]
+    [InlineData("Error", false, HealthService.OutsideRing, "The store takes no writes.")]
+    [InlineData("Error", true, "The node is drained.", "The store takes no writes.")]
+    public void A_leave_or_a_drain_is_no_error_and_hides_none(string severity, bool isDrained, params string[] reasons)
+    {
+        var health = new NodeHealth("a", Ready: false, reasons, new Dictionary<string, string>(StringComparer.Ordinal));
+
+        ClusterProblems.OfReadiness(health, isDrained).Select(problem => problem.Severity.ToString()).Distinct().ShouldBe([severity]);
     }
 
     // Enough keys to reach every loop.
