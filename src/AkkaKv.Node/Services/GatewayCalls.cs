@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
@@ -38,6 +39,11 @@ internal sealed class GatewayCalls(INodeRuntime runtime, NodeId self, int partit
 
     /// <summary>The gateway on an event loop.</summary>
     public Address Of(int loop) => new(self, ActorRole.Gateway, (ulong)loop);
+
+    /// <summary>Each gateway's view of the members; null for one that is busy or has stopped.</summary>
+    /// <remarks>Each gateway learns the ring by itself. Until then its view is empty, and it refuses its share of the keys.</remarks>
+    public Task<GatewayMembersResponse?[]> ViewsAsync() => Task.WhenAll(Enumerable.Range(0, loops).Select(loop =>
+        AskAsync<GatewayMembersResponse>(static replyTo => new GatewayMembersRequest(replyTo), default, loop).AsTask()));
 
     /// <summary>Sends a request; null when the node is busy or has stopped.</summary>
     public ValueTask<TReply?> AskAsync<TReply>(Func<Address, Message> make, CancellationToken cancellationToken, int loop = 0)

@@ -28,7 +28,9 @@ internal sealed class HealthService(
     public async Task<NodeHealth> MakeAsync()
     {
         var cluster = topology.StatusAsync(default);
-        GatewayMembersResponse[] views = await AskGatewaysAsync();
+
+        // Without a response the node is only busy, and still ready.
+        GatewayMembersResponse[] views = [.. (await gateway.ViewsAsync()).OfType<GatewayMembersResponse>()];
         StoreStatus stored = store.Status;
         var reasons = new List<string>();
         if ((await cluster).ValueOrDefault is { } status && WhyNoMember(status) is { } outside)
@@ -49,16 +51,6 @@ internal sealed class HealthService(
         {
             Warnings = await WarningsAsync(views.FirstOrDefault()),
         };
-    }
-
-    // Each gateway learns the ring by itself, and refuses its share of the keys until then.
-    private async Task<GatewayMembersResponse[]> AskGatewaysAsync()
-    {
-        GatewayMembersResponse?[] views = await Task.WhenAll(Enumerable.Range(0, plan.Loops).Select(loop =>
-            gateway.AskAsync<GatewayMembersResponse>(static replyTo => new GatewayMembersRequest(replyTo), default, loop).AsTask()));
-
-        // Without a response the node is only busy, and still ready.
-        return [.. views.OfType<GatewayMembersResponse>()];
     }
 
     private string? WhyNoQuorum(GatewayMembersResponse[] views)

@@ -364,16 +364,11 @@ public abstract class NodeService : IAkkaKvNode
     {
         using var over = new CancellationTokenSource(RingWait);
         using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(1));
-        for (int loop = 0; loop < _plan.Loops; loop++)
+        while (!Stopped.IsCompleted && !over.IsCancellationRequested)
         {
-            while (!Stopped.IsCompleted && !over.IsCancellationRequested)
-            {
-                var known = await _gateway.AskAsync<GatewayMembersResponse>(
-                    static replyTo => new GatewayMembersRequest(replyTo), default, loop);
-                if (known is { Members.Count: > 0 })
-                    break;
-                await ticks.WaitForNextTickAsync();
-            }
+            if ((await _gateway.ViewsAsync()).All(static view => view is { Members.Count: > 0 }))
+                return;
+            await ticks.WaitForNextTickAsync();
         }
     }
 
