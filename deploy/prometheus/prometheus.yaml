@@ -1,4 +1,4 @@
-# Scrapes the three machines of docs/deployment.md. The rules need an interval of at most 30 s.
+# Scrapes the three machines of docs/operating/deployment.md. The rules need an interval of at most 30 s.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -2,7 +2,7 @@
 #Requires -PSEdition Desktop
 <#
 .SYNOPSIS
-Registers one node as the service AkkaKv. This script has never run on Windows; see docs/deployment.md.
+Registers one node as the service AkkaKv. This script has never run on Windows; see docs/operating/deployment.md.
 .PARAMETER Directory
 Contains akkakv.json and the folder certs. The script creates the folder data in it.
 #>

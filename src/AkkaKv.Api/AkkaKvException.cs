@@ -1,6 +1,6 @@
 namespace AkkaKv.Api;
 
-/// <summary>A failed call. Its subclass says what a program can do about it; see docs/client.md.</summary>
+/// <summary>A failed call. Its subclass says what a program can do about it; see docs/using/client.md.</summary>
 /// <remarks>Typed buckets throw it, and so does <see cref="KvResult{T}.Value"/>.</remarks>
 public class AkkaKvException(KvError error, Exception? innerException = null) : Exception(error?.Detail, innerException)
 {

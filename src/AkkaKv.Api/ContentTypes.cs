@@ -1,6 +1,6 @@
 namespace AkkaKv.Api;
 
-/// <summary>The two content types that the store interprets. All other values are opaque bytes. See docs/structures.md.</summary>
+/// <summary>The two content types that the store interprets. All other values are opaque bytes. See docs/concepts/structures.md.</summary>
 public static class ContentTypes
 {
     /// <summary>A structured value as JSON. A read returns it, and a put replaces the values that its context covers.</summary>

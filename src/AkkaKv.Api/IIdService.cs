@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace AkkaKv.Api;
 
-/// <summary>The ways of making unique ids. docs/IDS.md compares them.</summary>
+/// <summary>The ways of making unique ids. docs/using/ids.md compares them.</summary>
 [JsonConverter(typeof(EnumTextConverter<IdScheme>))]
 public enum IdScheme
 {

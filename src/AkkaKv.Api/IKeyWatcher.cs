@@ -1,6 +1,6 @@
 namespace AkkaKv.Api;
 
-/// <summary>Reports the writes of keys. <see cref="KeyWatches"/> makes a stream of them. See docs/watching.md.</summary>
+/// <summary>Reports the writes of keys. <see cref="KeyWatches"/> makes a stream of them. See docs/using/watching.md.</summary>
 public interface IKeyWatcher
 {
     /// <summary>Returns the events after the query's cursor, and waits if there is none. Without a cursor it does not wait.</summary>

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace AkkaKv.Api;
 
-/// <summary>The linearizable keys and locks of strong buckets. See docs/strong.md.</summary>
+/// <summary>The linearizable keys and locks of strong buckets. See docs/concepts/strong.md.</summary>
 public interface IStrongStore
 {
     /// <summary>Runs all steps of a request at one instant, or none of them.</summary>

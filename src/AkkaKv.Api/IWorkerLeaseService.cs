@@ -1,6 +1,8 @@
 namespace AkkaKv.Api;
 
-/// <summary>Leases worker numbers to processes that make Snowflake ids themselves. Both calls may be repeated. See docs/IDS.md.</summary>
+/// <summary>
+/// Leases worker numbers to processes that make Snowflake ids themselves. Both calls may be repeated. See docs/using/ids.md.
+/// </summary>
 public interface IWorkerLeaseService
 {
     /// <summary>Extends the holder's lease, or leases a free number to it. So a renewal may return another number.</summary>

@@ -14,7 +14,7 @@ internal static class StrongErrors
     public static KvError AcquireAlone() => Invalid("An acquire must be the only step, and takes no id: its owner identifies it.");
 
     public static KvError Field(int step, string name) =>
-        Invalid($"{name} of step {step} is out of range, or does not apply to its kind. See docs/strong.md.");
+        Invalid($"{name} of step {step} is out of range, or does not apply to its kind. See docs/concepts/strong.md.");
 
     public static KvError Id() => Invalid($"An id must have 1 to {StrongRequest.NameCharsMax} visible ASCII characters.");
 

@@ -7,7 +7,7 @@ namespace AkkaKv.AspNetCore;
 public static class AkkaKvEndpoints
 {
     /// <summary>
-    /// Maps the requests of docs/http.md: keys below <c>/kv/</c>, unique ids, the ring, reports, probes, and changes of the
+    /// Maps the requests of docs/reference/http.md: keys below <c>/kv/</c>, unique ids, the ring, reports, probes, and changes of the
     /// cluster's members, and the dashboard at <c>/ui</c>. They run behind the program's middleware.
     /// </summary>
     /// <param name="endpoints">The program's endpoints, or a group of them.</param>

@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace AkkaKv.AspNetCore;
 
-/// <summary>HTTP access to a node, on Kestrel. docs/http.md describes the requests.</summary>
+/// <summary>HTTP access to a node, on Kestrel. docs/reference/http.md describes the requests.</summary>
 public static partial class HttpFacade
 {
     // The longest context is 24,602 characters.

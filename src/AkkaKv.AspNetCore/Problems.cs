@@ -101,16 +101,17 @@ internal static class Problems
     public static ProblemDocument OrderMalformed(string found) =>
         Refusal(
             "invalid-body", "The body is not valid", 400,
-            $"The body must be a JSON object as described in docs/http.md; {found}. Correct it.");
+            $"The body must be a JSON object as described in docs/reference/http.md; {found}. Correct it.");
 
     public static ProblemDocument BatchMalformed(string found) =>
         OrderMalformed(found) with
         {
-            Detail = $"The body must be a JSON array of entries as described in docs/http.md; {found}. Nothing was changed. Correct it.",
+            Detail = $"The body must be a JSON array of entries as described in docs/reference/http.md; {found}. "
+                + "Nothing was changed. Correct it.",
         };
 
     public static ProblemDocument StrongMalformed(string found) =>
-        OrderMalformed(found) with { Detail = $"The body must be a request as in docs/strong.md: {found}. Nothing was changed." };
+        OrderMalformed(found) with { Detail = $"The body must be a request as in docs/concepts/strong.md: {found}. Nothing was changed." };
 
     /// <summary>A strong bucket does not remember whether a key had a value.</summary>
     public static ProblemDocument Absent() => NotFound(deleted: false) with { Detail = "The key has no value.", Deleted = null };

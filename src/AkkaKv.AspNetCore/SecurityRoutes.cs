@@ -4,7 +4,7 @@ using AkkaKv.Security.Access;
 
 namespace AkkaKv.AspNetCore;
 
-/// <summary>Users, roles, tokens and revocations. See docs/SECURITY.md.</summary>
+/// <summary>Users, roles, tokens and revocations. See docs/operating/security.md.</summary>
 internal sealed class SecurityRoutes(Lazy<IAkkaKvNode> node)
 {
     // Any user can send these requests, and each waits for those before it. So other users have fewer places than administrators.

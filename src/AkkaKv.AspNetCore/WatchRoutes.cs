@@ -5,7 +5,7 @@ using AkkaKv.Api.Security;
 
 namespace AkkaKv.AspNetCore;
 
-/// <summary>The routes that report writes, as a long poll or as server-sent events. See docs/watching.md.</summary>
+/// <summary>The routes that report writes, as a long poll or as server-sent events. See docs/using/watching.md.</summary>
 /// <param name="node">The node.</param>
 /// <param name="stopping">Ends all waits, so that they do not delay the stop of the program.</param>
 internal sealed class WatchRoutes(Lazy<IAkkaKvNode> node, CancellationToken stopping)

@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Aspire.Hosting;
 
-/// <summary>Adds AkkaKv to an Aspire app host. See docs/aspire.md.</summary>
+/// <summary>Adds AkkaKv to an Aspire app host. See docs/using/aspire.md.</summary>
 public static class AkkaKvBuilderExtensions
 {
     private const int NodesMax = 9;
@@ -70,7 +70,9 @@ public static class AkkaKvBuilderExtensions
         return builder.WithEachNode(node => node.WithCommand(command));
     }
 
-    /// <summary>Gives every node a setting of docs/configuration.md, as an argument. The last value of a setting counts.</summary>
+    /// <summary>
+    /// Gives every node a setting of docs/reference/configuration.md, as an argument. The last value of a setting counts.
+    /// </summary>
     /// <param name="builder">The cluster.</param>
     /// <param name="name">Such as <c>Buckets:carts:W</c>.</param>
     /// <param name="value">Other users of the machine can see it, so pass a secret as <c>file:PATH</c>.</param>

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Registers the client and its buckets as singletons. See docs/client.md.</summary>
+/// <summary>Registers the client and its buckets as singletons. See docs/using/client.md.</summary>
 public static class AkkaKvClientServices
 {
     /// <summary>Registers a client with the options of <see cref="AkkaKvClientOptions.From"/>.</summary>

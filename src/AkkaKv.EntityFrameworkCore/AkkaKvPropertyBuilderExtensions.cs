@@ -10,7 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace AkkaKv.EntityFrameworkCore;
 
-/// <summary>Gives a property that is 0 a value from AkkaKv when its entity is added. See docs/IDS.md.</summary>
+/// <summary>Gives a property that is 0 a value from AkkaKv when its entity is added. See docs/using/ids.md.</summary>
 public static class AkkaKvPropertyBuilderExtensions
 {
     /// <summary>Takes the values from the application's <see cref="IIdGenerator"/>, which <c>AddAkkaKvIds</c> registers.</summary>

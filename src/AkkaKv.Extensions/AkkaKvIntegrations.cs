@@ -20,7 +20,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>The services of ASP.NET Core on the registered <see cref="IAkkaKvClient"/>. See docs/extensions.md.</summary>
+/// <summary>The services of ASP.NET Core on the registered <see cref="IAkkaKvClient"/>. See docs/using/extensions.md.</summary>
 public static class AkkaKvIntegrations
 {
     private const string CacheBucket = "strong:cache";

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Grpc;
 
-/// <summary>Adds the gRPC API of AkkaKv to a program. See docs/grpc.md.</summary>
+/// <summary>Adds the gRPC API of AkkaKv to a program. See docs/using/grpc.md.</summary>
 public static class AkkaKvGrpc
 {
     /// <summary>Maps the service <c>akkakv.v1.KeyValue</c>. It shares its limits and permissions with the HTTP API.</summary>

@@ -6,7 +6,7 @@ using Akka.Management.Dsl;
 
 namespace AkkaKv.Management;
 
-/// <summary>The HOCON of Akka.Management and Akka.Discovery. docs/management.md has the reasons for the defaults.</summary>
+/// <summary>The HOCON of Akka.Management and Akka.Discovery. docs/using/management.md has the reasons for the defaults.</summary>
 internal static class ManagementHocon
 {
     private const string MajorityMin = "akka.cluster.sharding.distributed-data.majority-min-cap";

@@ -15,7 +15,7 @@ public enum DiscoveryMethod
     Kubernetes,
 }
 
-/// <summary>The settings of <see cref="AkkaKvManagement.WithAkkaKvManagement"/>; see docs/management.md.</summary>
+/// <summary>The settings of <see cref="AkkaKvManagement.WithAkkaKvManagement"/>; see docs/using/management.md.</summary>
 public sealed class ManagementOptions
 {
     /// <summary>How the program finds the others.</summary>

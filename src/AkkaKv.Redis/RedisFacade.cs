@@ -34,10 +34,10 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
     /// <summary>Lets the other nodes run the commands of this one's keys, so that none of their clients notices its stop.</summary>
     public Task HandOverAsync() => _node?.HandOverAsync() ?? Task.CompletedTask;
 
-    /// <summary>Serves the connection of a Redis client until it ends. See docs/REDIS.md.</summary>
+    /// <summary>Serves the connection of a Redis client until it ends. See docs/using/redis.md.</summary>
     public Task ServeAsync(ConnectionContext connection) => ServeAsync(connection, ClientProtocol.Redis);
 
-    /// <summary>Serves the connection of a memcached client until it ends. See docs/memcached.md.</summary>
+    /// <summary>Serves the connection of a memcached client until it ends. See docs/using/memcached.md.</summary>
     public Task ServeMemcachedAsync(ConnectionContext connection) => ServeAsync(connection, ClientProtocol.Memcached);
 
     private async Task ServeAsync(ConnectionContext connection, ClientProtocol protocol)

@@ -10,7 +10,7 @@ namespace AkkaKv.Storage;
 /// <see cref="Open(string, StoreOptions, int, Func{ulong, int})"/> starts a writer thread; with
 /// <see cref="OpenInline"/> the caller runs the writer's steps, as a deterministic host needs.
 /// </summary>
-/// <remarks>The format, the recovery rules and their reasons are in <c>docs/storage-format.md</c>.</remarks>
+/// <remarks>The format, the recovery rules and their reasons are in <c>docs/internals/storage-format.md</c>.</remarks>
 public sealed class LogStore : INodeStore
 {
     private readonly OpenedLog _log;

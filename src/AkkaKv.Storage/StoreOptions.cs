@@ -28,7 +28,7 @@ public sealed record StoreOptions
     public TimeSpan SyncInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// The idle time after which the store marks the last batch as synced (see <c>docs/storage-format.md</c>).
+    /// The idle time after which the store marks the last batch as synced (see <c>docs/internals/storage-format.md</c>).
     /// </summary>
     public TimeSpan MarkDelay { get; init; } = TimeSpan.FromSeconds(1);
 

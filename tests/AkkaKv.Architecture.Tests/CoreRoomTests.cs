@@ -62,7 +62,7 @@ public sealed class CoreRoomTests
             string? other = RoomOf(to);
             if (room is null || other is null || room == other || other == "Kernel")
                 continue;
-            Allowed.ShouldContainKey(room, $"the room {room} has no place in the arrows: add it to this test and to docs/ARCHITECTURE.md");
+            Allowed.ShouldContainKey(room, $"the room {room} has no place in the arrows: add it to this test and to docs/internals/architecture.md");
             if (!Allowed[room].Contains(other))
                 broken.Add($"{room} → {other} ({from.Name} uses {to.Name})");
         }

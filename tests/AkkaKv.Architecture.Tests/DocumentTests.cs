@@ -39,7 +39,7 @@ public sealed partial class DocumentTests
     [Fact]
     public void The_overview_lists_every_project_once_and_every_room_of_the_core()
     {
-        string[] lines = SourceTree.Lines("docs/ARCHITECTURE.md");
+        string[] lines = SourceTree.Lines("docs/internals/architecture.md");
         foreach (string project in Directory.GetDirectories(Path.Combine(SourceTree.Root, "src")).Select(folder => Path.GetFileName(folder)))
             lines.Count(line => line.StartsWith($"| `{project}` |", StringComparison.Ordinal)).ShouldBe(1, project);
         foreach (string file in SourceTree.CSharpFiles("src/AkkaKv.Core").Where(file => file.Count(letter => letter == '/') > 2))
@@ -47,11 +47,26 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
-    public void The_overview_lists_every_page_once()
+    public void The_table_of_contents_lists_every_page_once()
     {
-        string[] rows = [.. SourceTree.Lines("docs/ARCHITECTURE.md").Where(line => line.StartsWith('|'))];
-        foreach (string page in Directory.GetFiles(Path.Combine(SourceTree.Root, "docs"), "*.md").Select(path => Path.GetFileName(path)))
-            rows.Sum(row => row.Split($"]({page})").Length - 1).ShouldBe(page == "ARCHITECTURE.md" ? 0 : 1, page);
+        string contents = TextOf("docs/index.md");
+        foreach (string page in SourceTree.Files("docs", "*.md").Select(path => path["docs/".Length..]))
+        {
+            if (page == "index.md" || page.StartsWith("adr/", StringComparison.Ordinal))
+                continue;
+            page.ShouldMatch(@"^(start|concepts|using|operating|reference|internals)/[a-z-]+\.md$");
+            (contents.Split($"]({page})").Length - 1).ShouldBe(1, $"docs/index.md must link to {page} once");
+        }
+    }
+
+    [Fact]
+    public void The_pages_that_the_product_names_exist()
+    {
+        string[] files = [.. SourceTree.CSharpFiles("src"), .. SourceTree.Files("deploy", "*"), .. SourceTree.Files("hocon", "*")];
+
+        files.SelectMany(file => Regex.Matches(TextOf(file), @"\bdocs/[\w/-]+\.md")
+            .Where(page => !File.Exists(Path.Combine(SourceTree.Root, page.Value)))
+            .Select(page => $"{file}: {page.Value}")).ShouldBeEmpty();
     }
 
     // Pages once contradicted each other about these subjects. A line about one must name the setting or the command that decides it.
@@ -60,7 +75,9 @@ public sealed partial class DocumentTests
     [InlineData(@"move a node to another address|where it moved|members are fixed", "`akkakv cluster move ")]
     public void Advice_to_operators_names_what_decides_the_matter(string subject, string decider)
     {
-        string[] lines = [.. SourceTree.Lines("docs/operations.md").Where(line => Regex.IsMatch(line, subject))];
+        string[] pages = ["status", "repair", "members", "disk-space"];
+        string[] lines = [.. pages.SelectMany(page => SourceTree.Lines($"docs/operating/{page}.md"))
+            .Where(line => Regex.IsMatch(line, subject))];
 
         lines.ShouldNotBeEmpty();
         lines.ShouldAllBe(line => line.Contains(decider, StringComparison.Ordinal));

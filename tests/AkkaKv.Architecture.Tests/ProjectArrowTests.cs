@@ -41,7 +41,7 @@ public sealed class ProjectArrowTests
     [MemberData(nameof(SourceTree.Projects), MemberType = typeof(SourceTree))]
     public void A_project_references_what_the_design_allows(string name)
     {
-        Allowed.ShouldContainKey(name, $"src/{name} has no place in the arrows: add it to this test and to docs/ARCHITECTURE.md");
+        Allowed.ShouldContainKey(name, $"src/{name} has no place in the arrows: add it to this test and to docs/internals/architecture.md");
         var project = XDocument.Load(Path.Combine(SourceTree.Root, "src", name, name + ".csproj"));
         project.Descendants("ProjectReference")
             .Select(reference => Path.GetFileNameWithoutExtension(reference.Attribute("Include")!.Value.Replace('\\', '/')))

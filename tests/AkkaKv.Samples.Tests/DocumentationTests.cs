@@ -6,8 +6,8 @@ namespace AkkaKv.Samples.Tests;
 public sealed class DocumentationTests
 {
     [Theory]
-    [InlineData("AKKA.md", "Embedded")]
-    [InlineData("client.md", "Client")]
+    [InlineData("using/akka.md", "Embedded")]
+    [InlineData("using/client.md", "Client")]
     public void Code_that_the_documentation_takes_from_a_sample_is_in_it(string page, string name)
     {
         string root = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(Here())!, "..", ".."));

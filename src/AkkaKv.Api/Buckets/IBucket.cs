@@ -1,6 +1,6 @@
 namespace AkkaKv.Api.Buckets;
 
-/// <summary>The values of one bucket as objects, under keys of text. See docs/client.md.</summary>
+/// <summary>The values of one bucket as objects, under keys of text. See docs/using/client.md.</summary>
 /// <remarks>
 /// It is safe for concurrent use. A failed call throws an <see cref="AkkaKvException"/>. A cancelled write may still take effect.
 /// </remarks>
@@ -61,7 +61,7 @@ public interface IBucket<T>
     IAsyncEnumerable<Entry<T>> ScanAsync(string prefix = "", CancellationToken cancellationToken = default);
 
     /// <summary>A reset, and then the entry of each key after its writes, without an end. Several writes may make one change.</summary>
-    /// <remarks>An expiry is not reported, and a write through an unreachable node is reported late. See docs/watching.md.</remarks>
+    /// <remarks>An expiry is not reported, and a write through an unreachable node is reported late. See docs/using/watching.md.</remarks>
     /// <exception cref="AkkaKvUnavailableException">The cluster is unreachable. Watch again.</exception>
     IAsyncEnumerable<BucketChange<T>> WatchAsync(string prefix = "", CancellationToken cancellationToken = default);
 }

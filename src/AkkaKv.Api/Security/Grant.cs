@@ -4,7 +4,7 @@ using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.Api.Security;
 
-/// <summary>The actions that a role allows. See docs/SECURITY.md.</summary>
+/// <summary>The actions that a role allows. See docs/operating/security.md.</summary>
 [Flags]
 public enum Permissions
 {

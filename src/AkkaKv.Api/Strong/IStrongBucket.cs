@@ -3,7 +3,7 @@ using AkkaKv.Api.Structures;
 
 namespace AkkaKv.Api.Strong;
 
-/// <summary>The keys and locks of one strong bucket. Each call takes effect at one instant. See docs/strong.md.</summary>
+/// <summary>The keys and locks of one strong bucket. Each call takes effect at one instant. See docs/concepts/strong.md.</summary>
 /// <remarks>
 /// <c>ifVersion</c> is the version that the key must have: 0 for an absent key, and null for any. A write with an <c>id</c> runs at
 /// most once, so it can be repeated after <see cref="KvOutcome.Indeterminate"/>. A condition that does not hold is no error.

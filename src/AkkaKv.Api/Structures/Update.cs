@@ -4,7 +4,9 @@ using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.Api.Structures;
 
-/// <summary>Operations on the structured value of one key. They take effect together or not at all. See docs/structures.md.</summary>
+/// <summary>
+/// Operations on the structured value of one key. They take effect together or not at all. See docs/concepts/structures.md.
+/// </summary>
 /// <remarks>
 /// A path is a JSON Pointer (RFC 6901): "" for the whole value, "/items/0" for a part. Each method adds an operation and returns this
 /// update. Not for several threads.

@@ -1,6 +1,6 @@
 namespace AkkaKv.Cli.Shell;
 
-/// <summary>The exit codes, as <c>docs/cli.md</c> lists them. Scripts depend on them: never renumber.</summary>
+/// <summary>The exit codes, as <c>docs/reference/cli.md</c> lists them. Scripts depend on them: never renumber.</summary>
 internal static class ExitCode
 {
     public const int Ok = 0;

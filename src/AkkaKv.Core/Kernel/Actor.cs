@@ -20,7 +20,7 @@ public abstract class Actor
 }
 
 /// <summary>
-/// Everything an actor may do besides computing. The contract suite tests these promises on every host (docs/TESTING.md).
+/// Everything an actor may do besides computing. The contract suite tests these promises on every host (docs/internals/testing.md).
 /// </summary>
 public interface IActorContext
 {

@@ -5,7 +5,9 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Registers;
 
-/// <summary>The encodings of a register's content and of a result, on disk and between nodes. See docs/storage-format.md.</summary>
+/// <summary>
+/// The encodings of a register's content and of a result, on disk and between nodes. See docs/internals/storage-format.md.
+/// </summary>
 public static class RegisterCodec
 {
     private const byte Format = 1;

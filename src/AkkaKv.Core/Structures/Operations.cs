@@ -7,7 +7,7 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Structures;
 
-/// <summary>Runs the operations of an update, one after the other. docs/structures.md describes them.</summary>
+/// <summary>Runs the operations of an update, one after the other. docs/concepts/structures.md describes them.</summary>
 /// <param name="isSeen">Whether the update may remove an entry.</param>
 /// <param name="results">Gets one value for each operation.</param>
 internal sealed class Operations(Draft draft, Func<VersionedValue, bool> isSeen, Utf8JsonWriter results)

@@ -5,7 +5,7 @@ namespace AkkaKv.Core.Structures;
 /// </summary>
 /// <remarks>
 /// Each type has a name of its own, so concurrent writes of different types are all kept. An entry directly at a type's name keeps an empty
-/// container in existence. Bookkeeping entries are tombstones: they keep nothing in existence. See docs/storage-format.md.
+/// container in existence. Bookkeeping entries are tombstones: they keep nothing in existence. See docs/internals/storage-format.md.
 /// </remarks>
 internal enum Part : byte
 {

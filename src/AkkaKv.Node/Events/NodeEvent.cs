@@ -10,7 +10,7 @@ public enum NodeEventLevel
     Error,
 }
 
-/// <summary>What kind of event it is. docs/operations.md lists them. Alerts depend on the numbers: never renumber.</summary>
+/// <summary>What kind of event it is. docs/reference/log.md lists them. Alerts depend on the numbers: never renumber.</summary>
 public enum NodeEventId
 {
     /// <summary>The node runs.</summary>

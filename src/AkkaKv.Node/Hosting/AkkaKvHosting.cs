@@ -60,7 +60,7 @@ public static class AkkaKvHosting
     }
 
     /// <summary>
-    /// As above, from a section whose keys are the settings of docs/configuration.md: <c>Node:Name</c>,
+    /// As above, from a section whose keys are the settings of docs/reference/configuration.md: <c>Node:Name</c>,
     /// <c>Cluster:Members:0:Name</c> …
     /// </summary>
     public static AkkaConfigurationBuilder WithAkkaKv(this AkkaConfigurationBuilder builder, IConfiguration section)

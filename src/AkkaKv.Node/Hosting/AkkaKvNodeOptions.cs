@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Hosting;
 
 /// <summary>
 /// A node in a program's actor system, typed. A property that is null leaves the default; every other setting of
-/// docs/configuration.md goes into <see cref="Settings"/> by its name.
+/// docs/reference/configuration.md goes into <see cref="Settings"/> by its name.
 /// </summary>
 public sealed class AkkaKvNodeOptions
 {

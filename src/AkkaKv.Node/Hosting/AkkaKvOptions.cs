@@ -4,7 +4,7 @@ using AkkaKv.Node.Settings;
 
 namespace AkkaKv.Node.Hosting;
 
-/// <summary>The settings of AkkaKv in an actor system: those of docs/configuration.md, checked in the same way.</summary>
+/// <summary>The settings of AkkaKv in an actor system: those of docs/reference/configuration.md, checked in the same way.</summary>
 public sealed record AkkaKvOptions
 {
     private AkkaKvOptions(NodeSettings settings) => Settings = settings;

@@ -7,7 +7,9 @@ using Petabridge.Cmd.Host;
 
 namespace AkkaKv.Node.Hosting;
 
-/// <summary>The store's commands as a palette for Petabridge.Cmd. It was never compiled against that package; see docs/pbm.md.</summary>
+/// <summary>
+/// The store's commands as a palette for Petabridge.Cmd. It was never compiled against that package; see docs/reference/pbm.md.
+/// </summary>
 public sealed class AkkaKvPalette() : CommandPaletteHandler(Definitions)
 {
     private const string Prefix = PbmVerb.Store + " ";

@@ -6,7 +6,7 @@ namespace AkkaKv.Node.Hosting;
 /// <summary>Decides when a stand-alone node may give up its damaged log: only while every other member can refill it.</summary>
 internal sealed class DamageRepair(NodeSettings settings, IClusterContact cluster)
 {
-    private const string Remedy = "Bring it back. If it is lost or damaged too, see 'Several damaged nodes' in docs/backups.md.";
+    private const string Remedy = "Bring it back. If it is lost or damaged too, see 'Several damaged nodes' in docs/operating/backups.md.";
 
     private static readonly TimeSpan AskPause = TimeSpan.FromSeconds(2);
 

@@ -29,7 +29,8 @@ public static class NodeOpening
         {
             string remedy = settings.Tls is null ? "Run 'akkakv cert init' and add --certs DIR (Security:Certificates)" : "Turn logins on";
             throw new AkkaKvConfigurationException(
-                [$"{exposure} {remedy}, or accept the risk with --insecure ({SecuritySettings.Insecure}). See docs/SECURITY.md."]);
+                [$"{exposure} {remedy}, or accept the risk with --insecure ({SecuritySettings.Insecure}). "
+                    + "See docs/operating/security.md."]);
         }
 
         try

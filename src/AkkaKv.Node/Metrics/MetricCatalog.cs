@@ -6,7 +6,7 @@ namespace AkkaKv.Node.Metrics;
 /// <param name="Meaning">Its description.</param>
 internal sealed record MetricText(string Source, string Name, string Meaning);
 
-/// <summary>The names and descriptions of the node's counters, as in docs/operations.md.</summary>
+/// <summary>The names and descriptions of the node's counters, as in docs/reference/metrics.md.</summary>
 internal static class MetricCatalog
 {
     /// <summary>Events outside of the actors since the node started.</summary>

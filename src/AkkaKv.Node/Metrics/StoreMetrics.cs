@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.Metrics;
 
-/// <summary>The names and descriptions of the store's figures, as in docs/operations.md.</summary>
+/// <summary>The names and descriptions of the store's figures, as in docs/reference/metrics.md.</summary>
 internal static class StoreMetrics
 {
     /// <summary>Current values of the store.</summary>

@@ -14,7 +14,9 @@ internal sealed record SettingDefinition(string Name, string? Default, SettingRu
     public bool Open => Name.Contains('*', StringComparison.Ordinal);
 }
 
-/// <summary>Every setting, in the order in which people read them. docs/configuration.md says the same; a test compares.</summary>
+/// <summary>
+/// Every setting, in the order in which people read them. docs/reference/configuration.md says the same; a test compares.
+/// </summary>
 internal static class SettingsCatalog
 {
     public const string ContextSecret = "Cluster:ContextSecret";

@@ -5,7 +5,7 @@ using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Collections;
 
-/// <summary>Reads the JSON of a structured value as a type of Redis. docs/REDIS.md has the table of the types.</summary>
+/// <summary>Reads the JSON of a structured value as a type of Redis. docs/using/redis.md has the table of the types.</summary>
 internal static class CollectionReader
 {
     /// <summary>A sorted set is a map with only this field, which maps the members to their scores.</summary>

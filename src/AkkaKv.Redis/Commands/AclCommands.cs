@@ -16,7 +16,7 @@ internal static class AclCommands
     private static readonly string[] Help =
     [
         "ACL WHOAMI: the user of this connection.", "ACL USERS: the names of all users.", "ACL LIST: all users and their grants.",
-        "ACL CAT [category]: the categories, or the commands of one.", "To change users, see docs/SECURITY.md of AkkaKv.",
+        "ACL CAT [category]: the categories, or the commands of one.", "To change users, see docs/operating/security.md of AkkaKv.",
     ];
 
     public static NodeCommand[] All => [NodeCommand.Immediate("acl", -2, Run)];

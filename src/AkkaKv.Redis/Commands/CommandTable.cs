@@ -55,5 +55,5 @@ internal static class CommandTable
     ]);
 
     private static Reply[] DocsOf(Command command, RespVersion resp) =>
-        [command.Name, resp.Map("summary", "See docs/REDIS.md of AkkaKv.", "group", command.HasKeys ? "generic" : "server")];
+        [command.Name, resp.Map("summary", "See docs/using/redis.md of AkkaKv.", "group", command.HasKeys ? "generic" : "server")];
 }

@@ -35,7 +35,7 @@ internal static class ScriptCommands
     ];
 
     private static RedisException Unknown =>
-        new("ERR AkkaKv runs no scripts, except those of the lock clients in its docs/strong.md. Use WATCH and MULTI.");
+        new("ERR AkkaKv runs no scripts, except those of the lock clients in its docs/concepts/strong.md. Use WATCH and MULTI.");
 
 #pragma warning disable CA5350 // The protocol names scripts by SHA-1.
     private static string ShaOf(byte[] script) => Convert.ToHexStringLower(SHA1.HashData(script));

@@ -28,7 +28,8 @@ internal sealed class RedisException(string message) : Exception(message)
     public static RedisException Arity(string command) => new($"ERR wrong number of arguments for '{command}' command");
 
     public static RedisException Subcommand(Request request) =>
-        new($"ERR unknown subcommand '{request.Shown(1)}' of '{request.Name}', or wrong number of arguments. See docs/REDIS.md of AkkaKv.");
+        new($"ERR unknown subcommand '{request.Shown(1)}' of '{request.Name}', or wrong number of arguments. "
+            + "See docs/using/redis.md of AkkaKv.");
 
     public static RedisException TooMuchWork(string reason) => new($"ERR {reason}") { EndsTransaction = true };
 

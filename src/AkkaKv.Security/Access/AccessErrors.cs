@@ -12,7 +12,7 @@ public static class AccessErrors
     public static KvError Ended { get; } = Unauthenticated("The credentials have expired, changed or been revoked. Log in again.");
 
     public static KvError TurnedOff { get; } = new(
-        KvErrorCode.ChangeRefused, "This node has no users, because authentication is off. See docs/SECURITY.md to turn it on.");
+        KvErrorCode.ChangeRefused, "This node has no users, because authentication is off. See docs/operating/security.md to turn it on.");
 
     internal static KvError WrongPassword { get; } = Unauthenticated("The user or the password is wrong. Check both.");
 

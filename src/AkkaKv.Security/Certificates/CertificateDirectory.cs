@@ -4,8 +4,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace AkkaKv.Security.Certificates;
 
 /// <summary>
-/// A directory with a cluster's authority and the certificates that it has issued. See docs/certificates.md. A refused operation throws
-/// <see cref="CertificateException"/>.
+/// A directory with a cluster's authority and the certificates that it has issued. See docs/operating/certificates.md.
+/// A refused operation throws <see cref="CertificateException"/>.
 /// </summary>
 public sealed class CertificateDirectory(string directory, TimeProvider clock)
 {

@@ -1,6 +1,6 @@
 namespace AkkaKv.Server.Launch;
 
-/// <summary>The exit codes of the process, as docs/configuration.md lists them. Scripts depend on them: never renumber.</summary>
+/// <summary>The exit codes of the process, as docs/reference/configuration.md lists them. Scripts depend on them: never renumber.</summary>
 public static class ExitCodes
 {
     public const int Ok = 0;

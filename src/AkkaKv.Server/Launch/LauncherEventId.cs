@@ -1,6 +1,6 @@
 namespace AkkaKv.Server.Launch;
 
-/// <summary>The events of the launcher of a local cluster. docs/operations.md lists them: never renumber.</summary>
+/// <summary>The events of the launcher of a local cluster. docs/reference/log.md lists them: never renumber.</summary>
 internal enum LauncherEventId
 {
     /// <summary>The nodes are started.</summary>

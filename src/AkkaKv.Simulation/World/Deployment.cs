@@ -78,7 +78,7 @@ internal sealed class Deployment(SimWorld world)
 
     /// <summary>
     /// True when a node with an empty disk must ask for the configuration before it starts. Its own list of the first
-    /// members is sufficient while the ring is still theirs (docs/topology.md, Limits), unless the node is the only one
+    /// members is sufficient while the ring is still theirs (docs/internals/topology.md, Limits), unless the node is the only one
     /// of them: then it would found another cluster.
     /// </summary>
     public bool AsksFirst(SimNode node)

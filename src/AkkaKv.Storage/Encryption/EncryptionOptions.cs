@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace AkkaKv.Storage.Encryption;
 
-/// <summary>How a store encrypts its objects and hints. See <c>docs/encryption.md</c>.</summary>
+/// <summary>How a store encrypts its objects and hints. See <c>docs/operating/encryption.md</c>.</summary>
 /// <param name="ReadKeys">
 /// Called at the opening, and then between compactions on their thread. May throw <see cref="EncryptionKeyException"/>.
 /// </param>

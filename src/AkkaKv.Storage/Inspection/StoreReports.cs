@@ -21,7 +21,9 @@ public sealed record StoreFileUse(string File, long Bytes, long Keys, long HintK
 /// <summary>A record of the log.</summary>
 /// <param name="File">The name of the file.</param>
 /// <param name="Offset">Where the record begins.</param>
-/// <param name="Type">As in <c>docs/storage-format.md</c>, with hyphens: <c>put</c>, <c>hint-put</c>, <c>dots-reserved</c>.</param>
+/// <param name="Type">
+/// As in <c>docs/internals/storage-format.md</c>, with hyphens: <c>put</c>, <c>hint-put</c>, <c>dots-reserved</c>.
+/// </param>
 /// <param name="Bucket">The key's bucket; null for records without a key, and for facts.</param>
 /// <param name="Key">The key's name within the bucket, or the name of a fact; empty for records without a key.</param>
 /// <param name="Object">The object; empty for removals.</param>

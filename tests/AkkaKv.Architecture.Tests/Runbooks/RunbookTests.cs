@@ -23,7 +23,7 @@ public sealed class RunbookTests
     private static readonly SourceSentence[] Sentences =
         [.. SourceTree.CSharpFiles("src").SelectMany(file => SourceSentence.Of(file, TextOf(file)))];
 
-    private static readonly string[] Quotes = [.. SourceTree.Lines("docs/runbook.md")
+    private static readonly string[] Quotes = [.. SourceTree.Lines("docs/operating/runbook.md")
         .Where(line => line.StartsWith("| \"", StringComparison.Ordinal))
         .SelectMany(row => row.Split('|')[1].Split('"').Where((_, index) => index % 2 == 1))];
 
@@ -32,30 +32,30 @@ public sealed class RunbookTests
         .Where(line => line.Text.StartsWith("! ", StringComparison.Ordinal) && line.Text.Length > 2 && !IsQuoted(line))
         .Select(line => $"{line.Place.Split('.')[0]} {line.Text}")
         .Except(Origins.Keys)
-        .ShouldBeEmpty("Quote the line in docs/runbook.md. If it passes on other texts, list their origins in this test.");
+        .ShouldBeEmpty("Quote the line in docs/operating/runbook.md. If it passes on other texts, list their origins in this test.");
 
     [Fact]
     public void Each_sentence_that_such_a_line_passes_on_is_in_the_runbook() => Origins.Values
         .SelectMany(places => places)
         .SelectMany(SentencesOf)
         .Where(sentence => !IsQuoted(sentence))
-        .ShouldBeEmpty("Quote a part of each in the first column of docs/runbook.md.");
+        .ShouldBeEmpty("Quote a part of each in the first column of docs/operating/runbook.md.");
 
     [Fact]
     public void The_runbook_quotes_only_texts_that_exist() =>
         Quotes.Where(quote => !Sentences.Any(sentence => sentence.Text.Contains(quote, StringComparison.Ordinal))).ShouldBeEmpty();
 
     [Fact]
-    public void Each_alert_has_a_section_and_each_section_an_alert() => Find("docs/alerts.md", @"(?<=\n## )\w+(?=\n\n\w)")
+    public void Each_alert_has_a_section_and_each_section_an_alert() => Find("docs/operating/alerts.md", @"(?<=\n## )\w+(?=\n\n\w)")
         .ShouldBe(Find("deploy/prometheus/rules.yaml", @"(?<=- alert: )\w+"), ignoreOrder: true);
 
     // Other tests compare these two references with the code.
     [Theory]
-    [InlineData(@"`[A-Z]\w+:[\w:*]+`", "docs/configuration.md")]
-    [InlineData(@"`akkakv\.\w+`", "docs/operations.md")]
+    [InlineData(@"`[A-Z]\w+:[\w:*]+`", "docs/reference/configuration.md")]
+    [InlineData(@"`akkakv\.\w+`", "docs/reference/metrics.md")]
     public void The_advice_names_only_settings_and_metrics_that_exist(string name, string reference)
     {
-        string[] pages = ["index", "runbook", "alerts", "tuning", "upgrades"];
+        string[] pages = ["index", "operating/runbook", "operating/alerts", "operating/tuning", "operating/upgrades"];
 
         pages.SelectMany(page => Find($"docs/{page}.md", name)).Except(Find(reference, name)).ShouldBeEmpty();
     }

@@ -7,7 +7,7 @@ namespace AkkaKv.Cluster.Tests.Akka;
 /// <summary>Heartbeats never wait behind large objects.</summary>
 public sealed class LargeObjectSpecs(ITestOutputHelper output)
 {
-    /// <summary>The seconds of the load; docs/TESTING.md has the command for a minute.</summary>
+    /// <summary>The seconds of the load; docs/internals/testing.md has the command for a minute.</summary>
     private const string SecondsVariable = "AKKAKV_LARGE_OBJECT_SECONDS";
 
     private const int SecondsInTheSuite = 8;

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Dashboard;
 
-/// <summary>The dashboard in Chromium. The scripts start their own nodes, so they also run alone: see docs/dashboard.md.</summary>
+/// <summary>The dashboard in Chromium. The scripts start their own nodes, so they also run alone: see docs/operating/dashboard.md.</summary>
 public sealed class BrowserTests(ITestOutputHelper output)
 {
     private const string Tools = """command -v chromium && node -e 'require.resolve("playwright-core"); require.resolve("axe-core")'""";

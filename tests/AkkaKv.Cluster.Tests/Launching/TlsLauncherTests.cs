@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Launching;
 
-/// <summary>The steps of docs/certificates.md, with the real programs.</summary>
+/// <summary>The steps of docs/operating/certificates.md, with the real programs.</summary>
 public sealed class TlsLauncherTests(ITestOutputHelper output) : IDisposable
 {
     private readonly TempDirectory _work = new();

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Losses;
 
 /// <summary>
-/// An old copy of a data directory lacks the dots that the node has issued since, and would issue them again. docs/operations.md says to
+/// An old copy of a data directory lacks the dots that the node has issued since, and would issue them again. docs/operating/repair.md says to
 /// start such a node with an empty directory and --join. A node that is started in the copy all the same takes a new writer id.
 /// </summary>
 public sealed class OldCopyTests(ITestOutputHelper output)

@@ -118,7 +118,7 @@ public sealed class DataDirectoryTests(ITestOutputHelper output)
         .Select(path => $"{path} {Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(File.ReadAllBytes(path)))}"));
 
     /// <summary>
-    /// Implemented from docs/storage-format.md a second time, so that the test does not depend on the product's code.
+    /// Implemented from docs/internals/storage-format.md a second time, so that the test does not depend on the product's code.
     /// </summary>
     private static uint Crc32C(ReadOnlySpan<byte> bytes)
     {

@@ -6,7 +6,7 @@ using AkkaKv.Cluster.Tests.Redis;
 
 namespace AkkaKv.Cluster.Tests.Terminals;
 
-/// <summary>Types into terminals of 80 × 24, and follows the advice on their screens. It records docs/terminal.md.</summary>
+/// <summary>Types into terminals of 80 × 24, and follows the advice on their screens. It records docs/start/terminal.md.</summary>
 public sealed class NewcomerJourneyTests : IDisposable
 {
     private const string RewriteVariable = "AKKAKV_REWRITE_JOURNEY";
@@ -151,7 +151,7 @@ public sealed class NewcomerJourneyTests : IDisposable
 
     private void CompareWithThePage()
     {
-        string page = Path.Combine(SourceTree.Root, "docs", "terminal.md");
+        string page = Path.Combine(SourceTree.Root, "docs", "start", "terminal.md");
         if (Environment.GetEnvironmentVariable(RewriteVariable) == "1")
         {
             File.WriteAllText(page, File.ReadAllText(page).Split("\n## ")[0] + _recording.Markdown());

@@ -10,7 +10,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Upgrades;
 
-/// <summary>The steps of docs/upgrades.md, with the server that <c>.ci/upgrade</c> builds.</summary>
+/// <summary>The steps of docs/operating/upgrades.md, with the server that <c>.ci/upgrade</c> builds.</summary>
 public sealed class RollingUpgradeTests(ITestOutputHelper output) : IDisposable
 {
     private static readonly string Previous = Environment.GetEnvironmentVariable("AKKAKV_PREVIOUS_SERVER") ?? "";

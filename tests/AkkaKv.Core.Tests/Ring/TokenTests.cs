@@ -49,8 +49,8 @@ public partial class TokenTests
         Token.PartitionsFor(membersMax).ShouldBe(partitions);
 
     [Theory]
-    [InlineData("ring.md")]
-    [InlineData("configuration.md")]
+    [InlineData("concepts/ring.md")]
+    [InlineData("reference/configuration.md")]
     public void The_documentation_names_the_largest_cluster_for_the_default_Q(string page)
     {
         int largest = Enumerable.Range(1, RingTopology.MembersMax).Last(members => Token.PartitionsFor(members) == Token.PartitionsDefault);

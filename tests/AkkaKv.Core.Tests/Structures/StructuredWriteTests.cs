@@ -14,7 +14,7 @@ public sealed class StructuredWriteTests
     private readonly Owner _a = new(1);
     private readonly Owner _b = new(2);
 
-    // The example of docs/structures.md.
+    // The example of docs/concepts/structures.md.
     [Fact]
     public void A_cart_that_is_edited_in_two_halves_of_a_network_keeps_both_edits()
     {

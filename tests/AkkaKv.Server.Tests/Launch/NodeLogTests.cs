@@ -36,7 +36,7 @@ public sealed class NodeLogTests
     [Fact]
     public void The_documentation_lists_every_event()
     {
-        string text = File.ReadAllText(Path.Combine(Options.OptionsTests.Root(), "docs", "operations.md"));
+        string text = File.ReadAllText(Path.Combine(Options.OptionsTests.Root(), "docs", "reference", "log.md"));
         foreach (NodeEventId id in Enum.GetValues<NodeEventId>())
             text.ShouldContain($"| {(int)id} | `{id}` |");
         foreach (LauncherEventId id in Enum.GetValues<LauncherEventId>())

@@ -93,7 +93,7 @@ public sealed class NodeMetricsTests
     [Fact]
     public void The_documentation_lists_every_metric()
     {
-        string text = File.ReadAllText(Path.Combine(Root(), "docs", "operations.md"));
+        string text = File.ReadAllText(Path.Combine(Root(), "docs", "reference", "metrics.md"));
         using var metrics = new NodeMetrics(new FakeAkkaKv(), "node-1", TimeProvider.System);
         var names = new List<string>();
         using var listener = new System.Diagnostics.Metrics.MeterListener

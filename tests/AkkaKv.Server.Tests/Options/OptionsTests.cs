@@ -319,7 +319,7 @@ public sealed partial class OptionsTests : IDisposable
     [Fact]
     public void The_documentation_lists_every_setting_with_its_default_and_its_reason()
     {
-        string[] rows = System.IO.File.ReadAllLines(Path.Combine(Root(), "docs", "configuration.md"));
+        string[] rows = System.IO.File.ReadAllLines(Path.Combine(Root(), "docs", "reference", "configuration.md"));
         foreach (var definition in SettingsCatalog.All)
         {
             string start = $"| `{definition.Name}` | {(definition.Default is { Length: > 0 } value ? $"`{value}` " : "")}|";

@@ -82,7 +82,7 @@ public class EncryptionTests
     {
         using var encryptor = new RecordEncryptor(7, () => Old, new EncryptionOptions(() => RingOf(Old)) { DrawSalt = () => 5 });
         byte[] envelope = encryptor.Encrypt(RecordType.EncryptedPut, [1], "value"u8).ToArray();
-        // Computed by another implementation from docs/storage-format.md.
+        // Computed by another implementation from docs/internals/storage-format.md.
         Convert.ToHexString(envelope).ShouldBe(
             "BEC21840A5688174050000000000000005000000000000000000000011A02B9D6AC96ADEDD003C26E3392C6F3B13AFAC93");
         Decrypts(envelope).ShouldBeTrue();
