@@ -84,9 +84,9 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
-    public void The_files_that_the_readme_loads_exist()
+    public void The_files_that_the_tour_loads_exist()
     {
-        string[] files = [.. SourceTree.Lines("README.md").Where(line => line.StartsWith("akkakv load ", StringComparison.Ordinal))
+        string[] files = [.. SourceTree.Lines("docs/start/tour.md").Where(line => line.StartsWith("akkakv load ", StringComparison.Ordinal))
             .Select(line => line.Split(' ')[2])];
 
         files.ShouldNotBeEmpty();
@@ -97,8 +97,11 @@ public sealed partial class DocumentTests
     [InlineData(@"You need Linux")]
     [InlineData(@"first build takes")]
     [InlineData(@"tests take")]
-    [InlineData(@"(?s)cluster leave node-4.*Then stop it")]
     public void The_readme_says_what_a_newcomer_needs_and_waits_for(string statement) => TextOf("README.md").ShouldMatch(statement);
+
+    [Fact]
+    public void The_tour_says_when_to_stop_a_node_that_leaves() =>
+        TextOf("docs/start/tour.md").ShouldMatch(@"(?s)cluster leave node-4.*Then stop it");
 
     [Theory]
     [InlineData("three-machines")]
