@@ -228,7 +228,7 @@ def measure_data(options, systems, data, workloads):
             row["redis-benchmark"] = redis_benchmark.measure(system.ports[0], workload, requests=round(row["rate"]))
         if "memtier_benchmark" in generators:
             row["memtier_benchmark"] = memtier.measure(system.ports[0], workload, options.seconds)
-        if system.name == "akkakv" and workload.pipeline == 1 and compare_page.has_goals(workload):
+        if system.name == "akkakv" and workload.pipeline == 1 and compare_page.is_paced(workload):
             results[workload][compare_page.PACED].append(measure(options, system, workload, round(0.7 * row["rate"])))
     return results
 

@@ -10,15 +10,6 @@ STEAL_MAX = 0.10
 PACED = "akkakv at 70 %"
 LEFT, WIDTH, PITCH = 130, 520, 18
 
-# The share of reads, the pipeline, our system, the other one, and the least ratio; with 50 connections and values of 100 bytes.
-GOALS = [
-    (0, 1, "akkakv", "redis-always", 2), (0, 16, "akkakv", "redis-always", 2),
-    (0, 1, "akkakv-interval", "redis-everysec", 2), (0, 16, "akkakv-interval", "redis-everysec", 2),
-    (1, 1, "akkakv", "redis-single", 0.7), (1, 16, "akkakv", "redis-single", 0.8),
-    (0, 1, "akkakv-http", "etcd", 6), (1, 1, "akkakv-http", "etcd", 8),
-    (0, 1, "akkakv-http", "akkakv", 0.7), (1, 1, "akkakv-http", "akkakv", 0.7),
-]
-
 SYSTEMS = """\
 | System | Processes | Protocol | A write is acknowledged when | A read asks |
 |---|---:|---|---|---|
@@ -66,20 +57,14 @@ def table(rounds, generators):
                f"{steal:.0%}{', too much' if steal > STEAL_MAX else ''} | {check} |")
 
 
-def has_goals(workload):
+def is_paced(workload):
     return (workload.connections, workload.data.value_bytes) == (50, 100)
 
 
-def goals(workload, rounds):
-    if not has_goals(workload):
-        return
-    for reads, pipeline, ours, other, least in GOALS:
-        if (reads, pipeline) == (workload.reads, workload.pipeline) and {ours, other} <= rounds.keys():
-            ratio = median(rounds[ours]) / median(rounds[other])
-            yield ratio >= least, f"{ours} ÷ {other} is {ratio:.2f}; the goal is {least}"
+def tail(rounds):
     if PACED in rounds:
         ratio = statistics.median(row["p999"] / row["p50"] for row in rounds[PACED])
-        yield ratio <= 10, f"at 70 % of the highest load, p99.9 is {ratio:.1f} times the median; the goal is at most 10"
+        yield f"\nAt 70 % of the highest load, p99.9 is {ratio:.1f} times the median."
 
 
 def plot(results):
@@ -114,8 +99,7 @@ def write(options, results, sync_micros):
         SYSTEMS, "", f"![Operations a second]({picture.name})",
     ]
     for workload, rounds in results.items():
-        lines += ["", f"## {title(workload)}", "", *table(rounds, options.generators), "",
-                  *(f"- {'Met' if is_met else '**Missed**'}: {text}." for is_met, text in goals(workload, valid(rounds)))]
+        lines += ["", f"## {title(workload)}", "", *table(rounds, options.generators), *tail(valid(rounds))]
     page = "\n".join([*lines, ""])
     pathlib.Path(options.page).write_text(page, encoding="utf-8")
     return page

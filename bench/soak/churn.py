@@ -152,7 +152,10 @@ def main():
         finally:
             node_processes.stop_all(nodes)
     print(churn_page.write(options, slices))
-    return 0 if all(is_met for is_met, _ in churn_page.goals(slices)) else 1
+    failures = [text for is_met, text in churn_page.goals(slices) if not is_met]
+    for text in failures:
+        print(f"FAILED: {text}.", file=sys.stderr)
+    return 1 if failures else 0
 
 
 if __name__ == "__main__":
