@@ -59,6 +59,13 @@ public sealed record MemberProgress(
 /// <param name="Until">The end of the lease (inclusive); null for a number that was assigned by hand.</param>
 public sealed record WorkerInfo(int Worker, string Node, DateTimeOffset? From, DateTimeOffset? Until);
 
+/// <summary>The format level of a cluster, which rises once all members allow it.</summary>
+/// <param name="Level">The level that the members write.</param>
+/// <param name="Required">The level that a program must read to be a member; above <paramref name="Level"/> while that rises.</param>
+/// <param name="CanRollBack">Whether a release that lacks the answering node's newest level can still run in the cluster.</param>
+/// <param name="Waiting">Why the level does not rise; empty when it is the newest, or about to rise.</param>
+public sealed record FormatStatus(int Level, int Required, bool CanRollBack, string Waiting);
+
 /// <summary>The members of the cluster and the progress of a change, as the answering node knows them.</summary>
 /// <param name="Epoch">The number of the configuration.</param>
 /// <param name="ClusterId">16 hexadecimal digits; empty until the cluster is founded.</param>
@@ -89,6 +96,9 @@ public sealed record ClusterStatus(
 
     /// <summary>The leased worker numbers, ordered by number.</summary>
     public IReadOnlyList<WorkerInfo> Workers { get; init; } = [];
+
+    /// <summary>The format level; null when the answering node's release has no levels, and so writes level 1.</summary>
+    public FormatStatus? Formats { get; init; }
 
     /// <summary>The configuration in the form that a joining node reads; empty when the status came over HTTP.</summary>
     [JsonIgnore]

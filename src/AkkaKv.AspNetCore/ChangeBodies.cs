@@ -59,6 +59,7 @@ internal sealed record ChangesBody(
     IReadOnlyList<ClusterChange> Staged,
     IReadOnlyList<MemberProgress> Progress,
     IReadOnlyList<WorkerInfo> Workers,
+    FormatStatus? Formats,
     string Waiting)
 {
     public static ChangesBody Of(ClusterStatus info) => new(
@@ -74,6 +75,7 @@ internal sealed record ChangesBody(
         info.Staged,
         info.Progress,
         info.Workers,
+        info.Formats,
         info.Waiting);
 }
 

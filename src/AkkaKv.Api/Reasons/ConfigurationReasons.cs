@@ -54,6 +54,12 @@ internal static class ConfigurationReasons
     public static Reason WrongPhase(string after, string before) =>
         new($"A configuration in phase {after} can't follow one in phase {before}.");
 
+    public static Reason Formats(long max, long active, long required) =>
+        new($"The format levels must be 1 to {max} and fit the ring's epoch, but {active} is active and {required} is required.");
+
+    public static Reason FormatStep() =>
+        new($"The format level must only rise, in two epochs of its own, while no change of the members is staged or running.");
+
     public static Reason OtherCluster() => new($"It belongs to another cluster.");
 
     public static Reason OtherPartitions(long found, long own) =>

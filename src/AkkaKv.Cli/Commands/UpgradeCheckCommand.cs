@@ -7,10 +7,11 @@ using AkkaKv.Client.Reports;
 
 namespace AkkaKv.Cli.Commands;
 
-/// <summary><c>akkakv cluster upgrade-check</c>: the version of each member, and whether one of them may be stopped now.</summary>
+/// <summary><c>akkakv cluster upgrade-check</c>: the members' versions, and whether a node may be stopped or rolled back.</summary>
 internal sealed class UpgradeCheckCommand(Terminal terminal, ConnectionFlags connection)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+    private static readonly FormatStatus BeforeLevels = new(1, 1, CanRollBack: true, "The node that answered runs an older release.");
 
     private readonly Option<bool> _wait = new("--wait") { Description = "Repeats the check until it passes, and shows what it waits for." };
 
@@ -28,18 +29,30 @@ internal sealed class UpgradeCheckCommand(Terminal terminal, ConnectionFlags con
         Findings findings = (await (parse.GetValue(_wait) ? WaitAsync(client, cancellation) : CheckAsync(client, cancellation))).Value;
         NodeVersion[] nodes = await Task.WhenAll(findings.Answers.Select(answer => VersionAsync(client, answer, cancellation)));
         bool isSafe = findings.Blockers.Length == 0;
+        FormatStatus formats = findings.Formats;
         if (connection.IsJson(parse))
         {
-            JsonText.Print(terminal, new { isSafe, nodes, blockers = findings.Blockers });
+            JsonText.Print(
+                terminal,
+                new { isSafe, nodes, blockers = findings.Blockers, formatLevel = formats.Level, canRollBack = formats.CanRollBack });
         }
         else
         {
             var table = new TextTable(["NODE", "VERSION"], [.. nodes.Select(node => new[] { node.Name, node.Version ?? "unknown" })]);
             string verdict = isSafe ? "You may stop one node now. Check again before the next." : "Do not stop a node now.";
-            ReportPrinter.Print(terminal, new TextReport([], table, [.. findings.Blockers.Select(blocker => $"! {blocker}"), verdict]));
+            string[] notes = [.. LinesOf(formats), .. findings.Blockers.Select(blocker => $"! {blocker}"), verdict];
+            ReportPrinter.Print(terminal, new TextReport([], table, notes));
         }
 
         return isSafe ? ExitCode.Ok : ExitCode.Refused;
+    }
+
+    private static IEnumerable<string> LinesOf(FormatStatus formats)
+    {
+        string rollback = formats.CanRollBack ? "still possible" : "no longer possible";
+        yield return $"Format level {formats.Level}: a rollback is {rollback}. {formats.Waiting}".TrimEnd();
+        if (formats.CanRollBack)
+            yield return $"That ends when all members are upgraded, unless one of them has Cluster:FormatLevelMax={formats.Level}.";
     }
 
     // The endpoint may be the node that restarts, so its absence does not end the wait.
@@ -66,14 +79,14 @@ internal sealed class UpgradeCheckCommand(Terminal terminal, ConnectionFlags con
         if (!(await client.Diagnostics.MembersAsync(cancellation)).TryGetValue(out IReadOnlyList<MemberInfo>? members, out error))
             return error;
         NodeAnswer[] answers = await MemberInquiry.AllAsync(client, members, cancellation);
-        return new Findings(answers, UpgradeBlockers.Of(cluster, answers, terminal.Time.GetUtcNow()));
+        return new Findings(answers, UpgradeBlockers.Of(cluster, answers, terminal.Time.GetUtcNow()), cluster.Formats ?? BeforeLevels);
     }
 
     private static async Task<NodeVersion> VersionAsync(AkkaKvClient client, NodeAnswer answer, CancellationToken cancellation) => new(
         answer.Member.Name,
         answer.Health is null ? null : await client.VersionOfAsync(MemberInquiry.EndpointOf(answer.Member)!, cancellation));
 
-    private sealed record Findings(NodeAnswer[] Answers, string[] Blockers);
+    private sealed record Findings(NodeAnswer[] Answers, string[] Blockers, FormatStatus Formats);
 
     private sealed record NodeVersion(string Name, string? Version);
 }

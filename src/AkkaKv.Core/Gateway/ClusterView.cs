@@ -27,7 +27,7 @@ internal sealed class ClusterView(RingSnapshot ring, ReachabilitySnapshot reacha
         var owners = new List<IReadOnlyList<string>>(ring.Partitions);
         for (int partition = 0; partition < ring.Partitions; partition++)
             owners.Add(ring.OwnersOf(partition).Select(node => node.Name).ToArray());
-        return new RingInfo(ring.Epoch, ring.Partitions, ring.ReplicaCount, owners, Members());
+        return new RingInfo(ring.OwnersEpoch, ring.Partitions, ring.ReplicaCount, owners, Members());
     }
 
     public PlacementInfo Placement(EntryKey entry, StoreKey key, int n)

@@ -59,6 +59,14 @@ public sealed class RingSnapshot
     /// <summary>The topology's epoch; larger is newer.</summary>
     public long Epoch => Topology.Epoch;
 
+    /// <inheritdoc cref="RingTopology.OwnersEpoch"/>
+    public long OwnersEpoch => Topology.OwnersEpoch;
+
+    /// <summary>
+    /// The formats that this node may write. It must accept all that its release reads, because another node may have the next ring.
+    /// </summary>
+    public FormatLevel Formats => Topology.Formats;
+
     /// <summary>Q.</summary>
     public int Partitions => Topology.Partitions;
 

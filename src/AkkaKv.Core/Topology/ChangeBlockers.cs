@@ -89,7 +89,8 @@ internal static class ChangeBlockers
     private static bool IsOther(ClusterConfiguration configuration, RingMember member, MemberStatuses statuses) =>
         member.StoreId != 0 && statuses.StoreIdOf(member.Node, configuration.Epoch) is var storeId and not 0 && storeId != member.StoreId;
 
-    private static Reason Limited(IEnumerable<Reason> all)
+    /// <summary>The first reasons, and the number of the others.</summary>
+    public static Reason Limited(IEnumerable<Reason> all)
     {
         Reason[] reasons = [.. all.Where(reason => !reason.IsNone)];
         return reasons.Length <= ListedMax

@@ -36,8 +36,14 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
     /// <summary>The staged changes that are not committed, in the order of staging.</summary>
     public IReadOnlyList<StagedChange> Staged { get; init; } = [];
 
-    /// <summary>The epoch in which the current ring (the owners for reads and writes) was introduced.</summary>
+    /// <summary>The epoch in which the current ring (the owners for reads and writes, and the active formats) was introduced.</summary>
     public long RingEpoch { get; init; } = 1;
+
+    /// <inheritdoc cref="RingTopology.OwnersEpoch"/>
+    public long OwnersEpoch => RingEpoch == Formats.ActiveSince ? Formats.OwnersEpoch : RingEpoch;
+
+    /// <summary>The formats that the members must read, and those that they write.</summary>
+    public ClusterFormats Formats { get; init; } = ClusterFormats.Baseline;
 
     /// <summary>The leases of worker numbers for ids; null until the members have agreed on an id layout.</summary>
     public WorkerLeases? Workers { get; init; }
@@ -106,5 +112,5 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
     }
 
     private RingTopology RingOf(IReadOnlyList<RingMember> read, IReadOnlyList<RingMember>? second) =>
-        new(RingEpoch, Partitions, ReplicaCount, read) { SecondMembers = second };
+        new(RingEpoch, Partitions, ReplicaCount, read) { SecondMembers = second, Formats = Formats.Active, OwnersEpoch = OwnersEpoch };
 }

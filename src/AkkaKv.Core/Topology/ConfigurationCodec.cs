@@ -16,7 +16,8 @@ namespace AkkaKv.Core.Topology;
 /// numbers. Version 2 appends the number of lease epochs, the number of worker numbers (varints), the id layout, the floor
 /// (varint), and the leases. Version 3 appends to each lease its process (8 bytes) and whether it is given up (one byte), precedes
 /// the leases by 0, or by 1 when there are any, and ends with the names of the moved members and moved next members. It is used as
-/// soon as a configuration has any of these.
+/// soon as a configuration has any of these. Version 4 appends the required and the active format level (one byte each) and the two
+/// epochs of <see cref="ClusterFormats"/> (varints). It is used once a level above 1 is required, so that older releases refuse it.
 /// </remarks>
 public static class ConfigurationCodec
 {
@@ -32,6 +33,7 @@ public static class ConfigurationCodec
     private const byte WithoutLeases = 1;
     private const byte WithLeases = 2;
     private const byte WithMoves = 3;
+    private const byte WithFormats = 4;
 
     public static ReadOnlyMemory<byte> Encode(ClusterConfiguration configuration)
     {
@@ -55,16 +57,18 @@ public static class ConfigurationCodec
         writer.VarInt((ulong)configuration.Staged.Count);
         foreach (StagedChange change in configuration.Staged)
             WriteChange(ref writer, change);
-        if (version == WithMoves)
+        if (version >= WithMoves)
             writer.Byte(configuration.Workers is null ? (byte)0 : (byte)1);
         if (configuration.Workers is { } workers)
-            WriteWorkers(ref writer, configuration.LeaseEpochs, workers, version == WithMoves);
-        if (version == WithMoves)
+            WriteWorkers(ref writer, configuration.LeaseEpochs, workers, version >= WithMoves);
+        if (version >= WithMoves)
         {
             WriteMoved(ref writer, configuration.Members);
             WriteMoved(ref writer, configuration.Next ?? []);
         }
 
+        if (version >= WithFormats)
+            WriteFormats(ref writer, configuration.Formats);
         return writer.Written;
     }
 
@@ -76,13 +80,15 @@ public static class ConfigurationCodec
             return false;
         var reader = new ByteReader(bytes);
         byte version = reader.Byte();
-        if (version is not (WithoutLeases or WithLeases or WithMoves))
+        if (version is < WithoutLeases or > WithFormats)
             return false;
         ClusterConfiguration read = Read(ref reader);
-        if (version == WithLeases || (version == WithMoves && reader.Byte() != 0))
-            read = read with { LeaseEpochs = (long)reader.VarInt(), Workers = ReadWorkers(ref reader, version == WithMoves) };
-        if (version == WithMoves)
+        if (version == WithLeases || (version >= WithMoves && reader.Byte() != 0))
+            read = read with { LeaseEpochs = (long)reader.VarInt(), Workers = ReadWorkers(ref reader, version >= WithMoves) };
+        if (version >= WithMoves)
             read = read with { Members = ReadMoved(ref reader, read.Members), Next = ReadMovedNext(ref reader, read.Next) };
+        if (version >= WithFormats)
+            read = read with { Formats = ReadFormats(ref reader) };
         if (!reader.IsComplete || ConfigurationRules.Problems(read).Count > 0)
             return false;
 
@@ -125,11 +131,24 @@ public static class ConfigurationCodec
 
     private static byte VersionOf(ClusterConfiguration configuration)
     {
+        if (configuration.Formats != ClusterFormats.Baseline)
+            return WithFormats;
         bool isMoved = configuration.Members.Any(member => member.IsMoved) || configuration.Next?.Any(member => member.IsMoved) == true;
         if (isMoved || configuration.Workers?.Leases.Any(lease => lease.Process != 0 || lease.IsGivenUp) == true)
             return WithMoves;
         return configuration.Workers is null ? WithoutLeases : WithLeases;
     }
+
+    private static void WriteFormats(ref ByteWriter writer, ClusterFormats formats)
+    {
+        writer.Byte((byte)formats.Required);
+        writer.Byte((byte)formats.Active);
+        writer.VarInt((ulong)formats.ActiveSince);
+        writer.VarInt((ulong)formats.OwnersEpoch);
+    }
+
+    private static ClusterFormats ReadFormats(ref ByteReader reader) =>
+        new((FormatLevel)reader.Byte(), (FormatLevel)reader.Byte(), (long)reader.VarInt(), (long)reader.VarInt());
 
     private static void WriteMoved(ref ByteWriter writer, IReadOnlyList<RingMember> members)
     {

@@ -41,6 +41,9 @@ public static class ConfigurationRules
             problems.Add(ConfigurationReasons.StagedCount(ConfigurationCodec.StagedMax, configuration.Staged.Count));
         foreach (StagedChange change in configuration.Staged)
             AddChangeProblems(change, problems);
+        ClusterFormats formats = configuration.Formats;
+        if (!FormatRules.IsValid(configuration))
+            problems.Add(ConfigurationReasons.Formats((long)FormatLevels.Newest, (long)formats.Active, (long)formats.Required));
         LeaseRules.AddProblems(configuration, problems);
         return problems;
     }
@@ -62,6 +65,8 @@ public static class ConfigurationRules
             return IsFounding(before, after) ? null : ConfigurationReasons.NotFounded();
         if (after.ClusterId != before.ClusterId)
             return ConfigurationReasons.ClusterIdChanged();
+        if (after.Formats != before.Formats)
+            return FormatRules.IsStep(before, after) ? null : ConfigurationReasons.FormatStep();
         return IsSameRing(before, after) ? WhyNotBeside(before, after) : WhyNotOfRing(before, after);
     }
 
@@ -77,9 +82,11 @@ public static class ConfigurationRules
             return ConfigurationReasons.OtherPartitions(news.Partitions, current.Partitions);
         bool isOtherRing = !AreAlike(news.Ring.Members, current.Ring.Members)
             || !AreAlike(news.Ring.SecondMembers, current.Ring.SecondMembers) || news.ReplicaCount != current.ReplicaCount;
-        if (news.RingEpoch < current.RingEpoch || (news.RingEpoch == current.RingEpoch && isOtherRing))
+        bool isOfSameOwners = news.OwnersEpoch <= current.RingEpoch;
+        if (news.RingEpoch < current.RingEpoch || (isOfSameOwners && isOtherRing))
             return ConfigurationReasons.OtherRing();
-        return null;
+        bool isLower = news.Formats.Required < current.Formats.Required || news.Formats.Active < current.Formats.Active;
+        return isLower ? ConfigurationReasons.FormatStep() : null;
     }
 
     /// <summary>Whether both have the same encoding.</summary>
@@ -162,7 +169,8 @@ public static class ConfigurationRules
                 return false;
         }
 
-        return AreEqual(before.Following() with { ClusterId = after.ClusterId, Members = after.Members }, after);
+        ClusterConfiguration founded = before.Following() with { ClusterId = after.ClusterId, Members = after.Members };
+        return AreEqual(FormatRules.Requiring(founded, after.Formats.Required), after);
     }
 
     private static bool IsSameRing(ClusterConfiguration before, ClusterConfiguration after) => before.RingEpoch == after.RingEpoch;

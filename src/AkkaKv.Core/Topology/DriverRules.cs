@@ -30,9 +30,10 @@ internal static class DriverRules
         Func<NodeId, ulong> storeIdOf = node => statuses.StoreIdOf(node, configuration.Epoch);
         if (configuration.ClusterId == 0)
         {
-            return CanFound(configuration, statuses)
-                ? ConfigurationSteps.Found(configuration, Math.Max(1, random.NextUInt64()), storeIdOf)
-                : null;
+            if (!CanFound(configuration, statuses))
+                return null;
+            ClusterConfiguration founded = ConfigurationSteps.Found(configuration, Math.Max(1, random.NextUInt64()), storeIdOf);
+            return FormatRules.Requiring(founded, FormatRules.AllowedByAll(configuration, statuses));
         }
 
         if (configuration.Members.Any(member => IsOther(configuration, member, statuses))
@@ -41,7 +42,7 @@ internal static class DriverRules
 
         // A change that waits for a member must not let the others' leases expire.
         if (configuration.Phase == TopologyPhase.Settled || !everyone.All(member => IsDone(configuration, statuses.Of(member.Node))))
-            return LeasePlanning.NextOf(configuration, everyone, statuses, terms);
+            return FormatRules.NextOf(configuration, statuses) ?? LeasePlanning.NextOf(configuration, everyone, statuses, terms);
         return ConfigurationSteps.Advance(configuration, storeIdOf);
     }
 

@@ -55,13 +55,13 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
     /// <remarks>
     /// A node that lost its disk, and with it newer configurations, would serve by an outdated ring; entering an epoch requires
     /// that nodes never return to an older one. So it waits until the members have decided on its new data directory, and then
-    /// knows everything that was decided before.
+    /// knows everything that was decided before. A node that serves already need not wait for a ring with the same owners.
     /// </remarks>
     public void PushRing(IActorContext context)
     {
         if (_ringPushed == Current.RingEpoch || !store.IsDurable)
             return;
-        bool isOther = Current.KnowsOther(context.Self.Node, storeId);
+        bool isOther = _ringPushed < Current.OwnersEpoch && Current.KnowsOther(context.Self.Node, storeId);
         bool isEarly = context.Now - _startedAt < options.MemoryPatience;
         if (isOther && (isEarly || !DriverRules.IsMemoryLost(Current, context.Self.Node, storeId, statuses)))
             return;

@@ -9,6 +9,9 @@ internal sealed class MemberStatuses
 {
     private readonly SortedDictionary<NodeId, (TopologyPollResponse Status, TimeSpan At)> _received = [];
     private readonly SortedDictionary<NodeId, TimeSpan> _unreachableSince = [];
+
+    // Members that were unreachable after their last status, so that another program may run there now.
+    private readonly SortedSet<NodeId> _mayHaveRestarted = [];
     private ReachabilitySnapshot? _reachable;
 
     /// <summary>See <see cref="TopologyOptions.ClockAheadMax"/>.</summary>
@@ -37,6 +40,9 @@ internal sealed class MemberStatuses
         return ahead > ClockAheadMax ? ahead : TimeSpan.Zero;
     }
 
+    /// <summary>The format level that the node's running process allows; null while it is unknown.</summary>
+    public FormatLevel? FormatsOf(NodeId node) => _mayHaveRestarted.Contains(node) ? null : Of(node)?.Formats;
+
     public bool IsReachable(NodeId node) => _reachable?.IsReachable(node) ?? false;
 
     /// <summary>When the node became unreachable; null when it is reachable.</summary>
@@ -57,8 +63,9 @@ internal sealed class MemberStatuses
     {
         TopologyPollResponse? before = Of(status.From);
         _received[status.From] = (status, now);
+        _mayHaveRestarted.Remove(status.From);
         return before is null || before.Epoch != status.Epoch || before.EnteredEpoch != status.EnteredEpoch
-            || before.StoreId != status.StoreId
+            || before.StoreId != status.StoreId || before.Formats != status.Formats
             || before.Workers?.Process != status.Workers?.Process || before.Workers?.GivesUp != status.Workers?.GivesUp
             || before.Workers?.ByHand != status.Workers?.ByHand || before.Workers?.Layout != status.Workers?.Layout
             || before.Work.IsDone != status.Work.IsDone || before.Work.Epoch != status.Work.Epoch;
@@ -89,5 +96,8 @@ internal sealed class MemberStatuses
             else
                 _unreachableSince.TryAdd(node, now);
         }
+
+        _mayHaveRestarted.IntersectWith(present);
+        _mayHaveRestarted.UnionWith(_unreachableSince.Keys);
     }
 }

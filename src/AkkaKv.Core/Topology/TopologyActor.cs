@@ -72,7 +72,7 @@ public sealed class TopologyActor : Actor
         {
             case RingChanged changed: OnRing(context, changed.Ring); break;
             case RingAdoptedByAll adopted: OnRingAdopted(context, adopted); break;
-            case ReachabilityChanged changed: _statuses.Take(changed.Snapshot, Everyone, context.Now); break;
+            case ReachabilityChanged changed: OnReachability(context, changed.Snapshot); break;
             case FactWriteResponse done: OnWritten(context, done); break;
             case EpochWorkResponse response: OnWork(context, response.Work); break;
             case TopologyCatchUp catchUp: SendDigest(context, At(catchUp.From)); break;
@@ -109,6 +109,14 @@ public sealed class TopologyActor : Actor
     {
         _entry.Take(adopted);
         TryEnter(context);
+    }
+
+    // A new cluster should reach its format level before it is ready, so the driver does not wait for its next poll.
+    private void OnReachability(IActorContext context, ReachabilitySnapshot reachable)
+    {
+        _statuses.Take(reachable, Everyone, context.Now);
+        if (Current.Formats.Active < _options.FormatsMax && IsDriver(context) && Everyone.All(member => reachable.IsReachable(member.Node)))
+            PollEveryone(context);
     }
 
     private void TryEnter(IActorContext context)
@@ -156,6 +164,8 @@ public sealed class TopologyActor : Actor
         // The poll announces the new epoch: members with an older one request it.
         if (IsDriver(context) || _proposing.Began(Current.Epoch))
             PollEveryone(context);
+        else if (Current.Formats.IsRising && DriverOf(context) is { } driver)
+            context.Send(At(driver), OwnStatus(context));
         Evaluate(context);
         Continue(context);
     }
@@ -234,8 +244,10 @@ public sealed class TopologyActor : Actor
 
     private bool IsBusy => _proposing.IsUnderWay || _store.IsWriting;
 
-    private bool IsDriver(IActorContext context) =>
-        DriverRules.DriverOf(Current, node => node == context.Self.Node || _statuses.IsReachable(node)) == context.Self.Node;
+    private bool IsDriver(IActorContext context) => DriverOf(context) == context.Self.Node;
+
+    private NodeId? DriverOf(IActorContext context) =>
+        DriverRules.DriverOf(Current, node => node == context.Self.Node || _statuses.IsReachable(node));
 
     private void OnDecided(IActorContext context, Agreement.AgreementDecided decided)
     {
@@ -287,7 +299,8 @@ public sealed class TopologyActor : Actor
         return StagedChanges.Has(Current.Members, context.Self.Node) ? null : ChangeReasons.SentToStranger(context.Self.Node.Name);
     }
 
-    private TopologyViewResponse View(IActorContext context) => new(Current, _statuses.All, Waiting(context));
+    private TopologyViewResponse View(IActorContext context) =>
+        new(Current, _statuses.All, Waiting(context)) { FormatsWaiting = FormatRules.WhyNotNewest(Current, _statuses) };
 
     private Reason Waiting(IActorContext context) => Reason.Join(
         _neighbours.Left(context.Self.Node, Current),
@@ -301,6 +314,7 @@ public sealed class TopologyActor : Actor
         new(context.Self.Node, _store.IsDurable ? Current.Epoch : 0, _entry.Epoch, _storeId, _entry.Work)
         {
             Workers = _workers.Need(context),
+            Formats = _options.FormatsMax,
         };
 
     private void SendDigest(IActorContext context, Address to) =>

@@ -38,7 +38,11 @@ public sealed record TopologyCatchUp(NodeId From) : Message;
 /// <summary>The nodes that the host must be connected to from now on. Sent to <see cref="ActorRole.Network"/>.</summary>
 /// <param name="ClusterId">0 while it is unknown.</param>
 /// <param name="Others">All members except this node.</param>
-public sealed record PeersWanted(ulong ClusterId, IReadOnlyList<RingMember> Others) : Message;
+public sealed record PeersWanted(ulong ClusterId, IReadOnlyList<RingMember> Others) : Message
+{
+    /// <summary>The host refuses peers that do not read this level.</summary>
+    public FormatLevel Formats { get; init; } = FormatLevel.Baseline;
+}
 
 // ---- Between nodes.
 
@@ -65,6 +69,9 @@ public sealed record TopologyPollResponse(NodeId From, long Epoch, long EnteredE
 {
     /// <summary>The worker number that it needs; null when its release does not support leases.</summary>
     public WorkerNeed? Workers { get; init; }
+
+    /// <summary>The highest format level that its release and its settings allow.</summary>
+    public FormatLevel Formats { get; init; }
 }
 
 // ---- Requests of operators. The responses go to their callers.
@@ -78,7 +85,11 @@ public sealed record TopologyViewRequest(Address ReplyTo) : Message;
 /// <param name="Members">The latest status received from each member; members without one are missing.</param>
 /// <param name="Waiting">What the change waits for; none when no change is in progress or it is not waiting.</param>
 public sealed record TopologyViewResponse(ClusterConfiguration Configuration, IReadOnlyList<TopologyPollResponse> Members, Reason Waiting)
-    : Message;
+    : Message
+{
+    /// <summary>Why the format level does not rise; none when it is the newest, or about to rise.</summary>
+    public Reason FormatsWaiting { get; init; } = Reason.None;
+}
 
 /// <summary>Requests this node's newest configuration. Answered immediately by <see cref="ConfigurationResponse"/>.</summary>
 public sealed record ConfigurationRequest(Address ReplyTo) : Message;

@@ -85,9 +85,10 @@ internal sealed class TopologyNeighbours(ClusterConfiguration first, TimeSpan fa
             return;
         IEnumerable<RingMember> connected = Everyone.Concat(_farewells).Concat(Joiners(configuration));
         RingMember[] others = [.. connected.Where(member => member.Node != self).OrderBy(member => member.Node)];
-        if (_pushed is not { } pushed || pushed.ClusterId != configuration.ClusterId || !pushed.Others.SequenceEqual(others))
+        if (_pushed is not { } pushed || pushed.ClusterId != configuration.ClusterId || !pushed.Others.SequenceEqual(others)
+            || pushed.Formats != configuration.Formats.Required)
         {
-            _pushed = new PeersWanted(configuration.ClusterId, others);
+            _pushed = new PeersWanted(configuration.ClusterId, others) { Formats = configuration.Formats.Required };
             context.Send(new Address(self, ActorRole.Network, 0), _pushed);
         }
 

@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Topology;
 
@@ -67,6 +68,12 @@ public sealed record TopologyOptions
     /// <summary>The worker number that this node needs; null when it issues no Snowflake ids.</summary>
     public WorkerSettings? Workers { get; init; }
 
+    /// <summary>
+    /// The highest format level to which this node lets the cluster rise. Default: the newest. A lower one keeps a rollback possible,
+    /// and has no effect on a level that is required already.
+    /// </summary>
+    public FormatLevel FormatsMax { get; init; } = FormatLevels.Newest;
+
     /// <summary>The terms of the leases that are proposed now.</summary>
     internal LeaseTerms TermsAt(TimeSpan now) => new(WorkerLease, now);
 
@@ -80,6 +87,7 @@ public sealed record TopologyOptions
         Invariant.Require(GatherTimeout > TimeSpan.Zero, "the time to gather statuses is positive", GatherTimeout);
         Invariant.Require(FarewellTime >= TimeSpan.Zero, "the time for farewells is not negative", FarewellTime);
         Invariant.Require(MemoryPatience >= TimeSpan.Zero, "the time to listen for newer configurations is not negative", MemoryPatience);
+        Invariant.Require(FormatsMax is >= FormatLevel.Baseline and <= FormatLevels.Newest, "the format level is known", FormatsMax);
         Invariant.Require(TriesMax >= 1, "a change is tried 1 or more times", TriesMax);
         Invariant.Require(UnconfirmedEpochsMax >= 1, "the next epoch needs no confirmation", UnconfirmedEpochsMax);
         bool isLeaseInBounds = WorkerLease >= TimeSpan.FromSeconds(1) && WorkerLease <= TimeSpan.FromDays(366);

@@ -80,12 +80,12 @@ internal sealed class ClearTask(ClearDependencies means) : IEpochTask
     {
     }
 
-    // A record of this ring's epoch or a later one was made under this ring.
+    // A record of the owners' epoch or a later one was made under these owners.
     private void OnNoteRead(IActorContext context, Message answer)
     {
         var reader = new ByteReader(answer is FactReadResponse { Value: var value } ? value : default);
         ulong epoch = reader.UInt64();
-        IsDone = reader.IsComplete && epoch >= (ulong)means.Ring.Epoch;
+        IsDone = reader.IsComplete && epoch >= (ulong)means.Ring.OwnersEpoch;
         _isDue = !IsDone;
         if (_isDue && _allEntered)
             StartRound(context);

@@ -83,7 +83,7 @@ public sealed class TransferActor(TransferOptions options) : Actor
     {
         ClusterConfiguration configuration = entered.Configuration;
         RingSnapshot ring = entered.Ring;
-        bool isLate = configuration.Phase == TopologyPhase.Settled && ring.Epoch > 1 && ring.IsMember(self);
+        bool isLate = configuration.Phase == TopologyPhase.Settled && ring.OwnersEpoch > 1 && ring.IsMember(self);
         if (configuration.Phase == TopologyPhase.WriteNew || isLate)
         {
             return new ClearTask(new ClearDependencies(configuration.WorkEpoch, ring, configuration.Gone, options, _calls, _pace, _choice)

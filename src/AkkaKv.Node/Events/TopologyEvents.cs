@@ -8,16 +8,32 @@ namespace AkkaKv.Node.Events;
 /// <param name="known">The configuration at the node's start; null on a new founder.</param>
 internal sealed class TopologyEvents(ClusterConfiguration? known, Action<NodeEvent> log)
 {
-    private (long RingEpoch, TopologyPhase Phase) _logged = (known?.RingEpoch ?? 1, known?.Phase ?? TopologyPhase.Settled);
+    private (long OwnersEpoch, TopologyPhase Phase) _logged = (known?.OwnersEpoch ?? 1, known?.Phase ?? TopologyPhase.Settled);
+    private FormatLevel? _formats = known?.Formats.Active;
 
     /// <summary>A node may skip epochs, so each text depends on one configuration only.</summary>
     public void Observe(ClusterConfiguration decided)
     {
-        if (_logged == (decided.RingEpoch, decided.Phase))
+        ObserveFormats(decided.Formats);
+        if (_logged == (decided.OwnersEpoch, decided.Phase))
             return;
-        _logged = (decided.RingEpoch, decided.Phase);
+        _logged = (decided.OwnersEpoch, decided.Phase);
         string text = $"{TextOf(decided)} Epoch {decided.Epoch}, phase {EnumText.Of(decided.Phase)}.";
         log(new NodeEvent(NodeEventId.TopologyChanged, NodeEventLevel.Information, text));
+    }
+
+    // The level with which a cluster is founded is no news.
+    private void ObserveFormats(ClusterFormats formats)
+    {
+        if (formats.IsRising)
+            return;
+        if (formats.Active > _formats)
+        {
+            string text = $"The cluster now writes format level {(int)formats.Active}. A rollback is no longer possible.";
+            log(new NodeEvent(NodeEventId.TopologyChanged, NodeEventLevel.Information, text));
+        }
+
+        _formats = formats.Active;
     }
 
     private static string TextOf(ClusterConfiguration decided) => decided.Phase switch

@@ -26,6 +26,9 @@ public sealed record RuntimeOptions
     /// </summary>
     public ulong ClusterId { get; init; }
 
+    /// <summary>The oldest protocol version that peers may speak at the start.</summary>
+    internal int ProtocolMin { get; init; } = Hello.ProtocolVersionMin;
+
     /// <summary>The other members at the start.</summary>
     public IReadOnlyList<PeerEndpoint> Peers { get; init; } = [];
 
@@ -116,8 +119,9 @@ public sealed record RuntimeOptions
 
     /// <summary>The first message of this node on a connection.</summary>
     /// <param name="process">The number of this process.</param>
-    internal Hello HelloTo(string peer, MessageClass group, ulong clusterId, ulong process) =>
-        new(Hello.ProtocolVersionMin, Hello.ProtocolVersion, Cluster, Self.Name, peer, RingPartitions, group, clusterId)
+    /// <param name="protocolMin">The oldest protocol version that the cluster's format level allows.</param>
+    internal Hello HelloTo(string peer, MessageClass group, ulong clusterId, ulong process, int protocolMin) =>
+        new(protocolMin, Hello.ProtocolVersion, Cluster, Self.Name, peer, RingPartitions, group, clusterId)
         {
             Process = process,
         };

@@ -105,7 +105,7 @@ internal sealed class InboundConnection(
         var tls = connection as TlsConnection;
         if (tls is not null && tls.Node != other.Node)
             throw tls.Refuse(NodeTls.WrongNode(tls.Node!, other.Node));
-        Hello own = options.HelloTo(other.Node, other.Class, listener.ClusterId, listener.Process);
+        Hello own = options.HelloTo(other.Node, other.Class, listener.ClusterId, listener.Process, listener.ProtocolMin);
         string? refusal = own.RefusalOf(other) ?? listener.RefusalOf(other);
         if (refusal is null)
             listener.Welcomes(this);

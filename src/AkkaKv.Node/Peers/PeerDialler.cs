@@ -75,7 +75,7 @@ internal sealed class PeerDialler(
     // Returns the protocol version that both support, and the number of the peer's process.
     private async Task<(int Version, ulong Process)> AgreeAsync(IConnection connection, ReceiveBuffer buffer, CancellationToken deadline)
     {
-        Hello own = options.HelloTo(link.Node.Name, group, peers.ClusterId, peers.Process);
+        Hello own = options.HelloTo(link.Node.Name, group, peers.ClusterId, peers.Process, peers.ProtocolMin);
         await HandshakeExchange.SendAsync(connection, output => HandshakeCodec.Write(own, output), deadline);
         HelloAnswer answer = await HandshakeExchange.ReceiveAsync(connection, buffer, HandshakeCodec.ReadAnswer, deadline);
         string? refusal = answer.Refusal ?? own.RefusalOf(answer.Hello);

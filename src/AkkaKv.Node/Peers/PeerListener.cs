@@ -42,6 +42,9 @@ internal sealed class PeerListener(
     /// <summary>The number of this process.</summary>
     public ulong Process => peers.Process;
 
+    /// <inheritdoc cref="PeerTable.ProtocolMin"/>
+    public int ProtocolMin => peers.ProtocolMin;
+
     public IPEndPoint Bind()
     {
         // .NET lets a restarted node listen on its port although old connections remain. Requesting this with the

@@ -4,6 +4,7 @@ using AkkaKv.Core.Topology;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Options;
 using AkkaKv.Wire.Codec;
+using AkkaKv.Wire.Handshake;
 
 namespace AkkaKv.Node.Peers;
 
@@ -40,6 +41,7 @@ internal sealed class PeerNetwork : IAsyncDisposable
         _table = table;
         _guard = guard;
         _table.ClusterId = options.ClusterId;
+        _table.ProtocolMin = options.ProtocolMin;
         foreach (PeerEndpoint peer in options.Peers)
             _links.Add(peer.Node.Name, MakeLink(peer));
         _table.Replace(_links.Values);
@@ -64,6 +66,7 @@ internal sealed class PeerNetwork : IAsyncDisposable
     {
         if (message is not PeersWanted wanted)
             return false;
+        RequireProtocol(Hello.ProtocolMinOf(wanted.Formats));
         Follow(wanted);
         return true;
     }
@@ -84,6 +87,14 @@ internal sealed class PeerNetwork : IAsyncDisposable
 
     /// <summary>The same as <see cref="DisposeAsync"/>, without waiting.</summary>
     public void Stop() => _ = _stop.CancelAsync();
+
+    // A member may have been rolled back just before the level rose. The next handshake tells it to upgrade.
+    private void RequireProtocol(int version)
+    {
+        _table.ProtocolMin = version;
+        foreach (PeerLink link in _table.Links.Where(link => link.Version < version))
+            link.MoveTo(link.Endpoint.Host, link.Endpoint.Port);
+    }
 
     private void Follow(PeersWanted wanted)
     {

@@ -28,6 +28,13 @@ internal sealed class PeerTable
         set => Volatile.Write(ref _clusterId, value);
     }
 
+    /// <summary>The oldest protocol version that peers may speak. It rises with the cluster's format level.</summary>
+    public int ProtocolMin
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     public UnsentBytes UnsentOf(MessageClass group) => _unsent[(int)group];
 
     public ImmutableArray<string> Names => _byName.Keys;

@@ -10,7 +10,7 @@ internal sealed class EventCluster(NodeRuntime runtime, NodeRelay relay, EventLo
     // The peers include nodes that are about to join or have just left, which may take writes by another ring than this node's.
     public (ulong Epoch, IReadOnlyList<string> Names) Members =>
         !runtime.Stopped.IsCompleted && runtime.Ring is { } ring && ring.HasInEitherHalf(new NodeId(relay.Self))
-            ? ((ulong)ring.Epoch, [relay.Self, .. runtime.PeerNames])
+            ? ((ulong)ring.OwnersEpoch, [relay.Self, .. runtime.PeerNames])
             : (0, []);
 
     public long BufferBytesMax => own.BytesMax;

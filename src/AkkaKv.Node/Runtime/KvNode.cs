@@ -116,6 +116,7 @@ public sealed class KvNode : NodeService, IObservedNode, IAsyncDisposable
     {
         _layer?.Start(_runtime.PostAlways, _runtime.Fail);
         _runtime.PostAlways(new Address(Self, ActorRole.RingManager, 0), new RingSubscribe(new Address(Self, ActorRole.Network, 0)));
+        Readiness.Founding.Start();
         _runtime.Start();
     }
 

@@ -1,6 +1,7 @@
 using AkkaKv.Core.Ring;
 using AkkaKv.Node.Options;
 using AkkaKv.Node.Stores;
+using AkkaKv.Wire.Handshake;
 
 namespace AkkaKv.Node.Runtime;
 
@@ -24,6 +25,7 @@ public sealed record KvNodePlan(NodePlan Node, RuntimeOptions Runtime)
                 {
                     RingPartitions = known.Partitions,
                     ClusterId = known.ClusterId,
+                    ProtocolMin = Hello.ProtocolMinOf(known.Formats.Required),
                     Peers = [.. known.Everyone.Where(member => member.Node != Runtime.Self).Select(PeerOf)],
                 },
             };

@@ -11,7 +11,7 @@ namespace AkkaKv.Node.Services;
 
 /// <summary>Reports whether the node should receive requests, and if not, why.</summary>
 internal sealed class HealthService(
-    INodeRuntime runtime, NodePlan plan, INodeStore store, GatewayCalls gateway, TopologyService topology)
+    INodeRuntime runtime, NodePlan plan, INodeStore store, GatewayCalls gateway, TopologyService topology, TimeProvider clock)
 {
     /// <summary>The reason of a member that is not ready because of a running change. It is not a fault.</summary>
     public const string OutsideRing =
@@ -24,6 +24,8 @@ internal sealed class HealthService(
     /// <summary>An operator wants no clients on this node.</summary>
     public bool IsDrained { get; set; }
 
+    public FoundingWait Founding { get; } = new(plan.Actors, clock);
+
     /// <summary>Makes the report.</summary>
     public async Task<NodeHealth> MakeAsync()
     {
@@ -33,7 +35,8 @@ internal sealed class HealthService(
         GatewayMembersResponse[] views = [.. (await gateway.ViewsAsync()).OfType<GatewayMembersResponse>()];
         StoreStatus stored = store.Status;
         var reasons = new List<string>();
-        if ((await cluster).ValueOrDefault is { } status && WhyNoMember(status) is { } outside)
+        ClusterStatus? status = (await cluster).ValueOrDefault;
+        if (status is not null && WhyNoMember(status) is { } outside)
             reasons.Add(outside);
         else if (views.Any(static view => view.Members.Count > 0 && !view.Members.Any(static member => member.Self)))
             reasons.Add(OutsideRing);
@@ -47,6 +50,8 @@ internal sealed class HealthService(
             reasons.Add(noQuorum);
         if (plan.Security?.NotReadyBecause is { } noUsers)
             reasons.Add(noUsers);
+        if (reasons.Count == 0 && !Founding.IsOver(status, views.All(static view => view.Members.All(static member => member.Reachable))))
+            reasons.Add("The members are founding the cluster. This takes a few seconds at most.");
         return new NodeHealth(_self.Name, reasons.Count == 0, reasons, StoreFacts.Of(stored, store.Identity))
         {
             Warnings = await WarningsAsync(views.FirstOrDefault()),

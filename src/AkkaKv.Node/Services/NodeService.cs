@@ -60,7 +60,7 @@ public abstract class NodeService : IAkkaKvNode
         _strong = new StrongService(runtime, _gateway, Events, Traffic, clock);
         Ids = new IdService(runtime, _strong, _gateway, self, plan.Actors.Ids, Limits, clock);
         _checkpoints = new CheckpointService(_store, clock);
-        Readiness = new HealthService(runtime, plan, _store, _gateway, _topology);
+        Readiness = new HealthService(runtime, plan, _store, _gateway, _topology, clock);
         _health = new SharedCall<NodeHealth>(Readiness.MakeAsync, pause: TimeSpan.Zero, clock);
     }
 

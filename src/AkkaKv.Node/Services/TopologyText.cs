@@ -28,6 +28,11 @@ internal static class TopologyText
         {
             TakenBack = configuration.IsTakenBack,
             Workers = [.. WorkersOf(configuration)],
+            Formats = new FormatStatus(
+                (int)configuration.Formats.Active,
+                (int)configuration.Formats.Required,
+                CanRollBack: configuration.Formats.Required < FormatLevels.Newest && !told.FormatsWaiting.IsNone,
+                told.FormatsWaiting.Text),
             Encoded = ConfigurationCodec.Encode(configuration),
         };
     }

@@ -65,6 +65,9 @@ public sealed record ClusterOptions
 
     /// <summary>The secret that seals the context tokens; null to derive it from the cluster's name.</summary>
     public string? ContextSecret { get; init; }
+
+    /// <summary>The highest format level to which this node lets the cluster rise; null for the newest.</summary>
+    public int? FormatLevelMax { get; init; }
 }
 
 /// <summary>One member of the cluster.</summary>

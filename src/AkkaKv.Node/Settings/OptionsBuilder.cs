@@ -35,6 +35,7 @@ internal sealed class OptionsBuilder
             R = Number("Cluster:R"),
             W = Number("Cluster:W"),
             ContextSecret = Optional(SettingsCatalog.ContextSecret),
+            FormatLevelMax = Optional("Cluster:FormatLevelMax") is null ? null : Number("Cluster:FormatLevelMax"),
             Members = pattern is null ? Members() : MembersOf(pattern),
         };
         var options = new NodeSettings

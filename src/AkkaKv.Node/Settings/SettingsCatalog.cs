@@ -1,3 +1,5 @@
+using AkkaKv.Core.Ring;
+
 namespace AkkaKv.Node.Settings;
 
 /// <summary>One setting that exists.</summary>
@@ -34,6 +36,8 @@ internal static class SettingsCatalog
         new("Cluster:W", "2", SettingRule.Whole(1, 15), "Acknowledgements that a write waits for."),
         new(ContextSecret, null, SettingRule.Secret,
             "Seals the context tokens; the same on every member. Set it where clients are not trusted.") { Secret = true },
+        new("Cluster:FormatLevelMax", null, SettingRule.Whole(1, (int)FormatLevels.Newest),
+            "Keeps the cluster's format level from rising above this one, so that a rollback stays possible. One member suffices."),
         new("Cluster:Members:*:Name", null, SettingRule.Name, "A member's name, unique in the cluster."),
         new("Cluster:Members:*:Endpoint", null, SettingRule.HostPort, "Where the other nodes reach it."),
         new("Cluster:Members:*:Http", null, SettingRule.HttpUrl, "Where clients reach it."),

@@ -92,6 +92,9 @@ internal static class SettingsPlan
                 + "life: that counts.");
         if (known.ReplicaCount != cluster.N)
             Say($"Cluster:N is {cluster.N} in the settings and {known.ReplicaCount} in the cluster: that counts.");
+        if (cluster.FormatLevelMax < (int)known.Formats.Required)
+            Say($"Cluster:FormatLevelMax is {cluster.FormatLevelMax}, but the cluster requires level {(int)known.Formats.Required} "
+                + "already. A level never falls: remove the setting.");
         SayAddresses(settings, known, Say);
         if (Math.Max(cluster.R, cluster.W) > known.ReplicaCount)
             return null;
@@ -172,7 +175,10 @@ internal static class SettingsPlan
             Gateways = loops,
         };
         var actors = new NodeOptions(
-            self, new RingTopology(1, cluster.Partitions, cluster.N, members), gateway, ReplicaOf(settings.Limits));
+            self, new RingTopology(1, cluster.Partitions, cluster.N, members), gateway, ReplicaOf(settings.Limits))
+        {
+            TopologyOptions = new TopologyOptions { FormatsMax = (FormatLevel?)cluster.FormatLevelMax ?? FormatLevels.Newest },
+        };
         var hints = actors.Hints with { ObjectBytesMax = FrameBytesOf(settings.Limits.ValueBytesMax) };
         return UpkeepPlan.Apply(actors with { Ids = settings.Ids, Hints = hints, Votes = true }, settings.Upkeep);
     }

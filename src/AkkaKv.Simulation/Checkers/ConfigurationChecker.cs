@@ -93,8 +93,8 @@ internal sealed class ConfigurationChecker : IWorldObserver
             return;
         ClusterConfiguration judge = configuration;
         if (configuration.Phase == TopologyPhase.Settled)
-            judge = LastUnsettledOf(configuration.RingEpoch) ?? configuration;
-        long needed = configuration.Phase == TopologyPhase.Settled ? configuration.RingEpoch : configuration.WorkEpoch;
+            judge = LastUnsettledOf(configuration.OwnersEpoch) ?? configuration;
+        long needed = configuration.Phase == TopologyPhase.Settled ? configuration.OwnersEpoch : configuration.WorkEpoch;
         foreach (RingMember member in judge.Everyone)
         {
             int index = SimNode.IndexOf(member.Node);

@@ -20,6 +20,8 @@ internal static class HistoryRules
             return "a cluster keeps its id";
         if (before.ClusterId == 0 && (after.ClusterId == 0 || !IsSameRing(before, after)))
             return "the first step founds the cluster and changes nothing else";
+        if (after.Formats.Required < before.Formats.Required || after.Formats.Active < before.Formats.Active)
+            return "a format level never falls";
 
         // A member that only moves to another address changes no owner, and still takes the cluster through all phases.
         bool movesRing = !IsSameRing(before, after) || (before.Phase != after.Phase && after.Phase != TopologyPhase.Settled);
@@ -72,7 +74,7 @@ internal static class HistoryRules
     {
         RingTopology old = before.Ring;
         RingTopology now = after.Ring;
-        return AreAlike(old.Members, now.Members) && AreAlike(old.SecondMembers, now.SecondMembers);
+        return old.Formats == now.Formats && AreAlike(old.Members, now.Members) && AreAlike(old.SecondMembers, now.SecondMembers);
     }
 
     private static bool AreAlike(IReadOnlyList<RingMember>? left, IReadOnlyList<RingMember>? right)

@@ -16,6 +16,7 @@ internal sealed class LiveCheckers
         world.Observers.Add(new FullDiskChecker(world));
         world.Observers.Add(Reachability);
         world.Observers.Add(configurations);
+        world.Observers.Add(new FormatChecker(world));
         world.Observers.Add(new IdChecker(world, configurations.Leases));
     }
 

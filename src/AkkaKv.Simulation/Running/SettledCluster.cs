@@ -68,6 +68,10 @@ internal sealed class SettledCluster(SimWorld world)
                 return $"{node.Id} is known by the directory {member.StoreId:x}, but has {node.StoreId:x}";
         }
 
-        return null;
+        return MayRaiseFormats(newest) && newest.Formats.Active < FormatLevels.Newest ? "the format level has not risen" : null;
     }
+
+    // Without a majority of the recorded directories nothing can be decided.
+    private bool MayRaiseFormats(ClusterConfiguration newest) => world.Shape.Formats != FormatScenario.Held && newest.Staged.Count == 0
+        && newest.Members.Count(member => world.Nodes[SimNode.IndexOf(member.Node)].StoreId == member.StoreId) > newest.Members.Count / 2;
 }

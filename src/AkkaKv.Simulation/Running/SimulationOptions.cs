@@ -29,6 +29,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Whether the nodes encrypt their values, and their keys are rotated.</summary>
     public bool Encryption { get; init; }
 
+    /// <summary>The format levels that the nodes allow.</summary>
+    public FormatScenario Formats { get; init; }
+
     /// <summary>Planned faults to leave out, by their index in the seed's schedule.</summary>
     public IReadOnlyCollection<int> Without { get; init; } = [];
 
@@ -45,6 +48,8 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
                 command += $" --changes {Changes.ToString().ToLowerInvariant()}";
             if (Ids != Occurrence.Sometimes)
                 command += $" --ids {Ids.ToString().ToLowerInvariant()}";
+            if (Formats != FormatScenario.Held)
+                command += $" --formats {Formats.ToString().ToLowerInvariant()}";
             if (Structures)
                 command += " --structures";
             if (Strong)

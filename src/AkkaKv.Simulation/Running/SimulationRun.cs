@@ -71,7 +71,7 @@ public sealed class SimulationRun
         bool changes = random.Chance(0.5);
         if (options.Changes == Occurrence.Always || (options.Changes == Occurrence.Sometimes && changes))
             shape = WithChanges(shape, random, streams);
-        return shape with { Ids = IdShape.Draw(streams.Of("ids"), shape, options.Ids), Strong = options.Strong };
+        return shape with { Ids = IdShape.Draw(streams.Of("ids"), shape, options.Ids), Strong = options.Strong, Formats = options.Formats };
     }
 
     private static WorldShape WithChanges(WorldShape shape, RandomSource random, SeedStreams streams)
@@ -151,6 +151,8 @@ public sealed class SimulationRun
     {
         _backups.Start();
         _faults.Start(_schedule);
+        if (_world.Shape.Formats == FormatScenario.Upgrade)
+            RollingUpgrade.Start(_world, _plan.FaultTicks / 2);
         foreach (ClientSession session in _sessions)
             session.StartBusy();
         foreach (OperatorSession one in _operators)

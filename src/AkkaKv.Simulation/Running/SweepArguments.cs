@@ -41,6 +41,13 @@ internal sealed class SweepArguments
 
     private readonly Option<bool> _encryption = CheckedOption.Flag("--encryption", "Nodes encrypt their values and rotate their keys.");
 
+    private readonly Option<FormatScenario?> _formats = CheckedOption.Of<FormatScenario?>(
+        "--formats",
+        "WHICH",
+        "The format level: held at 1 (the default), the newest, or an upgrade under faults.",
+        "held, newest or upgrade",
+        text => NameOf<FormatScenario>(text));
+
     private readonly Option<int[]?> _without = CheckedOption.Of(
         "--without", "I,J", "Leave out planned faults by their index.", "whole numbers separated by commas", IndexesOf);
 
@@ -59,7 +66,7 @@ internal sealed class SweepArguments
         Option[] all =
         [
             _seeds, _first, _minutes, _processorMinutes, _soak, _nodes, _operations, _faults, _changes, _ids, _structures, _without,
-            _workers, _twiceEvery, _noShrink, _replay, _tell, _strong, _encryption,
+            _workers, _twiceEvery, _noShrink, _replay, _tell, _strong, _encryption, _formats,
         ];
         foreach (Option option in all)
             command.Options.Add(option);
@@ -93,6 +100,7 @@ internal sealed class SweepArguments
             Structures = parse.GetValue(_structures),
             Strong = parse.GetValue(_strong),
             Encryption = parse.GetValue(_encryption),
+            Formats = parse.GetValue(_formats) ?? FormatScenario.Held,
             Without = parse.GetValue(_without) ?? [],
         };
 

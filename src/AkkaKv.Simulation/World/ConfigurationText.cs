@@ -14,7 +14,8 @@ internal static class ConfigurationText
         string staged = configuration.Staged.Count == 0 ? "" : $" staged ({string.Join("; ", configuration.Staged.Select(Of))})";
         string back = configuration.IsTakenBack ? " taken back" : "";
         string workers = configuration.Workers is null ? "" : $" leases since {configuration.WorkEpoch} ({Of(configuration.Workers)})";
-        return $"{configuration.Epoch} of {configuration.ClusterId:x} {configuration.Phase}{back} ring {configuration.RingEpoch} "
+        string formats = configuration.Formats == ClusterFormats.Baseline ? "" : $" {configuration.Formats}";
+        return $"{configuration.Epoch} of {configuration.ClusterId:x} {configuration.Phase}{back} ring {configuration.RingEpoch}{formats} "
             + $"Q {configuration.Partitions} N {configuration.ReplicaCount} [{Of(configuration.Members)}]{next}{gone}{staged}{workers}";
     }
 

@@ -94,7 +94,7 @@ internal sealed class Deployment(SimWorld world)
         }
 
         bool isFounder = world.Shape.Nodes > 1 && node.Index < world.Shape.Nodes;
-        if (isFounder && world.Line.Newest.RingEpoch == 1 && AllFoundersBelong() && _random.Chance(0.5))
+        if (isFounder && world.Line.Newest.OwnersEpoch == 1 && AllFoundersBelong() && _random.Chance(0.5))
         {
             StartPlainly(node);
             return false;

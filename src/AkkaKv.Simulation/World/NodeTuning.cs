@@ -39,7 +39,7 @@ internal static class NodeTuning
         {
             Configuration = configuration,
             StoreId = node.StoreId,
-            TopologyOptions = Speaking(shape),
+            TopologyOptions = Speaking(shape) with { FormatsMax = node.FormatsMax },
             Ids = shape.Ids?.OptionsOf(world, node),
             Votes = shape.Strong,
             Transfer = Moving,

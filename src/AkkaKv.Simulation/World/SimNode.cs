@@ -49,6 +49,9 @@ internal sealed class SimNode(int index, NodeClock clock)
     /// <summary>The id of the directory as the last process found it; 0 for a disk that was never opened.</summary>
     public ulong StoreId { get; set; }
 
+    /// <summary>The format level that its processes allow.</summary>
+    public FormatLevel FormatsMax { get; set; }
+
     /// <summary>The running process; null while the node is down.</summary>
     public NodeLifecycle? Life { get; set; }
 

@@ -87,6 +87,8 @@ internal sealed record WorldShape
     /// <summary>The settings of unique ids; null where no node makes any.</summary>
     public IdShape? Ids { get; init; }
 
+    public FormatScenario Formats { get; init; }
+
     /// <summary>The nodes vote on strong keys.</summary>
     public bool Strong { get; init; }
 

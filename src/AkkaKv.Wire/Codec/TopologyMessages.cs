@@ -89,6 +89,7 @@ internal static class TopologyMessages
         return new V1.TopologyPollResponse
         {
             Workers = status.Workers is { } need ? ToProto(need) : null,
+            Formats = (uint)status.Formats,
             Epoch = (ulong)status.Epoch,
             EnteredEpoch = (ulong)status.EnteredEpoch,
             StoreId = status.StoreId,
@@ -126,6 +127,9 @@ internal static class TopologyMessages
             ReasonFields.FromProto(work.Waiting, work.Reasons)))
         {
             Workers = status.Workers is { } need ? FromProto(need) : null,
+
+            // A later release allows levels that this one does not know.
+            Formats = (FormatLevel)Math.Min(status.Formats, (uint)FormatLevels.Newest),
         };
     }
 

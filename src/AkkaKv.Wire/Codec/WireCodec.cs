@@ -18,6 +18,9 @@ public sealed class WireCodec : IMessageCodec
     /// <summary>The first version with strong buckets.</summary>
     public const int VersionOfRegisters = 6;
 
+    /// <summary>The first version with format levels and ordered writes.</summary>
+    public const int VersionOfOrderedWrites = 7;
+
     /// <summary>The codec has no state, so one instance serves all.</summary>
     public static WireCodec Instance { get; } = new();
 

@@ -1,3 +1,4 @@
+using AkkaKv.Core.Ring;
 using AkkaKv.Wire.Codec;
 
 namespace AkkaKv.Wire.Handshake;
@@ -26,12 +27,16 @@ public sealed record Hello(
 
     /// <summary>
     /// The newest protocol version of this release: 2 knows changes of the members, 3 scans, 4 calls between facades, 5 structured values,
-    /// 6 strong buckets.
+    /// 6 strong buckets, 7 format levels and ordered writes.
     /// </summary>
-    public const int ProtocolVersion = 6;
+    public const int ProtocolVersion = 7;
 
     /// <summary>The oldest that it speaks, so that a cluster can be upgraded node by node.</summary>
     public const int ProtocolVersionMin = 1;
+
+    /// <summary>The oldest version that a node accepts once its cluster requires this format level.</summary>
+    public static int ProtocolMinOf(FormatLevel required) =>
+        required >= FormatLevel.OrderedWrites ? WireCodec.VersionOfOrderedWrites : ProtocolVersionMin;
 
     /// <summary>The version in which this side speaks to the other.</summary>
     public int VersionWith(Hello other) => Math.Min(ProtocolMax, other.ProtocolMax);

@@ -29,6 +29,22 @@ public sealed class UpgradeCheckTests : IDisposable
     }
 
     [Theory]
+    [InlineData("null", true, "level 1: a rollback is still possible. The node that answered runs an older release.")]
+    [InlineData("{'level':1,'required':1,'canRollBack':true,'waiting':'Held.'}", true, "level 1: a rollback is still possible. Held.")]
+    [InlineData("{'level':2,'required':2,'canRollBack':false,'waiting':''}", false, "level 2: a rollback is no longer possible.")]
+    public async Task The_check_says_whether_a_rollback_is_possible(string formats, bool canRollBack, string expected)
+    {
+        Replace("'n':3", $"'n':3,'formats':{formats}");
+
+        CliRun run = await CheckAsync();
+
+        run.Code.ShouldBe(ExitCode.Ok, run.Out + run.Error);
+        run.Out.ShouldContain(expected);
+        using var document = JsonDocument.Parse((await CheckAsync("-o", "json")).Out);
+        document.RootElement.GetProperty("canRollBack").GetBoolean().ShouldBe(canRollBack);
+    }
+
+    [Theory]
     [InlineData("settled", "write-new", "have not settled")]
     [InlineData("'clusterId':'c'", "'clusterId':''", "have not settled")]
     [InlineData("'n':3", "'n':2", "fewer than 3 replicas")]

@@ -24,11 +24,13 @@ internal sealed class TopologyWorld : IVirtualWorld
     private NodeLifecycle? _copy;
 
     /// <param name="workers">The number of worker numbers; 0 for a cluster without ids.</param>
-    public TopologyWorld(ulong seed, int nodes = 3, double losses = 0, int workers = 0)
+    /// <param name="formats">The level that the nodes allow. At the baseline, no epoch is spent on formats.</param>
+    public TopologyWorld(ulong seed, int nodes = 3, double losses = 0, int workers = 0, FormatLevel formats = FormatLevel.Baseline)
     {
         _runtime = new VirtualRuntime(this);
         _options = new TopologyOptions
         {
+            FormatsMax = formats,
             WorkerLease = TimeSpan.FromMinutes(1),
             Workers = workers > 0 ? new WorkerSettings(workers, "bits", null) : null,
         };
@@ -79,6 +81,8 @@ internal sealed class TopologyWorld : IVirtualWorld
 
     public IEnumerable<NodeId> Alive => _lives.Keys;
 
+    public RingSnapshot RingOf(NodeId node) => _lives[node].Ring;
+
     public NodeDisk DiskOf(NodeId node) => _disks[node];
 
     public static NodeId Named(int number) => new($"node-{number}");
@@ -86,7 +90,7 @@ internal sealed class TopologyWorld : IVirtualWorld
     public static RingMember Joiner(int number) => new(Named(number)) { Endpoint = $"host-{number}:7000" };
 
     /// <summary>Starts a process of the node with the contents of its disk.</summary>
-    public void Start(NodeId node, ClusterConfiguration? joining = null)
+    public void Start(NodeId node, ClusterConfiguration? joining = null, FormatLevel? formats = null)
     {
         if (!_disks.ContainsKey(node))
             _disks[node] = new NodeDisk { StoreId = Random.NextUInt64() | 1 };
@@ -99,7 +103,11 @@ internal sealed class TopologyWorld : IVirtualWorld
             History.TryAdd(1, first);
         var life = new NodeLifecycle(new VirtualProcess(_runtime, node), disk, RingSnapshot.Of(first.Ring));
         _lives[node] = life;
-        TopologyOptions options = _options with { Workers = Settled.GetValueOrDefault(node, _options.Workers) };
+        TopologyOptions options = _options with
+        {
+            Workers = Settled.GetValueOrDefault(node, _options.Workers),
+            FormatsMax = formats ?? _options.FormatsMax,
+        };
         life.Process.Start(ActorRole.Agreement, 0, new AcceptorActor(disk.StoreId, new ConfigurationDecisions(first)));
         life.Process.Start(ActorRole.Topology, 0, new TopologyActor(options, first, known is null, disk.StoreId));
         PushReachable();

@@ -50,11 +50,11 @@ public sealed class ReadinessTests
         await using KvNode node = OpenNode.Of(Loops);
         await OpenNode.WaitReadyAsync(node);
 
-        Adopt(epoch: 2, "b");
+        Adopt(node.Ring!.Epoch + 1, "b");
         (await ErrorsOfWritesAsync(node)).ShouldContain(error => error.Code == KvErrorCode.NotReady);
         (await node.HealthAsync(default)).Value.Reasons.ShouldContain(reason => reason.Contains("not in the current ring"));
 
-        Adopt(epoch: 3, "a");
+        Adopt(node.Ring.Epoch + 2, "a");
         (await node.HealthAsync(default)).Value.Ready.ShouldBeTrue();
 
         void Adopt(long epoch, string member)

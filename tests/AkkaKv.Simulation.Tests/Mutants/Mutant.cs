@@ -121,6 +121,8 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         OfChange("takes every key for one written with a larger N", StrayChecker.NothingStrays, ActorRole.TransferSource,
             () => new LeavesWhatIsToBeCleared()),
         OfChange("continues without a member", Barrier, ActorRole.Topology, () => new TakesEveryAnswerForDone()),
+        OfUpgrade("ignores older members", FormatChecker.Allowed, () => new IgnoresOlderMembers()),
+        OfUpgrade("activates a level before all have stored it", FormatChecker.Stored, () => new ActivatesBeforeAllHaveStored()),
         new("touches the sequence before it looks for a rollback", IdChecker.Unique,
             IdMutations.Changing(layout => new TouchesTheSequenceFirst(layout))),
         new("writes the mark after the issue", IdChecker.Durable, IdMutations.Changing(_ => new MarksAfterTheIssue())),
@@ -235,6 +237,11 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
     {
         Seams = mutant.Seams with { Shape = shape => shape with { DeclaresLiving = true, FarewellTime = 20 * TimeSpan.TicksPerSecond } },
     };
+
+    private static Mutant OfUpgrade(string name, string promise, Func<Mutation> make) => new(
+        $"formats: {name}",
+        promise,
+        Changing(ActorRole.Topology, make) with { Shape = shape => shape with { Formats = FormatScenario.Upgrade } });
 
     private static Mutant OfBackup(string name, Func<IStoreDisk, IStoreDisk> disk) =>
         new(name, BackupCrashDrill.Promise, new WorldSeams { BackupDisk = disk });

@@ -1,0 +1,15 @@
+namespace AkkaKv.Api.Reasons;
+
+/// <summary>Why the format level of a cluster does not rise.</summary>
+internal static class FormatReasons
+{
+    public static Reason MembersChange() => new($"A change of the members is staged or running.");
+
+    public static Reason NotReported(string node) => new($"{node} has not reported which level it allows.");
+
+    public static Reason OlderRelease(string node) => new($"{node} runs an older release.");
+
+    public static Reason HeldBack(string node, long level) => new($"{node} allows only level {level} (Cluster:FormatLevelMax).");
+
+    public static Reason NotStored(string node) => new($"{node} has not stored the new level yet. It must run this release.");
+}

@@ -1,0 +1,52 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Topology;
+using AkkaKv.Simulation.World;
+
+namespace AkkaKv.Simulation.Checkers;
+
+/// <summary>Checks each rise of the format level against the processes and the disks, and not against what the nodes report.</summary>
+internal sealed class FormatChecker(SimWorld world) : IWorldObserver
+{
+    public const string Allowed = "a format level is required only after every member has allowed it";
+    public const string Stored = "a format level is active only after every member's directory refuses older programs";
+
+    private readonly HashSet<NodeId> _haveAllowed = [];
+    private readonly HashSet<ulong> _refusingDirectories = [];
+    private ClusterFormats _checked = ClusterFormats.Baseline;
+
+    public void StoreOpened(SimNode node, NodeStore store)
+    {
+        if (node.FormatsMax == FormatLevels.Newest)
+            _haveAllowed.Add(node.Id);
+    }
+
+    // A disk may be lost later, so it is read whenever the topology actor acts.
+    public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
+    {
+        if (from.Role != ActorRole.Topology || _haveAllowed.Count == 0 || _checked.Active == FormatLevels.Newest)
+            return;
+        if (StoredConfiguration.Of(process.Store)?.Formats.Required == FormatLevels.Newest)
+            _refusingDirectories.Add(process.Node.StoreId);
+        if (message is FactWriteRequest write && ConfigurationCodec.TryDecode(write.Value, out ClusterConfiguration? decided))
+            ConfigurationSeen(decided);
+    }
+
+    public void ConfigurationSeen(ClusterConfiguration configuration)
+    {
+        (ClusterFormats formats, long epoch) = (configuration.Formats, configuration.Epoch);
+        if (formats.Required <= _checked.Required && formats.Active <= _checked.Active)
+            return;
+        foreach (RingMember member in configuration.Everyone)
+        {
+            if (formats.Required > _checked.Required && !_haveAllowed.Contains(member.Node))
+                world.Fail(Allowed, $"epoch {epoch} requires {formats.Required}, which no process of {member.Node} allowed");
+            if (formats.Active > _checked.Active && !_refusingDirectories.Contains(member.StoreId))
+                world.Fail(Stored, $"epoch {epoch} writes {formats.Active}, but an older program opens the directory of {member.Node}");
+        }
+
+        _checked = formats;
+    }
+
+    public void ClusterRestarted() => _checked = ClusterFormats.Baseline;
+}

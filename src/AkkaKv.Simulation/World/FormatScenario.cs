@@ -1,0 +1,14 @@
+namespace AkkaKv.Simulation.World;
+
+/// <summary>The format levels that the processes of a run allow.</summary>
+public enum FormatScenario
+{
+    /// <summary>Level 1 throughout.</summary>
+    Held,
+
+    /// <summary>The newest level, from the founding on.</summary>
+    Newest,
+
+    /// <summary>Level 1 at first. Under faults, each node restarts with the newest level; some go back for a while.</summary>
+    Upgrade,
+}

@@ -1,0 +1,135 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Topology;
+using static AkkaKv.Core.Tests.Topology.TopologyWorld;
+
+namespace AkkaKv.Core.Tests.Topology;
+
+public sealed class FormatLevelTests
+{
+    private static readonly TimeSpan ManyPolls = TimeSpan.FromSeconds(20);
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(5)]
+    public void A_new_cluster_reaches_the_newest_level_before_its_first_regular_poll(int nodes)
+    {
+        var world = new TopologyWorld(1, nodes, formats: FormatLevels.Newest);
+
+        world.Advance(new TopologyOptions().PollInterval * 0.9);
+
+        world.Alive.Select(world.RingOf).ShouldAllBe(ring => ring.Formats == FormatLevels.Newest && ring.Epoch == 3 && ring.OwnersEpoch == 1);
+        world.Wanted.Values.ShouldAllBe(wanted => wanted.Formats == FormatLevels.Newest);
+    }
+
+    [Fact]
+    public void One_member_keeps_the_level_and_the_encoding_that_older_releases_read()
+    {
+        TopologyWorld world = Founded(FormatLevel.Baseline);
+
+        Upgrade(world, 1, 2);
+
+        EncodingOn(world, 1).ShouldBe(1);
+        world.View(Named(2)).FormatsWaiting.Text.ShouldBe("node-3 allows only level 1 (Cluster:FormatLevelMax).");
+        Upgrade(world, 3);
+        EncodingOn(world, 1).ShouldBe(4);
+        world.RingOf(Named(3)).Formats.ShouldBe(FormatLevels.Newest);
+    }
+
+    [Fact]
+    public void The_report_of_a_member_that_has_stopped_does_not_count()
+    {
+        TopologyWorld world = Founded(FormatLevel.Baseline);
+        Upgrade(world, 1, 2);
+
+        world.Crash(Named(2));
+        Upgrade(world, 3);
+
+        world.History.Values.Last().Formats.ShouldBe(ClusterFormats.Baseline);
+    }
+
+    [Fact]
+    public void A_level_is_not_active_until_every_member_has_stored_it()
+    {
+        TopologyWorld world = Founded(FormatLevel.Baseline);
+        world.DiskOf(Named(3)).Fails = true;
+
+        Upgrade(world, 1, 2, 3);
+
+        world.RingOf(Named(1)).Formats.ShouldBe(FormatLevel.Baseline);
+        world.View(Named(1)).FormatsWaiting.Text.ShouldStartWith("node-3 has not stored");
+        world.DiskOf(Named(3)).Fails = false;
+        world.Until(() => world.RingOf(Named(1)).Formats == FormatLevels.Newest, "active");
+    }
+
+    [Fact]
+    public void A_staged_join_keeps_the_level()
+    {
+        TopologyWorld world = Founded(FormatLevel.Baseline);
+        world.Stage(Named(1), new StagedChange(ChangeKind.Join, Named(4), Joiner(4))).IsDone.ShouldBeTrue();
+
+        Upgrade(world, 1, 2, 3);
+
+        world.History.Values.Last().Formats.ShouldBe(ClusterFormats.Baseline);
+        world.View(Named(1)).FormatsWaiting.Text.ShouldContain("staged");
+    }
+
+    [Fact]
+    public void A_founder_that_lost_its_disk_follows_the_level_without_a_majority()
+    {
+        TopologyWorld world = Founded(FormatLevels.Newest);
+        world.Crash(Named(2));
+        world.Crash(Named(3));
+        world.Wipe(Named(3));
+
+        world.Start(Named(3), formats: FormatLevel.Baseline);
+
+        world.Until(() => world.RingOf(Named(3)).Formats == FormatLevels.Newest, "it has the ring of the others");
+    }
+
+    [Fact]
+    public void A_level_neither_falls_nor_skips_a_step_nor_exceeds_the_release()
+    {
+        ClusterConfiguration held = Founded(FormatLevel.Baseline).History.Values.Last();
+        ClusterConfiguration active = FormatRules.Activate(FormatRules.Requiring(held, FormatLevels.Newest));
+        ClusterConfiguration fallen = active.Following() with { Formats = ClusterFormats.Baseline };
+        ClusterConfiguration unknown = FormatRules.Requiring(active.Following(), FormatLevels.Newest + 1);
+
+        ConfigurationRules.Problems(active).ShouldBeEmpty();
+        ConfigurationRules.CanFollow(held, active).ShouldBeFalse();
+        ConfigurationRules.CanFollow(active, fallen).ShouldBeFalse();
+        ConfigurationRules.WhyNotAdopt(active, fallen).ShouldNotBeNull();
+        ConfigurationCodec.TryDecode(ConfigurationCodec.Encode(unknown), out _).ShouldBeFalse();
+    }
+
+    [Fact]
+    public void The_stored_form_of_a_configuration_with_levels_stays_readable()
+    {
+        byte[] stored = Convert.FromHexString(
+            "04" + "03" + "0700000000000000" + "1001030000" + "01" + "0161" + "000000000000F03F" + "00000000" + "0900000000000000"
+            + "000000" + "000000" + "02020301");
+
+        ConfigurationCodec.TryDecode(stored, out ClusterConfiguration? read).ShouldBeTrue();
+
+        read!.Formats.ShouldBe(new ClusterFormats(FormatLevel.OrderedWrites, FormatLevel.OrderedWrites, 3, 1));
+    }
+
+    private static TopologyWorld Founded(FormatLevel formats)
+    {
+        var world = new TopologyWorld(1, formats: formats);
+        world.Advance(ManyPolls);
+        return world;
+    }
+
+    private static void Upgrade(TopologyWorld world, params int[] nodes)
+    {
+        foreach (int node in nodes)
+        {
+            world.Crash(Named(node));
+            world.Start(Named(node), formats: FormatLevels.Newest);
+            world.Advance(ManyPolls);
+        }
+    }
+
+    private static int EncodingOn(TopologyWorld world, int node) => world.DiskOf(Named(node)).Facts["topology"].Span[0];
+}

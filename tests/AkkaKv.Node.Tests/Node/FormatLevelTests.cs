@@ -1,0 +1,25 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Ring;
+using AkkaKv.Node.Runtime;
+using AkkaKv.Node.Tests.Support;
+using AkkaKv.Wire.Codec;
+using AkkaKv.Wire.Handshake;
+
+namespace AkkaKv.Node.Tests.Node;
+
+public sealed class FormatLevelTests
+{
+    [Fact]
+    public async Task A_new_node_is_ready_at_the_newest_level_and_refuses_older_releases()
+    {
+        await using KvNode node = OpenNode.Of(loops: 2);
+        await OpenNode.WaitReadyAsync(node);
+
+        node.Ring!.Formats.ShouldBe(FormatLevels.Newest);
+        (await node.StatusAsync(default)).Value.Formats.ShouldBe(new FormatStatus(2, 2, CanRollBack: false, ""));
+        Hello older = RawPeer.HelloFrom("b", "a", MessageClass.Control) with { ProtocolMin = 1, ProtocolMax = 6 };
+        (var socket, HelloAnswer answer) = await RawPeer.DialAsync(node.Bind(), older);
+        socket.Dispose();
+        answer.Refusal.ShouldEndWith("b speaks 1 to 6. Upgrade the older node.");
+    }
+}
