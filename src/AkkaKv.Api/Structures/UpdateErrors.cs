@@ -71,6 +71,13 @@ internal static class UpdateErrors
     public static KvError Overflow(int index, string path) =>
         Failed($"Operation {index}: the counter at \"{Shown(path)}\" would exceed 64 bits. {Unchanged} Reset it.");
 
+    public static KvError NotWhole(int index, string path) => Failed(
+        $"Operation {index}: \"{Shown(path)}\" has several numbers, or one that is no whole number of 64 bits. {Unchanged} Set it.");
+
+    public static KvError PlainValue() => Failed(
+        $"The key has a plain value, which the update would discard. {Unchanged} Write it as a structured value first: with the "
+            + "operation \"set\" at the path \"\", or by a PUT with ?merge=json.");
+
     public static KvError Behind() => Failed(
         $"No reachable owner has received all writes that the context covers. {Unchanged} Try again, or read the key and use the new "
             + "context.") with { Retryable = true };

@@ -181,6 +181,8 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         ValueContent? old = step.ContentType == ContentTypes.Update ? Content.KeyOf(step.Key)?.Value : null;
         if ((_updatedBytes += old?.Payload.Length ?? 0) > 2L * BytesMax)
             return UpdateErrors.TooMuchWork(Steps.TakeWhile(other => !ReferenceEquals(other, step)).Count());
+        if (old?.ContentType == ContentTypes.Structured)
+            old = old with { WrittenAtMillis = call.NowMillis };
         WriteEffect effect = old is null ? new WriteEffect(SiblingSet.Empty, 0) : Write(SiblingSet.Empty, old, counter: 1);
         if (effect.Refusal is null)
             effect = Write(effect.Set, value, counter: 2);
@@ -194,6 +196,7 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         new StructuredWrite(value, set.Seen, ReplacesAll: false, new Dot(1, counter), call.NowMillis)
         {
             IsClockAhead = call.IsClockAhead,
+            HasOneValue = true,
             UpdatedBytesMax = valueBytesMax,
             WrittenBytesMax = 3 * BytesMax,
         }.ApplyTo(set);

@@ -29,6 +29,9 @@ internal sealed class Draft(ArraySegment<VersionedValue> entries, Dot dot, long 
     /// <summary>Unix milliseconds.</summary>
     public long NowMillis => nowMillis;
 
+    /// <summary>The time of the new entries that are not bookkeeping, in Unix milliseconds; null for now.</summary>
+    public long? WrittenAtMillis { get; set; }
+
     /// <summary>The UTF-8 of the update's id; empty for none.</summary>
     public ReadOnlyMemory<byte> UpdateId { get; set; }
 
@@ -44,6 +47,9 @@ internal sealed class Draft(ArraySegment<VersionedValue> entries, Dot dot, long 
     /// <summary>True when the key has a visible plain value.</summary>
     public bool HasPlainValue { get; set; }
 
+    /// <summary>True when an operation has replaced or removed the value as a whole.</summary>
+    public bool HasReplacedRoot { get; set; }
+
     /// <summary>The new expiry of the plain value in Unix milliseconds, or 0 for none; null keeps it.</summary>
     public long? PlainExpiryMillis { get; set; }
 
@@ -56,7 +62,8 @@ internal sealed class Draft(ArraySegment<VersionedValue> entries, Dot dot, long 
     public long TrustedNowMillis => IsClockAhead ? throw new RefusedException(UpdateErrors.ClockAhead()) : nowMillis;
 
     /// <summary>Adds an entry; it replaces one that this write has added at the same path.</summary>
-    public void Add(DotView place, ReadOnlyMemory<byte> payload = default) => Add(place, new ValueContent(payload, null, nowMillis));
+    public void Add(DotView place, ReadOnlyMemory<byte> payload = default) =>
+        Add(place, new ValueContent(payload, null, WrittenAtMillis ?? nowMillis));
 
     public void AddBookkeeping(DotView place, ReadOnlyMemory<byte> payload, long expiresAtMillis = 0) =>
         Add(place, new ValueContent(payload, null, nowMillis, expiresAtMillis, IsTombstone: true));

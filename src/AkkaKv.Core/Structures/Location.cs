@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using AkkaKv.Api.Structures;
 
 namespace AkkaKv.Core.Structures;
 
@@ -15,8 +16,9 @@ internal sealed record Location(DotView Slot, DotView? Container, List<Element>?
     public bool IsPastEnd => Index == Elements?.Count;
 
     /// <summary>A token names an element where the slot has a list, and otherwise a field.</summary>
+    /// <param name="takesShownNames">Without a field of its own name, a token may name one as a read shows it: <c>$$set</c>.</param>
     /// <returns>Null when a list has no such index.</returns>
-    public static Location? Find(DotView root, string[] tokens)
+    public static Location? Find(DotView root, string[] tokens, bool takesShownNames = false)
     {
         var found = new Location(root, null, null, 0, 0);
         foreach (string token in tokens)
@@ -36,7 +38,11 @@ internal sealed record Location(DotView Slot, DotView? Container, List<Element>?
             }
             else
             {
-                found = new Location(map[Encoding.UTF8.GetBytes(token)], map, null, 0, found.Depth + 1)
+                DotView field = map[Encoding.UTF8.GetBytes(token)];
+                if (takesShownNames && token is ['$', '$', ..] && !field.Exists
+                    && map[Encoding.UTF8.GetBytes(Notation.Unescape(token))] is { Exists: true } shown)
+                    field = shown;
+                found = new Location(field, map, null, 0, found.Depth + 1)
                 {
                     MissingMaps = map.Exists ? found.MissingMaps : [.. found.MissingMaps, map],
                 };

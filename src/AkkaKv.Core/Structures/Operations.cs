@@ -61,14 +61,16 @@ internal sealed class Operations(Draft draft, Func<VersionedValue, bool> isSeen,
 
     private void Unset(Operation operation)
     {
+        draft.HasReplacedRoot |= operation.Pointer("path") is [];
         if (Find(operation) is { Slot.Exists: true } at)
             _patch.Remove(at, isSeen);
     }
 
     private void Increment(Operation operation)
     {
-        DotView counter = Reach(operation, "by").Slot[Part.Counter];
-        Int128 value = Counters.ValueOf(counter) + operation.Amount;
+        DotView slot = Reach(operation, "by").Slot, counter = slot[Part.Counter];
+        Int128 value = Counters.ValueOf(counter) + operation.Amount
+            + (Scalars.StartOf(Scalars.Of(slot)) ?? throw operation.Failed(UpdateErrors.NotWhole));
         draft.Create(counter);
         if (value != (long)value || !Counters.TryAdd(draft, counter, operation.Amount))
             throw operation.Failed(UpdateErrors.Overflow);
@@ -77,10 +79,11 @@ internal sealed class Operations(Draft draft, Func<VersionedValue, bool> isSeen,
 
     private void Reset(Operation operation)
     {
-        if (Find(operation)?.Slot[Part.Counter] is not { Exists: true } counter)
+        if (Find(operation)?.Slot is not { } slot || !(slot[Part.Counter].Exists || Scalars.Of(slot).Any(Scalars.IsNumber)))
             return;
-        draft.Create(counter);
-        Counters.Reset(draft, counter, isSeen);
+        draft.Create(slot[Part.Counter]);
+        draft.Drop(slot[Part.Register].All, entry => Scalars.IsNumber(entry.Content.Payload) && isSeen(entry));
+        Counters.Reset(draft, slot[Part.Counter], isSeen);
     }
 
     // A member that is there already gets a new dot, so that it survives a concurrent removal.
@@ -118,7 +121,8 @@ internal sealed class Operations(Draft draft, Func<VersionedValue, bool> isSeen,
 
     private void Switch(Operation operation)
     {
-        DotView flag = Reach(operation).Slot[Part.Flag];
+        DotView slot = Reach(operation).Slot, flag = slot[Part.Flag];
+        draft.Drop(slot[Part.Register].All, entry => Scalars.IsBoolean(entry) && isSeen(entry));
         bool enables = operation.Name == "enable";
         draft.Create(flag);
         draft.Drop(flag[Part.Enabled].All, enables ? null : isSeen);

@@ -35,6 +35,9 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     /// <summary>The size of a value that is written whole, and that of an updated one with its bookkeeping.</summary>
     public int WrittenBytesMax { get; init; } = 3 << 20;
 
+    /// <summary>The key has no siblings, so an update cannot keep a plain value beside its own.</summary>
+    internal bool HasOneValue { get; init; }
+
     /// <summary>True when a write needs this class instead of <see cref="SiblingSet.Put"/>.</summary>
     public static bool Concerns(SiblingSet held, ValueContent content) => held.HasPaths || ContentTypes.IsStructured(content.ContentType);
 
@@ -77,6 +80,9 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         SiblingSet plain = VisiblePlainOf(held).Put(replaces, Dot, Content);
         if (isPlain)
             return EffectOf(plain.Seen, [.. plain.Values], draft);
+
+        // A restored value keeps its time, by which readers choose among siblings.
+        draft.WrittenAtMillis = Math.Min(Content.WrittenAtMillis, NowMillis);
         using JsonDocument value = Parse();
         ValueWriter.Write(draft, draft.Root, value.RootElement, depth: 0);
         Finish(draft);
@@ -99,6 +105,14 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             throw new RefusedException(UpdateErrors.TooLarge(draft.Root.BytesOf(isTombstone: false), UpdatedBytesMax));
         if (draft.Bytes > Math.Max(WrittenBytesMax, allBytes))
             throw new RefusedException(UpdateErrors.TooLarge(draft.Bytes, WrittenBytesMax));
+        if (HasOneValue && draft.HasPlainValue)
+        {
+            if (draft.HasReplacedRoot)
+                return EffectOf(held.Seen.With(Dot), [], draft) with { Results = results };
+            if (draft.Root.Exists || (draft.PlainExpiryMillis is null && operations.GetArrayLength() > 0))
+                throw new RefusedException(UpdateErrors.PlainValue());
+        }
+
         VersionedValue[] kept = draft.PlainExpiryMillis is { } atMillis ? [WithExpiry(plain, atMillis)] : [.. plain.Values];
         return EffectOf(held.Seen.With(Dot), kept, draft) with { Results = results };
     }

@@ -37,8 +37,10 @@ internal static class ValueReader
             return;
         }
 
-        ReadOnlyMemory<byte>[] scalars = [.. slot[Part.Register].All.Select(static entry => entry.Content.Payload)
-            .Where(static scalar => !scalar.IsEmpty).DistinctBy(static scalar => Encoding.Latin1.GetString(scalar.Span))];
+        ReadOnlyMemory<byte>[] scalars = Scalars.Of(slot);
+        long? counterStart = scalars.Length > 0 && slot[Part.Counter].Exists ? Scalars.StartOf(scalars) : null;
+        if (counterStart is not null)
+            scalars = Array.FindAll(scalars, static scalar => !Scalars.IsNumber(scalar));
         (Part Part, DotView View)[] containers = [.. slot.Parts()
             .Where(static one => one.Part is Part.Counter or Part.Flag or Part.Set or Part.Map or Part.List && one.View.Exists)];
         bool isConflict = scalars.Length + containers.Length != 1;
@@ -51,7 +53,7 @@ internal static class ValueReader
         foreach (ReadOnlyMemory<byte> scalar in scalars)
             json.WriteRawValue(scalar.Span, skipInputValidation: true);
         foreach ((Part part, DotView view) in containers)
-            WriteContainer(json, part, view);
+            WriteContainer(json, part, view, counterStart ?? 0);
         if (isConflict)
         {
             json.WriteEndArray();
@@ -59,7 +61,7 @@ internal static class ValueReader
         }
     }
 
-    private static void WriteContainer(Utf8JsonWriter json, Part part, DotView view)
+    private static void WriteContainer(Utf8JsonWriter json, Part part, DotView view, long counterStart)
     {
         if (part == Part.List)
         {
@@ -75,7 +77,7 @@ internal static class ValueReader
         {
             case Part.Counter:
                 json.WritePropertyName(Notation.Counter);
-                json.WriteRawValue(Counters.ValueOf(view).ToString(CultureInfo.InvariantCulture));
+                json.WriteRawValue((counterStart + Counters.ValueOf(view)).ToString(CultureInfo.InvariantCulture));
                 break;
             case Part.Flag:
                 json.WriteBoolean(Notation.Flag, view[Part.Enabled].Exists);

@@ -1,0 +1,30 @@
+using System.Globalization;
+using System.Text;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Structures;
+
+/// <summary>The JSON scalars in the register of a slot.</summary>
+/// <remarks>
+/// A whole number beside a counter is the value at which that counter starts. The first increment does not copy it into a total, so it
+/// counts once however many owners increment concurrently, and a removal that has seen it removes it.
+/// </remarks>
+internal static class Scalars
+{
+    /// <summary>Equal concurrent scalars appear once.</summary>
+    public static ReadOnlyMemory<byte>[] Of(DotView slot) => [.. slot[Part.Register].All.Select(static entry => entry.Content.Payload)
+        .Where(static scalar => !scalar.IsEmpty).DistinctBy(static scalar => Encoding.Latin1.GetString(scalar.Span))];
+
+    /// <summary>The value at which a counter beside these scalars starts.</summary>
+    /// <returns>Null for several numbers, and for one that is not whole or exceeds 64 bits.</returns>
+    public static long? StartOf(ReadOnlyMemory<byte>[] scalars) => Array.FindAll(scalars, IsNumber) switch
+    {
+        [] => 0,
+        [var only] when long.TryParse(only.Span, NumberStyles.Float, CultureInfo.InvariantCulture, out long start) => start,
+        _ => null,
+    };
+
+    public static bool IsNumber(ReadOnlyMemory<byte> scalar) => scalar.Span is [(byte)'-' or (>= (byte)'0' and <= (byte)'9'), ..];
+
+    public static bool IsBoolean(VersionedValue entry) => entry.Content.Payload.Span is [(byte)'t' or (byte)'f', ..];
+}
