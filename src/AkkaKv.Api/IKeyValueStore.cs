@@ -66,6 +66,9 @@ public sealed record PutRequest(
 
     /// <summary>The expiry was read from the cluster, so a client must not convert it to a duration by its own clock.</summary>
     internal bool HasStoredExpiry { get; init; }
+
+    /// <summary>When a copied value was first written; null for now. A later time counts as now. Strong keys ignore it.</summary>
+    internal DateTimeOffset? WrittenAt { get; init; }
 }
 
 /// <summary>The limits of a cluster on keys, values and siblings, and of a node on concurrent requests.</summary>

@@ -9,6 +9,7 @@ internal static class KvHeaders
     public const string Expires = "X-AkkaKv-Expires";
     public const string Id = "Idempotency-Key";
     public const string Node = "X-AkkaKv-Node";
+    public const string OriginalTime = "X-AkkaKv-Original-Time";
     public const string Quorum = "X-AkkaKv-Quorum";
     public const string Siblings = "X-AkkaKv-Siblings";
     public const string Tag = "X-AkkaKv-Tag";

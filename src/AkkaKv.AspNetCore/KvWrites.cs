@@ -17,7 +17,9 @@ internal sealed class KvWrites(
 
     public async Task PutAsync(HttpContext context, EntryKey key, KvQuery query)
     {
+        DateTimeOffset? writtenAt = null;
         var problem = ReadHeaders(context.Request.Headers, query, out var seen, out var expiry, out var condition)
+            ?? ReadInstant(context.Request.Headers, KvHeaders.OriginalTime, out writtenAt)
             ?? StructuredBodies.ProblemOf(context.Request, query);
         if (problem is not null)
         {
@@ -50,7 +52,7 @@ internal sealed class KvWrites(
                 seen ??= read.Context;
             }
 
-            var put = new PutRequest(body.Bytes, context.Request.ContentType, seen, expiry, query.LastWriteWins);
+            var put = new PutRequest(body.Bytes, context.Request.ContentType, seen, expiry, query.LastWriteWins) { WrittenAt = writtenAt };
             if (!StructuredBodies.Adapt(context.Request, query, put).TryGetValue(out PutRequest? adapted, out KvError? malformed))
                 await ProblemWriter.WriteAsync(context, Problems.Of(malformed));
             else if (isStrong)
@@ -210,15 +212,21 @@ internal sealed class KvWrites(
                 "ttl", $"the header {KvHeaders.Expires} as well", "the only place for the expiry", null);
         }
 
-        if (life is { } duration)
-            return AddLife(duration, out expiry);
+        return life is { } duration ? AddLife(duration, out expiry) : ReadInstant(headers, KvHeaders.Expires, out expiry);
+    }
+
+    private static ProblemDocument? ReadInstant(IHeaderDictionary headers, string name, out DateTimeOffset? time)
+    {
+        time = null;
+        if (headers[name] is not { Count: > 0 } values)
+            return null;
         if (values.Count > 1 || !InstantText.TryParse(values[0] ?? "", out var instant))
         {
             return Problems.InvalidHeader(
-                KvHeaders.Expires, values.ToString(), "a time as RFC 1123 or ISO 8601 with its offset, as in 2026-11-22T15:52:17Z");
+                name, values.ToString(), "a time as RFC 1123 or ISO 8601 with its offset, as in 2026-11-22T15:52:17Z");
         }
 
-        expiry = instant;
+        time = instant;
         return null;
     }
 

@@ -359,6 +359,7 @@ public sealed class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
             ContentType = put.ContentType,
             Context = put.Context?.ToString(),
             ExpiresAt = put.HasStoredExpiry ? put.ExpiresAt : null,
+            WrittenAt = put.WrittenAt,
             KeyHash = KeyRouting.HashOf(key),
             RequiredHeader = HeaderNames.Siblings,
         };

@@ -31,7 +31,7 @@ internal static class ClientOperations
             .As(Operation.Json, Ref("Siblings")).As("multipart/mixed", Text("binary"))
             .Returns(304, "The ETag has not changed.", OfValue)
             .Returns(404, "The key has no value, or no such sibling.", OfKey).AsProblem().AndHead();
-        Write(api.Add($"PUT {Entry}", "put", "Write a value"), KvQueryScope.Write).With("header", KvHeaders.Expires)
+        Write(api.Add($"PUT {Entry}", "put", "Write a value"), KvQueryScope.Write).With("header", KvHeaders.Expires, KvHeaders.OriginalTime)
             .Note("The body is stored unchanged, with its content type. Without a context it is kept beside all other values.")
             .Takes("text/plain", Text(), "\"hello\"").Takes(KvHeaders.UnnamedContentType, Text("binary")).Takes("*/*", Text("binary"))
             .Returns(204, "W replicas have the value on disk.", OfKey);

@@ -80,7 +80,7 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
         {
             await foreach (KeyPage page in KeyPages.ReadAsync(client, bucket, first: 0, progress, cancellation))
             {
-                deleted += await writer.DeleteAsync(page.Keys.Where(key => !EntryOf(copy, key).Values.Any(writer.IsLive)), cancellation);
+                deleted += await writer.DeleteAsync(page.Keys.Where(key => EntryOf(copy, key).Values.Count == 0), cancellation);
                 progress.Update($"deleted {Shown.Count(deleted)} other keys");
             }
         }
@@ -111,5 +111,5 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
     private static KeyValues EntryOf(ClusterCopy copy, EntryKey key) => new(
         key,
         [.. copy.ValuesOf(key.Bucket, key.Name.Span)
-            .Select(static one => new PutRequest(one.Value, one.ContentType, null, one.ExpiresAt))]);
+            .Select(static one => new PutRequest(one.Value, one.ContentType, null, one.ExpiresAt) { WrittenAt = one.WrittenAt })]);
 }

@@ -30,7 +30,7 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
     /// <summary>The keys that were written.</summary>
     public long Written => Interlocked.Read(ref _written);
 
-    /// <summary>The keys that were left out because all their values have expired.</summary>
+    /// <summary>The keys that are absent now, because all their values have expired.</summary>
     public long Expired => Interlocked.Read(ref _expired);
 
     /// <summary>The keys that the cluster refused, for example for the size of a value. Each was named on standard error.</summary>
@@ -97,9 +97,6 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
         return deleted;
     }
 
-    /// <summary>Whether a value will still be visible when its write arrives.</summary>
-    public bool IsLive(PutRequest value) => value.ExpiresAt is not { } end || end > terminal.Time.GetUtcNow() + Pause;
-
     private static ParallelOptions AtOnce(CancellationToken cancellation) =>
         new() { MaxDegreeOfParallelism = WritesAtOnce, CancellationToken = cancellation };
 
@@ -144,17 +141,30 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
 
     private async ValueTask WriteAsync(KeyValues entry, CancellationToken cancellation)
     {
-        if (!entry.Values.Any(IsLive))
-        {
-            Interlocked.Increment(ref _expired);
-            return;
-        }
-
+        bool isLive = false;
         if (await TryReplaceAsync(entry.Key, PutAsync, cancellation))
-            Interlocked.Increment(ref _written);
+            Interlocked.Increment(ref isLive ? ref _written : ref _expired);
 
-        Task<KvError?> PutAsync(EntrySummary present) =>
-            client.PutSiblingsAsync(entry.Key, entry.Values.Where(IsLive), present.Context, cancellation);
+        // The cluster's clock decides what has expired, so a wrong clock here deletes nothing.
+        async Task<KvError?> PutAsync(EntrySummary present)
+        {
+            // The oldest is first, for a node that gives each value its own time: an older release, or one whose clock is behind.
+            foreach (PutRequest value in entry.Values.OrderBy(static value => value.WrittenAt))
+            {
+                PutRequest exact = value with { HasStoredExpiry = true };
+                KvError? error = await client.PutSiblingsAsync(entry.Key, [exact], present.Context, cancellation);
+                if (error is not null && !RequestErrors.IsExpired(error))
+                    return error;
+                isLive |= error is null;
+            }
+
+            if (!isLive)
+                return present.Found ? (await client.DeleteAsync(entry.Key, present.Context, null, cancellation)).Error : null;
+
+            // A strong key takes an expired value, and is absent then.
+            isLive = !(StrongNames.IsStrong(entry.Key.Bucket) && entry.Values[0].ExpiresAt <= terminal.Time.GetUtcNow());
+            return null;
+        }
     }
 
     // Each attempt reads the context again, which then covers what the attempt before has written.

@@ -80,13 +80,17 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
         }
     }
 
-    // A record that no other owner can heal must not keep the other keys from being saved.
+    // A record that no other owner can heal, or a key that an older node refuses, must not keep the other keys from being saved.
     private void Write(Stream output, EntryKey key, KvResult<EntrySnapshot> read)
     {
-        if (read.Error is { Code: KvErrorCode.DataCorrupt } error)
+        if (read.Error is { Code: KvErrorCode.DataCorrupt or KvErrorCode.InvalidKey } error)
         {
             terminal.Error.WriteLine($"akkakv: {key} is left out: {error.Detail}");
             _failed++;
+        }
+        else if (read.Error is { } failure)
+        {
+            throw new AkkaKvException(failure with { Detail = $"{key}: {failure.Detail}" });
         }
         else if (read.Value.Found)
         {

@@ -52,7 +52,10 @@ internal sealed record ExportedEntry
         return new KeyValues(
             new EntryKey(entry.Bucket, JsonBytes.Read("key", entry.Key, entry.KeyBase64)),
             [.. entry.Siblings.Select(static one =>
-                new PutRequest(JsonBytes.Read("value", one.Value, one.ValueBase64), one.ContentType, ExpiresAt: one.ExpiresAt))]);
+                new PutRequest(JsonBytes.Read("value", one.Value, one.ValueBase64), one.ContentType, ExpiresAt: one.ExpiresAt)
+                {
+                    WrittenAt = one.WrittenAt,
+                })]);
     }
 
     private static ExportedSibling SiblingOf(Sibling sibling)

@@ -29,6 +29,8 @@ internal sealed record CallShape(
 
     public DateTimeOffset? ExpiresAt { get; init; }
 
+    public DateTimeOffset? WrittenAt { get; init; }
+
     public string? Accept { get; init; }
 
     /// <summary>The hash of the call's key, which chooses an owner; null for a call without one key.</summary>

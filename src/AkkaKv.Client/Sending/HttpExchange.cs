@@ -115,6 +115,8 @@ internal sealed class HttpExchange(AkkaKvClientOptions options, TimeProvider tim
             request.Headers.TryAddWithoutValidation(HeaderNames.Context, context);
         if (shape.ExpiresAt is { } expiry)
             request.Headers.TryAddWithoutValidation(HeaderNames.Expires, $"{expiry:O}");
+        if (shape.WrittenAt is { } written)
+            request.Headers.TryAddWithoutValidation(HeaderNames.OriginalTime, $"{written:O}");
         if (shape.Accept is { } accept)
             request.Headers.TryAddWithoutValidation("Accept", accept);
         if (authorization is not null)

@@ -134,7 +134,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         var content = new ValueContent(
             put.Put.Value,
             put.Put.ContentType,
-            context.WallNow.ToUnixTimeMilliseconds(),
+            (put.Put.WrittenAt < context.WallNow ? put.Put.WrittenAt.Value : context.WallNow).ToUnixTimeMilliseconds(),
             put.Put.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0);
 
         // An update may remove all that the owner holds, unless its client has read the key.
@@ -348,7 +348,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     {
         (key, quorum) = (null, default);
         // Check the key first: an invalid key is invalid on every node, and a retry would not help.
-        error = RequestChecks.CheckKey(request.Key, options.Limits) ?? NotReady() ?? NotMember();
+        error = RequestChecks.CheckKey(request.Key, options.Limits, stores: request is GatewayPutRequest) ?? NotReady() ?? NotMember();
         if (error is not null)
             return false;
         key = request.Hashed ?? StoreKey.Holding(request.Key.Bucket, request.Key.Name.Span);

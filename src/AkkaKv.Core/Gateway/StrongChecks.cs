@@ -37,7 +37,8 @@ public static class StrongChecks
             return StrongErrors.Field(index, field);
         if (!StrongNames.RegisterOf(step.Key.Span).SequenceEqual(StrongNames.RegisterOf(request.Steps[0].Key.Span)))
             return StrongErrors.OtherTag(index);
-        return RequestChecks.CheckKey(new EntryKey(request.Bucket, step.Key), limits) ?? step.Kind switch
+        bool stores = step.Kind is StepKind.Put or StepKind.Acquire;
+        return RequestChecks.CheckKey(new EntryKey(request.Bucket, step.Key), limits, stores) ?? step.Kind switch
         {
             StepKind.Put => RequestChecks.CheckPut(new PutRequest(step.Value, step.ContentType), limits, now: default),
             StepKind.Acquire or StepKind.Renew or StepKind.Release when !IsName(step.Owner) => StrongErrors.Owner(index),

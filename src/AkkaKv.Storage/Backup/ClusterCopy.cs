@@ -59,10 +59,17 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     private static long LastWriteOf(SiblingSet set) =>
         set.Values.ToArray().Max(static value => value.Content.IsTombstone ? 0 : value.Content.WrittenAtMillis);
 
-    private static CopiedValue CopyOf(ValueContent content) => new(content.Payload, content.ContentType, content.ExpiryTime());
+    private static CopiedValue CopyOf(ValueContent content) => new(content.Payload, content.ContentType, content.ExpiryTime())
+    {
+        WrittenAt = DateTimeOffset.FromUnixTimeMilliseconds(content.WrittenAtMillis),
+    };
 }
 
 /// <summary>A value in a backup.</summary>
 /// <param name="ContentType">Null when the writer named none.</param>
 /// <param name="ExpiresAt">Null for never.</param>
-public sealed record CopiedValue(ReadOnlyMemory<byte> Value, string? ContentType, DateTimeOffset? ExpiresAt);
+public sealed record CopiedValue(ReadOnlyMemory<byte> Value, string? ContentType, DateTimeOffset? ExpiresAt)
+{
+    /// <summary>By the clock of the node that made the write.</summary>
+    public DateTimeOffset? WrittenAt { get; init; }
+}
