@@ -122,7 +122,7 @@ public static partial class HttpFacade
         kestrel.Limits.RequestHeadersTimeout = options.HeadersTimeout;
         kestrel.Limits.MinRequestBodyDataRate = new MinDataRate(BodyBytesPerSecondMin, TimeSpan.FromSeconds(5));
         kestrel.Limits.MinResponseDataRate = new MinDataRate(ResponseBytesPerSecondMin, TimeSpan.FromSeconds(5));
-        // The body reader checks the exact limit. This larger one also counts the framing of chunks.
-        kestrel.Limits.MaxRequestBodySize = (2L * limits.ValueBytesMax) + HeaderBytesMax;
+        // The body reader checks the exact limit. This larger one also counts the framing: five bytes for a chunk of one.
+        kestrel.Limits.MaxRequestBodySize = (6L * limits.ValueBytesMax) + HeaderBytesMax;
     }
 }

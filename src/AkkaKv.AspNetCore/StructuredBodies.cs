@@ -34,7 +34,7 @@ internal static class StructuredBodies
         }
         catch (Exception malformed) when (malformed is JsonException or ArgumentException)
         {
-            return UpdateErrors.Json(malformed.Message);
+            return UpdateErrors.Json(malformed);
         }
     }
 

@@ -24,14 +24,38 @@ internal static class StrictText
         return text is not null;
     }
 
-    /// <summary>Decodes the content of a text file, which may begin with a byte order mark.</summary>
-    /// <returns>False with the offset of the first byte that is not part of UTF-8.</returns>
+    /// <summary>Decodes the content of a text file: UTF-8, or the encoding of its byte order mark.</summary>
+    /// <returns>False with the offset of the first byte that is not part of that encoding.</returns>
     public static bool TryDecodeFile(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out string? text, out int invalidAt)
     {
+        if (WideEncodingOf(bytes) is { } wide && bytes.StartsWith(wide.Preamble))
+        {
+            try
+            {
+                (text, invalidAt) = (wide.GetString(bytes)[1..], -1);
+                return true;
+            }
+            catch (DecoderFallbackException invalid)
+            {
+                (text, invalidAt) = (null, invalid.Index);
+                return false;
+            }
+        }
+
         int mark = bytes.StartsWith(Encoding.UTF8.Preamble) ? Encoding.UTF8.Preamble.Length : 0;
         invalidAt = TryDecode(bytes[mark..], out text) ? -1 : IndexOfInvalid(bytes);
         return text is not null;
     }
+
+    /// <summary>UTF-16 or UTF-32, by a byte order mark or the zeros of a first character of ASCII; else null.</summary>
+    public static Encoding? WideEncodingOf(ReadOnlySpan<byte> beginning) => beginning switch
+    {
+        [0xFF, 0xFE, 0, 0, ..] or [> 0, 0, 0, 0, ..] => new UTF32Encoding(bigEndian: false, true, throwOnInvalidCharacters: true),
+        [0, 0, 0xFE, 0xFF, ..] or [0, 0, 0, > 0, ..] => new UTF32Encoding(bigEndian: true, true, throwOnInvalidCharacters: true),
+        [0xFF, 0xFE, ..] or [> 0, 0, ..] => new UnicodeEncoding(bigEndian: false, true, throwOnInvalidBytes: true),
+        [0xFE, 0xFF, ..] or [0, > 0, ..] => new UnicodeEncoding(bigEndian: true, true, throwOnInvalidBytes: true),
+        _ => null,
+    };
 
     /// <summary>Encodes as UTF-8.</summary>
     /// <exception cref="ArgumentException">The text has half of a surrogate pair.</exception>

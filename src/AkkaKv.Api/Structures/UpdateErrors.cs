@@ -14,7 +14,8 @@ internal static class UpdateErrors
         "disable", "push", "pop", "splice", "expire",
     ];
 
-    public static KvError Json(string reason) => Invalid($"The body must be JSON, and must not repeat names. {Shown(reason, 300)}");
+    public static KvError Json(Exception malformed) =>
+        Invalid($"The body must be JSON, and must not repeat names. {Shown(JsonErrorText.Of(malformed), 300)}");
 
     public static KvError NotUtf8() => Invalid("The body must be JSON in UTF-8; found other bytes.");
 

@@ -1,6 +1,8 @@
+using System.Globalization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
 using AkkaKv.Api;
 using AkkaKv.Api.Spelling;
 
@@ -12,6 +14,8 @@ internal sealed record ExportedEntry
     private static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Strict)
     {
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
+        PropertyNameCaseInsensitive = true,
+        AllowTrailingCommas = true,
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         Converters = { new ZonedTimeConverter() },
@@ -58,6 +62,25 @@ internal sealed record ExportedEntry
                 })]);
     }
 
+    /// <summary>The cause of a failed <see cref="Read"/>. The library's own texts name classes.</summary>
+    public static string CauseOf(JsonException failure)
+    {
+        string reason = JsonErrorText.ReasonOf(failure);
+        return VisibleText.Of(
+            Says("could not be mapped") ? $"An export has no field {failure.Path}"
+            : Says("missing required") ? "It must have \"bucket\" and \"siblings\""
+            : Says("Duplicate property") ? $"It has {failure.Path} twice"
+            : Says("could not be converted") || Says("nullability") ? $"{failure.Path} must be {TypeAt(failure.Path ?? "$")}"
+            : failure.Path is null or "$" ? reason : $"At {failure.Path}: {reason}");
+
+        bool Says(string text) => reason.Contains(text, StringComparison.Ordinal);
+    }
+
+    private static string TypeAt(string path) =>
+        path is "$" or [.., ']'] ? "an object"
+        : path.EndsWith("siblings", StringComparison.OrdinalIgnoreCase) ? "an array"
+        : path.EndsWith("Base64", StringComparison.OrdinalIgnoreCase) ? "a string in base64" : "a string of whole characters";
+
     private static ExportedSibling SiblingOf(Sibling sibling)
     {
         (string? text, byte[]? bytes) = JsonBytes.Write(sibling.Value.Span);
@@ -74,11 +97,23 @@ internal sealed record ExportedSibling(
     DateTimeOffset? ExpiresAt = null);
 
 /// <summary>Refuses a time without a zone, which would be read in that of the importing machine.</summary>
-internal sealed class ZonedTimeConverter : JsonConverter<DateTimeOffset>
+internal sealed partial class ZonedTimeConverter : JsonConverter<DateTimeOffset>
 {
     public override DateTimeOffset Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        reader.GetDateTime().Kind == DateTimeKind.Unspecified ? throw new JsonException() : reader.GetDateTimeOffset();
+        reader.TokenType == JsonTokenType.String && Time().Match(reader.GetString()!) is { Success: true } time
+        && DateTimeOffset.TryParse(
+            time.Result("${day}T${time}") + (time.Groups["offset"].Success ? time.Groups["offset"].Value : "Z"),
+            CultureInfo.InvariantCulture,
+            out DateTimeOffset instant)
+            ? instant
+            : throw new JsonException("A time must be a string with its zone, as in \"2030-01-31T12:00:00Z\".");
 
     public override void Write(Utf8JsonWriter writer, DateTimeOffset value, JsonSerializerOptions options) =>
         writer.WriteStringValue(value);
+
+    [GeneratedRegex(
+        @"^ *(?<day>\d{4}-\d\d-\d\d)[Tt ](?<time>\d\d:\d\d(:\d\d(\.\d+)?)?) ?([Zz]|UTC|GMT|(?<offset>[+-]\d\d(:?\d\d)?)) *\z",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Time();
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using System.Text.Unicode;
 using AkkaKv.Cli.Load;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
@@ -15,10 +16,14 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
 
     private readonly Argument<string> _file = new("FILE") { Description = "A file of 'akkakv export'; - for standard input." };
     private readonly Option<string?> _resume = EntryWriter.ResumeOption();
+    private readonly EncodingOption _encoding = new();
 
     public Command Build()
     {
-        var command = new Command("import", "Writes the keys of an export. Their values replace the present ones.") { _file, _resume };
+        var command = new Command("import", "Writes the keys of an export. Their values replace the present ones.")
+        {
+            _file, _resume, _encoding,
+        };
         command.SetAction(RunAsync);
         return command;
     }
@@ -31,7 +36,8 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
         await using FileStream? file = path == "-" ? null : File.OpenRead(path);
         using AkkaKvClient client = connection.Connect(parse);
         var writer = new EntryWriter(client, terminal, new ProgressLine(terminal));
-        await writer.WriteAsync(Read(new ByteSource(file ?? terminal.In) { Stop = cancellation }), parse.GetValue(_resume), cancellation);
+        var source = new ByteSource(file ?? terminal.In) { Stop = cancellation, Encoding = _encoding.Read(parse) };
+        await writer.WriteAsync(Read(source), parse.GetValue(_resume), cancellation);
         if (connection.IsJson(parse))
             JsonText.Print(terminal, new { writer.Written, writer.Failed, writer.Expired });
         else
@@ -42,35 +48,34 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
     private static IEnumerable<KeyValues> Read(ByteSource source)
     {
         bool hasKeys = false;
-        using var line = new MemoryStream();
-        for (long number = 1; source.TakeLine(line, LineBytesMax, out bool isTooLong); number++, line.SetLength(0))
+        InputCheck.Require(source.Ahead());
+        foreach ((long number, ReadOnlyMemory<byte> text, bool isTooLong) in new JsonRecords(source, LineBytesMax).Read())
         {
             if (isTooLong)
                 throw new UsageException($"line {number} must have at most {LineBytesMax} bytes; found more");
-            if (Parse(line.GetBuffer().AsSpan(0, (int)line.Length), number) is not { } entry)
-                continue;
+            yield return Parse(text.Span, number, isFirst: !hasKeys);
             hasKeys = true;
-            yield return entry;
         }
 
         if (!hasKeys)
             throw new UsageException("the file is empty, so nothing was imported");
     }
 
-    /// <returns>Null for an empty line.</returns>
-    private static KeyValues? Parse(ReadOnlySpan<byte> line, long number)
+    private static KeyValues Parse(ReadOnlySpan<byte> line, long number, bool isFirst)
     {
-        if (line is [0x1F, 0x8B, ..])
-            throw new UsageException("the file is compressed. Use: gunzip -c FILE | akkakv import -");
+        if (!Utf8.IsValid(line))
+            throw new UsageException($"the import stopped at line {number}: {EncodingOption.NotUtf8}");
         try
         {
-            return line.ContainsAnyExcept(" \t\r"u8) ? ExportedEntry.Read(line) : null;
+            return ExportedEntry.Read(line);
         }
         catch (JsonException failure)
         {
-            string finding = failure.Path is { } place ? $"Something is invalid, unknown or missing at {place}." : failure.Message;
-            string remedy = number == 1 ? "Use 'akkakv load' for other files" : "The import is incomplete. Correct the file, and repeat it";
-            throw new UsageException($"line {number} is not a line of an export. {finding} {remedy}");
+            string remedy = isFirst
+                ? "Correct it, or use 'akkakv load' for other files"
+                : "The import is incomplete. Correct the file, and repeat it";
+            throw new UsageException(
+                $"line {number + (failure.LineNumber ?? 0)} is not a line of an export. {ExportedEntry.CauseOf(failure)}. {remedy}");
         }
     }
 }

@@ -17,6 +17,13 @@ internal sealed class CsvRow(long line, int bytesMax)
     /// <summary>The record as it is in the file, without its line's end.</summary>
     public ReadOnlyMemory<byte> Raw => _raw.WrittenSpan.TrimEnd("\r\n"u8).ToArray();
 
+    /// <summary>True when spaces around a field were skipped.</summary>
+    public bool HasPadding { get; set; }
+
+    /// <summary>True for an empty line, and for the empty row of a spreadsheet. A single quoted field is a record.</summary>
+    public bool IsBlank => Problem is null && !IsTooLong && Fields.TrueForAll(static one => !one.AsSpan().ContainsAnyExcept(" \t"u8))
+        && (Fields.Count > 1 || !_raw.WrittenSpan.Contains((byte)'"'));
+
     public int FieldNumber => Fields.Count + 1;
 
     /// <summary>True when the record is too long, so that the rest of its line is skipped.</summary>
@@ -30,9 +37,10 @@ internal sealed class CsvRow(long line, int bytesMax)
 
     public void Append(int value) => _field.Write([(byte)value]);
 
-    public void EndField()
+    public void EndField(bool trims)
     {
-        Fields.Add(_field.WrittenSpan.ToArray());
+        Fields.Add((trims ? _field.WrittenSpan.TrimEnd(" \t"u8) : _field.WrittenSpan).ToArray());
+        HasPadding |= Fields[^1].Length < _field.WrittenCount;
         _field.ResetWrittenCount();
     }
 

@@ -1,7 +1,7 @@
 namespace AkkaKv.Cli.Load;
 
 /// <summary>
-/// Cuts a CSV file into records and fields as RFC 4180 says: commas, double quotes around a field that holds commas,
+/// Cuts a CSV file into records and fields as RFC 4180 says: separators, double quotes around a field that holds separators,
 /// quotes (doubled) or line breaks. A record ends with CRLF or LF, or with CR where the header does. A record that breaks
 /// these rules carries a problem, and reading continues with the next line.
 /// </summary>
@@ -15,16 +15,20 @@ internal sealed class CsvRowReader(ByteSource source, int recordBytesMax)
     private bool _isHeader = true;
     private bool _endsWithReturn;
 
-    /// <summary>The next record that is not an empty line, or null at the end.</summary>
+    /// <summary>Each of these characters ends a field. There are several only until the header is known.</summary>
+    public string Separators { get; set; } = ",";
+
+    /// <summary>Spaces and tabs outside quotes at the ends of a field are not part of it.</summary>
+    public bool SkipsPadding { get; set; }
+
+    /// <summary>The next record that is not blank, or null at the end.</summary>
     public CsvRow? Next()
     {
         while (source.Peek() != ByteSource.None)
         {
             var row = new CsvRow(_line, recordBytesMax);
             ReadRecord(row);
-            // A quoted empty field is a record; an empty line is not.
-            bool isEmptyLine = row is { Fields: [{ Length: 0 }], Problem: null } && row.Raw.IsEmpty;
-            if (isEmptyLine)
+            if (row.IsBlank)
                 continue;
             _isHeader = false;
             return row;
@@ -36,23 +40,35 @@ internal sealed class CsvRowReader(ByteSource source, int recordBytesMax)
     {
         while (true)
         {
+            SkipPadding(row);
             bool quoted = source.Peek() == '"';
             int end = quoted ? ReadQuoted(row) : ReadPlain(row);
-            row.EndField();
-            if (row.Problem is not null && end == ',')
+            row.EndField(trims: SkipsPadding && !quoted);
+            if ((row.Problem is not null || row.IsTooLong) && IsSeparator(end))
                 end = SkipLine(row);
-            if (end != ',')
+            if (!IsSeparator(end))
                 return;
         }
     }
 
-    /// <summary>Reads up to the comma, the line's end or the file's end, and returns which it was.</summary>
+    private bool IsSeparator(int each) => Separators.Contains((char)each, StringComparison.Ordinal);
+
+    private void SkipPadding(CsvRow row)
+    {
+        while (SkipsPadding && source.Peek() is ' ' or '\t' && !IsSeparator(source.Peek()))
+        {
+            Take(row);
+            row.HasPadding = true;
+        }
+    }
+
+    /// <summary>Reads up to the separator, the line's end or the file's end, and returns which it was.</summary>
     private int ReadPlain(CsvRow row)
     {
         while (true)
         {
             int each = Take(row);
-            if (each is ',' or ByteSource.None || EndsLine(row, ref each))
+            if (IsSeparator(each) || each == ByteSource.None || EndsLine(row, ref each))
                 return each;
             if (row.IsTooLong)
                 return SkipLine(row);
@@ -88,8 +104,9 @@ internal sealed class CsvRowReader(ByteSource source, int recordBytesMax)
 
     private int AfterQuote(CsvRow row)
     {
+        SkipPadding(row);
         int each = Take(row);
-        if (each is ',' or ByteSource.None || EndsLine(row, ref each))
+        if (IsSeparator(each) || each == ByteSource.None || EndsLine(row, ref each))
             return each;
         row.Fail($"field {row.FieldNumber} has text after its closing quote");
         return SkipLine(row);

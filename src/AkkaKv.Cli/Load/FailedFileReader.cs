@@ -9,7 +9,7 @@ namespace AkkaKv.Cli.Load;
 /// Reads the <see cref="FailureFile"/> of an earlier load. Each record is read as in its original file,
 /// so that it has the same key and value.
 /// </summary>
-internal sealed class FailedFileReader(ByteSource source, string keyField, int recordBytesMax) : IRecordReader
+internal sealed class FailedFileReader(ByteSource source, string keyField, int recordBytesMax, char? separator = null) : IRecordReader
 {
     // People edit these files. If a misspelt "header" were ignored, a row of CSV would be read as JSON.
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
@@ -52,7 +52,8 @@ internal sealed class FailedFileReader(ByteSource source, string keyField, int r
         byte[] file = [.. Encoding.UTF8.GetBytes(header), (byte)'\n', .. record];
         try
         {
-            var items = new CsvReader(new ByteSource(new MemoryStream(file), file.Length), keyField, recordBytesMax).Read().ToList();
+            var bytes = new ByteSource(new MemoryStream(file), file.Length);
+            var items = new CsvReader(bytes, keyField, recordBytesMax, new CsvOptions(separator, HeaderLine: 1)).Read().ToList();
             return items is [var only]
                 ? only
                 : LoadItem.Malformed(line.Line, record, $"it has {items.Count} records instead of one") with { Header = header };

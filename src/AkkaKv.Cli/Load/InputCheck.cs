@@ -9,35 +9,16 @@ namespace AkkaKv.Cli.Load;
 internal static class InputCheck
 {
     /// <exception cref="UsageException">The file can't be loaded; the message says what it is and how to convert it.</exception>
-    public static void Require(ReadOnlySpan<byte> beginning, bool isCsv)
+    public static void Require(ReadOnlySpan<byte> beginning)
     {
-        if (Problem(beginning, isCsv) is { } problem)
+        string? problem = beginning switch
+        {
+            [0x1F, 0x8B, ..] => "it is compressed. Pipe 'gunzip -c FILE' into this command, with - as the file",
+            [(byte)'P', (byte)'K', 3, 4, ..] or [0xD0, 0xCF, 0x11, 0xE0, ..] =>
+                "it is a workbook or a ZIP archive. Save it as CSV, or unpack it",
+            _ => beginning[..Math.Min(4, beginning.Length)].Contains((byte)0) ? "it is not text. Save it as UTF-8" : null,
+        };
+        if (problem is not null)
             throw new UsageException($"the file cannot be loaded, and nothing was sent: {problem}");
     }
-
-    private static string? Problem(ReadOnlySpan<byte> beginning, bool isCsv)
-    {
-        if (beginning.StartsWith((ReadOnlySpan<byte>)[0x1F, 0x8B]))
-            return "it is compressed. Use 'gunzip -c FILE | akkakv load - --key FIELD'";
-        if (IsWide(beginning))
-            return "it is UTF-16 or UTF-32 instead of UTF-8. Convert it with 'iconv -f UTF-16 -t UTF-8 FILE'";
-        return isCsv ? null : JsonProblem(beginning);
-    }
-
-    private static string? JsonProblem(ReadOnlySpan<byte> beginning)
-    {
-        var text = beginning.TrimStart(" \t\r\n"u8);
-        if (text.StartsWith("["u8))
-            return "it is a JSON array instead of one object per line. Convert it with 'jq -c .[] FILE'";
-        // JSON has no carriage return within a string, so these are line ends.
-        return text.Contains((byte)'\r') && !text.Contains((byte)'\n') && text.TrimEnd("\r"u8).Contains((byte)'\r')
-            ? "its lines end in CR alone. Convert them with \"tr '\\r' '\\n' < FILE\""
-            : null;
-    }
-
-    /// <summary>A byte order mark of UTF-16 or UTF-32, or a zero byte beside one of the first characters.</summary>
-    private static bool IsWide(ReadOnlySpan<byte> beginning) =>
-        beginning.StartsWith((ReadOnlySpan<byte>)[0xFF, 0xFE])
-        || beginning.StartsWith((ReadOnlySpan<byte>)[0xFE, 0xFF])
-        || beginning[..Math.Min(4, beginning.Length)].Contains((byte)0);
 }

@@ -6,10 +6,7 @@ using AkkaKv.Cli.Shell;
 
 namespace AkkaKv.Cli.Load;
 
-/// <summary>
-/// JSON Lines: one object per line; the value is the unchanged line. A carriage return before the line feed
-/// belongs to the line break. Empty lines are skipped.
-/// </summary>
+/// <summary>The objects of a JSON file, as <see cref="JsonRecords"/> finds them. The value is the object's unchanged text.</summary>
 internal sealed class JsonLinesReader(ByteSource source, string keyField, int recordBytesMax) : IRecordReader
 {
     public long BytesRead => source.Consumed;
@@ -17,17 +14,9 @@ internal sealed class JsonLinesReader(ByteSource source, string keyField, int re
     /// <exception cref="UsageException">The file has no record, as after a failed export.</exception>
     public IEnumerable<LoadItem> Read()
     {
-        long number = 0;
         bool any = false;
-        using var line = new MemoryStream();
-        while (source.TakeLine(line, recordBytesMax, out bool tooLong))
+        foreach ((long number, ReadOnlyMemory<byte> text, bool tooLong) in new JsonRecords(source, recordBytesMax).Read())
         {
-            number++;
-            byte[] bytes = line.ToArray();
-            line.SetLength(0);
-            ReadOnlyMemory<byte> text = bytes.AsMemory(0, bytes.Length > 0 && bytes[^1] == '\r' ? bytes.Length - 1 : bytes.Length);
-            if (!tooLong && !text.Span.ContainsAnyExcept((byte)' ', (byte)'\t'))
-                continue;
             any = true;
             yield return tooLong ? LoadItem.TooLong(number, $"the line is longer than {recordBytesMax} bytes") : Parse(number, text);
         }
@@ -39,7 +28,7 @@ internal sealed class JsonLinesReader(ByteSource source, string keyField, int re
     public LoadItem Parse(long number, ReadOnlyMemory<byte> text)
     {
         if (!Utf8.IsValid(text.Span))
-            return LoadItem.Malformed(number, text, "it has bytes that are not UTF-8");
+            return LoadItem.Malformed(number, text, EncodingOption.NotUtf8);
         try
         {
             return FindKey(text.Span, out string problem) is { } key
@@ -74,6 +63,8 @@ internal sealed class JsonLinesReader(ByteSource source, string keyField, int re
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
             bool isKey = reader.ValueTextEquals(keyField);
+            if (!isKey && key is null && !reader.ValueIsEscaped && reader.GetString() is { } name && CsvHeader.IsAlike(name, keyField))
+                problem = $"it has no field '{keyField}', but '{name}'. Names in JSON are exact: give that one as --key";
             reader.Read();
             if (isKey)
                 key = KeyText(ref reader, ref problem);

@@ -28,9 +28,20 @@ internal sealed class LoadCommand(Terminal terminal, ConnectionFlags connection)
     };
     private readonly Option<string?> _format = new("--format")
     {
-        Description = "failed: the file that an earlier load wrote with --failed. Default: by the file's name, otherwise jsonl.",
+        Description = "failed: the file that an earlier load wrote with --failed. Default: by the file's name and content.",
         HelpName = "jsonl|csv|failed",
     };
+    private readonly Option<string?> _separator = new("--separator")
+    {
+        Description = "The separator of CSV. Default: the comma, semicolon, tab or bar of the header.",
+        HelpName = "CHARACTER",
+    };
+    private readonly Option<int?> _headerLine = new("--header-line")
+    {
+        Description = "The line of the CSV header. Default: the first that names the key.",
+        HelpName = "N",
+    };
+    private readonly EncodingOption _encoding = new();
     private readonly Option<string> _bucket = KeyFlags.BucketOption();
     private readonly QuorumFlags _quorum = new();
     private readonly Option<int> _concurrency = new("--concurrency", "-c")
@@ -80,7 +91,10 @@ internal sealed class LoadCommand(Terminal terminal, ConnectionFlags connection)
         _format.AcceptOnlyFromAmong("jsonl", "csv", "failed");
         command.Arguments.Add(_file);
         Option[] all =
-            [_key, _format, _bucket, _concurrency, _failed, _ackLog, _blind, _retryIndeterminate, _deadline, _giveUpAfter];
+        [
+            _key, _format, _separator, _headerLine, _encoding, _bucket, _concurrency, _failed, _ackLog, _blind, _retryIndeterminate,
+            _deadline, _giveUpAfter,
+        ];
         foreach (Option option in all)
             command.Options.Add(option);
         _quorum.AddTo(command);
@@ -167,22 +181,51 @@ internal sealed class LoadCommand(Terminal terminal, ConnectionFlags connection)
     private IRecordReader Reader(ParseResult parse, string file, Stream stream)
     {
         string key = parse.GetRequiredValue(_key);
-        string format = parse.GetValue(_format) ?? FormatOf(file);
-        var source = new ByteSource(stream);
-        InputCheck.Require(source.Ahead(), isCsv: format == "csv");
-        return format switch
+        CsvOptions csv = CsvOptionsOf(parse);
+        var source = new ByteSource(stream) { Encoding = _encoding.Read(parse) };
+        InputCheck.Require(source.Ahead());
+        return (parse.GetValue(_format) ?? FormatOf(file, source.Ahead())) switch
         {
-            "csv" => new CsvReader(source, key, RecordBytesMax),
-            "failed" => new FailedFileReader(source, key, RecordBytesMax),
+            "csv" => Announced(new CsvReader(source, key, RecordBytesMax, csv)),
+            "failed" when source.Encoding is not null =>
+                throw new UsageException("a file of failed records is always UTF-8. Load the original file with --encoding"),
+            "failed" => new FailedFileReader(source, key, RecordBytesMax, csv.Separator),
+            _ when csv != default => throw new UsageException("--separator and --header-line are for CSV. Add --format csv"),
             _ => new JsonLinesReader(source, key, RecordBytesMax),
         };
     }
 
-    private static string FormatOf(string file)
+    private CsvReader Announced(CsvReader reader)
     {
-        if (file.EndsWith(".csv", StringComparison.OrdinalIgnoreCase))
-            return "csv";
-        return file.EndsWith(".failed.jsonl", StringComparison.Ordinal) ? "failed" : "jsonl";
+        if (reader.Header.Line > 1)
+            terminal.Error.WriteLine($"akkakv: line {reader.Header.Line} is the header; the lines above it are not loaded");
+        if (reader.Header.IsPadded)
+            terminal.Error.WriteLine("akkakv: the header has spaces around its names, so those around unquoted values are removed too");
+        return reader;
+    }
+
+    private CsvOptions CsvOptionsOf(ParseResult parse) => new(
+        parse.GetValue(_separator) switch
+        {
+            null => null,
+            "tab" or "\\t" or "\t" => '\t',
+            [>= ' ' and <= '~' and not '"' and var one] => one,
+            var other => throw new UsageException($"--separator must be tab, or one character of ASCII but no quote; found \"{other}\""),
+        },
+        parse.GetValue(_headerLine) is < 1 and var line
+            ? throw new UsageException($"--header-line must be at least 1; found {line}")
+            : parse.GetValue(_headerLine));
+
+    private static string FormatOf(string file, ReadOnlySpan<byte> beginning)
+    {
+        if (file.EndsWith(".failed.jsonl", StringComparison.Ordinal))
+            return "failed";
+        return Path.GetExtension(file).ToUpperInvariant() switch
+        {
+            ".CSV" or ".TSV" => "csv",
+            ".JSON" or ".JSONL" or ".NDJSON" => "jsonl",
+            _ => JsonRecords.IsLikely(beginning) ? "jsonl" : "csv",
+        };
     }
 
     private static void RequireDifferent(params string?[] paths)

@@ -63,7 +63,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or ArgumentOutOfRangeException)
         {
             // The JSON library throws the last two for a lone surrogate, and for an exponent that it cannot compare.
-            return new WriteEffect(held, 0, Refusal: UpdateErrors.Json(malformed.Message));
+            return new WriteEffect(held, 0, Refusal: UpdateErrors.Json(malformed));
         }
     }
 

@@ -61,6 +61,8 @@ public static class OptionsReader
 
         var value = setting with { Name = known.Name };
         var rule = isEmbedded && known.Definition.Rule == SettingRule.HttpUrl ? SettingRule.ProgramUrl : known.Definition.Rule;
+        if (!known.Definition.Secret)
+            value = value with { Text = rule.Normalize(value.Text) };
         if (known.Definition.Secret && SecretFile.Resolve(ref value) is { } unreadable)
             errors.Add(unreadable);
         else if (!(known.Definition.Secret ? StrictText.IsIntact(value.Text) : StrictText.IsName(value.Text)))

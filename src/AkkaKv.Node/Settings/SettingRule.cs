@@ -79,6 +79,20 @@ internal sealed partial record SettingRule(string Required, Func<string, bool> H
         "one of " + string.Join(", ", words),
         text => words.Contains(text, StringComparer.OrdinalIgnoreCase));
 
+    /// <summary>The spelling that the rule takes for a text with padding, or for a number such as 8.5E+00; else the text.</summary>
+    public string Normalize(string text)
+    {
+        if (Holds(text))
+            return text;
+        string plain = text.Trim(' ');
+
+        // 1.000 is a thousand in many countries.
+        bool isAmbiguous = plain is [.., '.', '0', '0', '0'];
+        if (!isAmbiguous && decimal.TryParse(plain, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal number))
+            plain = number.ToString("0.############################", CultureInfo.InvariantCulture);
+        return Holds(text.Trim(' ')) ? text.Trim(' ') : Holds(plain) ? plain : text;
+    }
+
     /// <summary>The two halves of host:port, or null.</summary>
     public static (string Host, int Port)? Split(string text)
     {

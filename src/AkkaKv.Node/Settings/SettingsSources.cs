@@ -39,7 +39,7 @@ internal static class SettingsSources
         catch (Exception malformed) when (malformed is JsonException or InvalidOperationException)
         {
             // Half of a surrogate pair, as in "\ud800", is an InvalidOperationException.
-            errors.Add($"The file {path} must be JSON; {malformed.Message}");
+            errors.Add($"The file {path} must be JSON; {JsonErrorText.Of(malformed)}");
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {

@@ -24,15 +24,15 @@ public sealed class ForeignInputTests : IDisposable
         { "a.jsonl", "\n  \n"u8.ToArray(), "is empty" },
         { "a.csv", [], "is empty" },
         { "a.csv", [0xEF, 0xBB, 0xBF], "is empty" },
-        { "a.jsonl", Encoding.Unicode.GetBytes("\uFEFF{\"id\":1}\n"), "UTF-16" },
-        { "a.jsonl", Encoding.BigEndianUnicode.GetBytes("{\"id\":1}\n"), "UTF-16" },
-        { "a.csv", Encoding.Unicode.GetBytes("\uFEFFid,x\n1,a\n"), "UTF-16" },
-        { "a.csv", Encoding.UTF32.GetBytes("id,x\n1,a\n"), "UTF-16" },
-        { "a.csv", Encoding.Latin1.GetBytes("id,größe\n1,a\n"), "not UTF-8" },
-        { "a.csv", "id;x\n1;a\n"u8.ToArray(), "no such field. Its fields are id;x" },
-        { "a.jsonl", "[{\"id\":1},{\"id\":2}]"u8.ToArray(), "JSON array" },
-        { "a.json", "[\n{\"id\":1},\n{\"id\":2}\n]\n"u8.ToArray(), "JSON array" },
-        { "a.jsonl", "{\"id\":1}\r{\"id\":2}\r"u8.ToArray(), "CR alone" },
+        { "a.csv", Encoding.Latin1.GetBytes("id,größe\n1,a\n"), "--encoding windows-1252" },
+        { "a.csv", [0xFF, 0xFE, 0, 0xDC, 0x41, 0], "not valid in its encoding at byte 2" },
+        { "a.csv", "id:x\n1:a\n"u8.ToArray(), "--separator" },
+        { "a.csv", "a;b\n1;2\n"u8.ToArray(), "Its fields are a, b" },
+        { "a.csv", "ID,Id\n1,2\n"u8.ToArray(), "Its fields are ID, Id" },
+        { "a.csv", "column,type\nid,int\nx,text\n"u8.ToArray(), "--header-line 2" },
+        { "a.xlsx", [0x50, 0x4B, 3, 4, 20, 0], "workbook" },
+        { "a.json", "[]"u8.ToArray(), "is empty" },
+        { "a.json", "[\n"u8.ToArray(), "cut off" },
         { "a.jsonl", Compressed("{\"id\":1}\n"), "compressed" },
     };
 
@@ -53,11 +53,25 @@ public sealed class ForeignInputTests : IDisposable
     [Theory]
     [InlineData("id,x\r1,a\r2,b\r")]
     [InlineData("\uFEFFid,x\r\n1,a\r\n2,b")]
-    public async Task Line_ends_and_the_byte_order_mark_of_other_systems_are_understood(string text)
+    [InlineData("id;x\n1;a\n2;b")]
+    [InlineData("sep=;\n\"id\";\"x\"\n1;a\n2;b")]
+    [InlineData("id|x\n1|a\n2|b")]
+    [InlineData("id , \"x\" \n 1, a \n2 , \"b\" ")]
+    [InlineData(",ID,x,,\n,1,a,,\n,,,,\n,\n  \n,2,b")]
+    [InlineData("The \"best\", by id;\n;\nid;x\n1;a\n2;b")]
+    [InlineData("Made,today\nid,x\n1,a\n2,b", "utf-8", "--header-line=2")]
+    [InlineData("id:x\n1:a\n2:b", "utf-8", "--separator=:")]
+    [InlineData("Größen\nid,x\n1,a\n2,b", "latin1", "--encoding=windows-1252")]
+    [InlineData("\uFEFFid\tx\r\n1\ta\r\n2\tb\r\n", "utf-16")]
+    [InlineData("id,x\n1,a\n2,b", "utf-32")]
+    [InlineData("{'id':'1','x':'a'}\r{'id':'2','x':'b'}\r", "utf-16BE")]
+    [InlineData("{'id':'1','x':'a'}\n\uFEFF{'id':'2','x':'b'}")]
+    [InlineData("[\n  {'id':'1','x':'a'},\n  {'id':'2','x':'b'}\n]\n")]
+    public async Task A_file_as_people_save_it_loads_like_a_clean_one(string text, string encoding = "utf-8", string option = "--blind")
     {
-        string file = _scratch.Write("a.csv", Encoding.UTF8.GetBytes(text));
+        string file = _scratch.Write("a.txt", Encoding.GetEncoding(encoding).GetBytes(text.Replace('\'', '"')));
 
-        var load = await CliRun.AgainstAsync(_store, "load", file, "--key", "id");
+        var load = await CliRun.AgainstAsync(_store, "load", file, "--key", "id", option);
 
         load.Code.ShouldBe(ExitCode.Ok, load.Error);
         _store.Texts("/kv/default/1").ShouldBe(["{\"id\":\"1\",\"x\":\"a\"}"]);

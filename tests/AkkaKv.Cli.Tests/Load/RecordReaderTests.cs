@@ -175,6 +175,25 @@ public sealed class RecordReaderTests
         }
     }
 
+    [Theory]
+    [InlineData("id,x\n1, a;b ", """{"id":"1","x":" a;b "}""")]
+    [InlineData("id; x\n1; \" 1,5 \"", """{"id":"1","x":" 1,5 "}""")]
+    [InlineData(",id,\n0,1,", """{"":"0","id":"1"}""")]
+    public void Detection_removes_no_data(string file, string value) => Text(Csv(file).ShouldHaveSingleItem()).ShouldBe(value);
+
+    [Fact]
+    public void Braces_and_quotes_in_strings_do_not_end_an_indented_object() =>
+        JsonLines("{\n \"id\": \"}\\\"\\\\\", \"x\": {}\n}\n{\n \"id\": 2\n}").Select(each => (each.Line, each.Key!))
+            .ShouldBe([(1L, "}\"\\"), (4L, "2")]);
+
+    [Fact]
+    public void A_character_may_be_split_between_two_reads()
+    {
+        var source = new ByteSource(new MemoryStream(Encoding.Unicode.GetBytes("\uFEFFid\n😀ü😀😀")), bufferBytes: 5);
+
+        new CsvReader(source, "id", 100).Read().ToList().ShouldHaveSingleItem().Key.ShouldBe("😀ü😀😀");
+    }
+
     private static List<LoadItem> JsonLines(string text, int recordBytesMax = 1_000_000) =>
         [.. new JsonLinesReader(new ByteSource(new MemoryStream(Encoding.UTF8.GetBytes(text))), "id", recordBytesMax).Read()];
 

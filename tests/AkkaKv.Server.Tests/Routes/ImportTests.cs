@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Cli.Tests.Shell;
@@ -58,14 +59,56 @@ public sealed class ImportTests(ServedNode served)
         (await ReadAsync("import")).ShouldHaveSingleItem().Value.ToArray().ShouldBe("live"u8.ToArray());
     }
 
+    [Theory]
+    [InlineData("[#,\n#]", "2120-01-01 00:00:00Z")]
+    [InlineData("#\r#\r", "2120-01-01 01:00:00+01")]
+    [InlineData("\uFEFF#\r\n\r\n#", "2120-01-01 00:00 UTC")]
+    public async Task An_export_that_another_program_has_saved_is_read(string form, string time)
+    {
+        string line = $$"""{"Bucket":"saved","key":"k","siblings":[{"value":"v","expiresAt":"{{time}}"}]}""";
+
+        (await RunAsync(form.Replace("#", line, StringComparison.Ordinal))).Out.ShouldContain("imported 2 keys");
+
+        (await ReadAsync("saved")).ShouldHaveSingleItem().ExpiresAt.ShouldBe(January.AddYears(100));
+    }
+
+    [Theory]
+    [InlineData("""{"id":1}""", "no field $.id")]
+    [InlineData("""{"key":"k"}""", "must have \"bucket\"")]
+    [InlineData("""{"key":1}""", "$.key must be a string")]
+    [InlineData("""{"bucket":null}""", "$.bucket must be a string")]
+    [InlineData("""{"key":"k","key":"l"}""", "twice")]
+    [InlineData("""{"siblings":[{"expiresAt":"2120-01-01 00:00"}]}""", "expiresAt: A time must be a string with its zone")]
+    public async Task A_refusal_names_the_cause(string line, string cause) => (await RunAsync(line)).Error.ShouldContain(cause);
+
+    [Fact]
+    public async Task The_largest_value_may_arrive_in_chunks_of_one_byte()
+    {
+        await using RoutesServer server = await RoutesServer.StartAsync(served.Facade());
+        using var connection = new TcpClient();
+        await connection.ConnectAsync("127.0.0.1", server.Http.BaseAddress!.Port);
+        using var response = new StreamReader(connection.GetStream());
+
+        await connection.GetStream().WriteAsync(Encoding.ASCII.GetBytes(
+            "PUT /kv/chunks/k HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n"
+            + string.Concat(Enumerable.Repeat("1\r\nx\r\n", 1 << 20)) + "0\r\n\r\n"));
+
+        (await response.ReadLineAsync()).ShouldBe("HTTP/1.1 204 No Content");
+        (await ReadAsync("chunks")).ShouldHaveSingleItem().Value.Length.ShouldBe(1 << 20);
+    }
+
     private async Task<IReadOnlyList<Sibling>> ReadAsync(string bucket) =>
         (await served.Node.GetAsync(EntryKey.FromText(bucket, "k"))).Value.Siblings;
 
-    private async Task<string> ImportAsync(string bucket, string siblings)
+    private async Task<CliRun> RunAsync(string file)
     {
         await using RoutesServer server = await RoutesServer.StartAsync(served.Facade());
-        byte[] line = Encoding.UTF8.GetBytes($$"""{"bucket":"{{bucket}}","key":"k","siblings":[{{siblings}}]}""");
-        CliRun run = await CliRun.RunAsync(["import", "-", "-e", server.App.Urls.Single()], line, time: TimeProvider.System);
+        return await CliRun.RunAsync(["import", "-", "-e", server.App.Urls.Single()], Encoding.UTF8.GetBytes(file), time: TimeProvider.System);
+    }
+
+    private async Task<string> ImportAsync(string bucket, string siblings)
+    {
+        CliRun run = await RunAsync($$"""{"bucket":"{{bucket}}","key":"k","siblings":[{{siblings}}]}""");
         run.Code.ShouldBe(0, run.Error);
         return run.Out;
     }
