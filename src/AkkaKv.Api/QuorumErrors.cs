@@ -160,7 +160,10 @@ public static class QuorumErrors
 
     private static KvError NotSent(string required, int needed, int got, IReadOnlyList<string> missing) => new(
         KvErrorCode.NotEnoughReplicas,
-        $"{required} Unreachable: {string.Join(", ", missing)}. Nothing was sent. Try again when they are back, or use a smaller quorum.",
+        missing.Count == 0
+            ? $"{required} The cluster has too few members for this quorum. Nothing was sent. Add nodes, or use a smaller quorum."
+            : $"{required} Unreachable: {string.Join(", ", missing)}. Nothing was sent. Try again when they are back, "
+                + "or use a smaller quorum.",
         KvOutcome.NotAttempted,
         Retryable: true,
         needed,

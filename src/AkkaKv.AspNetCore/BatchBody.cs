@@ -37,7 +37,8 @@ internal static class BatchBody
     }
 
     /// <summary>The start of a message, which may quote a name of any length.</summary>
-    public static string ReasonOf(JsonException error) => string.Concat(error.Message.EnumerateRunes().Take(ReasonCharsMax)).TrimEnd('.');
+    public static string ReasonOf(JsonException error) =>
+        string.Concat(JsonErrorText.Of(error).EnumerateRunes().Take(ReasonCharsMax)).TrimEnd('.');
 }
 
 /// <summary>One key of a batch. Its methods throw a <see cref="JsonException"/> for a missing, invalid or needless name.</summary>

@@ -10,6 +10,7 @@ internal static class KvHeaders
     public const string Id = "Idempotency-Key";
     public const string Node = "X-AkkaKv-Node";
     public const string OriginalTime = "X-AkkaKv-Original-Time";
+    public const string Problem = "X-AkkaKv-Problem";
     public const string Quorum = "X-AkkaKv-Quorum";
     public const string Siblings = "X-AkkaKv-Siblings";
     public const string Tag = "X-AkkaKv-Tag";

@@ -36,7 +36,7 @@ internal static class OrderReader
         }
         catch (JsonException malformed)
         {
-            return (null, Problems.OrderMalformed(malformed.Message));
+            return (null, Problems.OrderMalformed(BatchBody.ReasonOf(malformed)));
         }
     }
 }

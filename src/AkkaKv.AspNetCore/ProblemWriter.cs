@@ -8,6 +8,10 @@ internal static class ProblemWriter
     private const string ContentType = "application/problem+json";
     private const string Bearer = "Bearer realm=\"AkkaKv\"";
     private const string Basic = "Basic realm=\"AkkaKv\", charset=\"UTF-8\"";
+
+    // Proxies have about 4 KiB for all headers of a response.
+    private const int HeaderProblemBytesMax = 2048;
+
     private static readonly byte[] NeverWritten = Encode(Problems.NotFound(deleted: false));
     private static readonly byte[] WasDeleted = Encode(Problems.NotFound(deleted: true));
 
@@ -24,7 +28,10 @@ internal static class ProblemWriter
             response.Headers.WWWAuthenticate = new(context.Request.Headers.XRequestedWith.Count > 0 ? [Bearer] : [Bearer, Basic]);
         if (problem.Status is 408 or 413 && !HttpProtocol.IsHttp2(context.Request.Protocol))
             response.Headers.Connection = "close";
-        return WriteAsync(context, problem.Status, Encode(problem));
+        byte[] body = Encode(problem);
+        if (HttpMethods.IsHead(context.Request.Method) && problem.Status != 404 && body.Length <= HeaderProblemBytesMax)
+            response.Headers[KvHeaders.Problem] = Convert.ToBase64String(body);
+        return WriteAsync(context, problem.Status, body);
     }
 
     /// <summary>Writes the response for a key without a value. Its bytes are made once, because misses are common.</summary>

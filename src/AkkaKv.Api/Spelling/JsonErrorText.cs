@@ -6,9 +6,11 @@ namespace AkkaKv.Api.Spelling;
 internal static class JsonErrorText
 {
     /// <summary>The reason with its place.</summary>
-    public static string Of(Exception malformed) => malformed is JsonException { LineNumber: { } line, BytePositionInLine: { } column }
-        ? $"{ReasonOf(malformed)} (line {line + 1}, byte {column + 1})."
-        : malformed.Message;
+    public static string Of(Exception malformed) =>
+        malformed is JsonException { LineNumber: { } line, BytePositionInLine: { } column, Path: var path }
+        && malformed.Message.Contains(" LineNumber: ", StringComparison.Ordinal)
+            ? $"{ReasonOf(malformed)} ({(path is null ? "" : $"{path}, ")}line {line + 1}, byte {column + 1})."
+            : malformed.Message;
 
     /// <summary>The reason without its place and without a full stop.</summary>
     public static string ReasonOf(Exception malformed) =>

@@ -80,7 +80,7 @@ internal sealed class Operation(JsonObject json, Schemas schemas)
         foreach (int status in statuses)
         {
             string[] headers = status switch { 429 or 503 => ["Retry-After"], 401 => ["WWW-Authenticate"], _ => [] };
-            Returns(status, MeaningOf(status), headers).AsProblem();
+            Returns(status, MeaningOf(status), [.. headers, KvHeaders.Problem]).AsProblem();
         }
 
         return this;

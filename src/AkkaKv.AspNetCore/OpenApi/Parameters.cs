@@ -23,6 +23,7 @@ internal static class Parameters
         KvHeaders.Id => Of(Text(), "In a strong bucket, a write that is repeated with this key takes effect once."),
         KvHeaders.Node => Of(Text(), "The name of the node that responds."),
         KvHeaders.OriginalTime => Of(Text("date-time"), "When a copied value was first written. A strong bucket ignores it."),
+        KvHeaders.Problem => Of(Text(), "For HEAD: the problem, in base64."),
         KvHeaders.Quorum => Of(Text(), "As in `n=3 w=2 got=2 overlapping=true`."),
         KvHeaders.Siblings => Of(Number(0, int.MaxValue), "The number of the key's concurrent values."),
         KvHeaders.WrittenAt => Of(Text("date-time"), "By the clock of the node that wrote the value."),

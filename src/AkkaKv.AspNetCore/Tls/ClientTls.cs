@@ -24,6 +24,9 @@ internal sealed class ClientTls(NodeCertificates certificates, IAkkaKvNode node,
     private const byte HandshakeRecord = 0x16;
     private const string HttpHint = "This port requires TLS. Use https://.\n";
 
+    private static readonly string ProblemHeader = "X-AkkaKv-Problem: " + Convert.ToBase64String(
+        """{"type":"urn:akkakv:problem:tls-required","detail":"This port requires TLS. Use https://."}"""u8);
+
     /// <summary>Connection middleware.</summary>
     public ConnectionDelegate Secure(ConnectionDelegate serve) => async connection =>
     {
@@ -132,7 +135,7 @@ internal sealed class ClientTls(NodeCertificates certificates, IAkkaKvNode node,
     private static string HintOf(string protocol) => protocol switch
     {
         OpenConnection.Http =>
-            $"HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Length: {HttpHint.Length}\r\n\r\n{HttpHint}",
+            $"HTTP/1.1 400 Bad Request\r\nConnection: close\r\n{ProblemHeader}\r\nContent-Length: {HttpHint.Length}\r\n\r\n{HttpHint}",
         "redis" => "-ERR This port requires TLS. Use rediss:// or redis-cli --tls.\r\n",
         _ => "CLIENT_ERROR This port requires TLS.\r\n",
     };

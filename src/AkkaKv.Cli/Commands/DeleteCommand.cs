@@ -46,7 +46,7 @@ internal sealed class DeleteCommand(Terminal terminal, ConnectionFlags connectio
         }
         var result = await client.DeleteAsync(key, context, options, cancellation);
         if (result.ValueOrDefault is { } receipt)
-            await _context.WriteAsync(parse, receipt.Context, terminal, cancellation);
+            await _context.WriteAfterChangeAsync(parse, receipt.Context, terminal, cancellation);
         return new WriteReport(terminal, json).PrintDelete(key, result);
     }
 }

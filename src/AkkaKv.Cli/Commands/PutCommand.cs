@@ -70,7 +70,7 @@ internal sealed class PutCommand(Terminal terminal, ConnectionFlags connection)
             ? await client.ReplaceAsync(key, put, options, cancellation)
             : await client.PutAsync(key, put, options, cancellation);
         if (result.ValueOrDefault is { } receipt)
-            await _context.WriteAsync(parse, receipt.Context, terminal, cancellation);
+            await _context.WriteAfterChangeAsync(parse, receipt.Context, terminal, cancellation);
         return new WriteReport(terminal, connection.IsJson(parse)).PrintPut(key, result);
     }
     private bool? LastWriteWinsOf(ParseResult parse) => (parse.GetValue(_lww), parse.GetValue(_noLww)) switch

@@ -57,7 +57,7 @@ internal sealed class UpdateCommand(Terminal terminal, ConnectionFlags connectio
         using var client = connection.Connect(parse);
         KvResult<WriteReceipt> result = await client.PutAsync(key, put, _quorum.Read(parse), cancellation);
         if (result.ValueOrDefault is { } receipt)
-            await _context.WriteAsync(parse, receipt.Context, terminal, cancellation);
+            await _context.WriteAfterChangeAsync(parse, receipt.Context, terminal, cancellation);
         return new WriteReport(terminal, connection.IsJson(parse)).PrintUpdate(key, result);
     }
 

@@ -26,8 +26,11 @@ internal sealed class ContextFlags
 
     public bool IsGiven(ParseResult parse) => parse.GetValue(_context) is not null;
 
+    /// <summary>The context for a write. Also checks --context-out, while a refusal still means that nothing has changed.</summary>
     public async Task<CausalContext?> ReadAsync(ParseResult parse, CancellationToken cancellation)
     {
+        if (parse.GetValue(_contextOut) is { } output)
+            RequireWritable(output);
         if (parse.GetValue(_context) is not { } given)
             return null;
         string text = given;
@@ -54,6 +57,36 @@ internal sealed class ContextFlags
             await terminal.Error.WriteLineAsync(
                 $"akkakv: {file} was not written, because the response has no context: the key was never written, or it holds values that "
                 + "were not read.");
+    }
+
+    /// <summary>As <see cref="WriteAsync"/>, but a failure is only a warning: a script must not repeat the write because of it.</summary>
+    public async Task WriteAfterChangeAsync(ParseResult parse, CausalContext? context, Terminal terminal, CancellationToken cancellation)
+    {
+        try
+        {
+            await WriteAsync(parse, context, terminal, cancellation);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            await terminal.Error.WriteLineAsync($"akkakv: the key was changed, but --context-out was not written: {failure.Message}");
+        }
+    }
+
+    private static void RequireWritable(string path)
+    {
+        try
+        {
+            // A file without a length may be a pipe, whose reader would take the closing for its end.
+            var file = new FileInfo(path);
+            if (!file.Exists)
+                File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write, FileShare.ReadWrite, FileOptions.DeleteOnClose).Dispose();
+            else if (file is { Length: > 0, LinkTarget: null })
+                File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite).Dispose();
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new UsageException($"--context-out {path} cannot be written, so nothing was sent: {failure.Message}");
+        }
     }
 
     // Empty for a file that is too long for a context, or is not UTF-8. It may be a device without an end.

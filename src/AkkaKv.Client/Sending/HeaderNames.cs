@@ -7,6 +7,7 @@ internal static class HeaderNames
     public const string Node = "X-AkkaKv-Node";
     public const string Context = "X-AkkaKv-Context";
     public const string OriginalTime = "X-AkkaKv-Original-Time";
+    public const string Problem = "X-AkkaKv-Problem";
     public const string Quorum = "X-AkkaKv-Quorum";
     public const string Coordinator = "X-AkkaKv-Coordinator";
     public const string Siblings = "X-AkkaKv-Siblings";

@@ -5,7 +5,7 @@ namespace AkkaKv.Client.Sending;
 
 /// <summary>
 /// Reads a failed response: problem details (RFC 9457) whose type is <c>urn:akkakv:problem:&lt;slug&gt;</c>. Without them
-/// (a HEAD, a proxy, another server) the status decides, and a write is indeterminate unless the status excludes an effect.
+/// (a proxy, another server) the status decides, and a write is indeterminate unless the status excludes an effect.
 /// </summary>
 internal static class ProblemReader
 {
@@ -13,7 +13,12 @@ internal static class ProblemReader
 
     public static KvError Read(Received received, bool isRead)
     {
-        if (received.Body.Length > 0 && received.HasMediaType("application/") && TryParse(received, isRead, out var error))
+        if (received.Body.Length > 0 && received.HasMediaType("application/") && TryParse(received.Body, received, isRead, out var error))
+            return error!;
+
+        // The response to a HEAD has no body.
+        if (received.Header(HeaderNames.Problem) is { } header && new byte[header.Length] is var json
+            && Convert.TryFromBase64String(header, json, out int length) && TryParse(json.AsMemory(0, length), received, isRead, out error))
             return error!;
         return ClientErrors.OfStatus(received.Endpoint, received.Status, isRead);
     }
@@ -25,12 +30,12 @@ internal static class ProblemReader
             ? Parse(problem, type[TypePrefix.Length..], received, isRead)
             : throw new JsonException("the error of a key has no known type");
 
-    private static bool TryParse(Received received, bool isRead, out KvError? error)
+    private static bool TryParse(ReadOnlyMemory<byte> json, Received received, bool isRead, out KvError? error)
     {
         error = null;
         try
         {
-            using var document = JsonDocument.Parse(received.Body);
+            using var document = JsonDocument.Parse(json);
             var root = document.RootElement;
             if (root.ValueKind != JsonValueKind.Object
                 || Text(root, "type") is not { } type

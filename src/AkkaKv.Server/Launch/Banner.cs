@@ -20,10 +20,10 @@ internal static class Banner
         text.Append("\nPut a value on one node and read it from another:\n\n");
         text.Append($"  curl{curl} -i -X PUT -H 'Content-Type: text/plain' --data 'hello' {first}/kv/demo/greeting\n");
         text.Append($"  curl{curl} -i {last}/kv/demo/greeting\n");
-        text.Append("\nOr use the command line, akkakv, from a checkout:\n\n");
-        text.Append("  dotnet publish src/AkkaKv.Cli -o artifacts/cli\n");
-        text.Append($"  artifacts/cli/akkakv get greeting --bucket demo --endpoint {last}{akkakv}\n");
-        text.Append($"  artifacts/cli/akkakv status --endpoint {first}{akkakv}\n");
+        (string install, string tool) = CommandLineOf(AppContext.BaseDirectory);
+        text.Append($"\nOr use the command line, akkakv{install}\n");
+        text.Append($"  {tool} get greeting --bucket demo --endpoint {last}{akkakv}\n");
+        text.Append($"  {tool} status --endpoint {first}{akkakv}\n");
         if (nodes[0].Plan.RedisPort is { } redis)
         {
             text.Append($"\nOr any Redis client, at ports {redis} to {nodes[^1].Plan.RedisPort}:\n\n");
@@ -34,6 +34,18 @@ internal static class Banner
             text.Append($"\nOr a memcached client with the text protocol, at ports {memcached} to {nodes[^1].Plan.MemcachedPort}.\n");
         text.Append("\nStop with Ctrl-C.\n");
         return text.ToString();
+    }
+
+    /// <summary>How the user of a server in this directory gets the command line, and its name then.</summary>
+    public static (string Install, string Tool) CommandLineOf(string serverDirectory)
+    {
+        for (string? folder = serverDirectory; folder is not null; folder = Path.GetDirectoryName(folder))
+        {
+            if (Directory.Exists(Path.Combine(folder, "src", "AkkaKv.Cli")))
+                return (", from a checkout:\n\n  dotnet publish src/AkkaKv.Cli -o artifacts/cli", "artifacts/cli/akkakv");
+        }
+
+        return (", from the package AkkaKv.Cli:\n", "akkakv");
     }
 
     /// <summary>One line about the end of a node and its restart.</summary>

@@ -17,6 +17,18 @@ public sealed class KeyCommandTests : IDisposable
         _scratch.Dispose();
     }
 
+    [Theory]
+    [InlineData("put k v")]
+    [InlineData("update k increment")]
+    [InlineData("del k")]
+    public async Task An_unwritable_file_for_the_context_is_refused_before_the_write(string command)
+    {
+        var run = await CliRun.AgainstAsync(_store, [.. command.Split(' '), "--context-out", _scratch.File("missing/context")]);
+
+        (run.Code, _store.KeyCount).ShouldBe((ExitCode.Usage, 0));
+        run.Error.ShouldContain("nothing was sent");
+    }
+
     [Fact]
     public async Task Put_and_get_carry_any_bytes()
     {
