@@ -26,6 +26,9 @@ internal static class EntityTags
         return Of("siblings-" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..HashChars]);
     }
 
+    /// <summary>The ETag of several values as JSON. Two representations must not share a strong one (RFC 9110, section 8.8.1).</summary>
+    public static string OfJson(IReadOnlyList<Sibling> siblings) => Of(siblings)[..^1] + "-json\"";
+
     /// <summary>Whether an If-None-Match header names this ETag (RFC 9110, section 13.1.2: weak comparison).</summary>
     public static bool Matches(StringValues ifNoneMatch, string etag)
     {

@@ -16,7 +16,7 @@ internal sealed partial class KvEndpoint
     // The segments of its route: "kv" and the rest.
     private const int OwnSegments = 2;
 
-    private const string EntryMethods = "GET, HEAD, PUT, POST, DELETE";
+    private const string EntryMethods = "GET, HEAD, PUT, POST, PATCH, DELETE";
     private const string PlacementMethods = "GET, HEAD";
 
     private readonly RequestGate gate;
@@ -189,7 +189,7 @@ internal sealed partial class KvEndpoint
         }
 
         scope = reading ? KvQueryScope.Read : HttpMethods.IsPut(method) ? KvQueryScope.Write
-            : HttpMethods.IsPost(method) ? KvQueryScope.Update : KvQueryScope.Delete;
+            : StructuredBodies.IsUpdate(method) ? KvQueryScope.Update : KvQueryScope.Delete;
         return scope != KvQueryScope.Delete || HttpMethods.IsDelete(method);
     }
 

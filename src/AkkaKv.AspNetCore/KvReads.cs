@@ -70,6 +70,9 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
     private static void SetHeaders(HttpResponse response, EntrySnapshot entry)
     {
         var headers = response.Headers;
+
+        // Otherwise a browser keeps a 300 without a limit. With this it asks each time, and the ETag saves the body.
+        headers.CacheControl = "no-cache";
         if (entry.Context is { } seen)
             headers[KvHeaders.Context] = seen.ToString();
         headers[KvHeaders.Siblings] = QuorumText.OfCount(entry.Siblings.Count);
@@ -112,12 +115,13 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
 
     private static Task WriteSiblingsAsync(HttpContext context, EntrySnapshot entry)
     {
-        var etag = EntityTags.Of(entry.Siblings);
-        context.Response.Headers.ETag = etag;
+        bool isJson = SiblingsWriter.PrefersJson(context.Request.Headers.Accept);
+        var etag = isJson ? EntityTags.OfJson(entry.Siblings) : EntityTags.Of(entry.Siblings);
+        (context.Response.Headers.ETag, context.Response.Headers.Vary) = (etag, "Accept");
         if (EntityTags.Matches(context.Request.Headers.IfNoneMatch, etag))
             return NotModified(context.Response);
         context.Response.StatusCode = StatusCodes.Status300MultipleChoices;
-        return SiblingsWriter.WriteAsync(context, entry, etag);
+        return SiblingsWriter.WriteAsync(context, entry, etag, isJson);
     }
 
     private static Task NotModified(HttpResponse response)

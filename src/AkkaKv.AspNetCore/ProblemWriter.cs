@@ -21,6 +21,8 @@ internal static class ProblemWriter
         // For the metrics.
         context.Features.Set(problem);
         var response = context.Response;
+        if (problem.Status is 429 or 503 && WatchRoutes.IsWatchStream(context))
+            return WatchRoutes.PostponeAsync(response, problem);
         if (problem.Retryable && problem.Status is 429 or 503)
             response.Headers.RetryAfter = "1";
         // A page with its own login form sends this header, because the challenge Basic opens the browser's dialog.

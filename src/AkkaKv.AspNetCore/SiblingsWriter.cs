@@ -15,13 +15,8 @@ internal static class SiblingsWriter
     private const string Multipart = "multipart/mixed";
 
     /// <summary>Writes the body of a 300, part by part, so that no more than one part is held at a time.</summary>
-    public static Task WriteAsync(HttpContext context, EntrySnapshot entry, string etag)
-    {
-        context.Response.Headers.Vary = "Accept";
-        return PrefersJson(context.Request.Headers.Accept)
-            ? WriteJsonAsync(context, entry)
-            : WriteMultipartAsync(context, entry, etag);
-    }
+    public static Task WriteAsync(HttpContext context, EntrySnapshot entry, string etag, bool isJson) =>
+        isJson ? WriteJsonAsync(context, entry) : WriteMultipartAsync(context, entry, etag);
 
     /// <summary>Whether the client prefers JSON to multipart; the default is multipart.</summary>
     internal static bool PrefersJson(StringValues accept)

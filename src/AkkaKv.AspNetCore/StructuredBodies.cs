@@ -4,21 +4,23 @@ using AkkaKv.Api.Structures;
 
 namespace AkkaKv.AspNetCore;
 
-/// <summary>The requests that write structured values: a POST of operations, and a PUT with <c>merge=json</c>.</summary>
+/// <summary>The requests that write structured values: a POST or PATCH of operations, and a PUT with <c>merge=json</c>.</summary>
 internal static class StructuredBodies
 {
     private const string MergePatch = "application/merge-patch+json";
+
+    public static bool IsUpdate(string method) => HttpMethods.IsPost(method) || HttpMethods.IsPatch(method);
 
     /// <summary>Checks the content type, before the body is read.</summary>
     public static ProblemDocument? ProblemOf(HttpRequest request, in KvQuery query)
     {
         // A browser lets any page post a form or plain text to any server, but not JSON.
-        bool isPost = HttpMethods.IsPost(request.Method);
-        if ((isPost || query.MergesJson) && !request.HasJsonContentType())
+        bool isUpdate = IsUpdate(request.Method);
+        if ((isUpdate || query.MergesJson) && !request.HasJsonContentType())
             return Problems.InvalidHeader("Content-Type", request.ContentType ?? "", "application/json (curl --json)");
 
         // Proxies may repeat a PUT.
-        return !isPost && Is(request, ContentTypes.Update)
+        return !isUpdate && Is(request, ContentTypes.Update)
             ? Problems.InvalidHeader("Content-Type", ContentTypes.Update, "that of a value; send an update with POST")
             : null;
     }
@@ -26,7 +28,7 @@ internal static class StructuredBodies
     /// <summary>Gives a write the content type by which the store recognizes it.</summary>
     public static KvResult<PutRequest> Adapt(HttpRequest request, in KvQuery query, PutRequest put)
     {
-        if (!HttpMethods.IsPost(request.Method))
+        if (!IsUpdate(request.Method))
             return query.MergesJson || Is(request, ContentTypes.Structured) ? put with { ContentType = ContentTypes.Structured } : put;
         try
         {

@@ -16,7 +16,20 @@ internal sealed class WatchRoutes(Lazy<IAkkaKvNode> node, CancellationToken stop
         new(KvErrorCode.NotReady, "The node is stopping. Watch on another node, with the last cursor.", Retryable: true);
 
     /// <summary>Adds the routes.</summary>
-    public void Map(IEndpointRouteBuilder routes) => routes.MapMethods("/watch/{bucket?}", [HttpMethods.Get], AnswerAsync);
+    public void Map(IEndpointRouteBuilder routes) =>
+        routes.MapMethods("/watch/{bucket?}", [HttpMethods.Get], AnswerAsync).WithMetadata(this);
+
+    public static bool IsWatchStream(HttpContext context) =>
+        context.GetEndpoint()?.Metadata.GetMetadata<WatchRoutes>() is not null && IsStream(context.Request);
+
+    /// <summary>Refuses a stream for now. An EventSource connects again after a stream has ended, but never after another status.</summary>
+    public static Task PostponeAsync(HttpResponse response, ProblemDocument problem)
+    {
+        (response.ContentType, response.Headers.CacheControl) = (EventStream, "no-store");
+
+        // Without an empty line, which would be an event and could clear the client's cursor.
+        return response.WriteAsync($"retry: 1000\n: {problem.Detail.ReplaceLineEndings(" ")}\n", response.HttpContext.RequestAborted);
+    }
 
     public static bool IsStream(HttpRequest request) => request.GetTypedHeaders().Accept.Any(static type => type.MediaType == EventStream);
 

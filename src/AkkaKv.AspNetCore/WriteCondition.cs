@@ -25,9 +25,9 @@ internal sealed record WriteCondition(IList<EntityTagHeaderValue>? IfMatch, ILis
     {
         if (siblings.Count == 0)
             return IfMatch is null;
-        string etag = EntityTags.Of(siblings);
-        return (IfMatch is null || EntityTags.Contains(IfMatch, etag, isStrong: true))
-            && (IfNoneMatch is null || !EntityTags.Contains(IfNoneMatch, etag, isStrong: false));
+        string[] etags = siblings.Count == 1 ? [EntityTags.Of(siblings)] : [EntityTags.Of(siblings), EntityTags.OfJson(siblings)];
+        return (IfMatch is null || etags.Any(etag => EntityTags.Contains(IfMatch, etag, isStrong: true)))
+            && (IfNoneMatch is null || !etags.Any(etag => EntityTags.Contains(IfNoneMatch, etag, isStrong: false)));
     }
 
     private static ProblemDocument? Parse(string header, StringValues values, out IList<EntityTagHeaderValue>? tags)

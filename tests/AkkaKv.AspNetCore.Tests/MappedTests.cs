@@ -87,7 +87,7 @@ public class MappedTests
         var deleted = await program.SendAsync("DELETE", "/akkakv/kv/b/k", null, ("X-AkkaKv-Context", seen));
         deleted.StatusCode.ShouldBe(HttpStatusCode.NoContent);
         await (await program.GetAsync("/akkakv/kv/b/k")).ProblemAsync(404, "not-found");
-        await (await program.SendAsync("PATCH", "/akkakv/kv/b/k", null)).ProblemAsync(405, "method-not-allowed");
+        await (await program.SendAsync("OPTIONS", "/akkakv/kv/b/k", null)).ProblemAsync(405, "method-not-allowed");
         await (await program.GetAsync("/akkakv/kv/b/k?tiemout=1s")).ProblemAsync(400, "invalid-query");
     }
 

@@ -143,9 +143,9 @@ public class RefusalTests
     public async Task A_wrong_method_says_which_are_right()
     {
         await using var server = await TestServer.StartAsync();
-        var patch = await server.SendAsync("PATCH", "/kv/b/k", null);
-        (await patch.ProblemAsync(405, "method-not-allowed")).GetProperty("allowed").GetString().ShouldBe("GET, HEAD, PUT, POST, DELETE");
-        patch.Content.Headers.Allow.ShouldBe(["GET", "HEAD", "PUT", "POST", "DELETE"]);
+        var other = await server.SendAsync("OPTIONS", "/kv/b/k", null);
+        (await other.ProblemAsync(405, "method-not-allowed")).GetProperty("allowed").GetString().ShouldBe("GET, HEAD, PUT, POST, PATCH, DELETE");
+        other.Content.Headers.Allow.ShouldBe(["GET", "HEAD", "PUT", "POST", "PATCH", "DELETE"]);
         await (await server.SendAsync("DELETE", "/kv/b/k/placement", null)).ProblemAsync(405, "method-not-allowed");
         (await (await server.SendAsync("PUT", "/ready", null)).ProblemAsync(405, "method-not-allowed")).GetProperty("allowed").GetString()!.ShouldContain("GET");
     }

@@ -9,7 +9,7 @@ internal static class HttpOperation
         "GET" => "get",
         "HEAD" => "head",
         "PUT" => "put",
-        "POST" => "update",
+        "POST" or "PATCH" => "update",
         "DELETE" => "delete",
         _ => TelemetryNames.Other,
     };

@@ -35,14 +35,17 @@ internal static class ClientOperations
             .Note("The body is stored unchanged, with its content type. Without a context it is kept beside all other values.")
             .Takes("text/plain", Text(), "\"hello\"").Takes(KvHeaders.UnnamedContentType, Text("binary")).Takes("*/*", Text("binary"))
             .Returns(204, "W replicas have the value on disk.", OfKey);
-        Write(api.Add($"POST {Entry}", "update", "Update a structured value"), KvQueryScope.Update).With("header", KvHeaders.Expires)
-            .Takes(Operation.Json, Ref("Update"), """[{"op":"increment","path":"/visits"}]""").Takes("application/merge-patch+json", [])
-            .Returns(200, "A result for each operation.", OfKey).As(Operation.Json, ListOf([]));
+        OfUpdate(api.Add($"POST {Entry}", "update", "Update a structured value"));
+        OfUpdate(api.Add($"PATCH {Entry}", "patch", "Update a structured value, as POST does"));
         Write(api.Add($"DELETE {Entry}", "delete", "Delete a key"), KvQueryScope.Delete)
             .Returns(204, "The values are deleted, except those that the context does not cover.", OfKey);
         api.Add($"GET {Entry}/placement", "getPlacement", "Find the owners of a key").Query(KvQueryScope.Placement)
             .Returns(Bodies.PlacementBody).AndHead();
     }
+
+    private static void OfUpdate(Operation update) => Write(update, KvQueryScope.Update).With("header", KvHeaders.Expires)
+        .Takes(Operation.Json, Ref("Update"), """[{"op":"increment","path":"/visits"}]""").Takes("application/merge-patch+json", [])
+        .Returns(200, "A result for each operation.", OfKey).As(Operation.Json, ListOf([]));
 
     private static Operation Write(Operation write, KvQueryScope scope) => write
         .Query(scope).With("header", KvHeaders.Context, "If-Match", "If-None-Match", KvHeaders.Id).Fails(409, 415, 507)

@@ -37,7 +37,7 @@ public sealed class OpenApiTests(ServedNode node)
 
         // Keys are served before routing, and name their methods in a refusal.
         foreach (string path in new[] { "/kv/{bucket}/{key}", "/kv/{bucket}/{key}/placement" })
-            mapped.UnionWith((await server.Http.PatchAsync(path, null)).Content.Headers.Allow.Select(method => $"{method} {path}"));
+            mapped.UnionWith((await server.Http.SendAsync(new(HttpMethod.Options, path))).Content.Headers.Allow.Select(method => $"{method} {path}"));
 
         mapped.SymmetricExceptWith((await ClientOfAsync(server)).Operations.Values.Select(DescribedClient.RequestOf));
         mapped.ShouldBeEmpty("The document is in src/AkkaKv.AspNetCore/OpenApi.");
