@@ -73,7 +73,9 @@ public enum NodeEventId
     /// <summary>An operator has drained the node, or has ended the drain.</summary>
     Drained = 1030,
 
-    /// <summary>A change of the members was committed, has entered a phase, is being aborted, or has ended; or the format level rose.</summary>
+    /// <summary>
+    /// A change of the members was committed, has entered a phase, is being aborted, or has ended; or the format level rose.
+    /// </summary>
     TopologyChanged = 1031,
 
     /// <summary>A peer is connected in both directions.</summary>
