@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using AkkaKv.Api.Sockets;
 using AkkaKv.Client.Options;
 
 namespace AkkaKv.Client.Sending;
@@ -53,18 +54,14 @@ internal sealed class ConnectionPool : IDisposable
     {
         using var timer = new CancellationTokenSource(limit, _time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timer.Token);
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(target, linked.Token).ConfigureAwait(false);
+            Socket socket = await new SocketDialler(_time).ConnectAsync(target, linked.Token).ConfigureAwait(false);
             return new NetworkStream(socket, ownsSocket: true);
         }
-        catch (Exception failure)
+        catch (OperationCanceledException late) when (!cancellation.IsCancellationRequested)
         {
-            socket.Dispose();
-            if (failure is OperationCanceledException && !cancellation.IsCancellationRequested)
-                throw new TimeoutException($"no connection within {limit.TotalSeconds:0.###} s", failure);
-            throw;
+            throw new TimeoutException($"no connection within {limit.TotalSeconds:0.###} s", late);
         }
     }
 }

@@ -1,4 +1,6 @@
+using System.Net;
 using System.Net.Sockets;
+using AkkaKv.Api.Sockets;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Connections;
 using AkkaKv.Node.Options;
@@ -43,11 +45,10 @@ internal sealed class PeerDialler(
         try
         {
             // A process without free file descriptors gets no socket. This passes, like any fault of the network.
-            using Socket socket = hooks.OpenSocket();
-            socket.NoDelay = true;
+            var dialler = new SocketDialler(clock) { Open = hooks.OpenSocket };
             using var deadline = new CancellationTokenSource(options.ConnectTimeout, clock);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, deadline.Token);
-            await socket.ConnectAsync(link.Endpoint.Host, link.Endpoint.Port, either.Token);
+            using Socket socket = await dialler.ConnectAsync(new DnsEndPoint(link.Endpoint.Host, link.Endpoint.Port), either.Token);
             var plain = new SocketConnection(socket);
             using TlsConnection? tls = hooks.Tls?.Over(plain, new TlsOptions("peer") { IsDialled = true, Node = link.Node.Name });
             if (tls is not null)

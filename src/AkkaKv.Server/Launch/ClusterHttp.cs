@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using AkkaKv.Api.Sockets;
 using AkkaKv.Security.Certificates;
 
 namespace AkkaKv.Server.Launch;
@@ -31,12 +32,11 @@ internal static class ClusterHttp
     // The handler's own handshake would name the URL's host, for which a node may present its public certificate.
     private static async ValueTask<Stream> ConnectAsync(DnsEndPoint node, NodeCertificates certificates, CancellationToken cancellation)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        Socket socket = await new SocketDialler(TimeProvider.System).ConnectAsync(node, cancellation);
         SslStream? stream = null;
         string? refusal = null;
         try
         {
-            await socket.ConnectAsync(node, cancellation);
             stream = new SslStream(
                 new NetworkStream(socket, ownsSocket: true),
                 leaveInnerStreamOpen: false,
