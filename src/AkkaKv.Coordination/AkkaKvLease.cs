@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Coordination;
@@ -14,7 +16,11 @@ public sealed class AkkaKvLease : Lease
     /// <summary>The value for <c>lease-implementation</c> and <c>use-lease</c>.</summary>
     public const string ConfigPath = "akka.coordination.lease.akkakv";
 
+    // With its hash, a label stays below the length at which a lock cuts it.
+    private const int OwnerCharsMax = 68;
+
     private readonly Lock _lock = new();
+    private readonly LeaseClients _clients;
     private readonly IStrongBucket _bucket;
     private Task _previous = Task.CompletedTask;
     private volatile HeldLock? _held;
@@ -28,7 +34,8 @@ public sealed class AkkaKvLease : Lease
         string bucket = settings.LeaseConfig.GetString("bucket", StrongBuckets.Locks);
         if (!StrongNames.IsStrong(bucket) || settings.TimeoutSettings.HeartbeatTimeout > StrongStep.LeaseMax)
             throw new ConfigurationException($"{ConfigPath} must have a bucket like \"strong:locks\" and a heartbeat-timeout up to 1 h.");
-        _bucket = system.WithExtension<LeaseClients, LeaseClientsProvider>().Of(settings.LeaseConfig).StrongBucket(bucket);
+        _clients = system.WithExtension<LeaseClients, LeaseClientsProvider>();
+        _bucket = _clients.Of(settings.LeaseConfig).StrongBucket(bucket);
     }
 
     /// <summary>The HOCON of the lease, to add to that of the system.</summary>
@@ -56,25 +63,47 @@ public sealed class AkkaKvLease : Lease
     });
 
     /// <inheritdoc/>
-    public override Task<bool> Release() => InTurn(async () =>
+    public override Task<bool> Release() => _clients.FinishBeforeTermination(InTurn(async () =>
     {
         _onLost.Unregister();
         return _held is { } held && await held.ReleaseAsync() is { } error ? throw new LeaseException(error.Detail) : true;
-    });
+    }));
 
     /// <inheritdoc/>
     public override bool CheckLease() => _held is { IsHeld: true };
 
     private async Task<bool> TryAcquireAsync()
     {
-        var options =
-            new LockOptions { Lease = Settings.TimeoutSettings.HeartbeatTimeout, Wait = TimeSpan.Zero, Label = Settings.OwnerName };
+        var options = new LockOptions
+        {
+            Lease = Settings.TimeoutSettings.HeartbeatTimeout, Wait = TimeSpan.Zero, Label = LabelOf(Settings.OwnerName),
+        };
         _onLost.Unregister();
         if (_held is { } earlier && await earlier.ReleaseAsync() is { } unreleased)
             throw new LeaseException(unreleased.Detail);
         KvResult<HeldLock> result = await _bucket.LockAsync(Settings.LeaseName, options);
+        if (result.Error?.Code == KvErrorCode.PreconditionFailed && await ReleaseOwnAsync(options.Label))
+            result = await _bucket.LockAsync(Settings.LeaseName, options);
         _held = result.ValueOrDefault;
         return result.Error is { Code: not KvErrorCode.PreconditionFailed } error ? throw new LeaseException(error.Detail) : CheckLease();
+    }
+
+    // In Akka the owner's name is its identity, so a holder of this name is an earlier run. The new acquisition gets a new token.
+    private async Task<bool> ReleaseOwnAsync(string label)
+    {
+        if (!Settings.LeaseConfig.GetBoolean("reclaim-own-lease", true))
+            return false;
+        var inspect = new StrongStep(StepKind.Inspect, Encoding.UTF8.GetBytes(Settings.LeaseName));
+        return (await _bucket.ExecuteAsync([inspect])).ValueOrDefault?.Steps[0].Holder is { } holder
+            && holder.LastIndexOf('/') == label.Length && holder.StartsWith(label, StringComparison.Ordinal)
+            && (await _bucket.ExecuteAsync([inspect with { Kind = StepKind.Release, Owner = holder }])).IsSuccess;
+    }
+
+    // A lock keeps only the start of a label, and only its ASCII. Different owners must still differ.
+    private static string LabelOf(string owner)
+    {
+        string shown = string.Concat(owner.Where(static one => one is >= ' ' and <= '~').Take(OwnerCharsMax));
+        return shown == owner ? owner : $"{shown}#{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(owner)), 0, 10)}";
     }
 
     // Akka calls from actors, which do not wait for one call before the next.
@@ -93,10 +122,29 @@ public sealed class AkkaKvLease : Lease
 internal sealed class LeaseClients : IExtension
 {
     private readonly ConcurrentDictionary<(string Endpoints, TimeSpan Timeout, LeaseSecurity Security), AkkaKvClient> _clients = new();
+    private readonly ConcurrentDictionary<Task, bool> _releases = new();
 
-    // This ends the renewals without a release: the other side of a split must not get the lease early.
-    public LeaseClients(ActorSystem system) =>
-        system.RegisterOnTermination(() => _clients.Values.ToList().ForEach(static client => client.Dispose()));
+    // This ends the other renewals without a release: the other side of a split must not get the lease early.
+    public LeaseClients(ActorSystem system) => system.RegisterOnTermination(() =>
+    {
+        // Each request ends within lease-operation-timeout.
+        Task.WhenAll(_releases.Keys).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
+        _clients.Values.ToList().ForEach(static client => client.Dispose());
+    });
+
+    /// <summary>An actor releases its lease in PostStop, where it cannot wait for the result.</summary>
+    public async Task<bool> FinishBeforeTermination(Task<bool> release)
+    {
+        _releases[release] = true;
+        try
+        {
+            return await release.ConfigureAwait(false);
+        }
+        finally
+        {
+            _releases.TryRemove(release, out _);
+        }
+    }
 
     public AkkaKvClient Of(Config lease)
     {

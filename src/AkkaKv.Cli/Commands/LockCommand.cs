@@ -28,7 +28,12 @@ internal sealed class LockCommand(Terminal terminal, ConnectionFlags connection)
 
     private readonly Option<TimeSpan?> _lease =
         DurationOption.Of("--lease", "How long the lock outlives this command if it dies. Default: 15s.");
-    private readonly Option<TimeSpan?> _wait = DurationOption.Of("--wait", "Give up after this time; 1ms tries once. Default: never.");
+    private readonly Option<TimeSpan?> _wait = new("--wait")
+    {
+        Description = "Give up after this time; 0s tries once. Default: never.",
+        HelpName = "DURATION",
+        CustomParser = DurationOption.ParseWait,
+    };
     private readonly Option<bool> _passCredentials = new("--pass-credentials")
     {
         Description = $"The program also inherits {string.Join(", ", SecurityFlags.LoginVariables)}.",

@@ -19,6 +19,10 @@ internal sealed partial class ChildProgram : IDisposable
 
     private readonly string _marker = $"AKKAKV_RUN_{Guid.NewGuid():N}";
     private readonly Process _process;
+    private readonly PosixSignalRegistration[] _signals;
+    private readonly Lock _lifetime = new();
+    private bool _isRunning;
+    private int _interrupts;
 
     /// <exception cref="UsageException">The program cannot be started.</exception>
     public ChildProgram(string[] command, string variable, string value, IEnumerable<string> hiddenVariables)
@@ -26,12 +30,16 @@ internal sealed partial class ChildProgram : IDisposable
         // The runtime ignores SIGPIPE, and the program would inherit that. A handler without an effect is not inherited.
         if (!OperatingSystem.IsWindows())
             SetHandler(Sigpipe, NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), "getpid"));
+        _signals = Array.ConvertAll(
+            [PosixSignal.SIGQUIT, PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP],
+            signal => PosixSignalRegistration.Create(signal, OnSignal));
         try
         {
             var start = new ProcessStartInfo(PathOf(command[0]), command[1..]) { Environment = { [variable] = value, [_marker] = "1" } };
             foreach (string hidden in hiddenVariables)
                 start.Environment.Remove(hidden);
-            _process = Process.Start(start)!;
+            lock (_lifetime)
+                (_process, _isRunning) = (Process.Start(start)!, true);
         }
         catch (Win32Exception failure)
         {
@@ -51,13 +59,40 @@ internal sealed partial class ChildProgram : IDisposable
 
     public Task KillAsync()
     {
-        _process.Kill(entireProcessTree: true);
-        foreach (int orphan in Marked())
-            _ = Signal(orphan, Sigkill);
+        Kill();
         return _process.WaitForExitAsync(CancellationToken.None);
     }
 
-    public void Dispose() => _process.Dispose();
+    public void Dispose()
+    {
+        Array.ForEach(_signals, static registration => registration.Dispose());
+        lock (_lifetime)
+            _isRunning = false;
+        _process.Dispose();
+    }
+
+    // SIGQUIT and a second interrupt end this process at once. The program must not outlive it.
+    private void OnSignal(PosixSignalContext received)
+    {
+        lock (_lifetime)
+        {
+            if (!_isRunning || (received.Signal != PosixSignal.SIGQUIT && ++_interrupts == 1))
+                return;
+            Kill();
+            received.Cancel |= received.Signal == PosixSignal.SIGQUIT;
+        }
+    }
+
+    // The lock keeps the command from ending before the last process is killed.
+    private void Kill()
+    {
+        lock (_lifetime)
+        {
+            _process.Kill(entireProcessTree: true);
+            foreach (int orphan in Marked())
+                _ = Signal(orphan, Sigkill);
+        }
+    }
 
     // The runtime would prefer a file in the current directory.
     private static string PathOf(string name)

@@ -12,6 +12,12 @@ internal static class DurationOption
     public static Option<TimeSpan?> Of(string name, string description) =>
         new(name) { Description = description, HelpName = "DURATION", CustomParser = Parse };
 
+    /// <summary>As <see cref="Parse"/>, and takes zero.</summary>
+    public static TimeSpan? ParseWait(ArgumentResult result) =>
+        result.Tokens[0].Value == "0" || (DurationText.TryParse(result.Tokens[0].Value, out TimeSpan span) && span == TimeSpan.Zero)
+            ? TimeSpan.Zero
+            : Parse(result);
+
     /// <summary>The parser of an option.</summary>
     public static TimeSpan? Parse(ArgumentResult result)
     {

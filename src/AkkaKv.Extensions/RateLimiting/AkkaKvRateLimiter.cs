@@ -41,8 +41,13 @@ public sealed class AkkaKvRateLimiter : RateLimiter
         (_bucket, _options, _clock, _usedAt) = (client.StrongBucket(options.Bucket), options, clock, clock.GetTimestamp());
     }
 
-    /// <summary>The time since the last use. An idle limiter can be dropped, because the cluster has the count.</summary>
-    public override TimeSpan? IdleDuration => _clock.GetElapsedTime(Volatile.Read(ref _usedAt));
+    /// <summary>
+    /// The time since the last use; null while permits of this window are known to be taken. An idle limiter is dropped, and during an
+    /// outage its successor would grant them again.
+    /// </summary>
+    public override TimeSpan? IdleDuration => _known is { Count: > 0 } known && known.Window >= NowTicks / _options.Window.Ticks
+        ? null
+        : _clock.GetElapsedTime(Volatile.Read(ref _usedAt));
 
     private long NowTicks => (_clock.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks;
 

@@ -55,6 +55,10 @@ public sealed class RateLimiterTests(ClusterFixture cluster)
         await Assert.ThrowsAnyAsync<AkkaKvException>(() => limiter.AcquireAsync().AsTask());
         (await open.AcquireAsync(10)).IsAcquired.ShouldBeTrue();
         (await open.AcquireAsync()).IsAcquired.ShouldBeFalse();
+        _clock.Advance(_options.Window / 2);
+        open.IdleDuration.ShouldBeNull("a partition that is dropped would get a new quota");
+        _clock.Advance(_options.Window / 2);
+        open.IdleDuration.ShouldNotBeNull();
     }
 
     [Fact]
