@@ -31,7 +31,7 @@ public sealed partial class FileMark : IIdMark, IDisposable
     {
         bool isNew = !File.Exists(path);
 
-        // Write-through is O_SYNC: a write that returns is durable, and one that isn't fails.
+        // Write-through is O_SYNC: except on macOS, a write that returns is durable, and one that isn't fails.
         SafeFileHandle file = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, FileOptions.WriteThrough);
         try
         {
@@ -72,6 +72,8 @@ public sealed partial class FileMark : IIdMark, IDisposable
         mark.Encode().Span.CopyTo(record[4..]);
         BinaryPrimitives.WriteUInt32LittleEndian(record, ChecksumOf(record[4..]));
         RandomAccess.Write(_file, record, _nextPlace * (long)PlaceBytes);
+        if (OperatingSystem.IsMacOS())
+            FlushDriveCache();
         _nextPlace ^= 1;
     }
 
@@ -97,6 +99,18 @@ public sealed partial class FileMark : IIdMark, IDisposable
         return SnowflakeMark.TryDecode(record.AsMemory(4), out SnowflakeMark? mark) ? mark : null;
     }
 
+    // On macOS, O_SYNC leaves the data in the cache of the drive. A file system without F_FULLFSYNC has nothing stronger.
+    private void FlushDriveCache()
+    {
+        const int FullSync = 51, Interrupted = 4, Invalid = 22, NoSuchControl = 25, NotSupported = 45;
+        int error;
+        do
+            error = Control(_file, FullSync) == -1 ? Marshal.GetLastPInvokeError() : 0;
+        while (error == Interrupted);
+        if (error is not (0 or Invalid or NoSuchControl or NotSupported))
+            throw new IOException($"{_path} must be synced, and its disk failed: {Marshal.GetPInvokeErrorMessage(error)}");
+    }
+
     // A new name in a directory is durable only when the directory is.
     private static void SyncDirectory(string path)
     {
@@ -120,6 +134,10 @@ public sealed partial class FileMark : IIdMark, IDisposable
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Sync(int file);
+
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int Control(SafeFileHandle file, int command);
 
     [LibraryImport("libc", EntryPoint = "close")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -11,13 +11,11 @@ public sealed class LocalDisk : IStoreDisk
     private const int HolderBytes = 16;
 
     private readonly SpareDescriptors _spares = new();
-    private readonly DriveInfo _drive;
 
     public LocalDisk(string directory)
     {
         Directory = Path.GetFullPath(directory);
         Guard(() => PrivateFiles.CreateDirectory(Directory));
-        _drive = new DriveInfo(Directory);
     }
 
     /// <inheritdoc/>
@@ -30,7 +28,7 @@ public sealed class LocalDisk : IStoreDisk
 
     /// <inheritdoc/>
     /// <remarks>Asked after each commit. It needs no descriptor, so no spare one.</remarks>
-    public long FreeBytes => Translated(() => _drive.AvailableFreeSpace);
+    public long FreeBytes => Translated(() => SystemCalls.Current.FreeBytesOf(Directory));
 
     /// <inheritdoc/>
     public IDisposable Lock()

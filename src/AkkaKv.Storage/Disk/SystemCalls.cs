@@ -13,6 +13,9 @@ internal abstract class SystemCalls
     /// <summary>Makes the names in a directory durable.</summary>
     public abstract void SyncDirectory(string path);
 
+    /// <summary>The bytes that this user may still write on the volume of a directory.</summary>
+    public abstract long FreeBytesOf(string directory);
+
     /// <summary>Opens a file to read it, although another process may have locked it.</summary>
     public abstract SafeFileHandle OpenToRead(string path);
 

@@ -22,11 +22,24 @@ internal sealed partial class UnixCalls : SystemCalls
     // F_FULLFSYNC. On macOS, fsync leaves the data in the cache of the drive.
     private const int FullSync = 51;
 
+    // ENOTSUP, ENOTTY and EINVAL of macOS: the file system, such as SMB, has no F_FULLFSYNC.
+    private static readonly int[] FullSyncUnknown = [45, 25, 22];
+
+    private static readonly int WouldBlock = OperatingSystem.IsLinux() ? 11 : 35;
     private static readonly int OpenCloseOnExec = OperatingSystem.IsMacOS() ? 0x1000000 : 0x80000;
     private static readonly bool HasStatx = NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), nameof(statx), out _);
 
     // Elsewhere an offset may have 32 bits.
     private static readonly bool IsLinux64 = OperatingSystem.IsLinux() && Environment.Is64BitProcess;
+
+    /// <summary>Null where fsync is enough; replaced by tests.</summary>
+    internal Func<SafeFileHandle, int>? FullSyncCall { get; init; } =
+        OperatingSystem.IsMacOS() ? static file => fcntl(file, FullSync) : null;
+
+    /// <summary>Replaced by tests.</summary>
+    internal Func<SafeFileHandle, int, int> LockCall { get; init; } = flock;
+
+    public override long FreeBytesOf(string directory) => new DriveInfo(directory).AvailableFreeSpace;
 
     public override void SyncData(SafeFileHandle file, string path) => Sync(file, path, nameof(fdatasync), fdatasync);
 
@@ -46,10 +59,11 @@ internal sealed partial class UnixCalls : SystemCalls
         if (!isReader && !File.Exists(path))
             HandleOf(creat(path, ModeOwnerOnly), path).Dispose();
         SafeFileHandle file = Open(path, isReader ? OpenReadOnly : OpenReadWrite);
-        if (flock(file, (isReader ? LockShared : LockExclusive) | LockNoWait) == 0)
+        int error = ErrorOf(handle => LockCall(handle, (isReader ? LockShared : LockExclusive) | LockNoWait), file);
+        if (error == 0)
             return file;
         file.Dispose();
-        return null;
+        return error == WouldBlock ? null : throw Failure(nameof(flock), path, error);
     }
 
     public override bool TryLink(string existing, string path) => link(existing, path) == 0;
@@ -82,14 +96,26 @@ internal sealed partial class UnixCalls : SystemCalls
         return isUnshared && ftruncate(file, length) == 0;
     }
 
-    private static void Sync(SafeFileHandle file, string path, string linuxName, Func<SafeFileHandle, int> linuxCall)
+    // No other error may fall back: an fsync after a failed one can succeed although the data is lost.
+    private void Sync(SafeFileHandle file, string path, string linuxName, Func<SafeFileHandle, int> linuxCall)
     {
-        while ((OperatingSystem.IsMacOS() ? fcntl(file, FullSync) : linuxCall(file)) == -1)
+        (string name, int error) = (FullSyncCall is null ? linuxName : "F_FULLFSYNC", ErrorOf(FullSyncCall ?? linuxCall, file));
+        if (FullSyncCall is not null && FullSyncUnknown.Contains(error))
+            (name, error) = (nameof(fsync), ErrorOf(fsync, file));
+        if (error != 0)
+            throw Failure(name, path, error);
+    }
+
+    /// <returns>0 for success.</returns>
+    private static int ErrorOf(Func<SafeFileHandle, int> call, SafeFileHandle file)
+    {
+        while (call(file) == -1)
         {
-            int error = Marshal.GetLastPInvokeError();
-            if (error != Interrupted)
-                throw Failure(OperatingSystem.IsMacOS() ? "F_FULLFSYNC" : linuxName, path, error);
+            if (Marshal.GetLastPInvokeError() is not Interrupted and var error)
+                return error;
         }
+
+        return 0;
     }
 
     private static SafeFileHandle Open(string path, int flags) => HandleOf(open(path, flags | OpenCloseOnExec), path);

@@ -26,6 +26,11 @@ internal sealed partial class WindowsCalls : SystemCalls
         SyncData(directory, path);
     }
 
+    // DriveInfo knows only drive letters: it refuses a UNC path, and measures the wrong volume for a mounted folder.
+    public override long FreeBytesOf(string directory) => GetDiskFreeSpaceExW(directory.TrimEnd('\\') + '\\', out long free, 0, 0)
+        ? free
+        : throw new IOException($"GetDiskFreeSpaceEx of {directory} failed: {Marshal.GetLastPInvokeErrorMessage()}");
+
     public override SafeFileHandle OpenToRead(string path) => File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
 
     // No holder shares the right to write, so a writer excludes all other holders.
@@ -52,4 +57,9 @@ internal sealed partial class WindowsCalls : SystemCalls
     [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
     [return: MarshalAs(UnmanagedType.Bool)]
     private static partial bool CreateHardLinkW(string path, string existing, nint security);
+
+    [LibraryImport("kernel32", SetLastError = true, StringMarshalling = StringMarshalling.Utf16)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    [return: MarshalAs(UnmanagedType.Bool)]
+    private static partial bool GetDiskFreeSpaceExW(string directory, out long available, nint total, nint totalFree);
 }
