@@ -14,6 +14,7 @@ internal sealed class IdService(
     : IIdService
 {
     private readonly SnowflakeLayout _layout = (options ?? new IdOptions()).Layout;
+    private readonly BulkPace _pace = new();
     private readonly ClientLeaseService? _leases = options is null ? null : new(strong, calls, self, options, limits, clock);
 
     public ValueTask<KvResult<IdBatch>> NextAsync(IdScheme scheme, int count = 1, CancellationToken cancellationToken = default)
@@ -22,8 +23,8 @@ internal sealed class IdService(
             return new(RequestErrors.IdCount(count));
         return scheme switch
         {
-            IdScheme.UuidV4 => new(new IdBatch(Texts(count, static _ => Guid.NewGuid().ToString()))),
-            IdScheme.UuidV7 => new(new IdBatch(Sorted(count))),
+            IdScheme.UuidV4 => MakeAsync(count, () => Texts(count, static _ => Guid.NewGuid().ToString()), cancellationToken),
+            IdScheme.UuidV7 => MakeAsync(count, () => Sorted(count), cancellationToken),
             IdScheme.Snowflake => AskAsync(IdAddresses.Snowflake(self), count, cancellationToken),
             IdScheme.Ticket => AskAsync(IdAddresses.TicketGateway(self), count, cancellationToken),
             IdScheme.Increment when options is { IncrementNodes: 0 } => new(NodeErrors.IncrementNotConfigured(self.Name)),
@@ -47,6 +48,9 @@ internal sealed class IdService(
     public ValueTask<KvResult<ClientRelease>> ReleaseWorkerAsync(Guid holder, long lastMillis, CancellationToken cancellationToken) =>
         _leases is null ? new(NodeErrors.NoIds(self.Name)) : _leases.ReleaseWorkerAsync(holder, lastMillis, cancellationToken);
 
+    private async ValueTask<KvResult<IdBatch>> MakeAsync(int count, Func<string[]> make, CancellationToken cancellationToken) =>
+        new IdBatch(await _pace.RunAsync(count, make, cancellationToken));
+
     private async ValueTask<KvResult<IdBatch>> AskAsync(Address maker, int count, CancellationToken cancellationToken)
     {
         if (options is null)
@@ -61,7 +65,7 @@ internal sealed class IdService(
             if (response.Refusal is { } refusal)
                 return ErrorOf(refusal);
             string? warning = maker == IdAddresses.Snowflake(self) ? IdErrors.HorizonWarning(_layout, clock.GetUtcNow()) : null;
-            return new IdBatch(Expand(response.Ranges, count), warning);
+            return new IdBatch(await _pace.RunAsync(count, () => Expand(response.Ranges, count), cancellationToken), warning);
         }
         catch (NodeStoppedException)
         {
