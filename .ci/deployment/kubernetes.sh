@@ -98,6 +98,9 @@ pods_of_the_dev_overlay_need_no_secrets() {
   for n in 0 1; do start_pod dev $n; done
   for kind in startup liveness readiness; do eventually probe 0 $kind; done
   eventually request -X PUT --data red --connect-to ::akkakv-0: http://akkakv.akkakv.svc:7001/kv/b/colour
+  for name in akkakv.akkakv akkakv.akkakv.svc.cluster.local akkakv-0.akkakv-nodes.akkakv.svc.cluster.local; do
+    eventually request --connect-to ::akkakv-0: "http://$name:7001/kv/b/colour"
+  done
   kill_containers
 }
 
