@@ -42,7 +42,11 @@ internal static class StatusWarnings
         if (answer.Health?.Store.GetValueOrDefault("encryptionFault") is { } keyFault)
             warnings.Add(keyFault);
         if (answer.Report is { } report)
+        {
             AddReport(warnings, report);
+            AddSiblings(warnings, answer.Health);
+        }
+
         return warnings;
     }
 
@@ -82,6 +86,16 @@ internal static class StatusWarnings
             warnings.Add(
                 $"{Shown.Count(health.PartitionsNeverCompared)} partitions that it shares with {answerer} have not been compared since "
                 + $"{answerer} started. Check AntiEntropy:Window, or run 'akkakv repair'.");
+        }
+    }
+
+    private static void AddSiblings(List<string> warnings, NodeHealth? health)
+    {
+        if (health?.Store.GetValueOrDefault("keysWithTooManySiblings") is { } keys)
+        {
+            warnings.Add(
+                $"it has recently refused writes of {keys} {(keys == "1" ? "key" : "keys")} with too many siblings. Event 1201 in the logs "
+                + "names such keys. Resolve each with 'akkakv put --replace', and make clients send the context of their reads.");
         }
     }
 

@@ -12,6 +12,9 @@ internal sealed record StatusRow(NodeAnswer Answer, long Hints, IReadOnlyList<st
 /// <summary>One node's view of the members, each member's report about itself, and the problems that need an operator.</summary>
 internal static class StatusReport
 {
+    /// <summary>The store's <c>compactionWait</c> while too little of the log is superseded, which is normal.</summary>
+    private const string NothingToCompact = "1";
+
     private static readonly string[] Columns =
     [
         "NODE", "HTTP", "ZONE", "WEIGHT", "STATE", "READY", "PHI", "HEARTBEAT", "SKEW", "HINTS", "COMPARED", "DIFFERING",
@@ -21,9 +24,14 @@ internal static class StatusReport
     /// <param name="answers">One for each member.</param>
     /// <param name="answerer">The node that reported the state of the others.</param>
     /// <param name="now">The time by this machine's clock.</param>
-    public static StatusRow[] RowsOf(IReadOnlyList<NodeAnswer> answers, string answerer, DateTimeOffset now) =>
-        [.. answers.Select(answer => new StatusRow(
-            answer, HintsFor(answer.Member.Name, answers), StatusWarnings.Of(answer, answerer, now)))];
+    public static StatusRow[] RowsOf(IReadOnlyList<NodeAnswer> answers, string answerer, DateTimeOffset now)
+    {
+        var links = new BrokenLinks(answers.Select(answer => (answer.Member.Name, answer.Report)));
+        return [.. answers.Select(answer => new StatusRow(
+            answer,
+            HintsFor(answer.Member.Name, answers),
+            [.. links.WarningsOf(answer.Member.Name), .. StatusWarnings.Of(answer, answerer, now)]))];
+    }
 
     /// <param name="rows">One for each member.</param>
     /// <param name="isComplete">False when <paramref name="answerer"/> did not report everything in time.</param>
@@ -34,7 +42,7 @@ internal static class StatusReport
         var foot = new List<string>();
         foreach (var answer in rows.Select(row => row.Answer).Where(each => each.Health is { Ready: false } || each.Error is not null))
             foot.Add($"{answer.Member.Name}: {answer.Error?.Detail ?? string.Join("; ", answer.Health!.Reasons)}");
-        foot.AddRange(rows.Where(row => Fact(row.Answer, "compaction").Length > 0)
+        foot.AddRange(rows.Where(row => Fact(row.Answer, "compaction").Length > 0 && Fact(row.Answer, "compactionWait") != NothingToCompact)
             .GroupBy(row => CompactionOf(row.Answer), row => row.Answer.Member.Name, StringComparer.Ordinal)
             .Select(nodes => $"The compaction of {string.Join(", ", nodes)} {nodes.Key}."));
         foreach (var row in rows)

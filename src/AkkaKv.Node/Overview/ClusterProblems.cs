@@ -14,11 +14,12 @@ internal static class ClusterProblems
 {
     /// <param name="own">The collecting node, which may be no member.</param>
     /// <param name="noPlan">The reason why the staged changes cannot be committed.</param>
-    public static ClusterProblem[] Of(ClusterOverview overview, MemberDetails own, KvError? noPlan, NodeOptions options)
+    public static ClusterProblem[] Of(ClusterOverview overview, MemberDetails own, BrokenLinks links, KvError? noPlan, NodeOptions options)
     {
         List<ClusterProblem> problems =
         [
             .. overview.Members.Any(static one => one.Member.Self) ? [] : OfReadiness(own.Health, own.Draining),
+            .. overview.Members.SelectMany(one => links.WarningsOf(one.Member.Name), (one, text) => Split(Warning, one.Member.Name, text)),
             .. overview.Members.SelectMany(member => OfMember(member, overview)),
             .. OfRing(overview, Math.Max(options.Gateway.Quorum.R, options.Gateway.Quorum.W)),
             .. OfChange(overview.Changes, noPlan),

@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Overview;
+using AkkaKv.Api.Reports;
 using AkkaKv.Api.Telemetry;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Node;
@@ -56,7 +57,8 @@ internal sealed class OverviewBuilder(
             [.. keys.Where(static key => key.Bytes >= KeyTally.LargeBytesMin).OrderByDescending(static key => key.Bytes)],
             IdsOf(Options),
             [.. samples.SelectMany(static sample => sample.Events).OrderByDescending(static logged => logged.At).Take(EventsMax)]);
-        return overview with { Problems = ClusterProblems.Of(overview, byName[self].Sample!.Details, plan.Error, Options) };
+        var links = new BrokenLinks(names.Select(name => (name, byName[name].Sample?.Details.Report)));
+        return overview with { Problems = ClusterProblems.Of(overview, byName[self].Sample!.Details, links, plan.Error, Options) };
     }
 
     private static IdsOverview? IdsOf(NodeOptions options) => options.Ids?.Layout is { } ids

@@ -26,6 +26,8 @@ internal sealed class HealthService(
 
     public FoundingWait Founding { get; } = new(plan.Actors, clock);
 
+    public SiblingMonitor Siblings { get; } = new(plan, clock);
+
     /// <summary>Makes the report.</summary>
     public async Task<NodeHealth> MakeAsync()
     {
@@ -52,7 +54,7 @@ internal sealed class HealthService(
             reasons.Add(noUsers);
         if (reasons.Count == 0 && !Founding.IsOver(status, views.All(static view => view.Members.All(static member => member.Reachable))))
             reasons.Add("The members are founding the cluster. This takes a few seconds at most.");
-        return new NodeHealth(_self.Name, reasons.Count == 0, reasons, StoreFacts.Of(stored, store.Identity))
+        return new NodeHealth(_self.Name, reasons.Count == 0, reasons, StoreFacts.Of(stored, store.Identity, Siblings.CountRefusedKeys()))
         {
             Warnings = await WarningsAsync(views.FirstOrDefault()),
         };

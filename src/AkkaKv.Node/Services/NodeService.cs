@@ -341,8 +341,7 @@ public abstract class NodeService : IAkkaKvNode
             Events.Record(kind, key, result);
             if (Traffic.Keys is { } keys && result.IsSuccess)
                 keys.Add(key, kind == KeyEventKind.Update ? null : ask is PutCall call ? call.Put.Value.Length : 0);
-            if (result.ValueOrDefault is { } receipt && receipt.Siblings == _plan.SiblingsWarn)
-                WarnOfSiblings(key, receipt.Siblings);
+            Readiness.Siblings.Observe(key, hashed?.Hash ?? 0, result);
             return result;
         }
         catch (NodeStoppedException)
@@ -371,12 +370,6 @@ public abstract class NodeService : IAkkaKvNode
             await ticks.WaitForNextTickAsync();
         }
     }
-
-    private void WarnOfSiblings(EntryKey key, int siblings) => _plan.Log(new NodeEvent(
-        NodeEventId.ManySiblings,
-        NodeEventLevel.Warning,
-        $"{key} has {siblings} concurrent values. With more than {Limits.SiblingsMax}, writes are refused. Clients should send back "
-            + "the context of their reads."));
 
     private readonly record struct PutCall(EntryKey Key, PutRequest Put, RequestOptions Options);
 }

@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Services;
 /// <summary>A store's status as text, for /ready and for people.</summary>
 internal static class StoreFacts
 {
-    public static IReadOnlyDictionary<string, string> Of(StoreStatus status, StoreIdentity identity)
+    public static IReadOnlyDictionary<string, string> Of(StoreStatus status, StoreIdentity identity, int keysWithTooManySiblings = 0)
     {
         var facts = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
@@ -37,19 +37,7 @@ internal static class StoreFacts
         }
 
         if (status.Compaction is { } compaction)
-        {
-            facts["compaction"] = compaction.State;
-            facts["isCompacting"] = compaction.Percent is null ? "0" : "1";
-            facts["compactionPercent"] = Number(compaction.Percent ?? 0);
-            facts["compactionWait"] = Number((int)compaction.Wait);
-            facts["isCompactionFailing"] = compaction.Fault is null ? "0" : "1";
-            facts["compactions"] = Number(compaction.Runs);
-            facts["compactionBytesCopied"] = Number(compaction.BytesCopied);
-            facts["compactionBytesFreed"] = Number(compaction.BytesFreed);
-            if (compaction.Fault is { } failure)
-                facts["compactionFault"] = failure;
-        }
-
+            AddCompaction(facts, compaction);
         if (status.Scrub is { } scrub)
         {
             facts["scrubs"] = Number(scrub.Scrubs);
@@ -62,6 +50,8 @@ internal static class StoreFacts
             AddEncryption(facts, encryption);
         if (status.LastSlowCommits.Count > 0)
             facts["lastSlowCommits"] = string.Join("; ", status.LastSlowCommits);
+        if (keysWithTooManySiblings > 0)
+            facts["keysWithTooManySiblings"] = Number(keysWithTooManySiblings);
         if (status.CutBytes > 0)
             facts["cutBytes"] = Number(status.CutBytes);
         if (status.PrepareFault is { } fault)
@@ -69,6 +59,20 @@ internal static class StoreFacts
         if (identity.RenewedBecause is { } renewed)
             facts["actorRenewedBecause"] = renewed;
         return facts;
+    }
+
+    private static void AddCompaction(SortedDictionary<string, string> facts, CompactionStatus compaction)
+    {
+        facts["compaction"] = compaction.State;
+        facts["isCompacting"] = compaction.Percent is null ? "0" : "1";
+        facts["compactionPercent"] = Number(compaction.Percent ?? 0);
+        facts["compactionWait"] = Number((int)compaction.Wait);
+        facts["isCompactionFailing"] = compaction.Fault is null ? "0" : "1";
+        facts["compactions"] = Number(compaction.Runs);
+        facts["compactionBytesCopied"] = Number(compaction.BytesCopied);
+        facts["compactionBytesFreed"] = Number(compaction.BytesFreed);
+        if (compaction.Fault is { } failure)
+            facts["compactionFault"] = failure;
     }
 
     private static void AddEncryption(SortedDictionary<string, string> facts, EncryptionStatus encryption)

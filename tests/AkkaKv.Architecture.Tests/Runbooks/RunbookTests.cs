@@ -11,7 +11,7 @@ public sealed class RunbookTests
         ["StatusReport ! …: …"] =
         [
             "StatusWarnings.", "HealthService.WarningsAsync", "HealthService.ClockAhead", "AccessCopy.Save", "AuditFile.",
-            "NodeSecurity.PollUsersAsync", "NodeSecurity.RepeatAsync",
+            "NodeSecurity.PollUsersAsync", "NodeSecurity.RepeatAsync", "BrokenLinks.",
         ],
         ["SilentNodes ! Figures of … are missing: …"] = ["SilentNodes."],
         ["RepairReport ! …"] = ["RepairRun.Update", "RepairRun.Miss", "RepairCommand.StartAsync", "RepairCommand.AskAsync"],

@@ -65,6 +65,38 @@ public sealed class ClusterCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task Status_leaves_out_a_compaction_that_has_nothing_to_do()
+    {
+        _store.Before = request => request.Path == "/ready"
+            ? FakeAnswer.Json(200, """{"node":"node-1","ready":true,"store":{"compaction":"waits: too little","compactionWait":"1"}}""")
+            : null;
+
+        string status = (await CliRun.AgainstAsync(_store, "status")).Out;
+
+        status.ShouldContain("1 of 1 nodes are ready");
+        status.ShouldNotContain("compaction");
+    }
+
+    [Fact]
+    public async Task Status_shows_a_broken_link_that_only_another_member_reports()
+    {
+        using var other = new FakeStore();
+        _store.Before = request => Report(request, reachesC: "true");
+        other.Before = request => Report(request, reachesC: "false");
+
+        string status = (await CliRun.AgainstAsync(_store, "status")).Out;
+
+        status.ShouldContain("! b: it has a broken link to c.");
+        status.ShouldNotContain("! a:");
+
+        FakeAnswer? Report(FakeRequest request, string reachesC) => request.Path == "/ready" ? null : FakeAnswer.Json(200, $$"""
+            {"isComplete":true,"members":[{"name":"a","reachable":true,"httpEndpoint":"{{_store.Url}}"},
+             {"name":"b","reachable":true,"httpEndpoint":"{{other.Url}}"},
+             {"name":"c","reachable":{{reachesC}} },{"name":"stopped","reachable":false}]}
+            """);
+    }
+
+    [Fact]
     public async Task Status_as_json_has_a_row_per_node()
     {
         var status = await CliRun.AgainstAsync(_store, "status", "-o", "json");

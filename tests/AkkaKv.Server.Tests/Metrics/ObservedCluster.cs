@@ -38,12 +38,12 @@ internal sealed class ObservedCluster : IAsyncDisposable
     private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("akkakv-telemetry-");
     private readonly WebApplication _app;
 
-    private ObservedCluster()
+    private ObservedCluster((string From, string To)? cut)
     {
         Nodes = [.. Names.Select(Open)];
         foreach (KvNode node in Nodes)
         {
-            foreach (KvNode peer in Nodes.Where(peer => peer != node))
+            foreach (KvNode peer in Nodes.Where(peer => peer != node && (node.Self.Name, peer.Self.Name) != cut))
                 node.SetPeerEndpoint(peer.Self, "127.0.0.1", peer.Bind().Port);
             node.Start();
         }
@@ -66,15 +66,17 @@ internal sealed class ObservedCluster : IAsyncDisposable
 
     public HttpClient Http { get; } = new();
 
-    public static async Task<ObservedCluster> StartAsync()
+    /// <param name="cut">A node that cannot dial another one, because it does not know its port.</param>
+    public static async Task<ObservedCluster> StartAsync((string From, string To)? cut = null)
     {
-        var cluster = new ObservedCluster();
+        var cluster = new ObservedCluster(cut);
         await cluster._app.StartAsync();
         cluster.Http.BaseAddress = new Uri(cluster._app.Urls.First());
         foreach (KvNode node in cluster.Nodes)
         {
+            int reached = node.Self.Name == cut?.From || node.Self.Name == cut?.To ? 2 : 3;
             await Wait.UntilAsync("all nodes reach each other", async () =>
-                (await node.HealthAsync()).Value.Ready && (await node.MembersAsync()).Value.Count(member => member.Reachable) == 3);
+                (await node.HealthAsync()).Value.Ready && (await node.MembersAsync()).Value.Count(member => member.Reachable) == reached);
         }
 
         // Leaves the event loop.

@@ -68,6 +68,20 @@ public sealed class ClusterOverviewTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_key_that_refuses_writes_for_its_siblings_is_a_problem_until_it_is_resolved()
+    {
+        var put = new PutRequest(new byte[1]);
+        for (int i = 0; i < B.Limits.SiblingsMax; i++)
+            (await B.PutAsync(Key, put)).Error.ShouldBeNull();
+        (await B.PutAsync(Key, put)).Error!.Code.ShouldBe(KvErrorCode.TooManySiblings);
+
+        await UntilAsync(one => one.Problems is [{ Text: "b: it has recently refused writes of 1 key with too many siblings." }]);
+
+        (await B.PutAsync(Key, put with { Context = (await B.GetAsync(Key)).Value.Context })).Error.ShouldBeNull();
+        await UntilAsync(one => one.Problems.Count == 0);
+    }
+
+    [Fact]
     public async Task The_ring_of_a_staged_change_is_the_ring_after_its_commit()
     {
         await Wait.UntilAsync("the leave is staged", async () => (await B.StageAsync(new(ChangeKind.Leave, "c"))).IsSuccess);
