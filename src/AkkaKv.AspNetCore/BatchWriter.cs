@@ -1,7 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.AspNetCore;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using AkkaKv.Api.Budget;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.AspNetCore;
 

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Serving;
 
 namespace AkkaKv.AspNetCore;
 

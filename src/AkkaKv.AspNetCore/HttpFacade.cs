@@ -1,8 +1,9 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore.Connections;
-using AkkaKv.AspNetCore.Tls;
+using AkkaKv.Listeners.Connections;
+using AkkaKv.Listeners.Tls;
 using AkkaKv.Security.Access;
+using AkkaKv.Serving.Budget;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -53,7 +54,7 @@ public static partial class HttpFacade
         RouteServices shared = RouteServices.Of(app.Services);
         (KvEndpoint entries, RequestGuard guard) = (shared.Entries.Value, shared.Guard.Value);
         app.Use(drain.Track);
-        app.Use(ConnectionTable.Track);
+        app.Use(RequestTracking.Track);
         app.Use(new StreamBudget(node).Track);
         if (node.Access is AccessControl { Options.AllowedOrigins: { Count: > 0 } origins })
             app.UseCors(cors => cors.WithOrigins([.. origins]).AllowAnyMethod().AllowAnyHeader().WithExposedHeaders("*"));

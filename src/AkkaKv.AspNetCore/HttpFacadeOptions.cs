@@ -1,6 +1,6 @@
 using System.Net;
-using AkkaKv.Api;
 using AkkaKv.Security.Certificates;
+using AkkaKv.Serving;
 using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.AspNetCore;

@@ -1,6 +1,7 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Api.Telemetry;
+using AkkaKv.Serving.Budget;
+using AkkaKv.Serving.Metrics;
 
 namespace AkkaKv.AspNetCore;
 

@@ -1,7 +1,7 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Api.Security;
 using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.AspNetCore;
 

@@ -1,8 +1,9 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Api.Security;
 using AkkaKv.Api.Telemetry;
-using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Listeners.Connections;
+using AkkaKv.Serving.Budget;
+using AkkaKv.Serving.Metrics;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace AkkaKv.AspNetCore;

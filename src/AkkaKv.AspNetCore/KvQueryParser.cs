@@ -1,7 +1,7 @@
 using System.Globalization;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Api.Spelling;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.AspNetCore;
 

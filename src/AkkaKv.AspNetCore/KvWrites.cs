@@ -1,6 +1,6 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Serving.Budget;
 using Microsoft.Extensions.Primitives;
 
 namespace AkkaKv.AspNetCore;

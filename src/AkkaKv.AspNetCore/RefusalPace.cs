@@ -1,4 +1,4 @@
-using AkkaKv.Api.Budget;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.AspNetCore;
 

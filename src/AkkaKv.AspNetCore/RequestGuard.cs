@@ -1,6 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
-using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Listeners.Connections;
 using AkkaKv.Security.Access;
 
 namespace AkkaKv.AspNetCore;

@@ -1,4 +1,4 @@
-using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Listeners.Connections;
 
 namespace AkkaKv.AspNetCore;
 

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
-using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Listeners.Connections;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.AspNetCore;
 

@@ -1,9 +1,10 @@
 using System.Globalization;
 using System.Text.Json;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Api.Security;
 using AkkaKv.Api.Strong;
+using AkkaKv.Serving;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.AspNetCore;
 

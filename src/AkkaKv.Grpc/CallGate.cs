@@ -1,5 +1,5 @@
 using AkkaKv.AspNetCore;
-using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Listeners.Connections;
 using Google.Protobuf.Reflection;
 using Grpc.AspNetCore.Server;
 using Grpc.Core;

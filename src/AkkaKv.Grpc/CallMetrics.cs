@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Api.Telemetry;
+using AkkaKv.Serving.Budget;
 using Grpc.AspNetCore.Server;
 using Grpc.Core;
 

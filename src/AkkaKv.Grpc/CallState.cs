@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore;
+using AkkaKv.Serving.Budget;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Grpc.Core;

@@ -1,7 +1,7 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Api.Security;
 using AkkaKv.AspNetCore;
+using AkkaKv.Serving.Budget;
 using Grpc.Core;
 
 namespace AkkaKv.Grpc;

@@ -1,7 +1,7 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
-using AkkaKv.Api.Strong;
 using AkkaKv.AspNetCore;
+using AkkaKv.Serving;
+using AkkaKv.Serving.Budget;
 using Grpc.Core;
 
 namespace AkkaKv.Grpc;

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Listeners.Connections;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Protocol;
 

@@ -1,10 +1,9 @@
 using System.Net;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
-using AkkaKv.AspNetCore;
-using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Listeners.Connections;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Protocol;
+using AkkaKv.Serving.Budget;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
@@ -20,7 +19,7 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
     private long _lastId;
 
     /// <summary>Begins to serve clients, and the commands that other nodes relay.</summary>
-    /// <param name="services">The services of the application that <see cref="HttpFacade.Build"/> made.</param>
+    /// <param name="services">The services of the application that <c>HttpFacade.Build</c> made.</param>
     public void Open(IAkkaKvNode node, INodeRelay relay, IServiceProvider services, TimeProvider clock)
     {
         _node = new RedisNode(node, relay, services.GetRequiredService<RequestGate>(), clock, clusterEndpoint)

@@ -17,8 +17,11 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Storage"] = ["AkkaKv.Core"],
         ["AkkaKv.Simulation"] = ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.Core", "AkkaKv.Ids", "AkkaKv.Storage", "AkkaKv.Wire"],
         ["AkkaKv.Security"] = ["AkkaKv.Api"],
+        ["AkkaKv.Serving"] = ["AkkaKv.Api"],
+        ["AkkaKv.Listeners"] = ["AkkaKv.Api", "AkkaKv.Security", "AkkaKv.Serving"],
         ["AkkaKv.Node"] =
-            ["AkkaKv.Api", "AkkaKv.ClusterClient", "AkkaKv.Core", "AkkaKv.Ids", "AkkaKv.Security", "AkkaKv.Storage", "AkkaKv.Wire"],
+            ["AkkaKv.Api", "AkkaKv.ClusterClient", "AkkaKv.Core", "AkkaKv.Ids", "AkkaKv.Security", "AkkaKv.Serving", "AkkaKv.Storage",
+                "AkkaKv.Wire"],
         ["AkkaKv.Persistence.Sql"] = ["AkkaKv.Core", "AkkaKv.Node", "AkkaKv.Storage"],
         ["AkkaKv.Management"] = ["AkkaKv.Api", "AkkaKv.Node", "AkkaKv.Security"],
         ["AkkaKv.EntityFrameworkCore"] = ["AkkaKv.Api", "AkkaKv.Extensions"],
@@ -28,12 +31,12 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Locks"] = ["AkkaKv.Api"],
         ["AkkaKv.Extensions"] = ["AkkaKv.Api", "AkkaKv.Ids", "AkkaKv.Locks"],
         ["AkkaKv.Coordination"] = ["AkkaKv.Api", "AkkaKv.Client"],
-        ["AkkaKv.AspNetCore"] = ["AkkaKv.Api", "AkkaKv.Security"],
-        ["AkkaKv.Grpc"] = ["AkkaKv.Api", "AkkaKv.AspNetCore"],
-        ["AkkaKv.Redis"] = ["AkkaKv.Api", "AkkaKv.AspNetCore"],
+        ["AkkaKv.AspNetCore"] = ["AkkaKv.Api", "AkkaKv.Security", "AkkaKv.Listeners", "AkkaKv.Serving"],
+        ["AkkaKv.Grpc"] = ["AkkaKv.Api", "AkkaKv.AspNetCore", "AkkaKv.Listeners", "AkkaKv.Serving"],
+        ["AkkaKv.Redis"] = ["AkkaKv.Api", "AkkaKv.Listeners", "AkkaKv.Serving"],
         ["AkkaKv.Server"] =
             ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.AspNetCore", "AkkaKv.Node", "AkkaKv.Persistence.Sql", "AkkaKv.Redis",
-                "AkkaKv.Grpc", "AkkaKv.Security"],
+                "AkkaKv.Grpc", "AkkaKv.Security", "AkkaKv.Serving"],
         ["AkkaKv.Cli"] = ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.Client", "AkkaKv.Ids", "AkkaKv.Security", "AkkaKv.Storage"],
     };
 

@@ -31,7 +31,8 @@ public sealed class ServerRoomTests
 
             // TLS and logins are in front of the API: that project itself references only the API (ADR 62).
             bool isSecurity = project == "AkkaKv.AspNetCore" && IsIn(to, "AkkaKv.Security");
-            if (ours && !isMeter && !isSecurity && !IsIn(to, "AkkaKv.Api") && !IsIn(to, facade))
+            bool isServing = IsIn(to, "AkkaKv.Serving") || IsIn(to, "AkkaKv.Listeners");
+            if (ours && !isMeter && !isSecurity && !isServing && !IsIn(to, "AkkaKv.Api") && !IsIn(to, facade))
                 broken.Add($"{from.FullName} uses {to.FullName}");
         }
 

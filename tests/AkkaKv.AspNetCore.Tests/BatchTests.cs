@@ -2,8 +2,8 @@ using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.AspNetCore.Tests;
 

@@ -3,8 +3,8 @@ using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
-using AkkaKv.Api;
-using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Listeners.Connections;
+using AkkaKv.Serving;
 using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.AspNetCore.Tests;

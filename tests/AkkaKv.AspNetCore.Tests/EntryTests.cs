@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.AspNetCore.Tests;
 

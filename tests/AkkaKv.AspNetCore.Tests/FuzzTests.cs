@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
-using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore.Tests.Access;
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Serving.Budget;
 using AkkaKv.Tests.Shared;
 using static AkkaKv.Tests.Shared.RequestMutator;
 

@@ -1,11 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore.Connections;
 using AkkaKv.AspNetCore.Tests.Access;
 using AkkaKv.AspNetCore.Tests.Tls;
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Serving.Budget;
 using AkkaKv.Tests.Shared;
 
 namespace AkkaKv.AspNetCore.Tests;

@@ -1,5 +1,5 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
+using AkkaKv.Serving.Budget;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AkkaKv.AspNetCore.Tests;

@@ -1,7 +1,7 @@
 using System.Net;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.AspNetCore.Tests;
 

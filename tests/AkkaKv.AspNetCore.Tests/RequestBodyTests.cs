@@ -2,8 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Serving.Budget;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 

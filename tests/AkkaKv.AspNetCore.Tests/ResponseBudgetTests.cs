@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
+using AkkaKv.Serving.Budget;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AkkaKv.AspNetCore.Tests;

@@ -1,3 +1,4 @@
+using AkkaKv.Listeners.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 
 namespace AkkaKv.AspNetCore.Connections;
@@ -8,9 +9,24 @@ internal static class RequestTracking
     // HTTP/2 has many requests at once, and its compression lets a few bytes name large headers.
     private const int UnauthenticatedHeaderBytesMax = 128 << 10;
 
+    /// <summary>Middleware: applies the state of the connection to each request, whatever the route.</summary>
+    public static RequestDelegate Track(RequestDelegate next) => context =>
+    {
+        if (context.Features.Get<OpenConnection>() is not { } connection)
+            return next(context);
+        if (!Admit(context, connection))
+            return Task.CompletedTask;
+        Task response = next(context);
+        return response.IsCompleted && connection.CountImmediateResponse() ? YieldAsync(response) : response;
+    };
+
+    // A request runs on the thread that polls all sockets, or on an event loop. A client that pipelines requests with immediate responses
+    // would keep that thread, and the node would serve neither its peers nor other clients.
+    private static async Task YieldAsync(Task response) => await response.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+
     /// <summary>Notes that the connection is used, and decides whether it ends with this response.</summary>
     /// <returns>False when the connection was closed instead.</returns>
-    public static bool Admit(HttpContext context, OpenConnection connection)
+    private static bool Admit(HttpContext context, OpenConnection connection)
     {
         connection.Use();
 

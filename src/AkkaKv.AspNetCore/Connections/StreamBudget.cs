@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Listeners.Connections;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace AkkaKv.AspNetCore.Connections;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
-using AkkaKv.Api;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Node.Connections;
 

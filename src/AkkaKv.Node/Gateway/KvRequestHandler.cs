@@ -1,8 +1,9 @@
 using Akka.Actor;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Api.Telemetry;
 using AkkaKv.ClusterClient.Messages;
+using AkkaKv.Serving.Budget;
+using AkkaKv.Serving.Metrics;
 
 namespace AkkaKv.Node.Gateway;
 

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Api.Spelling;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Topology;
@@ -16,6 +15,7 @@ using AkkaKv.Node.Security;
 using AkkaKv.Node.Services;
 using AkkaKv.Node.Settings;
 using AkkaKv.Node.Stores;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Node.Hosting;
 

@@ -1,5 +1,5 @@
-using AkkaKv.Api;
 using AkkaKv.Node.Callers;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Node.Inboxes;
 

@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Node.Members;
 

@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Api.Telemetry;
+using AkkaKv.Serving.Budget;
+using AkkaKv.Serving.Metrics;
 
 namespace AkkaKv.Node.Metrics;
 

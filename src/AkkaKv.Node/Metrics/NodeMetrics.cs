@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Api.Telemetry;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Node.Metrics;
 

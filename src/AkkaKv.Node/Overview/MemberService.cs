@@ -1,6 +1,5 @@
 using System.Reflection;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Api.Overview;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
@@ -10,6 +9,7 @@ using AkkaKv.Node.Events;
 using AkkaKv.Node.Services;
 using AkkaKv.Node.Stores;
 using AkkaKv.Node.Traffic;
+using AkkaKv.Serving.Budget;
 using AkkaKv.Storage;
 
 namespace AkkaKv.Node.Overview;

@@ -1,7 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Overview;
 using AkkaKv.Api.Reports;
-using AkkaKv.Api.Telemetry;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Node;
 using AkkaKv.Core.Topology;
@@ -9,6 +8,7 @@ using AkkaKv.Core.Versions;
 using AkkaKv.Node.Services;
 using AkkaKv.Node.Stores;
 using AkkaKv.Node.Traffic;
+using AkkaKv.Serving.Metrics;
 
 namespace AkkaKv.Node.Overview;
 

@@ -1,11 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
-using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Connections;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Inboxes;
 using AkkaKv.Node.Options;
+using AkkaKv.Serving;
 using AkkaKv.Wire.Codec;
 using AkkaKv.Wire.Handshake;
 

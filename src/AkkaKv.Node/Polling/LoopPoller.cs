@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
-using AkkaKv.Api;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Node.Polling;
 

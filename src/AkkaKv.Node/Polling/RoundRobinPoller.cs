@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using AkkaKv.Api;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Node.Polling;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using System.Threading.Tasks.Sources;
-using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Node.Polling;
 

@@ -14,6 +14,7 @@ using AkkaKv.Node.Overview;
 using AkkaKv.Node.Services;
 using AkkaKv.Node.Stores;
 using AkkaKv.Node.Watching;
+using AkkaKv.Serving;
 using AkkaKv.Storage;
 using AkkaKv.Wire.Codec;
 

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Security.Cryptography;
-using AkkaKv.Api;
 using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
@@ -12,6 +11,7 @@ using AkkaKv.Node.Loops;
 using AkkaKv.Node.Options;
 using AkkaKv.Node.Peers;
 using AkkaKv.Node.Polling;
+using AkkaKv.Serving;
 using AkkaKv.Wire.Codec;
 
 namespace AkkaKv.Node.Runtime;

@@ -1,7 +1,7 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Api.Spelling;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Node.Services;
 

@@ -1,7 +1,5 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Api.Overview;
-using AkkaKv.Api.Strong;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
@@ -16,6 +14,8 @@ using AkkaKv.Node.Stores;
 using AkkaKv.Node.Tracing;
 using AkkaKv.Node.Traffic;
 using AkkaKv.Node.Watching;
+using AkkaKv.Serving;
+using AkkaKv.Serving.Budget;
 using AkkaKv.Storage;
 
 namespace AkkaKv.Node.Services;

@@ -1,6 +1,6 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Api.Structures;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Node.Services;
 

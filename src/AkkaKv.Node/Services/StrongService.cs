@@ -1,6 +1,5 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
-using AkkaKv.Api.Strong;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
@@ -9,6 +8,7 @@ using AkkaKv.Node.Events;
 using AkkaKv.Node.Tracing;
 using AkkaKv.Node.Traffic;
 using AkkaKv.Node.Watching;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Node.Services;
 

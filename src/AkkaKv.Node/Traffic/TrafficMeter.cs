@@ -1,5 +1,5 @@
 using AkkaKv.Api.Overview;
-using AkkaKv.Api.Telemetry;
+using AkkaKv.Serving.Metrics;
 
 namespace AkkaKv.Node.Traffic;
 

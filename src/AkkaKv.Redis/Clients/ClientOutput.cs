@@ -1,8 +1,8 @@
 using System.IO.Pipelines;
 using System.Threading.Channels;
-using AkkaKv.Api.Budget;
-using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Listeners.Connections;
 using AkkaKv.Redis.Protocol;
+using AkkaKv.Serving.Budget;
 using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.Redis.Clients;

@@ -1,11 +1,11 @@
 using System.Net;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Api.Security;
-using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Listeners.Connections;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Protocol;
 using AkkaKv.Redis.Values;
+using AkkaKv.Serving.Budget;
 using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.Redis.Clients;

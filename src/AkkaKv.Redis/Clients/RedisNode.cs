@@ -2,9 +2,9 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Runtime.CompilerServices;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Protocol;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Clients;
 

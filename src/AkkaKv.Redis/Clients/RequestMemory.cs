@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
-using AkkaKv.Api.Budget;
 using AkkaKv.Redis.Protocol;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Clients;
 

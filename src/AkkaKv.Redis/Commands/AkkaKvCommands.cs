@@ -1,8 +1,8 @@
 using System.Text;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Protocol;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Commands;
 

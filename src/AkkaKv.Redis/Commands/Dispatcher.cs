@@ -1,8 +1,8 @@
-using AkkaKv.Api.Budget;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Protocol;
 using AkkaKv.Redis.Values;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Commands;
 

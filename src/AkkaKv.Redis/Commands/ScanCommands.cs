@@ -1,10 +1,10 @@
 using System.Globalization;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Api.Security;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Protocol;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Commands;
 

@@ -1,10 +1,10 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
-using AkkaKv.Api.Strong;
 using AkkaKv.Api.Structures;
 using AkkaKv.Redis.Collections;
 using AkkaKv.Redis.Protocol;
 using AkkaKv.Redis.Values;
+using AkkaKv.Serving;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Execution;
 

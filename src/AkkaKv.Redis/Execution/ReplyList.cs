@@ -1,5 +1,5 @@
-using AkkaKv.Api.Budget;
 using AkkaKv.Redis.Protocol;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Execution;
 

@@ -15,6 +15,7 @@ using AkkaKv.Node.Stores;
 using AkkaKv.Redis;
 using AkkaKv.Server.Metrics;
 using AkkaKv.Server.Routes;
+using AkkaKv.Serving;
 using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.Server.Launch;

@@ -1,11 +1,11 @@
 using System.Net.Sockets;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Hosting;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Security;
 using AkkaKv.Node.Settings;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Server.Launch;
 

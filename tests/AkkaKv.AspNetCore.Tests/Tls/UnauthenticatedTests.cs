@@ -1,9 +1,9 @@
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
-using AkkaKv.AspNetCore.Connections;
-using AkkaKv.AspNetCore.Tls;
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Listeners.Connections;
+using AkkaKv.Listeners.Tls;
 using AkkaKv.Security.Tests.Certificates;
 using AkkaKv.Tests.Shared;
 using static AkkaKv.AspNetCore.Tests.Tls.TlsServer;

@@ -1,9 +1,9 @@
 using Akka.Actor;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore.Tests;
 using AkkaKv.ClusterClient.Messages;
 using AkkaKv.Node.Gateway;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Node.Tests.Gateway;
 

@@ -1,9 +1,9 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore.Tests;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Services;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Node.Tests.Node;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using AkkaKv.Api;
 using AkkaKv.Node.Polling;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Node.Tests.Polling;
 

@@ -1,11 +1,11 @@
 using System.Text;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore.Tests;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Commands;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Protocol;
+using AkkaKv.Serving.Budget;
 using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.Redis.Tests.Execution;

@@ -1,7 +1,7 @@
 using System.IO.Pipelines;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Listeners.Connections;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
 

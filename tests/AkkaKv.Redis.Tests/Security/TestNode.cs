@@ -3,9 +3,9 @@ using System.Reflection;
 using System.Security.Cryptography.X509Certificates;
 using System.Threading.Channels;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore.Tests;
 using AkkaKv.Redis.Tests.Execution;
+using AkkaKv.Serving.Budget;
 using Microsoft.Extensions.Hosting.Internal;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,9 +1,9 @@
 using System.Text;
-using AkkaKv.Api.Budget;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Tests.Node;
 using AkkaKv.Node.Watching;
 using AkkaKv.Redis;
+using AkkaKv.Serving.Budget;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 

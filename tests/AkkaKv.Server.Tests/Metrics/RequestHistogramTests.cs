@@ -9,6 +9,7 @@ using AkkaKv.ClusterClient.Messages;
 using AkkaKv.Node.Gateway;
 using AkkaKv.Node.Metrics;
 using AkkaKv.Server.Metrics;
+using AkkaKv.Serving.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;

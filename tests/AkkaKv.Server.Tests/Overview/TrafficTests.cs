@@ -3,6 +3,7 @@ using AkkaKv.Api.Overview;
 using AkkaKv.Api.Telemetry;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Traffic;
+using AkkaKv.Serving.Metrics;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AkkaKv.Server.Tests.Overview;

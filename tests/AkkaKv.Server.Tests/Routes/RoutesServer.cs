@@ -1,6 +1,5 @@
 using System.Net;
 using AkkaKv.Api;
-using AkkaKv.Api.Budget;
 using AkkaKv.AspNetCore;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Grpc.V1;
@@ -8,6 +7,7 @@ using AkkaKv.Node.Metrics;
 using AkkaKv.Security.Certificates;
 using AkkaKv.Server.Metrics;
 using AkkaKv.Server.Routes;
+using AkkaKv.Serving.Budget;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;

@@ -1,13 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
-using AkkaKv.Api;
+using AkkaKv.Serving;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
-namespace AkkaKv.AspNetCore.Connections;
+namespace AkkaKv.Listeners.Connections;
 
 /// <summary>The web server's listeners, whose connections keep to the limits of a <see cref="ConnectionTable"/>.</summary>
-internal sealed class ClientListenerFactory(
+public sealed class ClientListenerFactory(
     Func<ISocketPoller?> poller, ConnectionTable table, IMemoryPoolFactory<byte> pools, TimeProvider clock)
     : IConnectionListenerFactory
 {

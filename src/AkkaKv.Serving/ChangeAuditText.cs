@@ -1,4 +1,6 @@
-namespace AkkaKv.Api;
+using AkkaKv.Api;
+
+namespace AkkaKv.Serving;
 
 /// <summary>Describes a change of the members for the audit log, whether a user or a node asks for it.</summary>
 internal static class ChangeAuditText

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using Microsoft.AspNetCore.Connections;
 
-namespace AkkaKv.AspNetCore.Tls;
+namespace AkkaKv.Listeners.Tls;
 
 /// <summary>
 /// Resets the connection after a damaged record, and then behaves like a closed one. The web server logs an exception of its transport

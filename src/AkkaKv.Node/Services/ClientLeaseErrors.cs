@@ -1,6 +1,7 @@
+using AkkaKv.Api;
 using AkkaKv.Api.Reasons;
 
-namespace AkkaKv.Api;
+namespace AkkaKv.Node.Services;
 
 /// <summary>Why a client gets no worker number.</summary>
 internal static class ClientLeaseErrors

@@ -6,20 +6,20 @@ using System.Security.Cryptography;
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
-using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Listeners.Connections;
 using AkkaKv.Security.Certificates;
 using AkkaKv.Security.Logins;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace AkkaKv.AspNetCore.Tls;
+namespace AkkaKv.Listeners.Tls;
 
 /// <summary>
 /// TLS on the client ports. The web server's own would compute handshakes on the event loops, and would not report why one failed.
 /// The <see cref="ConnectionTable"/> bounds the number and the time of handshakes.
 /// </summary>
-internal sealed class ClientTls(NodeCertificates certificates, IAkkaKvNode node, HandshakeLimits limits)
+public sealed class ClientTls(NodeCertificates certificates, IAkkaKvNode node, HandshakeLimits limits)
 {
     private const byte HandshakeRecord = 0x16;
     private const string HttpHint = "This port requires TLS. Use https://.\n";

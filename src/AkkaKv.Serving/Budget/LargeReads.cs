@@ -1,4 +1,6 @@
-namespace AkkaKv.Api.Budget;
+using AkkaKv.Api;
+
+namespace AkkaKv.Serving.Budget;
 
 /// <summary>Reads large objects within the budget of responses: the size is reserved before any replica sends the object.</summary>
 internal sealed class LargeReads(IKeyValueStore store, ResponseBudget budget)

@@ -2,12 +2,12 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using AkkaKv.Api;
 
-namespace AkkaKv.AspNetCore.Connections;
+namespace AkkaKv.Listeners.Connections;
 
 /// <summary>The last login of an HTTP connection, which saves its further requests the hash of their secret.</summary>
 /// <param name="accepted">Its Authorization header; empty for the connection's certificate.</param>
 /// <param name="login">The login.</param>
-internal sealed class ConnectionLogin(string accepted, ILogin login)
+public sealed class ConnectionLogin(string accepted, ILogin login)
 {
     public bool HasEnded => login.Principal is null;
 

@@ -2,13 +2,13 @@ using System.Net;
 using AkkaKv.Api.Security;
 using Microsoft.AspNetCore.Connections;
 
-namespace AkkaKv.AspNetCore.Connections;
+namespace AkkaKv.Listeners.Connections;
 
 /// <summary>One client's connection. A feature of its requests.</summary>
 /// <param name="connection">The connection.</param>
 /// <param name="isReserved">True when it was accepted beyond the limits, so that it serves only the operators' routes.</param>
 /// <param name="clock">Measures how long it has been idle.</param>
-internal sealed class OpenConnection(ConnectionContext connection, bool isReserved, TimeProvider clock)
+public sealed class OpenConnection(ConnectionContext connection, bool isReserved, TimeProvider clock)
 {
     public const string Http = "http";
 

@@ -1,9 +1,10 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Numerics;
+using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 
-namespace AkkaKv.Api.Strong;
+namespace AkkaKv.Serving;
 
 /// <summary>The calls of <see cref="IKeyValueStore"/> on a strong bucket. A tag is a version, and a context is a condition on it.</summary>
 internal static class StrongKeys

@@ -1,4 +1,6 @@
-namespace AkkaKv.Api.Budget;
+using AkkaKv.Api;
+
+namespace AkkaKv.Serving.Budget;
 
 /// <summary>
 /// Bounds the bytes of large writes in flight to what completes well within the deadline. The window grows by about one write in each

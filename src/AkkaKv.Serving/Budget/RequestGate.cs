@@ -1,7 +1,8 @@
 using System.Runtime.CompilerServices;
-using AkkaKv.Api.Telemetry;
+using AkkaKv.Api;
+using AkkaKv.Serving.Metrics;
 
-namespace AkkaKv.Api.Budget;
+namespace AkkaKv.Serving.Budget;
 
 /// <summary>
 /// Bounds the concurrent requests, and the bytes of their bodies and responses. At a limit the response is an immediate

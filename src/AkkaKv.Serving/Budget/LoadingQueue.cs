@@ -1,4 +1,4 @@
-namespace AkkaKv.Api.Budget;
+namespace AkkaKv.Serving.Budget;
 
 /// <summary>
 /// Bounds the bytes of large objects that replicas load at one time. Event loops load, check and copy these bytes, and every small request

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Numerics;
 using AkkaKv.Api.Overview;
 
-namespace AkkaKv.Api.Telemetry;
+namespace AkkaKv.Serving.Metrics;
 
 /// <summary>Counts requests by operation and duration, without a lock. The operations come from a closed list.</summary>
 internal sealed class RequestTally

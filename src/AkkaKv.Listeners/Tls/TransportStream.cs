@@ -2,7 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 
-namespace AkkaKv.AspNetCore.Tls;
+namespace AkkaKv.Listeners.Tls;
 
 /// <summary>A connection's pipes as the stream below TLS.</summary>
 /// <remarks>

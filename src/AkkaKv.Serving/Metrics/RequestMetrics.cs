@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using AkkaKv.Api;
+using AkkaKv.Api.Telemetry;
 
-namespace AkkaKv.Api.Telemetry;
+namespace AkkaKv.Serving.Metrics;
 
 /// <summary>
 /// The histogram of a node's requests. Each protocol records its own, including those that it refuses:

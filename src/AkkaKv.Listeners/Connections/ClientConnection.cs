@@ -2,16 +2,16 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
-using AkkaKv.Api;
+using AkkaKv.Serving;
 using Microsoft.AspNetCore.Connections;
 
-namespace AkkaKv.AspNetCore.Connections;
+namespace AkkaKv.Listeners.Connections;
 
 /// <summary>
 /// A client's socket as the pipes of the web server. It differs from the web server's own connection in one point: an event loop of the
 /// node waits for its bytes. See ADR 54.
 /// </summary>
-internal sealed class ClientConnection : DefaultConnectionContext
+public sealed class ClientConnection : DefaultConnectionContext
 {
     private const int SmallReadBytes = 2 << 10;
     private const int LargeReadBytes = 32 << 10;

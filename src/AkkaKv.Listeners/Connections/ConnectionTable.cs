@@ -2,7 +2,7 @@ using AkkaKv.Api.Security;
 using AkkaKv.Security.Logins;
 using Microsoft.AspNetCore.Connections;
 
-namespace AkkaKv.AspNetCore.Connections;
+namespace AkkaKv.Listeners.Connections;
 
 /// <summary>
 /// The clients' connections, within their limits. At a limit the connection that has been silent for longest is closed for the new one.
@@ -12,7 +12,7 @@ namespace AkkaKv.AspNetCore.Connections;
 /// <remarks>
 /// With TLS or authentication, a new connection displaces only unauthenticated ones. It takes the place of a silent client at its login.
 /// </remarks>
-internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider clock, Action<string> warn)
+public sealed class ConnectionTable(ConnectionLimits limits, TimeProvider clock, Action<string> warn)
 {
     /// <summary>A client that pauses between requests keeps its connection.</summary>
     private static readonly TimeSpan SilentTime = TimeSpan.FromSeconds(10);
@@ -133,21 +133,6 @@ internal sealed class ConnectionTable(ConnectionLimits limits, TimeProvider cloc
             Close(connection);
         }
     }
-
-    /// <summary>Middleware: applies the state of the connection to each request, whatever the route.</summary>
-    public static RequestDelegate Track(RequestDelegate next) => context =>
-    {
-        if (context.Features.Get<OpenConnection>() is not { } connection)
-            return next(context);
-        if (!RequestTracking.Admit(context, connection))
-            return Task.CompletedTask;
-        Task response = next(context);
-        return response.IsCompleted && connection.CountImmediateResponse() ? YieldAsync(response) : response;
-    };
-
-    // A request runs on the thread that polls all sockets, or on an event loop. A client that pipelines requests with immediate responses
-    // would keep that thread, and the node would serve neither its peers nor other clients.
-    private static async Task YieldAsync(Task response) => await response.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 
     private bool HasOrdinaryRoom(int descriptor) => open.Count - reserved < limits.ConnectionsMax && descriptor <= limits.DescriptorMax;
 

@@ -1,13 +1,13 @@
-using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Listeners.Connections;
 using AkkaKv.Security.Logins;
 
-namespace AkkaKv.AspNetCore.Tls;
+namespace AkkaKv.Listeners.Tls;
 
 /// <summary>
 /// Bounds the work for TLS handshakes. A replayed ClientHello costs its sender nothing, and the node a key exchange and a signature. A
 /// client that completes the handshake has done a key exchange itself, so only the others count against their source.
 /// </summary>
-internal sealed class HandshakeLimits(TimeProvider clock) : IDisposable
+public sealed class HandshakeLimits(TimeProvider clock) : IDisposable
 {
     /// <summary>Pending and abandoned handshakes of one source at once: the largest burst of clients, and some failures.</summary>
     public const int UnfinishedMax = ConnectionLimits.UnauthenticatedMax + 128;

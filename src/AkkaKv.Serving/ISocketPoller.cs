@@ -1,9 +1,9 @@
 using System.Net.Sockets;
 
-namespace AkkaKv.Api;
+namespace AkkaKv.Serving;
 
 /// <summary>Lets an event loop of the node wait for the bytes of a socket, so that a request needs no second thread. See ADR 54.</summary>
-internal interface ISocketPoller
+public interface ISocketPoller
 {
     /// <summary>Assigns a socket to a loop. Call it before the first asynchronous operation on the socket.</summary>
     /// <returns>Null where the loops cannot poll.</returns>
@@ -11,7 +11,7 @@ internal interface ISocketPoller
 }
 
 /// <summary>Tells the single reader of a socket when to receive. Dispose it before the socket, from any thread.</summary>
-internal interface ISocketReadiness : IDisposable
+public interface ISocketReadiness : IDisposable
 {
     /// <summary>
     /// Completes on the loop when the socket has bytes or has ended, at most once in each turn. After the disposal, or the end of the loop,

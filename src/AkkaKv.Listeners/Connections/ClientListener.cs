@@ -1,11 +1,11 @@
 using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
-using AkkaKv.Api;
+using AkkaKv.Serving;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 
-namespace AkkaKv.AspNetCore.Connections;
+namespace AkkaKv.Listeners.Connections;
 
 /// <summary>
 /// Accepts clients within the limits. While the process is short of descriptors, they wait in the queue of the system. The web server's

@@ -3,12 +3,12 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Listeners.Connections;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 
-namespace AkkaKv.AspNetCore.Tls;
+namespace AkkaKv.Listeners.Tls;
 
 /// <summary>A connection after its handshake: the decrypted pipes, and the features that the protocols read.</summary>
 internal sealed class TlsSession(SslStream stream) : IDuplexPipe, ITlsConnectionFeature, ITlsApplicationProtocolFeature

@@ -1,4 +1,6 @@
-namespace AkkaKv.Api.Budget;
+using AkkaKv.Api;
+
+namespace AkkaKv.Serving.Budget;
 
 /// <summary>
 /// Bounds the bytes of loaded objects until clients have received them. One object that is
