@@ -361,11 +361,14 @@ public abstract class NodeService : IAkkaKvNode
     /// </summary>
     internal async Task KnowsRingAsync()
     {
+        // A single founder needs no other node for its format level, so its first request can have it.
+        bool isAlone = _plan.Actors.Topology.Members.Count == 1;
         using var over = new CancellationTokenSource(RingWait);
         using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(1));
         while (!Stopped.IsCompleted && !over.IsCancellationRequested)
         {
-            if ((await _gateway.ViewsAsync()).All(static view => view is { Members.Count: > 0 }))
+            if ((await _gateway.ViewsAsync()).All(static view => view is { Members.Count: > 0 })
+                && (!isAlone || Readiness.Founding.IsOver((await _topology.StatusAsync()).ValueOrDefault, reachesAll: true)))
                 return;
             await ticks.WaitForNextTickAsync();
         }
