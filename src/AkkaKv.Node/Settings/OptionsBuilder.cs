@@ -196,6 +196,7 @@ internal sealed class OptionsBuilder
             ? NodeBudget.OfProcess.DatabaseHintBytes
             : Long("Hints:BytesMax"),
         HintLifetime = Seconds("Hints:LifetimeSeconds") is { Ticks: > 0 } lifetime ? lifetime : null,
+        HintSpread = Millis("Hints:SpreadMillis"),
         AntiEntropyInterval = Seconds("AntiEntropy:IntervalSeconds"),
         AntiEntropyWindow = Optional("AntiEntropy:Window") is { } window ? SettingRule.AsWindow(window) : null,
         TombstoneGrace = Seconds("Tombstones:GraceSeconds"),

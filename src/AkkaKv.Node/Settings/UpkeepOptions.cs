@@ -1,3 +1,5 @@
+using AkkaKv.Core.Hints;
+
 namespace AkkaKv.Node.Settings;
 
 /// <summary>The settings of failure detection, hints, anti-entropy and tombstones.</summary>
@@ -16,6 +18,9 @@ public sealed record UpkeepOptions
 
     /// <summary>The longest time that a hint waits for its target, less than <see cref="TombstoneGrace"/>; null for no limit.</summary>
     public required TimeSpan? HintLifetime { get; init; }
+
+    /// <summary>Each partition begins to deliver its hints at a random time up to this.</summary>
+    public TimeSpan HintSpread { get; init; } = new HintOptions().SpreadMax;
 
     /// <summary>Each partition is compared with each of its other owners about once in this time.</summary>
     public required TimeSpan AntiEntropyInterval { get; init; }

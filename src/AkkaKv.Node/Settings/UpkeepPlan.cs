@@ -12,7 +12,7 @@ internal static class UpkeepPlan
     public static NodeOptions Apply(NodeOptions actors, UpkeepOptions upkeep) => actors with
     {
         Membership = MembershipOf(upkeep),
-        Hints = actors.Hints with { BytesMax = upkeep.HintBytesMax, Lifetime = upkeep.HintLifetime },
+        Hints = actors.Hints with { BytesMax = upkeep.HintBytesMax, Lifetime = upkeep.HintLifetime, SpreadMax = upkeep.HintSpread },
         AntiEntropy = actors.AntiEntropy with
         {
             Interval = upkeep.AntiEntropyInterval,

@@ -17,6 +17,9 @@ internal static class UpkeepSettings
                 + "repairs the replicas. With hints in a database, the default is at most a sixteenth of the memory."),
         new("Hints:LifetimeSeconds", "0", SettingRule.Whole(0, 2_592_000),
             "The longest time that a hint waits for its target, less than Tombstones:GraceSeconds; 0 means until it is delivered."),
+        new("Hints:SpreadMillis", "10000", SettingRule.Whole(1, 600_000),
+            "Each partition begins to deliver its hints at a random time up to this. With less, a returning node catches up sooner, "
+                + "under a higher load."),
         new("AntiEntropy:IntervalSeconds", "600", SettingRule.Whole(1, 2_592_000),
             "The time in which each partition is compared about once with each of its other owners."),
         new("AntiEntropy:Window", null, SettingRule.Window,

@@ -118,6 +118,7 @@ public sealed partial class OptionsTests : IDisposable
     [InlineData("--Cluster:N", "must be followed by a value")]
     [InlineData("--Gossip:IntervalMillis=50", "a whole number from 100 to 10000")]
     [InlineData("--Gossip:PhiThreshold=0.5", "a number from 1 to 100")]
+    [InlineData("--Hints:SpreadMillis=0", "a whole number from 1 to 600000")]
     [InlineData("--Hints:BytesMax=1", "a whole number from 1048576 to")]
     [InlineData("--Hints:LifetimeSeconds=86400", "Hints:LifetimeSeconds must be less than Tombstones:GraceSeconds; found 86400 and 86400. An older hint could bring back")]
     [InlineData("--Tombstones:GraceSeconds=299", "Tombstones:GraceSeconds must be at least 300; found 299. Otherwise a late message could bring back")]
@@ -141,7 +142,7 @@ public sealed partial class OptionsTests : IDisposable
         var upkeep = Read(
             "--Gossip:IntervalMillis=2000", "--Gossip:PhiThreshold=7.5", "--Gossip:AcceptablePauseMillis=10000", "--Hints:BytesMax=2097152",
             "--Hints:LifetimeSeconds=60", "--AntiEntropy:IntervalSeconds=30", "--AntiEntropy:Window=22:00-04:30", "--Tombstones:GraceSeconds=61",
-            "--Tombstones:SweepIntervalSeconds=5", "--Tombstones:AllowShortGrace=true").Options!.Upkeep;
+            "--Tombstones:SweepIntervalSeconds=5", "--Tombstones:AllowShortGrace=true", "--Hints:SpreadMillis=250").Options!.Upkeep;
         var self = new NodeId("a");
         var plain = new NodeOptions(
             self, new RingTopology(1, 1, 1, [new RingMember(self, 1, "")]), new GatewayOptions { ContextSecret = new byte[16], Places = [] }, new ReplicaOptions(100));
@@ -154,6 +155,7 @@ public sealed partial class OptionsTests : IDisposable
         actors.Membership.Phi.AcceptablePause.ShouldBe(TimeSpan.FromSeconds(10));
         actors.Membership.Phi.NoProgressMax.ShouldBe(TimeSpan.FromSeconds(60));
         (actors.Hints.BytesMax, actors.Hints.Lifetime).ShouldBe((2L << 20, TimeSpan.FromMinutes(1)));
+        actors.Hints.SpreadMax.ShouldBe(TimeSpan.FromMilliseconds(250));
         actors.AntiEntropy.Interval.ShouldBe(TimeSpan.FromSeconds(30));
         actors.AntiEntropy.Window.ShouldBe(new DailyWindow(new TimeOnly(22, 0), new TimeOnly(4, 30)));
         (actors.Reaping.Grace, actors.Reaping.SweepInterval).ShouldBe((TimeSpan.FromSeconds(61), TimeSpan.FromSeconds(5)));
