@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Abuse;
 
+[Trait(Tier.Name, Tier.Full)]
 public sealed class PipelineTests(ITestOutputHelper output)
 {
     private static readonly ClusterShape OneSocketThread = new()

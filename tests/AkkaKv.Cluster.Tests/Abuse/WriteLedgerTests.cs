@@ -1,6 +1,7 @@
 namespace AkkaKv.Cluster.Tests.Abuse;
 
 /// <summary>The ledger must detect every kind of wrong result and accept the right ones.</summary>
+[Trait(Tier.Name, Tier.Quick)]
 public sealed class WriteLedgerTests
 {
     private readonly WriteLedger _ledger = new();

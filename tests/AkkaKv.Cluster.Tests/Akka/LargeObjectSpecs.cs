@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Akka;
 
 /// <summary>Heartbeats never wait behind large objects.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class LargeObjectSpecs(ITestOutputHelper output)
 {
     /// <summary>The seconds of the load; docs/internals/testing.md has the command for a minute.</summary>

@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Akka;
 
 /// <summary>Members of the Akka cluster that come and go change AkkaKv's topology without an operator.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class MemberEventSpecs(ITestOutputHelper output)
 {
     [Fact]

@@ -9,6 +9,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Akka;
 
 /// <summary>Servers whose network is cut, and their members of the Akka cluster.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class NetworkCutSpecs(ITestOutputHelper output)
 {
     private const int Removed = 1403;

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Akka;
 
 /// <summary>The log of servers with their own HOCON, and the dead letters that it does not show.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class QuietLogSpecs(ITestOutputHelper output)
 {
     [Fact]

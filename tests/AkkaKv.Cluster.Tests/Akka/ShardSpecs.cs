@@ -9,6 +9,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Akka;
 
 /// <summary>The shards of three servers, one of which is killed and comes back.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class ShardSpecs(ITestOutputHelper output)
 {
     private const int Keys = 40;

@@ -63,6 +63,7 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task A_backup_and_an_export_undo_later_writes_in_the_same_cluster() => ProcessCluster.RunAsync(output, Small, async cluster =>
     {
         KvHttp http = cluster.Nodes[0].Http;
@@ -104,6 +105,7 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
     });
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task An_interrupted_backup_or_export_leaves_no_result_and_can_be_completed() => ProcessCluster.RunAsync(output, Small, async cluster =>
     {
         await WriteSpecialKeysAsync(cluster);
@@ -132,6 +134,7 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
     });
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task An_interrupted_restore_of_a_bucket_continues_only_with_its_own_backup() => ProcessCluster.RunAsync(output, Small, async cluster =>
     {
         // A batch has 70 of these values.
@@ -164,6 +167,7 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
 
     [Fact]
     [UnsupportedOSPlatform("windows")]
+    [Trait(Tier.Name, Tier.Full)]
     public Task A_node_that_was_plain_leaves_no_plaintext_and_its_backup_needs_the_key() =>
         ProcessCluster.RunAsync(output, StartTests.SingleNode, async cluster =>
     {

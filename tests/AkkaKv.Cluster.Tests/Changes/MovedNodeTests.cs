@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Changes;
 
 /// <summary>A node starts at another address, and the settings of the others stay as they are.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class MovedNodeTests(ITestOutputHelper output)
 {
     [Fact]

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Changes;
 
 /// <summary>Each node in turn is stopped with SIGTERM and started again, under a constant load.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class RollingRestartTests(ITestOutputHelper output)
 {
     [Theory]

@@ -11,6 +11,7 @@ namespace AkkaKv.Cluster.Tests.Changes;
 /// samples/Embedded as three pods. As behind a service of Kubernetes, a new connection goes to a ready pod and stays there.
 /// The clients use the program's own routes, and never repeat a failed request.
 /// </summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class RollingUpdateTests(ITestOutputHelper output) : IAsyncLifetime, IDisposable
 {
     private const int Pods = 3;

@@ -10,6 +10,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Clients;
 
+[Trait(Tier.Name, Tier.Full)]
 public sealed class ClientRoutingTests(ITestOutputHelper output)
 {
     private static readonly EntryKey[] Keys = [.. Enumerable.Range(0, 20).Select(static number => EntryKey.FromText("b", $"key-{number}"))];

@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Clients;
 
 /// <summary>Each step runs with HTTP/1.1 and with HTTP/2. bench/soak/client.py repeats them for ten minutes.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class ClientStressTests(ITestOutputHelper output)
 {
     private const int Workers = 8;

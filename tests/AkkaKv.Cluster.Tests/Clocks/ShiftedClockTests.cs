@@ -14,6 +14,7 @@ public sealed class ShiftedClockTests(ITestOutputHelper output)
     private static readonly long[] BacksMillis = [10, 1_000, 3_600_000];
 
     [FaketimeFact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task A_clock_set_back_on_a_running_node_repeats_no_id() =>
         RunAsync(static (_, clock, back) =>
         {
@@ -31,6 +32,7 @@ public sealed class ShiftedClockTests(ITestOutputHelper output)
         });
 
     [FaketimeFact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task A_clock_that_was_years_ahead_for_a_while_does_no_lasting_harm()
     {
         var clocks = new Dictionary<int, Faketime>();

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Dashboard;
 
 /// <summary>The dashboard in Chromium. The scripts start their own nodes, so they also run alone: see docs/operating/dashboard.md.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class BrowserTests(ITestOutputHelper output)
 {
     private const string Tools = """command -v chromium && node -e 'require.resolve("playwright-core"); require.resolve("axe-core")'""";

@@ -48,7 +48,9 @@ public sealed class AvailabilityTests(ITestOutputHelper output)
     });
 
     [Fact]
-    public Task A_node_paused_for_long_returns_and_agrees() => ProcessCluster.RunAsync(output, FiveNodes, async cluster =>
+    [Trait(Tier.Name, Tier.Full)]
+    public Task A_node_paused_for_long_returns_and_agrees() =>
+        ProcessCluster.RunAsync(output, FiveNodes with { HasQuickHints = true }, async cluster =>
     {
         NodeProcess asleep = cluster.Nodes[2];
         await using var load = await SteadyLoad.StartAsync([.. cluster.Nodes.Where(node => node != asleep)]);

@@ -53,6 +53,7 @@ public sealed class FaultyNodeTests(ITestOutputHelper output)
     });
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task Invalid_messages_of_a_member_are_dropped_and_logged_and_fail_no_request() =>
         ProcessCluster.RunAsync(output, new ClusterShape(), async cluster =>
     {
@@ -70,6 +71,7 @@ public sealed class FaultyNodeTests(ITestOutputHelper output)
 
     // These nodes hold 12 MiB of large objects for each peer, and the paused one takes nothing.
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task Messages_that_a_peer_does_not_take_are_dropped_logged_and_replaced_later() => ProcessCluster.RunAsync(
         output, SmallNodeTests.ShapeOf(openFiles: 1024), async cluster =>
         {

@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Faults;
 
 /// <summary>A node whose disk is full or fails reports it, and the other nodes take its writes.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class FullDiskTests(ITestOutputHelper output)
 {
     private const string Bucket = "large";
@@ -25,6 +26,7 @@ public sealed class FullDiskTests(ITestOutputHelper output)
         var shape = new ClusterShape
         {
             Nodes = 4,
+            HasQuickHints = true,
             Settings = SmallSegments,
             Prepare = node => node.DataDirectory = node.Name == "node-4" ? Path.Combine(disk.Path, "data") : node.DataDirectory,
         };
@@ -90,7 +92,7 @@ public sealed class FullDiskTests(ITestOutputHelper output)
     [StraceFact]
     public Task A_node_with_failing_syncs_is_replaced_by_fallbacks()
     {
-        var shape = new ClusterShape { Nodes = 5, Wrapper = (index, _) => index == 4 ? FailingSync : [] };
+        var shape = new ClusterShape { Nodes = 5, HasQuickHints = true, Wrapper = (index, _) => index == 4 ? FailingSync : [] };
         return ProcessCluster.RunAsync(output, shape, async cluster =>
         {
             NodeProcess broken = cluster.Nodes[4];

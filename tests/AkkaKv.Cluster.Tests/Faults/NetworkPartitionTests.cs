@@ -7,15 +7,18 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Faults;
 
 /// <summary>Five nodes with a partitioned network; the processes run, and clients reach all of them.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class NetworkPartitionTests(ITestOutputHelper output)
 {
+    private static readonly ClusterShape QuickHints = new() { HasQuickHints = true };
+
     private const string Minority = "minority";
 
     [Fact]
     public async Task Both_sides_of_a_partition_serve_as_promised_and_it_heals_without_reads()
     {
         await using var mesh = new PeerMesh();
-        await ProcessCluster.RunAsync(output, new ClusterShape { Nodes = 5, MemberFor = mesh.MemberFor }, async cluster =>
+        await ProcessCluster.RunAsync(output, QuickHints with { Nodes = 5, MemberFor = mesh.MemberFor }, async cluster =>
         {
             NodeProcess[] many = [.. cluster.Nodes.Take(3)];
             NodeProcess[] few = [.. cluster.Nodes.Skip(3)];
@@ -73,7 +76,7 @@ public sealed class NetworkPartitionTests(ITestOutputHelper output)
     public async Task A_link_that_drops_one_direction_fails_no_request()
     {
         await using var mesh = new PeerMesh();
-        await ProcessCluster.RunAsync(output, new ClusterShape { Nodes = 4, MemberFor = mesh.MemberFor }, async cluster =>
+        await ProcessCluster.RunAsync(output, QuickHints with { Nodes = 4, MemberFor = mesh.MemberFor }, async cluster =>
         {
             await using var load = await SteadyLoad.StartAsync(cluster.Nodes);
             TimeSpan from = load.Now;
@@ -95,7 +98,7 @@ public sealed class NetworkPartitionTests(ITestOutputHelper output)
     public async Task A_pulled_cable_fails_no_request_before_and_after_it_is_replugged()
     {
         using var network = new NamespaceNetwork(4);
-        var shape = new ClusterShape { Nodes = 4, HostOf = NamespaceNetwork.HostOf,
+        var shape = QuickHints with { Nodes = 4, HostOf = NamespaceNetwork.HostOf,
             Wrapper = (index, _) => NamespaceNetwork.WrapperOf(index) };
         await ProcessCluster.RunAsync(output, shape, async cluster =>
         {

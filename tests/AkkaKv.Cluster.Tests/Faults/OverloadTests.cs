@@ -8,6 +8,7 @@ namespace AkkaKv.Cluster.Tests.Faults;
 /// <summary>
 /// More clients than a node may serve: it answers busy immediately, loses no acknowledged write, and stays up.
 /// </summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class OverloadTests(ITestOutputHelper output)
 {
     private const int Clients = 128;

@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Faults;
 
 /// <summary>Strangers open more connections than a node has descriptors, at all its ports at once.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class SmallNodeFloodTests(ITestOutputHelper output)
 {
     private const int OpenFiles = 256;

@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Faults;
 
 /// <summary>Hundreds of clients that overload one of three small nodes. It must survive, and serve operators and other clients.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class SmallNodeLoadTests(ITestOutputHelper output)
 {
     private const int ValueBytes = 1 << 20;

@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Faults;
 
 /// <summary>Nodes with the memory of a container of 512 MiB and few open files, and clients that try to use up both.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class SmallNodeTests(ITestOutputHelper output)
 {
     private const int ContainerBytes = 512 << 20;

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Faults;
 
 /// <summary>Nodes whose standard output takes nothing. Logging must not hold up or end a node.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class StuckOutputTests(ITestOutputHelper output)
 {
     private static readonly string[] Outputs =

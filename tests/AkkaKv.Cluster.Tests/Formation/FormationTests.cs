@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Formation;
 
 /// <summary>Three processes form one cluster, over real HTTP and real connections between them.</summary>
+[Trait(Tier.Name, Tier.Quick)]
 public sealed class FormationTests(ITestOutputHelper output)
 {
     [Fact]

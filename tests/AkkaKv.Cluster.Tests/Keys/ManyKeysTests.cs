@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Keys;
 
 /// <summary>Batches and listings by the .NET client and the command line, against real nodes.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class ManyKeysTests(ITestOutputHelper output)
 {
     private const int Unavailable = 5;

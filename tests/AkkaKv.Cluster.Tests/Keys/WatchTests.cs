@@ -10,6 +10,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Keys;
 
 /// <summary>Watches on real nodes.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class WatchTests(ITestOutputHelper output)
 {
     [Fact]

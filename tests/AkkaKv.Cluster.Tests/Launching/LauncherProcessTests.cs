@@ -5,11 +5,13 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Launching;
 
 /// <summary>One command starts three nodes; its output is correct, and it leaves no process behind.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class LauncherProcessTests(ITestOutputHelper output)
 {
     private const string ToolFromCheckout = "artifacts/cli/akkakv ";
 
     [Fact]
+    [Trait(Tier.Name, Tier.Quick)]
     public Task The_banner_is_correct_and_SIGTERM_stops_everything_cleanly() => Launcher.RunAsync(output, [], async launcher =>
     {
         string text = launcher.Process.Text;

@@ -10,6 +10,7 @@ namespace AkkaKv.Cluster.Tests.Loading;
 /// <summary>
 /// Loads a real data set with the command-line tool while a node is killed: no acknowledged record is lost.
 /// </summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class LoadTests(ITestOutputHelper output)
 {
     private const int RecordsMax = 60_000;

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Losses;
 
 /// <summary>The start of a node whose log was damaged while it was stopped.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class DamagedLogTests(ITestOutputHelper output)
 {
     private const int Keys = 20;

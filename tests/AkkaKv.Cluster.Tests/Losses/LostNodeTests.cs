@@ -11,6 +11,7 @@ public sealed class LostNodeTests(ITestOutputHelper output)
     private const int Keys = 200;
 
     [Fact]
+    [Trait(Tier.Name, Tier.Quick)]
     public Task Two_of_three_nodes_serve_and_one_alone_refuses_quorum_requests() =>
         ProcessCluster.RunAsync(output, new ClusterShape(), async cluster =>
     {
@@ -44,7 +45,8 @@ public sealed class LostNodeTests(ITestOutputHelper output)
     });
 
     [Fact]
-    public Task A_node_that_missed_writes_catches_up_without_reads() => ProcessCluster.RunAsync(output, new ClusterShape(), async cluster =>
+    public Task A_node_that_missed_writes_catches_up_without_reads() =>
+        ProcessCluster.RunAsync(output, new ClusterShape { HasQuickHints = true }, async cluster =>
     {
         await cluster.Nodes[2].KillAsync();
         await PutAllAsync(cluster.Nodes[0], "missed");

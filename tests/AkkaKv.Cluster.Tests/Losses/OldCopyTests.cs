@@ -8,6 +8,7 @@ namespace AkkaKv.Cluster.Tests.Losses;
 /// An old copy of a data directory lacks the dots that the node has issued since, and would issue them again. docs/operating/repair.md says to
 /// start such a node with an empty directory and --join. A node that is started in the copy all the same takes a new writer id.
 /// </summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class OldCopyTests(ITestOutputHelper output)
 {
     private const int Keys = 100;

@@ -8,6 +8,7 @@ using AkkaKv.Security.Certificates;
 
 namespace AkkaKv.Cluster.Tests.Pbm;
 
+[Trait(Tier.Name, Tier.Full)]
 public sealed class PbmAccessTests : IDisposable
 {
     private readonly TempDirectory _work = new();

@@ -9,6 +9,7 @@ using AkkaKv.Node.Settings;
 namespace AkkaKv.Cluster.Tests.Pbm;
 
 /// <summary>The command host of nodes in Akka.NET programs.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class PbmProgramTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Pbm;
 
 /// <summary>The commands against three server processes.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class PbmServerTests(ITestOutputHelper output)
 {
     private readonly Dictionary<NodeProcess, PbmTool> _tools = [];

@@ -16,6 +16,9 @@ internal sealed record ClusterShape
     /// <summary>Flags of every node. Small segments by default, because a test is not a disk benchmark.</summary>
     public IReadOnlyList<string> Settings { get; init; } = ["--Store:SegmentBytes=4194304"];
 
+    /// <summary>The nodes begin to deliver hints within a second instead of ten; for tests that wait for them.</summary>
+    public bool HasQuickHints { get; init; }
+
     /// <summary>The command prefix of a node, by its index from 0.</summary>
     public Func<int, TempDirectory, IReadOnlyList<string>> Wrapper { get; init; } = static (_, _) => [];
 
@@ -73,16 +76,22 @@ internal sealed class ProcessCluster : IAsyncDisposable
     public static async Task RunAsync(ITestOutputHelper output, ClusterShape shape, Func<ProcessCluster, Task> test)
     {
         await using var cluster = await StartAsync(shape);
+        await cluster.RunAsync(output, test);
+    }
+
+    /// <summary>Runs a test on this cluster. An exception contains the output of the nodes.</summary>
+    public async Task RunAsync(ITestOutputHelper output, Func<ProcessCluster, Task> test)
+    {
         try
         {
-            await test(cluster);
+            await test(this);
         }
         catch (Exception failure)
         {
-            string lines = cluster.Text;
+            string lines = Text;
             output.WriteLine(lines);
             throw new ClusterTestException(
-                $"{failure.Message}\n\n{CoreWaits.Of(cluster.Nodes)}\nLast output of the nodes:\n{Tail(lines, 4000)}", failure);
+                $"{failure.Message}\n\n{CoreWaits.Of(Nodes)}\nLast output of the nodes:\n{Tail(lines, 4000)}", failure);
         }
     }
 
@@ -128,7 +137,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
         Work.Dispose();
     }
 
-    private static async Task<ProcessCluster> StartAsync(ClusterShape shape)
+    public static async Task<ProcessCluster> StartAsync(ClusterShape shape)
     {
         for (int attempt = 1; ; attempt++)
         {
@@ -171,7 +180,8 @@ internal sealed class ProcessCluster : IAsyncDisposable
     {
         string seeds = string.Join(',', _nodes.Select(member => member.Seed));
         string[] security = _shape.IsSecure ? [$"--certs={CertificatePath}"] : node.Url.IsLoopback ? [] : ["--insecure"];
-        node.Arguments = [.. members, .. security, $"--Akka:Port={node.AkkaPort}", $"--Akka:Seeds={seeds}", .. _shape.Settings];
+        string[] hints = _shape.HasQuickHints ? ["--Hints:SpreadMillis=1000"] : [];
+        node.Arguments = [.. members, .. security, .. hints, $"--Akka:Port={node.AkkaPort}", $"--Akka:Seeds={seeds}", .. _shape.Settings];
         node.Wrapper = _shape.Wrapper(_nodes.IndexOf(node), Work);
         _shape.Prepare(node);
     }

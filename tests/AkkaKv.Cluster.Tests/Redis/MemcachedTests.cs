@@ -5,7 +5,8 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Redis;
 
-public sealed class MemcachedTests(ITestOutputHelper output)
+[Collection(nameof(SharedCluster))]
+public sealed class MemcachedTests(ITestOutputHelper output, SharedCluster shared)
 {
     // Each capital letter is drawn from its choices, and a semicolon ends a line. Numbers keep their length, because memcached pads them.
     private static readonly string[] Forms = """
@@ -31,16 +32,16 @@ public sealed class MemcachedTests(ITestOutputHelper output)
         ["B"] = ["YQ== b v", "a v v"],
     };
 
-    private static ClusterShape Shape => RedisCluster.Listening("Node:MemcachedListen");
+    private static ClusterShape Shape => RedisCluster.Listening(RedisCluster.MemcachedListen);
 
     // Other releases differ in details of the meta commands.
     [ToolFact("memcached -V | grep -F 1.6.18 && command -v memccapable")]
-    public Task Replies_equal_those_of_memcached() => ProcessCluster.RunAsync(output, Shape, async cluster =>
+    public Task Replies_equal_those_of_memcached() => shared.RunAsync(output, async cluster =>
     {
         int port = FreePorts.Take(1)[0];
         await using var server = ChildProcess.Start(["memcached", "-u", Environment.UserName, "-l", "127.0.0.1", "-p", $"{port}", "-vv"], cluster.Work.Path);
         await server.WaitForTextAsync("server listening");
-        using RawClient memcached = new(port), ours = new(cluster.Nodes[0].ClientPort());
+        using RawClient memcached = new(port), ours = new(cluster.Nodes[0].ClientPort(RedisCluster.MemcachedListen));
         const int seed = 1;
         output.WriteLine($"seed {seed}");
         var random = new Random(seed);
@@ -55,11 +56,13 @@ public sealed class MemcachedTests(ITestOutputHelper output)
 
         differences.Take(10).ShouldBeEmpty();
         (int exitCode, string text) = await ChildProcess.RunAsync(
-            ["memccapable", "-a", "-t", "60", "-h", "127.0.0.1", "-p", $"{cluster.Nodes[1].ClientPort()}"], cluster.Work.Path);
+            ["memccapable", "-a", "-t", "60", "-h", "127.0.0.1", "-p", $"{cluster.Nodes[1].ClientPort(RedisCluster.MemcachedListen)}"],
+            cluster.Work.Path);
         exitCode.ShouldBe(0, text);
     });
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task Compare_and_swap_through_different_nodes_loses_no_update() => ProcessCluster.RunAsync(output, Shape, cluster =>
         cluster.AcrossKillAsync(async key =>
         {
@@ -86,6 +89,7 @@ public sealed class MemcachedTests(ITestOutputHelper output)
         }));
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task A_get_of_many_keys_without_a_quorum_has_one_error() => ProcessCluster.RunAsync(output, Shape, async cluster =>
     {
         using var client = new RawClient(cluster.Nodes[0].ClientPort());

@@ -13,6 +13,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Redis;
 
 /// <summary>Unchanged clients of Redis, while a node is killed and returns.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class RedisClientTests(ITestOutputHelper output)
 {
     private const string ErrorsOfAKill = "^(INDETERMINATE|TRYAGAIN|LOADING) ";

@@ -6,14 +6,21 @@ namespace AkkaKv.Cluster.Tests.Redis;
 /// <summary>Three nodes that listen for Redis or memcached clients.</summary>
 internal static class RedisCluster
 {
-    public static ClusterShape Shape => Listening("Node:RedisListen");
+    public const string RedisListen = "Node:RedisListen";
+    public const string MemcachedListen = "Node:MemcachedListen";
+
+    public static ClusterShape Shape => Listening(RedisListen);
 
     public static ClusterShape WithSlots => Shape with { Settings = [.. Shape.Settings, "--Node:RedisCluster=true"] };
 
-    public static ClusterShape Listening(string setting) =>
-        new() { Prepare = node => node.Arguments = [.. node.Arguments, $"--{setting}=127.0.0.1:{FreePorts.Take(1)[0]}"] };
+    public static ClusterShape Listening(params string[] settings) => new()
+    {
+        Prepare = node => node.Arguments = [.. node.Arguments, .. settings.Select(name => $"--{name}=127.0.0.1:{FreePorts.Take(1)[0]}")],
+    };
 
-    public static int ClientPort(this NodeProcess node) => int.Parse(node.Arguments[^1].Split(':')[^1], CultureInfo.InvariantCulture);
+    /// <summary>The port in a setting of the node; by default in its last one.</summary>
+    public static int ClientPort(this NodeProcess node, string setting = "") => int.Parse(
+        node.Arguments.Last(flag => flag.Contains(setting, StringComparison.Ordinal)).Split(':')[^1], CultureInfo.InvariantCulture);
 
     /// <summary>Runs a check while all nodes are up, after the last one was killed, and after its return.</summary>
     public static async Task AcrossKillAsync(this ProcessCluster cluster, Func<string, Task> check)

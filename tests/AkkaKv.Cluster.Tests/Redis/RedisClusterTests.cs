@@ -5,7 +5,8 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Redis;
 
-public sealed class RedisClusterTests(ITestOutputHelper output)
+[Collection(nameof(SharedCluster))]
+public sealed class RedisClusterTests(ITestOutputHelper output, SharedCluster shared)
 {
     [Fact]
     public Task Increments_through_different_nodes_are_atomic_with_and_without_a_dead_node() =>
@@ -23,6 +24,7 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
         }));
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task A_node_that_hangs_fails_only_pending_commands_and_loses_no_acknowledged_one() =>
         ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
         {
@@ -43,7 +45,7 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
         });
 
     [Fact]
-    public Task Siblings_channels_and_scans_work_across_nodes() => ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
+    public Task Siblings_channels_and_scans_work_across_nodes() => shared.RunAsync(output, async cluster =>
     {
         using RawClient first = new(cluster.Nodes[0].ClientPort()), second = new(cluster.Nodes[1].ClientPort());
         await cluster.Nodes[2].Http.PutAsync(KvHttp.PathOf("db0", "cart"), "milk");
@@ -90,6 +92,7 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
 
     // With four nodes some primaries forward the write. A value with a smaller N is on the first owners only.
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task A_SET_also_replaces_a_value_that_its_coordinator_has_missed() =>
         ProcessCluster.RunAsync(output, RedisCluster.Shape with { Nodes = 4 }, async cluster =>
         {
@@ -109,7 +112,7 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
 
     [Fact]
     public Task Commands_about_clients_and_the_server_reply_as_Redis_documents() =>
-        ProcessCluster.RunAsync(output, RedisCluster.Shape, cluster =>
+        shared.RunAsync(output, cluster =>
         {
             using RawClient client = new(cluster.Nodes[0].ClientPort()), other = new(cluster.Nodes[0].ClientPort());
             client.Send("client reply off", "set quiet 1", "client reply on", "client reply skip", "incr quiet", "incr quiet");
@@ -144,6 +147,7 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
         });
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task A_node_at_its_limit_replies_busy_without_waiting_and_serves_again_afterwards() => ProcessCluster.RunAsync(
         output,
         RedisCluster.Shape with { Settings = ["--Limits:RequestsInFlightMax=1", "--Limits:RequestTimeoutMillis=15000"] },
@@ -169,6 +173,7 @@ public sealed class RedisClusterTests(ITestOutputHelper output)
     [Theory]
     [InlineData(256, 60)]
     [InlineData(1024, 80)]
+    [Trait(Tier.Name, Tier.Full)]
     public Task Clients_that_never_read_neither_end_a_small_node_nor_keep_others_out(int openFiles, int readers) => ProcessCluster.RunAsync(
         output, RedisCluster.Shape with { Wrapper = SmallNodeTests.ShapeOf(openFiles).Wrapper }, async cluster =>
         {

@@ -5,9 +5,11 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Redis;
 
 /// <summary>Collections, blocking commands and notifications across nodes.</summary>
-public sealed class RedisTypeTests(ITestOutputHelper output)
+[Collection(nameof(SharedCluster))]
+public sealed class RedisTypeTests(ITestOutputHelper output, SharedCluster shared)
 {
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Both_halves_of_a_cut_network_change_one_key_and_all_changes_remain()
     {
         await using var mesh = new PeerMesh();
@@ -32,7 +34,7 @@ public sealed class RedisTypeTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public Task Blocked_workers_on_all_nodes_get_each_job_once() => ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
+    public Task Blocked_workers_on_all_nodes_get_each_job_once() => shared.RunAsync(output, async cluster =>
     {
         using var producer = new RawClient(cluster.Nodes[0].ClientPort());
         foreach (int laterCommands in new[] { 0, 40_000 })
@@ -54,6 +56,7 @@ public sealed class RedisTypeTests(ITestOutputHelper output)
     });
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task A_blocked_command_cannot_keep_the_memory_of_its_pipeline() => ProcessCluster.RunAsync(
         output, RedisCluster.Shape with { Settings = ["--Limits:RequestBytesInFlightMax=8388608"] }, cluster =>
         {
@@ -65,6 +68,7 @@ public sealed class RedisTypeTests(ITestOutputHelper output)
         });
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task Subscribers_see_the_writes_of_all_nodes_and_are_disconnected_at_a_gap() =>
         ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
         {

@@ -5,7 +5,8 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Redis;
 
 /// <summary>Random pipelines get the same replies as from redis-server, errors included.</summary>
-public sealed class SameAsRedisTests(ITestOutputHelper output)
+[Collection(nameof(SharedCluster))]
+public sealed class SameAsRedisTests(ITestOutputHelper output, SharedCluster shared)
 {
     // Each capital letter is drawn from its choices.
     private static readonly string[] Forms = """
@@ -74,7 +75,7 @@ public sealed class SameAsRedisTests(ITestOutputHelper output)
 
     // Other releases differ in the order in which they check arguments.
     [ToolFact("redis-server --version | grep v=7.0")]
-    public Task Replies_equal_those_of_Redis_in_both_protocols() => ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
+    public Task Replies_equal_those_of_Redis_in_both_protocols() => shared.RunAsync(output, async cluster =>
     {
         int port = FreePorts.Take(1)[0];
         await using var server = ChildProcess.Start(["redis-server", "--bind", "127.0.0.1", "--port", $"{port}"], cluster.Work.Path);

@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Redis;
 
 /// <summary>Unchanged clients of Redis over TLS, as a user with one prefix of keys and one of channels.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class SecureRedisTests(ITestOutputHelper output)
 {
     private const string Password = "the-password-of-shop";

@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Redis;
 
+[Trait(Tier.Name, Tier.Full)]
 public sealed class SlotTests(ITestOutputHelper output)
 {
     // With four nodes, the primary does not own all keys of its slot.

@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Security;
 
+[Trait(Tier.Name, Tier.Full)]
 public sealed class CommandLineJourneyTests(ITestOutputHelper output)
 {
     private const int AccessDenied = 12;

@@ -13,6 +13,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Security;
 
+[Trait(Tier.Name, Tier.Full)]
 public sealed class ManInTheMiddleTests(ITestOutputHelper output)
 {
     [NamespaceFact]

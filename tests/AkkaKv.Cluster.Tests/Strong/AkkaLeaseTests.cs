@@ -15,7 +15,9 @@ using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace AkkaKv.Cluster.Tests.Strong;
 
-public sealed class AkkaLeaseTests(ITestOutputHelper output)
+[Collection(nameof(SharedCluster))]
+[Trait(Tier.Name, Tier.Full)]
+public sealed class AkkaLeaseTests(ITestOutputHelper output, SharedCluster shared)
 {
     // Without the delay for the minority, only the lease tells the two sides apart.
     private const string Hocon = $$"""
@@ -35,7 +37,7 @@ public sealed class AkkaLeaseTests(ITestOutputHelper output)
         """;
 
     [Fact]
-    public Task A_cut_Akka_cluster_keeps_exactly_one_side() => ProcessCluster.RunAsync(output, new ClusterShape(), async store =>
+    public Task A_cut_Akka_cluster_keeps_exactly_one_side() => shared.RunAsync(output, async store =>
     {
         using AkkaKvClient client = await store.ConnectVotersAsync();
         var config = AkkaKvLease.ConfigOf(store.Nodes.Select(static node => node.Url)).WithFallback(Hocon).WithFallback(ClusterSharding.DefaultConfig())

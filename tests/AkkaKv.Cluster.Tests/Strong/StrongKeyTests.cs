@@ -49,6 +49,7 @@ public sealed class StrongKeyTests(ITestOutputHelper output)
         });
 
     [ToolFact("/usr/bin/python3 -c 'import redis' && node -e 'require(`ioredis`), require(`redlock`)'")]
+    [Trait(Tier.Name, Tier.Full)]
     public Task Redis_commands_and_lock_clients_work_in_a_strong_database() => ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
     {
         using AkkaKvClient client = await cluster.ConnectVotersAsync();

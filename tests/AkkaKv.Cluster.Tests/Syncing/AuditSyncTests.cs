@@ -4,6 +4,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Syncing;
 
 /// <summary>Every sync of one audit file fails.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class AuditSyncTests(ITestOutputHelper output)
 {
     private const string AuditFile = "node-1/audit.log.refused";

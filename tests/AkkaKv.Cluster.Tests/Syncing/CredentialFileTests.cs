@@ -3,6 +3,7 @@ using AkkaKv.Cluster.Tests.Processes;
 namespace AkkaKv.Cluster.Tests.Syncing;
 
 /// <summary>Certificates, profiles and the copy of the users are all written like the files of an authority.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class CredentialFileTests : IDisposable
 {
     private const string Trace = "trace.txt";

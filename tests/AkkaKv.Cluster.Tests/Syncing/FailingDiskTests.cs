@@ -47,9 +47,10 @@ public sealed class FailingDiskTests(ITestOutputHelper output)
     }
 
     [StraceFact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task One_failing_disk_of_three_stops_neither_writes_nor_reads()
     {
-        var shape = new ClusterShape { Wrapper = (index, _) => index == 0 ? FailingSync : [] };
+        var shape = new ClusterShape { HasQuickHints = true, Wrapper = (index, _) => index == 0 ? FailingSync : [] };
         return ProcessCluster.RunAsync(output, shape, async cluster =>
         {
             (int acknowledged, KvAnswer? refusal) = await PutUntilReadOnlyAsync(cluster.Nodes[0]);

@@ -4,6 +4,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Cluster.Tests.Syncing;
 
 /// <summary>A power failure may remove a new directory with all its synced files, unless its parent was synced too.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class NewDirectoryTests(ITestOutputHelper output)
 {
     private static readonly ClusterShape Traced = new()

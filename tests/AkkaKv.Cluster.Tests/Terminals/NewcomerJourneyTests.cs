@@ -7,6 +7,7 @@ using AkkaKv.Cluster.Tests.Redis;
 namespace AkkaKv.Cluster.Tests.Terminals;
 
 /// <summary>Types into terminals of 80 × 24, and follows the advice on their screens. It records docs/start/terminal.md.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class NewcomerJourneyTests : IDisposable
 {
     private const string RewriteVariable = "AKKAKV_REWRITE_JOURNEY";

@@ -3,6 +3,7 @@ using AkkaKv.Cluster.Tests.Redis;
 namespace AkkaKv.Cluster.Tests.Terminals;
 
 /// <summary>Presses Tab in each shell, after loading the script as its comment says.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class ShellCompletionTests
 {
     [ToolFact("tmux -V")]

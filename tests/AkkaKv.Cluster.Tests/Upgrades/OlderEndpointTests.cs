@@ -5,6 +5,7 @@ using AkkaKv.Fakes;
 namespace AkkaKv.Cluster.Tests.Upgrades;
 
 /// <summary>A node of the previous release has no routes for the worker numbers of clients.</summary>
+[Trait(Tier.Name, Tier.Quick)]
 public sealed class OlderEndpointTests : IDisposable
 {
     private readonly FakeNode _older = new(static request => FakeAnswer.Json(request.Path == "/ready" ? 200 : 404, "{}"));

@@ -10,22 +10,22 @@ namespace AkkaKv.Persistence.Sql.Tests.Hints;
 /// <summary>Hints through Akka.Persistence.Sql, on a PostgreSQL server of the test.</summary>
 public sealed class PostgresHintTests
 {
-    [PostgresFact]
+    [Fact]
     public Task Acknowledged_hints_are_there_after_a_restart() =>
         OnServerAsync((contract, _) => contract.Acknowledged_hints_are_there_after_a_restart());
 
-    [PostgresFact]
+    [Fact]
     public Task Writes_of_a_key_keep_their_order_and_old_events_are_removed() =>
         OnServerAsync((contract, _) => contract.Writes_of_a_key_keep_their_order_and_old_events_are_removed());
 
-    [PostgresFact]
+    [Fact]
     public Task Writes_beyond_the_pending_bound_are_refused() => OnServerAsync((contract, _) => contract.Writes_beyond_the_pending_bound_are_refused());
 
-    [PostgresFact]
+    [Fact]
     public Task While_the_database_is_down_writes_are_refused_and_nothing_is_lost() => OnServerAsync((contract, server) =>
         contract.While_the_database_is_down_writes_are_refused_and_nothing_is_lost(server.StopAsync, server.StartAgainAsync));
 
-    [PostgresFact]
+    [Fact]
     public async Task A_database_that_is_down_at_the_start_is_checked_when_it_is_back()
     {
         await using PostgresServer server = await PostgresServer.StartAsync();

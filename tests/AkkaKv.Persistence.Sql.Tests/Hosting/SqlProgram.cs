@@ -73,6 +73,7 @@ internal sealed class SqlProgram(string directory, int count, Action<AkkaKvNodeO
         options.Partitions = 16;
         options.MemberEvents = MemberEventMode.Ignore;
         options.Hints = HintKeeping.Sqlite;
+        options.Settings["Hints:SpreadMillis"] = "1000";
         foreach (AkkaKvMember member in _members)
             options.Members.Add(member);
         configure?.Invoke(options);

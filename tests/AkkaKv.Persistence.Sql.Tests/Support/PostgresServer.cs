@@ -8,6 +8,7 @@ internal sealed class PostgresServer : IAsyncDisposable
     // The server refuses to run as root.
     private const string Unprivileged = "postgres";
 
+    private const string DebianVersions = "/usr/lib/postgresql";
     private const int FastShutdown = 2;
 
     private readonly string _directory = Directory.CreateTempSubdirectory("akkakv-postgres-").FullName;
@@ -18,17 +19,15 @@ internal sealed class PostgresServer : IAsyncDisposable
     {
     }
 
-    /// <summary>False where a program of PostgreSQL is not on the path.</summary>
-    public static bool IsInstalled { get; } = new[] { "initdb", "postgres" }.All(IsOnPath);
-
     public string ConnectionString => $"Host=127.0.0.1;Port={_port};Database=postgres;Username=akkakv;Timeout=2;Command Timeout=5";
 
     public static async Task<PostgresServer> StartAsync()
     {
+        string initdb = Find("initdb");
         var server = new PostgresServer();
         if (Environment.IsPrivilegedProcess)
             await RunAsync(["chown", Unprivileged, server._directory]);
-        await RunAsync(AsOther(["initdb", "--pgdata", server._directory, "--username", "akkakv", "--auth", "trust", "--no-sync"]));
+        await RunAsync(AsOther([initdb, "--pgdata", server._directory, "--username", "akkakv", "--auth", "trust", "--no-sync"]));
         await server.StartAgainAsync();
         return server;
     }
@@ -37,7 +36,8 @@ internal sealed class PostgresServer : IAsyncDisposable
     public async Task StartAgainAsync()
     {
         string port = _port.ToString(System.Globalization.CultureInfo.InvariantCulture);
-        _server = ChildProcess.Start(AsOther(["postgres", "-D", _directory, "-k", _directory, "-h", "127.0.0.1", "-p", port]), _directory);
+        _server = ChildProcess.Start(
+            AsOther([Find("postgres"), "-D", _directory, "-k", _directory, "-h", "127.0.0.1", "-p", port]), _directory);
         await _server.WaitForTextAsync("database system is ready to accept connections");
     }
 
@@ -64,17 +64,10 @@ internal sealed class PostgresServer : IAsyncDisposable
         code.ShouldBe(0, text);
     }
 
-    private static bool IsOnPath(string program) =>
-        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Any(directory => File.Exists(Path.Combine(directory, program)));
-}
-
-/// <summary>A test that needs the programs of PostgreSQL.</summary>
-[AttributeUsage(AttributeTargets.Method)]
-internal sealed class PostgresFactAttribute : FactAttribute
-{
-    public PostgresFactAttribute()
-    {
-        if (!PostgresServer.IsInstalled)
-            Skip = "needs the programs initdb and postgres on the path; install PostgreSQL";
-    }
+    // Debian keeps the programs of the server off the path.
+    private static string Find(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
+        .Concat(Directory.Exists(DebianVersions) ? Directory.GetDirectories(DebianVersions).Select(version => $"{version}/bin") : [])
+        .Select(directory => Path.Combine(directory, program))
+        .FirstOrDefault(File.Exists)
+        ?? throw new FileNotFoundException($"{program} is not on the path or in {DebianVersions}. Install PostgreSQL, as .ci/run does.");
 }

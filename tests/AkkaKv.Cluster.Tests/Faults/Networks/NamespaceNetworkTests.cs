@@ -2,6 +2,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace AkkaKv.Cluster.Tests.Faults.Networks;
 
+[Trait(Tier.Name, Tier.Full)]
 public sealed class NamespaceNetworkTests
 {
     /// <summary>The closing sockets of a killed node keep its namespace alive. An open handle does the same for as long as needed.</summary>

@@ -1,0 +1,36 @@
+# Installs the programs that the stages of CI need. A test without its program would be skipped, so a failed installation fails the stage.
+
+# Each argument is PROGRAM, or PROGRAM:PACKAGE if Debian's package has another name. A file may take the place of the program.
+install_from_debian() {
+  local tool missing=()
+  for tool; do command -v "${tool%:*}" >/dev/null || [ -f "${tool%:*}" ] || missing+=("${tool#*:}"); done
+  [ "${#missing[@]}" -gt 0 ] || return 0
+  (apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}") >/dev/null ||
+    { echo "Could not install ${missing[*]}. Install them, or run as root."; return 1; }
+}
+
+install_from_npm() {
+  local prefix=$PWD/artifacts/test-packages
+  export NODE_PATH=$prefix/node_modules
+  install_from_debian npm || return
+  npm install --loglevel error --ignore-scripts --no-audit --no-fund --prefer-offline --prefix "$prefix" "$@" ||
+    { echo "Could not install the packages for Node.js. Check npm's registry."; return 1; }
+}
+
+install_postgresql() { compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || install_from_debian initdb:postgresql; }
+
+install_powershell() {
+  export PATH=$PATH:$PWD/artifacts/tools
+  command -v pwsh >/dev/null || dotnet tool install PowerShell --version 7.6.10 --tool-path artifacts/tools >/dev/null ||
+    { echo "Could not install PowerShell. Check NuGet."; return 1; }
+}
+
+# strace shows and fails syncs, and libfaketime shifts clocks. The tests of the Redis and memcached protocols compare with the original
+# servers, and run the clients of other languages. The dashboard runs in a browser, and the command line in real terminals and shells.
+install_test_tools() {
+  install_from_debian strace faketime openssl ip:iproute2 redis-server redis-benchmark:redis-tools memcached \
+    memccapable:libmemcached-tools /usr/lib/python3/dist-packages/redis/__init__.py:python3-redis chromium tmux zsh fish &&
+    install_postgresql &&
+    install_powershell &&
+    install_from_npm ioredis@6 redis@6 redlock@5.0.0-beta.2 playwright-core@1.64.1 axe-core@4.14.1
+}
