@@ -201,7 +201,7 @@ internal sealed class DecisionWorld : IVirtualWorld
 
     private void Answer(ulong proposal, Message message)
     {
-        Answers.ShouldNotContain(answer => answer.Proposal == proposal, $"seed {_seed}: a proposal answers once");
+        Answers.Where(answer => answer.Proposal == proposal).ShouldBeEmpty($"seed {_seed}: a proposal answers once");
         Answers.Add(message switch
         {
             AgreementDecided decided => (proposal, System.Text.Encoding.ASCII.GetString(decided.Value.Span), ""),

@@ -60,7 +60,8 @@ public class RingPropertyTests(ITestOutputHelper output)
                 var used = ring.OwnersOf(partition, n).CountBy(node => zoneOf[node]).ToDictionary();
                 int most = used.Values.Max();
                 // As even as possible: a zone with two owners fewer than the fullest has no member left.
-                sizes.ShouldAllBe(zone => used.GetValueOrDefault(zone.Key) >= most - 1 || used.GetValueOrDefault(zone.Key) == zone.Value);
+                sizes.Where(zone => used.GetValueOrDefault(zone.Key) < most - 1 && used.GetValueOrDefault(zone.Key) != zone.Value)
+                    .ShouldBeEmpty();
             }
         }
     });
@@ -81,7 +82,7 @@ public class RingPropertyTests(ITestOutputHelper output)
         foreach (RingMember member in topology.Members)
         {
             IReadOnlyList<int> partitions = ring.PartitionsOf(member.Node);
-            partitions.ShouldAllBe(p => ring.Owns(member.Node, p));
+            partitions.Where(p => !ring.Owns(member.Node, p)).ShouldBeEmpty();
             partitions.Count.ShouldBe(ring.ReplicasOf(member.Node));
             partitions.Count(p => ring.OwnersOf(p)[0] == member.Node).ShouldBe(ring.PrimariesOf(member.Node));
         }

@@ -112,7 +112,7 @@ public sealed class TwinTests
             {
                 foreach ((int index, string before) in names.Index())
                 {
-                    names.Skip(index + 1).ShouldAllBe(after => !_orders.Contains(ValueTuple.Create(after, before)), where);
+                    names.Skip(index + 1).Where(after => _orders.Contains((after, before))).ShouldBeEmpty(where);
                     _orders.UnionWith(names.Skip(index + 1).Select(after => (before, after)));
                 }
             }

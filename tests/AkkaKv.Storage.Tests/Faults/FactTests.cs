@@ -110,7 +110,7 @@ public class FactTests
             using var reopened = new StoreDriver(disk.Restart(survival, new RandomSource((ulong)bytes)));
             byte[] found = reopened.Fact("a");
             story.Skip(acknowledged).Take(2)
-                .ShouldContain(value => value.SequenceEqual(found), $"after {bytes} bytes, {acknowledged} acknowledged");
+                .Any(value => value.SequenceEqual(found)).ShouldBeTrue($"after {bytes} bytes, {acknowledged} acknowledged");
             reopened.Fact("other").ShouldBe([9]);
         }
     }

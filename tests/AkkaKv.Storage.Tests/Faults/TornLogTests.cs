@@ -144,7 +144,7 @@ public class TornLogTests
             byte[]?[] story = [[1], null, [4], null];
             byte[]? found = reopened.Value("a", space);
             story.Skip(acknowledged).Take(2)
-                .ShouldContain(value => Same(value, found), $"after {bytes} bytes, {acknowledged} acknowledged");
+                .Any(value => Same(value, found)).ShouldBeTrue($"after {bytes} bytes, {acknowledged} acknowledged");
             reopened.Value("a", other).ShouldBe([2]);
             reopened.Value("b", space).ShouldBe([3]);
             Enumerable.Range(0, 2).Sum(loop => reopened.Keys(loop, space).Count).ShouldBe(found is null ? 1 : 2);
@@ -211,7 +211,7 @@ public class TornLogTests
                 if (turn % 4 == 0)
                     driver.StageDots();
                 driver.Commit();
-                driver.Answers.Values.ShouldAllBe(outcome => outcome == StoreOutcome.Done);
+                driver.Answers.Values.Where(outcome => outcome != StoreOutcome.Done).ShouldBeEmpty();
                 foreach ((int key, int version) in staged)
                     _acknowledged[key] = version;
                 _dots.AddRange(driver.Dots.Select(dots => (dots.WriterId, dots.First)));

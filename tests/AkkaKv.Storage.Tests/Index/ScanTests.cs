@@ -95,7 +95,7 @@ public class ScanTests(ITestOutputHelper output)
         var found = new List<StoreKey>();
         for (long cursor = 0; cursor >= 0;)
             cursor = index.Scan(0, ulong.MaxValue, cursor, found);
-        found.ShouldBe(keys, ignoreOrder: true);
+        found.OrderBy(key => key.Hash).ShouldBe(keys.OrderBy(key => key.Hash));
     }
 
     private static void Check(ulong seed)
