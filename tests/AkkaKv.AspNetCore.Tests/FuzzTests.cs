@@ -10,6 +10,7 @@ using static AkkaKv.Tests.Shared.RequestMutator;
 namespace AkkaKv.AspNetCore.Tests;
 
 /// <summary>Valid requests with some parts exchanged or repeated. Each gets a response, and none is an internal error.</summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class FuzzTests
 {
     private const int Seeds = 6000;

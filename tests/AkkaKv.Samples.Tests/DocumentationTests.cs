@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 namespace AkkaKv.Samples.Tests;
 
 /// <summary>The documentation shows lines of the samples, so that they compile.</summary>
+[Trait(Tier.Name, Tier.Quick)]
 public sealed class DocumentationTests
 {
     [Theory]

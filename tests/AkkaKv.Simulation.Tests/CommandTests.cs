@@ -69,6 +69,7 @@ public sealed class CommandTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void A_shrunk_run_fails_with_the_same_check()
     {
         Mutant mutant = Mutant.All.First(candidate => candidate.Name == "waits for one acknowledgement too few");
@@ -86,6 +87,7 @@ public sealed class CommandTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void A_too_old_backup_is_not_restored()
     {
         var strict = new WorldSeams { Shape = shape => shape with { Grace = 0 } };
@@ -96,6 +98,7 @@ public sealed class CommandTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void Every_kind_of_fault_occurs()
     {
         var injected = new long[Enum.GetValues<FaultKind>().Length];

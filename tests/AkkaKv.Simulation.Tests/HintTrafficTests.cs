@@ -13,6 +13,7 @@ namespace AkkaKv.Simulation.Tests;
 /// Hints under every fault: half of the merges between nodes are also stored as hints on another node. Every promise
 /// must still hold, because delivering a hint is an ordinary merge.
 /// </summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class HintTrafficTests(ITestOutputHelper output)
 {
     private const int Seeds = 60;

@@ -17,6 +17,7 @@ namespace AkkaKv.Simulation.Tests;
 /// partition. Each write requires one more acknowledgement for each additional owner, so every promise must still hold
 /// and every change must end.
 /// </summary>
+[Trait(Tier.Name, Tier.Full)]
 public sealed class LargerNTests(ITestOutputHelper output)
 {
     // The additional copies are on nodes beyond the N that these checkers assume. One of them may make a write without having received

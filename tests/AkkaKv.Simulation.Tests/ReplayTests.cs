@@ -10,6 +10,7 @@ public sealed class ReplayTests
     [InlineData(7)]
     [InlineData(42)]
     [InlineData(2531)]
+    [Trait(Tier.Name, Tier.Ci)]
     public void Running_a_seed_twice_gives_the_same_trace(ulong seed) =>
         SimulationRun.Of(new SimulationOptions(seed)).TraceHash.ShouldBe(SimulationRun.Of(new SimulationOptions(seed)).TraceHash);
 
@@ -23,6 +24,7 @@ public sealed class ReplayTests
         SimulationRun.Of(new SimulationOptions(seed)).TraceHash.ToString("x16").ShouldBe(hash);
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void Concurrent_runs_do_not_affect_each_other()
     {
         ulong[] alone = [.. Enumerable.Range(1, 8).Select(seed => SimulationRun.Of(new SimulationOptions((ulong)seed)).TraceHash)];

@@ -13,6 +13,7 @@ namespace AkkaKv.Simulation.Tests;
 public sealed class SeedTests(ITestOutputHelper output)
 {
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void Every_promise_holds_for_the_default_seeds()
     {
         long seeds = long.Parse(Environment.GetEnvironmentVariable("AKKAKV_SIMULATION_SEEDS") ?? "300", CultureInfo.InvariantCulture);
@@ -33,6 +34,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(9)]
+    [Trait(Tier.Name, Tier.Full)]
     public void Every_promise_holds_for_other_cluster_sizes(int nodes)
     {
         for (ulong seed = 1; seed <= 25; seed++)
@@ -43,6 +45,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void Every_promise_holds_while_an_exerciser_uses_every_store()
     {
         // Keys written past the replicas are in no tree, and are not cleared on a node that no longer owns them.

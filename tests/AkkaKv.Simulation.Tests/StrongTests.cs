@@ -9,6 +9,7 @@ public sealed class StrongTests
     private const int Seeds = 100;
 
     [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
     public void Strong_keys_and_locks_keep_their_promises_under_all_faults()
     {
         RunResult[] results = [.. ParallelEnumerable.Range(1, Seeds).Select(seed => SimulationRun.Of(OptionsOf(seed)))];

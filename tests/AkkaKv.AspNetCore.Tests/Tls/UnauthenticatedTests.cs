@@ -15,6 +15,7 @@ public sealed class UnauthenticatedTests
     [Theory]
     [InlineData(1024, ConnectionLimits.UnauthenticatedMax + 20)]
     [InlineData(3, 40)]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_flood_of_half_open_handshakes_displaces_only_itself(int connectionsMax, int floodSize)
     {
         await using var server = await StartAsync(connectionsMax);
@@ -39,6 +40,7 @@ public sealed class UnauthenticatedTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_burst_of_clients_from_one_address_is_served()
     {
         await using var server = await StartAsync();
@@ -89,6 +91,7 @@ public sealed class UnauthenticatedTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_replayed_ClientHello_gets_a_limited_number_of_signatures()
     {
         await using var server = await StartAsync();

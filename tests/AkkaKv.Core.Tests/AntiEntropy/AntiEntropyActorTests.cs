@@ -263,6 +263,7 @@ public sealed class AntiEntropyActorTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void A_tree_of_a_certain_age_is_built_again_and_finds_damage()
     {
         var cluster = new ExchangeWorld(new AntiEntropyOptions { Interval = TimeSpan.FromHours(12) });

@@ -30,6 +30,7 @@ public sealed class HintExpiryTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void Without_a_lifetime_a_hint_waits_until_it_is_delivered()
     {
         var hints = new HintWorld();

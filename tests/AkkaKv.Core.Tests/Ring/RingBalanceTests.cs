@@ -19,6 +19,7 @@ public class RingBalanceTests(ITestOutputHelper output)
     [InlineData(30, 15)]
     [InlineData(100, 4)]
     [InlineData(300, 2)]
+    [Trait(Tier.Name, Tier.Ci)]
     public void Load_is_even_and_a_change_moves_little_more_than_the_minimum(int nodes, int changes) =>
         Measure(nodes, zones: 0, Token.PartitionsFor(nodes), changes);
 
@@ -31,6 +32,7 @@ public class RingBalanceTests(ITestOutputHelper output)
     [InlineData(45, 4096)]
     [InlineData(64, 8192)]
     [InlineData(90, 16_384)]
+    [Trait(Tier.Name, Tier.Full)]
     public void The_rule_for_choosing_Q_holds_at_its_limit(int nodes, int partitions)
     {
         Token.PartitionsFor(nodes).ShouldBe(partitions);
@@ -45,6 +47,7 @@ public class RingBalanceTests(ITestOutputHelper output)
     [InlineData(30, 5)]
     [InlineData(100, 3)]
     [InlineData(100, 10)]
+    [Trait(Tier.Name, Tier.Full)]
     public void Zones_keep_the_load_even_and_the_moves_few(int nodes, int zones) =>
         Measure(nodes, zones, Token.PartitionsFor(nodes), Math.Min(nodes, 400 / nodes));
 

@@ -23,6 +23,7 @@ public sealed class TopologySeedTests(ITestOutputHelper output)
     [Theory]
     [InlineData(64)]
     [InlineData(5)]
+    [Trait(Tier.Name, Tier.Full)]
     public void Under_random_faults_no_two_holders_of_a_worker_number_share_a_timestamp(int workers)
     {
         int moves = 0;
@@ -43,6 +44,7 @@ public sealed class TopologySeedTests(ITestOutputHelper output)
         Run(440331724884, WithWorkers(workers), world => CheckLeases(world, workers));
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void Under_random_faults_no_member_shares_a_timestamp_of_a_number_with_the_clients()
     {
         int reserved = 0;

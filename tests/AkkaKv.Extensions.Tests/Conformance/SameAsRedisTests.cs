@@ -20,6 +20,7 @@ namespace AkkaKv.Extensions.Tests.Conformance;
 
 /// <summary>The same assertions hold for Microsoft's packages on a real Redis, and for ours over the network and in process.</summary>
 [Collection(nameof(ClusterFixture))]
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class SameAsRedisTests(ClusterFixture cluster, RedisServer redis) : IClassFixture<RedisServer>, IAsyncLifetime
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);

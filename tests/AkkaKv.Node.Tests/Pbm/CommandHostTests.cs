@@ -16,6 +16,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace AkkaKv.Node.Tests.Pbm;
 
 /// <summary>A command host with real logins, a fake node and no actor system.</summary>
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class CommandHostTests : IDisposable
 {
     private const int Seeds = 2000;

@@ -3,6 +3,7 @@ using AkkaKv.Persistence.Sql.Hints;
 namespace AkkaKv.Persistence.Sql.Tests.Hints;
 
 /// <summary>The bytes of the journal's events.</summary>
+[Trait(Tier.Name, Tier.Quick)]
 public sealed class HintEventTests
 {
     [Fact]

@@ -38,6 +38,7 @@ public class CompactionTests
     [InlineData(100, true)]
     [InlineData(1000, false)]
     [InlineData(1000, true)]
+    [Trait(Tier.Name, Tier.Full)]
     public void The_log_stays_within_its_bounds_of_space(int valueBytes, bool isSkewed)
     {
         const int SegmentBytes = 32 << 10;

@@ -13,6 +13,7 @@ public class RemovalSweepTests
     /// sweeps run. Each check opens what a power failure would leave.
     /// </summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void No_removed_key_returns_when_the_power_fails_during_a_sweep()
     {
         int seeds = int.TryParse(Environment.GetEnvironmentVariable("AKKAKV_SWEEP_SEEDS"), out int wanted) ? wanted : 40;

@@ -38,6 +38,7 @@ public class KeyRotationTests
     [InlineData(true, Survival.Nothing)]
     [InlineData(true, Survival.AnyPieces)]
     [InlineData(true, Survival.All)]
+    [Trait(Tier.Name, Tier.Full)]
     public void A_node_may_crash_in_every_call_of_a_rotation(bool isPlain, Survival survival)
     {
         var log = new EncryptedLog(isPlain ? [] : [Old]);

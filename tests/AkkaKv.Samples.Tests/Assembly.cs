@@ -1,0 +1,2 @@
+// These tests start Aspire, clusters and whole programs.
+[assembly: AssemblyTrait(Tier.Name, Tier.Full)]
