@@ -3,6 +3,7 @@ using AkkaKv.Contract;
 namespace AkkaKv.Node.Tests.Contract;
 
 /// <summary>A node with one event loop: every message within a node stays on it.</summary>
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class OneLoopContractTests : HostContract
 {
     protected override bool Repeats => false;

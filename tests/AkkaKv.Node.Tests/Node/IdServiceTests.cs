@@ -16,6 +16,7 @@ using AkkaKv.Storage;
 namespace AkkaKv.Node.Tests.Node;
 
 /// <summary>A whole node on a real disk, under a clock that a test sets.</summary>
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class IdServiceTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("akkakv-ids-");

@@ -12,6 +12,7 @@ using AkkaKv.Node.Tests.Support;
 
 namespace AkkaKv.Node.Tests.Remoting;
 
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class TlsTransportTests() : TlsContract("akka")
 {
     [Fact]

@@ -10,6 +10,7 @@ using Microsoft.Extensions.Hosting;
 namespace AkkaKv.Server.Tests.Launch;
 
 /// <summary>The calls that other nodes relay. An exception in their handler would stop the node.</summary>
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class RelayedCallTests
 {
     // Arrays are separated by semicolons, and their strings by commas.

@@ -66,6 +66,7 @@ public class CompactionTests
     [InlineData(1)]
     [InlineData(200)]
     [InlineData(5000)]
+    [Trait(Tier.Name, Tier.Full)]
     public void Removals_behind_data_that_never_changes_stay_within_the_bounds_of_space(int keysAtOnce)
     {
         const int SegmentBytes = 32 << 10;

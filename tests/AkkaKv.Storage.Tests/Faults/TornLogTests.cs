@@ -13,6 +13,7 @@ public class TornLogTests
     [InlineData(Survival.All)]
     [InlineData(Survival.Nothing)]
     [InlineData(Survival.AnyPieces)]
+    [Trait(Tier.Name, Tier.Ci)]
     public void A_power_failure_at_any_byte_keeps_acknowledged_writes(Survival survival)
     {
         var whole = new FakeDisk();
