@@ -57,6 +57,7 @@ public sealed class LostNodeTests(ITestOutputHelper output)
     });
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task A_hanging_node_does_not_stop_the_others_and_catches_up() =>
         ProcessCluster.RunAsync(output, new ClusterShape(), async cluster =>
     {

@@ -34,6 +34,7 @@ public sealed class RedisTypeTests(ITestOutputHelper output, SharedCluster share
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task Blocked_workers_on_all_nodes_get_each_job_once() => shared.RunAsync(output, async cluster =>
     {
         using var producer = new RawClient(cluster.Nodes[0].ClientPort());

@@ -6,6 +6,7 @@ namespace AkkaKv.Cluster.Tests.Redis;
 
 /// <summary>Random pipelines get the same replies as from redis-server, errors included.</summary>
 [Collection(nameof(SharedCluster))]
+[Trait(Tier.Name, Tier.Full)]
 public sealed class SameAsRedisTests(ITestOutputHelper output, SharedCluster shared)
 {
     // Each capital letter is drawn from its choices.

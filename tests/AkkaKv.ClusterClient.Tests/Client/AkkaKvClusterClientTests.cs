@@ -9,7 +9,7 @@ using AkkaKv.ClusterClient.Options;
 namespace AkkaKv.ClusterClient.Tests.Client;
 
 /// <summary>The client against gateways in actor systems of their own.</summary>
-[Trait(Tier.Name, Tier.Ci)]
+[Trait(Tier.Name, Tier.Full)]
 public sealed class AkkaKvClusterClientTests() : TestKit(Settings), IAsyncLifetime
 {
     private static readonly EntryKey Key = EntryKey.FromText("b", "k");

@@ -14,7 +14,7 @@ namespace AkkaKv.Node.Tests.Hosting;
 /// A restarted server connects to a member while that member connects to it. Akka.Remote on the member abandons its own connection
 /// without closing it, and the restarted server reads only the connection that arrived last.
 /// </summary>
-[Trait(Tier.Name, Tier.Ci)]
+[Trait(Tier.Name, Tier.Full)]
 public sealed class CrossingConnectionTests : IAsyncLifetime, IDisposable
 {
     private readonly CancellationTokenSource _deadline = new(TimeSpan.FromMinutes(1));

@@ -20,7 +20,7 @@ using MemberEventMode = AkkaKv.Node.Settings.MemberEventMode;
 namespace AkkaKv.Node.Tests.Hosting;
 
 /// <summary>Programs with an Akka cluster and shard regions of their own that add AkkaKv, before or after those.</summary>
-[Trait(Tier.Name, Tier.Ci)]
+[Trait(Tier.Name, Tier.Full)]
 public sealed class ProgramClusterTests : IAsyncLifetime
 {
     private const int Partitions = 32;

@@ -17,7 +17,7 @@ using AkkaKv.Node.Tests.Support;
 namespace AkkaKv.Node.Tests.Hosting;
 
 /// <summary>Akka.NET programs with certificates: one hosts a node, and others are its cluster clients.</summary>
-[Trait(Tier.Name, Tier.Ci)]
+[Trait(Tier.Name, Tier.Full)]
 public sealed class ProgramTlsTests : IDisposable
 {
     private readonly TestAuthority _authority = new();

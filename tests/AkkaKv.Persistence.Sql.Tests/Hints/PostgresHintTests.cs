@@ -26,6 +26,7 @@ public sealed class PostgresHintTests
         contract.While_the_database_is_down_writes_are_refused_and_nothing_is_lost(server.StopAsync, server.StartAgainAsync));
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_database_that_is_down_at_the_start_is_checked_when_it_is_back()
     {
         await using PostgresServer server = await PostgresServer.StartAsync();

@@ -68,6 +68,7 @@ public sealed class HintPlacementTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_database_that_is_down_prevents_only_the_first_start()
     {
         (string, string)[] impatient = [.. Sqlite, ("Akka:HintDatabase", _directory.HintDatabase + ";Default Timeout=1")];
