@@ -5,7 +5,7 @@ internal static class RequestLimitSettings
 {
     public static IReadOnlyList<SettingDefinition> All { get; } =
     [
-        new("Limits:KeyBytesMax", "1024", SettingRule.Whole(1, 1024), "The largest key."),
+        new("Limits:KeyBytesMax", "1024", SettingRule.Whole(1, 1024), "The largest key that can be written."),
         new("Limits:ValueBytesMax", "1048576", SettingRule.Whole(1, 16 << 20), "The largest value."),
         new("Limits:SiblingsWarn", "25", SettingRule.Whole(1, 10_000), "A key with this many concurrent values is logged."),
         new("Limits:SiblingsMax", "100", SettingRule.Whole(1, 10_000),

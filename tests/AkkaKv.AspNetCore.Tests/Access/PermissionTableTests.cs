@@ -119,7 +119,7 @@ public sealed class PermissionTableTests
             .Where(endpoint => endpoint.RoutePattern.RawText != "/kv/{**entry}")
             .SelectMany(endpoint => endpoint.Metadata.GetRequiredMetadata<IHttpMethodMetadata>().HttpMethods
                 .Select(method => (Method: method, Route: endpoint.RoutePattern.RawText!)))
-            .Concat("GET HEAD PUT POST DELETE".Split(' ').SelectMany(method =>
+            .Concat("GET HEAD PUT POST PATCH DELETE".Split(' ').SelectMany(method =>
                 new[] { (Method: method, Route: "/kv/{bucket}/{key}"), (Method: method, Route: "/kv/strong:{bucket}/{key}") }))
             .Append((Method: "GET", Route: "/kv/{bucket}/{key}/placement"))
             .OrderBy(one => $"{one.Route} {one.Method}", StringComparer.Ordinal);
