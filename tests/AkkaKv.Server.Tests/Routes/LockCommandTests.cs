@@ -6,6 +6,7 @@ using AkkaKv.Cluster.Tests.Processes;
 namespace AkkaKv.Server.Tests.Routes;
 
 [Collection(nameof(ServedNode))]
+[Trait(Tier.Name, Tier.Ci)]
 public sealed class LockCommandTests(ServedNode served)
 {
     [Theory]
