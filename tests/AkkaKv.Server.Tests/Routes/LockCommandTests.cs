@@ -23,6 +23,7 @@ public sealed class LockCommandTests(ServedNode served)
         using Process tool = Process.Start(new ProcessStartInfo(
             "env", ["--default-signal", "dotnet", Path.Combine(AppContext.BaseDirectory, "akkakv.dll"), .. command, "sh", "-c", script])
         {
+            UseShellExecute = false,
             RedirectStandardInput = true, RedirectStandardOutput = true, Environment = { ["AKKAKV_CONFIG_DIR"] = profiles.File("none") },
         })!;
         await using StreamWriter input = tool.StandardInput;
