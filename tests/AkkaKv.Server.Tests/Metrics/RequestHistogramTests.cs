@@ -36,7 +36,7 @@ public sealed class RequestHistogramTests
         await client.ListKeysAsync(new KeyQuery("carts"));
         await cluster.Http.GetAsync("/ids/invented");
         await cluster.Http.GetAsync("/kv/carts/k/placement");
-        await cluster.Http.PatchAsync("/kv/carts/k", null);
+        await cluster.Http.SendAsync(new(HttpMethod.Trace, "/kv/carts/k"));
         await cluster.Http.SendAsync(new(HttpMethod.Post, "/strong") { Headers = { { "Origin", "http://other.example" } } });
         await cluster.SendAsync("redis", "SET k v", "GET k", "GET none", "LPUSH k v", "INVENTED");
         await cluster.SendAsync("memcached", "set k 0 0 1 noreply", "v", "get k none", "invented");
