@@ -86,6 +86,8 @@ public sealed class AkkaKvExtension : IExtension
         if (options.Settings.Store.RepairDamaged)
             throw new AkkaKvConfigurationException(["Store:RepairDamaged is for AkkaKv's server. In an actor system, move a damaged data "
                 + "directory away and start the node with Akka:Join."]);
+        foreach (string warning in options.Warnings)
+            _system.Log.Warning("{0}", warning);
         options = WithPersistence(options);
         Action<NodeEvent> log = options.Log ?? Write;
         _security = OpenSecurity(options.Settings);

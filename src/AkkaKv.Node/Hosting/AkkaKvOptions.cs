@@ -21,6 +21,9 @@ public sealed record AkkaKvOptions
     /// </summary>
     public INodePersistence? Persistence { get; init; }
 
+    /// <summary>Logged when the node starts.</summary>
+    internal IReadOnlyList<string> Warnings { get; private init; } = [];
+
     /// <summary>Reads settings by their names with colons, as in <c>Node:Name</c>.</summary>
     /// <exception cref="AkkaKvConfigurationException">Names everything that is wrong.</exception>
     public static AkkaKvOptions Of(IEnumerable<KeyValuePair<string, string>> settings, string origin = "options")
@@ -54,7 +57,9 @@ public sealed record AkkaKvOptions
     private static AkkaKvOptions Read(IEnumerable<SettingValue> settings)
     {
         OptionsResult result = OptionsReader.Read(settings, [], isEmbedded: true);
-        return result.Options is { } options ? Of(options) : throw new AkkaKvConfigurationException(result.Errors);
+        return result.Options is { } options
+            ? Of(options) with { Warnings = result.Notes }
+            : throw new AkkaKvConfigurationException(result.Errors);
     }
 }
 

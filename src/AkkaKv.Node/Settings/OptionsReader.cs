@@ -37,14 +37,19 @@ public static class OptionsReader
         }
 
         var members = new List<SettingValue>();
+        var notes = new List<string>();
         foreach (var setting in found)
-            Take(setting, values, members, errors, isEmbedded);
+        {
+            if (!ObsoleteSettings.TryTake(setting, notes, errors))
+                Take(setting, values, members, errors, isEmbedded);
+        }
+
         foreach (var member in OfHighestSource(members))
             values[member.Name] = member;
         if (errors.Count == 0)
             errors.AddRange(MemberPattern.Faults(values, isEmbedded));
         var options = errors.Count == 0 ? OptionsBuilder.Build(values, errors, isEmbedded) : null;
-        return new OptionsResult(errors.Count == 0 ? options : null, Ordered(values), errors);
+        return new OptionsResult(errors.Count == 0 ? options : null, Ordered(values), errors) { Notes = notes };
     }
 
     private static void Take(
@@ -55,7 +60,7 @@ public static class OptionsReader
             return;
         if (SettingsCatalog.Find(setting.Name) is not { } known)
         {
-            errors.Add(RemovedSettings.ErrorOf(setting) ?? Unknown(setting));
+            errors.Add(Unknown(setting));
             return;
         }
 

@@ -66,7 +66,7 @@ internal sealed class ServerCommand
     public Option<bool> ExitWithParent { get; } = CheckedOption.Flag("--exit-with-parent", "End when standard input ends.");
 
     /// <summary>Removed; its error says what to do.</summary>
-    public Option<string?> Host { get; } = CheckedOption.Text(RemovedSettings.HostOption, "HOST", "Removed.");
+    public Option<string?> Host { get; } = CheckedOption.Text(ObsoleteSettings.HostOption, "HOST", "Obsolete.");
 
     public Option<string[]?> Set { get; } = new(SetName) { Description = "Any setting.", HelpName = "Section:Name=VALUE" };
 

@@ -72,13 +72,19 @@ public sealed partial class OptionsTests : IDisposable
     [InlineData("--host=akka", "(flag --host)", "stop all of them, then start all of them with it")]
     [InlineData("--Node:Host=akka", "(flag --Node:Host)", "stop all of them, then start all of them with it")]
     [InlineData("--Node:Host=native", "(flag --Node:Host)", "works with nodes of the former host native")]
-    public void The_removed_choice_of_a_host_is_refused_with_the_steps_of_the_upgrade(string flag, string place, string step)
+    public void The_obsolete_choice_of_a_host_is_accepted_with_the_steps_of_the_upgrade(string flag, string place, string step)
     {
-        string error = Read(flag).Errors.ShouldHaveSingleItem();
-        error.ShouldStartWith("Node:Host no longer exists");
-        error.ShouldContain(place + ". Remove it.");
-        error.ShouldContain(step);
+        OptionsResult result = Read(flag);
+        result.Errors.ShouldBeEmpty();
+        string warning = result.Notes.ShouldHaveSingleItem();
+        warning.ShouldStartWith("Warning: Node:Host is obsolete");
+        warning.ShouldContain(place + ". Remove it.");
+        warning.ShouldContain(step);
     }
+
+    [Fact]
+    public void An_address_as_the_host_is_refused() =>
+        Read("--host=0.0.0.0").Errors.ShouldHaveSingleItem().ShouldStartWith("Node:Host must be native or akka");
 
     [Fact]
     public void What_is_unknown_is_found_in_every_source_and_all_of_it_at_once()
