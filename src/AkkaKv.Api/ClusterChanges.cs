@@ -33,7 +33,8 @@ public enum ChangeKind : byte
 /// change of the zone, and only the endpoint and the URL for a move.
 /// </param>
 /// <param name="Dead">Leave and replace only: the node will never answer again, so nothing is fetched from it.</param>
-public sealed record ClusterChange(ChangeKind Kind, string Node, ClusterMember? Member = null, bool Dead = false);
+[method: JsonConstructor]
+public sealed partial record ClusterChange(ChangeKind Kind, string Node, ClusterMember? Member = null, bool Dead = false);
 
 /// <summary>A change that was accepted.</summary>
 /// <param name="Detail">What was done, in a sentence.</param>

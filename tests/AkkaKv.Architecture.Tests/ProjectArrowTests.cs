@@ -23,6 +23,7 @@ public sealed class ProjectArrowTests
             ["AkkaKv.Api", "AkkaKv.ClusterClient", "AkkaKv.Core", "AkkaKv.Ids", "AkkaKv.Security", "AkkaKv.Serving", "AkkaKv.Storage",
                 "AkkaKv.Wire"],
         ["AkkaKv.Persistence.Sql"] = ["AkkaKv.Core", "AkkaKv.Node", "AkkaKv.Storage"],
+        ["AkkaKv.Host.AkkaNet"] = ["AkkaKv.Api", "AkkaKv.ClusterClient", "AkkaKv.Node"],
         ["AkkaKv.Management"] = ["AkkaKv.Api", "AkkaKv.Node", "AkkaKv.Security"],
         ["AkkaKv.EntityFrameworkCore"] = ["AkkaKv.Api", "AkkaKv.Extensions"],
         ["AkkaKv.Client"] = ["AkkaKv.Api"],
@@ -77,7 +78,11 @@ public sealed class ProjectArrowTests
     [Fact]
     public void Only_the_node_its_packages_the_lease_and_the_cluster_client_use_Akka_types()
     {
-        string[] users = ["AkkaKv.Node", "AkkaKv.Persistence.Sql", "AkkaKv.ClusterClient", "AkkaKv.Coordination", "AkkaKv.Management"];
+        string[] users =
+        [
+            "AkkaKv.Node", "AkkaKv.Persistence.Sql", "AkkaKv.ClusterClient", "AkkaKv.Coordination", "AkkaKv.Management",
+            "AkkaKv.Host.AkkaNet",
+        ];
         foreach (string path in SourceTree.CSharpFiles("src").Where(path => !users.Any(project => IsIn(path, project))))
             SourceTree.Lines(path).ShouldNotContain(line => line.StartsWith("using Akka.", StringComparison.Ordinal), path);
     }

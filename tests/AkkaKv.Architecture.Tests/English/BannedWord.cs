@@ -49,7 +49,7 @@ internal sealed record BannedWord(string Phrase, string Instead)
         new("goes on", "\"continues\""),
         new("is told", "\"receives\", \"is notified\", or the message's name"),
         new("stands", "\"is\", \"represents\", \"means\""),
-        .. Nouns("door", "doors", "service, facade or endpoint"),
+        .. Nouns("door", "doors", "service, facade or endpoint").Select(word => word with { AllowedAfter = ["kv"] }), // a released name
         .. Nouns("desk", "desks", "requests (a table of pending requests)"),
         .. Nouns("shelf", "shelves", "backend"),
         .. Nouns("vault", "vaults", "store"),
