@@ -17,7 +17,7 @@ run_stage() {
     dependencies) .ci/dependencies ;;
     quick-tests) run_tests Quick AkkaKv.sln ;;
     packages) install_from_debian unzip && run_checks .ci/packages --no-build ;;
-    compat) install_from_debian jq unzip && run_checks .ci/compat ;;
+    compat) install_from_debian curl ip:iproute2 && run_checks .ci/compat ;;
     ci-tests) run_tier Ci ;;
     site) run_checks check_site ;;
     deploy) install_from_debian jq socat openssl ip:iproute2 systemd-analyze:systemd && run_checks .ci/deploy ;;

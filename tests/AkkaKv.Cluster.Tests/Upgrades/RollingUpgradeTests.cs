@@ -5,15 +5,25 @@ using AkkaKv.Cluster.Tests.Changes;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Cluster.Tests.Redis;
 using AkkaKv.Cluster.Tests.Strong;
+using AkkaKv.Core.Ring;
 using AkkaKv.Fakes;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Upgrades;
 
-/// <summary>The steps of docs/operating/upgrades.md, with the server that <c>.ci/upgrade</c> builds.</summary>
+/// <summary>The steps of docs/operating/upgrades.md, with the server that <c>.ci/compat</c> builds.</summary>
 public sealed class RollingUpgradeTests(ITestOutputHelper output) : IDisposable
 {
+    private const string Hold = "--Cluster:FormatLevelMax=1";
+
     private static readonly string Previous = Environment.GetEnvironmentVariable("AKKAKV_PREVIOUS_SERVER") ?? "";
+
+    // The rollback makes the previous release open files of this one, with worker numbers that are reserved for clients.
+    private static readonly Step[] Steps =
+    [
+        new(0, Programs.Server), new(1, Programs.Server), new(2, Programs.Server, HoldsFormats: true),
+        new(0, Previous), new(0, Programs.Server), new(2, Programs.Server, CanRollBack: false),
+    ];
 
     private readonly FakeNode _collector = new(static _ => new FakeAnswer(200, []));
 
@@ -30,28 +40,35 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output) : IDisposable
             await ids.TakeFromMembersAsync();
             await using PacedClients load = await PacedClients.StartAsync(
                 [.. cluster.Nodes.Select(node => node.Url)], 20, TimeSpan.FromMilliseconds(200), new(Timeout: TimeSpan.FromSeconds(9)));
+            await using var redis = new UpgradeRedisLoad(cluster);
 
-            // The rollback makes the previous release open files of this one, with worker numbers that are reserved for clients.
-            (int, string)[] steps = [(0, Programs.Server), (1, Programs.Server), (0, Previous), (2, Programs.Server), (0, Programs.Server)];
-            foreach ((int index, string server) in steps)
+            foreach (Step step in Steps)
             {
-                await ReplaceAsync(cluster.Nodes[index], server);
-                await CheckAsync(cluster);
+                await ReplaceAsync(cluster.Nodes[step.Node], step);
+                await CheckAsync(cluster, step.CanRollBack);
                 await data.WriteAndCheckAsync();
                 await ids.LeaseAndRenewAsync();
                 await ids.TakeFromMembersAsync();
 
                 // This span shows that the trace field is on the wire, while node-3 still runs the previous release.
-                if (index == 1)
+                if (step.Node == 1)
                     await Wait.UntilAsync("a trace has crossed nodes", () => _collector.Requests.Any(HasRemoteSpan));
             }
 
+            output.WriteLine($"Redis: {await redis.EndAndCheckAsync()}");
             await load.EndAndCheckAsync();
             output.WriteLine($"{load.Done.Count} calls, {load.Retries} retries");
             load.Wrong.Take(20).ShouldBeEmpty();
             load.Done.Where(call => call.Error is not null).Take(20).ShouldBeEmpty();
             foreach (NodeProcess node in cluster.Nodes)
                 node.Text.ShouldNotMatch(@"(warning|error) (1002|1003|1008|1105|1107) ", "no file or message was refused");
+
+            var refusal = await Should.ThrowAsync<NodeEndedException>(() => ReplaceAsync(cluster.Nodes[0], new(0, Previous)));
+            refusal.ExitCode.ShouldBe(4, "the previous release refuses the new formats");
+            cluster.Nodes[0].Server = Programs.Server;
+            await cluster.Nodes[0].RestartAsync();
+            await cluster.WaitWholeAsync();
+            await data.WriteAndCheckAsync();
         });
 
     private static bool HasRemoteSpan(FakeRequest export) => export.Body.AsSpan().IndexOf("replica merge"u8) >= 0;
@@ -71,21 +88,32 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output) : IDisposable
         RedisCluster.Shape.Prepare(node);
     }
 
-    private async Task ReplaceAsync(NodeProcess node, string server)
+    private async Task ReplaceAsync(NodeProcess node, Step step)
     {
-        output.WriteLine($"{node.Name} gets {server}");
+        output.WriteLine($"{DateTimeOffset.UtcNow:T} {step}");
         (await node.TerminateAsync()).ShouldBe(0);
-        string[] tracing = [$"--Metrics:OtlpEndpoint={_collector.Url}", "--Metrics:OtlpTracesPerMillion=1000000"];
-        node.Server = server;
+        string[] newer =
+            [$"--Metrics:OtlpEndpoint={_collector.Url}", "--Metrics:OtlpTracesPerMillion=1000000", "--Hints:SpreadMillis=1000"];
+        string[] hold = step.HoldsFormats ? [Hold] : [];
+        string[] released = [.. node.Arguments.Where(flag => flag != Hold && !newer.Contains(flag))];
+        node.Server = step.Server;
         node.Wrapper = ["env", $"no_proxy={_collector.Url.Host}", "OTEL_BSP_SCHEDULE_DELAY=500"];
-        node.Arguments = server == Previous ? [.. node.Arguments.Skip(tracing.Length)] : [.. tracing, .. node.Arguments];
+        node.Arguments = step.Server == Previous ? released : [.. newer, .. hold, .. released];
         await node.RestartAsync();
     }
 
-    private static async Task CheckAsync(ProcessCluster cluster)
+    private static async Task CheckAsync(ProcessCluster cluster, bool canRollBack)
     {
+        foreach (NodeProcess node in cluster.Nodes.Where(_ => !canRollBack))
+        {
+            using var client = AkkaKvClient.Connect(node.Url);
+            await Wait.UntilAsync($"{node.Name} writes the newest formats", async () =>
+                (await client.Admin.StatusAsync()).ValueOrDefault?.Formats?.Level == (int)FormatLevels.Newest);
+        }
+
         await using ChildProcess tool = cluster.StartTool("cluster", "upgrade-check", "--wait");
         (await tool.WaitForExitAsync()).ShouldBe(0, tool.Text);
+        tool.Text.ShouldContain(canRollBack ? "a rollback is still possible" : "a rollback is no longer possible");
         foreach (NodeProcess node in cluster.Nodes)
         {
             JsonElement version = (await node.Http.GetAsync("/")).Json.GetProperty("version");
@@ -93,9 +121,11 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output) : IDisposable
         }
     }
 
+    private sealed record Step(int Node, string Server, bool HoldsFormats = false, bool CanRollBack = true);
+
     [AttributeUsage(AttributeTargets.Method)]
     private sealed class UpgradeFactAttribute : FactAttribute
     {
-        public UpgradeFactAttribute() => Skip = Previous.Length > 0 ? null : "needs the previous release; run .ci/upgrade";
+        public UpgradeFactAttribute() => Skip = Previous.Length > 0 ? null : "needs the previous release; run .ci/compat";
     }
 }
