@@ -10,6 +10,26 @@ public enum QuorumMode
     Strict = 1,
 }
 
+/// <summary>How a write to an ordinary bucket relates to the other writes of its key. See docs/concepts/guarantees.md.</summary>
+/// <remarks>
+/// An ordered write needs the cluster's N, R + W &gt; N, and a majority of the key's owners. Without them it still succeeds, and a
+/// concurrent write becomes its sibling.
+/// </remarks>
+public enum WriteOrder
+{
+    /// <summary>It replaces the values that its context covers, and keeps all others as siblings. The default.</summary>
+    Concurrent = 0,
+
+    /// <summary>It takes its turn at the key's primary, and replaces all values. It needs no context.</summary>
+    Replace = 1,
+
+    /// <summary>
+    /// As <see cref="Replace"/>, if the key is as the read of its context has found it; without a context, if the key has no value.
+    /// Otherwise the error is <see cref="KvErrorCode.PreconditionFailed"/>: read again. A change of the primary can cause that too.
+    /// </summary>
+    IfUnchanged = 2,
+}
+
 /// <summary>How many replicas a request involves. For null the bucket's default applies, then the cluster's.</summary>
 /// <param name="N">Replicas of the key, 1 to 15.</param>
 /// <param name="R">Replies a read waits for, 1 to N. A write does not wait for them.</param>
@@ -39,6 +59,15 @@ public sealed record RequestOptions(int? N = null, int? R = null, int? W = null,
     /// precedence. See <see cref="WriteReceipt.ReplacedAll"/>.
     /// </summary>
     public bool ReplacesOlder { get; init; }
+
+    /// <summary>Whether a put or a delete is ordered. Reads and strong buckets ignore this.</summary>
+    public WriteOrder Order { get; init; }
+
+    /// <summary>For a write to a key that a transaction has reserved: the id of the hold; else 0.</summary>
+    internal ulong Hold { get; init; }
+
+    /// <summary>The value of an unordered put ranks below a concurrent ordered write.</summary>
+    internal bool Yields { get; init; }
 
     /// <summary>All defaults.</summary>
     public static RequestOptions Default { get; } = new();

@@ -1,7 +1,7 @@
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Commands;
 using AkkaKv.Redis.Memcached;
-using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis;
 

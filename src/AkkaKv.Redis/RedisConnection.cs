@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Listeners.Connections;
 using AkkaKv.Redis.Clients;
-using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis;
 

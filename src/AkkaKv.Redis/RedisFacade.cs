@@ -1,8 +1,8 @@
 using System.Net;
 using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Listeners.Connections;
 using AkkaKv.Redis.Clients;
-using AkkaKv.Redis.Protocol;
 using AkkaKv.Serving.Budget;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;

@@ -99,7 +99,8 @@ internal sealed class LogOpening : IDisposable
             Save(manifest, segments);
         }
 
-        bool mayLackVotes = _facts.TryRead(RecoveryActor.FactName, out _) && OriginFile.IsCopied(_disk);
+        bool hasVoted = _facts.TryRead(RecoveryActor.FactName, out ReadOnlyMemory<byte> caughtUp);
+        bool mayLackVotes = hasVoted && OriginFile.IsCopied(_disk);
         var engine = new LogEngine(_disk, _options.SegmentBytes, segments, tail);
         var session = new SessionRecord(manifest.WriterId, _options.Time.GetUtcNow().ToUnixTimeMilliseconds(), _options.Durability);
         engine.Append(RecordType.Opened, default, session.ToBytes());
@@ -107,6 +108,8 @@ internal sealed class LogOpening : IDisposable
             RenewVoter(engine);
         if (mayLackVotes)
             AppendFact(engine, RecoveryActor.FactName, []);
+        else if (hasVoted && renewedBecause is not null)
+            AppendFact(engine, RecoveryActor.FactName, RecoveryActor.AfterUnsyncedWrites(caughtUp.Span));
         engine.Sync();
         OriginFile.Renew(_disk);
         var identity = new StoreIdentity(

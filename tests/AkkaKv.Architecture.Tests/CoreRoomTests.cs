@@ -21,7 +21,7 @@ public sealed class CoreRoomTests
         ["Topology"] = ["Agreement", "Ring", "Membership"],
         ["Trees"] = ["Versions"],
         ["Registers"] = ["Structures", "Versions", "Ring"],
-        ["Recovery"] = ["Registers", "Replica", "Membership", "Ring"],
+        ["Recovery"] = ["Versions", "Registers", "Replica", "Membership", "Ring"],
         ["Replica"] = ["Registers", "Trees", "Structures", "Versions", "Ring"],
         ["Hints"] = ["Replica", "Versions", "Membership", "Ring"],
         ["Reaping"] = ["Registers", "Replica", "Structures", "Versions", "Membership", "Ring"],
@@ -29,8 +29,11 @@ public sealed class CoreRoomTests
         ["Transfer"] = ["Topology", "AntiEntropy", "Reaping", "Hints", "Replica", "Versions", "Membership", "Ring"],
         ["Ids"] = [],
         ["Coordination"] = ["Replica", "Ring", "Structures", "Versions", "Hints"],
-        ["Gateway"] = ["Registers", "Coordination", "Ring", "Membership", "Versions", "Hints", "AntiEntropy", "Reaping", "Topology"],
-        ["Node"] = ["Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
+        ["Operations"] = ["Versions"],
+        ["Ordering"] =
+            ["Gateway", "Operations", "Coordination", "Hints", "Replica", "Registers", "Trees", "Structures", "Versions", "Membership", "Ring"],
+        ["Gateway"] = ["Operations", "Registers", "Coordination", "Ring", "Membership", "Versions", "Hints", "AntiEntropy", "Reaping", "Topology"],
+        ["Node"] = ["Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
     };
 
     private static readonly string[] BannedTypes =

@@ -12,7 +12,8 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Arguments"] = [],
         ["AkkaKv.Aspire"] = ["AkkaKv.Api", "AkkaKv.Client", "AkkaKv.Extensions", "AkkaKv.OpenTelemetry"],
         ["AkkaKv.Aspire.Hosting"] = [],
-        ["AkkaKv.Core"] = ["AkkaKv.Api", "AkkaKv.Ids"],
+        ["AkkaKv.Commands"] = ["AkkaKv.Api"],
+        ["AkkaKv.Core"] = ["AkkaKv.Api", "AkkaKv.Commands", "AkkaKv.Ids"],
         ["AkkaKv.Wire"] = ["AkkaKv.Api", "AkkaKv.Core", "AkkaKv.Ids"],
         ["AkkaKv.Storage"] = ["AkkaKv.Core"],
         ["AkkaKv.Simulation"] = ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.Core", "AkkaKv.Ids", "AkkaKv.Storage", "AkkaKv.Wire"],
@@ -34,7 +35,7 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Coordination"] = ["AkkaKv.Api", "AkkaKv.Client"],
         ["AkkaKv.AspNetCore"] = ["AkkaKv.Api", "AkkaKv.Security", "AkkaKv.Listeners", "AkkaKv.Serving"],
         ["AkkaKv.Grpc"] = ["AkkaKv.Api", "AkkaKv.AspNetCore", "AkkaKv.Listeners", "AkkaKv.Serving"],
-        ["AkkaKv.Redis"] = ["AkkaKv.Api", "AkkaKv.Listeners", "AkkaKv.Serving"],
+        ["AkkaKv.Redis"] = ["AkkaKv.Api", "AkkaKv.Commands", "AkkaKv.Listeners", "AkkaKv.Serving"],
         ["AkkaKv.Server"] =
             ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.AspNetCore", "AkkaKv.Node", "AkkaKv.Persistence.Sql", "AkkaKv.Redis",
                 "AkkaKv.Grpc", "AkkaKv.Security", "AkkaKv.Serving"],

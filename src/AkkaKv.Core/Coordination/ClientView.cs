@@ -12,25 +12,27 @@ internal static class ClientView
         if (set.Seen.IsEmpty)
             return new EntrySnapshot([], null, report);
         CausalContext? context = policy.WithoutContext ? null : plan.Seal.Seal(plan.Key, set.Seen);
-        Sibling[] plain = Siblings(set.WithoutEntries(), now.ToUnixTimeMilliseconds());
-        if (!set.HasPaths || StructuredValue.Read(set, now.ToUnixTimeMilliseconds()) is not { } structured)
-            return new EntrySnapshot(plain, context, report);
-        string tag = StructuredValue.TagOf(structured);
-        if (policy.WithoutValues)
-            structured = structured with { Payload = default, OmittedBytes = structured.Payload.Length };
-        return new EntrySnapshot([.. plain, Show(tag, structured)], context, report);
+        return new EntrySnapshot(SiblingsOf(set, now.ToUnixTimeMilliseconds(), policy.WithoutValues), context, report);
     }
 
-    private static Sibling[] Siblings(SiblingSet set, long nowMillis)
+    /// <summary>The visible plain values, and then the structured one.</summary>
+    public static Sibling[] SiblingsOf(SiblingSet set, long nowMillis, bool withoutValues)
     {
-        var siblings = new Sibling[set.VisibleAt(nowMillis)];
-        int next = 0;
-        foreach (VersionedValue value in set.Values)
+        SiblingSet plain = set.WithoutEntries().WithoutHidden(nowMillis);
+        ValueContent? structured = set.HasPaths ? StructuredValue.Read(set, nowMillis) : null;
+        var siblings = new Sibling[plain.Count + (structured is null ? 0 : 1)];
+        for (int at = 0; at < plain.Count; at++)
         {
-            if (value.Content.IsVisibleAt(nowMillis))
-                siblings[next++] = Show(value.Dot.ToString(), value.Content);
+            (Dot dot, ValueContent content) = plain.Values[at];
+            siblings[at] = Show(dot.ToString(), Layers.Ranked(set, content));
         }
 
+        if (structured is null)
+            return siblings;
+        string tag = StructuredValue.TagOf(structured);
+        if (withoutValues)
+            structured = structured with { Payload = default, OmittedBytes = structured.Payload.Length };
+        siblings[^1] = Show(tag, Layers.Ranked(set, structured));
         return siblings;
     }
 

@@ -3,6 +3,7 @@ using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
@@ -46,6 +47,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             case GatewayGetRequest get: OnGet(context, get); break;
             case GatewayPutRequest put: OnPut(context, put); break;
             case GatewayDeleteRequest delete: OnDelete(context, delete); break;
+            case GatewayOperationRequest operation: OnOperation(context, operation); break;
             case GatewayStrongRequest strong: OnStrong(context, strong); break;
             case GatewayScanRequest scan: OnScan(context, scan); break;
             case GatewayForwardedPutRequest forwarded: OnForwardedPut(context, forwarded); break;
@@ -57,9 +59,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             case StoreRecordDamaged damaged: OnDamaged(context, damaged); break;
             case RequestEnded ended: OnEnded(context, ended); break;
             case ForegroundDue: _foreground.OnDue(context); break;
-            case GatewayMembersRequest members: OnMembers(context, members); break;
-            case GatewayRingRequest ring: OnRing(context, ring); break;
-            case GatewayReportRequest report: OnReport(context, report); break;
+            case GatewayMembersRequest or GatewayRingRequest or GatewayReportRequest: OnInquiry(context, message); break;
             case GatewayPlacementRequest placement: OnPlacement(context, placement); break;
             case RingChanged changed: _adoption.Adopt(context, changed.Ring); break;
             case RingNewer newer: _adoption.OnNewer(context, newer); break;
@@ -77,16 +77,8 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         else if (!TryResolve(get, out StoreKey? key, out Quorum quorum, out KvError? error))
             context.Send(get.ReplyTo, new GetResponse(error!));
         else
-            Begin(context, new ReadCoordinator(PlanOf(context, key!, quorum, get.ReplyTo), PolicyOf(get.Options)));
+            Begin(context, new ReadCoordinator(PlanOf(context, key!, quorum, get.ReplyTo), options.PolicyOf(get.Options, _readsLate)));
     }
-
-    private ReadPolicy PolicyOf(RequestOptions read) => new(
-        _readsLate,
-        options.ReadsAskAllOneIn,
-        read.ObjectBytesMax,
-        read.WithoutValues,
-        read.WithoutContext,
-        read.WithoutValues ? 0 : options.DigestAboveBytes);
 
     private void OnStrong(IActorContext context, GatewayStrongRequest strong)
     {
@@ -114,11 +106,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             return;
         }
 
-        // The order of the buckets has no effect: a page must satisfy all quorums.
-        IEnumerable<BucketDefaults> buckets = scan.Bucket is null
-            ? options.Buckets.Select(static bucket => bucket.Value).Append(NoBucket)
-            : [options.Buckets.GetValueOrDefault(scan.Bucket) ?? NoBucket];
-        Quorum[] quorums = [.. buckets.Select(bucket => QuorumRules.Of(RequestOptions.Default, bucket, options.Quorum, options.Timeout))];
+        Quorum[] quorums = options.QuorumsOf(scan.Bucket);
         var plan = new ScanPlan(scan.Bucket ?? "", scan.Cursor, quorums, Ring, _reachability!.Reachable, scan.ReplyTo, context.Self);
         Begin(context, new ScanCoordinator(plan));
     }
@@ -136,11 +124,13 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             put.Put.ContentType,
             (put.Put.WrittenAt < context.WallNow ? put.Put.WrittenAt.Value : context.WallNow).ToUnixTimeMilliseconds(),
             put.Put.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0);
+        if (put.Options.Yields && _adoption.Ring?.Formats >= FormatLevel.OrderedWrites)
+            content = content with { Yields = true };
 
         // An update may remove all that the owner holds, unless its client has read the key.
         bool lastWriteWins = content.ContentType == ContentTypes.Update
             ? !ContextSeal.IsOfRead(put.Put.Context)
-            : put.Put.LastWriteWins ?? BucketOf(put.Key).LastWriteWins;
+            : put.Put.LastWriteWins ?? options.DefaultsOf(put.Key.Bucket).LastWriteWins;
         Write(context, put, put.Put.Context, content, lastWriteWins);
     }
 
@@ -159,7 +149,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private void OnDelete(IActorContext context, GatewayDeleteRequest delete)
     {
         var tombstone = new ValueContent(default, null, context.WallNow.ToUnixTimeMilliseconds(), IsTombstone: true);
-        bool lastWriteWins = delete.Context is null || BucketOf(delete.Key).LastWriteWins;
+        bool lastWriteWins = delete.Context is null || options.DefaultsOf(delete.Key.Bucket).LastWriteWins;
         Write(context, delete, delete.Context, tombstone, lastWriteWins);
     }
 
@@ -180,12 +170,37 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         }
 
         RequestPlan plan = PlanOf(context, key!, quorum, request.ReplyTo, content: content);
+        if (OrderedCall.OperationOf(request.Options, content, seen) is { } ordered)
+        {
+            Order(context, new OrderedCall(request, ordered, plan));
+            return;
+        }
+
         Route(context, plan, new WriteContent(seen, content, lastWriteWins)
         {
             IsClockAhead = IsClockAhead(context, out _),
             WithoutContext = request.Options.WithoutContext,
             ReplacesOlder = request.Options.ReplacesOlder,
         });
+    }
+
+    private void OnOperation(IActorContext context, GatewayOperationRequest request)
+    {
+        KvError? error = request.Operation is ReleaseOperation ? null : Shed(context);
+        if (error is null && TryResolve(request, out StoreKey? key, out Quorum quorum, out error))
+            Order(context, new OrderedCall(request, request.Operation, PlanOf(context, key!, quorum, request.ReplyTo)));
+        else
+            context.Send(request.ReplyTo, new GatewayOperationResponse(error!));
+    }
+
+    private void Order(IActorContext context, OrderedCall call)
+    {
+        _adoption.Begin();
+        TimeSpan deadline = context.Now + call.Plan.Quorum.Timeout;
+        if (options.Votes && OrderedCall.IsPossible(Ring, call.Plan.Quorum))
+            context.Send(new Address(context.Self.Node, ActorRole.Order, (ulong)call.Plan.Partition), call);
+        else
+            context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, options.Limits.ValueBytesMax, deadline));
     }
 
     private void Route(IActorContext context, RequestPlan plan, WriteContent write)
@@ -315,27 +330,11 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         return NodeErrors.Busy(context.Self.Node.Name, _adoption.UnderWay);
     }
 
-    private void OnMembers(IActorContext context, GatewayMembersRequest members)
-    {
-        // Before the first ring the list is empty; that is not an error.
-        IReadOnlyList<MemberInfo> known = NotReady() is null ? View(context).Members() : [];
-        TimeSpan clockAhead = IsClockAhead(context, out TimeSpan ahead) ? ahead : TimeSpan.Zero;
-        context.Send(members.ReplyTo, new GatewayMembersResponse(known) { ClockAhead = clockAhead });
-    }
-
-    private void OnRing(IActorContext context, GatewayRingRequest ring)
-    {
-        RingInfo info = NotReady() is null ? View(context).Ring() : new RingInfo(0, 0, 0, [], []);
-        context.Send(ring.ReplyTo, new GatewayRingResponse(info));
-    }
-
-    private void OnReport(IActorContext context, GatewayReportRequest report)
-    {
-        if (NotReady() is null)
-            context.Spawn(ActorRole.Request, new ReportCoordinator(View(context), Ring.Partitions, report));
-        else
-            context.Send(report.ReplyTo, new GatewayReportResponse(NodeReport.Nothing));
-    }
+    private void OnInquiry(IActorContext context, Message request) => GatewayInquiries.Answer(
+        context,
+        request,
+        NotReady() is null ? (View(context), Ring.Partitions) : null,
+        IsClockAhead(context, out TimeSpan ahead) ? ahead : TimeSpan.Zero);
 
     private void OnPlacement(IActorContext context, GatewayPlacementRequest placement)
     {
@@ -347,20 +346,20 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private bool TryResolve(IKeyRequest request, out StoreKey? key, out Quorum quorum, out KvError? error)
     {
         (key, quorum) = (null, default);
+        bool stores = request is GatewayPutRequest or GatewayOperationRequest { Operation: CommandOperation { Deletes: false } };
+
         // Check the key first: an invalid key is invalid on every node, and a retry would not help.
-        error = RequestChecks.CheckKey(request.Key, options.Limits, stores: request is GatewayPutRequest) ?? NotReady() ?? NotMember();
+        error = RequestChecks.CheckKey(request.Key, options.Limits, stores) ?? NotReady() ?? NotMember();
         if (error is not null)
             return false;
         key = request.Hashed ?? StoreKey.Holding(request.Key.Bucket, request.Key.Name.Span);
+        BucketDefaults bucket = options.DefaultsOf(request.Key.Bucket);
         return QuorumRules.TryResolve(
-            request.Options, BucketOf(request.Key), options.Quorum, options.Timeout, Ring.MembersInOrder.Count, out quorum, out error);
+            request.Options, bucket, options.Quorum, options.Timeout, Ring.MembersInOrder.Count, out quorum, out error);
     }
 
     private static readonly TimeSpan UpdatePatienceMax = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan DrainDelay = TimeSpan.FromMilliseconds(500);
-    private static readonly BucketDefaults NoBucket = new();
-
-    private BucketDefaults BucketOf(EntryKey entry) => options.Buckets.GetValueOrDefault(entry.Bucket) ?? NoBucket;
 
     /// <param name="content">The content of a write; null for a read.</param>
     private RequestPlan PlanOf(

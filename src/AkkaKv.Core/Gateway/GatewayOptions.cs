@@ -12,6 +12,8 @@ public sealed record MemberPlace(NodeId Node, string Endpoint, string? HttpEndpo
 /// <summary>Limits and defaults of requests.</summary>
 public sealed record GatewayOptions
 {
+    private static readonly BucketDefaults NoBucket = new();
+
     public KvLimits Limits { get; init; } = new();
 
     public QuorumDefaults Quorum { get; init; } = new();
@@ -59,4 +61,24 @@ public sealed record GatewayOptions
 
     /// <summary>The number of gateways of the node, one for each event loop.</summary>
     public int Gateways { get; init; } = 1;
+
+    /// <summary>False lets the commands of Redis and memcached that do not merge run without a majority too. Default true.</summary>
+    public bool CommandsNeedMajority { get; init; } = true;
+
+    /// <summary>The node has the actors that order writes.</summary>
+    internal bool Votes { get; init; }
+
+    /// <summary>The quorum of a request, unchecked.</summary>
+    public Quorum QuorumOf(string bucket, RequestOptions request) => QuorumRules.Of(request, DefaultsOf(bucket), Quorum, Timeout);
+
+    internal BucketDefaults DefaultsOf(string bucket) => Buckets.GetValueOrDefault(bucket) ?? NoBucket;
+
+    /// <summary>The quorums that a page of a scan must satisfy, in no order.</summary>
+    /// <param name="bucket">Null for all buckets.</param>
+    internal Quorum[] QuorumsOf(string? bucket) =>
+        [.. (bucket is null ? Buckets.Select(static one => one.Value).Append(NoBucket) : [DefaultsOf(bucket)])
+            .Select(defaults => QuorumRules.Of(RequestOptions.Default, defaults, Quorum, Timeout))];
+
+    internal ReadPolicy PolicyOf(RequestOptions read, TimeSpan late) => new(
+        late, ReadsAskAllOneIn, read.ObjectBytesMax, read.WithoutValues, read.WithoutContext, read.WithoutValues ? 0 : DigestAboveBytes);
 }

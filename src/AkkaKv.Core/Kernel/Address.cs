@@ -56,6 +56,9 @@ public enum ActorRole : byte
 
     /// <summary>Lets a new data directory catch up before it votes on strong keys. Its number is always 0.</summary>
     Recovery = 18,
+
+    /// <summary>Routes the ordered writes of a partition, and runs them as its primary. Its number is the partition.</summary>
+    Order = 19,
 }
 
 /// <summary>The destination of a message: a node and a path within it. Written <c>node-2/replica/17</c>.</summary>
@@ -69,6 +72,7 @@ public readonly record struct Address(NodeId Node, ActorRole Role, ulong Number)
         ActorRole.Replica => "replica",
         ActorRole.Relay => "relay",
         ActorRole.Recovery => "recovery",
+        ActorRole.Order => "order",
         ActorRole.Request => "request",
         ActorRole.Gateway => "gateway",
         ActorRole.Membership => "membership",

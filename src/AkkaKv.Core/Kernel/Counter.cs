@@ -92,4 +92,10 @@ public enum Counter : byte
 
     /// <summary>Values that this node has proposed for strong keys.</summary>
     StrongAccepts,
+
+    /// <summary>Times that this node has become the primary of a partition.</summary>
+    TermsWon,
+
+    /// <summary>Writes that asked for an order, and were made without one because no majority could give it.</summary>
+    UnorderedWrites,
 }

@@ -6,6 +6,7 @@ using AkkaKv.Core.Hints;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
+using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Recovery;
 using AkkaKv.Core.Replica;
@@ -51,7 +52,7 @@ public sealed record NodeOptions(NodeId Self, RingTopology Topology, GatewayOpti
     /// <summary>Settings of unique ids; null disables them.</summary>
     public IdOptions? Ids { get; init; }
 
-    /// <summary>Whether the node catches up with strong keys, and then votes on them.</summary>
+    /// <summary>Whether the node catches up with strong keys and ordered writes, and then votes on them.</summary>
     public bool Votes { get; init; }
 }
 
@@ -72,7 +73,7 @@ public static class NodeBuilder
         Invariant.Require(isMember || options.Configuration is not null, "a node is a member of the cluster that it begins", options.Self);
         bool isOfSettings = options.Configuration is null;
         NodeId[] members = [.. new SortedSet<NodeId>(first.Everyone.Select(member => member.Node)) { options.Self }];
-        options = options with { Topology = first.Ring };
+        options = options with { Topology = first.Ring, Gateway = options.Gateway with { Votes = options.Votes } };
         var plans = new List<ActorPlan>
         {
             new(ActorRole.RingManager, 0, () =>
@@ -105,6 +106,8 @@ public static class NodeBuilder
             plans.AddRange(IdPlans.Of(options.Self, ids with { StoreId = options.StoreId }));
         if (options.Votes)
             plans.Add(new ActorPlan(ActorRole.Recovery, 0, () => new RecoveryActor(options.StoreId, options.Topology.Partitions)));
+        for (int partition = 0; partition < options.Topology.Partitions && options.Votes; partition++)
+            plans.Add(new ActorPlan(ActorRole.Order, (ulong)partition, () => new OrderActor(options.Gateway, options.Replica)));
         return plans;
     }
 

@@ -22,6 +22,9 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
     private readonly DurableFact _fact = new(FactName);
     private readonly Queue<int> _waiting = new();
     private readonly List<int> _postponed = [];
+    
+    // Partitions that vote, but may lack ordered writes. Those take much longer to copy than the registers, so they come second.
+    private readonly HashSet<int> _refilling = [];
     private RingSnapshot? _ring;
     private ReachabilitySnapshot? _reachability;
     private TimeSpan _retry = RetryMin;
@@ -29,6 +32,9 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
     private int _running;
     private bool _hasTimer;
     private bool _isRecorded;
+
+    /// <summary>The fact of a directory that may have lost writes. Only registers and terms are always synced.</summary>
+    public static byte[] AfterUnsyncedWrites(ReadOnlySpan<byte> fact) => fact.Length == sizeof(ulong) ? [.. fact, 0] : [.. fact];
 
     public override void Start(IActorContext context) => _fact.Read(context);
 
@@ -49,6 +55,8 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
         Continue(context);
     }
 
+    private static Address ReplicaOf(IActorContext context, int partition) => new(context.Self.Node, ActorRole.Replica, (ulong)partition);
+
     private byte[] Identity()
     {
         byte[] bytes = new byte[sizeof(ulong)];
@@ -60,10 +68,13 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
     {
         _fact.OnRead(done);
         _isRecorded = done.Value.Span.SequenceEqual(Identity());
+        bool hasRegisters = done.Value.Span.SequenceEqual(AfterUnsyncedWrites(Identity()));
         for (int partition = 0; partition < partitions; partition++)
         {
+            if (hasRegisters)
+                context.Send(ReplicaOf(context, partition), new VotingAllowed(LacksOrderedKeys: true));
             if (_isRecorded)
-                Allow(context, partition);
+                Allow(context, partition, lacksOrderedKeys: false);
             else
                 _waiting.Enqueue(partition);
         }
@@ -84,7 +95,8 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
             }
 
             _running++;
-            context.Spawn(ActorRole.Request, new RecoveryCoordinator(_ring, partition, others, context.Self));
+            bool refills = _refilling.Contains(partition);
+            context.Spawn(ActorRole.Request, new RecoveryCoordinator(_ring, partition, others, refills, context.Self));
         }
 
         if (_allowed == partitions && !_isRecorded && !_fact.IsWriting && !_hasTimer)
@@ -96,7 +108,7 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
         _running--;
         if (ended.IsComplete)
         {
-            Allow(context, ended.Partition);
+            Allow(context, ended.Partition, lacksOrderedKeys: ended.HasTerm);
             return;
         }
 
@@ -111,10 +123,19 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
             RetryLater(context);
     }
 
-    private void Allow(IActorContext context, int partition)
+    private void Allow(IActorContext context, int partition, bool lacksOrderedKeys)
     {
-        _allowed++;
-        context.Send(new Address(context.Self.Node, ActorRole.Replica, (ulong)partition), new VotingAllowed());
+        if (lacksOrderedKeys)
+        {
+            _refilling.Add(partition);
+            _waiting.Enqueue(partition);
+        }
+        else
+        {
+            _allowed++;
+        }
+
+        context.Send(ReplicaOf(context, partition), new VotingAllowed(lacksOrderedKeys));
     }
 
     private void Requeue()
@@ -138,7 +159,7 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
 /// <summary>Answered by <see cref="RecoveryStatusResponse"/>.</summary>
 public sealed record RecoveryStatusRequest(Address ReplyTo) : Message;
 
-/// <param name="PartitionsLeft">The partitions in which the node does not vote yet.</param>
+/// <param name="PartitionsLeft">The partitions in which the node has not caught up yet.</param>
 public sealed record RecoveryStatusResponse(int PartitionsLeft) : Message;
 
-internal sealed record RecoveryEnded(int Partition, bool IsComplete) : Message;
+internal sealed record RecoveryEnded(int Partition, bool IsComplete, bool HasTerm) : Message;

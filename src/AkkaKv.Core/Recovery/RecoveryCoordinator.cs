@@ -1,13 +1,16 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Recovery;
 
 /// <summary>Merges the registers of one partition from each other owner into this node's replica, one at a time.</summary>
 /// <remarks>If this node is no owner, it copies nothing. The owners only confirm that its ring is not outdated.</remarks>
-internal sealed class RecoveryCoordinator(RingSnapshot ring, int partition, NodeId[] others, Address replyTo) : Actor
+/// <param name="refills">It merges the keys with ordered writes instead.</param>
+internal sealed class RecoveryCoordinator(RingSnapshot ring, int partition, NodeId[] others, bool refills, Address replyTo) : Actor
 {
     private const int TriesMax = 3;
 
@@ -21,6 +24,7 @@ internal sealed class RecoveryCoordinator(RingSnapshot ring, int partition, Node
     private TimerId _timer;
     private int _source = -1;
     private int _tries;
+    private bool _hasTerm;
 
     public override void Start(IActorContext context) => Continue(context);
 
@@ -47,7 +51,8 @@ internal sealed class RecoveryCoordinator(RingSnapshot ring, int partition, Node
         else if (_nextHash is not null || ++_source < others.Length)
         {
             ulong first = IsOwner(context) ? _nextHash ?? Token.FirstOf(partition, ring.Partitions).Value : _lastHash;
-            Ask(context, others[_source], new ReplicaScanRequest(StrongNames.Prefix, first, ++_ticket, context.Self, ring.Epoch));
+            string bucket = refills ? "" : StrongNames.Prefix;
+            Ask(context, others[_source], new ReplicaScanRequest(bucket, first, ++_ticket, context.Self, ring.Epoch));
         }
         else
         {
@@ -60,14 +65,20 @@ internal sealed class RecoveryCoordinator(RingSnapshot ring, int partition, Node
     private void OnListed(IActorContext context, ReplicaScanResponse done)
     {
         _keys = new Queue<StoreKey>(done.Keys.Where(key => ring.PartitionOf(key) == partition && IsOwner(context)));
+        _hasTerm |= _keys.Any(RegisterState.IsTermKey);
         _nextHash = done.LastHash < _lastHash ? done.LastHash + 1 : null;
         Continue(context);
     }
 
     private void OnRead(IActorContext context, ReplicaReadResponse done)
     {
-        if (_request.Message is ReplicaReadRequest)
-            Ask(context, context.Self.Node, new ReplicaMergeRequest(_keys.Dequeue(), done.Object, ++_ticket, context.Self, ring.Epoch));
+        if (_request.Message is not ReplicaReadRequest)
+            return;
+        StoreKey key = _keys.Dequeue();
+        if (refills && done.Object.Span is not [SiblingSetCodec.FormatWithOrder, ..])
+            Continue(context);
+        else
+            Ask(context, context.Self.Node, new ReplicaMergeRequest(key, done.Object, ++_ticket, context.Self, ring.Epoch));
     }
 
     private void Ask(IActorContext context, NodeId node, Message request)
@@ -87,7 +98,7 @@ internal sealed class RecoveryCoordinator(RingSnapshot ring, int partition, Node
 
     private void End(IActorContext context, bool isComplete)
     {
-        context.Send(replyTo, new RecoveryEnded(partition, isComplete));
+        context.Send(replyTo, new RecoveryEnded(partition, isComplete, _hasTerm));
         context.Stop();
     }
 

@@ -33,6 +33,7 @@ internal sealed class Proposer(int requestsMax, int valueBytesMax, int partition
     {
         switch (message)
         {
+            case VotingAllowed when MayVote: break;
             case VotingAllowed: OnAllowed(context); break;
             case RegisterRequest call: OnRequest(context, call); break;
             case RegisterVoteResponse vote: _byPhase.GetValueOrDefault(vote.Ticket / JointQuorum.RanksMax)?.OnVote(context, vote); break;

@@ -62,7 +62,8 @@ public sealed record RegisterVoteResponse(
     ulong Ticket, RegisterOutcome Outcome, ulong Promised = 0, ulong Accepted = 0, ValueContent? Value = null) : Message;
 
 /// <summary>The replica has caught up with all that an earlier data directory of its node may have voted for.</summary>
-public sealed record VotingAllowed : Message;
+/// <param name="LacksOrderedKeys">It has the registers and the term, but may still lack ordered writes of other keys.</param>
+public sealed record VotingAllowed(bool LacksOrderedKeys = false) : Message;
 
 /// <summary>Timer: a proposal's pause, or its wait for votes, is over.</summary>
 internal sealed record ProposalDue(StoreKey Key) : Message;

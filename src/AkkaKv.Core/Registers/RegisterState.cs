@@ -21,6 +21,7 @@ public readonly record struct RegisterState(ulong Promised, ulong Accepted, Valu
     public const ulong RoundMax = (1UL << (53 - PositionBits)) - 1;
 
     private const int PositionBits = 16;
+    private const int TermNameBytes = sizeof(ulong) + 1;
     private const ulong PromiseWriter = 1;
     private const ulong ValueWriter = 2;
 
@@ -39,9 +40,18 @@ public readonly record struct RegisterState(ulong Promised, ulong Accepted, Valu
         new(set.Seen.CounterOf(PromiseWriter), set.Seen.CounterOf(ValueWriter), set.Values is [var only] ? only.Content : NoValue);
 
     /// <summary>The key of a partition's floor: a round that no reaped register of the partition has exceeded.</summary>
-    public static StoreKey FloorKeyOf(int partition, int partitions)
+    public static StoreKey FloorKeyOf(int partition, int partitions) => ReservedKeyOf(partition, partitions, sizeof(ulong));
+
+    /// <summary>The key whose promise is the term of a partition's primary. It is stored like a floor.</summary>
+    public static StoreKey TermKeyOf(int partition, int partitions) => ReservedKeyOf(partition, partitions, TermNameBytes);
+
+    public static bool IsTermKey(StoreKey key) =>
+        key.Bytes.Span[0] == StrongNames.Prefix.Length && key.IsStrong && key.Name.Length == TermNameBytes;
+
+    private static StoreKey ReservedKeyOf(int partition, int partitions, int nameBytes)
     {
-        Span<byte> name = stackalloc byte[sizeof(ulong)];
+        Span<byte> name = stackalloc byte[nameBytes];
+        name.Clear();
         for (ulong candidate = 0; ; candidate++)
         {
             BinaryPrimitives.WriteUInt64LittleEndian(name, candidate);

@@ -140,7 +140,8 @@ internal sealed class DamagedRecords(ReplicaOptions options, DotAllocator dots)
         if (_ring is null)
             return [];
         (Address self, var owners) = (context.Self, JointOwners.Of(_ring, (int)context.Self.Number, _ring.ReplicaCount));
-        return [.. owners.Except(self.Node).Where(node => key.IsStrong || !owners.IsAdded(node)).Select(node => self with { Node = node })];
+        bool mayHaveVoted = key.IsStrong || _ring.Formats >= FormatLevel.OrderedWrites;
+        return [.. owners.Except(self.Node).Where(node => mayHaveVoted || !owners.IsAdded(node)).Select(node => self with { Node = node })];
     }
 
     private void Rest(IActorContext context, StoreKey key)

@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 
@@ -27,6 +28,19 @@ internal static class PutRules
         SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long nowMillis, ReplicaOptions options)
     {
         bool replacesAll = ReplacesAll(visible, put);
+        WriteEffect effect = VisibleEffectOf(staged, visible, put, dot, nowMillis, options, replacesAll);
+        if (effect.Refusal is not null)
+            return effect;
+        if (dot.Writer == OrderBallot.Writer)
+            return effect with { Set = Layers.AfterOrdered(staged, effect.Set, dot) };
+        VersionVector replaces = put.Content.ContentType == ContentTypes.Update ? VersionVector.Empty
+            : replacesAll ? staged.Seen.Join(put.Context) : put.Context;
+        return effect with { Set = Layers.AfterUnordered(staged, effect.Set, dot, replaces) };
+    }
+
+    private static WriteEffect VisibleEffectOf(
+        SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long nowMillis, ReplicaOptions options, bool replacesAll)
+    {
         if (StructuredWrite.Concerns(staged, put.Content))
         {
             return new StructuredWrite(put.Content, put.Context, replacesAll, dot, nowMillis)

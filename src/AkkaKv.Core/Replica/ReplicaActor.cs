@@ -32,7 +32,8 @@ public sealed class ReplicaActor : Actor
         _tree = new PartitionTree(options.Tree, shape, (context, key, isInTree) => _writes!.Heal(context, key, isInTree));
         _clearing = new ReplicaClearing(options.ClearingKeysMax);
         _proposer = new Proposer(options.UnderWayMax, options.StructureBytesMax, shape.Partitions);
-        _writes = new ReplicaWrites(options, _bound, _tree, _dots, _clearing, new ReplicaVotes(_proposer, _fence, _bound));
+        var votes = new ReplicaVotes(_proposer, _fence, _bound);
+        _writes = new ReplicaWrites(options, _bound, _tree, _dots, _clearing, votes, _fence, shape.Partitions);
         _scans = new ReplicaScans(shape.Partitions);
     }
 
@@ -52,7 +53,9 @@ public sealed class ReplicaActor : Actor
             case StoreReadResponse done: OnStoreReadDone(context, done); break;
             case StoreWriteResponse done: _writes.OnWritten(context, done); break;
             case RegisterVoteRequest vote: _writes.Vote(context, vote); break;
-            case RegisterRequest or RegisterVoteResponse or VotingAllowed: _proposer.Receive(context, message); break;
+            case OrderVoteRequest or PreVoteRequest or TermEnded: _writes.Order.Receive(context, message); break;
+            case VotingAllowed: _proposer.Receive(context, message); _writes.Order.Receive(context, message); break;
+            case RegisterRequest or RegisterVoteResponse: _proposer.Receive(context, message); break;
             case ProposalDue or RegisterDeadline: _proposer.Receive(context, message); break;
             case StoreReserveDotsResponse reserved: _writes.OnDotsReserved(context, reserved); break;
             case FactReadResponse done: _dots.OnRead(context, done); break;

@@ -36,6 +36,17 @@ internal abstract record ReplicaChange
         public static readonly Heal Instance = new();
     }
 
+    /// <summary>A primary's request about an ordinary key.</summary>
+    /// <param name="IsPromising">It changes the record of the term, not yet that of its key.</param>
+    public sealed record OrderVote(OrderVoteRequest Request, bool IsPromising) : ReplicaChange
+    {
+        /// <summary>See <see cref="OrderVoteResponse.Object"/>.</summary>
+        public ReadOnlyMemory<byte> Reported { get; set; }
+
+        /// <summary>See <see cref="OrderVoteResponse.Version"/>.</summary>
+        public ulong Version { get; set; }
+    }
+
     /// <summary>A proposer's request about a register.</summary>
     public sealed record Vote(RegisterVoteRequest Request) : ReplicaChange
     {

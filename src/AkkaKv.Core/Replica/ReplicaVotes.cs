@@ -54,7 +54,7 @@ internal sealed class ReplicaVotes(Proposer proposer, RingFence fence, RequestBo
             proposer.OnAccepted(context, request.Key);
     }
 
-    private static RegisterOutcome RefusalOf(ReplicaOutcome outcome) => outcome switch
+    public static RegisterOutcome RefusalOf(ReplicaOutcome outcome) => outcome switch
     {
         ReplicaOutcome.Busy => RegisterOutcome.Busy,
         ReplicaOutcome.InsufficientStorage => RegisterOutcome.DiskFull,

@@ -24,7 +24,14 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     private readonly ReplicaVotes _votes;
 
     public ReplicaWrites(
-        ReplicaOptions options, RequestBound bound, PartitionTree tree, DotAllocator dots, ReplicaClearing clearing, ReplicaVotes votes)
+        ReplicaOptions options,
+        RequestBound bound,
+        PartitionTree tree,
+        DotAllocator dots,
+        ReplicaClearing clearing,
+        ReplicaVotes votes,
+        RingFence fence,
+        int partitions)
     {
         _options = options;
         _bound = bound;
@@ -33,11 +40,14 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         _clearing = clearing;
         _votes = votes;
         _records = new StagedRecords<SiblingSet, ReplicaChange>(this, StoreSpace.Objects);
+        Order = new OrderAcceptor(_records, fence, bound, partitions);
         _damaged = new DamagedRecords(options, dots)
         {
             GaveUp = (context, work) => _records.GiveUp(context, work, ReplicaOutcome.Corrupt),
         };
     }
+
+    public OrderAcceptor Order { get; }
 
     public ulong TakeTicket() => _records.TakeTicket();
 
@@ -125,12 +135,14 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             _tree.Forget();
         if (work.Key.IsStrong)
             _votes.OnRecordLost();
+        Order.OnRecordLost(context, work.Key);
         return _damaged.TryBegin(context, work);
     }
 
     // The tree may have counted the key as damaged while the fault of the disk lasted.
     void IRecordRules<SiblingSet, ReplicaChange>.OnLoaded(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work)
     {
+        Order.OnDurable(work.Key, work.Durable!);
         if (_damaged.Remove(context, work.Key))
             _tree.Forget();
     }
@@ -144,6 +156,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             case ReplicaChange.Merge merge: Apply(context, work, merge); break;
             case ReplicaChange.Forget forget: Apply(context, work, forget); break;
             case ReplicaChange.Vote vote: Apply(context, work, vote); break;
+            case ReplicaChange.OrderVote vote: Order.Apply(context, work, vote); break;
             case ReplicaChange.Heal: Apply(work); break;
             default: throw new InvariantException($"A replica applies puts, merges and removals; found {change.GetType().Name}");
         }
@@ -172,6 +185,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             SiblingSet? before = write.Work.Durable;
             _tree.Changed(write.Work.Key, before is null ? VersionHash.Damaged : VersionHash.Of(before), VersionHash.Of(write.Record));
             _damaged.Remove(context, write.Work.Key);
+            Order.OnDurable(write.Work.Key, write.Record);
         }
 
         _clearing.Note(write);
@@ -189,6 +203,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             case ReplicaChange.Merge merge: Finish(context, merge, outcome); break;
             case ReplicaChange.Forget forget: Finish(context, forget, outcome == ReplicaOutcome.Done); break;
             case ReplicaChange.Vote vote: _votes.Finish(context, vote, outcome); break;
+            case ReplicaChange.OrderVote vote: Order.Finish(context, vote, outcome); break;
             case ReplicaChange.Heal: break;
             default: throw new InvariantException($"A replica finishes puts, merges and removals; found {change.GetType().Name}");
         }

@@ -25,8 +25,9 @@ internal static class Counters
         Int128 sum = 0;
         foreach ((ReadOnlyMemory<byte> run, DotView total) in counter[Part.Totals].Children())
         {
+            (long amount, ulong seen) = ResetOf(counter, run.Span);
             if (total.Own is [.., var entry])
-                sum += (Int128)Read(entry).Amount - ResetOf(counter, run.Span).Amount;
+                sum += (Int128)Read(entry).Amount - (IsOfTerm(entry, seen) ? amount : 0);
         }
 
         foreach ((_, DotView copies) in counter[Part.UpdateIds].Children())
@@ -43,7 +44,9 @@ internal static class Counters
     /// <returns>False when the writer's total would leave 64 bits.</returns>
     public static bool TryAdd(Draft draft, DotView counter, long amount)
     {
-        (ReadOnlyMemory<byte> run, DotView total) = counter[Part.Totals].Children().LastOrDefault(one => IsOwn(draft, one.View));
+        (ReadOnlyMemory<byte> run, DotView total) = counter[Part.Totals].Children().LastOrDefault(
+            one => IsOwn(draft, one.View)
+                && (IsOfTerm(one.View.Own[^1], draft.Dot.Counter) || counter[Part.Resets][one.Name.Span].Own is []));
         if (run.IsEmpty)
         {
             Begin(draft, counter, amount);
@@ -135,6 +138,11 @@ internal static class Counters
     }
 
     private static bool IsOwn(Draft draft, DotView total) => total.Own is [.., var entry] && entry.Dot.Writer == draft.Dot.Writer;
+
+    // A reset of another term may have seen increments that were undone, so a concurrent ordered increment outranks it. A primary that
+    // knows of the reset begins a new run.
+    private static bool IsOfTerm(VersionedValue total, ulong counter) =>
+        !total.IsOrdered || OrderBallot.TermOf(total.Dot.Counter) == OrderBallot.TermOf(counter);
 
     private static bool IsCounted(DotView counter, VersionedValue copy)
     {

@@ -21,16 +21,16 @@ public static class VersionHash
     /// <summary>XXH64 over the number of writers, the vector's dots and the values' dots. The hash of the paths is its seed.</summary>
     public static ulong Of(SiblingSet set)
     {
-        if (set.Seen.IsEmpty && set.Count == 0)
+        if (set.Seen.IsEmpty && set.Stored.Length == 0)
             return Absent;
-        int length = 8 + ((set.Seen.Newest.Length + set.Count) * DotBytes);
+        int length = 8 + ((set.Seen.Newest.Length + set.Stored.Length) * DotBytes);
         Span<byte> bytes = length <= 1024 ? stackalloc byte[length] : new byte[length];
         BinaryPrimitives.WriteInt64LittleEndian(bytes, set.Seen.Newest.Length);
         int at = 8;
         foreach (Dot dot in set.Seen.Newest)
             Write(bytes, ref at, dot);
         ulong paths = 0;
-        foreach (VersionedValue value in set.Values)
+        foreach (VersionedValue value in set.Stored)
         {
             Write(bytes, ref at, value.Dot);
             paths = value.Path.IsEmpty ? paths : StableHash.Of(value.Path.Span, paths);

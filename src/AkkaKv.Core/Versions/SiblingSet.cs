@@ -12,15 +12,19 @@ namespace AkkaKv.Core.Versions;
 /// Tracking for Eventually Consistent Stores", 2014 (dotted version vector sets).
 /// Values with paths are a nested map of names to dot stores, in flat form. The same rule is its join, so it merges every structured type.
 /// Source: Almeida, Shoker and Baquero, "Delta State Replicated Data Types", 2018.
+/// The values of ordered writes merge by their ballot instead: see <see cref="Layers"/>.
 /// </remarks>
 public sealed class SiblingSet
 {
+    private readonly VersionedValue[] _stored;
     private readonly VersionedValue[] _values;
 
     internal SiblingSet(VersionVector seen, VersionedValue[] values)
     {
         Seen = seen;
-        _values = values;
+        Ballot = seen.CounterOf(OrderBallot.Writer);
+        _stored = values;
+        _values = Ballot == 0 ? values : Layers.Unmasked(values);
     }
 
     /// <summary>A key that was never written.</summary>
@@ -33,6 +37,12 @@ public sealed class SiblingSet
     public ReadOnlySpan<VersionedValue> Values => _values;
 
     public int Count => _values.Length;
+
+    /// <summary>The <see cref="OrderBallot"/> of the latest ordered write; 0 for none.</summary>
+    public ulong Ballot { get; }
+
+    /// <summary>The values with the masks of <see cref="Layers"/>, and with those that they hide.</summary>
+    internal ReadOnlySpan<VersionedValue> Stored => _stored;
 
     /// <summary>True when there are entries of a structured value, or of its bookkeeping.</summary>
     public bool HasPaths => _values is [.., { Path.IsEmpty: false }];
@@ -76,7 +86,7 @@ public sealed class SiblingSet
         : new SiblingSet(Seen, Array.FindAll(_values, value => value.Content.IsVisibleAt(nowMillis)));
 
     /// <summary>This set with the sizes of the plain values in their place. The size of a structured one depends on its entries.</summary>
-    public SiblingSet WithoutPayloads() => new(Seen, Array.ConvertAll(_values, static value => !value.Path.IsEmpty ? value : value with
+    public SiblingSet WithoutPayloads() => new(Seen, Array.ConvertAll(_stored, static value => !value.Path.IsEmpty ? value : value with
     {
         Content = value.Content with { Payload = default, OmittedBytes = value.Content.Payload.Length + value.Content.OmittedBytes },
     }));
@@ -84,27 +94,28 @@ public sealed class SiblingSet
     /// <summary>Keeps each value that both sides hold, and each value that one side holds and the other has not seen.</summary>
     public SiblingSet Merge(SiblingSet other)
     {
-        var kept = new List<VersionedValue>(_values.Length + other._values.Length);
+        var kept = new List<VersionedValue>(_stored.Length + other._stored.Length);
         int left = 0, right = 0;
-        while (left < _values.Length || right < other._values.Length)
+        while (left < _stored.Length || right < other._stored.Length)
         {
             int order = Order(left, other, right);
             if (order == 0)
             {
-                kept.Add(_values[left++]);
+                kept.Add(_stored[left++]);
                 right++;
             }
             else if (order < 0)
             {
-                KeepUnseen(_values[left++], other.Seen, kept);
+                KeepUnseen(_stored[left++], other, kept);
             }
             else
             {
-                KeepUnseen(other._values[right++], Seen, kept);
+                other.KeepUnseen(other._stored[right++], this, kept);
             }
         }
 
-        return new SiblingSet(Seen.Join(other.Seen), kept.ToArray());
+        VersionVector seen = Seen.Join(other.Seen);
+        return new SiblingSet(seen, Ballot == 0 && other.Ballot == 0 ? kept.ToArray() : Layers.WithoutRemoved(seen, kept.ToArray()));
     }
 
     /// <summary>True when merging the other set would not change this one.</summary>
@@ -115,12 +126,12 @@ public sealed class SiblingSet
 
         // The merge would drop a value that the other set has seen overwritten.
         int right = 0;
-        for (int left = 0; left < _values.Length; left++)
+        for (int left = 0; left < _stored.Length; left++)
         {
             int order;
             while ((order = Order(left, other, right)) > 0)
                 right++;
-            if (order < 0 && other.Seen.Covers(_values[left].Dot))
+            if (order < 0 && !Survives(_stored[left], other))
                 return false;
         }
 
@@ -158,14 +169,18 @@ public sealed class SiblingSet
 
     private int Order(int left, SiblingSet other, int right)
     {
-        if (left == _values.Length)
+        if (left == _stored.Length)
             return 1;
-        return right == other._values.Length ? -1 : VersionedValue.Compare(_values[left], other._values[right]);
+        return right == other._stored.Length ? -1 : VersionedValue.Compare(_stored[left], other._stored[right]);
     }
 
-    private static void KeepUnseen(VersionedValue value, VersionVector seenByOther, List<VersionedValue> kept)
+    // For a value of this set that the other one lacks.
+    private bool Survives(VersionedValue value, SiblingSet other) =>
+        value.IsOrdered ? Ballot > other.Ballot : !other.Seen.Covers(value.Dot);
+
+    private void KeepUnseen(VersionedValue value, SiblingSet other, List<VersionedValue> kept)
     {
-        if (!seenByOther.Covers(value.Dot))
+        if (Survives(value, other))
             kept.Add(value);
     }
 }

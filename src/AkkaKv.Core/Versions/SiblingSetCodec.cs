@@ -22,6 +22,9 @@ public static class SiblingSetCodec
     /// <summary>The format of a set with paths.</summary>
     public const byte FormatWithPaths = 2;
 
+    /// <summary>The format of a set with <see cref="Layers"/>, or with a value that yields to them (flag 32).</summary>
+    public const byte FormatWithOrder = 3;
+
     /// <summary>The maximum length of a path in bytes.</summary>
     public const int PathBytesMax = 8 << 10;
 
@@ -36,18 +39,20 @@ public static class SiblingSetCodec
     private const byte ContentTypeFlag = 4;
     private const byte OmittedFlag = 8;
     private const byte PathFlag = 16;
+    private const byte YieldsFlag = 32;
+    private const byte StoredFlags = TombstoneFlag | ExpiryFlag | ContentTypeFlag | PathFlag | YieldsFlag;
 
     /// <summary>The canonical bytes of a set.</summary>
     public static ReadOnlyMemory<byte> Encode(SiblingSet set)
     {
         int payload = 0;
-        foreach (VersionedValue value in set.Values)
+        foreach (VersionedValue value in set.Stored)
             payload += value.Content.Payload.Length + (value.Path.IsEmpty ? 64 : value.Path.Length + 20);
         var writer = new ByteWriter(16 + (set.Seen.Newest.Length * 18) + payload);
-        writer.Byte(set.HasPaths ? FormatWithPaths : Format);
+        writer.Byte(FormatOf(set.Seen, set.Stored));
         WriteVector(ref writer, set.Seen);
-        writer.VarInt((ulong)set.Count);
-        foreach (VersionedValue value in set.Values)
+        writer.VarInt((ulong)set.Stored.Length);
+        foreach (VersionedValue value in set.Stored)
             WriteValue(ref writer, set.Seen, value);
         return writer.Written;
     }
@@ -55,11 +60,11 @@ public static class SiblingSetCodec
     /// <summary>Decodes a set. Payloads are views into the memory, which must not change. Empty bytes give the empty set.</summary>
     /// <returns>False when the bytes are not a canonical set of a known format.</returns>
     public static bool TryDecode(ReadOnlyMemory<byte> bytes, out SiblingSet set) =>
-        TryDecode(bytes, TombstoneFlag | ExpiryFlag | ContentTypeFlag | PathFlag, out set);
+        TryDecode(bytes, StoredFlags, out set);
 
     /// <summary>As <see cref="TryDecode(ReadOnlyMemory{byte}, out SiblingSet)"/>, for a summary or a whole set.</summary>
     public static bool TryDecodeSummary(ReadOnlyMemory<byte> bytes, out SiblingSet set) =>
-        TryDecode(bytes, TombstoneFlag | ExpiryFlag | ContentTypeFlag | PathFlag | OmittedFlag, out set);
+        TryDecode(bytes, StoredFlags | OmittedFlag, out set);
 
     /// <summary>The summary of an encoded set; a summary and bytes that are no set are returned as they are.</summary>
     public static ReadOnlyMemory<byte> Summarize(ReadOnlyMemory<byte> bytes) =>
@@ -72,7 +77,7 @@ public static class SiblingSetCodec
             return true;
         var reader = new ByteReader(bytes);
         byte format = reader.Byte();
-        if (format is not (Format or FormatWithPaths) || !TryReadVector(ref reader, out VersionVector seen))
+        if (format is not (Format or FormatWithPaths or FormatWithOrder) || !TryReadVector(ref reader, out VersionVector seen))
             return false;
 
         // The number of values is limited only by the bytes present: merges are never refused, so any number of values that
@@ -85,7 +90,7 @@ public static class SiblingSetCodec
                 return false;
         }
 
-        if (!reader.IsComplete || (format == FormatWithPaths) != (values is [.., { Path.IsEmpty: false }]))
+        if (!reader.IsComplete || format != FormatOf(seen, values))
             return false;
         set = new SiblingSet(seen, values);
         return true;
@@ -122,6 +127,14 @@ public static class SiblingSetCodec
         return true;
     }
 
+    private static byte FormatOf(VersionVector seen, ReadOnlySpan<VersionedValue> values)
+    {
+        bool hasOrder = OrderBallot.LatestOf(seen) > 0;
+        foreach (VersionedValue value in values)
+            hasOrder |= value.Content.Yields;
+        return hasOrder ? FormatWithOrder : values is [.., { Path.IsEmpty: false }] ? FormatWithPaths : Format;
+    }
+
     private static void WriteValue(ref ByteWriter writer, VersionVector seen, VersionedValue value)
     {
         ValueContent content = value.Content;
@@ -131,6 +144,7 @@ public static class SiblingSetCodec
             | (content.ExpiresAtMillis != 0 ? ExpiryFlag : 0)
             | (content.ContentType is not null ? ContentTypeFlag : 0)
             | (content.OmittedBytes != 0 ? OmittedFlag : 0)
+            | (content.Yields ? YieldsFlag : 0)
             | (value.Path.IsEmpty ? 0 : PathFlag)));
         if (!value.Path.IsEmpty)
             writer.Block(value.Path.Span);
@@ -166,7 +180,11 @@ public static class SiblingSetCodec
         if (reader.Failed || !canonical || counter == 0 || !seen.Covers(dot))
             return false;
         bool isTombstone = (flags & TombstoneFlag) != 0;
-        var content = new ValueContent(payload, contentType, writtenAt, expiresAt, isTombstone) { OmittedBytes = omittedBytes };
+        var content = new ValueContent(payload, contentType, writtenAt, expiresAt, isTombstone)
+        {
+            OmittedBytes = omittedBytes,
+            Yields = (flags & YieldsFlag) != 0,
+        };
         value = new VersionedValue(dot, content) { Path = path };
         return content.HasCalendarTimes;
     }

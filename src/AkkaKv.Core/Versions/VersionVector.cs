@@ -110,6 +110,9 @@ public sealed class VersionVector : IEquatable<VersionVector>
     /// <summary>This vector, extended to cover the write.</summary>
     public VersionVector With(Dot dot) => Covers(dot) ? this : Join(new VersionVector([dot]));
 
+    /// <summary>This vector without the counter of a writer.</summary>
+    public VersionVector Without(ulong writer) => new(Array.FindAll(_newest, dot => dot.Writer != writer));
+
     public bool Equals(VersionVector? other) => other is not null && _newest.AsSpan().SequenceEqual(other._newest);
 
     public override bool Equals(object? obj) => Equals(obj as VersionVector);

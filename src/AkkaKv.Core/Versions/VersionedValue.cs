@@ -24,6 +24,9 @@ public sealed record ValueContent(
     /// <summary>The size of a payload that a summary leaves out; 0 for a whole value.</summary>
     public int OmittedBytes { get; init; }
 
+    /// <summary>A command has written it without a majority, so it ranks below a concurrent ordered write or delete.</summary>
+    public bool Yields { get; init; }
+
     /// <summary>True when both times are in the years 1 to 9999. Other times can't be represented in replies.</summary>
     public bool HasCalendarTimes => IsCalendarTime(WrittenAtMillis) && IsCalendarTime(ExpiresAtMillis);
 
@@ -45,6 +48,9 @@ public sealed record VersionedValue(Dot Dot, ValueContent Content)
 
     /// <summary>The names that lead to an entry; empty for a plain value.</summary>
     public ReadOnlyMemory<byte> Path { get; init; }
+
+    /// <summary>True when a primary has written it. See <see cref="Layers"/>.</summary>
+    public bool IsOrdered => Dot.Writer == OrderBallot.Writer;
 
     /// <inheritdoc cref="Order"/>
     public static int Compare(VersionedValue left, VersionedValue right) =>

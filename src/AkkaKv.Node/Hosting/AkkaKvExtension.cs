@@ -191,7 +191,7 @@ public sealed class AkkaKvExtension : IExtension
         _api.Close();
         lock (_startOrStop)
             _stopping.Cancel();
-        if (DrainSetup.IsIn(_system) && Node is { Stopped.IsCompleted: false } running)
+        if (Node is { Stopped.IsCompleted: false } running && (DrainSetup.IsIn(_system) || running.HasBeenPrimary))
             await ForwardDrain.DeclineAsync(running.Relay, untilIdle: true, CancellationToken.None);
 
         // If the node is still opening, its store must be closed too. If it failed to open, the reason was logged.

@@ -31,6 +31,9 @@ internal sealed class NodeRelay(NodeRuntime runtime, NodeId self, GatewayCalls g
     /// <summary>Serves the calls of other nodes' dashboards.</summary>
     public MemberCalls? Members { get; set; }
 
+    /// <summary>The number of partitions that this node may be the primary of.</summary>
+    public int OrderActors { get; init; }
+
     public IEnumerable<string> ReachableMembersAt(ulong token)
     {
         if (runtime.Ring is not { } ring)
@@ -49,14 +52,11 @@ internal sealed class NodeRelay(NodeRuntime runtime, NodeId self, GatewayCalls g
 
     public async Task<bool> DeclineForwardsAsync(CancellationToken cancellationToken)
     {
-        bool isIdle = true;
-        for (int loop = 0; loop < runtime.Loops.Count; loop++)
-        {
-            var done = await gateways.AskAsync<GatewayDrainResponse>(static to => new GatewayDrainRequest(to), cancellationToken, loop);
-            isIdle &= done is { UnderWay: 0 };
-        }
-
-        return isIdle;
+        IEnumerable<Address> actors = Enumerable.Range(0, runtime.Loops.Count).Select(loop => gateways.Of(loop))
+            .Concat(Enumerable.Range(0, OrderActors).Select(partition => new Address(self, ActorRole.Order, (ulong)partition)));
+        GatewayDrainResponse?[] answers = await Task.WhenAll(actors.Select(actor =>
+            gateways.AskAsync<GatewayDrainResponse>(actor, static to => new GatewayDrainRequest(to), cancellationToken).AsTask()));
+        return Array.TrueForAll(answers, static done => done is { UnderWay: 0 });
     }
 
     public async Task<KvResult<byte[]>> CallAsync(string node, ReadOnlyMemory<byte> request, TimeSpan timeout)

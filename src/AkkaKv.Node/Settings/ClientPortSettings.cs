@@ -9,6 +9,8 @@ internal static class ClientPortSettings
             "Where a server listens for Redis clients; by default it does not. Set it on all nodes or on none."),
         new("Node:RedisCluster", "false", SettingRule.OneOf("true", "false"),
             "The nodes appear as a Redis Cluster, so that its clients find all of them. Set it on all nodes or on none."),
+        new("Node:CommandsNeedMajority", "true", SettingRule.OneOf("true", "false"),
+            "With false, commands such as APPEND, LPOP and cas also run without a majority of a key's owners, and may be lost."),
         new("Node:MemcachedListen", null, SettingRule.AddressPort,
             "Where a server listens for memcached clients; by default it does not. Set it on all nodes or on none."),
     ];

@@ -124,6 +124,9 @@ public sealed record LocalNodeOptions
     /// <summary>The address that clients of Redis Cluster are told; null when the node appears as a single Redis.</summary>
     public DnsEndPoint? RedisClusterEndpoint { get; init; }
 
+    /// <summary>Commands of Redis and memcached that do not merge are refused without a majority of their key's owners.</summary>
+    public bool CommandsNeedMajority { get; init; } = true;
+
     /// <summary>The address for memcached clients; null for none.</summary>
     public IPEndPoint? MemcachedListen { get; init; }
 }

@@ -133,6 +133,7 @@ internal sealed class OptionsBuilder
                 ? null
                 : Listen("Node:HttpListen", HostPort(self.Http), self.Http, $"the Http of member {name}"),
             RedisListen = redis,
+            CommandsNeedMajority = bool.Parse(values["Node:CommandsNeedMajority"].Text),
             RedisClusterEndpoint = self is not null && bool.Parse(values["Node:RedisCluster"].Text) ? Announced(redis, self) : null,
             MemcachedListen = ClientListen("Node:MemcachedListen", "--memcached-port"),
             PeerListen = self is null

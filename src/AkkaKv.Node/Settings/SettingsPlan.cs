@@ -173,6 +173,7 @@ internal static class SettingsPlan
             Places = [.. cluster.Members.Select(member => new MemberPlace(new NodeId(member.Name), member.Endpoint, member.Http))],
             RequestsMax = settings.Limits.RequestsPerLoopMax,
             Gateways = loops,
+            CommandsNeedMajority = settings.Node.CommandsNeedMajority,
         };
         var actors = new NodeOptions(
             self, new RingTopology(1, cluster.Partitions, cluster.N, members), gateway, ReplicaOf(settings.Limits))

@@ -2,7 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
 using AkkaKv.Api.Spelling;
-using AkkaKv.Redis.Protocol;
+using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Redis.Clients;
 

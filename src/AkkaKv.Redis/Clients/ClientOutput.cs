@@ -1,7 +1,7 @@
 using System.IO.Pipelines;
 using System.Threading.Channels;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Listeners.Connections;
-using AkkaKv.Redis.Protocol;
 using AkkaKv.Serving.Budget;
 using Microsoft.AspNetCore.Connections;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Telemetry;
-using AkkaKv.Redis.Protocol;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Serving.Metrics;
 
 namespace AkkaKv.Redis.Clients;

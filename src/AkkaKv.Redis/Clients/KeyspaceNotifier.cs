@@ -1,6 +1,6 @@
 using System.Text;
 using AkkaKv.Api;
-using AkkaKv.Redis.Protocol;
+using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Redis.Clients;
 

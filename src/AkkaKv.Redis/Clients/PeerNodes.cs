@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using AkkaKv.Api;
 using AkkaKv.Api.Spelling;
-using AkkaKv.Redis.Protocol;
+using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Redis.Clients;
 

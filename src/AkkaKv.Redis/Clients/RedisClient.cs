@@ -1,10 +1,10 @@
 using System.Net;
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using AkkaKv.Listeners.Connections;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Redis.Protocol;
-using AkkaKv.Redis.Values;
 using AkkaKv.Serving.Budget;
 using Microsoft.AspNetCore.Connections;
 

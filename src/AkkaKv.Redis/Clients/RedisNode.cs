@@ -2,8 +2,9 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Runtime.CompilerServices;
 using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Redis.Protocol;
+using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Clients;
@@ -20,7 +21,8 @@ internal sealed class RedisNode
         (Api, Relay, Gate, Clock, StartedAt) = (api, relay, gate, clock, clock.GetTimestamp());
         Store = new KeyStore(api, api, relay, gate.Responses, clock);
         _queues = new KeyQueues(Store, gate, clock);
-        Router = new KeyRouter(Store, _queues, relay, gate);
+        OrderedCommands? ordered = api is ICommandHost host ? new(host.Commands, Store, gate) : null;
+        Router = new KeyRouter(Store, ordered, _queues, relay, gate);
         SlowLog = new SlowLog(clock);
         Peers = new PeerNodes(relay, api, clusterEndpoint);
         Blocked = new BlockedClients(api, clock);

@@ -1,4 +1,4 @@
-using AkkaKv.Redis.Protocol;
+using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Redis.Clients;
 

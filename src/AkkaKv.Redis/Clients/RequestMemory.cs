@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using AkkaKv.Redis.Protocol;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Clients;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using AkkaKv.Redis.Protocol;
+using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Redis.Clients;
 

@@ -1,6 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
-using AkkaKv.Redis.Protocol;
+using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Redis.Clients;
 

@@ -1,6 +1,6 @@
 using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Clients;
 

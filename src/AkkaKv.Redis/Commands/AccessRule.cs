@@ -1,5 +1,5 @@
 using AkkaKv.Api.Security;
-using AkkaKv.Redis.Protocol;
+using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Redis.Commands;
 

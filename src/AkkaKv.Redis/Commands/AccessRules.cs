@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using AkkaKv.Api.Security;
-using AkkaKv.Redis.Protocol;
-using AkkaKv.Redis.Values;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using static AkkaKv.Api.Security.Permissions;
 
 namespace AkkaKv.Redis.Commands;

@@ -1,6 +1,6 @@
 using AkkaKv.Api.Security;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
-using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Commands;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
-using AkkaKv.Redis.Protocol;
 using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Commands;

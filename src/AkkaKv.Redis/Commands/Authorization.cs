@@ -1,7 +1,7 @@
 using AkkaKv.Api.Security;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Commands;
 

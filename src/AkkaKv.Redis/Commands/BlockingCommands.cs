@@ -1,8 +1,8 @@
 using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Redis.Protocol;
-using AkkaKv.Redis.Values;
 
 namespace AkkaKv.Redis.Commands;
 

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
-using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Commands;
 

@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
-using AkkaKv.Redis.Protocol;
-using AkkaKv.Redis.Values;
 
 namespace AkkaKv.Redis.Commands;
 

@@ -1,5 +1,5 @@
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
-using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Commands;
 

@@ -1,7 +1,7 @@
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Redis.Protocol;
-using AkkaKv.Redis.Values;
 using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Commands;

@@ -1,9 +1,9 @@
 using System.Globalization;
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Redis.Protocol;
 using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Commands;

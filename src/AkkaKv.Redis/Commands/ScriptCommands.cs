@@ -1,9 +1,9 @@
 using System.Collections.Frozen;
 using System.Security.Cryptography;
 using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
-using AkkaKv.Redis.Protocol;
-using AkkaKv.Redis.Values;
 
 namespace AkkaKv.Redis.Commands;
 

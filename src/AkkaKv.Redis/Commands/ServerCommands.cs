@@ -1,7 +1,7 @@
 using System.Text;
 using AkkaKv.Api.Security;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
-using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Commands;
 

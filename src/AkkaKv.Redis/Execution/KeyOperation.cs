@@ -1,7 +1,7 @@
 using System.Text;
 using AkkaKv.Api;
-using AkkaKv.Redis.Protocol;
-using AkkaKv.Redis.Values;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 
 namespace AkkaKv.Redis.Execution;
 

@@ -1,5 +1,5 @@
 using AkkaKv.Api;
-using AkkaKv.Redis.Protocol;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Execution;
@@ -21,9 +21,6 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
 
     // The bytes of values that the commands of a batch go through. It bounds their time and their replies.
     private const int BatchBytesMax = 1 << 20;
-
-    // A large value takes three times its size while it is read.
-    private const int ConcurrentReadsMax = 4;
 
     private const int RunsAloneMax = 3;
 
@@ -201,44 +198,8 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
         }
     }
 
-    private async ValueTask RunOnSeveralKeysAsync(Pending pending)
-    {
-        (UsedKey[] keys, RequestOptions options, _, _) = pending.Operation;
-        if (!gate.TryEnterKeys(keys.Length, out int places))
-            throw RedisException.Of(gate.TooManyRequests());
-        ResponseLease[] leases = [.. keys.Select(_ => gate.Responses.Open())];
-        try
-        {
-            var readings = new List<KeyReading>();
-            foreach ((UsedKey Used, ResponseLease Lease)[] some in keys.Zip(leases).Chunk(ConcurrentReadsMax))
-            {
-                RequireTimeToWrite(pending);
-                readings.AddRange(await Task.WhenAll(some.Select(one => store.ReadAsync(one.Used.Key, options, one.Lease).AsTask())));
-            }
-
-            await Task.Yield();
-            pending.Reply = pending.Operation.Apply([.. readings]);
-            if (!readings.Zip(leases).All(static one => one.Second.TryHold(one.First.State.Value?.Size ?? 0)))
-                throw RedisException.Of(gate.Responses.Busy());
-            RequireTimeToWrite(pending);
-            if (Array.Exists(keys, static used => StrongNames.IsStrong(used.Key.Bucket)))
-                await store.CommitAsync(keys, readings);
-            else
-                await store.WriteAllAsync(ChangedOf(keys, readings), options, isMove: !pending.Operation.IsTransaction);
-        }
-        finally
-        {
-            Array.ForEach(leases, static lease => lease.Dispose());
-            gate.Leave(places);
-        }
-    }
-
-    private static (EntryKey, KeyReading)[] ChangedOf(UsedKey[] keys, List<KeyReading> readings)
-    {
-        int slot = HashSlot.Of(keys[0].Key.Name.Span);
-        return [.. keys.Zip(readings).Where(static one => one.Second.State.IsChanged)
-            .Select(one => (one.First.Key, one.Second with { IsOfOtherSlot = HashSlot.Of(one.First.Key.Name.Span) != slot }))];
-    }
+    private async ValueTask RunOnSeveralKeysAsync(Pending pending) =>
+        pending.Reply = await new ReadAndWrite(store, gate).RunAsync(pending.Operation, _ => RequireTimeToWrite(pending));
 
     // The node that relayed the operation stops waiting after three timeouts, and the write may take one.
     private void RequireTimeToWrite(Pending oldest) => RequireTime(oldest, 2 * gate.Limits.RequestTimeout);

@@ -1,11 +1,12 @@
 using AkkaKv.Api;
-using AkkaKv.Redis.Protocol;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Execution;
 
-/// <summary>Runs reads on this node, and changes on the primary of their key's slot. See ADRs 49 and 50.</summary>
-internal sealed class KeyRouter(KeyStore store, KeyQueues queues, INodeRelay relay, RequestGate gate)
+/// <summary>Runs reads on this node, and changes on the primary of their key.</summary>
+/// <remarks>Changes that the store does not order go to the <see cref="KeyQueues"/> of their slot's node. See ADRs 49 and 50.</remarks>
+internal sealed class KeyRouter(KeyStore store, OrderedCommands? ordered, KeyQueues queues, INodeRelay relay, RequestGate gate)
 {
     private const int WindowMax = 64;
     private const int UncountedReplyBytesMax = 1 << 10;
@@ -133,6 +134,8 @@ internal sealed class KeyRouter(KeyStore store, KeyQueues queues, INodeRelay rel
     // A node that starts or stops declines with an empty reply.
     private async ValueTask<Reply> RunAtPrimaryAsync(KeyOperation operation, bool isPipelined)
     {
+        if (ordered is not null && await ordered.TryRunAsync(operation) is { Bytes.IsEmpty: false } done)
+            return done;
         TimeSpan timeout = TimeoutsPerOperation * gate.Limits.RequestTimeout;
         foreach (string node in relay.ReachableMembersAt(HashSlot.TokenOf(SlotOf(operation.Key))))
         {

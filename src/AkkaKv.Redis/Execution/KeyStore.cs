@@ -1,8 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
-using AkkaKv.Redis.Collections;
-using AkkaKv.Redis.Protocol;
-using AkkaKv.Redis.Values;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 
@@ -51,6 +50,8 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, INodeR
     /// <summary>Unix milliseconds.</summary>
     public long Now => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
+    public void CountReplaced(int siblings) => Interlocked.Add(ref _siblingsReplaced, siblings);
+
     /// <param name="lease">Holds the memory of a large value.</param>
     /// <param name="withoutContext">The reading is neither written nor asked for its version.</param>
     public async ValueTask<KeyReading> ReadAsync(EntryKey key, RequestOptions options, ResponseLease lease, bool withoutContext = false)
@@ -61,13 +62,12 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, INodeR
             result = await _largeReads.ReadAsync(key, options, large.ObjectBytes, lease, CancellationToken.None);
         EntrySnapshot entry = RedisException.Unless(result);
 
-        // Siblings are ordered by their tags, so every node chooses the same one when their times are equal.
-        Sibling? newest = entry.Siblings is [var only] ? only : entry.Siblings.MaxBy(static sibling => sibling.WrittenAt);
+        Sibling? newest = StoredValue.ChosenOf(entry.Siblings);
         if (options.WithoutValues && newest?.ContentType == ContentTypes.Structured)
             return await ReadAsync(key, options with { WithoutValues = false }, lease, withoutContext);
         if (newest?.Value.Length > InlineBytesMax || entry.Siblings.Count > 1)
             await Task.Yield();
-        StoredValue? value = newest is null ? null : ValueOf(newest, entry.Siblings);
+        StoredValue? value = StoredValue.Of(entry.Siblings);
         return new KeyReading(StateOf(value, hasRemains: value is null && newest is not null), entry);
     }
 
@@ -77,7 +77,7 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, INodeR
     /// <summary>Writes a key that was not read.</summary>
     /// <returns>Null when nothing was written, because that needs the key's context.</returns>
     public ValueTask<WriteReceipt?> OverwriteAsync(EntryKey key, RequestOptions options, StoredValue? value) =>
-        value is { IsStructured: false } ? PutAsync(key, options with { ReplacesOlder = true }, WholePutOf(value, null)) : default;
+        value is { IsStructured: false } ? PutAsync(key, options with { ReplacesOlder = true }, value.ToPut(null)) : default;
 
     /// <summary>Reads a key after an overwrite. One owner is not enough: it may have lost its disk and hold only the new value.</summary>
     public async ValueTask<EntrySnapshot> ReadBackAsync(EntryKey key, RequestOptions options, ResponseLease lease)
@@ -104,7 +104,7 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, INodeR
         }
 
         if (reading.Entry is { Siblings.Count: > 1 } conflict)
-            Interlocked.Add(ref _siblingsReplaced, conflict.Siblings.Count - 1);
+            CountReplaced(conflict.Siblings.Count - 1);
     }
 
     /// <summary>Writes several keys, each by itself.</summary>
@@ -127,7 +127,7 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, INodeR
             throw RedisException.Of(RequestErrors.PreconditionFailed([]));
 
         static StrongStep StepOf(UsedKey used, KeyReading reading) => (reading.State.IsChanged
-            ? StrongKeys.StepOf(used.Key, reading.State.Value is { } value ? WholePutOf(value, context: null) : null)
+            ? StrongKeys.StepOf(used.Key, reading.State.Value is { } value ? value.ToPut(context: null) : null)
             : new StrongStep(StepKind.Get, used.Key.Name)) with { IfVersion = StrongKeys.VersionOf(reading.Entry.Context!) };
     }
 
@@ -143,26 +143,12 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, INodeR
         }
     }
 
-    // Concurrent HyperLogLogs have a join. Of other values, the newest counts.
-    private static StoredValue? ValueOf(Sibling newest, IReadOnlyList<Sibling> all)
+    private KeyState StateOf(StoredValue? value, bool hasRemains) => new(value, Now, store.Limits.ValueBytesMax)
     {
-        ReadOnlyMemory<byte> bytes = newest.Value;
-        if (all.Count > 1 && HyperLogLog.Decode(bytes.Span) is { } sketch)
-            bytes = all.Aggregate(sketch, static (join, one) => join.Join(HyperLogLog.Decode(one.Value.Span) ?? join)).Encode();
-        return StoredValue.Of(bytes, newest.ContentType, newest.ExpiresAt?.ToUnixTimeMilliseconds());
-    }
-
-    private KeyState StateOf(StoredValue? value, bool hasRemains) =>
-        new(value, Now, store.Limits.ValueBytesMax) { HasRemains = hasRemains, HasOlderPeer = relay.HasPeerWithoutStructures };
-
-    private static PutRequest WholePutOf(StoredValue value, CausalContext? context)
-    {
-        (ReadOnlyMemory<byte> bytes, string? contentType) = value.AsWhole();
-        return new PutRequest(bytes, contentType, context, ExpiryOf(value));
-    }
-
-    private static DateTimeOffset? ExpiryOf(StoredValue value) =>
-        value.ExpiresAt is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : null;
+        HasRemains = hasRemains,
+        HasOlderPeer = relay.HasPeerWithoutStructures,
+        Draw = static bound => Random.Shared.Next(bound),
+    };
 
     private async ValueTask<WriteReceipt?> PutAsync(EntryKey key, RequestOptions options, StoredValue value, KeyReading reading)
     {
@@ -174,7 +160,7 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, INodeR
         {
             // If the key expires before the update arrives, it must not come back as a lasting one. So the update repeats the expiry,
             // unless that could undo a change by another primary.
-            var put = new PutRequest(update, ContentTypes.Update, context, reading.IsOfOtherSlot ? null : ExpiryOf(value));
+            var put = new PutRequest(update, ContentTypes.Update, context, reading.IsOfOtherSlot ? null : value.ExpiryTime());
             try
             {
                 return await PutAsync(key, options, put);
@@ -186,7 +172,7 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, INodeR
             }
         }
 
-        return await PutAsync(key, options, WholePutOf(value, context));
+        return await PutAsync(key, options, value.ToPut(context));
     }
 
     // Null when the value has expired meanwhile, or when it would be one sibling too many without a context.

@@ -1,4 +1,4 @@
-using AkkaKv.Redis.Protocol;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Execution;

@@ -1,6 +1,6 @@
 using System.Buffers.Text;
-using AkkaKv.Redis.Protocol;
-using AkkaKv.Redis.Values;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 
 namespace AkkaKv.Redis.Memcached;
 

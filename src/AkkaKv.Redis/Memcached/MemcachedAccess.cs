@@ -1,8 +1,8 @@
 using System.Collections.Frozen;
 using AkkaKv.Api.Security;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Commands;
-using AkkaKv.Redis.Protocol;
 using static AkkaKv.Api.Security.Permissions;
 
 namespace AkkaKv.Redis.Memcached;

@@ -1,10 +1,10 @@
 using System.Collections.Frozen;
 using AkkaKv.Api.Security;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Commands;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Redis.Protocol;
-using AkkaKv.Redis.Values;
 
 namespace AkkaKv.Redis.Memcached;
 

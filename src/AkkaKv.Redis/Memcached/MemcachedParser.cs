@@ -1,5 +1,5 @@
 using System.Buffers;
-using AkkaKv.Redis.Protocol;
+using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Redis.Memcached;
 

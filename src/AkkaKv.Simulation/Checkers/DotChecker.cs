@@ -29,7 +29,7 @@ internal sealed class DotChecker(SimWorld world) : IWorldObserver
     public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
     {
         // An update has no single value that its dot could name.
-        if (message is ReplicaPutRequest { Content.ContentType: not ContentTypes.Update } put)
+        if (message is ReplicaPutRequest { Content.ContentType: not ContentTypes.Update, Key.Bucket: not OrderedCalls.Bucket } put)
         {
             var asked = new Asked(operation, put, to.Node, MillisOf(process.Node));
             _asked[put.ReplyTo] = asked;

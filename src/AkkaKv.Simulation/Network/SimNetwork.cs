@@ -2,6 +2,7 @@ using System.Buffers;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
+using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
@@ -77,7 +78,7 @@ internal sealed class SimNetwork : INodeNetwork
 
         // A second copy of a forwarded write would be a second write: the host's contract guarantees at-most-once
         // delivery, and only these messages rely on it.
-        if (_random.Chance(link.Duplicates) && message is not (GatewayForwardedPutRequest or RegisterRequest))
+        if (_random.Chance(link.Duplicates) && message is not (GatewayForwardedPutRequest or RegisterRequest or OrderRequest))
             Carry(link, frame);
     }
 

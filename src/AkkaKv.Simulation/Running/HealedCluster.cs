@@ -267,7 +267,8 @@ internal sealed class HealedCluster(
         foreach (StoreKey held in node.Life!.Store.KeysOf(StoreSpace.Objects))
         {
             WorkloadKey? key = plan.Keys.FirstOrDefault(candidate => candidate.Store.Equals(held));
-            if ((held.Bucket == StructureSession.Bucket || held.IsStrong) && world.Ring.Owns(node.Id, world.Ring.PartitionOf(held)))
+            if ((held.Bucket is StructureSession.Bucket or OrderedCalls.Bucket || held.IsStrong)
+                && world.Ring.Owns(node.Id, world.Ring.PartitionOf(held)))
                 continue;
 
             // Anti-entropy copies a key to all its default owners, also one that was written with a smaller N.

@@ -21,7 +21,8 @@ public sealed record RunResult(
     IReadOnlyList<int> Planned,
     IReadOnlyList<long> Counted,
     IReadOnlyList<string> Transcript,
-    StrongCounts Strong = default);
+    StrongCounts Strong = default,
+    StrongCounts Ordered = default);
 
 /// <summary>The outcomes of the operations and other counts.</summary>
 public sealed record RunCounts(long Operations, long Succeeded, long NotAttempted, long Indeterminate, long NewThenOld, long SessionMisses,

@@ -26,6 +26,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Whether further clients use strong keys and a lock.</summary>
     public bool Strong { get; init; }
 
+    /// <summary>Whether further clients send commands and conditional puts.</summary>
+    public bool Ordered { get; init; }
+
     /// <summary>Whether the nodes encrypt their values, and their keys are rotated.</summary>
     public bool Encryption { get; init; }
 
@@ -54,6 +57,8 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
                 command += " --structures";
             if (Strong)
                 command += " --strong";
+            if (Ordered)
+                command += " --ordered";
             if (Encryption)
                 command += " --encryption";
             return Without.Count == 0 ? command : $"{command} --without {string.Join(',', Without)}";

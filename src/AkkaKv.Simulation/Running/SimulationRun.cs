@@ -32,6 +32,7 @@ public sealed class SimulationRun
     private readonly IdSession[] _idSessions;
     private readonly StructureWorkload? _structures;
     private readonly StrongWorkload? _strong;
+    private readonly OrderedWorkload? _ordered;
 
     private SimulationRun(SimulationOptions options, WorldSeams seams)
     {
@@ -60,6 +61,7 @@ public sealed class SimulationRun
         _backups = new BackupDrill(_world);
         _structures = options.Structures ? new StructureWorkload(_world, _plan.FaultTicks, isVaried: options.Seed % 2 == 1) : null;
         _strong = options.Strong ? new StrongWorkload(_world, _plan.FaultTicks) : null;
+        _ordered = options.Ordered ? new OrderedWorkload(_world, _network, _plan.FaultTicks) : null;
         _idSessions =
             shape.Ids is { } ids ? [.. Enumerable.Range(0, ids.Sessions).Select(number => new IdSession(_world, ids, number))] : [];
     }
@@ -71,7 +73,12 @@ public sealed class SimulationRun
         bool changes = random.Chance(0.5);
         if (options.Changes == Occurrence.Always || (options.Changes == Occurrence.Sometimes && changes))
             shape = WithChanges(shape, random, streams);
-        return shape with { Ids = IdShape.Draw(streams.Of("ids"), shape, options.Ids), Strong = options.Strong, Formats = options.Formats };
+        return shape with
+        {
+            Ids = IdShape.Draw(streams.Of("ids"), shape, options.Ids),
+            Strong = options.Strong || options.Ordered,
+            Formats = options is { Ordered: true, Formats: FormatScenario.Held } ? FormatScenario.Newest : options.Formats,
+        };
     }
 
     private static WorldShape WithChanges(WorldShape shape, RandomSource random, SeedStreams streams)
@@ -109,10 +116,10 @@ public sealed class SimulationRun
             }
 
             _structures?.Check();
-            if (_strong is null)
+            _strong?.Check();
+            _ordered?.Check();
+            if (!_world.Shape.Strong)
                 RunDrills();
-            else
-                _strong.Check();
         }
 
         return ResultOf(evidence?.NewThenOld ?? 0, evidence?.SessionMisses ?? 0);
@@ -161,11 +168,13 @@ public sealed class SimulationRun
             session.Start();
         _structures?.Start();
         _strong?.Start();
+        _ordered?.Start();
         long end = _world.Now + _plan.FaultTicks;
         long deadline = end + (3_600 * Second);
         bool areOver = _world.RunUntil(
             () => Array.TrueForAll(_sessions, session => session.IsOver)
-                && _structures?.IsOver is not false && _strong?.IsOver is not false,
+                && _structures?.IsOver is not false && _strong?.IsOver is not false
+                && _ordered?.IsOver is not false,
             deadline);
         Require(areOver, "every session ends", "clients were still at work after an hour");
         _world.RunUntil(static () => false, Math.Max(end, _world.Now));
@@ -211,6 +220,7 @@ public sealed class SimulationRun
         string[] transcript = _world.Violation is null ? [] : [.. _world.Trace.LastLines()];
         return new RunResult(
             _options, _world.Violation, _world.Shape.ToString(), _world.Trace.Hash, _world.Trace.Events, _world.Now, counts,
-                _faults.Injected, planned, _world.Counted, transcript, _strong?.Counts ?? default);
+                _faults.Injected, planned, _world.Counted, transcript, _strong?.Counts ?? default,
+            _ordered?.Counts ?? default);
     }
 }

@@ -102,4 +102,7 @@ internal sealed class StrongWorkload
 
 /// <param name="Results">The responses that were checked.</param>
 /// <param name="Intact">The registers that were checked to the end, because they never lost a majority of their copies.</param>
-public readonly record struct StrongCounts(long Results, long Registers, long Intact);
+public readonly record struct StrongCounts(long Results, long Registers, long Intact)
+{
+    public StrongCounts Plus(StrongCounts other) => new(Results + other.Results, Registers + other.Registers, Intact + other.Intact);
+}

@@ -39,6 +39,8 @@ internal sealed class SweepArguments
 
     private readonly Option<bool> _strong = CheckedOption.Flag("--strong", "Further clients use strong keys and a lock.");
 
+    private readonly Option<bool> _ordered = CheckedOption.Flag("--ordered", "Further clients send commands and conditional puts.");
+
     private readonly Option<bool> _encryption = CheckedOption.Flag("--encryption", "Nodes encrypt their values and rotate their keys.");
 
     private readonly Option<FormatScenario?> _formats = CheckedOption.Of<FormatScenario?>(
@@ -66,7 +68,7 @@ internal sealed class SweepArguments
         Option[] all =
         [
             _seeds, _first, _minutes, _processorMinutes, _soak, _nodes, _operations, _faults, _changes, _ids, _structures, _without,
-            _workers, _twiceEvery, _noShrink, _replay, _tell, _strong, _encryption, _formats,
+            _workers, _twiceEvery, _noShrink, _replay, _tell, _strong, _ordered, _encryption, _formats,
         ];
         foreach (Option option in all)
             command.Options.Add(option);
@@ -99,6 +101,7 @@ internal sealed class SweepArguments
             Ids = parse.GetValue(_ids) ?? Occurrence.Sometimes,
             Structures = parse.GetValue(_structures),
             Strong = parse.GetValue(_strong),
+            Ordered = parse.GetValue(_ordered),
             Encryption = parse.GetValue(_encryption),
             Formats = parse.GetValue(_formats) ?? FormatScenario.Held,
             Without = parse.GetValue(_without) ?? [],

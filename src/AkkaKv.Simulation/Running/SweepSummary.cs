@@ -26,6 +26,7 @@ internal sealed class SweepSummary
     private double _virtualSeconds;
     private ulong _hash;
     private StrongCounts _strong;
+    private StrongCounts _ordered;
 
     public long RunTwice { get; set; }
 
@@ -54,8 +55,7 @@ internal sealed class SweepSummary
         _events += result.Events;
         _virtualSeconds += result.VirtualTicks / (double)TimeSpan.TicksPerSecond;
         _hash ^= result.TraceHash;
-        (long results, long registers, long intact) = result.Strong;
-        _strong = new(_strong.Results + results, _strong.Registers + registers, _strong.Intact + intact);
+        (_strong, _ordered) = (_strong.Plus(result.Strong), _ordered.Plus(result.Ordered));
         for (int kind = 0; kind < _faults.Length; kind++)
             _faults[kind] += result.Injected[kind];
         for (int counter = 0; counter < _counted.Length; counter++)
@@ -86,6 +86,8 @@ internal sealed class SweepSummary
             $"trace hash {_hash:x16}");
         if (_strong.Registers > 0)
             text.AppendLine($"strong: {_strong.Results} results checked; {_strong.Intact} of {_strong.Registers} registers to their end");
+        if (_ordered.Registers > 0)
+            text.AppendLine($"ordered: {_ordered.Results} results checked; {_ordered.Intact} of {_ordered.Registers} keys to their end");
         foreach (FaultKind kind in Enum.GetValues<FaultKind>())
             text.AppendLine($"  {kind,-16}{_faults[(int)kind],10}");
         text.AppendLine(

@@ -2,7 +2,6 @@ using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
-using AkkaKv.Core.Ring;
 using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Workload;
@@ -31,8 +30,7 @@ internal sealed class StrongCalls(SimWorld world, params byte[][] keys) : IWorld
     private const string Bucket = "strong:simulation";
     private const long PatienceTicks = 2 * TimeSpan.TicksPerSecond;
 
-    private readonly List<PreferenceList> _owners = [];
-    private RingSnapshot? _ring;
+    private readonly VoterCopies _copies = new(world, StoreKey.Holding(Bucket, keys[0]));
 
     public StoreKey Register => field ??= StoreKey.Holding(Bucket, keys[0]);
 
@@ -41,13 +39,7 @@ internal sealed class StrongCalls(SimWorld world, params byte[][] keys) : IWorld
     /// <summary>False once a majority of the owners in one ring has lost its copy or was declared dead, at whatever times.</summary>
     public bool IsIntact { get; private set; } = true;
 
-    public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
-    {
-        if (message is not RingChanged { Ring: var ring } || ring.Epoch <= _ring?.Epoch)
-            return;
-        _ring = ring;
-        _owners.Add(ring.OwnersOf(ring.PartitionOf(Register)));
-    }
+    public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation) => _copies.Observe(message);
 
     /// <param name="tries">More than 1 only for requests that may be repeated.</param>
     public void Send(StrongStep step, string? id, int tries, RandomSource random, Action<StrongResult?> done)
@@ -80,14 +72,8 @@ internal sealed class StrongCalls(SimWorld world, params byte[][] keys) : IWorld
 
     private StrongResult? Record(StrongCall call, StrongResult? result, bool isRefused)
     {
-        IsIntact &= _owners.TrueForAll(owners => owners.Count(HasLostCopy) <= owners.Count / 2);
+        IsIntact &= _copies.AreIntact;
         (call.Returned, call.Result, call.IsRefused) = (world.Now, IsIntact ? result : null, isRefused);
         return call.Result;
-    }
-
-    private bool HasLostCopy(NodeId owner)
-    {
-        SimNode node = world.Nodes[SimNode.IndexOf(owner)];
-        return node.Disks > 1 || node.IsDead || world.Line.WasDeclaredDead(node) || world.Damaged.Has(node, Register);
     }
 }

@@ -44,7 +44,7 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
         List<ValueContent> values = [.. merged.WithoutEntries().Values.ToArray().Select(static value => value.Content)];
         if (merged.HasPaths && StructuredValue.Read(merged, LastWriteOf(merged)) is { } structured)
             values.Add(structured);
-        return [.. values.Where(static content => !content.IsTombstone).Select(CopyOf)];
+        return [.. values.Where(static content => !content.IsTombstone).Select(content => CopyOf(Layers.Ranked(merged, content)))];
     }
 
     public void Dispose() => _nodes.ForEach(static node => node.Dispose());

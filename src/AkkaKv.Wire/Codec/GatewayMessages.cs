@@ -164,6 +164,7 @@ internal static class GatewayMessages
             WrittenAtMillis = content.WrittenAtMillis,
             ExpiresAtMillis = content.ExpiresAtMillis,
             IsTombstone = content.IsTombstone,
+            Yields = content.Yields,
         };
         if (content.ContentType is not null)
             proto.ContentType = content.ContentType;
@@ -181,7 +182,10 @@ internal static class GatewayMessages
             content.HasContentType ? content.ContentType : null,
             content.WrittenAtMillis,
             content.ExpiresAtMillis,
-            content.IsTombstone);
+            content.IsTombstone)
+        {
+            Yields = content.Yields,
+        };
         Fields.Require(value.HasCalendarTimes, "times lie in the years 1 to 9999", (content.WrittenAtMillis, content.ExpiresAtMillis));
         return value;
     }

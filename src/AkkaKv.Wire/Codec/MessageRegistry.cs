@@ -30,6 +30,7 @@ internal static class MessageRegistry
             .. ScanMessages.All,
             .. RelayMessages.All,
             .. RegisterMessages.All,
+            .. OrderMessages.All, .. ElectionMessages.All,
         ];
         ByType = All.ToDictionary(registration => registration.Type).ToFrozenDictionary();
         ByCase = new MessageRegistration?[1 + All.Max(registration => (int)registration.Case)];

@@ -161,9 +161,12 @@ internal static class RegisterMessages
     };
 
     // An outcome of a newer release is no vote.
+    public static RegisterOutcome OutcomeOf(uint outcome) =>
+        outcome <= (uint)RegisterOutcome.DiskFull ? (RegisterOutcome)outcome : RegisterOutcome.Unsure;
+
     private static RegisterVoteResponse FromProto(V1.RegisterVoteResponse vote) => new(
         vote.Ticket,
-        vote.Outcome <= (uint)RegisterOutcome.DiskFull ? (RegisterOutcome)vote.Outcome : RegisterOutcome.Unsure,
+        OutcomeOf(vote.Outcome),
         vote.Promised,
         vote.Accepted,
         ValueOf(vote.Value));

@@ -37,6 +37,7 @@ internal static class MessageText
         GatewayOfferRequest => "would you make a write?",
         GatewayOfferResponse => "I would",
         RequestEnded => null,
+        _ when OrderText.Of(message) is { } words => words,
         ReplicaReadRequest => "what do you hold?",
         ReplicaReadResponse done => done.Outcome == ReplicaOutcome.Done ? $"I hold {Set(done.Object)}" : $"I cannot: {done.Outcome}",
         ReplicaPutRequest put => $"make this write: {Content(put.Content)}",

@@ -10,6 +10,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
+using AkkaKv.Core.Tests.Ordering;
 
 namespace AkkaKv.Core.Tests.Transcripts;
 
@@ -24,7 +25,8 @@ namespace AkkaKv.Core.Tests.Transcripts;
 /// <c>hints NODE KEY</c> (the pending hints of the key's partition); <c>repair NODE</c> (compares all replicas); <c>wait MS</c>;
 /// <c>ring EPOCH N,N,… [also=N,N,…] [on=N,N,…]</c> (adopts a ring of nodes, by number, on all or some nodes);
 /// <c>listen</c> (shows gossip too, from here on); <c>mute NODE</c> (loses its gossip, keeps its connections);
-/// <c>restart NODE</c> (its membership); <c>members NODE</c>; <c>decide NODE NAME VALUE</c> (a proposal; all nodes vote).
+/// <c>restart NODE</c> (its membership); <c>members NODE</c>; <c>decide NODE NAME VALUE</c> (a proposal; all nodes vote);
+/// <c>ordering NODES</c> (a cluster with ordered writes); <c>command NODE WORDS</c> (of Redis, on the key k).
 /// </remarks>
 internal sealed class Storyteller
 {
@@ -80,6 +82,8 @@ internal sealed class Storyteller
         switch (words[0])
         {
             case "cluster": _world = new TestWorld(int.Parse(words[1], CultureInfo.InvariantCulture), reaping: ReapingOf(words)); break;
+            case "ordering": _world = OrderWorld.Of(int.Parse(words[1], CultureInfo.InvariantCulture)); break;
+            case "command": _world.Start(new NodeId(words[1]), OrderWorld.CommandOf(string.Join(' ', words[2..]))); break;
             case "put": Put(words); break;
             case "get": Ask(words[1], caller => new GatewayGetRequest(KeyOf(words[2]), OptionsOf(words), caller)); break;
             case "delete": Ask(words[1], caller =>

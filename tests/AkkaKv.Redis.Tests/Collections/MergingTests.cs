@@ -2,10 +2,10 @@ using System.Text;
 using System.Text.RegularExpressions;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
+using AkkaKv.Commands.Collections;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Tests.Structures;
-using AkkaKv.Redis.Collections;
-using AkkaKv.Redis.Protocol;
-using AkkaKv.Redis.Values;
 
 namespace AkkaKv.Redis.Tests.Collections;
 

@@ -1,11 +1,11 @@
 using System.Text;
 using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Tests.Structures;
 using AkkaKv.Core.Versions;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Redis.Protocol;
-using AkkaKv.Redis.Values;
 
 namespace AkkaKv.Redis.Tests.Collections;
 

@@ -1,10 +1,10 @@
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.AspNetCore.Tests;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Commands;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Redis.Protocol;
 using AkkaKv.Serving.Budget;
 using Microsoft.AspNetCore.Connections;
 

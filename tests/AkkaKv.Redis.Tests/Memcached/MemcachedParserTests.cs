@@ -1,8 +1,8 @@
 using System.Text;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Memcached;
-using AkkaKv.Redis.Protocol;
 using AkkaKv.Redis.Tests.Protocol;
-using AkkaKv.Redis.Values;
 
 namespace AkkaKv.Redis.Tests.Memcached;
 
@@ -40,7 +40,7 @@ public sealed class MemcachedParserTests
             0 1 -1 YQ== ==== 18446744073709551615 2147483647 noreply b c k q t v I Ox MA MD M N0 N-1 R9 T T9 T-2147483648 T2147483647 C1 F1
             D18446744073709551615 J7
             """.Split(' ', '\n');
-        var key = new KeyState(null, now: 1_800_000_000_000, valueBytesMax: 16);
+        var key = new KeyState(null, now: 1_800_000_000_000, valueBytesMax: 16) { Draw = new Random(1).Next };
         for (int seed = 0; seed < 50_000; seed++)
         {
             var random = new Random(seed);

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using AkkaKv.Redis.Protocol;
+using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Redis.Tests.Protocol;
 

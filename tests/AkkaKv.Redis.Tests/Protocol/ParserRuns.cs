@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text;
-using AkkaKv.Redis.Protocol;
+using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Redis.Tests.Protocol;
 

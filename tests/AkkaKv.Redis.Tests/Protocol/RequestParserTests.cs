@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Redis.Protocol;
+using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Redis.Tests.Protocol;
 

@@ -2,9 +2,9 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using AkkaKv.Api.Security;
 using AkkaKv.Architecture.Tests;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Commands;
 using AkkaKv.Redis.Memcached;
-using AkkaKv.Redis.Protocol;
 
 namespace AkkaKv.Redis.Tests.Security;
 

@@ -1,8 +1,8 @@
 using AkkaKv.Api.Security;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Commands;
 using AkkaKv.Redis.Memcached;
-using AkkaKv.Redis.Protocol;
-using AkkaKv.Redis.Values;
 
 namespace AkkaKv.Redis.Tests.Security;
 

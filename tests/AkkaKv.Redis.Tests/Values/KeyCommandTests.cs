@@ -1,9 +1,9 @@
 using System.Text;
 using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Redis.Protocol;
 using AkkaKv.Redis.Tests.Collections;
-using AkkaKv.Redis.Values;
 
 namespace AkkaKv.Redis.Tests.Values;
 
@@ -36,7 +36,7 @@ public sealed class KeyCommandTests
             var request = Request.Of(command.Name, random.GetItems(Arguments, count - 1));
             string? type = random.GetItems([null, null, StoredValue.Hash, StoredValue.List], 1)[0];
             StoredValue? read = random.Next(2) == 0 ? random.GetItems(Structures, 1)[0] : new(random.GetItems(Arguments, 1)[0], type);
-            var key = new KeyState(read, now: 1000, valueBytesMax: 128);
+            var key = new KeyState(read, now: 1000, valueBytesMax: 128) { Draw = new Random(1).Next };
 
             Reply reply = Should.NotThrow(() => command.Apply(key, request), $"seed {seed}");
 
@@ -85,7 +85,7 @@ public sealed class KeyCommandTests
     public void A_touch_of_memcached_changes_only_the_expiry(string stored, string contentType)
     {
         StoredValue read = StoredValue.Of(Encoding.ASCII.GetBytes(stored), contentType, null)!;
-        var key = new KeyState(read, now: 1000, valueBytesMax: 64);
+        var key = new KeyState(read, now: 1000, valueBytesMax: 64) { Draw = new Random(1).Next };
         key.Send("item.touch k '' 0 T60");
         key.Value.ShouldBe(read with { ExpiresAt = 61_000 });
     }
@@ -97,7 +97,7 @@ public sealed class KeyCommandTests
     {
         const string Type = "application/vnd.akkakv.redis-hash.v1";
         StoredValue? read = stored is null ? null : new(Encoding.ASCII.GetBytes(stored), Type);
-        var key = new KeyState(read, now: 1000, valueBytesMax: 64) { HasOlderPeer = stored is null };
+        var key = new KeyState(read, now: 1000, valueBytesMax: 64) { Draw = new Random(1).Next, HasOlderPeer = stored is null };
         key.Send("hset k name Ada");
         key.Value!.ContentType.ShouldBe(Type);
         key.Value.Bytes.ToArray().ShouldBe("*2\r\n$4\r\nname\r\n$3\r\nAda\r\n"u8.ToArray());
@@ -119,7 +119,7 @@ public sealed class KeyCommandTests
     {
         Request[] requests = [.. commands.Split(';').Select(line => new Request(InlineRequest.Split(Encoding.ASCII.GetBytes(line))))];
         var sent = new KeyOperation([new(EntryKey.FromText("db0", "k"))], RequestOptions.Default, default, requests) { IsTransaction = true };
-        key = new KeyState(null, now: 1000, valueBytesMax: 1 << 20);
+        key = new KeyState(null, now: 1000, valueBytesMax: 1 << 20) { Draw = new Random(1).Next };
         Reply reply = KeyOperation.Decode(RequestParser.ReadAll(sent.Encode())).Apply(new KeyReading(key, new([], null, null)));
         return Encoding.ASCII.GetString(reply.Bytes.Span);
     }

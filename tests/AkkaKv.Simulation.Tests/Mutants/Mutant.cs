@@ -153,6 +153,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         OfStructure("overwrites a structured set", StructureChecker.Additions, () => ChangesUpdates.Overwrites("/set", "$set")),
         OfStructure("removes a structured member before it has arrived", StructureChecker.Removals, ChangesUpdates.IgnoresContexts),
         OfStructure("pushes a structured element before the earlier one has arrived", StructureChecker.Order, ChangesUpdates.IgnoresContexts),
+        .. OrderMutants.All,
         OfStrong("forgets a promise", StrongChecker.Linearizable, () => new ForgetsPromises()),
         OfStrong("votes after losing its disk", StrongChecker.Linearizable, ChangesInput.VotesAtOnce),
         OfStrong("commits with a majority of one ring only", StrongChecker.Linearizable, ChangesInput.UsesOneRing) with { Changes = Occurrence.Always },
@@ -172,6 +173,8 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
 
     /// <summary>Whether clients use strong keys in the seeds that search for it.</summary>
     public bool Strong { get; init; }
+
+    public bool Ordered { get; init; }
 
     /// <summary>Whether the members change in the seeds that search for it.</summary>
     public Occurrence Changes { get; init; }

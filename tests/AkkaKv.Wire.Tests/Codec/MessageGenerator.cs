@@ -7,6 +7,8 @@ using AkkaKv.Core.Hints;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
@@ -72,6 +74,15 @@ internal sealed class MessageGenerator(ulong seed)
         g => new RegisterResponse(g.Flip() ? g.Error() : new StrongResult(g.Flip(), [g.Step(), g.Step()]), g.Random.NextUInt64()),
         g => g.RegisterVote((VoteKind)g.Random.Next(3)),
         g => new RegisterVoteResponse(g.Random.NextUInt64(), (RegisterOutcome)g.Random.Next(6), g.Random.NextUInt64(), g.Random.NextUInt64(), g.Maybe(g.Content)),
+        g => new OrderRequest(g.Route(), g.Key(), g.Operation(), 1 + g.Random.Next(15), g.Term(), new TimeSpan(g.Epoch()), g.Random.NextUInt64()),
+        g => new OrderResponse(g.Route(), g.Random.NextUInt64(), g.Flip() ? default(KvResult<OperationResult>?) : g.Result(), new TimeSpan(g.Epoch())),
+        g => new OrderVoteRequest(g.Key(), (VoteKind)g.Random.Next(3), g.Term(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { KnownVersion = g.Random.NextUInt64() },
+        g => new OrderVoteResponse(g.Random.NextUInt64(), (RegisterOutcome)g.Random.Next(6), g.Term()) { Object = g.Bytes(3000), Version = g.Random.NextUInt64(), IsRefilling = g.Flip() },
+        g => new PrimaryRequest(g.Route(), g.Flip(), g.Random.NextUInt64()),
+        g => new PrimaryResponse(g.Route(), g.Random.NextUInt64(), (PrimaryAnswer)g.Random.Next(6), g.Reply().Node, g.Term(), new TimeSpan(g.Epoch())),
+        g => new PreVoteRequest(g.Term(), g.Random.NextUInt64(), g.Reply()),
+        g => new PreVoteResponse(g.Random.NextUInt64(), g.Flip(), g.Term(), g.Flip() ? null : g.Reply().Node),
+        g => new TermEnded(g.Reply().Node, g.Term()),
     ];
 
     public static readonly NodeId Sender = new("node-1");
@@ -115,6 +126,23 @@ internal sealed class MessageGenerator(ulong seed)
 
     private RegisterVoteRequest RegisterVote(VoteKind kind) => new(
         Register, kind, (ulong)Epoch() + (1 << 16), (ulong)Random.Next(1 << 16), kind == VoteKind.Accept ? Content() : null, Random.NextUInt64(), Reply(), Epoch());
+
+    private ulong Term() => 1 + (Random.NextUInt64() >> 33);
+
+    private OrderRoute Route() => new(Reply().Node, Reply().Node, Flip() ? null : Reply().Node);
+
+    private OrderedOperation Operation() => Random.Next(4) switch
+    {
+        0 => new WriteOperation(Content() with { Yields = Flip() }, Vector(), (WriteRequirement)Random.Next(3)) { Hold = (ulong)Epoch() },
+        1 => new CommandOperation([Bytes(9), Bytes(30)], Flip()),
+        2 => new HoldOperation(Flip()) { Hold = Term() },
+        _ => new ReleaseOperation { Hold = Term() },
+    };
+
+    private KvResult<OperationResult> Result() => Flip() ? Error() : new OperationResult(Bytes(300))
+    {
+        Change = Flip() ? null : KeyEventKind.Delete, Seen = Vector(), Siblings = Random.Next(9), SiblingsReplaced = Random.Next(9), IsStructured = Flip(),
+    };
 
     private DateTimeOffset? Instant() => Flip() ? null : DateTimeOffset.FromUnixTimeMilliseconds(1 + Random.Next(1 << 30));
 

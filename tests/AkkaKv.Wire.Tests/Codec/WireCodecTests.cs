@@ -10,6 +10,7 @@ using AkkaKv.Core.Hints;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Recovery;
 using AkkaKv.Core.Registers;
@@ -53,7 +54,8 @@ public sealed class WireCodecTests(ITestOutputHelper output)
         typeof(ClearStepRequest), typeof(ClearStepResponse), typeof(TreeDiscard), typeof(ReplicaHealResponse),
         typeof(ForegroundLatency), typeof(RepairStartRequest), typeof(RepairStatusRequest), typeof(RepairStatusResponse), typeof(AntiEntropyStatusRequest), typeof(AntiEntropyStatusResponse),
         typeof(ExchangeDelayed), typeof(StoreRecordDamaged), typeof(GatewayScanRequest), typeof(ScanResponse),
-        typeof(GatewayStrongRequest), typeof(VotingAllowed), typeof(RecoveryStatusRequest), typeof(RecoveryStatusResponse),
+        typeof(GatewayStrongRequest), typeof(VotingAllowed),
+        typeof(OrderedCall), typeof(GatewayOperationRequest), typeof(GatewayOperationResponse), typeof(OwnVoteLost), typeof(RecoveryStatusRequest), typeof(RecoveryStatusResponse),
     ];
 
     [Fact]
@@ -366,6 +368,7 @@ public sealed class WireCodecTests(ITestOutputHelper output)
         CausalContext or VersionVector or Address or Enum or bool or IFormattable => JsonSerializer.Serialize(part.ToString()),
         string text => JsonSerializer.Serialize(text),
         KvResult<WriteReceipt> result => TextOf((object?)result.Error ?? result.Value),
+        KvResult<OperationResult> result => TextOf((object?)result.Error ?? result.Value),
         KvResult<StrongResult> result => TextOf((object?)result.Error ?? result.Value),
         System.Collections.IEnumerable items => "[" + string.Join(", ", items.Cast<object>().Select(TextOf)) + "]",
         _ => part.GetType().Name + "(" + string.Join(", ", PropertiesOf(part).Select(TextOf)) + ")",

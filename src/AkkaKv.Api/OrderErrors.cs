@@ -1,0 +1,26 @@
+namespace AkkaKv.Api;
+
+/// <summary>The failures of ordered writes.</summary>
+internal static class OrderErrors
+{
+    public static KvError NoMajority() => new(
+        KvErrorCode.NotEnoughReplicas,
+        "Too few owners of the key can vote, so the result of this command could be lost. Nothing was changed. Retry when they are back.",
+        Retryable: true);
+
+    public static KvError NotBegun() => new(
+        KvErrorCode.QuorumNotReached,
+        "No primary of the key began the write in time. Nothing was changed. Retry.",
+        Retryable: true);
+
+    public static KvError NotConfirmed(string primary) => new(
+        KvErrorCode.QuorumNotReached,
+        $"The key's primary {primary} did not confirm that enough owners have the write. It may still take effect. Read the key before "
+        + "you write again.",
+        KvOutcome.Indeterminate,
+        Retryable: true,
+        Nodes: [primary]);
+
+    public static KvError Changed() =>
+        new(KvErrorCode.PreconditionFailed, "The key has changed since it was read. Nothing was written. Read it again.");
+}

@@ -1,0 +1,37 @@
+using System.Buffers;
+using System.Buffers.Text;
+using System.Text;
+using System.Text.Unicode;
+
+namespace AkkaKv.Commands.Collections;
+
+/// <summary>The bytes of Redis as strings of JSON. Text is itself; other bytes are "base64:" and their Base64.</summary>
+internal static class BinaryText
+{
+    // JSON takes six bytes for each of these.
+    private static readonly SearchValues<byte> Controls = SearchValues.Create(
+        [.. Enumerable.Range(0, ' ').Where(static code => code is not ('\t' or '\n' or '\r')).Select(code => (byte)code)]);
+
+    private static ReadOnlySpan<byte> Prefix => "base64:"u8;
+
+    public static string Encode(byte[] bytes) =>
+        IsText(bytes) ? Encoding.UTF8.GetString(bytes) : $"base64:{Convert.ToBase64String(bytes)}";
+
+    /// <summary>A string that <see cref="Encode"/> cannot have made is text, whatever it begins with.</summary>
+    public static byte[] Decode(string text)
+    {
+        byte[] bytes = Encoding.UTF8.GetBytes(text);
+        return Unescaped(bytes) ?? bytes;
+    }
+
+    private static bool IsText(byte[] bytes) => Utf8.IsValid(bytes) && !bytes.AsSpan().ContainsAny(Controls) && Unescaped(bytes) is null;
+
+    private static byte[]? Unescaped(ReadOnlySpan<byte> text)
+    {
+        if (!text.StartsWith(Prefix) || text.ContainsAny(" \t\n\r"u8) || !Base64.IsValid(text[Prefix.Length..], out int length))
+            return null;
+        var bytes = new byte[length];
+        bool isDecoded = Base64.DecodeFromUtf8(text[Prefix.Length..], bytes, out _, out _) == OperationStatus.Done;
+        return isDecoded && !IsText(bytes) ? bytes : null;
+    }
+}

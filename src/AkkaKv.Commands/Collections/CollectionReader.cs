@@ -1,0 +1,72 @@
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using AkkaKv.Api.Structures;
+using AkkaKv.Commands.Protocol;
+
+namespace AkkaKv.Commands.Collections;
+
+/// <summary>Reads the JSON of a structured value as a type of Redis. docs/using/redis.md has the table of the types.</summary>
+internal static class CollectionReader
+{
+    /// <summary>A sorted set is a map with only this field, which maps the members to their scores.</summary>
+    public const string SortedField = "$sorted";
+
+    /// <returns>Null when the value is no collection of Redis.</returns>
+    public static Collection? Read(JsonElement value)
+    {
+        if (value.ValueKind == JsonValueKind.Array)
+            return new Collection(CollectionType.List).WithElements([.. value.EnumerateArray().Select(ItemOf)]);
+        if (Only(value, Notation.Set) is { } members)
+            return Of(CollectionType.Set, members.EnumerateArray().Select(static member => (member.GetString()!, (Item?)new Item([]))));
+        if (Only(value, SortedField) is { } scores && IsMap(scores))
+            return Of(CollectionType.SortedSet, FieldsOf(scores, ScoredItemOf));
+        return IsMap(value) ? Of(CollectionType.Hash, FieldsOf(value, ItemOf)) : null;
+    }
+
+    /// <returns>Null when the value is no counter.</returns>
+    public static Item? CounterOf(JsonElement value) =>
+        Only(value, Notation.Counter) is { } number ? new Item(RawOf(number)) { IsCounter = true } : null;
+
+    // A name that a command cannot spell could never be removed, so such a value is no collection.
+    private static Collection? Of(CollectionType type, IEnumerable<(string Name, Item? Item)> found)
+    {
+        (string Name, byte[] Bytes, Item? Item)[] members =
+            [.. found.Select(static one => (one.Name, BinaryText.Decode(one.Name), one.Item))];
+        return members.All(static one => one.Item is not null && BinaryText.Encode(one.Bytes) == one.Name)
+            ? new Collection(type).With(members.Select(static one => (one.Bytes, one.Item)))
+            : null;
+    }
+
+    private static IEnumerable<(string, Item?)> FieldsOf(JsonElement map, Func<JsonElement, Item?> itemOf) =>
+        map.EnumerateObject().Select(field => (Notation.Unescape(field.Name), itemOf(field.Value)));
+
+    // Every node shows the values of a conflict in the same order.
+    private static Item ItemOf(JsonElement value)
+    {
+        if (value.ValueKind == JsonValueKind.String)
+            return new Item(BinaryText.Decode(value.GetString()!));
+        if (value.ValueKind == JsonValueKind.Object && value.TryGetProperty(Notation.Expires, out JsonElement time)
+            && Notation.TryParseTime(time.GetString()!, out long millis))
+            return ItemOf(value.GetProperty(Notation.Value)) with { ExpiresAt = millis };
+        byte[]? chosen = Only(value, Notation.Conflict) is { } values ? ItemOf(values.EnumerateArray().Last()).Value : null;
+        return CounterOf(value) ?? new Item(chosen ?? RawOf(value)) { Json = RawOf(value) };
+    }
+
+    // Of concurrent scores the highest counts, which is right for ZADD GT.
+    private static Item? ScoredItemOf(JsonElement value)
+    {
+        if (Only(value, Notation.Conflict) is { } scores)
+            return scores.EnumerateArray().Select(ScoredItemOf).MaxBy(static item => item?.Score);
+        return Score.TryParse(ItemOf(value).Value, out double score) ? new Item([]) { Score = score } : null;
+    }
+
+    private static bool IsMap(JsonElement value) =>
+        value.ValueKind == JsonValueKind.Object && !value.EnumerateObject().Any(static field => Notation.IsReserved(field.Name));
+
+    private static JsonElement? Only(JsonElement value, string name) =>
+        value.ValueKind == JsonValueKind.Object && value.GetPropertyCount() == 1 && value.TryGetProperty(name, out JsonElement inner)
+            ? inner
+            : null;
+
+    private static byte[] RawOf(JsonElement value) => JsonMarshal.GetRawUtf8Value(value).ToArray();
+}

@@ -1,0 +1,95 @@
+using System.Text.Json;
+using AkkaKv.Api.Structures;
+using AkkaKv.Commands.Protocol;
+
+namespace AkkaKv.Commands.Collections;
+
+/// <summary>The inverse of <see cref="CollectionReader"/>.</summary>
+internal static class CollectionWriter
+{
+    public static void Write(Utf8JsonWriter json, Collection collection)
+    {
+        switch (collection.Type)
+        {
+            case CollectionType.List:
+                WriteElements(json, collection.Elements);
+                break;
+            case CollectionType.Set:
+                json.WriteStartObject();
+                json.WritePropertyName(Notation.Set);
+                WriteNames(json, collection.Members.Keys);
+                json.WriteEndObject();
+                break;
+            default:
+                WriteMap(json, collection.Type, collection.Members.Select(static member => (member.Key, (Item?)member.Value)));
+                break;
+        }
+    }
+
+    /// <summary>A hash or a sorted set. With nulls for removed members, it is a merge patch.</summary>
+    public static void WriteMap(Utf8JsonWriter json, CollectionType type, IEnumerable<(byte[] Name, Item? Item)> members)
+    {
+        json.WriteStartObject();
+        if (type == CollectionType.SortedSet)
+            json.WriteStartObject(CollectionReader.SortedField);
+        foreach ((byte[] name, Item? item) in members)
+        {
+            json.WritePropertyName(Notation.Escape(BinaryText.Encode(name)));
+            if (item is null)
+                json.WriteNullValue();
+            else if (type == CollectionType.Hash)
+                WriteItem(json, item);
+            else if (double.IsFinite(item.Score))
+                json.WriteNumberValue(item.Score);
+            else
+                json.WriteStringValue(Score.Format(item.Score));
+        }
+
+        if (type == CollectionType.SortedSet)
+            json.WriteEndObject();
+        json.WriteEndObject();
+    }
+
+    public static void WriteNames(Utf8JsonWriter json, IEnumerable<byte[]> names)
+    {
+        json.WriteStartArray();
+        foreach (byte[] name in names)
+            json.WriteStringValue(BinaryText.Encode(name));
+        json.WriteEndArray();
+    }
+
+    public static void WriteElements(Utf8JsonWriter json, IEnumerable<Item> elements)
+    {
+        json.WriteStartArray();
+        foreach (Item element in elements)
+            WriteItem(json, element);
+        json.WriteEndArray();
+    }
+
+    public static void WriteItem(Utf8JsonWriter json, Item item)
+    {
+        if (item.ExpiresAt is { } end)
+        {
+            json.WriteStartObject();
+            json.WriteString(Notation.Expires, Notation.TimeOf(end));
+            json.WritePropertyName(Notation.Value);
+            WriteItem(json, item with { ExpiresAt = null });
+            json.WriteEndObject();
+        }
+        else if (item.IsCounter)
+        {
+            json.WriteStartObject();
+            json.WritePropertyName(Notation.Counter);
+            json.WriteRawValue(item.Value);
+            json.WriteEndObject();
+        }
+        else if (item.Json is { } stored)
+        {
+            json.WriteRawValue(stored, skipInputValidation: true);
+        }
+        else
+        {
+            json.WriteStringValue(BinaryText.Encode(item.Value));
+        }
+    }
+}

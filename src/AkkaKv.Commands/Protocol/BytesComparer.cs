@@ -1,0 +1,18 @@
+namespace AkkaKv.Commands.Protocol;
+
+/// <summary>Compares keys, fields and channels by their content.</summary>
+internal sealed class BytesComparer : IEqualityComparer<byte[]>, IComparer<byte[]>
+{
+    public static BytesComparer Instance { get; } = new();
+
+    public bool Equals(byte[]? x, byte[]? y) => x.AsSpan().SequenceEqual(y);
+
+    public int Compare(byte[]? x, byte[]? y) => x.AsSpan().SequenceCompareTo(y);
+
+    public int GetHashCode(byte[] obj)
+    {
+        var hash = new HashCode();
+        hash.AddBytes(obj);
+        return hash.ToHashCode();
+    }
+}

@@ -1,0 +1,28 @@
+namespace AkkaKv.Commands.Protocol;
+
+/// <summary>The form of a command, as COMMAND reports it.</summary>
+/// <param name="Arity">The number of parts, the name included; negative for at least so many.</param>
+internal abstract record Command(string Name, int Arity)
+{
+    public bool Writes { get; init; }
+
+    /// <summary>The positions of the keys. The first is 0 without keys; a negative last one counts from the end.</summary>
+    public (int First, int Last, int Step) Keys { get; init; }
+
+    /// <summary>The position of a number of further keys, which follow it; 0 for none.</summary>
+    public int KeyCountIndex { get; init; }
+
+    public bool HasKeys => Keys.First > 0 || KeyCountIndex > 0;
+
+    public bool Fits(Request request) =>
+        (Arity > 0 ? request.Count == Arity : request.Count >= -Arity) && (Keys.Step != 2 || request.Count % 2 == 1);
+
+    /// <exception cref="RedisException">The number of keys is wrong.</exception>
+    public IEnumerable<byte[]> KeysOf(Request request)
+    {
+        IEnumerable<byte[]> placed = Keys.First == 0
+            ? []
+            : request.Parts[Keys.First..(Keys.Last + 1 + (Keys.Last < 0 ? request.Count : 0))].Where((_, index) => index % Keys.Step == 0);
+        return KeyCountIndex == 0 ? placed : placed.Concat(request.Counted(KeyCountIndex));
+    }
+}

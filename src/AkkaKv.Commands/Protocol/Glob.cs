@@ -1,0 +1,92 @@
+namespace AkkaKv.Commands.Protocol;
+
+/// <summary>The patterns of KEYS and SCAN: <c>*</c>, <c>?</c>, <c>[a-z]</c>, <c>[^a]</c>, and a backslash as the escape.</summary>
+internal static class Glob
+{
+    private const int PatternBytesMax = 2048;
+
+    // Ordinary patterns take a step for each byte of a name, and one for each byte of a class that they try there.
+    private const int StepsPerByte = 32;
+    private const int ExtraSteps = 1 << 22;
+
+    /// <summary>Takes at most the product of the lengths in steps, because it returns only to the last star.</summary>
+    /// <exception cref="RedisException">The pattern is too long.</exception>
+    public static bool Matches(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text)
+    {
+        long stepsLeft = long.MaxValue;
+        return Matches(pattern, text, ref stepsLeft);
+    }
+
+    /// <summary>The names that match, in a time that is linear in their size.</summary>
+    /// <param name="pattern">Null for all names.</param>
+    /// <exception cref="RedisException">The pattern is too long, or takes too many steps.</exception>
+    public static IEnumerable<byte[]> Filter(byte[]? pattern, IEnumerable<byte[]> names)
+    {
+        long stepsLeft = ExtraSteps;
+        foreach (byte[] name in names)
+        {
+            stepsLeft += StepsPerByte * (name.Length + 1L);
+            if (pattern is null || Matches(pattern, name, ref stepsLeft))
+                yield return name;
+        }
+    }
+
+    public static void RequireLength(ReadOnlySpan<byte> pattern)
+    {
+        if (pattern.Length > PatternBytesMax)
+            throw new RedisException($"ERR a pattern must have at most {PatternBytesMax} bytes; found {pattern.Length}");
+    }
+
+    private static bool Matches(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text, ref long stepsLeft)
+    {
+        RequireLength(pattern);
+        (int at, int read, int afterStar, int readAtStar) = (0, 0, -1, 0);
+        while (read < text.Length)
+        {
+            int before = at;
+            bool isStar = at < pattern.Length && pattern[at] == '*';
+            bool isMatch = !isStar && at < pattern.Length && MatchesOne(pattern, ref at, text[read]);
+            if ((stepsLeft -= Math.Max(1, at - before)) < 0)
+                throw RedisException.TooMuchWork("the pattern takes too many steps, so nothing was changed. Use a simpler one.");
+            if (isStar)
+                (afterStar, readAtStar) = (++at, read);
+            else if (isMatch)
+                read++;
+            else if (afterStar >= 0)
+                (at, read) = (afterStar, ++readAtStar);
+            else
+                return false;
+        }
+
+        return !pattern[at..].ContainsAnyExcept((byte)'*');
+    }
+
+    private static bool MatchesOne(ReadOnlySpan<byte> pattern, ref int at, byte value) => pattern[at++] switch
+    {
+        (byte)'?' => true,
+        (byte)'[' => MatchesClass(pattern, ref at, value),
+        (byte)'\\' when at < pattern.Length => pattern[at++] == value,
+        var literal => literal == value,
+    };
+
+    private static bool MatchesClass(ReadOnlySpan<byte> pattern, ref int at, byte value)
+    {
+        bool isNegated = pattern[at..].StartsWith("^"u8);
+        bool isMember = false;
+        at += isNegated ? 1 : 0;
+        while (at < pattern.Length && pattern[at] != ']')
+        {
+            (byte low, byte high, int length) = pattern[at..] switch
+            {
+                [(byte)'\\', var escaped, ..] => (escaped, escaped, 2),
+                [var first, (byte)'-', var last, ..] => (Math.Min(first, last), Math.Max(first, last), 3),
+                _ => (pattern[at], pattern[at], 1),
+            };
+            isMember |= value >= low && value <= high;
+            at += length;
+        }
+
+        at = Math.Min(at + 1, pattern.Length);
+        return isMember != isNegated;
+    }
+}

@@ -1,0 +1,59 @@
+using AkkaKv.Api;
+
+namespace AkkaKv.Commands.Protocol;
+
+/// <summary>An error reply. Its first word is its kind. Where Redis has the same error, the text is that of Redis.</summary>
+internal sealed class RedisException(string message) : Exception(message)
+{
+    public static RedisException Syntax => new("ERR syntax error");
+
+    public static RedisException NotInteger => new("ERR value is not an integer or out of range");
+
+    public static RedisException WrongType => new("WRONGTYPE Operation against a key holding the wrong kind of value");
+
+    public static RedisException OtherRelease =>
+        new("ERR the node that runs the commands of this key does not know this one. Run the same release on all nodes.");
+
+    public static RedisException NoPrimary =>
+        new("LOADING This node is starting or stopping, and reaches no other one that serves these clients.");
+
+    /// <summary>The reason for which the store has refused a request without any effect; null for all other errors.</summary>
+    public KvErrorCode? Refusal { get; private init; }
+
+    /// <summary>The command has used up a limit of work. That ends its transaction, which could otherwise do so many times.</summary>
+    public bool EndsTransaction { get; private init; }
+
+    public Reply Reply => Reply.Error(Message);
+
+    public static RedisException Arity(string command) => new($"ERR wrong number of arguments for '{command}' command");
+
+    public static RedisException Subcommand(Request request) =>
+        new($"ERR unknown subcommand '{request.Shown(1)}' of '{request.Name}', or wrong number of arguments. "
+            + "See docs/using/redis.md of AkkaKv.");
+
+    public static RedisException TooMuchWork(string reason) => new($"ERR {reason}") { EndsTransaction = true };
+
+    public static RedisException Protocol(string fault) => new($"ERR Protocol error: {fault}");
+
+    /// <summary>The error of one of several writes must not suggest that none had an effect.</summary>
+    public static RedisException OfStep(RedisException cause) =>
+        new($"INDETERMINATE The command may have changed some of its keys. One step failed: {cause.Message}");
+
+    public static RedisException Of(KvError error) =>
+        new($"{KindOf(error)} {error.Detail}") { Refusal = error.Outcome == KvOutcome.Indeterminate ? null : error.Code };
+
+    /// <summary>The value of a call to the node.</summary>
+    /// <exception cref="RedisException">The call has failed.</exception>
+    public static T Unless<T>(KvResult<T> result)
+        where T : class => result.ValueOrDefault ?? throw Of(result.Error!);
+
+    private static string KindOf(KvError error) => error switch
+    {
+        { Outcome: KvOutcome.Indeterminate } => "INDETERMINATE",
+        { Code: KvErrorCode.Busy } => "BUSY",
+        { Code: KvErrorCode.NotReady } => "LOADING",
+        { Code: KvErrorCode.InsufficientStorage } => "OOM",
+        { Retryable: true } or { Code: KvErrorCode.UpdateFailed } => "TRYAGAIN",
+        _ => "ERR",
+    };
+}

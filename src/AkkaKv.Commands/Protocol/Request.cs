@@ -1,0 +1,81 @@
+using System.Globalization;
+using System.Text;
+using AkkaKv.Api.Spelling;
+
+namespace AkkaKv.Commands.Protocol;
+
+/// <summary>A command's name and its arguments.</summary>
+internal sealed class Request(params byte[][] parts)
+{
+    /// <summary>The memory of an argument beside its bytes.</summary>
+    public const int PartOverheadBytes = 32;
+
+    private const int ShownBytesMax = 128;
+
+    /// <summary>The name in lower case.</summary>
+    public string Name => field ??= Keyword(0);
+
+    public byte[][] Parts => parts;
+
+    /// <summary>The number of parts, the name included.</summary>
+    public int Count => parts.Length;
+
+    public long Bytes { get; } = BytesOf(parts);
+
+    public byte[] this[int index] => parts[index];
+
+    public static Request Of(string name, params byte[][] arguments) => new([Encoding.ASCII.GetBytes(name), .. arguments]);
+
+    public static byte[] Digits(long number) => Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture));
+
+    /// <summary>As strict as Redis: no plus sign, no spaces, no leading zeros.</summary>
+    public static bool TryParseInteger(ReadOnlySpan<byte> text, out long number)
+    {
+        number = 0;
+        ReadOnlySpan<byte> digits = text.StartsWith("-"u8) ? text[1..] : text;
+        bool isPlain = !digits.ContainsAnyExceptInRange((byte)'0', (byte)'9') && (text.Length == 1 || !digits.StartsWith("0"u8));
+        return isPlain && long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out number);
+    }
+
+    /// <summary>A part in lower case; empty past the end.</summary>
+    public string Keyword(int index)
+    {
+        ReadOnlySpan<byte> start = index < Count ? Start(index) : [];
+        return string.Create(start.Length, start, static (letters, bytes) =>
+        {
+            for (int at = 0; at < letters.Length; at++)
+                letters[at] = char.ToLowerInvariant((char)bytes[at]);
+        });
+    }
+
+    /// <summary>The start of a part, for an error.</summary>
+    public string Shown(int index) => index < Count ? VisibleText.Of(Start(index)) : "";
+
+    /// <exception cref="RedisException">The part is missing or no integer.</exception>
+    public long Integer(int index)
+    {
+        if (index >= Count)
+            throw RedisException.Syntax;
+        return TryParseInteger(parts[index], out long number) ? number : throw RedisException.NotInteger;
+    }
+
+    /// <exception cref="RedisException">The part is no integer of at least <paramref name="min"/>.</exception>
+    public long Natural(int index, string error = "ERR value is out of range, must be positive", int min = 0) =>
+        TryParseInteger(parts[index], out long number) && number >= min ? number : throw new RedisException(error);
+
+    /// <summary>The keys that follow their number.</summary>
+    /// <exception cref="RedisException">The number is wrong.</exception>
+    public byte[][] Counted(int index) => Natural(index, "ERR numkeys should be greater than 0", min: 1) is var keys && keys < Count - index
+        ? parts[(index + 1)..(index + 1 + (int)keys)]
+        : throw RedisException.Syntax;
+
+    private static long BytesOf(byte[][] parts)
+    {
+        long bytes = 0;
+        foreach (byte[] part in parts)
+            bytes += part.Length + PartOverheadBytes;
+        return bytes;
+    }
+
+    private ReadOnlySpan<byte> Start(int index) => parts[index].AsSpan(0, Math.Min(parts[index].Length, ShownBytesMax));
+}

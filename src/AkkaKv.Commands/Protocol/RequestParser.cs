@@ -1,0 +1,108 @@
+using System.Buffers;
+
+namespace AkkaKv.Commands.Protocol;
+
+/// <summary>Reads RESP arrays and inline commands.</summary>
+/// <param name="requestBytesMax">The limit of <see cref="Request.Bytes"/>.</param>
+internal sealed class RequestParser(long requestBytesMax) : IRequestParser
+{
+    private const int InlineBytesMax = 64 << 10;
+    private const int HeaderBytesMax = 24;
+
+    // A list that has grown past this is not kept, so that an idle connection stays small.
+    private const int PartsKept = 16;
+
+    private readonly List<byte[]> _parts = [];
+    private long _partsMissing;
+
+    public long HeldBytes { get; private set; }
+
+    public bool IsBeforeLogin { get; set; }
+
+    private static RedisException Http => RedisException.Protocol("this port is for Redis clients. Use the node's HTTP port.");
+
+    /// <summary>Reads arrays of strings that this program has written.</summary>
+    /// <exception cref="RedisException">The bytes are something else.</exception>
+    public static IReadOnlyList<Request> ReadAll(ReadOnlyMemory<byte> bytes)
+    {
+        var parser = new RequestParser(int.MaxValue);
+        var rest = new ReadOnlySequence<byte>(bytes);
+        var requests = new List<Request>();
+        while (!rest.IsEmpty)
+            requests.Add((rest.FirstSpan[0] == '*' ? parser.Next(ref rest) : null) ?? throw RedisException.Protocol("expected an array"));
+        return requests;
+    }
+
+    public Request? Next(ref ReadOnlySequence<byte> input)
+    {
+        var reader = new SequenceReader<byte>(input);
+        Request? request = Next(ref reader);
+        input = reader.UnreadSequence;
+        return request;
+    }
+
+    private Request? Next(ref SequenceReader<byte> reader)
+    {
+        while (_partsMissing <= 0)
+        {
+            bool isArray = reader.IsNext((byte)'*');
+            int inlineBytesMax = IsBeforeLogin ? BeforeLogin.BytesMax : InlineBytesMax;
+            if (!TryReadLine(ref reader, isArray ? HeaderBytesMax : inlineBytesMax, out ReadOnlySpan<byte> line))
+                return null;
+            if (isArray)
+                _partsMissing = LengthOf(line, min: -1, requestBytesMax / Request.PartOverheadBytes, "multibulk");
+            else if (InlineRequest.Split(line, IsBeforeLogin ? BeforeLogin.PartsMax : int.MaxValue) is { Length: > 0 } parts)
+                return HttpLine.Matches(parts) ? throw Http : new Request(parts);
+        }
+
+        if (IsBeforeLogin && _partsMissing > BeforeLogin.PartsMax)
+            throw RedisException.Protocol($"unauthenticated multibulk length: {BeforeLogin.Limits}");
+        for (; _partsMissing > 0; _partsMissing--)
+        {
+            if (!TryReadPart(ref reader))
+                return null;
+        }
+
+        var request = new Request([.. _parts]);
+        _parts.Clear();
+        _parts.Capacity = Math.Min(_parts.Capacity, PartsKept);
+        HeldBytes = 0;
+        return request;
+    }
+
+    private bool TryReadPart(ref SequenceReader<byte> reader)
+    {
+        if (reader.TryPeek(out byte type) && type != '$')
+            throw RedisException.Protocol($"expected '$', got '{(char)type}'");
+        SequenceReader<byte> ahead = reader;
+        if (!TryReadLine(ref ahead, HeaderBytesMax, out ReadOnlySpan<byte> line))
+            return false;
+        long length = LengthOf(line, min: 0, requestBytesMax - HeldBytes - Request.PartOverheadBytes, "bulk");
+        if (IsBeforeLogin && HeldBytes + length > BeforeLogin.BytesMax)
+            throw RedisException.Protocol($"unauthenticated bulk length: {BeforeLogin.Limits}");
+        if (ahead.Remaining < length + 2)
+            return false;
+        _parts.Add(ahead.UnreadSequence.Slice(0, length).ToArray());
+        ahead.Advance(length);
+        if (!ahead.IsNext("\r\n"u8, advancePast: true))
+            throw RedisException.Protocol("a bulk string is longer than its length says");
+        HeldBytes += length + Request.PartOverheadBytes;
+        reader = ahead;
+        return true;
+    }
+
+    private long LengthOf(ReadOnlySpan<byte> header, long min, long max, string kind)
+    {
+        if (!header.EndsWith("\r"u8) || !Request.TryParseInteger(header[1..^1], out long length) || length < min)
+            throw RedisException.Protocol($"invalid {kind} length");
+        return length <= max ? length : throw RedisException.Protocol($"invalid {kind} length: a command may have {requestBytesMax} bytes");
+    }
+
+    private static bool TryReadLine(scoped ref SequenceReader<byte> reader, int bytesMax, out ReadOnlySpan<byte> line)
+    {
+        bool isComplete = reader.TryReadTo(out line, (byte)'\n');
+        if ((isComplete ? line.Length : reader.Remaining) > bytesMax)
+            throw RedisException.Protocol(bytesMax == HeaderBytesMax ? "too big count string" : "too big inline request");
+        return isComplete;
+    }
+}

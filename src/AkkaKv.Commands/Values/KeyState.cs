@@ -1,0 +1,130 @@
+using AkkaKv.Commands.Collections;
+using AkkaKv.Commands.Protocol;
+
+namespace AkkaKv.Commands.Values;
+
+/// <summary>One key in memory, between its read and its write. A command that fails leaves it unchanged.</summary>
+/// <param name="now">Unix milliseconds.</param>
+internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
+{
+    /// <summary>The value before all commands.</summary>
+    public StoredValue? Read { get; } = read;
+
+    /// <summary>Null when the key is absent.</summary>
+    public StoredValue? Value { get; private set; } = read;
+
+    public bool IsChanged { get; private set; }
+
+    /// <summary>The key counts as absent, but the store has an empty collection, which a delete removes.</summary>
+    public bool HasRemains { get; init; }
+
+    /// <summary>A node runs a release without structured values, so new hashes, lists and numbers are plain ones.</summary>
+    public bool HasOlderPeer { get; init; }
+
+    /// <summary>Draws a number below its argument.</summary>
+    public required Func<int, int> Draw { get; init; }
+
+    public long Now => now;
+
+    public int ValueBytesMax => valueBytesMax;
+
+    /// <summary>The limit of replies that may repeat a value.</summary>
+    public long ReplyBytesMax => (2L * valueBytesMax) + (1 << 20);
+
+    /// <summary>The protocol of the client whose command runs.</summary>
+    public RespVersion Resp { get; set; }
+
+    /// <summary>The string; empty when the key is absent.</summary>
+    public ReadOnlyMemory<byte> String => Value is { IsString: false } ? throw RedisException.WrongType : Value?.Bytes ?? default;
+
+    public Reply StringOrNull => Value is null ? Resp.Null : Reply.Bulk(String);
+
+    /// <summary>Null, or a value that has expired, deletes the key.</summary>
+    public void Set(StoredValue? value)
+    {
+        // A merge may have made a value too large, and removals must still work.
+        if (value?.Size > (Value?.Size ?? 0))
+            RequireSize(value.Size);
+        IsChanged |= value is not null || Value is not null || HasRemains;
+        Value = value?.ExpiresAt <= now ? null : value;
+    }
+
+    /// <summary>Keeps the expiry and the content type.</summary>
+    public void SetString(byte[] bytes) => Set(new StoredValue(bytes, Value?.ContentType, Value?.ExpiresAt));
+
+    /// <summary>A copy of the string, extended by zeros to at least this length.</summary>
+    public byte[] CopyString(long lengthMin)
+    {
+        ReadOnlyMemory<byte> text = String;
+        RequireSize(lengthMin);
+        var copy = new byte[Math.Max(lengthMin, text.Length)];
+        text.CopyTo(copy);
+        return copy;
+    }
+
+    /// <summary>The key's collection; an empty one when the key is absent.</summary>
+    public Collection As(CollectionType type)
+    {
+        if (Value is null)
+            return new Collection(type) { IsWhole = HasOlderPeer && type is CollectionType.Hash or CollectionType.List };
+        return Value.AsCollection() is { } found && found.Type == type ? found : throw RedisException.WrongType;
+    }
+
+    /// <summary>Keeps the expiry. An empty collection deletes the key.</summary>
+    /// <returns>The number of its items.</returns>
+    public int Store(Collection collection)
+    {
+        Set(StoredValue.Of(collection, Value?.ExpiresAt));
+        return collection.Count;
+    }
+
+    /// <summary>Removes members, and returns how many of them existed.</summary>
+    public int Remove(CollectionType type, IEnumerable<byte[]> names)
+    {
+        Collection before = As(type), after = before.Without(names);
+        return after.Count == before.Count ? 0 : before.Count - Store(after);
+    }
+
+    /// <summary>Draws up to this many different names, by a partial Fisher-Yates shuffle of the array.</summary>
+    public byte[][] Sample(byte[][] names, int count)
+    {
+        count = Math.Min(count, names.Length);
+        for (int at = 0; at < count; at++)
+        {
+            int other = at + Draw(names.Length - at);
+            (names[at], names[other]) = (names[other], names[at]);
+        }
+
+        return names[..count];
+    }
+
+    /// <summary>Returns to an earlier value.</summary>
+    public void Undo(StoredValue? value, bool wasChanged) => (Value, IsChanged) = (value, wasChanged);
+
+    /// <summary>An array within <see cref="ReplyBytesMax"/>.</summary>
+    public Reply BoundedArray(IEnumerable<Reply> items)
+    {
+        long bytes = 0;
+        Reply[] taken = [.. items.TakeWhile(item => (bytes += item.Bytes.Length) <= ReplyBytesMax)];
+        RequireReplySize(bytes);
+        return Reply.Array(taken);
+    }
+
+    /// <exception cref="RedisException">The reply is too large.</exception>
+    public void RequireReplySize(long bytes)
+    {
+        if (bytes > ReplyBytesMax)
+            throw RedisException.TooMuchWork($"the reply would exceed {ReplyBytesMax} bytes, so nothing was changed. Request less.");
+    }
+
+    /// <summary>Pairs as arrays of two in RESP3, and in one flat array in RESP2.</summary>
+    public Reply Pairs(IEnumerable<(Reply First, Reply Second)> pairs) => BoundedArray(Resp.IsThree
+        ? pairs.Select(static pair => Reply.Array(pair.First, pair.Second))
+        : pairs.SelectMany(static pair => new[] { pair.First, pair.Second }));
+
+    private void RequireSize(long bytes)
+    {
+        if (bytes > valueBytesMax)
+            throw new RedisException($"ERR a value must have at most {valueBytesMax} bytes (Limits:ValueBytesMax); found {bytes}");
+    }
+}

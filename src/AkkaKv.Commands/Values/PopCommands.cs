@@ -1,0 +1,88 @@
+using System.Collections.Immutable;
+using AkkaKv.Commands.Collections;
+using AkkaKv.Commands.Protocol;
+
+namespace AkkaKv.Commands.Values;
+
+/// <summary>Commands that take elements from one of several keys, or move one. Here they never wait: their caller repeats them.</summary>
+internal static class PopCommands
+{
+    public static KeyCommand[] All =>
+    [
+        Move("lmove", 5), Move("rpoplpush", 3),
+        Move("blmove", 6) with { TimeoutIndex = -1 }, Move("brpoplpush", 4) with { TimeoutIndex = -1 },
+        PopOne("blpop", static key => [Reply.Bulk(ListCommands.Take(key, 1, isLeft: true)[0])]),
+        PopOne("brpop", static key => [Reply.Bulk(ListCommands.Take(key, 1, isLeft: false)[0])]),
+        PopOne("bzpopmin", static key => SortedSetCommands.Take(key, 1, isLowest: true)[0]),
+        PopOne("bzpopmax", static key => SortedSetCommands.Take(key, 1, isLowest: false)[0]),
+        PopMany("lmpop", 1), PopMany("zmpop", 1),
+        PopMany("blmpop", 2) with { TimeoutIndex = 1 }, PopMany("bzmpop", 2) with { TimeoutIndex = 1 },
+    ];
+
+    private static KeyCommand Move(string name, int arity) => KeyCommand.Write(name, arity, MoveElement, keys: (1, 2, 1)) with
+    {
+        Attempts = static request => [request],
+    };
+
+    private static Reply MoveElement(KeyLookup keys, Request request)
+    {
+        (bool takesLeft, bool putsLeft) = request.Count > 4 ? (IsLeft(3), IsLeft(4)) : (false, true);
+        (KeyState source, KeyState target) = (keys(request[1]), keys(request[2]));
+        ImmutableList<Item> items = ListCommands.ItemsOf(source);
+        if (items.IsEmpty)
+            return source.Resp.Null;
+
+        // This node does not order the commands of another slot. Only a list that merges can take an element from here.
+        if (target.As(CollectionType.List).IsWhole && HashSlot.Of(request[1]) != HashSlot.Of(request[2]))
+            throw new RedisException("CROSSSLOT The second list has the format of an earlier release. Give both keys the same {tag}.");
+        int index = takesLeft ? 0 : items.Count - 1;
+        ImmutableList<Item> rest = items.RemoveAt(index), others = target == source ? rest : ListCommands.ItemsOf(target);
+        ListCommands.Store(target, others.Insert(putsLeft ? 0 : others.Count, items[index] with { }));
+        if (target != source)
+            ListCommands.Store(source, rest);
+        return Reply.Bulk(items[index].Value);
+
+        bool IsLeft(int at) => request.Keyword(at) switch { "left" => true, "right" => false, _ => throw RedisException.Syntax };
+    }
+
+    private static KeyCommand PopOne(string name, Func<KeyState, Reply[]> take) =>
+        KeyCommand.Write(name, -3, (keys, request) => FromFirst(keys, request.Parts[1..^1], take), keys: (1, -2, 1)) with
+        {
+            TimeoutIndex = -1,
+            Attempts = static request => request.Parts[1..^1].Select(key => new Request(request[0], key, request.Parts[^1])),
+        };
+
+    /// <param name="countIndex">The position of the number of keys.</param>
+    private static KeyCommand PopMany(string name, int countIndex) =>
+        KeyCommand.Write(name, -3 - countIndex, (keys, request) => TakeMany(keys, request, countIndex), keys: default) with
+        {
+            KeyCountIndex = countIndex,
+            Attempts = request => request.Counted(countIndex).Select(key => new Request(
+            [
+                .. request.Parts[..countIndex], [(byte)'1'], key, .. request.Parts[(countIndex + 1 + (int)request.Integer(countIndex))..],
+            ])),
+        };
+
+    private static Reply TakeMany(KeyLookup keys, Request request, int countIndex)
+    {
+        byte[][] names = request.Counted(countIndex);
+        int at = countIndex + 1 + names.Length;
+        bool isList = request.Name.EndsWith("lmpop", StringComparison.Ordinal), isFirst = request.Keyword(at) == (isList ? "left" : "min");
+        if (!isFirst && request.Keyword(at) != (isList ? "right" : "max"))
+            throw RedisException.Syntax;
+        if (request.Count != at + 1 && (request.Count != at + 3 || request.Keyword(at + 1) != "count"))
+            throw RedisException.Syntax;
+        long count = request.Count == at + 1 ? 1 : request.Natural(at + 2, "ERR count should be greater than 0", min: 1);
+        return FromFirst(keys, names, key =>
+        [
+            isList
+                ? Reply.Bulks(ListCommands.Take(key, count, isFirst))
+                : Reply.Array([.. SortedSetCommands.Take(key, count, isFirst).Select(static pair => Reply.Array(pair))]),
+        ]);
+    }
+
+    private static Reply FromFirst(KeyLookup keys, byte[][] names, Func<KeyState, Reply[]> take) =>
+        Array.Find(names, name => keys(name).Value is not null) is { } found
+            ? Reply.Array([Reply.Bulk(found), .. take(keys(found))])
+            : keys(names[0]).Resp.NullArray;
+}

@@ -1,0 +1,55 @@
+using AkkaKv.Commands.Collections;
+using AkkaKv.Commands.Protocol;
+
+namespace AkkaKv.Commands.Values;
+
+/// <summary>The commands on the members of a set. <see cref="CombiningCommands"/> has its algebra.</summary>
+internal static class SetCommands
+{
+    public static KeyCommand[] All =>
+    [
+        KeyCommand.Read("scard", 2, static (key, _) => SetOf(key).Count),
+        KeyCommand.Read("smembers", 2, static (key, _) => key.Resp.Set(key.BoundedArray(SetOf(key).Members.Keys.Select(Bulk)))),
+        KeyCommand.Read("sismember", 3, static (key, request) => Has(key, request[2])),
+        KeyCommand.Read("smismember", -3, static (key, request) => Reply.Array([.. request.Parts.Skip(2).Select(name => Has(key, name))])),
+        KeyCommand.Write("sadd", -3, static (key, request) => Add(key, request.Parts.Skip(2))),
+        KeyCommand.Write("srem", -3, static (key, request) => key.Remove(CollectionType.Set, request.Parts.Skip(2))),
+        KeyCommand.Write("spop", -2, Pop),
+        KeyCommand.Write("smove", 4, Move, keys: (1, 2, 1)),
+    ];
+
+    private static Collection SetOf(KeyState key) => key.As(CollectionType.Set);
+
+    private static Reply Bulk(byte[] name) => Reply.Bulk(name);
+
+    private static Reply Has(KeyState key, byte[] name) => SetOf(key)[name] is null ? 0 : 1;
+
+    // A member that exists is written again, so that it survives a concurrent removal.
+    private static int Add(KeyState key, params IEnumerable<byte[]> names)
+    {
+        Collection set = SetOf(key);
+        return key.Store(set.With(names.Select(static name => (name, (Item?)new Item([]))))) - set.Count;
+    }
+
+    private static Reply Pop(KeyState key, Request request)
+    {
+        if (request.Count > 3)
+            throw RedisException.Syntax;
+        int count = request.Count == 3 ? int.CreateSaturating(request.Natural(2)) : 1;
+        byte[][] taken = key.Sample([.. SetOf(key).Members.Keys], count);
+        key.Remove(CollectionType.Set, taken);
+        return request.Count == 3 ? key.Resp.Set(Reply.Bulks(taken)) : key.Resp.BulkOrNull(taken.FirstOrDefault());
+    }
+
+    private static Reply Move(KeyLookup keys, Request request)
+    {
+        (KeyState source, KeyState target) = (keys(request[1]), keys(request[2]));
+        if (source.Value is null)
+            return 0;
+        _ = SetOf(target);
+        if (source == target || SetOf(source)[request[3]] is null)
+            return Has(source, request[3]);
+        Add(target, request[3]);
+        return source.Remove(CollectionType.Set, [request[3]]);
+    }
+}

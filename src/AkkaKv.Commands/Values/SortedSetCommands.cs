@@ -1,0 +1,138 @@
+using AkkaKv.Commands.Collections;
+using AkkaKv.Commands.Protocol;
+
+namespace AkkaKv.Commands.Values;
+
+/// <summary>A sorted set is a map whose registers are the scores. A command that needs the order sorts it.</summary>
+internal static class SortedSetCommands
+{
+    public static KeyCommand[] All =>
+    [
+        KeyCommand.Read("zcard", 2, static (key, _) => SetOf(key).Count),
+        KeyCommand.Read("zscore", 3, static (key, request) => ScoreOf(key, request[2])),
+        KeyCommand.Read("zmscore", -3, static (key, request) => key.BoundedArray(request.Parts.Skip(2).Select(one => ScoreOf(key, one)))),
+        KeyCommand.Read("zrank", 3, Rank),
+        KeyCommand.Read("zrevrank", 3, Rank),
+        Count("zcount", RangeKind.Score), Count("zlexcount", RangeKind.Name),
+        Range("zrange", new(null, null)), Range("zrevrange", new(RangeKind.Rank, true)),
+        Range("zrangebyscore", new(RangeKind.Score, false)), Range("zrevrangebyscore", new(RangeKind.Score, true)),
+        Range("zrangebylex", new(RangeKind.Name, false)), Range("zrevrangebylex", new(RangeKind.Name, true)),
+        Remove("zremrangebyrank", RangeKind.Rank), Remove("zremrangebyscore", RangeKind.Score), Remove("zremrangebylex", RangeKind.Name),
+        KeyCommand.Write("zadd", -4, Add),
+        KeyCommand.Write("zincrby", 4, Add),
+        KeyCommand.Write("zrem", -3, static (key, request) => key.Remove(CollectionType.SortedSet, request.Parts.Skip(2))),
+        KeyCommand.Write("zpopmin", -2, Pop),
+        KeyCommand.Write("zpopmax", -2, Pop),
+        KeyCommand.Write("zrangestore", -5, StoreRange, keys: (1, 2, 1)),
+    ];
+
+    /// <summary>Whether a ZADD has the option INCR.</summary>
+    public static bool ShowsScore(Request add) =>
+        Enumerable.Range(2, add.Count - 2).Select(add.Keyword).TakeWhile(IsOption).Contains("incr", StringComparer.Ordinal);
+
+    public static Reply Show(KeyState key, IEnumerable<Scored> members, bool hasScores) => hasScores
+        ? key.Pairs(members.Select(member => (Reply.Bulk(member.Name), key.Resp.Double(member.Score))))
+        : key.BoundedArray(members.Select(static member => Reply.Bulk(member.Name)));
+
+    /// <summary>Replaces a key of any type, and its expiry.</summary>
+    /// <returns>The number of members.</returns>
+    public static int Replace(KeyState key, CollectionType type, IEnumerable<Scored> members)
+    {
+        Collection stored = new Collection(type).With(members.Select(static one => (one.Name, (Item?)new Item([]) { Score = one.Score })));
+        key.Set(StoredValue.Of(stored, expiresAt: null));
+        return stored.Count;
+    }
+
+    /// <summary>Removes members at an end, and returns each with its score.</summary>
+    public static Reply[][] Take(KeyState key, long count, bool isLowest)
+    {
+        IEnumerable<Scored> all = SortedRange.Ordered(SetOf(key));
+        Scored[] taken = [.. (isLowest ? all : all.Reverse()).Take(int.CreateSaturating(count))];
+        key.Remove(CollectionType.SortedSet, taken.Select(static member => member.Name));
+        return [.. taken.Select(member => new[] { Reply.Bulk(member.Name), key.Resp.Double(member.Score) })];
+    }
+
+    private static Collection SetOf(KeyState key) => key.As(CollectionType.SortedSet);
+
+    private static Reply ScoreOf(KeyState key, byte[] name) => SetOf(key)[name] is { } found ? key.Resp.Double(found.Score) : key.Resp.Null;
+
+    private static KeyCommand Count(string name, RangeKind kind) =>
+        KeyCommand.Read(name, 4, (key, request) => new SortedRange(kind, false).Select(key, request, 2).Length);
+
+    private static KeyCommand Range(string name, SortedRange form) => KeyCommand.Read(name, -4, (key, request) =>
+    {
+        SortedRange range = form.WithOptions(request, first: 4);
+        return Show(key, range.Select(key, request, 2), range.HasScores);
+    });
+
+    private static KeyCommand Remove(string name, RangeKind kind) => KeyCommand.Write(name, 4, (key, request) =>
+        key.Remove(CollectionType.SortedSet, new SortedRange(kind, false).Select(key, request, 2).Select(static member => member.Name)));
+
+    private static Reply StoreRange(KeyLookup keys, Request request)
+    {
+        SortedRange range = new SortedRange(null, null).WithOptions(request, first: 5);
+        return Replace(keys(request[1]), CollectionType.SortedSet, range.Select(keys(request[2]), request, 3));
+    }
+
+    private static Reply Rank(KeyState key, Request request)
+    {
+        Collection set = SetOf(key);
+        if (set[request[2]] is null)
+            return key.Resp.Null;
+        int rank = SortedRange.Ordered(set).TakeWhile(member => !member.Name.SequenceEqual(request[2])).Count();
+        return request.Name == "zrank" ? rank : set.Count - 1 - rank;
+    }
+
+    private static Reply Pop(KeyState key, Request request)
+    {
+        if (request.Count > 3)
+            throw RedisException.Syntax;
+        Reply[][] taken = Take(key, request.Count == 3 ? request.Natural(2) : 1, isLowest: request.Name == "zpopmin");
+        return request.Count == 3 && key.Resp.IsThree
+            ? Reply.Array([.. taken.Select(static pair => Reply.Array(pair))])
+            : Reply.Array([.. taken.SelectMany(static pair => pair)]);
+    }
+
+    private static Reply Add(KeyState key, Request request)
+    {
+        HashSet<string> options = OptionsOf(request, out Scored[] given);
+        (Collection set, long counted, double? last) = (SetOf(key), 0, null);
+        foreach ((byte[] name, double amount) in given)
+        {
+            double? old = set[name]?.Score;
+            if (options.Contains(old is null ? "xx" : "nx"))
+                continue;
+            double score = options.Contains("incr") && old is { } present ? present + amount : amount;
+            if (double.IsNaN(score))
+                throw new RedisException("ERR resulting score is not a number (NaN)");
+            if ((options.Contains("gt") && score <= old) || (options.Contains("lt") && score >= old))
+                continue;
+            counted += old is null || (options.Contains("ch") && score != old) ? 1 : 0;
+            (set, last) = (set.With((name, new Item([]) { Score = score })), score);
+        }
+
+        if (last is not null)
+            key.Store(set);
+        return !options.Contains("incr") ? counted : last is { } result ? key.Resp.Double(result) : key.Resp.Null;
+    }
+
+    private static bool IsOption(string word) => word is "nx" or "xx" or "gt" or "lt" or "ch" or "incr";
+
+    private static HashSet<string> OptionsOf(Request request, out Scored[] members)
+    {
+        HashSet<string> options = request.Name == "zincrby" ? ["incr"] : [];
+        int at = 2;
+        while (IsOption(request.Keyword(at)))
+            options.Add(request.Keyword(at++));
+        if (at == request.Count || (request.Count - at) % 2 == 1)
+            throw RedisException.Syntax;
+        if (options.IsSupersetOf(["nx", "xx"]))
+            throw new RedisException("ERR XX and NX options at the same time are not compatible");
+        if (options.Count(static option => option is "nx" or "gt" or "lt") > 1)
+            throw new RedisException("ERR GT, LT, and/or NX options at the same time are not compatible");
+        if (options.Contains("incr") && request.Count - at > 2)
+            throw new RedisException("ERR INCR option supports a single increment-element pair");
+        members = [.. request.Parts.Skip(at).Chunk(2).Select(static pair => new Scored(pair[1], Score.Parse(pair[0])))];
+        return options;
+    }
+}

@@ -1,0 +1,145 @@
+using System.Text.Json;
+using AkkaKv.Api;
+using AkkaKv.Api.Structures;
+using AkkaKv.Commands.Collections;
+using AkkaKv.Commands.Protocol;
+
+namespace AkkaKv.Commands.Values;
+
+/// <summary>A key's value: a string, a counter, a collection, or a structured value that has no type of Redis.</summary>
+/// <param name="Bytes">For a <see cref="Collection"/>: its JSON as it was read; empty after a change.</param>
+/// <param name="ExpiresAt">Unix milliseconds; null for never.</param>
+internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentType = null, long? ExpiresAt = null)
+{
+    /// <summary>The content types of a collection that <see cref="Collection.IsWhole"/>: a RESP array.</summary>
+    public const string Hash = "application/vnd.akkakv.redis-hash.v1";
+
+    /// <inheritdoc cref="Hash"/>
+    public const string List = "application/vnd.akkakv.redis-list.v1";
+
+    /// <summary>Only for a structured value.</summary>
+    public Collection? Collection { get; private init; }
+
+    /// <summary>Set for a string that is stored as a counter.</summary>
+    public Item? Counter { get; private init; }
+
+    public bool IsString => ContentType is not (Hash or List or ContentTypes.Structured);
+
+    public bool IsStructured => Counter is not null || ContentType == ContentTypes.Structured;
+
+    /// <summary>A measure of its memory, and of the time of a command.</summary>
+    public long Size => Collection?.Bytes ?? Bytes.Length;
+
+    public string TypeName => (ContentType, Collection?.Type) switch
+    {
+        (Hash, _) or (_, CollectionType.Hash) => "hash",
+        (List, _) or (_, CollectionType.List) => "list",
+        (_, CollectionType.Set) => "set",
+        (_, CollectionType.SortedSet) => "zset",
+        (ContentTypes.Structured, _) => "structure",
+        _ => "string",
+    };
+
+    /// <summary>A value of the store.</summary>
+    /// <returns>Null for a collection without items, which Redis does not have.</returns>
+    /// <exception cref="RedisException">A structured value is malformed.</exception>
+    public static StoredValue? Of(ReadOnlyMemory<byte> bytes, string? contentType, long? expiresAt)
+    {
+        if (contentType != ContentTypes.Structured)
+            return new(bytes, contentType, expiresAt);
+        try
+        {
+            using JsonDocument json = Notation.Parse(bytes);
+            if (CollectionReader.CounterOf(json.RootElement) is { } counter)
+                return Of(counter, expiresAt);
+            Collection? collection = CollectionReader.Read(json.RootElement);
+            return collection?.Count == 0 ? null : new(bytes, contentType, expiresAt) { Collection = collection };
+        }
+        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or KeyNotFoundException)
+        {
+            throw RedisException.WrongType;
+        }
+    }
+
+    /// <summary>The one value that commands see of a key's concurrent ones.</summary>
+    public static StoredValue? Of(IReadOnlyList<Sibling> siblings)
+    {
+        if (ChosenOf(siblings) is not { } chosen)
+            return null;
+
+        // Concurrent HyperLogLogs have a join.
+        ReadOnlyMemory<byte> bytes = chosen.Value;
+        if (siblings.Count > 1 && HyperLogLog.Decode(bytes.Span) is { } sketch)
+            bytes = siblings.Aggregate(sketch, static (join, one) => join.Join(HyperLogLog.Decode(one.Value.Span) ?? join)).Encode();
+        return Of(bytes, chosen.ContentType, chosen.ExpiresAt?.ToUnixTimeMilliseconds());
+    }
+
+    /// <summary>Siblings are ordered by their tags, so every node chooses the same one when their times are equal.</summary>
+    public static Sibling? ChosenOf(IReadOnlyList<Sibling> siblings) =>
+        siblings is [var only] ? only : siblings.MaxBy(static sibling => sibling.WrittenAt);
+
+    public static StoredValue Of(Item counter, long? expiresAt) => new(counter.Value, null, expiresAt) { Counter = counter };
+
+    /// <returns>Null when the collection is empty.</returns>
+    public static StoredValue? Of(Collection collection, long? expiresAt) => collection switch
+    {
+        { Count: 0 } => null,
+        { IsWhole: false } => new(default, ContentTypes.Structured, expiresAt) { Collection = collection },
+        { Type: CollectionType.List } => new(Reply.Bulks(collection.Elements.Select(static one => one.Value)).Bytes, List, expiresAt),
+        _ => new(Reply.Bulks(collection.Members.SelectMany(static one => new[] { one.Key, one.Value.Value })).Bytes, Hash, expiresAt),
+    };
+
+    /// <returns>Null when the value is no collection.</returns>
+    public Collection? AsCollection()
+    {
+        // A client of the HTTP API may have written anything with these content types.
+        if (ContentType is not (Hash or List) || RequestParser.ReadAll(Bytes) is not [{ Parts: var parts }])
+            return Collection;
+        if (ContentType == List)
+            return new Collection(CollectionType.List) { IsWhole = true }.WithElements([.. parts.Select(static part => new Item(part))]);
+        var hash = new Collection(CollectionType.Hash) { IsWhole = true };
+        return parts.Length % 2 == 0 ? hash.With(parts.Chunk(2).Select(static pair => (pair[0], (Item?)new Item(pair[1])))) : null;
+    }
+
+    /// <summary>The bytes and the content type that write all of it.</summary>
+    public (ReadOnlyMemory<byte> Bytes, string? ContentType) AsWhole() => this switch
+    {
+        { Counter: { } counter } => (Notation.Write(json => CollectionWriter.WriteItem(json, counter)), ContentTypes.Structured),
+        { Collection: { } changed, Bytes.IsEmpty: true } => (Notation.Write(json => CollectionWriter.Write(json, changed)), ContentType),
+        _ => (Bytes, ContentType),
+    };
+
+    /// <summary>The write of all of it.</summary>
+    public PutRequest ToPut(CausalContext? context)
+    {
+        (ReadOnlyMemory<byte> bytes, string? contentType) = AsWhole();
+        return new PutRequest(bytes, contentType, context, ExpiryTime());
+    }
+
+    public DateTimeOffset? ExpiryTime() => ExpiresAt is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : null;
+
+    /// <summary>The update that makes this value of the one that was read. Unlike a whole value, it merges with concurrent ones.</summary>
+    /// <param name="read">Null when the key was absent.</param>
+    /// <param name="hasContext">The key was written before.</param>
+    /// <returns>Null for a plain value, after a change of the type, and past the limits of an update.</returns>
+    public ReadOnlyMemory<byte>? UpdateFrom(StoredValue? read, bool hasContext, int valueBytesMax)
+    {
+        // The owner's clock may disagree about an expiry. A value that has expired here must go there too. One that has expired there
+        // refuses a new expiry, which would otherwise keep only this update's changes.
+        var difference = new Difference();
+        if (read is null && hasContext)
+            difference.AddRemoval();
+        if (read?.ExpiresAt is { } end && end != ExpiresAt)
+            difference.AddExpiry("", ExpiresAt);
+        if (Counter is not null && read is null or { Counter: not null })
+            difference.Add(read?.Counter, Counter);
+        else if (Collection is not null && (read is null || read.Collection?.Type == Collection.Type))
+            difference.Add(read?.Collection ?? new Collection(Collection.Type), Collection);
+        else if (!IsStructured || read is not { IsStructured: true } || !Bytes.Equals(read.Bytes))
+            return null;
+
+        // The owner runs 16 operations on the largest value. With its metadata, a value may be eight times its size.
+        long operationsMax = Math.Clamp(2L * valueBytesMax / Math.Max(1, Size), 16, Update.OperationsMax);
+        return difference.IsComplete && difference.Operations <= operationsMax ? difference.ToJson() : default(ReadOnlyMemory<byte>?);
+    }
+}

@@ -1,0 +1,62 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Gateway;
+
+/// <summary>A command or a hold, from a facade of this node. Answered by <see cref="GatewayOperationResponse"/>.</summary>
+public sealed record GatewayOperationRequest(
+    EntryKey Key, OrderedOperation Operation, RequestOptions Options, Address ReplyTo, StoreKey? Hashed = null) : Message, IKeyRequest;
+
+/// <param name="Receipt">Of its write; null without one, and when the request needs no context.</param>
+public sealed record GatewayOperationResponse(KvResult<OperationResult> Result, WriteReceipt? Receipt = null) : Message;
+
+/// <summary>A checked request for an ordered write, from the gateway to the partition's router on the same node.</summary>
+public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation, RequestPlan Plan) : Message
+{
+    /// <summary>Only the ring's owners vote, and only overlapping quorums read what a primary has written.</summary>
+    public static bool IsPossible(RingSnapshot ring, Quorum quorum) =>
+        ring.Formats >= FormatLevel.OrderedWrites && quorum.N == ring.ReplicaCount && quorum.Overlapping;
+
+    /// <returns>Null for a write that asks for no order.</returns>
+    internal static WriteOperation? OperationOf(RequestOptions options, ValueContent content, VersionVector seen) => options switch
+    {
+        { Hold: > 0 } => new(content, seen, WriteRequirement.SameBallot) { Hold = options.Hold },
+        { Order: WriteOrder.Replace } => new(content, VersionVector.Empty, WriteRequirement.None),
+        { Order: WriteOrder.IfUnchanged } => new(content, seen, WriteRequirement.Unchanged),
+        _ => null,
+    };
+
+    internal void Fail(IActorContext context, KvError error) =>
+        End(context, Operation is WriteOperation ? new PutResponse(error) : new GatewayOperationResponse(error), latency: null);
+
+    internal void Succeed(IActorContext context, OperationResult result, NodeId primary, TimeSpan latency)
+    {
+        bool needsReceipt = result.Change is not null && !Request.Options.WithoutContext;
+        Message response = Operation is WriteOperation
+            ? new PutResponse(ReceiptOf(result, primary) with { Results = result.Reply })
+            : new GatewayOperationResponse(result, needsReceipt ? ReceiptOf(result, primary) : null);
+        End(context, response, latency);
+    }
+
+    internal void End(IActorContext context, Message response, TimeSpan? latency)
+    {
+        context.Send(Plan.ReplyTo, response);
+        context.Send(Plan.Gateway, new RequestEnded(RequestKind.Write, latency, Plan.Epoch));
+    }
+
+    // As for an unordered write, a context must not cover values that its client has not read.
+    private WriteReceipt ReceiptOf(OperationResult result, NodeId primary)
+    {
+        bool isAlone = result.Siblings == (result.Change == KeyEventKind.Delete ? 0 : 1);
+        CausalContext? token = (isAlone || result.IsStructured) && !Request.Options.WithoutContext
+            ? Plan.Seal.Seal(Plan.Key, result.Seen, onlyForUpdates: result.IsStructured)
+            : null;
+        var dot = new Dot(OrderBallot.Writer, result.Seen.CounterOf(OrderBallot.Writer));
+        QuorumReport report = Plan.Report(Plan.Quorum.W, Math.Max(Plan.Quorum.W, Plan.Targets.Majorities.First.Needed), primary);
+        return new WriteReceipt(result.IsStructured ? null : dot.ToString(), token, result.Siblings, report);
+    }
+}

@@ -1,0 +1,105 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+
+namespace AkkaKv.Core.Gateway;
+
+/// <summary>Runs an operation that no primary can order, as a read and a write by the request's own quorums.</summary>
+/// <remarks>The write replaces only what the read has found. A command whose result a concurrent one could undo is refused.</remarks>
+/// <param name="deadline">On the monotonic clock.</param>
+public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, TimeSpan deadline) : Actor
+{
+    private static readonly TimeSpan TimeoutMin = TimeSpan.FromMilliseconds(1);
+
+    private CommandRun? _run;
+    private KeyEventKind _change;
+
+    public override void Start(IActorContext context)
+    {
+        if (call.Operation.Hold > 0)
+        {
+            Fail(context, OrderErrors.NoMajority());
+            return;
+        }
+
+        RequestOptions read = OptionsOf(context) with
+        {
+            WithoutContext = false,
+            WithoutValues = call.Operation is WriteOperation || call.Operation.Overwrites,
+            ObjectBytesMax = 0,
+        };
+        switch (call.Request)
+        {
+            case GatewayPutRequest { Options.Order: WriteOrder.IfUnchanged } put: Write(context, put.Put, put.Put.Context); break;
+            case GatewayDeleteRequest { Options.Order: WriteOrder.IfUnchanged } delete: Write(context, put: null, delete.Context); break;
+            default: context.Send(call.Plan.Gateway, new GatewayGetRequest(call.Request.Key, read, context.Self, call.Plan.Key)); break;
+        }
+    }
+
+    public override void Receive(IActorContext context, Message message)
+    {
+        switch (message)
+        {
+            case GetResponse { Result.Error: { } error }: Fail(context, error); break;
+            case GetResponse read: OnRead(context, read.Result.Value); break;
+            case PutResponse { Result.Error: { } error }: Fail(context, error); break;
+            case PutResponse written: OnWritten(context, written.Result.Value); break;
+            default: break; // Reply to a different request; ignore.
+        }
+    }
+
+    private void OnRead(IActorContext context, EntrySnapshot entry)
+    {
+        if (call.Operation is not CommandOperation command)
+        {
+            Write(context, (call.Request as GatewayPutRequest)?.Put, entry.Context);
+            return;
+        }
+
+        long now = context.WallNow.ToUnixTimeMilliseconds();
+        _run = new CommandRun(command.Overwrites ? null : entry.Siblings, now, valueBytesMax, context.Random);
+        _run.Run(command);
+        if (!_run.Merges)
+            Fail(context, OrderErrors.NoMajority());
+        else if (_run.IsChanged)
+            Write(context, _run.ToPut(wasWritten: entry.Context is not null), entry.Context);
+        else
+            End(context, new GatewayOperationResponse(_run.ResultOf(0, OperationResult.Nothing)));
+    }
+
+    private void Write(IActorContext context, PutRequest? put, CausalContext? read)
+    {
+        (EntryKey key, RequestOptions options) = (call.Request.Key, OptionsOf(context) with { Yields = _run is not null });
+        _change = CommandRun.KindOf(put is null, put?.ContentType);
+        context.Count(Counter.UnorderedWrites);
+        if (put is not null)
+            context.Send(call.Plan.Gateway, new GatewayPutRequest(key, put with { Context = read }, options, context.Self, call.Plan.Key));
+        else if (read is not null)
+            context.Send(call.Plan.Gateway, new GatewayDeleteRequest(key, read, options, context.Self, call.Plan.Key));
+        else // A delete without a context would remove what others have written since the read.
+            OnWritten(context, new WriteReceipt(Tag: null, Context: null, Siblings: 0, Quorum: null));
+    }
+
+    private void OnWritten(IActorContext context, WriteReceipt receipt) => End(context, _run is null
+        ? new PutResponse(receipt)
+        : new GatewayOperationResponse(_run.ResultOf(0, OperationResult.Nothing with { Change = _change }), receipt));
+
+    private RequestOptions OptionsOf(IActorContext context) => call.Request.Options with
+    {
+        Order = WriteOrder.Concurrent,
+        Timeout = deadline - context.Now > TimeoutMin ? deadline - context.Now : TimeoutMin,
+    };
+
+    private void Fail(IActorContext context, KvError error)
+    {
+        call.Fail(context, error);
+        context.Stop();
+    }
+
+    private void End(IActorContext context, Message response)
+    {
+        call.End(context, response, latency: null);
+        context.Stop();
+    }
+}

@@ -1,0 +1,81 @@
+using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
+using AkkaKv.Core.Kernel;
+
+namespace AkkaKv.Core.Operations;
+
+/// <summary>Runs commands on one key in memory. They share one decoding of its value and one write.</summary>
+/// <param name="found">The key's values; null when the first command overwrites them unread.</param>
+internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, int valueBytesMax, RandomSource random)
+{
+    /// <summary>The bytes of values that the commands of one write go through. It bounds their time and their replies.</summary>
+    public const int WorkBytesMax = 1 << 20;
+
+    // A command may add two operations to the update. A longer one would be written as a whole value, which does not merge.
+    private const int StructuredCommandsMax = 63;
+
+    private readonly List<(Reply Reply, bool HasChanged)> _replies = [];
+    private KeyState? _state;
+
+    public int Count => _replies.Count;
+
+    public long WorkBytes { get; private set; }
+
+    public bool IsChanged => _state is { IsChanged: true };
+
+    /// <summary>False once a command has run whose result a concurrent write could undo.</summary>
+    public bool Merges { get; private set; } = true;
+
+    // If an overwrite was refused, later commands need the stored value.
+    public bool TakesMore => (found is not null || IsChanged) && WorkBytes < WorkBytesMax
+        && (Count < StructuredCommandsMax || _state?.Value is not { IsStructured: true });
+
+    public void Run(CommandOperation operation)
+    {
+        try
+        {
+            KeyCommand command = operation.Command ?? throw RedisException.OtherRelease;
+            KeyState state = _state ??= Read();
+            (StoredValue? before, bool wasChanged) = (state.Value, state.IsChanged);
+            Merges &= Merging.Allows(operation.Request, before);
+            state.Resp = new RespVersion(operation.IsResp3);
+            Reply reply = command.Apply(state, operation.Request);
+            _replies.Add((reply, state.IsChanged != wasChanged || !ReferenceEquals(before, state.Value)));
+            WorkBytes += reply.Bytes.Length + (state.Value?.Size ?? 0);
+        }
+        catch (RedisException error)
+        {
+            _replies.Add((error.Reply, false));
+        }
+    }
+
+    /// <summary>The write of all changes; null for a delete.</summary>
+    /// <param name="wasWritten">The key has a version.</param>
+    public PutRequest? ToPut(bool wasWritten)
+    {
+        if (_state!.Value is not { } value)
+            return null;
+        bool mayUpdate = value.IsStructured && found?.Count == (_state.Read is null ? 0 : 1);
+        return mayUpdate && value.UpdateFrom(_state.Read, wasWritten, valueBytesMax) is { } update
+            ? new PutRequest(update, ContentTypes.Update, Context: null, value.ExpiryTime())
+            : value.ToPut(context: null);
+    }
+
+    /// <param name="written">The result of the shared write.</param>
+    public OperationResult ResultOf(int index, OperationResult written) =>
+        (_replies[index].HasChanged ? written : OperationResult.Nothing) with
+        {
+            Reply = _replies[index].Reply.Bytes,
+            SiblingsReplaced = index == 0 && IsChanged && found is { Count: > 1 } ? found.Count - 1 : 0,
+        };
+
+    public static KeyEventKind KindOf(bool isDelete, string? contentType) =>
+        isDelete ? KeyEventKind.Delete : contentType == ContentTypes.Update ? KeyEventKind.Update : KeyEventKind.Put;
+
+    private KeyState Read()
+    {
+        StoredValue? value = found is null ? null : StoredValue.Of(found);
+        return new KeyState(value, nowMillis, valueBytesMax) { HasRemains = value is null && found is { Count: > 0 }, Draw = random.Next };
+    }
+}

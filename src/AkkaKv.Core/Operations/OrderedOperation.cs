@@ -1,0 +1,85 @@
+using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Operations;
+
+/// <summary>A change of one key that its primary runs in turn.</summary>
+public abstract record OrderedOperation
+{
+    /// <summary>The id of the <see cref="HoldOperation"/> that it belongs to; 0 for none.</summary>
+    public ulong Hold { get; init; }
+
+    /// <summary>The client's bytes in it.</summary>
+    public virtual long Bytes => 0;
+
+    /// <summary>Its effect and its result do not depend on the key's value.</summary>
+    public virtual bool Overwrites => false;
+}
+
+/// <summary>What a <see cref="WriteOperation"/> requires of the key. The numbers travel between nodes.</summary>
+public enum WriteRequirement : byte
+{
+    None = 0,
+
+    /// <summary>No write has followed the read of the context.</summary>
+    Unchanged = 1,
+
+    /// <summary>No ordered write has followed it. The write keeps the values that the context does not cover.</summary>
+    SameBallot = 2,
+}
+
+/// <summary>A put, an update or a delete.</summary>
+public sealed record WriteOperation(ValueContent Content, VersionVector Context, WriteRequirement Requires) : OrderedOperation
+{
+    public override long Bytes => Content.Payload.Length;
+
+    public override bool Overwrites => Requires == WriteRequirement.None && !ContentTypes.IsStructured(Content.ContentType);
+}
+
+/// <summary>A command of Redis or memcached with one key.</summary>
+/// <param name="Parts">Its name and its arguments.</param>
+public sealed record CommandOperation(byte[][] Parts, bool IsResp3) : OrderedOperation
+{
+    public override long Bytes => Request.Bytes;
+
+    public override bool Overwrites => Command?.Overwrites(Request) is true;
+
+    /// <summary>True for a delete without a condition.</summary>
+    public bool Deletes => Command is not null && Merging.Deletes(Request);
+
+    internal Request Request { get; } = new(Parts);
+
+    /// <summary>Null for a command of another release.</summary>
+    internal KeyCommand? Command => KeyCommand.ByName.GetValueOrDefault(Request.Name) is { } known && known.Fits(Request) ? known : null;
+}
+
+/// <summary>Reserves the key for the operations of one hold, so that a transaction can read it and write it undisturbed.</summary>
+/// <remarks>A hold ends with its term. So it is no lock: a write that relies on it requires the ballot of its read.</remarks>
+/// <param name="HoldsOthers">Its client holds other keys already, so a primary that hands over still serves it.</param>
+public sealed record HoldOperation(bool HoldsOthers) : OrderedOperation;
+
+/// <summary>Ends a hold.</summary>
+public sealed record ReleaseOperation : OrderedOperation;
+
+/// <summary>The result of an operation that has run.</summary>
+/// <param name="Reply">A command's reply, or the results of an update.</param>
+public sealed record OperationResult(ReadOnlyMemory<byte> Reply)
+{
+    public static OperationResult Nothing { get; } = new(Reply: default);
+
+    /// <summary>The kind of its write; null when it has changed nothing.</summary>
+    public KeyEventKind? Change { get; init; }
+
+    /// <summary>The key's version vector after its write.</summary>
+    public VersionVector Seen { get; init; } = VersionVector.Empty;
+
+    /// <summary>The key's values after its write.</summary>
+    public int Siblings { get; init; }
+
+    /// <summary>The concurrent values that a command has replaced without using them.</summary>
+    public int SiblingsReplaced { get; init; }
+
+    public bool IsStructured { get; init; }
+}

@@ -1,0 +1,288 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Registers;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Ordering;
+
+/// <summary>This node's term as the primary of a partition: a pre-vote, and then the prepare of Paxos, once for all its keys.</summary>
+/// <remarks>
+/// Invariants: an owner promises each term once, so a term has at most one primary. The own replica promises first, so an owner that loses
+/// its promise finds it here again (ADR 61). Times and reachability decide only who tries.
+/// </remarks>
+/// <param name="confirmed">Is called when writes may begin again.</param>
+internal sealed class Election(PartitionView view, Action<IActorContext> confirmed)
+{
+    private const int AskersMax = 256;
+
+    // The ballots that are left for the writes in flight when a term runs out of them.
+    private const ulong SpareBallots = 1UL << 28;
+
+    // Shorter than the owners follow, so a write is rarely staged in a term that has ended. Its outcome would be unknown.
+    private static readonly TimeSpan ConfirmedTime = OrderAcceptor.FollowTime / 2;
+    private static readonly TimeSpan PollPatience = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PreparePatience = TimeSpan.FromMilliseconds(400);
+
+    // A preferred owner that cannot win disturbs a primary only this often.
+    private static readonly TimeSpan TenureMin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan HandOverTime = TimeSpan.FromMilliseconds(500);
+
+    private readonly List<PrimaryRequest> _askers = [];
+    private Stage _stage;
+    private StoreKey? _termKey;
+    private ulong _round;
+    private ulong _highest;
+    private ulong _bid;
+    private ulong _lastBallot;
+    private uint _granted;
+    private uint _refused;
+    private int _timeouts;
+    private bool _isLastResort;
+    private TimeSpan _due;
+    private TimeSpan _wonAt;
+    private TimeSpan _confirmedAt;
+    private TimeSpan _unwillingUntil;
+
+    private enum Stage
+    {
+        Idle,
+        Polling,
+        Preparing,
+    }
+
+    /// <summary>0 while this node is not the primary.</summary>
+    public ulong Term { get; private set; }
+
+    /// <summary>The primary finishes the writes that it has begun, and then resigns.</summary>
+    public bool IsHandingOver => HandsOverSince is not null;
+
+    public TimeSpan? HandsOverSince { get; private set; }
+
+    public bool IsBusy => _stage != Stage.Idle;
+
+    public bool Asked(ulong ticket) => IsBusy && PartitionView.RoundOf(ticket) == _round && PartitionView.RankOf(ticket) < view.Owners.Count;
+
+    public Dot NextBallot(IActorContext context)
+    {
+        if (OrderBallot.TermOf(++_lastBallot + SpareBallots) != Term)
+            HandOver(context);
+        return new Dot(OrderBallot.Writer, _lastBallot);
+    }
+
+    /// <summary>True for a ballot that this primary would not exceed.</summary>
+    public bool IsBehind(ulong ballot) => ballot > _lastBallot;
+
+    /// <summary>False while the term must be confirmed first.</summary>
+    public bool TryUse(IActorContext context)
+    {
+        if (IsHandingOver || (Term > 0 && context.Now - _confirmedAt < ConfirmedTime))
+            return true;
+        if (!IsBusy)
+            Poll(context);
+        return false;
+    }
+
+    /// <summary>A majority has voted for requests that were sent at this time.</summary>
+    public void Confirm(TimeSpan askedAt) => _confirmedAt = askedAt > _confirmedAt ? askedAt : _confirmedAt;
+
+    public void OnOutbid(IActorContext context, ulong term)
+    {
+        _highest = Math.Max(_highest, term);
+        HandOver(context);
+    }
+
+    /// <returns>False when no other owner was willing either, so this one stays.</returns>
+    public bool TryStepAside(IActorContext context, TimeSpan until)
+    {
+        bool stays = Term > 0 && _isLastResort && context.Now < _unwillingUntil;
+        if (!stays || until == TimeSpan.MaxValue)
+            _unwillingUntil = until > _unwillingUntil ? until : _unwillingUntil;
+        if (!stays)
+            HandOver(context);
+        return !stays;
+    }
+
+    /// <summary>A preferred owner that has returned gets its partitions back, so that the load stays even.</summary>
+    public void OnCandidate(IActorContext context, NodeId candidate)
+    {
+        int rank = view.Owners.First.RankOf(candidate);
+        if (Term > 0 && rank >= 0 && rank < view.OwnRank && context.Now - _wonAt > TenureMin)
+            TryStepAside(context, context.Now + HandOverTime);
+    }
+
+    public void Resign(IActorContext context)
+    {
+        var ended = new TermEnded(context.Self.Node, Term);
+        (Term, HandsOverSince) = (0, null);
+        foreach (RingMember member in view.Ring.MembersInOrder)
+        {
+            if (view.Reachability.IsReachable(member.Node))
+                context.Send(context.Self with { Node = member.Node }, ended);
+        }
+
+        if (IsBusy)
+            End(context, PrimaryAnswer.Outbid);
+    }
+
+    public void OnRequest(IActorContext context, PrimaryRequest request)
+    {
+        if (!view.ReachesMajority)
+        {
+            Answer(context, request, PrimaryAnswer.CutOff);
+        }
+        else if (Term == 0 && (!view.MayLead || (context.Now < _unwillingUntil && !request.Insists)))
+        {
+            Withdraw(context);
+            Answer(context, request, PrimaryAnswer.Declined);
+        }
+        else if (TryUse(context))
+        {
+            Answer(context, request, PrimaryAnswer.Leads);
+        }
+        else if (_askers.Count < AskersMax)
+        {
+            _askers.Add(request);
+        }
+    }
+
+    public void Answer(IActorContext context, PrimaryRequest request, PrimaryAnswer answer, NodeId? primary = null) => context.Send(
+        request.Route.Back(context.Self),
+        new PrimaryResponse(request.Route, request.Ticket, answer, primary ?? context.Self.Node, Term, context.Now));
+
+    public void OnView(IActorContext context)
+    {
+        if (!view.MayLead || !view.ReachesMajority)
+            End(context, view.MayLead ? PrimaryAnswer.CutOff : PrimaryAnswer.Declined);
+        else if (IsBusy)
+            Poll(context);
+    }
+
+    public void OnTick(IActorContext context)
+    {
+        if (!IsBusy || context.Now < _due)
+            return;
+        _timeouts = Math.Min(_timeouts + 1, 4);
+        End(context, PrimaryAnswer.Declined);
+    }
+
+    public void OnPreVote(IActorContext context, PreVoteResponse poll)
+    {
+        if (_stage != Stage.Polling || !Asked(poll.Ticket))
+            return;
+        int rank = PartitionView.RankOf(poll.Ticket);
+        _highest = Math.Max(_highest, poll.Promised);
+        if (rank == view.OwnRank && poll.CanVote)
+            PollOthers(context);
+        if (poll.Primary is { } primary && primary != context.Self.Node && poll.Promised > Term)
+            End(context, PrimaryAnswer.Follows, primary);
+        else if (Term > 0 && poll.Promised > Term)
+            End(context, PrimaryAnswer.Outbid);
+        else if (!poll.CanVote)
+            OnRefusal(context, rank, PrimaryAnswer.NoVoters);
+        else if (view.Owners.Majorities.IsReachedBy(_granted |= 1u << rank))
+            OnPolled(context);
+    }
+
+    public void OnVote(IActorContext context, OrderVoteResponse vote)
+    {
+        if (_stage != Stage.Preparing)
+            return;
+        int rank = PartitionView.RankOf(vote.Ticket);
+        _highest = Math.Max(_highest, vote.Promised);
+        if (vote.Outcome != RegisterOutcome.Granted)
+        {
+            bool isUnable = vote.Outcome is RegisterOutcome.Unable or RegisterOutcome.DiskFull;
+            OnRefusal(context, rank, isUnable ? PrimaryAnswer.NoVoters : PrimaryAnswer.Outbid);
+            return;
+        }
+
+        if (rank == view.OwnRank)
+            Prepare(context, ~(1u << rank));
+        if (!view.Owners.Majorities.IsReachedBy(_granted |= 1u << rank))
+            return;
+        context.Count(Counter.TermsWon);
+        (Term, _lastBallot, _wonAt) = (_bid, OrderBallot.StartOf(_bid), context.Now);
+        _isLastResort = context.Now < _unwillingUntil && _askers.Exists(static asker => asker.Insists);
+        End(context, PrimaryAnswer.Leads);
+    }
+
+    private void Poll(IActorContext context)
+    {
+        Enter(context, Stage.Polling, PollPatience);
+        context.Send(context.Self, new PreVoteRequest(Term, _round + (ulong)view.OwnRank, context.Self));
+    }
+
+    private void PollOthers(IActorContext context)
+    {
+        for (int rank = 0; rank < view.Owners.Count; rank++)
+        {
+            if (rank != view.OwnRank && view.Reachability.IsReachable(view.Owners[rank]))
+                context.Send(context.Self with { Node = view.Owners[rank] }, new PreVoteRequest(Term, _round + (ulong)rank, context.Self));
+        }
+    }
+
+    private void OnPolled(IActorContext context)
+    {
+        if (Term > 0 || _highest >= OrderBallot.TermMax)
+        {
+            End(context, Term > 0 ? PrimaryAnswer.Leads : PrimaryAnswer.NoVoters);
+            return;
+        }
+
+        _bid = _highest + 1;
+        Enter(context, Stage.Preparing, PreparePatience);
+        Prepare(context, 1u << view.OwnRank);
+    }
+
+    private void Prepare(IActorContext context, uint ranks)
+    {
+        _termKey ??= RegisterState.TermKeyOf((int)context.Self.Number, view.Ring.Partitions);
+        view.Ask(context, ranks, new OrderVoteRequest(_termKey, VoteKind.Prepare, _bid, default, _round, context.Self, view.Ring.Epoch));
+    }
+
+    private void OnRefusal(IActorContext context, int rank, PrimaryAnswer answer)
+    {
+        _refused |= 1u << rank;
+        if (rank == view.OwnRank || !view.Owners.Majorities.CanBeReachedWithout((_refused | view.Unreachable) & ~_granted))
+            End(context, answer);
+    }
+
+    // The patience grows, so that slow disks and links elect a primary too.
+    private void Enter(IActorContext context, Stage stage, TimeSpan patience) =>
+        (_stage, _round, _granted, _refused, _due) = (stage, view.NextRound(context), 0, 0, context.Now + (patience * (1 << _timeouts)));
+
+    private void End(IActorContext context, PrimaryAnswer answer, NodeId? primary = null)
+    {
+        bool mayBeFollowed = _stage == Stage.Preparing || answer == PrimaryAnswer.NoVoters;
+        _stage = Stage.Idle;
+        if (Term == 0 && mayBeFollowed)
+            Withdraw(context);
+        _askers.ForEach(asker => Answer(context, asker, answer, primary));
+        _askers.Clear();
+        if (answer != PrimaryAnswer.Leads)
+        {
+            HandOver(context);
+            return;
+        }
+
+        (_confirmedAt, _timeouts) = (context.Now, 0);
+        confirmed(context);
+    }
+
+    // Owners may still follow a failed bid of this node, or its previous process.
+    private void Withdraw(IActorContext context)
+    {
+        for (int rank = 0; rank < view.Owners.Count && !IsBusy; rank++)
+        {
+            if (view.Reachability.IsReachable(view.Owners[rank]))
+                context.Send(context.Self with { Node = view.Owners[rank] }, new TermEnded(context.Self.Node, OrderBallot.TermMax));
+        }
+    }
+
+    private void HandOver(IActorContext context)
+    {
+        if (Term > 0)
+            HandsOverSince ??= context.Now;
+    }
+}

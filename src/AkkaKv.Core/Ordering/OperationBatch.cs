@@ -1,0 +1,103 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Structures;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Ordering;
+
+/// <summary>Runs operations of one key on its object, one after the other. It sends and stores nothing.</summary>
+/// <param name="nowMillis">The wall clock for all of them.</param>
+internal sealed class OperationBatch(PartitionView view, Election election, SiblingSet start, long nowMillis)
+{
+    private long _workBytes;
+
+    /// <summary>The object after the operations.</summary>
+    public SiblingSet Set { get; private set; } = start;
+
+    public bool IsChanged { get; private set; }
+
+    /// <summary>One for each operation that has run.</summary>
+    public List<KvResult<OperationResult>> Results { get; } = [];
+
+    /// <summary>Further operations would keep the event loop too long.</summary>
+    public bool IsFull => _workBytes >= CommandRun.WorkBytesMax;
+
+    /// <summary>Runs the first operation that has no result yet, and the commands that can share its write.</summary>
+    public void RunNext(IActorContext context, List<OrderRequest> requests)
+    {
+        OrderRequest next = requests[Results.Count];
+        switch (next.Operation)
+        {
+            case CommandOperation: RunCommands(context, requests, commandsMax: requests.Count - Results.Count); break;
+            case WriteOperation write when IsMet(write): Results.Add(Write(context, next.Key, write.Content, ContextOf(write))); break;
+            case WriteOperation: Results.Add(OrderErrors.Changed()); break;
+            default: Results.Add(OperationResult.Nothing); break;
+        }
+    }
+
+    private bool IsMet(WriteOperation write) => write.Requires switch
+    {
+        WriteRequirement.None => true,
+        WriteRequirement.Unchanged when write.Context.IsEmpty => !StructuredValue.HasAnyValue(Set, nowMillis),
+        _ => write.Context.CounterOf(OrderBallot.Writer) == Set.Ballot && Set.Seen.Covers(write.Context)
+            && (write.Requires == WriteRequirement.SameBallot || write.Context.Covers(Set.Seen)),
+    };
+
+    private VersionVector ContextOf(WriteOperation write) => write.Requires == WriteRequirement.SameBallot ? write.Context : Set.Seen;
+
+    private void RunCommands(IActorContext context, List<OrderRequest> requests, int commandsMax)
+    {
+        OrderRequest first = requests[Results.Count];
+        Sibling[]? found = first.Operation.Overwrites ? null : ClientView.SiblingsOf(Set, nowMillis, withoutValues: false);
+        var run = new CommandRun(found, nowMillis, view.Gateway.Limits.ValueBytesMax, context.Random);
+        do
+        {
+            run.Run((CommandOperation)requests[Results.Count + run.Count].Operation);
+        }
+        while (run.Count < commandsMax && run.TakesMore && requests[Results.Count + run.Count].Operation is CommandOperation);
+
+        _workBytes += run.WorkBytes;
+        KvResult<OperationResult> written = run.IsChanged ? Write(context, first.Key, run.ToPut(!Set.Seen.IsEmpty)) : OperationResult.Nothing;
+        if (written.Error is not null && run.Count > 1)
+        {
+            // One command has made the value too large for all.
+            RunCommands(context, requests, commandsMax: 1);
+            return;
+        }
+
+        for (int index = 0; index < run.Count; index++)
+            Results.Add(written.ValueOrDefault is { } shared ? run.ResultOf(index, shared) : written);
+    }
+
+    private KvResult<OperationResult> Write(IActorContext context, StoreKey key, PutRequest? put)
+    {
+        if (put is not null && RequestChecks.CheckPut(put, view.Gateway.Limits, now: default) is { } invalid)
+            return invalid;
+        long expiresAt = put?.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0;
+        return Write(context, key, new ValueContent(put?.Value ?? default, put?.ContentType, nowMillis, expiresAt, put is null), Set.Seen);
+    }
+
+    private KvResult<OperationResult> Write(IActorContext context, StoreKey key, ValueContent content, VersionVector replaces)
+    {
+        var put = new ReplicaPutRequest(key, replaces, content, LastWriteWins: false, Ticket: 0, context.Self);
+        Dot ballot = election.NextBallot(context);
+        if (PutRules.RefusalOf(Set, put, ballot) is { } refusal)
+            return WriteRefusals.Of(ReplicaPutResponse.Refused(0, refusal), context.Self.Node);
+        WriteEffect effect = PutRules.EffectOf(Set, Set.WithoutHidden(nowMillis), put, ballot, nowMillis, view.Replica);
+        _workBytes += content.Payload.Length + (Set.Count * 32L);
+        if (effect.Refusal is { } error)
+            return error;
+        (Set, IsChanged) = (effect.Set, true);
+        return new OperationResult(effect.Results)
+        {
+            Change = CommandRun.KindOf(content.IsTombstone, content.ContentType),
+            Seen = Set.Seen,
+            Siblings = effect.Siblings - (content.IsTombstone ? 1 : 0),
+            IsStructured = ContentTypes.IsStructured(content.ContentType),
+        };
+    }
+}

@@ -1,0 +1,142 @@
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Membership;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Ordering;
+
+/// <summary>The ordered writes of one partition on one node: it finds their primary, may be it, and passes on those of others.</summary>
+/// <remarks>See ADR 84. One timer serves all deadlines, and runs only while there is work.</remarks>
+public sealed class OrderActor : Actor
+{
+    private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(20);
+
+    private readonly PartitionView _view;
+    private readonly Election _election;
+    private readonly Sequencer _sequencer;
+    private readonly OrderRouter _router;
+    private readonly Queue<Message> _early = new();
+    private bool _isSubscribed;
+    private bool _isTicking;
+
+    public OrderActor(GatewayOptions gateway, ReplicaOptions replica)
+    {
+        _view = new PartitionView(gateway, replica);
+        _election = new Election(_view, context => _sequencer!.Resume(context));
+        _sequencer = new Sequencer(_view, _election);
+        _router = new OrderRouter(_view);
+    }
+
+    public override void Receive(IActorContext context, Message message)
+    {
+        NodeId self = context.Self.Node;
+        switch (message)
+        {
+            case RingChanged changed: OnView(context, changed.Ring, _view.Reachability); break;
+            case ReachabilityChanged changed: OnView(context, _view.Ring, changed.Snapshot); break;
+            case PeerClocksChanged changed: _view.Clocks.Take(changed); break;
+            case GatewayDrainRequest drain: OnDrain(context, drain); break;
+            case var _ when !_view.IsKnown: Postpone(context, message); break;
+            case OrderedCall call: _router.Add(context, call); break;
+            case OrderRequest request when request.Route.Owner == self: _sequencer.Add(context, request); break;
+            case OrderRequest request: PassOn(context, request); break;
+            case OrderVoteResponse vote when _election.Asked(vote.Ticket): _election.OnVote(context, vote); break;
+            case OrderVoteResponse vote: _sequencer.OnVote(context, vote); break;
+            case OrderResponse response when response.Route.Origin == self: _router.OnResponse(context, response); break;
+            case OrderResponse response: context.Send(response.Route.Back(context.Self), response); break;
+            case PrimaryRequest request when request.Route.Owner == self: _election.OnRequest(context, request); break;
+            case PrimaryRequest request: PassOn(context, request); break;
+            case PrimaryResponse response when response.Route.Origin == self: _router.OnPrimary(context, response); break;
+            case PrimaryResponse response: context.Send(response.Route.Back(context.Self), response); break;
+            case PreVoteRequest poll: OnPreVote(context, poll); break;
+            case PreVoteResponse poll: _election.OnPreVote(context, poll); break;
+            case TermEnded ended: OnTermEnded(context, ended); break;
+            case OwnVoteLost lost: _sequencer.OnVoteLost(context, lost.Key); break;
+            case ReplicaMergeResponse: break; // Anti-entropy brings what a refused hint would have brought.
+            case Tick: OnTick(context); break;
+            default: throw new InvariantException($"an order actor does not handle {message.GetType().Name}");
+        }
+
+        if (_election.IsHandingOver && _sequencer.TryClose(context))
+            _election.Resign(context);
+        if (!_isTicking && (_router.IsBusy || _sequencer.IsBusy || _election.IsBusy))
+        {
+            _isTicking = true;
+            context.StartTimer(TickPeriod, new Tick());
+        }
+    }
+
+    // A partition without ordered writes subscribes to nothing.
+    private void Postpone(IActorContext context, Message message)
+    {
+        // The gateway bounds its calls. Peers repeat what is dropped here.
+        if (message is OrderedCall || _early.Count < JointQuorum.RanksMax)
+            _early.Enqueue(message);
+        if (_isSubscribed)
+            return;
+        _isSubscribed = true;
+        NodeId self = context.Self.Node;
+        context.Send(new Address(self, ActorRole.Membership, 0), new SubscribePeerClocks(context.Self));
+        context.Send(new Address(self, ActorRole.Membership, 0), new SubscribeReachability(context.Self));
+        context.Send(new Address(self, ActorRole.RingManager, 0), new RingSubscribe(context.Self));
+    }
+
+    private void OnView(IActorContext context, RingSnapshot ring, ReachabilitySnapshot reachability)
+    {
+        bool isNewRing = ring != _view.Ring;
+        _view.Adopt(context, ring, reachability);
+        if (!_view.IsKnown)
+            return;
+        _election.OnView(context);
+        _sequencer.OnView(context, isNewRing);
+        _router.OnView(context);
+        while (_early.TryDequeue(out Message? early))
+            Receive(context, early);
+    }
+
+    private void PassOn(IActorContext context, OrderRequest request)
+    {
+        if (_view.Reachability.IsReachable(request.Route.Owner))
+            context.Send(request.Route.Ahead(context.Self), request);
+        else
+            request.Answer(context, result: null);
+    }
+
+    private void PassOn(IActorContext context, PrimaryRequest request)
+    {
+        if (_view.Reachability.IsReachable(request.Route.Owner))
+            context.Send(request.Route.Ahead(context.Self), request);
+        else
+            _election.Answer(context, request, PrimaryAnswer.CutOff);
+    }
+
+    private void OnPreVote(IActorContext context, PreVoteRequest poll)
+    {
+        if (poll.Term == 0)
+            _election.OnCandidate(context, poll.ReplyTo.Node);
+        context.Send(context.Self with { Role = ActorRole.Replica }, poll with { Reachable = _view.Reachability.Reachable });
+    }
+
+    private void OnTermEnded(IActorContext context, TermEnded ended)
+    {
+        context.Send(context.Self with { Role = ActorRole.Replica }, ended);
+        _router.OnTermEnded(ended);
+    }
+
+    private void OnDrain(IActorContext context, GatewayDrainRequest drain)
+    {
+        _election.TryStepAside(context, until: TimeSpan.MaxValue);
+        context.Send(drain.ReplyTo, new GatewayDrainResponse(_sequencer.UnderWay));
+    }
+
+    private void OnTick(IActorContext context)
+    {
+        _isTicking = false;
+        _election.OnTick(context);
+        _sequencer.OnTick(context);
+        _router.OnTick(context);
+    }
+
+    private sealed record Tick : Message;
+}

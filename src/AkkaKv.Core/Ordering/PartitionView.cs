@@ -1,0 +1,93 @@
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Membership;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Ordering;
+
+/// <summary>What this node knows of a partition's owners. Sets of owners are masks of their ranks.</summary>
+internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions replica)
+{
+    private ulong _lastRound;
+
+    public GatewayOptions Gateway => gateway;
+
+    public ReplicaOptions Replica => replica;
+
+    public RingSnapshot Ring { get; private set; } = null!;
+
+    public ReachabilitySnapshot Reachability { get; private set; } = null!;
+
+    public bool IsKnown => Ring is not null && Reachability is not null;
+
+    public JointOwners Owners { get; private set; }
+
+    /// <summary>−1 when this node is no owner in either ring.</summary>
+    public int OwnRank { get; private set; }
+
+    public uint Unreachable { get; private set; }
+
+    public uint All => (uint)((1UL << Owners.Count) - 1);
+
+    public bool MayLead => OwnRank >= 0 && OwnRank < Owners.First.Count;
+
+    public bool ReachesMajority => Owners.Majorities.CanBeReachedWithout(Unreachable);
+
+    public PeerClocks Clocks { get; } = new();
+
+    public FullNodes Full { get; } = new();
+
+    public static ulong RoundOf(ulong ticket) => ticket - (ticket % JointQuorum.RanksMax);
+
+    public static int RankOf(ulong ticket) => (int)(ticket % JointQuorum.RanksMax);
+
+    public void Adopt(IActorContext context, RingSnapshot ring, ReachabilitySnapshot reachability)
+    {
+        (Ring, Reachability) = (ring, reachability);
+        if (!IsKnown)
+            return;
+        Owners = JointOwners.Of(ring, (int)context.Self.Number, ring.ReplicaCount);
+        OwnRank = Owners.RankOf(context.Self.Node);
+        Unreachable = All & ~RanksOf(reachability.Reachable);
+    }
+
+    public uint RanksOf(IReadOnlySet<NodeId> nodes)
+    {
+        uint ranks = 0;
+        for (int rank = 0; rank < Owners.Count && nodes.Count > 0; rank++)
+            ranks |= nodes.Contains(Owners[rank]) ? 1u << rank : 0;
+        return ranks;
+    }
+
+    /// <summary>A majority of each ring, and at least W.</summary>
+    public JointQuorum QuorumOf(int w)
+    {
+        (QuorumHalf first, QuorumHalf second) = Owners.Majorities;
+        return new(
+            first with { Needed = Math.Max(w, first.Needed) },
+            second with { Needed = Math.Max(Math.Min(w, second.Count), second.Needed) });
+    }
+
+    /// <summary>The first of a ticket for each rank. They start at random, so that no response to an earlier process counts.</summary>
+    public ulong NextRound(IActorContext context) =>
+        _lastRound = (_lastRound == 0 ? RoundOf(context.Random.NextUInt64() >> 2) : _lastRound) + JointQuorum.RanksMax;
+
+    /// <summary>Sends a vote to the reachable ones of these owners.</summary>
+    public void Ask(IActorContext context, uint ranks, OrderVoteRequest vote)
+    {
+        for (int rank = 0; rank < Owners.Count; rank++)
+        {
+            var to = new Address(Owners[rank], ActorRole.Replica, context.Self.Number);
+            if ((ranks & ~Unreachable & (1u << rank)) != 0)
+                context.Send(to, vote with { Ticket = vote.Ticket + (ulong)rank });
+        }
+    }
+
+    /// <summary>The wall clock in Unix milliseconds; that of the next member if this one is far ahead of all.</summary>
+    public long WallMillis(IActorContext context)
+    {
+        long own = context.WallNow.ToUnixTimeMilliseconds(), ahead = Clocks.AheadOfAll(own, context.Now);
+        return ahead > gateway.ClockAheadMax.TotalMilliseconds ? own - ahead : own;
+    }
+}

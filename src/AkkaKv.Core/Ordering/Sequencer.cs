@@ -1,0 +1,172 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Registers;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Ordering;
+
+/// <summary>The work of a primary: a queue for each key that has operations.</summary>
+/// <remarks>Invariant: all queues belong to the present term. It ends only when none of them is in use.</remarks>
+internal sealed class Sequencer(PartitionView view, Election election)
+{
+    // A primary that hands over waits this long for transactions.
+    private static readonly TimeSpan HoldPatience = TimeSpan.FromMilliseconds(500);
+
+    private readonly SortedDictionary<StoreKey, KeyQueue> _queues = new(Comparer<StoreKey>.Create(StoreKey.CompareByHash));
+    private readonly Dictionary<ulong, OrderedWrite> _byRound = [];
+    private readonly MissedWrites _missed = new(view);
+
+    /// <summary>The operations that have no response yet.</summary>
+    public int UnderWay { get; private set; }
+
+    public bool IsBusy => _queues.Count > 0 || _missed.IsBusy;
+
+    public void Add(IActorContext context, OrderRequest request)
+    {
+        UnderWay++;
+        KeyQueue? queue = _queues.GetValueOrDefault(request.Key);
+        if (request.Operation is ReleaseOperation)
+        {
+            Answer(context, request, OperationResult.Nothing);
+            if (queue?.Holder?.Operation.Hold == request.Operation.Hold)
+                queue.Release();
+        }
+        else if (election.Term == 0 || request.Term != election.Term || context.Now >= request.Deadline)
+        {
+            Answer(context, request, error: null);
+        }
+        else if (UnderWay > view.Replica.UnderWayMax)
+        {
+            context.Count(Counter.ShedRequests);
+            Answer(context, request, NodeErrors.Busy(context.Self.Node.Name));
+        }
+        else
+        {
+            if (queue is null)
+                _queues.Add(request.Key, queue = new KeyQueue(request.Key));
+            queue.Waiting.Add(request);
+        }
+
+        if (queue is not null)
+            Continue(context, queue);
+    }
+
+    public void OnVote(IActorContext context, OrderVoteResponse vote)
+    {
+        if (_byRound.TryGetValue(PartitionView.RoundOf(vote.Ticket), out OrderedWrite? write))
+        {
+            write.OnVote(context, vote);
+            return;
+        }
+
+        // That owner takes no further write until there is a new term.
+        if (vote.Outcome == RegisterOutcome.Outbid && vote.Promised > election.Term)
+            election.OnOutbid(context, vote.Promised);
+        _missed.OnVote(context, vote);
+    }
+
+    // A read of the own replica waits for the healed record.
+    public void OnVoteLost(IActorContext context, StoreKey key)
+    {
+        if (_queues.GetValueOrDefault(key)?.Write is { Round: { HasAskedOthers: true } or { Request.Kind: VoteKind.Accept } } write)
+            write.Fail(context, error: null);
+    }
+
+    public void OnView(IActorContext context, bool isNewRing)
+    {
+        foreach (KeyQueue queue in _queues.Values.ToArray())
+            queue.Write?.OnView(context, isNewRing);
+    }
+
+    public void OnTick(IActorContext context)
+    {
+        _missed.OnTick(context);
+        foreach (KeyQueue queue in _queues.Values.ToArray())
+        {
+            DropLate(context, queue.Waiting);
+            if (queue.Holder is { Route: var route }
+                && (context.Now >= queue.HeldUntil || IsClosing(context) || !view.Reachability.IsReachable(route.Via ?? route.Origin)))
+                queue.Release();
+            if (queue.Write is { } write)
+                write.OnTick(context);
+            else
+                Continue(context, queue);
+        }
+    }
+
+    public void Resume(IActorContext context)
+    {
+        foreach (KeyQueue queue in _queues.Values.ToArray())
+            Continue(context, queue);
+    }
+
+    /// <summary>Sends the waiting operations to the next primary, once no key is in use.</summary>
+    public bool TryClose(IActorContext context)
+    {
+        if (_queues.Values.Any(static queue => queue.IsInUse))
+            return false;
+        foreach (OrderRequest request in _queues.Values.SelectMany(static queue => queue.Waiting))
+            Answer(context, request, error: null);
+        _queues.Clear();
+        return true;
+    }
+
+    public void Track(OrderedWrite write, VoteRound? before)
+    {
+        if (before is not null)
+            _byRound.Remove(before.Request.Ticket);
+        _byRound.Add(write.Round.Request.Ticket, write);
+    }
+
+    /// <summary>Brings a committed write to the remaining owners, and frees the values that it has masked.</summary>
+    public void Spread(IActorContext context, VoteRound round, SiblingSet written)
+    {
+        SiblingSet committed = Layers.Committed(written);
+        ReadOnlyMemory<byte> bytes = committed == written ? round.Request.Object : SiblingSetCodec.Encode(committed);
+        if (committed != written)
+            view.Ask(context, view.All, round.Request with { Object = bytes, Ticket = view.NextRound(context) });
+        _missed.Add(context, round, bytes);
+    }
+
+    public void End(IActorContext context, KeyQueue queue)
+    {
+        _byRound.Remove(queue.Write!.Round.Request.Ticket);
+        queue.Write = null;
+        Continue(context, queue);
+    }
+
+    public void DropLate(IActorContext context, List<OrderRequest> requests)
+    {
+        foreach (OrderRequest late in requests.Where(request => context.Now >= request.Deadline))
+            Answer(context, late, OrderErrors.NotBegun());
+        requests.RemoveAll(request => context.Now >= request.Deadline);
+    }
+
+    /// <param name="error">Null sends the operation to the next primary.</param>
+    public void Answer(IActorContext context, OrderRequest request, KvError? error)
+    {
+        UnderWay--;
+        request.Answer(context, error is null ? default(KvResult<OperationResult>?) : (KvResult<OperationResult>)error);
+    }
+
+    public void Answer(IActorContext context, OrderRequest request, KvResult<OperationResult> result)
+    {
+        UnderWay--;
+        request.Answer(context, result);
+    }
+
+    private bool IsClosing(IActorContext context) => view.OwnRank < 0 || context.Now - election.HandsOverSince > HoldPatience;
+
+    private void Continue(IActorContext context, KeyQueue queue)
+    {
+        if (queue is { IsInUse: false, Waiting.Count: 0 })
+            _queues.Remove(queue.Key);
+        if (queue is not { Write: null, Waiting.Count: > 0 } || IsClosing(context) || !election.TryUse(context)
+            || queue.TakeBatch(election.IsHandingOver) is not { } batch)
+            return;
+        queue.Write = new OrderedWrite(view, election, this, queue, batch);
+        queue.Write.Begin(context);
+    }
+}

@@ -1,0 +1,159 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Registers;
+using AkkaKv.Core.Trees;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Replica;
+
+/// <summary>A replica as a voter on the ordered writes of its partition. See ADR 84.</summary>
+/// <remarks>
+/// Invariant: a vote is granted only if the durable promise equals its term when the response is sent. So a read in a new term finds every
+/// write for which this replica's vote counts in an older one.
+/// </remarks>
+internal sealed class OrderAcceptor(
+    StagedRecords<SiblingSet, ReplicaChange> records, RingFence fence, RequestBound bound, int partitions)
+{
+    /// <summary>For this time after its last request, a primary is named to other candidates.</summary>
+    public static readonly TimeSpan FollowTime = TimeSpan.FromSeconds(2);
+
+    private StoreKey? _termKey;
+    private VotingAllowed? _allowed;
+    private NodeId? _primary;
+    private TimeSpan _heardAt;
+
+    // 0 until the record of the term has been read.
+    private ulong _promised;
+
+    public void Receive(IActorContext context, Message message)
+    {
+        switch (message)
+        {
+            case OrderVoteRequest vote: OnVote(context, vote); break;
+            case PreVoteRequest poll: OnPreVote(context, poll); break;
+            case TermEnded ended: _primary = _primary == ended.Primary && ended.Term >= _promised ? null : _primary; break;
+            case VotingAllowed allowed: _allowed = allowed; break;
+            default: throw new InvariantException($"an acceptor does not handle {message.GetType().Name}");
+        }
+    }
+
+    /// <summary>A record was read or written. Transfers and repairs raise the promise too.</summary>
+    public void OnDurable(StoreKey key, SiblingSet record)
+    {
+        if (RegisterState.IsTermKey(key))
+            _promised = RegisterState.Of(record).Promised;
+    }
+
+    public void OnRecordLost(IActorContext context, StoreKey key)
+    {
+        if (_termKey is not null)
+            context.Send(context.Self with { Role = ActorRole.Order }, new OwnVoteLost(key));
+    }
+
+    public void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.OrderVote vote)
+    {
+        (OrderVoteRequest request, SiblingSet staged) = (vote.Request, work.Staged!);
+        ulong known = Math.Max(_promised, vote.IsPromising ? RegisterState.Of(staged).Promised : OrderBallot.TermOf(staged.Ballot));
+        if (request.Term < known || (request.Term == known && request.Kind == VoteKind.Prepare))
+        {
+            Answer(context, request, new OrderVoteResponse(request.Ticket, RegisterOutcome.Outbid, known));
+        }
+        else if (vote.IsPromising)
+        {
+            Merge(context, work, vote, RegisterState.FloorOf(request.Term), bytes: default);
+        }
+        else if (request.Kind == VoteKind.Read)
+        {
+            vote.Version = VersionHash.Of(staged);
+            vote.Reported = vote.Version == request.KnownVersion ? default : SiblingSetCodec.Encode(staged);
+            records.FinishWhenDurable(context, work, vote);
+        }
+        else if (SiblingSetCodec.TryDecode(request.Object, out SiblingSet incoming) && incoming.Seen.Join(staged.Seen).IsReadable)
+        {
+            Merge(context, work, vote, incoming, request.Object);
+        }
+        else
+        {
+            Finish(context, vote, ReplicaOutcome.Corrupt);
+        }
+    }
+
+    public void Finish(IActorContext context, ReplicaChange.OrderVote vote, ReplicaOutcome outcome)
+    {
+        // If the ring has changed during the write, a new owner may have copied the record without this vote.
+        OrderVoteRequest request = vote.Request;
+        RegisterOutcome verdict = outcome != ReplicaOutcome.Done || !fence.Takes(request.Epoch) ? ReplicaVotes.RefusalOf(outcome)
+            : request.Term == _promised ? RegisterOutcome.Granted
+            : request.Term < _promised ? RegisterOutcome.Outbid
+            : RegisterOutcome.Unsure;
+        if (verdict == RegisterOutcome.Granted && vote.IsPromising)
+            Follow(context, request.ReplyTo.Node);
+        if (verdict == RegisterOutcome.Granted && vote.IsPromising && request.Kind != VoteKind.Prepare)
+        {
+            records.Change(context, request.Key, new ReplicaChange.OrderVote(request, IsPromising: false));
+            return;
+        }
+
+        Answer(context, request, new OrderVoteResponse(request.Ticket, verdict, _promised)
+        {
+            Object = vote.Reported,
+            Version = vote.Version,
+            IsRefilling = _allowed!.LacksOrderedKeys,
+        });
+    }
+
+    private void OnVote(IActorContext context, OrderVoteRequest vote)
+    {
+        RegisterOutcome? refusal = _allowed is null ? RegisterOutcome.Unable
+            : !fence.Takes(vote.Epoch) ? RegisterOutcome.Unsure
+            : !bound.TryEnter() ? RegisterOutcome.Busy
+            : null;
+        if (refusal is { } outcome)
+        {
+            context.Send(vote.ReplyTo, new OrderVoteResponse(vote.Ticket, outcome, _promised));
+            return;
+        }
+
+        // An owner that has missed the election promises first.
+        bool isPromising = vote.Kind == VoteKind.Prepare || vote.Term > _promised;
+        if (!isPromising && vote.Term == _promised)
+            Follow(context, vote.ReplyTo.Node);
+        _termKey ??= RegisterState.TermKeyOf((int)context.Self.Number, partitions);
+        records.Change(context, isPromising ? _termKey : vote.Key, new ReplicaChange.OrderVote(vote, isPromising));
+    }
+
+    private void OnPreVote(IActorContext context, PreVoteRequest poll)
+    {
+        if (poll.Term > 0 && poll.Term >= _promised)
+            Follow(context, poll.ReplyTo.Node);
+        else if (_primary == poll.ReplyTo.Node)
+            _primary = null;
+        bool follows = _primary is { } primary && context.Now - _heardAt < FollowTime && poll.Reachable?.Contains(primary) is not false;
+        context.Send(poll.ReplyTo, new PreVoteResponse(poll.Ticket, _allowed is not null, _promised, follows ? _primary : null));
+    }
+
+    private void Follow(IActorContext context, NodeId primary) => (_primary, _heardAt) = (primary, context.Now);
+
+    private void Merge(
+        IActorContext context,
+        StagedWork<SiblingSet, ReplicaChange> work,
+        ReplicaChange.OrderVote vote,
+        SiblingSet incoming,
+        ReadOnlyMemory<byte> bytes)
+    {
+        SiblingSet staged = work.Staged!;
+        bool hasMore = !incoming.Includes(staged);
+        SiblingSet merged = hasMore ? staged.Merge(incoming) : incoming;
+        bytes = hasMore || bytes.IsEmpty ? SiblingSetCodec.Encode(merged) : bytes;
+        vote.Reported = hasMore ? bytes : default;
+        if (staged.Includes(incoming))
+            records.FinishWhenDurable(context, work, vote);
+        else
+            records.Write(context, work, merged, bytes, vote);
+    }
+
+    private void Answer(IActorContext context, OrderVoteRequest request, OrderVoteResponse response)
+    {
+        bound.Leave();
+        context.Send(request.ReplyTo, response);
+    }
+}

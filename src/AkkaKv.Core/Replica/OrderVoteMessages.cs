@@ -1,0 +1,48 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Registers;
+
+namespace AkkaKv.Core.Replica;
+
+/// <summary>A primary's request to an owner. Answered by <see cref="OrderVoteResponse"/> when all that it reports is durable.</summary>
+/// <param name="Key">For a prepare: <see cref="RegisterState.TermKeyOf"/>.</param>
+/// <param name="Object">The encoded set of an accept; else empty.</param>
+/// <param name="Epoch">The epoch of the primary's ring.</param>
+public sealed record OrderVoteRequest(
+    StoreKey Key, VoteKind Kind, ulong Term, ReadOnlyMemory<byte> Object, ulong Ticket, Address ReplyTo, long Epoch) : Message
+{
+    /// <summary>For a read: the version hash of an object that the response may leave out.</summary>
+    public ulong KnownVersion { get; init; }
+}
+
+/// <param name="Promised">The latest term that the owner knows.</param>
+public sealed record OrderVoteResponse(ulong Ticket, RegisterOutcome Outcome, ulong Promised) : Message
+{
+    /// <summary>After a read: the owner's object, unless it is the known one. After an accept: its object, if that has more.</summary>
+    public ReadOnlyMemory<byte> Object { get; init; }
+
+    /// <summary>After a read: the version hash of the owner's object.</summary>
+    public ulong Version { get; init; }
+
+    /// <summary>The owner has lost its disk, and may lack writes that it had accepted.</summary>
+    public bool IsRefilling { get; init; }
+}
+
+/// <summary>
+/// Asks an owner whether it would vote, and whether it follows a primary. It stores nothing, so it deposes no primary. Answered by
+/// <see cref="PreVoteResponse"/>. Source: Ongaro, "Consensus: Bridging Theory and Practice", 2014, section 9.6.
+/// </summary>
+/// <param name="Term">The sender's term; 0 when it has none.</param>
+public sealed record PreVoteRequest(ulong Term, ulong Ticket, Address ReplyTo) : Message
+{
+    /// <summary>Set within the receiving node: a primary outside this set is not followed.</summary>
+    public IReadOnlySet<NodeId>? Reachable { get; init; }
+}
+
+/// <param name="Primary">The node for which the owner has voted a moment ago; null for none.</param>
+public sealed record PreVoteResponse(ulong Ticket, bool CanVote, ulong Promised, NodeId? Primary) : Message;
+
+/// <summary>A node has given up its term, or its bid for it.</summary>
+public sealed record TermEnded(NodeId Primary, ulong Term) : Message;
+
+/// <summary>The replica's record of a key is damaged, so its vote for a write in flight is lost. Sent only within a node.</summary>
+public sealed record OwnVoteLost(StoreKey Key) : Message;

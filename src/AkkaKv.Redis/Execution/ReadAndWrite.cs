@@ -1,0 +1,53 @@
+using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Serving.Budget;
+
+namespace AkkaKv.Redis.Execution;
+
+/// <summary>Reads the keys of an operation, runs it on this node, and writes each changed key. The caller keeps others away.</summary>
+internal sealed class ReadAndWrite(KeyStore store, RequestGate gate)
+{
+    // A large value takes three times its size while it is read.
+    private const int ConcurrentReadsMax = 4;
+
+    /// <param name="check">Is called with the keys read so far, before each further step. It throws to end the operation.</param>
+    public async ValueTask<Reply> RunAsync(KeyOperation operation, Action<List<KeyReading>> check)
+    {
+        (UsedKey[] keys, RequestOptions options, _, _) = operation;
+        if (!gate.TryEnterKeys(keys.Length, out int places))
+            throw RedisException.Of(gate.TooManyRequests());
+        ResponseLease[] leases = [.. keys.Select(_ => gate.Responses.Open())];
+        try
+        {
+            var readings = new List<KeyReading>();
+            foreach ((UsedKey Used, ResponseLease Lease)[] some in keys.Zip(leases).Chunk(ConcurrentReadsMax))
+            {
+                check(readings);
+                readings.AddRange(await Task.WhenAll(some.Select(one => store.ReadAsync(one.Used.Key, options, one.Lease).AsTask())));
+            }
+
+            await Task.Yield();
+            Reply reply = operation.Apply([.. readings]);
+            if (!readings.Zip(leases).All(static one => one.Second.TryHold(one.First.State.Value?.Size ?? 0)))
+                throw RedisException.Of(gate.Responses.Busy());
+            check(readings);
+            if (Array.Exists(keys, static used => StrongNames.IsStrong(used.Key.Bucket)))
+                await store.CommitAsync(keys, readings);
+            else
+                await store.WriteAllAsync(ChangedOf(keys, readings), options, isMove: !operation.IsTransaction);
+            return reply;
+        }
+        finally
+        {
+            Array.ForEach(leases, static lease => lease.Dispose());
+            gate.Leave(places);
+        }
+    }
+
+    private static (EntryKey, KeyReading)[] ChangedOf(UsedKey[] keys, List<KeyReading> readings)
+    {
+        int slot = HashSlot.Of(keys[0].Key.Name.Span);
+        return [.. keys.Zip(readings).Where(static one => one.Second.State.IsChanged)
+            .Select(one => (one.First.Key, one.Second with { IsOfOtherSlot = HashSlot.Of(one.First.Key.Name.Span) != slot }))];
+    }
+}

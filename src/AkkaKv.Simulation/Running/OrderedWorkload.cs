@@ -1,0 +1,143 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using AkkaKv.Api;
+using AkkaKv.Api.Structures;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
+using AkkaKv.Simulation.Checkers;
+using AkkaKv.Simulation.Network;
+using AkkaKv.Simulation.Workload;
+using AkkaKv.Simulation.World;
+
+namespace AkkaKv.Simulation.Running;
+
+/// <summary>Clients of commands and of conditional puts, beside the other clients; and their checks after healing.</summary>
+internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long durationTicks)
+{
+    public const string Available = "ordered writes succeed after healing, and with one link cut";
+
+    private const long Second = TimeSpan.TicksPerSecond;
+    private const int Bursts = 10;
+    private const int TriesMax = 100;
+
+    private readonly RandomSource _random = world.Streams.Of("ordered");
+    private readonly OrderedCalls _log = new(world, "log", merges: false);
+    private readonly OrderedCalls _swapped = new(world, "swapped", merges: false);
+    private readonly OrderedCalls _register = new(world, "register", merges: false);
+    private readonly OrderedCalls _queue = new(world, "queue", merges: true);
+    private readonly OrderedCalls _counter = new(world, "counter", merges: true);
+    private readonly OrderedCalls _hash = new(world, "hash", merges: true);
+    private long _end;
+    private int _sessions;
+
+    public bool IsOver => _sessions == 0;
+
+    public StrongCounts Counts => new(
+        All.Sum(static calls => calls.History.Count(static one => one.Reply is not null)),
+        All.Length,
+        All.Count(static calls => calls.History is [.., { Reply: not null }]));
+
+    private OrderedCalls[] All => [_log, _swapped, _register, _queue, _counter, _hash];
+
+    private bool CanOrder => world.Members.Count > world.Shape.Replicas / 2 && world.Ring.Formats >= FormatLevel.OrderedWrites;
+
+    public void Start()
+    {
+        _end = world.Now + durationTicks;
+        foreach (SimNode node in _random.Chance(0.5) ? world.Nodes : [])
+            node.Clock.Jump(_random.Of(-30, 0, 30) * Second);
+        Begin(2, _log, next => _log.Run("append #,", next));
+        Begin(2, _swapped, Swap);
+        Begin(2, _register, next => _register.Run(_random.Of("set #", "setnx #", "setnx #", "getset #", "getdel", "del"), next));
+        Begin(2, _queue, next => _queue.Run(_random.Of("rpush #", "lpop"), next));
+        Begin(1, _counter, next => _counter.Run("incr", next));
+        Begin(2, _hash, next => _hash.Run(_random.Of("hincrbyfloat sum 1", "hsetnx # value"), next));
+        Begin(1, _hash, UpdateUnordered);
+    }
+
+    public void Check()
+    {
+        End(_swapped, "getex").CheckLog();
+        End(_register, "getset #").CheckRegister();
+        End(_queue, "lrange 0 -1").CheckQueue();
+        End(_counter, "incr").CheckSum("incr", isAlwaysOrdered: false);
+        End(_hash, "hincrbyfloat sum 1").CheckSum("hincrbyfloat", isAlwaysOrdered: true);
+        End(_hash, "hkeys").CheckFields();
+        End(_log, "append #,");
+        CutOneLink();
+        End(_log, "getex").CheckLog();
+    }
+
+    // The clients of a key start their bursts together.
+    private void Begin(int sessions, OrderedCalls calls, Action<Action> step)
+    {
+        long period = durationTicks / Bursts;
+        for (_sessions += sessions; sessions > 0; sessions--)
+            Continue();
+
+        void Continue()
+        {
+            if (world.Now >= _end || !calls.IsIntact)
+                _sessions--;
+            else
+                world.After((_random.Chance(0.5) ? 0 : period - (world.Now % period)) + _random.Micros(10, 20_000), () => step(Continue));
+        }
+    }
+
+    private void Swap(Action next) => _swapped.Read(read =>
+    {
+        string log = read is { Siblings: [var only, ..] } ? Encoding.ASCII.GetString(only.Value.Span) : "";
+        if (read is null)
+            next();
+        else
+            _swapped.Put("swap", number => new(Encoding.ASCII.GetBytes($"{log}{number},"), null, read.Context), WriteOrder.IfUnchanged, next);
+    });
+
+    // It removes only fields that were acknowledged before its read. A command in flight may run again.
+    private void UpdateUnordered(Action next)
+    {
+        int[] known = [.. _hash.History.Where(static one => one.Reply is not null).Select(static one => one.Number)];
+        _hash.Read(read =>
+        {
+            JsonNode? fields = read is { Siblings: [var only] } && _random.Chance(0.5) ? JsonNode.Parse(only.Value.Span) : null;
+            if (Array.Find(known, number => fields?[$"{number}"] is not null) is > 0 and var field)
+                _hash.Put($"unset {field}", _ => new Update { Context = read!.Context }.Unset($"/{field}").ToPut(), default, next);
+            else
+                _hash.Put("update", static number => new Update().Increment($"/{number}", 1).ToPut(), default, next);
+        });
+    }
+
+    private void CutOneLink()
+    {
+        SimNode[] owners = [.. world.Ring.OwnersOf(world.Ring.PartitionOf(_log.Key)).Select(owner => world.Nodes[SimNode.IndexOf(owner)])];
+        if (owners.Length < 3 || world.Shape.IsCrowded || !_random.Chance(0.25))
+            return;
+        (int from, int to) = (owners[0].Index, _random.Of<SimNode>([.. world.Members.Where(node => node != owners[0])]).Index);
+        foreach (SimLink link in _random.Of<SimLink[]>([Link(from, to)], [Link(to, from)], [Link(from, to), Link(to, from)]))
+            network.Block(link, 600 * Second);
+        foreach (SimNode node in world.Members.Concat(world.Members))
+        {
+            _log.Through = node;
+            End(_log, "append #,", triesMax: 3);
+        }
+
+        SimLink Link(int sender, int receiver) => network.Link(sender, receiver);
+    }
+
+    private OrderChecker End(OrderedCalls calls, string command, int triesMax = TriesMax)
+    {
+        for (int tries = 1; world.Violation is null; tries++)
+        {
+            bool isDone = false;
+            calls.Run(command, () => isDone = true);
+            world.RunUntil(() => isDone, long.MaxValue);
+            if (calls.History[^1].Reply is not null || !calls.IsIntact || !CanOrder)
+                break;
+            if (tries == triesMax)
+                world.Fail(Available, $"{calls.History[^1]} of {calls.Key} failed {tries} times: {calls.LastError?.Detail}");
+            world.RunUntil(static () => false, world.Now + _random.Micros(1_000, 500_000));
+        }
+
+        return new OrderChecker(world, calls);
+    }
+}

@@ -1,0 +1,62 @@
+using System.Text;
+using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Tests.Harness;
+
+namespace AkkaKv.Core.Tests.Ordering;
+
+/// <summary>Commands on one key of a <see cref="TestWorld"/>.</summary>
+internal static class OrderWorld
+{
+    public static EntryKey Key { get; } = EntryKey.FromText("db0", "k");
+
+    public static TestWorld Of(int nodes)
+    {
+        var world = new TestWorld(nodes, votes: true);
+        world.Adopt(world.Topology with { Epoch = 2, Formats = FormatLevel.OrderedWrites });
+        world.Advance(TimeSpan.FromSeconds(1));
+        world.Trace.Clear();
+        return world;
+    }
+
+    public static CommandOperation CommandOf(string line) => new([.. line.Split(' ').Select(Encoding.UTF8.GetBytes)], IsResp3: false);
+
+    public static ulong Start(this TestWorld world, NodeId node, OrderedOperation operation) =>
+        world.Ask(node, caller => new GatewayOperationRequest(Key, operation, RequestOptions.Default, caller));
+
+    public static T Wait<T>(this TestWorld world, ulong call)
+        where T : Message
+    {
+        for (int millis = 0; millis < 3000 && world.Reply<T>(call) is null; millis += 5)
+            world.Advance(TimeSpan.FromMilliseconds(5));
+        return world.TakeReply<T>(call);
+    }
+
+    /// <summary>The values of the reply, or the outcome of the failure.</summary>
+    public static string TextOf(KvResult<OperationResult> result) => result.Error?.Outcome.ToString() ?? string.Join(' ', Encoding.UTF8
+        .GetString(result.Value.Reply.Span).Split("\r\n").Where(line => line is [not ('$' or '*'), ..])).TrimStart(':', '+');
+
+    public static string Finish(this TestWorld world, ulong call) => TextOf(world.Wait<GatewayOperationResponse>(call).Result);
+
+    public static string Run(this TestWorld world, NodeId node, string line) => world.Finish(world.Start(node, CommandOf(line)));
+
+    public static void Split(this TestWorld world, params NodeId[] side)
+    {
+        world.Loses = (from, to, _) => side.Contains(from.Node) != side.Contains(to.Node);
+        foreach (NodeId other in world.Nodes.Except(side))
+            Array.ForEach(side, node => world.Disconnect(node, other));
+    }
+
+    /// <summary>Mends all links, and returns the key's values on all owners.</summary>
+    public static string[] Heal(this TestWorld world)
+    {
+        world.Loses = (_, _, _) => false;
+        foreach (NodeId node in world.Nodes)
+            Array.ForEach([.. world.Nodes.Where(other => other > node)], other => world.Connect(node, other));
+        world.Advance(TimeSpan.FromSeconds(5));
+        return [.. world.Get(world.Nodes[0], Key, new RequestOptions(R: 3)).Value.Siblings.Select(one => Encoding.UTF8.GetString(one.Value.Span))];
+    }
+}

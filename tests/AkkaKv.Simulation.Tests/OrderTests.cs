@@ -1,0 +1,27 @@
+using AkkaKv.Simulation.Running;
+
+namespace AkkaKv.Simulation.Tests;
+
+public sealed class OrderTests
+{
+    private const int Seeds = 30;
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(5)]
+    public void Ordered_writes_keep_their_promises_under_all_faults(int nodes)
+    {
+        RunResult[] results = [.. ParallelEnumerable.Range(1, Seeds).Select(seed => SimulationRun.Of(OptionsOf(seed, nodes)))];
+
+        results.Where(result => result.Violation is not null).Select(result => $"{result.Options.Command}: {result.Violation}").ShouldBeEmpty();
+        results.Sum(result => result.Ordered.Results).ShouldBeGreaterThan(50 * Seeds);
+        SimulationRun.Of(OptionsOf(1, nodes)).TraceHash.ShouldBe(results.Single(result => result.Options.Seed == 1).TraceHash);
+    }
+
+    [Theory]
+    [InlineData(216, 5, "an owner that had lost unsynced writes answered the read of a new primary")]
+    public void A_seed_that_has_failed_passes(int seed, int nodes, string fault) =>
+        SimulationRun.Of(OptionsOf(seed, nodes)).Violation.ShouldBeNull(fault);
+
+    private static SimulationOptions OptionsOf(int seed, int nodes) => new((ulong)seed, nodes, Operations: 20) { Ordered = true };
+}
