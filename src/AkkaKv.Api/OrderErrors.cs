@@ -3,6 +3,13 @@ namespace AkkaKv.Api;
 /// <summary>The failures of ordered writes.</summary>
 internal static class OrderErrors
 {
+    /// <summary>Null unless the order is undefined.</summary>
+    public static KvError? RefusalOf(RequestOptions? options) => options?.Order is < WriteOrder.Concurrent or > WriteOrder.IfUnchanged
+        ? new KvError(
+            KvErrorCode.InvalidQuorum,
+            $"The order of a write must be one of {string.Join(", ", EnumText.All<WriteOrder>())}; found {options?.Order}.")
+        : null;
+
     public static KvError NoMajority() => new(
         KvErrorCode.NotEnoughReplicas,
         "Too few owners of the key can vote, so the result of this command could be lost. Nothing was changed. Retry when they are back.",

@@ -22,6 +22,7 @@ internal sealed class KvBatches(
     {
         ProblemDocument? problem = KvQueryParser.Parse(context.Request.QueryString, KvQueryScope.Batch, out KvQuery query)
             ?? Check(context.Request)
+            ?? RequestedOrder.Read(context.Request.Headers, ref query)
             ?? await ReadAndRunAsync(context, kind, query.Options);
         if (problem is null)
             return;

@@ -150,6 +150,8 @@ internal sealed partial class KvEndpoint
             return MethodNotAllowedAsync(context, target.Kind);
         if (KvQueryParser.Parse(rawTarget.AsSpan(target.QueryStart), scope, out var query) is { } problem)
             return ProblemWriter.WriteAsync(context, problem);
+        if (RequestedOrder.Read(context.Request.Headers, ref query) is { } undefined)
+            return ProblemWriter.WriteAsync(context, undefined);
         if (scope is not (KvQueryScope.Write or KvQueryScope.Update) && RequestBodies.IsAnnounced(context.Request))
             return ProblemWriter.WriteAsync(context, Problems.UnexpectedBody());
         if (query.Key is not null && target.Key.Length > 0)

@@ -124,21 +124,17 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
     {
         Require(key);
         ArgumentNullException.ThrowIfNull(put);
-        if (RefusalOf(put) is { } refusal)
+        if ((RefusalOf(put) ?? OrderErrors.RefusalOf(options)) is { } refusal)
             return refusal;
-        var shape = PutShape(key, put, options, RepeatsUnknown(key) && Update.MayRepeat(put));
+        var shape = PutShape(key, put, options, RepeatsUnknown(key) && Update.MayRepeat(put)).InOrder(key, options?.Order);
         return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false), KvReader.Put);
     }
 
     /// <summary>
-    /// Reads the key's context and writes with it, so that the value replaces all values of the key. With
-    /// <see cref="AkkaKvClientOptions.RetryIndeterminate"/>, it repeats both after an unknown outcome: the
-    /// new context covers the first write if it did take effect, so that it leaves no sibling.
+    /// Writes with <see cref="WriteOrder.Replace"/>, and with the context of a read for nodes that ignore the order. With
+    /// <see cref="AkkaKvClientOptions.RetryIndeterminate"/>, it repeats both after an unknown outcome, so the value may be written twice.
     /// </summary>
-    /// <remarks>
-    /// One case remains: the first write reached only a node that the second read could not reach. When that node comes
-    /// back, the key has two siblings with the same bytes.
-    /// </remarks>
+    /// <remarks>Without an order, the first write may have reached only a node that the second read misses, and stay a sibling.</remarks>
     public async ValueTask<KvResult<WriteReceipt>> ReplaceAsync(
         EntryKey key, PutRequest put, RequestOptions? options = null, CancellationToken cancellationToken = default)
     {
@@ -155,7 +151,7 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
             var read = await _sender.SendAsync(ReadShape(HttpMethod.Head, key, options), deadline, cancellationToken).ConfigureAwait(false);
             if (!AnswerReader.Read(read, KvReader.Head).TryGetValue(out EntrySummary? head, out KvError? unread))
                 return unknown ?? unread;
-            var shape = PutShape(key, put with { Context = head.Context }, options, repeat: false);
+            var shape = PutShape(key, put with { Context = head.Context }, options, repeat: false) with { Order = WriteOrder.Replace };
             var written = await _sender.SendAsync(shape, deadline, cancellationToken).ConfigureAwait(false);
             if (written.Error is { } failed && unknown is not null)
                 written = written with { Error = failed with { Outcome = KvOutcome.Indeterminate } };
@@ -174,6 +170,8 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
         EntryKey key, CausalContext? context = null, RequestOptions? options = null, CancellationToken cancellationToken = default)
     {
         Require(key);
+        if (OrderErrors.RefusalOf(options) is { } refusal)
+            return refusal;
         string target = RequestPath.Of(key, "", options ?? RequestOptions.Default);
         var shape = new CallShape(
             HttpMethod.Delete, target, IsRead: false, WriteAnswers, AttemptTimeout(options), RepeatsUnknown(key))
@@ -182,7 +180,7 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
             Context = context?.ToString(),
             KeyHash = KeyRouting.HashOf(key),
             RequiredHeader = HeaderNames.Siblings,
-        };
+        }.InOrder(key, options?.Order);
         return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false), KvReader.Put);
     }
 
@@ -197,18 +195,18 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<KvResult<WriteReceipt>>> PutManyAsync(
         IReadOnlyList<BatchPut> puts, RequestOptions? options = null, CancellationToken cancellationToken = default) =>
-        Batch.RefusalOf(puts) is { } refusal
+        (Batch.RefusalOf(puts) ?? OrderErrors.RefusalOf(options)) is { } refusal
             ? Batch.Refused<WriteReceipt>(puts.Count, refusal)
-            : await BatchOf("put", options, puts.Select(put => BatchEntries.Of(put, _time.GetUtcNow(), Limits.ValueBytesMax)), KvReader.Put)
+            : await BatchOf("put", options, puts.Select(put => EntryOf(put, options?.Order)), KvReader.Put)
                 .RunAsync(index => PutAsync(puts[index].Key, puts[index].Put, options, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
 
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<KvResult<WriteReceipt>>> DeleteManyAsync(
         IReadOnlyList<BatchDelete> deletes, RequestOptions? options = null, CancellationToken cancellationToken = default) =>
-        Batch.RefusalOf(deletes) is { } refusal
+        (Batch.RefusalOf(deletes) ?? OrderErrors.RefusalOf(options)) is { } refusal
             ? Batch.Refused<WriteReceipt>(deletes.Count, refusal)
-            : await BatchOf("delete", options, deletes.Select(delete => BatchEntries.Of(delete.Key, delete.Context)), KvReader.Put)
+            : await BatchOf("delete", options, deletes.Select(delete => BatchEntries.Of(delete, options?.Order)), KvReader.Put)
                 .RunAsync(index => DeleteAsync(deletes[index].Key, deletes[index].Context, options, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
 
@@ -365,6 +363,8 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
         };
     }
 
+    private byte[]? EntryOf(BatchPut put, WriteOrder? order) => BatchEntries.Of(put, order, _time.GetUtcNow(), Limits.ValueBytesMax);
+
     private BatchCall<T> BatchOf<T>(string operation, RequestOptions? options, IEnumerable<byte[]?> entries, Func<JsonElement, T> read)
         where T : class
     {
@@ -374,6 +374,7 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
         {
             ContentType = "application/json",
             MayHedge = isRead,
+            Order = isRead || options is null ? WriteOrder.Concurrent : options.Order,
         };
         return new BatchCall<T>(_sender, _options, shape, [.. entries], read);
     }

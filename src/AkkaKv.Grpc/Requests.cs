@@ -23,7 +23,10 @@ internal static class Requests
             given.HasR ? given.R : null,
             given.HasW ? given.W : null,
             given.HasStrict ? given.Strict ? QuorumMode.Strict : QuorumMode.Sloppy : null,
-            DurationOf("timeout", given.Timeout));
+            DurationOf("timeout", given.Timeout))
+        {
+            Order = (WriteOrder)given.Order,
+        };
 
         // The library has computed the deadline with the system's clock.
         TimeSpan left = (context.Deadline - TimeProvider.System.GetUtcNow().UtcDateTime) * DeadlineShare;

@@ -48,15 +48,18 @@ internal static class ClientOperations
         .Returns(200, "A result for each operation.", OfKey).As(Operation.Json, ListOf([]));
 
     private static Operation Write(Operation write, KvQueryScope scope) => write
-        .Query(scope).With("header", KvHeaders.Context, "If-Match", "If-None-Match", KvHeaders.Id).Fails(409, 415, 507)
+        .Query(scope).With("header", KvHeaders.Context, OrderHeader.Name, "If-Match", "If-None-Match", KvHeaders.Id).Fails(409, 415, 507)
         .Returns(412, "The key has other values than expected. Nothing was written.", KvHeaders.Siblings, "ETag").AsProblem();
 
     private static void DescribeManyKeys(ApiDocument api)
     {
         api.Tag = "Many keys";
         OfBatch(api.Add("POST /batch/get", "batchGet", "Read several keys"), "BatchRead", "");
-        OfBatch(api.Add("POST /batch/put", "batchPut", "Write several keys"), "BatchWrite", ",\"value\":\"red\"");
-        OfBatch(api.Add("POST /batch/delete", "batchDelete", "Delete several keys"), "BatchWrite", "");
+        OfBatch(
+            api.Add("POST /batch/put", "batchPut", "Write several keys").With("header", OrderHeader.Name),
+            "BatchWrite",
+            ",\"value\":\"red\"");
+        OfBatch(api.Add("POST /batch/delete", "batchDelete", "Delete several keys").With("header", OrderHeader.Name), "BatchWrite", "");
         api.Add("POST /strong", "executeStrong", "Run steps on strong keys and locks").With("query", "timeout").Fails(409, 507)
             .Takes(StrongJson.Plain.StrongRequestBody, """{"bucket":"strong:b","steps":[{"op":"put","key":"k","value":"v"}]}""")
             .Returns(StrongJson.Plain.StrongResultBody)

@@ -27,8 +27,11 @@ internal static class Parameters
         KvHeaders.Quorum => Of(Text(), "As in `n=3 w=2 got=2 overlapping=true`."),
         KvHeaders.Siblings => Of(Number(0, int.MaxValue), "The number of the key's concurrent values."),
         KvHeaders.WrittenAt => Of(Text("date-time"), "By the clock of the node that wrote the value."),
+        OrderHeader.Name => Of(
+            OneOf(EnumText.All<WriteOrder>()),
+            "`replace` replaces all values, in turn with other writes. `if-unchanged` does so only if the context is still current."),
         "ETag" => Of(Text(), "The value's tag in quotes; for several values, a hash of their tags."),
-        "If-Match" => Of(Text(), "An ETag that the key must have, or `*` for any. It is compare-and-swap only in a strong bucket."),
+        "If-Match" => Of(Text(), "An ETag that the key must have, or `*` for any. While writes are ordered, it is compare-and-swap."),
         "If-None-Match" => Of(Text(), "An ETag that the key must not have, or `*` for any."),
         "Last-Event-ID" => Of(Text(), "Replaces `cursor`."),
         "Retry-After" => Of(Number(0, int.MaxValue), "The seconds until a retry may succeed."),

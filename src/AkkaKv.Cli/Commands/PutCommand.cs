@@ -24,7 +24,7 @@ internal sealed class PutCommand(Terminal terminal, ConnectionFlags connection)
     };
     private readonly Option<bool> _replace = new("--replace")
     {
-        Description = "Reads the context first, so that the new value replaces the existing ones.",
+        Description = "Replaces all values of the key, in turn with other such writes.",
     };
     private readonly Option<bool> _lww = new("--lww")
     {

@@ -59,7 +59,7 @@ public sealed record AkkaKvClientOptions
     /// <summary>
     /// Repeats a write with an unknown outcome. Off by default: if the first write did take effect, a repeated put
     /// adds a sibling with the same bytes. <see cref="AkkaKvClient.ReplaceAsync"/> avoids that by reading
-    /// the context again before it repeats.
+    /// the context again before it repeats. A repeated <see cref="Api.WriteOrder.Replace"/> also replaces a write between the two.
     /// </summary>
     public bool RetryIndeterminate { get; init; }
 

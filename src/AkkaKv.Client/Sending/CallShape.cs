@@ -1,4 +1,5 @@
 using System.Net;
+using AkkaKv.Api;
 
 namespace AkkaKv.Client.Sending;
 
@@ -21,6 +22,10 @@ internal sealed record CallShape(
     public ReadOnlyMemory<byte>? Body { get; init; }
 
     public string? ContentType { get; init; }
+
+    public WriteOrder Order { get; init; }
+
+    public string? IfNoneMatch { get; init; }
 
     /// <summary>For telemetry, where the path does not name it.</summary>
     public string? Bucket { get; init; }

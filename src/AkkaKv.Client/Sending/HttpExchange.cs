@@ -111,6 +111,10 @@ internal sealed class HttpExchange(AkkaKvClientOptions options, TimeProvider tim
             if (shape.ContentType is { } type)
                 request.Content.Headers.TryAddWithoutValidation("Content-Type", type);
         }
+        if (shape.Order != WriteOrder.Concurrent)
+            request.Headers.TryAddWithoutValidation(OrderHeader.Name, EnumText.Of(shape.Order));
+        if (shape.IfNoneMatch is { } tag)
+            request.Headers.TryAddWithoutValidation("If-None-Match", tag);
         if (shape.Context is { } context)
             request.Headers.TryAddWithoutValidation(HeaderNames.Context, context);
         if (shape.ExpiresAt is { } expiry)

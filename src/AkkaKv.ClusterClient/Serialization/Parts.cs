@@ -27,7 +27,7 @@ internal static class Parts
     {
         if (options == RequestOptions.Default)
             return null;
-        var proto = new V1.Options();
+        var proto = new V1.Options { Order = (int)options.Order };
         if (options.N is { } n)
             proto.N = n;
         if (options.R is { } r)
@@ -46,7 +46,10 @@ internal static class Parts
         options.HasR ? options.R : null,
         options.HasW ? options.W : null,
         options.HasStrict ? options.Strict ? QuorumMode.Strict : QuorumMode.Sloppy : null,
-        options.HasTimeoutMillis ? SpanOf(options.TimeoutMillis) : null);
+        options.HasTimeoutMillis ? SpanOf(options.TimeoutMillis) : null)
+    {
+        Order = (WriteOrder)options.Order,
+    };
 
     public static V1.Quorum? ToProto(QuorumReport? quorum) => quorum is null ? null : new V1.Quorum
     {

@@ -139,6 +139,8 @@ public abstract class NodeService : IAkkaKvNode
     {
         Require(key);
         ArgumentNullException.ThrowIfNull(put);
+        if (OrderErrors.RefusalOf(options) is { } undefined)
+            return new(undefined);
         if (StrongNames.IsStrong(key.Bucket))
             return StrongKeys.WriteAsync(_strong, key, put, put.Context, options, cancellationToken);
         if (ContentTypes.IsStructured(put.ContentType) && _runtime.PeerWithoutStructures is { } older)
@@ -162,6 +164,8 @@ public abstract class NodeService : IAkkaKvNode
         EntryKey key, CausalContext? context = null, RequestOptions? options = null, CancellationToken cancellationToken = default)
     {
         Require(key);
+        if (OrderErrors.RefusalOf(options) is { } undefined)
+            return new(undefined);
         if (StrongNames.IsStrong(key.Bucket))
             return StrongKeys.WriteAsync(_strong, key, put: null, context, options, cancellationToken);
         return WriteAsync(

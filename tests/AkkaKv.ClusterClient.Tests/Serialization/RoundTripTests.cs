@@ -27,6 +27,25 @@ public sealed class RoundTripTests() : TestKit(Settings)
         MessageText.Of((IKvMessage)read).ShouldBe(MessageText.Of(message));
     }
 
+    [Theory]
+    [InlineData(WriteOrder.Concurrent, null)]
+    [InlineData(WriteOrder.Replace, true)]
+    [InlineData(WriteOrder.IfUnchanged, null)]
+    [InlineData((WriteOrder)7, null)]
+    public void A_write_keeps_its_order(WriteOrder order, bool? lastWriteWins)
+    {
+        var serializer = new KvSerializer((ExtendedActorSystem)Sys);
+        var options = new RequestOptions { Order = order };
+        var delete = new KvDelete("b", "k") { Options = options };
+
+        var put = (KvPut)Copy(new KvPut("b", "k", new byte[1]) { Options = options });
+
+        (put.Options, put.Put.LastWriteWins).ShouldBe((options, lastWriteWins));
+        Copy(delete).ShouldBe(delete);
+
+        object Copy(IKvMessage message) => serializer.FromBinary(serializer.ToBinary(message), serializer.Manifest(message));
+    }
+
     [Fact]
     public void Every_kind_of_message_is_tested() =>
         KvMessageKinds.Names.Except(AllMessages.Named.Values.Select(new KvSerializer((ExtendedActorSystem)Sys).Manifest)).ShouldBeEmpty();
