@@ -2,10 +2,8 @@ namespace AkkaKv.Api;
 
 /// <summary>Writes that are sent only if a read finds the expected values.</summary>
 /// <remarks>
-/// This is not compare-and-swap: the read and the write are two requests, each with the timeout of the options. Two writers that both
-/// pass their check both succeed, and their values are concurrent. The write replaces the values that were read, unless it has a
-/// context of its own.
-/// In a strong bucket the context is a condition, so there only one of two such writers succeeds.
+/// This is compare-and-swap in a strong bucket, and in any other while its writes can be ordered: see <see cref="WriteOrder"/>. Otherwise
+/// two writers may both pass their check, and their values are concurrent. Each read and each write has the timeout of the options.
 /// </remarks>
 public static class ConditionalWrites
 {
@@ -26,11 +24,7 @@ public static class ConditionalWrites
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(put);
-        var read = await MatchAsync(store, key, tags, options, cancellationToken).ConfigureAwait(false);
-        if (!read.TryGetValue(out EntrySnapshot? entry, out KvError? error))
-            return error;
-        return await store.PutAsync(key, put with { Context = put.Context ?? entry.Context }, options, cancellationToken)
-            .ConfigureAwait(false);
+        return await WriteAsync(store, key, put, tags, options ?? RequestOptions.Default, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Like <see cref="PutIfReadMatchesAsync"/>, for a delete.</summary>
@@ -39,28 +33,24 @@ public static class ConditionalWrites
         EntryKey key,
         IReadOnlyCollection<string> tags,
         RequestOptions? options = null,
-        CancellationToken cancellationToken = default)
-    {
-        var read = await MatchAsync(store, key, tags, options, cancellationToken).ConfigureAwait(false);
-        if (!read.TryGetValue(out EntrySnapshot? entry, out KvError? error))
-            return error;
-        return entry.Found
-            ? await store.DeleteAsync(key, entry.Context, options, cancellationToken).ConfigureAwait(false)
-            : NothingDeleted(entry);
-    }
+        CancellationToken cancellationToken = default) =>
+        await WriteAsync(store, key, put: null, tags, options ?? RequestOptions.Default, cancellationToken).ConfigureAwait(false);
 
-    /// <summary>The receipt for a key without a value. A delete might have no context, and would remove a value written since.</summary>
-    internal static WriteReceipt NothingDeleted(EntrySnapshot read) => new(Tag: null, read.Context, Siblings: 0, Quorum: null);
-
-    private static async ValueTask<KvResult<EntrySnapshot>> MatchAsync(
-        IKeyValueStore store, EntryKey key, IReadOnlyCollection<string> tags, RequestOptions? options, CancellationToken cancellation)
+    private static ValueTask<KvResult<WriteReceipt>> WriteAsync(
+        IKeyValueStore store, EntryKey key, PutRequest? put, IReadOnlyCollection<string> tags, RequestOptions options,
+        CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(tags);
-        RequestOptions summary = (options ?? RequestOptions.Default) with { WithoutValues = true, WithoutContext = false };
-        var read = await store.GetAsync(key, summary, cancellation).ConfigureAwait(false);
-        if (read.ValueOrDefault is not { } entry)
-            return read;
-        bool matches = entry.Siblings.Select(static sibling => sibling.Tag).ToHashSet(StringComparer.Ordinal).SetEquals(tags);
-        return matches ? read : RequestErrors.PreconditionFailed(entry.Siblings);
+        var write = new CheckedWrite(key, put?.Context, options)
+        {
+            Holds = found => found.Select(static sibling => sibling.Tag).ToHashSet(StringComparer.Ordinal).SetEquals(tags),
+            NamesValues = true,
+            IsDelete = put is null,
+        };
+        return write.RunAsync(
+            () => store.GetAsync(key, options with { WithoutValues = true, WithoutContext = false }, cancellation),
+            (context, order) => put is null
+                ? store.DeleteAsync(key, context, options with { Order = order }, cancellation)
+                : store.PutAsync(key, put with { Context = context }, options with { Order = order }, cancellation));
     }
 }

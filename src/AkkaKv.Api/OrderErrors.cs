@@ -28,6 +28,11 @@ internal static class OrderErrors
         Retryable: true,
         Nodes: [primary]);
 
+    public static KvError Contended(int attempts) => new(
+        KvErrorCode.Busy,
+        $"The condition held {attempts} times, but each time another write of the key came first. Nothing was changed. Retry.",
+        Retryable: true);
+
     public static KvError Changed() =>
         new(KvErrorCode.PreconditionFailed, "The key has changed since it was read. Nothing was written. Read it again.");
 }

@@ -45,18 +45,14 @@ internal sealed class KvWrites(
         try
         {
             bool isStrong = StrongNames.IsStrong(key.Bucket);
-            if (condition is not null && !isStrong)
-            {
-                if (await MatchAsync(context, key, condition, query.Options) is not { } read)
-                    return;
-                seen ??= read.Context;
-            }
 
             var put = new PutRequest(body.Bytes, context.Request.ContentType, seen, expiry, query.LastWriteWins) { WrittenAt = writtenAt };
             if (!StructuredBodies.Adapt(context.Request, query, put).TryGetValue(out PutRequest? adapted, out KvError? malformed))
                 await ProblemWriter.WriteAsync(context, Problems.Of(malformed));
             else if (isStrong)
                 await Strong.WriteAsync(context, key, adapted, seen, condition, query.Options);
+            else if (condition is not null)
+                await WriteIfAsync(context, key, adapted, condition.WriteOf(key, seen, query.Options, isDelete: false), query.Options);
             else
                 await AnswerAsync(context, await StoreAsync(key, adapted, query.Options, TokenOf(context, adapted)), tagged: true);
             refusals.Apply(context, body.Bytes.Length);
@@ -83,37 +79,28 @@ internal sealed class KvWrites(
 
         if (condition is not null)
         {
-            if (await MatchAsync(context, key, condition, query.Options) is not { } read)
-                return;
-            if (!read.Found)
-            {
-                await AnswerAsync(context, ConditionalWrites.NothingDeleted(read), tagged: false);
-                return;
-            }
-
-            seen ??= read.Context;
+            await WriteIfAsync(context, key, put: null, condition.WriteOf(key, seen, query.Options, isDelete: true), query.Options);
+            return;
         }
 
         await AnswerAsync(context, await store.DeleteAsync(key, seen, query.Options, context.RequestAborted), tagged: false);
     }
 
-    /// <summary>Reads the key of a conditional write. Null when the write must not follow; then the response has been written.</summary>
-    private async Task<EntrySnapshot?> MatchAsync(HttpContext context, EntryKey key, WriteCondition condition, RequestOptions options)
+    private async Task WriteIfAsync(HttpContext context, EntryKey key, PutRequest? put, CheckedWrite write, RequestOptions options)
     {
-        KvResult<EntrySnapshot> read = await reads.SummaryAsync(key, options, StreamBudget.TokenOfLargeWork(context));
-        if (read.TryGetValue(out EntrySnapshot? entry, out KvError? error))
+        KvResult<WriteReceipt> result = await write.RunAsync(
+            () => reads.SummaryAsync(key, options, StreamBudget.TokenOfLargeWork(context)),
+            async (seen, order) => put is null
+                ? await store.DeleteAsync(key, seen, options with { Order = order }, context.RequestAborted)
+                : await StoreAsync(key, put with { Context = seen }, options with { Order = order }, TokenOf(context, put)));
+        if (write.Mismatch is { } found)
         {
-            if (condition.HoldsFor(entry.Siblings))
-                return entry;
-            error = RequestErrors.PreconditionFailed(entry.Siblings);
-            context.Response.Headers[KvHeaders.Siblings] = QuorumText.OfCount(entry.Siblings.Count);
-            if (entry.Found)
-                context.Response.Headers.ETag = EntityTags.Of(entry.Siblings);
+            context.Response.Headers[KvHeaders.Siblings] = QuorumText.OfCount(found.Count);
+            if (found.Count > 0)
+                context.Response.Headers.ETag = EntityTags.Of(found);
         }
 
-        await ProblemWriter.WriteAsync(context, Problems.Of(error));
-        refusals.Apply(context);
-        return null;
+        await AnswerAsync(context, result, tagged: put is not null);
     }
 
     /// <summary>Writes a value within the window of large writes.</summary>

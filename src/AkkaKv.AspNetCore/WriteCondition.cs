@@ -20,6 +20,14 @@ internal sealed record WriteCondition(IList<EntityTagHeaderValue>? IfMatch, ILis
         return null;
     }
 
+    /// <summary>A write to an ordinary bucket under this condition.</summary>
+    public CheckedWrite WriteOf(EntryKey key, CausalContext? seen, RequestOptions options, bool isDelete) => new(key, seen, options)
+    {
+        Holds = HoldsFor,
+        NamesValues = IfMatch is not null && !IfMatch.Contains(EntityTagHeaderValue.Any),
+        IsDelete = isDelete,
+    };
+
     /// <summary>Whether a key with these values may be written.</summary>
     public bool HoldsFor(IReadOnlyList<Sibling> siblings)
     {

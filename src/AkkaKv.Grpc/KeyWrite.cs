@@ -28,22 +28,18 @@ internal sealed record KeyWrite(EntryKey Key, PutRequest? Put, CausalContext? Se
 
     private async Task<KvResult<WriteReceipt>> WriteAsync(V1.Options? given, ServerCallContext context)
     {
-        (CallState call, CausalContext? seen) = (CallState.Of(context), Seen);
-        if (Condition is not null)
-        {
-            var reads = new LargeReads(call.Node, call.Gate.Responses);
-            EntrySnapshot read = (await reads.SummaryAsync(Key, Requests.OptionsOf(given, context), CancellationToken.None)).OrThrow();
-            if (!Condition.HoldsFor(read.Siblings))
-                return RequestErrors.PreconditionFailed(read.Siblings);
-            if (Put is null && !read.Found)
-                return ConditionalWrites.NothingDeleted(read);
-            seen ??= read.Context;
-        }
+        (CallState call, RequestOptions options) = (CallState.Of(context), Requests.OptionsOf(given, context));
+        if (Condition is null)
+            return await SendAsync(call, Seen, options);
 
-        // The write has the time that the read has left.
-        RequestOptions options = Requests.OptionsOf(given, context);
-        return Put is null
-            ? await call.Node.DeleteAsync(Key, seen, options, CancellationToken.None)
-            : await call.Entries.Writes.StoreAsync(Key, Put with { Context = seen }, options, CancellationToken.None);
+        // Each step has the time that the ones before it have left.
+        var reads = new LargeReads(call.Node, call.Gate.Responses);
+        return await Condition.WriteOf(Key, Seen, options, isDelete: Put is null).RunAsync(
+            () => reads.SummaryAsync(Key, Requests.OptionsOf(given, context), CancellationToken.None),
+            (seen, order) => SendAsync(call, seen, Requests.OptionsOf(given, context) with { Order = order }));
     }
+
+    private async ValueTask<KvResult<WriteReceipt>> SendAsync(CallState call, CausalContext? seen, RequestOptions options) => Put is null
+        ? await call.Node.DeleteAsync(Key, seen, options, CancellationToken.None)
+        : await call.Entries.Writes.StoreAsync(Key, Put with { Context = seen }, options, CancellationToken.None);
 }

@@ -45,7 +45,7 @@ public sealed class ConditionTests
     }
 
     [Fact]
-    public async Task A_value_that_is_written_after_the_check_survives()
+    public async Task Without_an_order_a_value_that_is_written_after_the_check_survives()
     {
         await using var server = await TestServer.StartAsync();
         await server.PutAsync(Key, "old");
@@ -67,6 +67,28 @@ public sealed class ConditionTests
         ((int)(await server.SendAsync("DELETE", Key, null, ("If-None-Match", "*"))).StatusCode).ShouldBe(204);
 
         (await (await server.GetAsync(Key)).ProblemAsync(404, "not-found")).GetProperty("deleted").GetBoolean().ShouldBeFalse();
+    }
+
+    [Theory]
+    [InlineData(KvOutcome.NotAttempted, KvErrorCode.Busy, 16)]
+    [InlineData(KvOutcome.Indeterminate, KvErrorCode.PreconditionFailed, 1)]
+    public async Task Only_a_write_without_an_effect_is_repeated_up_to_a_limit(KvOutcome outcome, KvErrorCode code, int attempts)
+    {
+        int reads = 0;
+        CheckedWrite write = new(EntryKey.FromText("b", "k"), own: null, RequestOptions.Default)
+        {
+            Holds = _ => true, NamesValues = false, IsDelete = false,
+        };
+
+        KvResult<WriteReceipt> result = await write.RunAsync(
+            () =>
+            {
+                reads++;
+                return new(new EntrySnapshot([], Context: null, Quorum: null));
+            },
+            (_, _) => new(OrderErrors.Changed() with { Outcome = outcome }));
+
+        (result.Error!.Code, result.Error.Outcome, reads).ShouldBe((code, outcome, attempts));
     }
 
     [Fact]
