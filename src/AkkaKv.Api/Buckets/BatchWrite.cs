@@ -1,6 +1,6 @@
 namespace AkkaKv.Api.Buckets;
 
-/// <summary>Puts or deletes for many keys of one bucket: each batch reads the contexts, and writes with them.</summary>
+/// <summary>Puts or deletes for many keys of one bucket: each batch may read the contexts, and writes with them.</summary>
 internal sealed class BatchWrite<TWrite>(
     IKeyValueStore store,
     RequestOptions? options,
@@ -8,6 +8,8 @@ internal sealed class BatchWrite<TWrite>(
     Func<IReadOnlyList<TWrite>, RequestOptions?, CancellationToken, ValueTask<IReadOnlyList<KvResult<WriteReceipt>>>> send)
 {
     private readonly Dictionary<string, KvError> _errors = new(StringComparer.Ordinal);
+
+    public required bool ReadsContexts { get; init; }
 
     public async ValueTask RunAsync(IReadOnlyCollection<EntryKey> keys, CancellationToken cancellation)
     {
@@ -27,9 +29,9 @@ internal sealed class BatchWrite<TWrite>(
     private async ValueTask WriteAsync(EntryKey[] batch, CancellationToken cancellation)
     {
         RequestOptions withoutValues = (options ?? RequestOptions.Default) with { WithoutValues = true };
-        IReadOnlyList<KvResult<EntrySnapshot>>? reads = StrongNames.IsStrong(batch[0].Bucket)
-            ? null
-            : await store.GetManyAsync(batch, withoutValues, cancellation).ConfigureAwait(false);
+        IReadOnlyList<KvResult<EntrySnapshot>>? reads = ReadsContexts
+            ? await store.GetManyAsync(batch, withoutValues, cancellation).ConfigureAwait(false)
+            : null;
         for (int at = 0; at < batch.Length; at++)
             Record(batch[at], reads?[at].Error);
 

@@ -9,12 +9,13 @@ public sealed record BucketOptions<T>
     public IValueSerializer<T>? Serializer { get; init; }
 
     /// <summary>Merges concurrent values. Default: none, so reading the value of a key with different siblings throws.</summary>
+    /// <remarks>Without one, or with <see cref="ConflictResolver.LastWriteWins{T}"/>, writes are ordered.</remarks>
     public IConflictResolver<T>? Resolver { get; init; }
 
     /// <summary>The time after its last write at which a value expires; more than zero. Default: never.</summary>
     public TimeSpan? TimeToLive { get; init; }
 
-    /// <summary>The quorums and the timeout of reads and writes. Default: those of the cluster.</summary>
+    /// <summary>The quorums and the timeout of reads and writes. Default: those of the cluster. The bucket chooses the order.</summary>
     public RequestOptions? Requests { get; init; }
 
     /// <summary>The most attempts of a write that conflicts with others. The pauses between 50 attempts take about ten seconds.</summary>

@@ -22,8 +22,15 @@ public static class ConflictResolver
     }
 
     /// <summary>Takes the latest value by the nodes' wall clocks. The next write discards the others.</summary>
-    public static IConflictResolver<T> LastWriteWins<T>() =>
-        new FunctionResolver<T>(static siblings => siblings.OrderBy(static sibling => sibling.WrittenAt).Last().Value);
+    /// <remarks>It merges nothing, so the writes of its bucket are ordered.</remarks>
+    public static IConflictResolver<T> LastWriteWins<T>() => new LatestResolver<T>();
+
+    internal static bool Merges<T>(IConflictResolver<T>? resolver) => resolver is not (null or LatestResolver<T>);
+
+    private sealed class LatestResolver<T> : IConflictResolver<T>
+    {
+        public T Resolve(IReadOnlyList<Sibling<T>> siblings) => siblings.OrderBy(static sibling => sibling.WrittenAt).Last().Value;
+    }
 
     private sealed class FunctionResolver<T>(Func<IReadOnlyList<Sibling<T>>, T> resolve) : IConflictResolver<T>
     {

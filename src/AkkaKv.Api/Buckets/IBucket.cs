@@ -16,7 +16,7 @@ public interface IBucket<T>
     /// <summary>Reads a key with all its concurrent values.</summary>
     ValueTask<Entry<T>> GetEntryAsync(string key, CancellationToken cancellationToken = default);
 
-    /// <summary>Replaces the key's values. In an ordinary bucket it reads their context first, and a concurrent write is kept.</summary>
+    /// <summary>Replaces the key's values, in turn with other writes. With a merging resolver, a concurrent write is kept.</summary>
     ValueTask PutAsync(string key, T value, CancellationToken cancellationToken = default);
 
     /// <summary>Replaces the key's values by one that expires after a time of more than zero.</summary>
@@ -28,7 +28,8 @@ public interface IBucket<T>
 
     /// <summary>Reads a key, resolves its siblings, and replaces them by the function's result. After a conflict it starts again.</summary>
     /// <remarks>
-    /// This is atomic only in a strong bucket. In any other, concurrent updates become siblings for the resolver.
+    /// This is atomic in a strong bucket, and in any other while its writes are ordered: see <see cref="WriteOrder"/>. Otherwise, and with
+    /// a merging resolver, concurrent updates become siblings.
     /// Without a <see cref="BucketOptions{T}.TimeToLive"/> the value keeps its expiry.
     /// </remarks>
     /// <param name="key">The key.</param>

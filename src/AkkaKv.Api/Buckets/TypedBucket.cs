@@ -9,8 +9,14 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
     private const int PauseMillisMax = 500;
 
     private readonly IValueSerializer<T> _serializer = options.Serializer ?? ValueSerializer.DefaultOf<T>();
+    private readonly RequestOptions _concurrent = WritesOf(options, WriteOrder.Concurrent);
+    private readonly RequestOptions _replacing = WritesOf(options, WriteOrder.Replace);
+    private readonly RequestOptions _updating = WritesOf(options, WriteOrder.IfUnchanged);
 
     public string Name => name;
+
+    // An ordered or strong write replaces all values without one.
+    private bool NeedsContext => _replacing.Order == WriteOrder.Concurrent && !StrongNames.IsStrong(name);
 
     public async ValueTask<T?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         (await GetEntryAsync(key, cancellationToken).ConfigureAwait(false)).Value;
@@ -34,7 +40,7 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
     {
         EntryKey key = KeyOf(entry);
         PutRequest put = PutOf(BytesOf(value), entry.Snapshot.Context, options.TimeToLive);
-        _ = (await client.PutAsync(key, put, options.Requests, cancellationToken).ConfigureAwait(false)).Value;
+        _ = (await client.PutAsync(key, put, _concurrent, cancellationToken).ConfigureAwait(false)).Value;
     }
 
     public async ValueTask<T> UpdateAsync(string key, Func<T?, T> update, CancellationToken cancellationToken = default)
@@ -47,7 +53,7 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
             PutRequest put = PutOf(BytesOf(value), entry.Snapshot.Context, options.TimeToLive);
             if (put.ExpiresAt is null && entry.ExpiresAt is { } expiry)
                 put = put with { ExpiresAt = expiry, HasStoredExpiry = true };
-            if (await TryPutAsync(entry.StoredKey, put, attempt, cancellationToken).ConfigureAwait(false))
+            if (await TryPutAsync(entry.StoredKey, put, _updating, attempt, cancellationToken).ConfigureAwait(false))
                 return value;
         }
     }
@@ -56,7 +62,7 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
     {
         EntryKey stored = KeyOf(key);
         CausalContext? context = await ContextOfAsync(stored, cancellationToken).ConfigureAwait(false);
-        await DeleteAsync(stored, context, cancellationToken).ConfigureAwait(false);
+        await DeleteAsync(stored, context, _replacing, cancellationToken).ConfigureAwait(false);
     }
 
     public ValueTask DeleteAsync(Entry<T> entry, CancellationToken cancellationToken = default)
@@ -64,7 +70,7 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
         EntryKey key = KeyOf(entry);
 
         // Without a context, a delete would remove values that were written after the read.
-        return entry.Snapshot.Context is { } context ? DeleteAsync(key, context, cancellationToken) : default;
+        return entry.Snapshot.Context is { } context ? DeleteAsync(key, context, _concurrent, cancellationToken) : default;
     }
 
     public IAsyncEnumerable<Entry<T>> GetManyAsync(IEnumerable<string> keys, CancellationToken cancellationToken = default) =>
@@ -73,14 +79,23 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
     public ValueTask PutManyAsync(IEnumerable<KeyValuePair<string, T>> values, CancellationToken cancellationToken = default)
     {
         Dictionary<EntryKey, ReadOnlyMemory<byte>> bytes = values.ToDictionary(pair => KeyOf(pair.Key), pair => BytesOf(pair.Value));
-        return new BatchWrite<BatchPut>(
-                client, options.Requests, (key, context) => new(key, PutOf(bytes[key], context, options.TimeToLive)), client.PutManyAsync)
-            .RunAsync(bytes.Keys, cancellationToken);
+        var write = new BatchWrite<BatchPut>(
+            client, _replacing, (key, context) => new(key, PutOf(bytes[key], context, options.TimeToLive)), client.PutManyAsync)
+        {
+            ReadsContexts = NeedsContext,
+        };
+        return write.RunAsync(bytes.Keys, cancellationToken);
     }
 
-    public ValueTask DeleteManyAsync(IEnumerable<string> keys, CancellationToken cancellationToken = default) =>
-        new BatchWrite<BatchDelete>(client, options.Requests, static (key, context) => new(key, context), client.DeleteManyAsync)
-            .RunAsync([.. keys.Select(KeyOf).Distinct()], cancellationToken);
+    public ValueTask DeleteManyAsync(IEnumerable<string> keys, CancellationToken cancellationToken = default)
+    {
+        // Without the contexts, a node that ignores the order would leave the values that its own replica has missed.
+        var write = new BatchWrite<BatchDelete>(client, _replacing, static (key, context) => new(key, context), client.DeleteManyAsync)
+        {
+            ReadsContexts = !StrongNames.IsStrong(name),
+        };
+        return write.RunAsync([.. keys.Select(KeyOf).Distinct()], cancellationToken);
+    }
 
     public async IAsyncEnumerable<string> KeysAsync(
         string prefix = "", [EnumeratorCancellation] CancellationToken cancellationToken = default)
@@ -120,6 +135,11 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
         }
     }
 
+    private static RequestOptions WritesOf(BucketOptions<T> bucket, WriteOrder order) => (bucket.Requests ?? RequestOptions.Default) with
+    {
+        Order = ConflictResolver.Merges(bucket.Resolver) ? WriteOrder.Concurrent : order,
+    };
+
     private async IAsyncEnumerable<Entry<T>> ReadAsync(IEnumerable<EntryKey> keys, [EnumeratorCancellation] CancellationToken cancellation)
     {
         foreach (EntryKey[] batch in keys.Chunk(Batch.KeysMax))
@@ -135,15 +155,16 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
         for (int attempt = 1; ; attempt++)
         {
             CausalContext? context = await ContextOfAsync(key, cancellation).ConfigureAwait(false);
-            if (await TryPutAsync(key, PutOf(bytes, context, timeToLive), attempt, cancellation).ConfigureAwait(false))
+            if (await TryPutAsync(key, PutOf(bytes, context, timeToLive), _replacing, attempt, cancellation).ConfigureAwait(false))
                 return;
         }
     }
 
     /// <returns>False after a conflict and a pause: the caller must read again.</returns>
-    private async ValueTask<bool> TryPutAsync(EntryKey key, PutRequest put, int attempt, CancellationToken cancellation)
+    private async ValueTask<bool> TryPutAsync(
+        EntryKey key, PutRequest put, RequestOptions write, int attempt, CancellationToken cancellation)
     {
-        if ((await client.PutAsync(key, put, options.Requests, cancellation).ConfigureAwait(false)).Error is not { } error)
+        if ((await client.PutAsync(key, put, write, cancellation).ConfigureAwait(false)).Error is not { } error)
             return true;
         bool hasExpired = error.Code == KvErrorCode.InvalidMetadata && put.HasStoredExpiry;
         bool isConflict = hasExpired || error.Code is KvErrorCode.PreconditionFailed or KvErrorCode.TooManySiblings;
@@ -158,13 +179,12 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
         return false;
     }
 
-    private async ValueTask DeleteAsync(EntryKey key, CausalContext? context, CancellationToken cancellation) =>
-        _ = (await client.DeleteAsync(key, context, options.Requests, cancellation).ConfigureAwait(false)).Value;
+    private async ValueTask DeleteAsync(EntryKey key, CausalContext? context, RequestOptions write, CancellationToken cancellation) =>
+        _ = (await client.DeleteAsync(key, context, write, cancellation).ConfigureAwait(false)).Value;
 
     private async ValueTask<CausalContext?> ContextOfAsync(EntryKey key, CancellationToken cancellation)
     {
-        // In a strong bucket a write without a context replaces the value.
-        if (StrongNames.IsStrong(name))
+        if (!NeedsContext)
             return null;
         KvResult<EntrySummary> head = await client.HeadAsync(key, options.Requests, cancellation).ConfigureAwait(false);
 
