@@ -44,7 +44,7 @@ public sealed record KvPut(EntryKey Key, PutRequest Put) : IKvKeyRequest
     public RequestOptions Options { get; init; } = RequestOptions.Default;
 
     /// <summary>
-    /// How long the value is visible, counted by the gateway's clock from the arrival of the message. Replaces
+    /// How long the value is visible, counted by the gateway's clock from the start of the write. Replaces
     /// <see cref="PutRequest.ExpiresAt"/>; null leaves that as it is.
     /// </summary>
     public TimeSpan? TimeToLive { get; init; }

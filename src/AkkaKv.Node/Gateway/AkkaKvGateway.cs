@@ -6,7 +6,7 @@ namespace AkkaKv.Node.Gateway;
 
 /// <summary>
 /// Answers requests of actors: of this system, of others, and of programs outside through the cluster client. Each request is
-/// answered to its sender.
+/// answered to its sender. Those of one sender for one key run in their order.
 /// </summary>
 public sealed class AkkaKvGateway : UntypedActor
 {

@@ -18,20 +18,27 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
 
     private readonly RequestGate _gate = RequestGate.Of(node);
     private readonly LargeReads _largeReads = new(node, RequestGate.Of(node).Responses);
+    private readonly SenderQueues _queues = new(node, TimeProvider.System);
 
     /// <summary>Sends the response to the request's sender, now or when the node has it.</summary>
     /// <returns>False when the message is not a request.</returns>
     public bool TryAnswer(object message, IActorRef sender, IActorRef replier)
     {
+        SenderTurn turn;
         switch (message)
         {
-            case KvGet get: _ = AnswerAsync(Start("get"), GetAsync(get), sender, replier, KvGetResponse.Failed); return true;
+            case KvGet get:
+                turn = new SenderTurn(sender, get.Key);
+                _ = AnswerAsync(Start("get"), GetAsync(get, turn), sender, replier, KvGetResponse.Failed, turn);
+                return true;
             case KvPut put:
+                turn = new SenderTurn(sender, put.Key);
                 string operation = put.Put?.ContentType == ContentTypes.Update ? "update" : "put";
-                _ = AnswerAsync(Start(operation), PutAsync(put), sender, replier, KvWriteResponse.Failed);
+                _ = AnswerAsync(Start(operation), PutAsync(put, turn), sender, replier, KvWriteResponse.Failed, turn);
                 return true;
             case KvDelete delete:
-                _ = AnswerAsync(Start("delete"), DeleteAsync(delete), sender, replier, KvWriteResponse.Failed);
+                turn = new SenderTurn(sender, delete.Key);
+                _ = AnswerAsync(Start("delete"), DeleteAsync(delete, turn), sender, replier, KvWriteResponse.Failed, turn);
                 return true;
             case KvNextIds ids: _ = AnswerAsync(Start("ids"), NextIdsAsync(ids), sender, replier, KvIdsResponse.Failed); return true;
             case KvLeaseWorker lease:
@@ -51,8 +58,8 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
 
     private RequestTimer Start(string operation) => _gate.Metrics.Start("akka", operation);
 
-    private static async Task AnswerAsync<T>(
-        RequestTimer timer, ValueTask<T> answer, IActorRef sender, IActorRef replier, Func<KvError, T> failed)
+    private async Task AnswerAsync<T>(
+        RequestTimer timer, ValueTask<T> answer, IActorRef sender, IActorRef replier, Func<KvError, T> failed, SenderTurn? turn = null)
         where T : IKvMessage
     {
         T response;
@@ -67,16 +74,23 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
             response = failed(ErrorOf(cause));
         }
 
-        timer.Stop(RequestFailure.Of(
-            (response as KvGetResponse)?.Error ?? (response as KvWriteResponse)?.Error ?? (response as KvIdsResponse)?.Error));
-        sender.Tell(response, replier);
+        KvError? error = (response as KvGetResponse)?.Error ?? (response as KvWriteResponse)?.Error ?? (response as KvIdsResponse)?.Error;
+        try
+        {
+            timer.Stop(RequestFailure.Of(error));
+            sender.Tell(response, replier);
+        }
+        finally
+        {
+            _queues.End(turn, error);
+        }
     }
 
     // Akka does not report when a response has left, so its bytes count only while they are read.
-    private async ValueTask<KvGetResponse> GetAsync(KvGet get)
+    private async ValueTask<KvGetResponse> GetAsync(KvGet get, SenderTurn turn)
     {
         using ResponseLease lease = _gate.Responses.Open();
-        KvResult<EntrySnapshot> result = await AdmitAsync(bytes: 0, () => ReadAsync(get, lease));
+        KvResult<EntrySnapshot> result = await AdmitAsync(bytes: 0, () => _queues.RunAsync(turn, get.Options, () => ReadAsync(get, lease)));
         if (result.TryGetValue(out EntrySnapshot? entry, out KvError? error))
             return new KvGetResponse(entry.Siblings, entry.Context, entry.Quorum).LimitedTo(get.ValueBytesMax);
         return error.Code == KvErrorCode.ObjectTooLarge && get.ValueBytesMax is { } valueBytesMax
@@ -108,15 +122,17 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
         return bytes > get.ValueBytesMax ? RequestErrors.ObjectTooLarge(bytes, get.ValueBytesMax.Value) : null;
     }
 
-    private async ValueTask<KvWriteResponse> PutAsync(KvPut put)
+    private async ValueTask<KvWriteResponse> PutAsync(KvPut put, SenderTurn turn)
     {
         // The node refuses a larger value for its size, which tells the sender not to retry.
         int bytes = put.Put.Value.Length <= node.Limits.ValueBytesMax ? put.Put.Value.Length : 0;
-        return ResponseOf(await AdmitAsync(bytes, () => node.PutAsync(put.Key, put.PutAt(TimeProvider.System.GetUtcNow()), put.Options)));
+        return ResponseOf(await AdmitAsync(bytes, () => _queues.RunAsync(
+            turn, put.Options, () => node.PutAsync(put.Key, put.PutAt(TimeProvider.System.GetUtcNow()), put.Options))));
     }
 
-    private async ValueTask<KvWriteResponse> DeleteAsync(KvDelete delete) =>
-        ResponseOf(await AdmitAsync(bytes: 0, () => node.DeleteAsync(delete.Key, delete.Context, delete.Options)));
+    private async ValueTask<KvWriteResponse> DeleteAsync(KvDelete delete, SenderTurn turn) =>
+        ResponseOf(await AdmitAsync(bytes: 0, () => _queues.RunAsync(
+            turn, delete.Options, () => node.DeleteAsync(delete.Key, delete.Context, delete.Options))));
 
     private async ValueTask<KvResult<T>> AdmitAsync<T>(int bytes, Func<ValueTask<KvResult<T>>> run)
         where T : class

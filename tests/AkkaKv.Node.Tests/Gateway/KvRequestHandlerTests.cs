@@ -76,6 +76,34 @@ public sealed class KvRequestHandlerTests
     }
 
     [Fact]
+    public async Task A_request_waits_only_for_those_of_its_sender_and_key_and_counts_towards_the_limit()
+    {
+        var node = new FakeAkkaKv { Limits = new KvLimits { RequestsInFlightMax = 4 } };
+        (var held, int begun) = (new TaskCompletionSource(), 0);
+        node.Before = _ =>
+        {
+            Interlocked.Increment(ref begun);
+            return held.Task;
+        };
+        using ActorSystem system = ActorSystem.Create("handler");
+        using Inbox inbox = Inbox.Create(system);
+        var handler = new KvRequestHandler(node, "cluster", new ClusterMember("node-1"));
+
+        handler.TryAnswer(new KvGet(Key), ActorRefs.Nobody, ActorRefs.Nobody);
+        handler.TryAnswer(new KvGet("b", "other"), ActorRefs.Nobody, ActorRefs.Nobody);
+        foreach (object request in new object[] { new KvPut("b", "k", new byte[1]), new KvGet(Key), new KvDelete(Key) })
+            handler.TryAnswer(request, inbox.Receiver, ActorRefs.Nobody);
+
+        (await NextAsync<KvWriteResponse>()).Error.ShouldNotBeNull().Code.ShouldBe(KvErrorCode.Busy);
+        begun.ShouldBe(3);
+        held.SetResult();
+        (await NextAsync<KvWriteResponse>()).Error.ShouldBeNull();
+        (await NextAsync<KvGetResponse>()).Siblings.ShouldHaveSingleItem();
+
+        async Task<T> NextAsync<T>() => (T)await inbox.ReceiveAsync(TimeSpan.FromSeconds(30));
+    }
+
+    [Fact]
     public async Task A_request_for_ids_needs_a_place_too()
     {
         var node = new FakeAkkaKv { Limits = new KvLimits { RequestsInFlightMax = 1 } };
