@@ -5,6 +5,7 @@ using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ring;
 using AkkaKv.Node.Callers;
 using AkkaKv.Node.Events;
+using AkkaKv.Node.Tracing;
 using AkkaKv.Node.Traffic;
 using AkkaKv.Node.Watching;
 using AkkaKv.Serving;
@@ -46,7 +47,19 @@ internal sealed class CommandService(
     public async ValueTask ReleaseAsync(EntryKey key, RequestOptions options) =>
         await AskAsync(key, new ReleaseOperation { Hold = options.Hold }, options);
 
-    private async ValueTask<GatewayOperationResponse> AskAsync(EntryKey key, OrderedOperation operation, RequestOptions options)
+    private ValueTask<GatewayOperationResponse> AskAsync(EntryKey key, OrderedOperation operation, RequestOptions options) =>
+        RequestSpan.IsWanted ? TracedSendAsync(key, operation, options) : SendAsync(key, operation, options);
+
+    private async ValueTask<GatewayOperationResponse> TracedSendAsync(EntryKey key, OrderedOperation operation, RequestOptions options)
+    {
+        string name = operation switch { HoldOperation => "hold", ReleaseOperation => "release", _ => "command" };
+        using var span = RequestSpan.Start(name, key);
+        GatewayOperationResponse done = await SendAsync(key, operation, options);
+        span.End(done.Result);
+        return done;
+    }
+
+    private async ValueTask<GatewayOperationResponse> SendAsync(EntryKey key, OrderedOperation operation, RequestOptions options)
     {
         StoreKey? hashed = GatewayCalls.HashOf(key);
         if (!runtime.TryAsk(

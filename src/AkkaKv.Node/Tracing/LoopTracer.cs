@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Wire.Codec;
@@ -39,7 +40,7 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
         if (message is TracedRequest traced)
         {
             message = traced.Request;
-            Activity? span = RequestStep.Of(message) is { } step ? Open(step, cell.Self, traced.Parent) : null;
+            Activity? span = RequestStep.Of(message, cell.Self) is { } step ? Open(step, cell.Self, traced.Parent) : null;
             if (cell.Self.Role == ActorRole.Gateway)
                 actors.Operation = BeginOperation(span?.Context ?? traced.Parent);
         }
@@ -55,7 +56,9 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
             Close(to, message, ticket, error);
         if (message is WriteHandBack && ParentOfOperation() is { } restarted)
             return new TracedRequest(message, restarted);
-        if (RequestStep.Of(message) is not { } step || ParentOf(message, step.Key) is not { } parent)
+        if (message is IKeyRequest { Hashed: { } key } && (ParentOfOperation() ?? ParentOfUnordered(key)) is { } unordered)
+            return new TracedRequest(message, unordered);
+        if (RequestStep.Of(message, to) is not { } step || ParentOf(message, step) is not { } parent)
             return message;
         if (to.Role != ActorRole.Store)
             return new TracedRequest(message, to.Role == ActorRole.Gateway ? PassOn(step) ?? parent : parent);
@@ -97,14 +100,20 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
         return passed.Parent;
     }
 
-    private ActivityContext? ParentOf(Message request, StoreKey key)
+    // An operation that has found no primary returns to the gateway as a read and a write, with the same instance of its key.
+    private ActivityContext? ParentOfUnordered(StoreKey key) =>
+        _open.Find(open => open.Step.Operation is not null && ReferenceEquals(open.Step.Key, key))?.Span.Context;
+
+    private ActivityContext? ParentOf(Message request, RequestStep step)
     {
         if (actors.Operation != 0)
             return ParentOfOperation();
         Type type = request.GetType();
         foreach (OpenSpan open in _open)
         {
-            if (open.Step.Causes != type || open.HasWritten || !open.Step.Key.Equals(key) || open.Actor != actors.Current?.Self)
+            if (open.Step.Causes != type || open.HasWritten || !open.Step.Key.Equals(step.Key) || open.Actor != actors.Current?.Self)
+                continue;
+            if (step.Operation is not null && !ReferenceEquals(step.Operation, open.Step.Operation))
                 continue;
             open.HasWritten = request is StoreWriteRequest;
             return open.Span.Context;

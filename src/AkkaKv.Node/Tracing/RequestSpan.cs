@@ -2,6 +2,7 @@ using System.Diagnostics;
 using AkkaKv.Api;
 using AkkaKv.Api.Telemetry;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
 using AkkaKv.Wire.Codec;
 
 namespace AkkaKv.Node.Tracing;
@@ -27,7 +28,7 @@ internal sealed class RequestSpan : IDisposable
     public static bool IsWanted => Source.HasListeners();
 
     /// <summary>Starts the span of a request that follows.</summary>
-    /// <param name="operation">The name of the operation: get, put, delete, or execute in a strong bucket.</param>
+    /// <param name="operation">The name of the operation: get, put, delete, command, hold, release, or execute in a strong bucket.</param>
     /// <param name="key">The key that a client sent. It may be invalid.</param>
     public static RequestSpan Start(string operation, EntryKey key)
     {
@@ -72,6 +73,15 @@ internal sealed class RequestSpan : IDisposable
     {
         if (result.TryGetValue(out StrongResult? done, out KvError? error))
             Succeed(done.Succeeded ? "succeeded" : "condition-failed", Math.Sign(done.Steps[0].Version), quorum: null);
+        else
+            Fail(error);
+    }
+
+    /// <summary>Records how the request ended.</summary>
+    public void End(KvResult<OperationResult> result)
+    {
+        if (result.TryGetValue(out OperationResult? done, out KvError? error))
+            Succeed(done.Change is null ? "unchanged" : "written", done.Siblings, quorum: null);
         else
             Fail(error);
     }

@@ -3,6 +3,8 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 
@@ -15,8 +17,11 @@ internal readonly record struct RequestStep(string Name, StoreKey Key, Address R
     /// <summary>The type of the requests for the same key that the receiver sends to carry out this step; null for none.</summary>
     public Type? Causes { get; private init; }
 
+    /// <summary>The operation that the step brings to its primary; null for none.</summary>
+    public OrderedOperation? Operation { get; private init; }
+
     /// <returns>Null for a message without a span.</returns>
-    public static RequestStep? Of(Message message) => message switch
+    public static RequestStep? Of(Message message, Address receiver) => message switch
     {
         GatewayForwardedPutRequest put => new("coordinate write", put.Key, put.ReplyTo, put.Ticket, typeof(PutResponse)),
         ReplicaReadRequest read => new("replica read", read.Key, read.ReplyTo, read.Ticket, typeof(ReplicaReadResponse)),
@@ -27,6 +32,16 @@ internal readonly record struct RequestStep(string Name, StoreKey Key, Address R
         RegisterRequest call =>
             new("propose", call.Key, call.ReplyTo, call.Ticket, typeof(RegisterResponse)) { Causes = typeof(RegisterVoteRequest) },
         RegisterVoteRequest vote => Writing(new(NameOf(vote.Kind), vote.Key, vote.ReplyTo, vote.Ticket, typeof(RegisterVoteResponse))),
+        OrderedCall call => new("route to primary", call.Plan.Key, call.Plan.ReplyTo, Ticket: 0, ResponseTo(call))
+        {
+            Causes = typeof(OrderRequest),
+            Operation = call.Operation,
+        },
+        OrderRequest order => OfOrder(order, receiver),
+        OrderVoteRequest vote => new(NameOf(vote.Kind), vote.Key, vote.ReplyTo, vote.Ticket, typeof(OrderVoteResponse))
+        {
+            Causes = vote.Kind == VoteKind.Read ? null : typeof(StoreWriteRequest),
+        },
         StoreWriteRequest write => new("store write", write.Key, write.ReplyTo, write.Ticket, typeof(StoreWriteResponse)),
         _ => null,
     };
@@ -40,9 +55,25 @@ internal readonly record struct RequestStep(string Name, StoreKey Key, Address R
         ReplicaMergeResponse done => (done.Ticket, ErrorOf(done.Outcome, ReplicaOutcome.Done)),
         RegisterResponse done => (done.Ticket, done.Result.Error?.Slug),
         RegisterVoteResponse done => (done.Ticket, ErrorOf(done.Outcome, RegisterOutcome.Granted)),
+        GatewayOperationResponse done => (0UL, done.Result.Error?.Slug),
+        OrderResponse done => (done.Ticket, done.Result is { } result ? result.Error?.Slug : "not-primary"),
+        OrderVoteResponse done => (done.Ticket, ErrorOf(done.Outcome, RegisterOutcome.Granted)),
         StoreWriteResponse done => (done.Ticket, ErrorOf(done.Outcome, StoreOutcome.Done)),
         _ => null,
     };
+
+    private static Type ResponseTo(OrderedCall call) =>
+        call.Operation is WriteOperation ? typeof(PutResponse) : typeof(GatewayOperationResponse);
+
+    private static RequestStep OfOrder(OrderRequest order, Address receiver)
+    {
+        bool isPrimary = order.Route.Owner == receiver.Node;
+        return new(isPrimary ? "order" : "route to primary", order.Key, order.Route.Back(receiver), order.Ticket, typeof(OrderResponse))
+        {
+            Causes = isPrimary ? typeof(OrderVoteRequest) : typeof(OrderRequest),
+            Operation = order.Operation,
+        };
+    }
 
     private static RequestStep Writing(RequestStep step) => step with { Causes = typeof(StoreWriteRequest) };
 

@@ -15,6 +15,7 @@ using AkkaKv.Core.Ring;
 using AkkaKv.Node.Metrics;
 using AkkaKv.Node.Options;
 using AkkaKv.Node.Runtime;
+using AkkaKv.Node.Sharding;
 using AkkaKv.Node.Stores;
 using AkkaKv.Redis;
 using AkkaKv.Server.Metrics;
@@ -82,6 +83,22 @@ internal sealed class ObservedCluster : IAsyncDisposable
         // Leaves the event loop.
         await Task.Yield();
         await cluster.ScrapeAsync();
+        return cluster;
+    }
+
+    /// <summary>Returns when all partitions order their writes.</summary>
+    public static async Task<ObservedCluster> StartOrderingAsync()
+    {
+        ObservedCluster cluster = await StartAsync();
+        (var put, var ifAbsent) = (new PutRequest(new byte[1], LastWriteWins: true), new RequestOptions { Order = WriteOrder.IfUnchanged });
+        IEnumerable<EntryKey> keys = Enumerable.Range(0, 1000).Select(number => EntryKey.FromText("first", $"{number}"));
+        foreach (EntryKey key in keys.DistinctBy(key => PartitionShards.PartitionOf(key, Partitions)))
+        {
+            await Wait.UntilAsync("a primary refuses a second value", async () =>
+                (await cluster.Nodes[0].PutAsync(key, put, ifAbsent)).Error?.Code == KvErrorCode.PreconditionFailed);
+        }
+
+        await Task.Yield();
         return cluster;
     }
 

@@ -70,6 +70,35 @@ public sealed class TraceTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_ordered_put_and_a_command_are_traced_through_the_primary_to_the_disks_of_both_owners()
+    {
+        const string Steps = " > route to primary > order > vote accept > store write > disk sync";
+        await using ObservedCluster ordering = await ObservedCluster.StartOrderingAsync();
+        using AkkaKvClient client = ordering.Connect();
+
+        (await client.PutAsync(EntryKey.FromText("carts", "k"), Put, new() { Order = WriteOrder.Replace })).Error.ShouldBeNull();
+        await ordering.SendAsync("redis", "incr k");
+
+        foreach (string request in new[] { "put carts", "command " })
+        {
+            await Wait.UntilAsync(request + Steps, () => _spans
+                .Where(span => PathOf(span) is var path && path.Contains(request) && path.EndsWith(Steps, StringComparison.Ordinal))
+                .DistinctBy(span => span.GetTagItem("akkakv.node")).Count() == 2);
+        }
+    }
+
+    [Fact]
+    public async Task A_put_that_cannot_be_ordered_keeps_its_trace()
+    {
+        RequestOptions disjoint = RequestOptions.One with { Order = WriteOrder.Replace };
+
+        (await _client.PutAsync(EntryKey.FromText("carts", "k"), Put, disjoint)).Error.ShouldBeNull();
+
+        Activity read = await SpanAsync($"put carts > {WebServer} > put carts > replica read");
+        await Wait.UntilAsync("its sync", () => _spans.Any(span => span.DisplayName == "disk sync" && span.TraceId == read.TraceId));
+    }
+
+    [Fact]
     public async Task A_sampled_read_is_an_exemplar_of_the_histogram()
     {
         (await _client.GetAsync(EntryKey.FromText("carts", "k"))).IsSuccess.ShouldBeTrue();
