@@ -2,6 +2,7 @@ using System.Buffers;
 using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ordering;
 using Google.Protobuf;
 
 namespace AkkaKv.Wire.Codec;
@@ -71,7 +72,7 @@ public sealed class WireCodec : IMessageCodec
         Message message = registration.Read(envelope, sender);
 
         // A response may go directly to a caller, which would not unwrap it.
-        if (!envelope.TraceParent.IsEmpty && registration.ResponseTo(message) is not null)
+        if (!envelope.TraceParent.IsEmpty && (registration.ResponseTo(message) is not null || message is OrderRequest))
             message = TracedRequest.Read(message, envelope.TraceParent.Span);
         received = new Received(Fields.RoleOf(envelope.Role), envelope.Number, message);
         return true;
