@@ -103,8 +103,10 @@ internal sealed class OrderAcceptor(
 
     private void OnVote(IActorContext context, OrderVoteRequest vote)
     {
+        // An idle primary may have resumed since the candidate's pre-vote. Its next write would have an unknown outcome.
         RegisterOutcome? refusal = _allowed is null ? RegisterOutcome.Unable
             : !fence.Takes(vote.Epoch) ? RegisterOutcome.Unsure
+            : vote.Kind == VoteKind.Prepare && FollowsOtherThan(context, vote.ReplyTo.Node) ? RegisterOutcome.Busy
             : !bound.TryEnter() ? RegisterOutcome.Busy
             : null;
         if (refusal is { } outcome)
@@ -125,11 +127,13 @@ internal sealed class OrderAcceptor(
     {
         if (poll.Term > 0 && poll.Term >= _promised)
             Follow(context, poll.ReplyTo.Node);
-        else if (_primary == poll.ReplyTo.Node)
+        else if (!FollowsOtherThan(context, poll.ReplyTo.Node) || poll.Reachable?.Contains(_primary!.Value) is false)
             _primary = null;
-        bool follows = _primary is { } primary && context.Now - _heardAt < FollowTime && poll.Reachable?.Contains(primary) is not false;
-        context.Send(poll.ReplyTo, new PreVoteResponse(poll.Ticket, _allowed is not null, _promised, follows ? _primary : null));
+        context.Send(poll.ReplyTo, new PreVoteResponse(poll.Ticket, _allowed is not null, _promised, _primary));
     }
+
+    private bool FollowsOtherThan(IActorContext context, NodeId node) =>
+        _primary is { } primary && primary != node && context.Now - _heardAt < FollowTime;
 
     private void Follow(IActorContext context, NodeId primary) => (_primary, _heardAt) = (primary, context.Now);
 

@@ -86,7 +86,10 @@ public sealed class OrderedCommandTests(ITestOutputHelper output)
             }
         }
 
-        return replies.Count(one => one.Reply is not ([':' or '$', ..] or "EXISTS"));
+        var errors = Array.FindAll(replies, one => one.Reply is not ([':' or '$', ..] or "EXISTS"));
+        if (errors.Length > 0)
+            output.WriteLine($"{node.Name}: {errors.Length} errors, such as {errors[0]}");
+        return errors.Length;
 
         (string, string) Swap(string key)
         {

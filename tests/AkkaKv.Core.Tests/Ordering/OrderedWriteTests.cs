@@ -97,6 +97,24 @@ public sealed class OrderedWriteTests
     }
 
     [Fact]
+    public void An_idle_primary_that_resumes_during_an_election_across_a_cut_link_keeps_its_term()
+    {
+        _world.Run(First, "set k 0");
+        _world.Disconnect(First, Second);
+        _world.Advance(TimeSpan.FromSeconds(3));
+        _world.Stores[First].Holds = _world.Stores[Second].Holds = true;
+        ulong[] calls = [.. new[] { Second, First }.Select(node => _world.Start(node, OrderWorld.CommandOf("incr k")))];
+        foreach (NodeId node in new[] { Second, First })
+        {
+            _world.Stores[node].Holds = false;
+            _world.Stores[node].Release();
+            _world.Run();
+        }
+
+        calls.Select(_world.Finish).ToArray().ShouldBe(["2", "1"]);
+    }
+
+    [Fact]
     public void A_primary_whose_disk_hangs_steps_aside()
     {
         _world.Run(Other, "set k 0");
