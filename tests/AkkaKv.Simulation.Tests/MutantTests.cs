@@ -95,7 +95,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         foreach (int seed in Enumerable.Range(1, SeedsMax).OrderBy(seed => seed != KnownSeeds.GetValueOrDefault(mutant.Name)))
         {
             var options = new SimulationOptions((ulong)seed) { Changes = mutant.Changes, Structures = mutant.Structures };
-            options = mutant.Ordered ? options with { Ordered = true, Operations = 20 } : options;
+            options = mutant.Ordered ? options with { Ordered = true, Operations = 20, Ids = Occurrence.Never } : options;
             RunResult result = SimulationRun.Of(mutant.Strong ? options with { Strong = true, Operations = 20 } : options, mutant.Seams);
             if (result.Violation is not { } violation)
                 continue;

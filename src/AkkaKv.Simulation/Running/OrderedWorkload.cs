@@ -115,11 +115,17 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         (int from, int to) = (owners[0].Index, _random.Of<SimNode>([.. world.Members.Where(node => node != owners[0])]).Index);
         foreach (SimLink link in _random.Of<SimLink[]>([Link(from, to)], [Link(to, from)], [Link(from, to), Link(to, from)]))
             network.Block(link, 600 * Second);
+
+        // A primary with clients of its own is not replaced, so the other end of the link must reach it.
+        var busy = new OrderedCalls(world, "log", merges: false) { Through = owners[0] };
+        KeepBusy();
         foreach (SimNode node in world.Members.Concat(world.Members))
         {
             _log.Through = node;
             End(_log, "append #,", triesMax: 3);
         }
+
+        void KeepBusy() => busy.Run("getex", () => world.After(Second / 4, KeepBusy));
 
         SimLink Link(int sender, int receiver) => network.Link(sender, receiver);
     }

@@ -5,6 +5,7 @@ using AkkaKv.Core.Replica;
 using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Running;
+using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Tests.Mutants;
 
@@ -24,8 +25,13 @@ internal static class OrderMutants
             message is PrimaryRequest { Route.Via: not null } or PrimaryResponse { Route.Via: not null } ? null : message)),
     ];
 
+    // Terms change most often in long runs.
     private static Mutant Of(string name, string promise, ActorRole role, Func<Mutation> make) =>
-        new($"ordered: {name}", promise, Mutant.Changing(role, make)) { Ordered = true };
+        new($"ordered: {name}", promise, Mutant.Changing(role, make) with { Shape = static shape => shape with { Replicas = 3, IsLong = true } })
+        {
+            Ordered = true,
+            Changes = Occurrence.Never,
+        };
 }
 
 /// <summary>Votes for a deposed primary, and does not tell it of the later term.</summary>
