@@ -61,7 +61,8 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
 
     public bool IsBusy => _stage != Stage.Idle;
 
-    public bool Asked(ulong ticket) => IsBusy && PartitionView.RoundOf(ticket) == _round && PartitionView.RankOf(ticket) < view.Owners.Count;
+    public bool Asked(ulong ticket) =>
+        IsBusy && PartitionView.RoundOf(ticket) == _round && PartitionView.RankOf(ticket) < view.Owners.Count;
 
     public Dot NextBallot(IActorContext context)
     {

@@ -61,7 +61,8 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
         while (run.Count < commandsMax && run.TakesMore && requests[Results.Count + run.Count].Operation is CommandOperation);
 
         _workBytes += run.WorkBytes;
-        KvResult<OperationResult> written = run.IsChanged ? Write(context, first.Key, run.ToPut(!Set.Seen.IsEmpty)) : OperationResult.Nothing;
+        KvResult<OperationResult> written =
+            run.IsChanged ? Write(context, first.Key, run.ToPut(!Set.Seen.IsEmpty)) : OperationResult.Nothing;
         if (written.Error is not null && run.Count > 1)
         {
             // One command has made the value too large for all.

@@ -49,7 +49,8 @@ internal sealed class OrderedWrite(
     public void OnVote(IActorContext context, OrderVoteResponse vote)
     {
         int rank = PartitionView.RankOf(vote.Ticket);
-        if (rank >= view.Owners.Count || (Round.Granted & (1u << rank)) != 0 || !SiblingSetCodec.TryDecode(vote.Object, out SiblingSet held))
+        if (rank >= view.Owners.Count || (Round.Granted & (1u << rank)) != 0
+            || !SiblingSetCodec.TryDecode(vote.Object, out SiblingSet held))
             return;
         Round.Count(context, rank, vote);
         if (vote.Outcome == RegisterOutcome.Outbid)

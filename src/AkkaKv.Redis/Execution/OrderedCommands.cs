@@ -50,7 +50,8 @@ internal sealed class OrderedCommands(ICommandStore commands, KeyStore store, Re
     {
         foreach (((EntryKey key, string? watched), KeyReading reading) in operation.Keys.Zip(readings))
         {
-            if (watched is not null || operation.Requests.Any(request => Uses(request, key) && !Merging.Allows(request, reading.State.Read)))
+            if (watched is not null
+                || operation.Requests.Any(request => Uses(request, key) && !Merging.Allows(request, reading.State.Read)))
                 throw RedisException.Of(OrderErrors.NoMajority());
         }
 

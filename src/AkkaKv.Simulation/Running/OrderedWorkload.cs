@@ -12,7 +12,8 @@ using AkkaKv.Simulation.World;
 namespace AkkaKv.Simulation.Running;
 
 /// <summary>Clients of commands and of conditional puts, beside the other clients; and their checks after healing.</summary>
-internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long durationTicks)
+/// <param name="isolates">One member after the other is cut off, so that owners with old copies become primaries.</param>
+internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long durationTicks, bool isolates)
 {
     public const string Available = "ordered writes succeed after healing, and with one link cut";
 
@@ -53,6 +54,8 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         Begin(1, _counter, next => _counter.Run("incr", next));
         Begin(2, _hash, next => _hash.Run(_random.Of("hincrbyfloat sum 1", "hsetnx # value"), next));
         Begin(1, _hash, UpdateUnordered);
+        for (int turn = 1; isolates && turn < Bursts - 1; turn++)
+            world.After((turn * durationTicks / Bursts) + _random.Micros(10, 20_000), IsolateOne);
     }
 
     public void Check()
@@ -84,13 +87,26 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         }
     }
 
+    private void IsolateOne()
+    {
+        int node = _random.Of<SimNode>([.. world.Members]).Index;
+        foreach (SimLink link in network.Links.Where(link => link.From == node != (link.To == node)))
+        {
+            network.Block(link, durationTicks / Bursts);
+            if (link.IsConnected)
+                network.Reset(link);
+        }
+    }
+
     private void Swap(Action next) => _swapped.Read(read =>
     {
         string log = read is { Siblings: [var only, ..] } ? Encoding.ASCII.GetString(only.Value.Span) : "";
         if (read is null)
             next();
         else
-            _swapped.Put("swap", number => new(Encoding.ASCII.GetBytes($"{log}{number},"), null, read.Context), WriteOrder.IfUnchanged, next);
+            _swapped.Put("swap", PutOf, WriteOrder.IfUnchanged, next);
+
+        PutRequest PutOf(int number) => new(Encoding.ASCII.GetBytes($"{log}{number},"), null, read.Context);
     });
 
     // It removes only fields that were acknowledged before its read. A command in flight may run again.

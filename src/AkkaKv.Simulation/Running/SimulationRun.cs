@@ -61,7 +61,7 @@ public sealed class SimulationRun
         _backups = new BackupDrill(_world);
         _structures = options.Structures ? new StructureWorkload(_world, _plan.FaultTicks, isVaried: options.Seed % 2 == 1) : null;
         _strong = options.Strong ? new StrongWorkload(_world, _plan.FaultTicks) : null;
-        _ordered = options.Ordered ? new OrderedWorkload(_world, _network, _plan.FaultTicks) : null;
+        _ordered = options.Ordered ? new OrderedWorkload(_world, _network, _plan.FaultTicks, isolates: options.Seed % 2 == 1) : null;
         _idSessions =
             shape.Ids is { } ids ? [.. Enumerable.Range(0, ids.Sessions).Select(number => new IdSession(_world, ids, number))] : [];
     }
