@@ -7,6 +7,7 @@ public sealed class OrderTests
     private const int Seeds = 30;
 
     [Theory]
+    [Trait(Tier.Name, Tier.Ci)]
     [InlineData(3)]
     [InlineData(5)]
     public void Ordered_writes_keep_their_promises_under_all_faults(int nodes)

@@ -126,7 +126,9 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
     private void CutOneLink()
     {
         SimNode[] owners = [.. world.Ring.OwnersOf(world.Ring.PartitionOf(_log.Key)).Select(owner => world.Nodes[SimNode.IndexOf(owner)])];
-        if (owners.Length < 3 || world.Shape.IsCrowded || !_random.Chance(0.25))
+
+        // With fewer members than N, the clients' quorum may be all of them.
+        if (owners.Length <= (world.Shape.Replicas / 2) + 1 || world.Shape.IsCrowded || !_random.Chance(0.25))
             return;
         (int from, int to) = (owners[0].Index, _random.Of<SimNode>([.. world.Members.Where(node => node != owners[0])]).Index);
         foreach (SimLink link in _random.Of<SimLink[]>([Link(from, to)], [Link(to, from)], [Link(from, to), Link(to, from)]))

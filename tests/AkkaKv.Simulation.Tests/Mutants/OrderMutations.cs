@@ -14,10 +14,10 @@ internal static class OrderMutants
     public static Mutant[] All =>
     [
         Of("accepts an old term", OrderChecker.Once, ActorRole.Replica, () => new AcceptsOldTerms()),
-        Of("a new primary skips its read", OrderChecker.Once, ActorRole.Order, () => new TrustsOwnCopy(static (_, _) => true)),
-        Of("a new primary pops from its own copy", OrderChecker.Popped, ActorRole.Order, () => new TrustsOwnCopy(static (_, _) => true, "queue")),
-        Of("a new primary sets on its own copy", OrderChecker.Serial, ActorRole.Order, () => new TrustsOwnCopy(static (_, _) => true, "register")),
-        Of("the wall clock decides", OrderChecker.Once, ActorRole.Order, () => new TrustsOwnCopy(static (own, other) => own >= other)),
+        Of("a new primary skips its read", OrderChecker.Once, ActorRole.Order, () => new TrustsOwnCopy("")),
+        Of("a new primary pops from its own copy", OrderChecker.Popped, ActorRole.Order, () => new TrustsOwnCopy("queue")),
+        Of("a new primary sets on its own copy", OrderChecker.Serial, ActorRole.Order, () => new TrustsOwnCopy("register")),
+        Of("the wall clock decides", OrderChecker.Once, ActorRole.Replica, () => new KeepsLaterTime()),
         Of("runs a forwarded command twice", OrderChecker.Once, ActorRole.Order, () => new ForwardsTwice()),
         Of("runs a command after its deadline", OrderChecker.Fenced, ActorRole.Order, () => new RunsLateSets()),
         Of("replaces unordered updates", OrderChecker.Merged, ActorRole.Order, () => new DropsUnordered()),
@@ -55,30 +55,35 @@ internal sealed class AcceptsOldTerms : Mutation
     };
 }
 
-/// <summary>Ignores what the other owners hold.</summary>
-/// <param name="prefersOwn">Gets the times of writing of the own copy and of the other.</param>
-/// <param name="name">Only for this key; null for all.</param>
-internal sealed class TrustsOwnCopy(Func<long, long, bool> prefersOwn, string? name = null) : Mutation
+/// <summary>Ignores what the other owners hold of the keys that end with this name.</summary>
+internal sealed class TrustsOwnCopy(string name) : Mutation
 {
-    private readonly Dictionary<ulong, (StoreKey Key, bool IsOwn)> _reads = [];
-    private readonly Dictionary<StoreKey, long> _ownTimes = [];
+    private readonly HashSet<ulong> _reads = [];
 
     public override Message? Out(IActorContext context, Address to, Message message)
     {
-        if (message is OrderVoteRequest { Kind: VoteKind.Read } read && read.Key.ToString().EndsWith(name ?? "", StringComparison.Ordinal))
-            _reads[read.Ticket] = (read.Key, to.Node == context.Self.Node);
+        if (message is OrderVoteRequest { Kind: VoteKind.Read } read && to.Node != context.Self.Node
+            && read.Key.ToString().EndsWith(name, StringComparison.Ordinal))
+            _reads.Add(read.Ticket);
         return message;
     }
 
+    public override Message? In(IActorContext context, Message message) =>
+        message is OrderVoteResponse vote && _reads.Contains(vote.Ticket) ? vote with { Object = default } : message;
+}
+
+/// <summary>Of two accepted values it keeps the one with the later time of writing, whatever their ballots.</summary>
+internal sealed class KeepsLaterTime : Mutation
+{
+    private readonly Dictionary<StoreKey, (long At, ReadOnlyMemory<byte> Object)> _latest = [];
+
     public override Message? In(IActorContext context, Message message)
     {
-        if (message is not OrderVoteResponse vote || !_reads.TryGetValue(vote.Ticket, out var read)
-            || !SiblingSetCodec.TryDecode(vote.Object, out SiblingSet set))
+        if (message is not OrderVoteRequest accept || !SiblingSetCodec.TryDecode(accept.Object, out SiblingSet set) || set.Count == 0)
             return message;
-        long writtenAt = set.Values is [.., var last] ? last.Content.WrittenAtMillis : 0;
-        if (read.IsOwn)
-            _ownTimes[read.Key] = writtenAt;
-        return !read.IsOwn && prefersOwn(_ownTimes[read.Key], writtenAt) ? vote with { Object = default } : vote;
+        if (set.Values[^1].Content.WrittenAtMillis is var at && at >= _latest.GetValueOrDefault(accept.Key).At)
+            _latest[accept.Key] = (at, accept.Object);
+        return accept with { Object = _latest[accept.Key].Object };
     }
 }
 
