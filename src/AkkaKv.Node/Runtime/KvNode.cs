@@ -26,12 +26,11 @@ namespace AkkaKv.Node.Runtime;
 /// <see cref="Start"/>, <see cref="DisposeAsync"/>. A node needs no actor system; one that is given a node's loops
 /// (<see cref="Loops"/>) can run its own actors on them.
 /// </remarks>
-public sealed class KvNode : NodeService, IObservedNode, ICommandHost, IAsyncDisposable
+public sealed class KvNode : NodeService, IObservedNode, IAsyncDisposable
 {
     private readonly INodeStore _store;
     private readonly INodeStoreLayer? _layer;
     private readonly NodeRuntime _runtime;
-    private readonly CommandService _commands;
     private readonly Lazy<ClusterObserver> _observer;
 
     private KvNode(KvNodePlan plan, NodeStore store, NodeRuntime runtime, IReadOnlyList<ActorPlan> actors, TimeProvider clock)
@@ -46,8 +45,11 @@ public sealed class KvNode : NodeService, IObservedNode, ICommandHost, IAsyncDis
         foreach (ActorPlan actor in actors)
             _runtime.Spawn(actor.Role, actor.Number, actor.Make);
         bool votes = plan.Node.Actors.Votes;
-        _commands = new CommandService(runtime, Gateways, plan.Node.Actors.Gateway, () => votes ? Ring : null, Events, Traffic);
-        var relay = new NodeRelay(runtime, Self, Gateways, Events) { OrderActors = votes ? plan.Node.Actors.Topology.Partitions : 0 };
+        var relay = new NodeRelay(runtime, Self, Gateways, Events)
+        {
+            Commands = new CommandService(runtime, Gateways, plan.Node.Actors.Gateway, () => votes ? Ring : null, Events, Traffic),
+            OrderActors = votes ? plan.Node.Actors.Topology.Partitions : 0,
+        };
         _runtime.Spawn(ActorRole.Relay, 0, () => new RelayActor(relay));
         Relay = relay;
         Feed = new EventFeed(new EventCluster(runtime, relay, Events, Limits), clock);
@@ -59,8 +61,6 @@ public sealed class KvNode : NodeService, IObservedNode, ICommandHost, IAsyncDis
 
     /// <summary>Calls between a facade of this node and those of other nodes.</summary>
     public INodeRelay Relay { get; }
-
-    ICommandStore ICommandHost.Commands => _commands;
 
     /// <summary>The clients of other nodes may have writes in flight here.</summary>
     internal bool HasBeenPrimary => _runtime.CountedByActors[(int)Counter.TermsWon] > 0;

@@ -7,11 +7,12 @@ using AkkaKv.Node.Events;
 using AkkaKv.Node.Overview;
 using AkkaKv.Node.Services;
 using AkkaKv.Node.Watching;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Node.Runtime;
 
 /// <inheritdoc/>
-internal sealed class NodeRelay(NodeRuntime runtime, NodeId self, GatewayCalls gateways, EventLog events) : INodeRelay
+internal sealed class NodeRelay(NodeRuntime runtime, NodeId self, GatewayCalls gateways, EventLog events) : INodeRelay, ICommandHost
 {
     private readonly Address _actor = new(self, ActorRole.Relay, 0);
     private volatile ReachabilitySnapshot? _reachability;
@@ -30,6 +31,8 @@ internal sealed class NodeRelay(NodeRuntime runtime, NodeId self, GatewayCalls g
 
     /// <summary>Serves the calls of other nodes' dashboards.</summary>
     public MemberCalls? Members { get; set; }
+
+    public required ICommandStore Commands { get; init; }
 
     /// <summary>The number of partitions that this node may be the primary of.</summary>
     public int OrderActors { get; init; }

@@ -21,7 +21,7 @@ internal sealed class RedisNode
         (Api, Relay, Gate, Clock, StartedAt) = (api, relay, gate, clock, clock.GetTimestamp());
         Store = new KeyStore(api, api, relay, gate.Responses, clock);
         _queues = new KeyQueues(Store, gate, clock);
-        OrderedCommands? ordered = api is ICommandHost host ? new(host.Commands, Store, gate) : null;
+        OrderedCommands? ordered = relay is ICommandHost host ? new(host.Commands, Store, gate) : null;
         Router = new KeyRouter(Store, ordered, _queues, relay, gate);
         SlowLog = new SlowLog(clock);
         Peers = new PeerNodes(relay, api, clusterEndpoint);

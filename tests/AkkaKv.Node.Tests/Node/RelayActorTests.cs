@@ -52,7 +52,7 @@ public sealed class RelayActorTests
         public Side(string name)
         {
             Self = new Address(new NodeId(name), ActorRole.Relay, 0);
-            _actor = new RelayActor(new NodeRelay(runtime: null!, Self.Node, gateways: null!, new EventLog(() => 0, TimeProvider.System)) { Handler = ServeWithoutEnd });
+            _actor = new RelayActor(new NodeRelay(runtime: null!, Self.Node, gateways: null!, new EventLog(() => 0, TimeProvider.System)) { Commands = null!, Handler = ServeWithoutEnd });
         }
 
         public Address Self { get; }

@@ -57,7 +57,7 @@ public sealed class MergingTests
     {
         for (int seed = 0; seed < 400; seed++)
         {
-            (Random random, Owner owner, KeyState twin) = (new(seed), new(1), new(null, Owner.Start, 1 << 20));
+            (Random random, Owner owner, KeyState twin) = (new(seed), new(1), new(null, Owner.Start, 1 << 20) { Draw = new Random(seed).Next });
             for (int batches = 0; batches < 30; batches++)
             {
                 string batch = string.Join(';', random.GetItems(Forms, random.Next(1, 12))
