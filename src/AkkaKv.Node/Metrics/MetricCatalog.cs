@@ -47,6 +47,8 @@ internal static class MetricCatalog
         Counter("damaged_records_healed", "Damaged records that were replaced with the objects of other owners."),
         Counter("strong_prepares", "Rounds that this node has begun for strong keys."),
         Counter("strong_accepts", "Values that this node has proposed for strong keys."),
+        Counter("terms_won", "Times that this node has become the primary of a partition."),
+        Counter("unordered_writes", "Writes that asked for an order, and were made without one."),
     ];
 
     private static MetricText Counter(string name, string meaning) => new(name, name, meaning);

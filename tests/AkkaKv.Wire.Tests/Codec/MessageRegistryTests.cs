@@ -7,7 +7,7 @@ namespace AkkaKv.Wire.Tests.Codec;
 
 public sealed class MessageRegistryTests
 {
-    private static readonly ActorRole[] RolesOfPartitions = [ActorRole.Replica, ActorRole.Hints, ActorRole.Reaper];
+    private static readonly ActorRole[] RolesOfPartitions = [ActorRole.Replica, ActorRole.Hints, ActorRole.Reaper, ActorRole.Order];
 
     [Fact]
     public void Every_message_of_the_envelope_has_one_registration()
