@@ -42,8 +42,9 @@ public sealed class AkkaKvAdapter(IAkkaKvClient store, IClusterAdmin admin, INod
         new((await admin.StatusAsync(cancellation).ConfigureAwait(false)).Value);
 
     public async ValueTask<ChangeReply> StageAsync(ClusterChange change, bool takenBack, CancellationToken cancellation) =>
-        ReplyOf(await (takenBack ? admin.UnstageAsync(change.Node, cancellation) : admin.StageAsync(change, cancellation))
-            .ConfigureAwait(false));
+        ReplyOf(takenBack
+            ? await admin.UnstageAsync(change.Node, cancellation).ConfigureAwait(false)
+            : await admin.StageAsync(change, cancellation).ConfigureAwait(false));
 
     public async ValueTask<PlanReply> PlanAsync(CancellationToken cancellation) =>
         ReplyOf(await admin.PlanAsync(cancellation).ConfigureAwait(false));

@@ -11,7 +11,7 @@ using AkkaKv.Serving;
 
 namespace AkkaKv.Node.Runtime;
 
-/// <inheritdoc/>
+/// <inheritdoc cref="INodeRelay"/>
 internal sealed class NodeRelay(NodeRuntime runtime, NodeId self, GatewayCalls gateways, EventLog events) : INodeRelay, ICommandHost
 {
     private readonly Address _actor = new(self, ActorRole.Relay, 0);
