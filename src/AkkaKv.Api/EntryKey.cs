@@ -16,6 +16,9 @@ public sealed record EntryKey(string Bucket, ReadOnlyMemory<byte> Name)
     /// <summary>The largest number of characters of a bucket's name.</summary>
     public const int BucketCharsMax = 64;
 
+    /// <summary>The largest value of Limits:KeyBytesMax.</summary>
+    internal const int StoredNameBytesMax = 1024;
+
     /// <summary>Makes a key from text; the name is its UTF-8 bytes.</summary>
     /// <exception cref="ArgumentException">The name has half of a surrogate pair, which has no UTF-8 bytes.</exception>
     public static EntryKey FromText(string bucket, string name)

@@ -6,16 +6,13 @@ namespace AkkaKv.Core.Gateway;
 /// <summary>Checks the limits of a request (the design's section "Bounds") before anything is sent.</summary>
 public static class RequestChecks
 {
-    // The largest value of Limits:KeyBytesMax.
-    private const int StoredKeyBytesMax = 1024;
-
     /// <summary>The error in a key's bucket or name, or null.</summary>
     public static KvError? CheckKey(EntryKey key, KvLimits limits) =>
         CheckBucket(key.Bucket) ?? CheckName(key.Name.Length, limits.KeyBytesMax);
 
     /// <summary>A key that was stored before its limit was lowered can still be read and deleted.</summary>
     internal static KvError? CheckKey(EntryKey key, KvLimits limits, bool stores) =>
-        !stores && key.Name.Length is > 0 and <= StoredKeyBytesMax ? CheckBucket(key.Bucket) : CheckKey(key, limits);
+        !stores && key.Name.Length is > 0 and <= EntryKey.StoredNameBytesMax ? CheckBucket(key.Bucket) : CheckKey(key, limits);
 
     /// <summary>The error in a write's value and metadata, or null.</summary>
     public static KvError? CheckPut(PutRequest put, KvLimits limits, DateTimeOffset now)

@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Execution;
+using AkkaKv.Redis.Legacy;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 
@@ -22,7 +23,7 @@ internal sealed class RedisNode
         Store = new KeyStore(api, api, relay, gate.Responses, clock);
         _queues = new KeyQueues(Store, gate, clock);
         OrderedCommands? ordered = relay is ICommandHost host ? new(host.Commands, Store, gate) : null;
-        Router = new KeyRouter(Store, ordered, _queues, relay, gate);
+        Router = new OperationRunner(Store, ordered, new SlotRouter(_queues, relay, gate).RunAsync, gate);
         SlowLog = new SlowLog(clock);
         Peers = new PeerNodes(relay, api, clusterEndpoint);
         Blocked = new BlockedClients(api, clock);
@@ -53,7 +54,7 @@ internal sealed class RedisNode
 
     public KeyStore Store { get; }
 
-    public KeyRouter Router { get; }
+    public OperationRunner Router { get; }
 
     public SlowLog SlowLog { get; }
 

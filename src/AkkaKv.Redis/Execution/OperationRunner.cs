@@ -5,17 +5,16 @@ using AkkaKv.Serving.Budget;
 namespace AkkaKv.Redis.Execution;
 
 /// <summary>Runs reads on this node, and changes on the primary of their key.</summary>
-/// <remarks>Changes that the store does not order go to the <see cref="KeyQueues"/> of their slot's node. See ADRs 49 and 50.</remarks>
-internal sealed class KeyRouter(KeyStore store, OrderedCommands? ordered, KeyQueues queues, INodeRelay relay, RequestGate gate)
+/// <param name="runUnordered">Runs a change that the store does not order, at the node of a slot.</param>
+internal sealed class OperationRunner(
+    KeyStore store, OrderedCommands? ordered, Func<KeyOperation, int, ValueTask<Reply>> runUnordered, RequestGate gate)
 {
     private const int WindowMax = 64;
     private const int UncountedReplyBytesMax = 1 << 10;
 
-    // The wait in the primary's queue, the read and the write.
-    private const int TimeoutsPerOperation = 3;
-
+    /// <remarks>A key that was stored before its limit was lowered can still be read and deleted. The store refuses its writes.</remarks>
     /// <exception cref="RedisException">The key is too long.</exception>
-    public int SlotOf(EntryKey key) => key.Name.Length <= gate.Limits.KeyBytesMax
+    public int SlotOf(EntryKey key) => key.Name.Length <= EntryKey.StoredNameBytesMax
         ? HashSlot.Of(key.Name.Span)
         : throw RedisException.Of(RequestErrors.KeyLength(key.Name.Length, gate.Limits.KeyBytesMax));
 
@@ -131,28 +130,10 @@ internal sealed class KeyRouter(KeyStore store, OrderedCommands? ordered, KeyQue
         }
     }
 
-    // A node that starts or stops declines with an empty reply.
-    private async ValueTask<Reply> RunAtPrimaryAsync(KeyOperation operation, bool isPipelined)
-    {
-        if (ordered is not null && await ordered.TryRunAsync(operation) is { Bytes.IsEmpty: false } done)
-            return done;
-        TimeSpan timeout = TimeoutsPerOperation * gate.Limits.RequestTimeout;
-        foreach (string node in relay.ReachableMembersAt(HashSlot.TokenOf(SlotOf(operation.Key))))
-        {
-            Reply reply = node == relay.Self
-                ? await queues.RunAsync(operation)
-                : ReplyOf(await relay.CallAsync(node, (operation with { IsPipelined = isPipelined }).Encode(), timeout), operation);
-            if (!reply.Bytes.IsEmpty)
-                return reply;
-        }
-
-        return RedisException.NoPrimary.Reply;
-    }
-
-    private static Reply ReplyOf(KvResult<byte[]> relayed, KeyOperation operation) =>
-        relayed.Error is { Outcome: KvOutcome.Indeterminate } && !operation.Writes
-            ? Reply.Error("TRYAGAIN The node that orders the commands of these keys did not respond.")
-            : new Reply(RedisException.Unless(relayed));
+    private async ValueTask<Reply> RunAtPrimaryAsync(KeyOperation operation, bool isPipelined) =>
+        ordered is not null && await ordered.TryRunAsync(operation) is { Bytes.IsEmpty: false } done
+            ? done
+            : await runUnordered(operation with { IsPipelined = isPipelined }, SlotOf(operation.Key));
 
     private readonly record struct Running(KeyOperation Operation, ResponseLease Lease, Task<Reply> Reply);
 }

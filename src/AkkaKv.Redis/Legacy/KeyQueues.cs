@@ -1,8 +1,9 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
+using AkkaKv.Redis.Execution;
 using AkkaKv.Serving.Budget;
 
-namespace AkkaKv.Redis.Execution;
+namespace AkkaKv.Redis.Legacy;
 
 /// <summary>
 /// Runs the operations that change a key one after the other. Those that have waited together share one read and one write, so a hot key
