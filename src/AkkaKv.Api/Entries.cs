@@ -21,6 +21,9 @@ public sealed record Sibling(
 
     /// <summary>The size of the value, also when it was left out.</summary>
     public int ValueBytes => Value.Length + OmittedBytes;
+
+    /// <summary>After <see cref="RequestOptions.ForCommands"/>: returns a structured value in the form of the commands.</summary>
+    internal Func<object?>? Decode { get; init; }
 }
 
 /// <summary>The result of a read.</summary>

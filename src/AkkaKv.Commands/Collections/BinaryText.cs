@@ -18,11 +18,11 @@ internal static class BinaryText
         IsText(bytes) ? Encoding.UTF8.GetString(bytes) : $"base64:{Convert.ToBase64String(bytes)}";
 
     /// <summary>A string that <see cref="Encode"/> cannot have made is text, whatever it begins with.</summary>
-    public static byte[] Decode(string text)
-    {
-        byte[] bytes = Encoding.UTF8.GetBytes(text);
-        return Unescaped(bytes) ?? bytes;
-    }
+    public static byte[] Decode(string text) => Decode(Encoding.UTF8.GetBytes(text));
+
+    public static byte[] Decode(byte[] utf8) => Unescaped(utf8) ?? utf8;
+
+    public static byte[] EncodeToUtf8(byte[] bytes) => IsText(bytes) ? bytes : Encoding.ASCII.GetBytes(Encode(bytes));
 
     private static bool IsText(byte[] bytes) => Utf8.IsValid(bytes) && !bytes.AsSpan().ContainsAny(Controls) && Unescaped(bytes) is null;
 

@@ -11,6 +11,20 @@ internal static class CollectionReader
     /// <summary>A sorted set is a map with only this field, which maps the members to their scores.</summary>
     public const string SortedField = "$sorted";
 
+    /// <exception cref="RedisException">The JSON is malformed.</exception>
+    public static T Parse<T>(ReadOnlyMemory<byte> json, Func<JsonElement, T> read)
+    {
+        try
+        {
+            using JsonDocument document = Notation.Parse(json);
+            return read(document.RootElement);
+        }
+        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or KeyNotFoundException)
+        {
+            throw RedisException.WrongType;
+        }
+    }
+
     /// <returns>Null when the value is no collection of Redis.</returns>
     public static Collection? Read(JsonElement value)
     {
@@ -41,7 +55,7 @@ internal static class CollectionReader
         map.EnumerateObject().Select(field => (Notation.Unescape(field.Name), itemOf(field.Value)));
 
     // Every node shows the values of a conflict in the same order.
-    private static Item ItemOf(JsonElement value)
+    public static Item ItemOf(JsonElement value)
     {
         if (value.ValueKind == JsonValueKind.String)
             return new Item(BinaryText.Decode(value.GetString()!));
@@ -53,7 +67,7 @@ internal static class CollectionReader
     }
 
     // Of concurrent scores the highest counts, which is right for ZADD GT.
-    private static Item? ScoredItemOf(JsonElement value)
+    public static Item? ScoredItemOf(JsonElement value)
     {
         if (Only(value, Notation.Conflict) is { } scores)
             return scores.EnumerateArray().Select(ScoredItemOf).MaxBy(static item => item?.Score);

@@ -39,15 +39,21 @@ internal static class CollectionWriter
                 json.WriteNullValue();
             else if (type == CollectionType.Hash)
                 WriteItem(json, item);
-            else if (double.IsFinite(item.Score))
-                json.WriteNumberValue(item.Score);
             else
-                json.WriteStringValue(Score.Format(item.Score));
+                WriteScore(json, item.Score);
         }
 
         if (type == CollectionType.SortedSet)
             json.WriteEndObject();
         json.WriteEndObject();
+    }
+
+    public static void WriteScore(Utf8JsonWriter json, double score)
+    {
+        if (double.IsFinite(score))
+            json.WriteNumberValue(score);
+        else
+            json.WriteStringValue(Score.Format(score));
     }
 
     public static void WriteNames(Utf8JsonWriter json, IEnumerable<byte[]> names)

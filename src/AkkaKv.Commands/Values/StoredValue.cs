@@ -1,4 +1,3 @@
-using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Commands.Collections;
@@ -7,7 +6,7 @@ using AkkaKv.Commands.Protocol;
 namespace AkkaKv.Commands.Values;
 
 /// <summary>A key's value: a string, a counter, a collection, or a structured value that has no type of Redis.</summary>
-/// <param name="Bytes">For a <see cref="Collection"/>: its JSON as it was read; empty after a change.</param>
+/// <param name="Bytes">For a <see cref="Collection"/>: its JSON if it was read from that; else empty.</param>
 /// <param name="ExpiresAt">Unix milliseconds; null for never.</param>
 internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentType = null, long? ExpiresAt = null)
 {
@@ -22,6 +21,9 @@ internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentTy
 
     /// <summary>Set for a string that is stored as a counter.</summary>
     public Item? Counter { get; private init; }
+
+    /// <summary>Renders a collection that was read from the store's entries. A copy needs all that its items leave out.</summary>
+    public Func<ReadOnlyMemory<byte>>? Render { get; init; }
 
     public bool IsString => ContentType is not (Hash or List or ContentTypes.Structured);
 
@@ -47,18 +49,11 @@ internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentTy
     {
         if (contentType != ContentTypes.Structured)
             return new(bytes, contentType, expiresAt);
-        try
-        {
-            using JsonDocument json = Notation.Parse(bytes);
-            if (CollectionReader.CounterOf(json.RootElement) is { } counter)
-                return Of(counter, expiresAt);
-            Collection? collection = CollectionReader.Read(json.RootElement);
-            return collection?.Count == 0 ? null : new(bytes, contentType, expiresAt) { Collection = collection };
-        }
-        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or KeyNotFoundException)
-        {
-            throw RedisException.WrongType;
-        }
+        (Item? counter, Collection? collection) =
+            CollectionReader.Parse(bytes, static json => (CollectionReader.CounterOf(json), CollectionReader.Read(json)));
+        return counter is not null ? Of(counter, expiresAt)
+            : collection?.Count == 0 ? null
+            : new(bytes, contentType, expiresAt) { Collection = collection };
     }
 
     /// <summary>The one value that commands see of a key's concurrent ones.</summary>
@@ -66,6 +61,8 @@ internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentTy
     {
         if (ChosenOf(siblings) is not { } chosen)
             return null;
+        if (chosen.Decode is { } decode)
+            return (StoredValue?)decode();
 
         // Concurrent HyperLogLogs have a join.
         ReadOnlyMemory<byte> bytes = chosen.Value;
@@ -105,6 +102,7 @@ internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentTy
     public (ReadOnlyMemory<byte> Bytes, string? ContentType) AsWhole() => this switch
     {
         { Counter: { } counter } => (Notation.Write(json => CollectionWriter.WriteItem(json, counter)), ContentTypes.Structured),
+        { Render: { } render } => (render(), ContentType),
         { Collection: { } changed, Bytes.IsEmpty: true } => (Notation.Write(json => CollectionWriter.Write(json, changed)), ContentType),
         _ => (Bytes, ContentType),
     };
@@ -118,28 +116,28 @@ internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentTy
 
     public DateTimeOffset? ExpiryTime() => ExpiresAt is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : null;
 
-    /// <summary>The update that makes this value of the one that was read. Unlike a whole value, it merges with concurrent ones.</summary>
+    /// <summary>The changes that make this value of the one that was read. Unlike a whole value, they merge with concurrent ones.</summary>
     /// <param name="read">Null when the key was absent.</param>
     /// <param name="hasContext">The key was written before.</param>
     /// <returns>Null for a plain value, after a change of the type, and past the limits of an update.</returns>
-    public ReadOnlyMemory<byte>? UpdateFrom(StoredValue? read, bool hasContext, int valueBytesMax)
+    public IReadOnlyList<Change>? ChangesFrom(StoredValue? read, bool hasContext, int valueBytesMax)
     {
         // The owner's clock may disagree about an expiry. A value that has expired here must go there too. One that has expired there
         // refuses a new expiry, which would otherwise keep only this update's changes.
         var difference = new Difference();
         if (read is null && hasContext)
-            difference.AddRemoval();
+            difference.Changes.Add(new Change.Removal());
         if (read?.ExpiresAt is { } end && end != ExpiresAt)
-            difference.AddExpiry("", ExpiresAt);
+            difference.Changes.Add(new Change.Expiry(Field: null, ExpiresAt));
         if (Counter is not null && read is null or { Counter: not null })
             difference.Add(read?.Counter, Counter);
         else if (Collection is not null && (read is null || read.Collection?.Type == Collection.Type))
             difference.Add(read?.Collection ?? new Collection(Collection.Type), Collection);
-        else if (!IsStructured || read is not { IsStructured: true } || !Bytes.Equals(read.Bytes))
+        else if (!IsStructured || read is not { IsStructured: true, Collection: null } || !Bytes.Equals(read.Bytes))
             return null;
 
         // The owner runs 16 operations on the largest value. With its metadata, a value may be eight times its size.
         long operationsMax = Math.Clamp(2L * valueBytesMax / Math.Max(1, Size), 16, Update.OperationsMax);
-        return difference.IsComplete && difference.Operations <= operationsMax ? difference.ToJson() : default(ReadOnlyMemory<byte>?);
+        return difference.IsComplete && difference.Changes.Count <= operationsMax ? difference.Changes : null;
     }
 }

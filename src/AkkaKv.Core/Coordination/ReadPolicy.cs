@@ -10,7 +10,11 @@ namespace AkkaKv.Core.Coordination;
 /// <param name="WithoutContext">As in <see cref="Api.RequestOptions"/>.</param>
 /// <param name="DigestAboveBytes">All but the first owner send only a digest of a larger object; 0 for no digests.</param>
 public readonly record struct ReadPolicy(
-    TimeSpan SpeculationDelay, int AskAllOneIn, long ObjectBytesMax, bool WithoutValues, bool WithoutContext, int DigestAboveBytes);
+    TimeSpan SpeculationDelay, int AskAllOneIn, long ObjectBytesMax, bool WithoutValues, bool WithoutContext, int DigestAboveBytes)
+{
+    /// <summary>As in <see cref="Api.RequestOptions"/>.</summary>
+    internal bool ForCommands { get; init; }
+}
 
 /// <summary>
 /// The time after which a node that has not replied counts as late: the latency that 99 of 100 recent requests did not exceed,

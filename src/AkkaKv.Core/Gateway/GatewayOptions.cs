@@ -80,5 +80,8 @@ public sealed record GatewayOptions
             .Select(defaults => QuorumRules.Of(RequestOptions.Default, defaults, Quorum, Timeout))];
 
     internal ReadPolicy PolicyOf(RequestOptions read, TimeSpan late) => new(
-        late, ReadsAskAllOneIn, read.ObjectBytesMax, read.WithoutValues, read.WithoutContext, read.WithoutValues ? 0 : DigestAboveBytes);
+        late, ReadsAskAllOneIn, read.ObjectBytesMax, read.WithoutValues, read.WithoutContext, read.WithoutValues ? 0 : DigestAboveBytes)
+    {
+        ForCommands = read.ForCommands,
+    };
 }

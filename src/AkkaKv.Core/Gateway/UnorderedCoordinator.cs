@@ -27,6 +27,7 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
         {
             WithoutContext = false,
             WithoutValues = call.Operation is WriteOperation || call.Operation.Overwrites,
+            ForCommands = true,
             ObjectBytesMax = 0,
         };
         switch (call.Request)

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Core.Kernel;
@@ -52,14 +53,21 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
 
     /// <summary>The write of all changes; null for a delete.</summary>
     /// <param name="wasWritten">The key has a version.</param>
-    public PutRequest? ToPut(bool wasWritten)
+    public PutRequest? ToPut(bool wasWritten) => ToWrite(wasWritten) switch
+    {
+        ({ } update, { } changes) => update with { Value = UpdateWriter.JsonOf(changes) },
+        var (whole, _) => whole,
+    };
+
+    /// <summary>As <see cref="ToPut"/>, for a write at the data: an update has its changes instead of JSON.</summary>
+    public (PutRequest? Put, IReadOnlyList<Change>? Changes) ToWrite(bool wasWritten)
     {
         if (_state!.Value is not { } value)
-            return null;
+            return default;
         bool mayUpdate = value.IsStructured && found?.Count == (_state.Read is null ? 0 : 1);
-        return mayUpdate && value.UpdateFrom(_state.Read, wasWritten, valueBytesMax) is { } update
-            ? new PutRequest(update, ContentTypes.Update, Context: null, value.ExpiryTime())
-            : value.ToPut(context: null);
+        return mayUpdate && value.ChangesFrom(_state.Read, wasWritten, valueBytesMax) is { } changes
+            ? (new PutRequest(ReadOnlyMemory<byte>.Empty, ContentTypes.Update, Context: null, value.ExpiryTime()), changes)
+            : (value.ToPut(context: null), null);
     }
 
     /// <param name="written">The result of the shared write.</param>

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Commands.Collections;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
@@ -52,7 +53,7 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
     private void RunCommands(IActorContext context, List<OrderRequest> requests, int commandsMax)
     {
         OrderRequest first = requests[Results.Count];
-        Sibling[]? found = first.Operation.Overwrites ? null : ClientView.SiblingsOf(Set, nowMillis, withoutValues: false);
+        Sibling[]? found = first.Operation.Overwrites ? null : ClientView.SiblingsOf(Set, nowMillis, withoutValues: false, forCommands: true);
         var run = new CommandRun(found, nowMillis, view.Gateway.Limits.ValueBytesMax, context.Random);
         do
         {
@@ -61,8 +62,7 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
         while (run.Count < commandsMax && run.TakesMore && requests[Results.Count + run.Count].Operation is CommandOperation);
 
         _workBytes += run.WorkBytes;
-        KvResult<OperationResult> written =
-            run.IsChanged ? Write(context, first.Key, run.ToPut(!Set.Seen.IsEmpty)) : OperationResult.Nothing;
+        KvResult<OperationResult> written = run.IsChanged ? Write(context, first.Key, run) : OperationResult.Nothing;
         if (written.Error is not null && run.Count > 1)
         {
             // One command has made the value too large for all.
@@ -74,17 +74,20 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
             Results.Add(written.ValueOrDefault is { } shared ? run.ResultOf(index, shared) : written);
     }
 
-    private KvResult<OperationResult> Write(IActorContext context, StoreKey key, PutRequest? put)
+    private KvResult<OperationResult> Write(IActorContext context, StoreKey key, CommandRun run)
     {
+        (PutRequest? put, IReadOnlyList<Change>? changes) = run.ToWrite(wasWritten: !Set.Seen.IsEmpty);
         if (put is not null && RequestChecks.CheckPut(put, view.Gateway.Limits, now: default) is { } invalid)
             return invalid;
         long expiresAt = put?.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0;
-        return Write(context, key, new ValueContent(put?.Value ?? default, put?.ContentType, nowMillis, expiresAt, put is null), Set.Seen);
+        var content = new ValueContent(put?.Value ?? default, put?.ContentType, nowMillis, expiresAt, put is null);
+        return Write(context, key, content, Set.Seen, changes);
     }
 
-    private KvResult<OperationResult> Write(IActorContext context, StoreKey key, ValueContent content, VersionVector replaces)
+    private KvResult<OperationResult> Write(
+        IActorContext context, StoreKey key, ValueContent content, VersionVector replaces, IReadOnlyList<Change>? changes = null)
     {
-        var put = new ReplicaPutRequest(key, replaces, content, LastWriteWins: false, Ticket: 0, context.Self);
+        var put = new ReplicaPutRequest(key, replaces, content, LastWriteWins: false, Ticket: 0, context.Self) { Changes = changes };
         Dot ballot = election.NextBallot(context);
         if (PutRules.RefusalOf(Set, put, ballot) is { } refusal)
             return WriteRefusals.Of(ReplicaPutResponse.Refused(0, refusal), context.Self.Node);

@@ -45,6 +45,7 @@ internal static class PutRules
         {
             return new StructuredWrite(put.Content, put.Context, replacesAll, dot, nowMillis)
             {
+                Changes = put.Changes,
                 IsClockAhead = put.IsClockAhead,
                 UpdatedBytesMax = options.StructureBytesMax,
                 WrittenBytesMax = options.ShareBytesMax,

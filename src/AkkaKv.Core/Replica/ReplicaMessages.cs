@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Commands.Collections;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Versions;
 
@@ -94,6 +95,9 @@ public sealed record ReplicaPutRequest(
 
     /// <summary>As in <see cref="RequestOptions"/>.</summary>
     public bool ReplacesOlder { get; init; }
+
+    /// <summary>The changes of commands, in place of an update's JSON.</summary>
+    internal IReadOnlyList<Change>? Changes { get; init; }
 }
 
 /// <param name="Dot">The dot of the write; default when it was refused.</param>

@@ -30,13 +30,18 @@ internal static class Lists
 
     /// <param name="index">0 to the number of elements.</param>
     /// <param name="depth">The nesting of the list's slot.</param>
-    public static void Insert(Draft draft, DotView list, List<Element> elements, int index, IEnumerable<JsonElement> values, int depth)
+    public static void Insert(Draft draft, DotView list, List<Element> elements, int index, IEnumerable<JsonElement> values, int depth) =>
+        Insert(draft, list, elements, index, values, (slot, value) => ValueWriter.Write(draft, slot, value, depth + 1));
+
+    /// <param name="write">Writes a value into its new slot.</param>
+    public static void Insert<T>(
+        Draft draft, DotView list, List<Element> elements, int index, IEnumerable<T> values, Action<DotView, T> write)
     {
         ReadOnlyMemory<byte> left = PositionAt(elements, index - 1);
-        foreach (JsonElement value in values)
+        foreach (T value in values)
         {
             left = draft.PositionBetween(left, PositionAt(elements, index));
-            ValueWriter.Write(draft, list[left.Span], value, depth + 1);
+            write(list[left.Span], value);
         }
     }
 

@@ -15,6 +15,10 @@ internal static class Scalars
     public static ReadOnlyMemory<byte>[] Of(DotView slot) => [.. slot[Part.Register].All.Select(static entry => entry.Content.Payload)
         .Where(static scalar => !scalar.IsEmpty).DistinctBy(static scalar => Encoding.Latin1.GetString(scalar.Span))];
 
+    /// <summary>The scalar of a slot that holds nothing else, as most do; empty for other slots.</summary>
+    public static ReadOnlyMemory<byte> OnlyOf(DotView slot) =>
+        slot.All is [var only] && only.Path.Span[slot.Path.Length..] is [1, (byte)Part.Register] ? only.Content.Payload : default;
+
     /// <summary>The value at which a counter beside these scalars starts.</summary>
     /// <returns>Null for several numbers, and for one that is not whole or exceeds 64 bits.</returns>
     public static long? StartOf(ReadOnlyMemory<byte>[] scalars) => Array.FindAll(scalars, IsNumber) switch

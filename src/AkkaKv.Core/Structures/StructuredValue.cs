@@ -11,7 +11,7 @@ public static class StructuredValue
     /// <param name="nowMillis">Unix milliseconds.</param>
     /// <returns>Null when the object has no such value at that time.</returns>
     public static ValueContent? Read(SiblingSet set, long nowMillis) => VisibleOf(set, nowMillis) is { Exists: true } root
-        ? new ValueContent(ValueReader.Read(root), ContentTypes.Structured, root.WrittenAtMillis, Slots.ExpiryOf(root))
+        ? ContentOf(root, ValueReader.Read(root))
         : null;
 
     /// <summary>The tag of a value that was read. It has many dots, so the tag is a hash of its content.</summary>
@@ -24,7 +24,10 @@ public static class StructuredValue
     public static bool HasAnyValue(SiblingSet set, long nowMillis) =>
         set.WithoutEntries().VisibleAt(nowMillis) > 0 || ExistsAt(set, nowMillis);
 
-    private static DotView VisibleOf(SiblingSet set, long nowMillis)
+    internal static ValueContent ContentOf(DotView root, ReadOnlyMemory<byte> payload) =>
+        new(payload, ContentTypes.Structured, root.WrittenAtMillis, Slots.ExpiryOf(root));
+
+    internal static DotView VisibleOf(SiblingSet set, long nowMillis)
     {
         var draft = new Draft(set.Entries, dot: default, nowMillis, addedBytesMax: long.MaxValue);
         Slots.Sweep(draft);

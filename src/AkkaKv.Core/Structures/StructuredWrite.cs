@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Unicode;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
+using AkkaKv.Commands.Collections;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Structures;
@@ -38,6 +39,9 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     /// <summary>The key has no siblings, so an update cannot keep a plain value beside its own.</summary>
     internal bool HasOneValue { get; init; }
 
+    /// <summary>The changes of commands that have read all of the object. They take the place of an update's JSON.</summary>
+    internal IReadOnlyList<Change>? Changes { get; init; }
+
     /// <summary>True when a write needs this class instead of <see cref="SiblingSet.Put"/>.</summary>
     public static bool Concerns(SiblingSet held, ValueContent content) => held.HasPaths || ContentTypes.IsStructured(content.ContentType);
 
@@ -54,7 +58,9 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             // Joining the context would also remove the bookkeeping that it covers and this replica has not received.
             if (!held.Seen.Covers(Context) && Concerns(held, Content))
                 throw new RefusedException(UpdateErrors.Behind());
-            return Content.ContentType == ContentTypes.Update ? RunUpdate(held, draft) : Replace(held, draft);
+            return Changes is not null ? RunChanges(held, draft, Changes)
+                : Content.ContentType == ContentTypes.Update ? RunUpdate(held, draft)
+                : Replace(held, draft);
         }
         catch (RefusedException refused)
         {
@@ -101,10 +107,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         SiblingSet plain = VisiblePlainOf(held);
         draft.HasPlainValue = plain.Count > 0;
         ReadOnlyMemory<byte> results = earlier?.Content.Payload ?? Run(draft, operations);
-        if (draft.Root.BytesOf(isTombstone: false) > Math.Max(UpdatedBytesMax, valueBytes))
-            throw new RefusedException(UpdateErrors.TooLarge(draft.Root.BytesOf(isTombstone: false), UpdatedBytesMax));
-        if (draft.Bytes > Math.Max(WrittenBytesMax, allBytes))
-            throw new RefusedException(UpdateErrors.TooLarge(draft.Bytes, WrittenBytesMax));
+        RequireSize(draft, valueBytes, allBytes);
         if (HasOneValue && draft.HasPlainValue)
         {
             if (draft.HasReplacedRoot)
@@ -115,6 +118,24 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
 
         VersionedValue[] kept = draft.PlainExpiryMillis is { } atMillis ? [WithExpiry(plain, atMillis)] : [.. plain.Values];
         return EffectOf(held.Seen.With(Dot), kept, draft) with { Results = results };
+    }
+
+    private WriteEffect RunChanges(SiblingSet held, Draft draft, IReadOnlyList<Change> changes)
+    {
+        (long valueBytes, long allBytes) = (draft.Root.BytesOf(isTombstone: false), draft.Bytes);
+        new ChangeWriter(draft).Apply(changes);
+        Finish(draft);
+        RequireSize(draft, valueBytes, allBytes);
+        return EffectOf(held.Seen.With(Dot), [.. VisiblePlainOf(held).Values], draft);
+    }
+
+    // A merge may have made a value too large, and an update that does not enlarge it must still work.
+    private void RequireSize(Draft draft, long valueBytes, long allBytes)
+    {
+        if (draft.Root.BytesOf(isTombstone: false) > Math.Max(UpdatedBytesMax, valueBytes))
+            throw new RefusedException(UpdateErrors.TooLarge(draft.Root.BytesOf(isTombstone: false), UpdatedBytesMax));
+        if (draft.Bytes > Math.Max(WrittenBytesMax, allBytes))
+            throw new RefusedException(UpdateErrors.TooLarge(draft.Bytes, WrittenBytesMax));
     }
 
     // A dot names one content, so the value needs a new one. Only the context of a read shows that this owner's value is not outdated.

@@ -9,7 +9,8 @@ namespace AkkaKv.Core.Structures;
 internal static class ValueReader
 {
     /// <summary>The value of a slot that exists, without the slot's own expiry.</summary>
-    public static ReadOnlyMemory<byte> Read(DotView slot) => Notation.Write(json => WriteValues(json, slot));
+    public static ReadOnlyMemory<byte> Read(DotView slot) =>
+        Scalars.OnlyOf(slot) is { IsEmpty: false } only ? only : Notation.Write(json => WriteValues(json, slot));
 
     public static ReadOnlyMemory<byte> ReadWithExpiry(DotView slot) => Notation.Write(json => WriteSlot(json, slot));
 
@@ -30,10 +31,9 @@ internal static class ValueReader
 
     private static void WriteValues(Utf8JsonWriter json, DotView slot)
     {
-        // Most slots are one register.
-        if (slot.All is [{ Content.Payload.Length: > 0 } only] && only.Path.Span[slot.Path.Length..] is [1, (byte)Part.Register])
+        if (Scalars.OnlyOf(slot) is { IsEmpty: false } only)
         {
-            json.WriteRawValue(only.Content.Payload.Span, skipInputValidation: true);
+            json.WriteRawValue(only.Span, skipInputValidation: true);
             return;
         }
 

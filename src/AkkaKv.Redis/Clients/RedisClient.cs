@@ -78,8 +78,8 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
 
     /// <summary>Reads a key for a command that is not a <see cref="KeyCommand"/>.</summary>
     /// <exception cref="RedisException">The read has failed, or the node is busy.</exception>
-    public ValueTask<KeyReading> ReadAsync(EntryKey key, ResponseLease lease) =>
-        node.AdmitAsync(() => node.Store.ReadAsync(key, Options, lease));
+    public ValueTask<KeyReading> ReadAsync(EntryKey key, ResponseLease lease, bool withJson = false) =>
+        node.AdmitAsync(() => node.Store.ReadAsync(key, Options, lease, withJson: withJson));
 
     /// <param name="request">A request of a <see cref="KeyCommand"/> with one key.</param>
     public KeyOperation OperationOf(Request request, string? bucket = null) =>

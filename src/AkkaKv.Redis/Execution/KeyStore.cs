@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
+using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Serving;
@@ -54,18 +55,19 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, INodeR
 
     /// <param name="lease">Holds the memory of a large value.</param>
     /// <param name="withoutContext">The reading is neither written nor asked for its version.</param>
-    public async ValueTask<KeyReading> ReadAsync(EntryKey key, RequestOptions options, ResponseLease lease, bool withoutContext = false)
+    /// <param name="withJson">The entry has a structured value as clients of HTTP get it.</param>
+    public async ValueTask<KeyReading> ReadAsync(
+        EntryKey key, RequestOptions options, ResponseLease lease, bool withoutContext = false, bool withJson = false)
     {
-        options = options with { ObjectBytesMax = ResponseBudget.SmallBytes, WithoutContext = withoutContext };
+        options = options with { ObjectBytesMax = ResponseBudget.SmallBytes, WithoutContext = withoutContext, ForCommands = !withJson };
         KvResult<EntrySnapshot> result = await store.GetAsync(key, options);
         if (result.Error is { Code: KvErrorCode.ObjectTooLarge } large)
             result = await _largeReads.ReadAsync(key, options, large.ObjectBytes, lease, CancellationToken.None);
         EntrySnapshot entry = RedisException.Unless(result);
-
         Sibling? newest = StoredValue.ChosenOf(entry.Siblings);
         if (options.WithoutValues && newest?.ContentType == ContentTypes.Structured)
-            return await ReadAsync(key, options with { WithoutValues = false }, lease, withoutContext);
-        if (newest?.Value.Length > InlineBytesMax || entry.Siblings.Count > 1)
+            return await ReadAsync(key, options with { WithoutValues = false }, lease, withoutContext, withJson);
+        if ((newest?.Decode is null ? newest?.Value.Length : newest.ValueBytes) > InlineBytesMax || entry.Siblings.Count > 1)
             await Task.Yield();
         StoredValue? value = StoredValue.Of(entry.Siblings);
         return new KeyReading(StateOf(value, hasRemains: value is null && newest is not null), entry);
@@ -156,10 +158,11 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, INodeR
         bool mayUpdate = value.IsStructured && reading.Entry.Siblings.Count == (read is null ? 0 : 1) && !StrongNames.IsStrong(key.Bucket);
         if (value.IsStructured && value.Size > InlineBytesMax)
             await Task.Yield();
-        if (mayUpdate && value.UpdateFrom(read, context is not null, store.Limits.ValueBytesMax) is { } update)
+        if (mayUpdate && value.ChangesFrom(read, context is not null, store.Limits.ValueBytesMax) is { } changes)
         {
             // If the key expires before the update arrives, it must not come back as a lasting one. So the update repeats the expiry,
             // unless that could undo a change by another primary.
+            ReadOnlyMemory<byte> update = UpdateWriter.JsonOf(changes);
             var put = new PutRequest(update, ContentTypes.Update, context, reading.IsOfOtherSlot ? null : value.ExpiryTime());
             try
             {

@@ -45,6 +45,8 @@ internal sealed class LargeReads(IKeyValueStore store, ResponseBudget budget)
         return await ReadAsync(key, options, refused.ObjectBytes, lease, cancellation);
     }
 
+    private static long HeldBytesOf(Sibling sibling) => sibling.Decode is null ? sibling.Value.Length : sibling.ValueBytes;
+
     private async ValueTask<KvResult<EntrySnapshot>> ReadWithinBudgetAsync(
         EntryKey key, RequestOptions options, long objectBytes, ResponseLease lease, CancellationToken cancellation)
     {
@@ -54,7 +56,7 @@ internal sealed class LargeReads(IKeyValueStore store, ResponseBudget budget)
         {
             KvResult<EntrySnapshot> result = await LoadAsync(key, options with { ObjectBytesMax = objectBytes }, cancellation);
             if (result.TryGetValue(out EntrySnapshot? entry, out KvError? error))
-                return KeepsReservation || lease.TryHold(entry.Siblings.Sum(one => (long)one.Value.Length)) ? result : budget.Busy();
+                return KeepsReservation || lease.TryHold(entry.Siblings.Sum(HeldBytesOf)) ? result : budget.Busy();
             if (error.Code != KvErrorCode.ObjectTooLarge)
                 return result;
             objectBytes = Math.Max(objectBytes, error.ObjectBytes);

@@ -1,0 +1,30 @@
+namespace AkkaKv.Commands.Collections;
+
+/// <summary>Removes elements of a list from an index on, and inserts others in their place.</summary>
+internal readonly record struct ListRange(int At, int Removed, List<Item> Added);
+
+/// <summary>One step of a <see cref="Difference"/>.</summary>
+internal abstract record Change
+{
+    /// <summary>Removes all that the read has covered.</summary>
+    public sealed record Removal : Change;
+
+    /// <param name="Field">Null for the whole value.</param>
+    /// <param name="AtMillis">Unix milliseconds; null removes the expiry.</param>
+    public sealed record Expiry(byte[]? Field, long? AtMillis) : Change;
+
+    /// <param name="Field">Null for the whole value.</param>
+    public sealed record Increment(byte[]? Field, long By) : Change;
+
+    /// <summary>Adds or removes members of a set.</summary>
+    public sealed record Members(bool Adds, byte[][] Names) : Change;
+
+    /// <summary>Replaces fields of a hash, or scores of a sorted set. A null removes one.</summary>
+    public sealed record Fields(CollectionType Type, List<(byte[] Name, Item? Item)> Items) : Change;
+
+    public sealed record Push(bool IsAtFront, List<Item> Added) : Change;
+
+    /// <param name="Length">The length that the list was read with.</param>
+    /// <param name="Ranges">Ascending; they do not touch.</param>
+    public sealed record Splice(int Length, List<ListRange> Ranges) : Change;
+}

@@ -1,0 +1,116 @@
+using System.Text.Json;
+using AkkaKv.Api.Structures;
+using AkkaKv.Commands.Collections;
+using AkkaKv.Commands.Protocol;
+
+namespace AkkaKv.Core.Structures;
+
+/// <summary>Applies the changes of commands to the entries from which their value was read.</summary>
+/// <remarks>Invariant: the entries are those that the same changes make as an update, so both merge alike.</remarks>
+internal sealed class ChangeWriter(Draft draft)
+{
+    public void Apply(IReadOnlyList<Change> changes)
+    {
+        foreach ((int index, Change change) in changes.Index())
+        {
+            switch (change)
+            {
+                case Change.Removal when draft.Root.Exists: Clear(draft.Root); break;
+                case Change.Expiry(var field, var at): Expire(SlotOf(field), at); break;
+                case Change.Increment increment: Increment(increment, index); break;
+                case Change.Members members: WriteMembers(members); break;
+                case Change.Fields fields: WriteFields(fields); break;
+                case Change.Push(var isAtFront, var added): Splice(length => [new(isAtFront ? 0 : length, 0, added)]); break;
+                case Change.Splice splice: Splice(_ => splice.Ranges); break;
+                default: break; // There is nothing to remove.
+            }
+
+            draft.Commit();
+        }
+    }
+
+    private DotView SlotOf(byte[]? field) => field is null ? draft.Root : draft.Root[Part.Map][BinaryText.EncodeToUtf8(field)];
+
+    private void Clear(DotView slot) => Slots.Clear(draft, slot, static _ => true);
+
+    private void Expire(DotView slot, long? atMillis) =>
+        Slots.Expire(draft, slot, atMillis is { } end ? Math.Max(end, draft.TrustedNowMillis) : 0);
+
+    private void Increment(Change.Increment increment, int index)
+    {
+        DotView counter = SlotOf(increment.Field)[Part.Counter];
+        draft.Create(counter);
+        if (!Counters.TryAdd(draft, counter, increment.By))
+            throw new RefusedException(UpdateErrors.Overflow(index, UpdateWriter.PathOf(increment.Field)));
+    }
+
+    private void WriteMembers(Change.Members members)
+    {
+        DotView set = draft.Root[Part.Set];
+        draft.Create(set);
+        foreach (DotView member in members.Names.Select(name => set[BinaryText.EncodeToUtf8(name)]))
+        {
+            draft.Drop(member.All);
+            if (members.Adds)
+                draft.Add(member);
+        }
+    }
+
+    private void WriteFields(Change.Fields fields)
+    {
+        bool isSorted = fields.Type == CollectionType.SortedSet;
+        DotView map = isSorted ? MapOf(MapOf(draft.Root)[CommandView.SortedField]) : MapOf(draft.Root);
+        foreach ((byte[] name, Item? item) in fields.Items)
+        {
+            DotView slot = map[BinaryText.EncodeToUtf8(name)];
+            Clear(slot);
+            if (item is not null && isSorted)
+                WriteScalar(slot, json => CollectionWriter.WriteScore(json, item.Score));
+            else if (item is not null)
+                Write(slot, item);
+        }
+    }
+
+    private DotView MapOf(DotView slot)
+    {
+        DotView map = slot[Part.Map];
+        if (!map.Exists)
+            Clear(slot);
+        draft.Create(map);
+        return map;
+    }
+
+    private void Splice(Func<int, List<ListRange>> rangesByLength)
+    {
+        DotView list = draft.Root[Part.List];
+        List<Element> elements = Lists.ElementsOf(list);
+        draft.Create(list);
+        foreach ((int at, int removed, List<Item> added) in rangesByLength(elements.Count))
+        {
+            elements.GetRange(at, removed).ForEach(element => Clear(element.Slot));
+            Lists.Insert(draft, list, elements, at + removed, added, Write);
+        }
+    }
+
+    private void Write(DotView slot, Item item)
+    {
+        if (item is { IsCounter: false, Json: null, ExpiresAt: null })
+        {
+            WriteScalar(slot, json => CollectionWriter.WriteItem(json, item));
+        }
+        else if (item is { IsCounter: true, ExpiresAt: null } && Request.TryParseInteger(item.Value, out long start))
+        {
+            draft.Add(slot[Part.Counter]);
+            Counters.Begin(draft, slot[Part.Counter], start);
+        }
+        else
+        {
+            // A copied item may be any document.
+            using JsonDocument value = Notation.Parse(Notation.Write(json => CollectionWriter.WriteItem(json, item)));
+            ValueWriter.Write(draft, slot, value.RootElement, depth: 1);
+        }
+    }
+
+    // The stored form of a register is a JSON scalar.
+    private void WriteScalar(DotView slot, Action<Utf8JsonWriter> write) => draft.Add(slot[Part.Register], Notation.Write(write).ToArray());
+}
