@@ -128,7 +128,8 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
 
     public void OnRequest(IActorContext context, PrimaryRequest request)
     {
-        if (!view.ReachesMajority)
+        // An owner with links of its own is the better primary.
+        if (!view.ReachesMajority || (Term == 0 && !view.HasDirectMajority && !request.Insists))
         {
             Answer(context, request, PrimaryAnswer.CutOff);
         }
@@ -218,8 +219,8 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     {
         for (int rank = 0; rank < view.Owners.Count; rank++)
         {
-            if (rank != view.OwnRank && view.Reachability.IsReachable(view.Owners[rank]))
-                context.Send(context.Self with { Node = view.Owners[rank] }, new PreVoteRequest(Term, _round + (ulong)rank, context.Self));
+            if (rank != view.OwnRank)
+                view.Send(context, rank, ActorRole.Order, new PreVoteRequest(Term, _round + (ulong)rank, context.Self));
         }
     }
 
@@ -275,10 +276,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     private void Withdraw(IActorContext context)
     {
         for (int rank = 0; rank < view.Owners.Count && !IsBusy; rank++)
-        {
-            if (view.Reachability.IsReachable(view.Owners[rank]))
-                context.Send(context.Self with { Node = view.Owners[rank] }, new TermEnded(context.Self.Node, OrderBallot.TermMax));
-        }
+            view.Send(context, rank, ActorRole.Order, new TermEnded(context.Self.Node, OrderBallot.TermMax));
     }
 
     private void HandOver(IActorContext context)

@@ -53,7 +53,8 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
     private void RunCommands(IActorContext context, List<OrderRequest> requests, int commandsMax)
     {
         OrderRequest first = requests[Results.Count];
-        Sibling[]? found = first.Operation.Overwrites ? null : ClientView.SiblingsOf(Set, nowMillis, withoutValues: false, forCommands: true);
+        Sibling[]? found =
+            first.Operation.Overwrites ? null : ClientView.SiblingsOf(Set, nowMillis, withoutValues: false, forCommands: true);
         var run = new CommandRun(found, nowMillis, view.Gateway.Limits.ValueBytesMax, context.Random);
         do
         {

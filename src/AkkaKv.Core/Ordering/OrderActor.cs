@@ -16,6 +16,7 @@ public sealed class OrderActor : Actor
     private readonly Election _election;
     private readonly Sequencer _sequencer;
     private readonly OrderRouter _router;
+    private readonly DetourSearch _detours;
     private readonly Queue<Message> _early = new();
     private bool _isSubscribed;
     private bool _isTicking;
@@ -26,6 +27,7 @@ public sealed class OrderActor : Actor
         _election = new Election(_view, context => _sequencer!.Resume(context));
         _sequencer = new Sequencer(_view, _election);
         _router = new OrderRouter(_view);
+        _detours = new DetourSearch(_view);
     }
 
     public override void Receive(IActorContext context, Message message)
@@ -45,12 +47,13 @@ public sealed class OrderActor : Actor
             case OrderVoteResponse vote: _sequencer.OnVote(context, vote); break;
             case OrderResponse response when response.Route.Origin == self: _router.OnResponse(context, response); break;
             case OrderResponse response: context.Send(response.Route.Back(context.Self), response); break;
-            case PrimaryRequest request when request.Route.Owner == self: _election.OnRequest(context, request); break;
+            case PrimaryRequest request when request.Route.Owner == self: OnPrimaryRequest(context, request); break;
             case PrimaryRequest request: PassOn(context, request); break;
             case PrimaryResponse response when response.Route.Origin == self: _router.OnPrimary(context, response); break;
             case PrimaryResponse response: context.Send(response.Route.Back(context.Self), response); break;
             case PreVoteRequest poll: OnPreVote(context, poll); break;
             case PreVoteResponse poll: _election.OnPreVote(context, poll); break;
+            case Detour detour: OnDetour(context, detour); break;
             case TermEnded ended: OnTermEnded(context, ended); break;
             case OwnVoteLost lost: _sequencer.OnVoteLost(context, lost.Key); break;
             case ReplicaMergeResponse: break; // Anti-entropy brings what a refused hint would have brought.
@@ -111,9 +114,46 @@ public sealed class OrderActor : Actor
             _election.Answer(context, request, PrimaryAnswer.CutOff);
     }
 
+    private void OnPrimaryRequest(IActorContext context, PrimaryRequest request)
+    {
+        if (request.Insists)
+            Probe(context);
+        if (!_view.ReachesMajority && _detours.IsUnsure(context))
+            _election.Answer(context, request, PrimaryAnswer.Outbid);
+        else
+            _election.OnRequest(context, request);
+    }
+
+    private void Probe(IActorContext context)
+    {
+        if (_detours.Probe(context, _election.Term))
+            OnView(context, _view.Ring, _view.Reachability);
+    }
+
+    private void OnDetour(IActorContext context, Detour detour)
+    {
+        (NodeId via, NodeId to, Message carried) = detour;
+        if (to != context.Self.Node)
+        {
+            if (_view.Reachability.IsReachable(to))
+                context.Send(context.Self with { Node = to }, detour);
+            return;
+        }
+
+        switch (carried)
+        {
+            case OrderVoteRequest vote: context.Send(context.Self with { Role = ActorRole.Replica }, vote with { Via = via }); break;
+            case PreVoteRequest poll: OnPreVote(context, poll with { Via = via }); break;
+            case PreVoteResponse probe when _detours.Asked(probe.Ticket) && _detours.OnResponse(via, probe.Ticket):
+                OnView(context, _view.Ring, _view.Reachability);
+                break;
+            default: Receive(context, carried); break;
+        }
+    }
+
     private void OnPreVote(IActorContext context, PreVoteRequest poll)
     {
-        if (poll.Term == 0)
+        if (poll is { Term: 0, Via: null })
             _election.OnCandidate(context, poll.ReplyTo.Node);
         context.Send(context.Self with { Role = ActorRole.Replica }, poll with { Reachable = _view.Reachability.Reachable });
     }
@@ -133,6 +173,8 @@ public sealed class OrderActor : Actor
     private void OnTick(IActorContext context)
     {
         _isTicking = false;
+        if (_election.Term > 0)
+            Probe(context);
         _election.OnTick(context);
         _sequencer.OnTick(context);
         _router.OnTick(context);

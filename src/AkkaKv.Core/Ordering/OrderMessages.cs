@@ -17,7 +17,7 @@ public readonly record struct OrderRoute(NodeId Origin, NodeId Owner, NodeId? Vi
 }
 
 /// <summary>Asks an owner to be the primary, or to name it. Answered by <see cref="PrimaryResponse"/>.</summary>
-/// <param name="Insists">No owner was willing, so one that stops soon or has a bad disk must do.</param>
+/// <param name="Insists">No owner was willing, so one that stops soon, has a bad disk or needs detours must do.</param>
 public sealed record PrimaryRequest(OrderRoute Route, bool Insists, ulong Ticket) : Message;
 
 /// <summary>The numbers travel between nodes.</summary>
@@ -32,7 +32,7 @@ public enum PrimaryAnswer : byte
     /// <summary>Another owner is.</summary>
     Follows = 2,
 
-    /// <summary>The owner has lost an election. Ask again.</summary>
+    /// <summary>The owner has lost an election, or looks for detours. Ask again.</summary>
     Outbid = 3,
 
     /// <summary>The owner reaches no majority, or is not reached itself.</summary>

@@ -26,6 +26,12 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
     /// <summary>−1 when this node is no owner in either ring.</summary>
     public int OwnRank { get; private set; }
 
+    /// <summary>The third node on the way to an owner. Empty while there is a direct majority.</summary>
+    public Dictionary<NodeId, NodeId> Detours { get; } = [];
+
+    public bool HasDirectMajority { get; private set; }
+
+    /// <summary>The owners with neither a link nor a detour.</summary>
     public uint Unreachable { get; private set; }
 
     public uint All => (uint)((1UL << Owners.Count) - 1);
@@ -50,6 +56,16 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
         Owners = JointOwners.Of(ring, (int)context.Self.Number, ring.ReplicaCount);
         OwnRank = Owners.RankOf(context.Self.Node);
         Unreachable = All & ~RanksOf(reachability.Reachable);
+        HasDirectMajority = ReachesMajority;
+        if (HasDirectMajority)
+            Detours.Clear();
+        for (int rank = 0; rank < Owners.Count && Detours.Count > 0; rank++)
+        {
+            if (Detours.TryGetValue(Owners[rank], out NodeId via) && reachability.IsReachable(via) && (Unreachable & (1u << rank)) != 0)
+                Unreachable &= ~(1u << rank);
+            else
+                Detours.Remove(Owners[rank]);
+        }
     }
 
     public uint RanksOf(IReadOnlySet<NodeId> nodes)
@@ -73,14 +89,21 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
     public ulong NextRound(IActorContext context) =>
         _lastRound = (_lastRound == 0 ? RoundOf(context.Random.NextUInt64() >> 2) : _lastRound) + JointQuorum.RanksMax;
 
+    /// <summary>Sends a message to this partition's actor of an owner, if it is reachable.</summary>
+    public void Send(IActorContext context, int rank, ActorRole role, Message message)
+    {
+        var to = new Address(Owners[rank], role, context.Self.Number);
+        if ((Unreachable & (1u << rank)) == 0)
+            Detour.Send(context, Detours.Count > 0 && Detours.TryGetValue(to.Node, out NodeId via) ? via : null, to, message);
+    }
+
     /// <summary>Sends a vote to the reachable ones of these owners.</summary>
     public void Ask(IActorContext context, uint ranks, OrderVoteRequest vote)
     {
         for (int rank = 0; rank < Owners.Count; rank++)
         {
-            var to = new Address(Owners[rank], ActorRole.Replica, context.Self.Number);
-            if ((ranks & ~Unreachable & (1u << rank)) != 0)
-                context.Send(to, vote with { Ticket = vote.Ticket + (ulong)rank });
+            if ((ranks & (1u << rank)) != 0)
+                Send(context, rank, ActorRole.Replica, vote with { Ticket = vote.Ticket + (ulong)rank });
         }
     }
 

@@ -128,8 +128,17 @@ internal sealed class PrimarySearch(PartitionView view)
         _insists |= _wasDeclined && (context.Now - _passAt < Patience || context.Now - _startedAt > VotersPatience);
         if (_hasHope || (_lacksVoters && context.Now - since < VotersPatience))
             Pause(context);
+        else if (!_insists && view.Reachability.Reachable.Count > 1 && view.Ring.MembersInOrder.Count > view.Owners.First.Count)
+            Insist(context);
         else
             (IsRunning, HasFailed) = (false, true);
+    }
+
+    // The owners may reach each other through a node that is none of them.
+    private void Insist(IActorContext context)
+    {
+        _insists = true;
+        BeginPass(context);
     }
 
     // At random, so that two candidates do not meet again.

@@ -19,6 +19,7 @@ internal sealed class OrderAcceptor(
     private StoreKey? _termKey;
     private VotingAllowed? _allowed;
     private NodeId? _primary;
+    private NodeId? _via;
     private TimeSpan _heardAt;
 
     // 0 until the record of the term has been read.
@@ -86,7 +87,7 @@ internal sealed class OrderAcceptor(
             : request.Term < _promised ? RegisterOutcome.Outbid
             : RegisterOutcome.Unsure;
         if (verdict == RegisterOutcome.Granted && vote.IsPromising)
-            Follow(context, request.ReplyTo.Node);
+            Follow(context, request.ReplyTo.Node, request.Via);
         if (verdict == RegisterOutcome.Granted && vote.IsPromising && request.Kind != VoteKind.Prepare)
         {
             records.Change(context, request.Key, new ReplicaChange.OrderVote(request, IsPromising: false));
@@ -111,14 +112,14 @@ internal sealed class OrderAcceptor(
             : null;
         if (refusal is { } outcome)
         {
-            context.Send(vote.ReplyTo, new OrderVoteResponse(vote.Ticket, outcome, _promised));
+            Detour.Send(context, vote.Via, vote.ReplyTo, new OrderVoteResponse(vote.Ticket, outcome, _promised));
             return;
         }
 
         // An owner that has missed the election promises first.
         bool isPromising = vote.Kind == VoteKind.Prepare || vote.Term > _promised;
         if (!isPromising && vote.Term == _promised)
-            Follow(context, vote.ReplyTo.Node);
+            Follow(context, vote.ReplyTo.Node, vote.Via);
         _termKey ??= RegisterState.TermKeyOf((int)context.Self.Number, partitions);
         records.Change(context, isPromising ? _termKey : vote.Key, new ReplicaChange.OrderVote(vote, isPromising));
     }
@@ -126,16 +127,16 @@ internal sealed class OrderAcceptor(
     private void OnPreVote(IActorContext context, PreVoteRequest poll)
     {
         if (poll.Term > 0 && poll.Term >= _promised)
-            Follow(context, poll.ReplyTo.Node);
-        else if (!FollowsOtherThan(context, poll.ReplyTo.Node) || poll.Reachable?.Contains(_primary!.Value) is false)
+            Follow(context, poll.ReplyTo.Node, poll.Via);
+        else if (!FollowsOtherThan(context, poll.ReplyTo.Node) || poll.Reachable?.Contains(_via ?? _primary!.Value) is false)
             _primary = null;
-        context.Send(poll.ReplyTo, new PreVoteResponse(poll.Ticket, _allowed is not null, _promised, _primary));
+        Detour.Send(context, poll.Via, poll.ReplyTo, new PreVoteResponse(poll.Ticket, _allowed is not null, _promised, _primary));
     }
 
     private bool FollowsOtherThan(IActorContext context, NodeId node) =>
         _primary is { } primary && primary != node && context.Now - _heardAt < FollowTime;
 
-    private void Follow(IActorContext context, NodeId primary) => (_primary, _heardAt) = (primary, context.Now);
+    private void Follow(IActorContext context, NodeId primary, NodeId? via) => (_primary, _via, _heardAt) = (primary, via, context.Now);
 
     private void Merge(
         IActorContext context,
@@ -158,6 +159,6 @@ internal sealed class OrderAcceptor(
     private void Answer(IActorContext context, OrderVoteRequest request, OrderVoteResponse response)
     {
         bound.Leave();
-        context.Send(request.ReplyTo, response);
+        Detour.Send(context, request.Via, request.ReplyTo, response);
     }
 }

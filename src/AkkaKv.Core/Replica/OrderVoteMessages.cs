@@ -12,6 +12,9 @@ public sealed record OrderVoteRequest(
 {
     /// <summary>For a read: the version hash of an object that the response may leave out.</summary>
     public ulong KnownVersion { get; init; }
+
+    /// <summary>Set within the receiving node after a <see cref="Detour"/>. The response takes the same way.</summary>
+    public NodeId? Via { get; init; }
 }
 
 /// <param name="Promised">The latest term that the owner knows.</param>
@@ -36,10 +39,26 @@ public sealed record PreVoteRequest(ulong Term, ulong Ticket, Address ReplyTo) :
 {
     /// <summary>Set within the receiving node: a primary outside this set is not followed.</summary>
     public IReadOnlySet<NodeId>? Reachable { get; init; }
+
+    /// <inheritdoc cref="OrderVoteRequest.Via"/>
+    public NodeId? Via { get; init; }
 }
 
 /// <param name="Primary">The node for which the owner has voted a moment ago; null for none.</param>
 public sealed record PreVoteResponse(ulong Ticket, bool CanVote, ulong Promised, NodeId? Primary) : Message;
+
+/// <summary>A vote, a pre-vote or a response between two owners whose link is down. The order actor of a third node passes it on.</summary>
+public sealed record Detour(NodeId Via, NodeId To, Message Carried) : Message
+{
+    /// <param name="via">Null sends the message directly.</param>
+    internal static void Send(IActorContext context, NodeId? via, Address to, Message message)
+    {
+        if (via is { } third)
+            context.Send(new Address(third, ActorRole.Order, context.Self.Number), new Detour(third, to.Node, message));
+        else
+            context.Send(to, message);
+    }
+}
 
 /// <summary>A node has given up its term, or its bid for it.</summary>
 public sealed record TermEnded(NodeId Primary, ulong Term) : Message;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using AkkaKv.Api.Structures;
+using AkkaKv.Api;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;

@@ -56,6 +56,10 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         Begin(1, _hash, UpdateUnordered);
         for (int turn = 1; isolates && turn < Bursts - 1; turn++)
             world.After((turn * durationTicks / Bursts) + _random.Micros(10, 20_000), IsolateOne);
+
+        RandomSource detours = world.Streams.Of("detours");
+        if (isolates && detours.Chance(0.2))
+            world.After(detours.Next(Bursts) * durationTicks / Bursts, () => PartOwners(detours.Of(All)));
     }
 
     public void Check()
@@ -90,12 +94,25 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
     private void IsolateOne()
     {
         int node = _random.Of<SimNode>([.. world.Members]).Index;
-        foreach (SimLink link in network.Links.Where(link => link.From == node != (link.To == node)))
+        Cut(link => link.From == node != (link.To == node), durationTicks / Bursts);
+    }
+
+    private void Cut(Func<SimLink, bool> isMeant, long ticks)
+    {
+        foreach (SimLink link in network.Links.Where(isMeant))
         {
-            network.Block(link, durationTicks / Bursts);
+            network.Block(link, ticks);
             if (link.IsConnected)
                 network.Reset(link);
         }
+    }
+
+    // Their votes must then pass through the other nodes.
+    private void PartOwners(OrderedCalls calls)
+    {
+        int[] owners = [.. world.Ring.OwnersOf(world.Ring.PartitionOf(calls.Key)).Select(SimNode.IndexOf)];
+        if (world.Members.Count > owners.Length)
+            Cut(link => owners.Contains(link.From) && owners.Contains(link.To), Math.Min(_end - world.Now, durationTicks / 3));
     }
 
     private void Swap(Action next) => _swapped.Read(read =>

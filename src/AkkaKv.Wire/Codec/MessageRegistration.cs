@@ -64,7 +64,7 @@ internal sealed class MessageRegistration<TMessage> : MessageRegistration
     public required ResponseRule<TMessage>? Response { get; init; }
 
     /// <summary>Null for a message that is not about one key, or not to the actor of a partition.</summary>
-    public required Func<TMessage, StoreKey>? PartitionKey { get; init; }
+    public required Func<TMessage, StoreKey?>? PartitionKey { get; init; }
 
     /// <summary>Sets the envelope's body from the message.</summary>
     public required Action<V1.Envelope, TMessage, NodeId> ToProto { get; init; }

@@ -30,7 +30,7 @@ internal static class MessageRegistry
             .. ScanMessages.All,
             .. RelayMessages.All,
             .. RegisterMessages.All,
-            .. OrderMessages.All, .. ElectionMessages.All,
+            .. OrderMessages.All, .. ElectionMessages.All, .. DetourMessages.All,
         ];
         ByType = All.ToDictionary(registration => registration.Type).ToFrozenDictionary();
         ByCase = new MessageRegistration?[1 + All.Max(registration => (int)registration.Case)];

@@ -46,6 +46,38 @@ public sealed class OrderedWriteTests
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Owners_that_reach_each_other_only_through_other_nodes_order_all_increments(bool isFirstDown)
+    {
+        _world.Run(First, "set k 0");
+        NodeId[] owners = [First, Second, Third], serving = [.. _world.Nodes.Where(node => !isFirstDown || node != First)];
+        Cut((one, other) => (owners.Contains(one) && owners.Contains(other)) || !serving.Contains(one) || !serving.Contains(other));
+
+        for (int sum = 1; sum <= 40; sum++)
+        {
+            _world.Run(serving[sum % serving.Length], "incr k").ShouldBe($"{sum}");
+            _world.Advance(TimeSpan.FromMilliseconds(200));
+        }
+
+        _world.Counted[Counter.TermsWon].ShouldBe(2);
+        _world.Heal().ShouldBe(["40"]);
+    }
+
+    [Fact]
+    public void A_primary_that_has_lost_its_detours_gives_way_to_writes_without_a_majority()
+    {
+        NodeId[] owners = [First, Second, Third];
+        Cut((one, other) => owners.Contains(one) && owners.Contains(other));
+        _world.Run(First, "append k a").ShouldBe("1");
+        Cut((one, other) => one == Second || one == Third || other == Second || other == Third);
+        _world.Run(First, "append k b").ShouldBe("Indeterminate");
+
+        _world.Run(First, "append k c").ShouldBe("NotAttempted");
+        _world.Run(First, "set k d").ShouldBe("OK");
+    }
+
+    [Theory]
     [InlineData("set k a", "append k old", "append k b", "ab")]
     [InlineData("set k a", "set k old", "set k new", "new")]
     [InlineData("set k a", "set k old", "del k", null)]
@@ -268,6 +300,13 @@ public sealed class OrderedWriteTests
 
         calls.Select(_world.Finish).ToArray().ShouldBe(["11", "12", "13"]);
         _world.Trace.Count(sent => sent.Message is StoreWriteRequest).ShouldBe(3);
+    }
+
+    private void Cut(Func<NodeId, NodeId, bool> isCut)
+    {
+        _world.Loses = (from, to, _) => from.Node != to.Node && isCut(from.Node, to.Node);
+        foreach (NodeId node in _world.Nodes)
+            Array.ForEach([.. _world.Nodes.Where(other => other > node && isCut(node, other))], other => _world.Disconnect(node, other));
     }
 
     private NodeId Primary() => _world.Trace.Last(sent => sent.Message is OrderRequest).To.Node;

@@ -1,6 +1,5 @@
 using System.Text;
 using AkkaKv.Api;
-using AkkaKv.Api.Structures;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;

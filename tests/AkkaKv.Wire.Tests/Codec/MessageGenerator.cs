@@ -82,6 +82,7 @@ internal sealed class MessageGenerator(ulong seed)
         g => new PrimaryResponse(g.Route(), g.Random.NextUInt64(), (PrimaryAnswer)g.Random.Next(6), g.Reply().Node, g.Term(), new TimeSpan(g.Epoch())),
         g => new PreVoteRequest(g.Term(), g.Random.NextUInt64(), g.Reply()),
         g => new PreVoteResponse(g.Random.NextUInt64(), g.Flip(), g.Term(), g.Flip() ? null : g.Reply().Node),
+        g => new Detour(g.Reply().Node, g.Reply().Node, new OrderVoteRequest(g.Key(), VoteKind.Accept, g.Term(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch())),
         g => new TermEnded(g.Reply().Node, g.Term()),
     ];
 
