@@ -25,6 +25,9 @@ internal sealed class OrderAcceptor(
     // 0 until the record of the term has been read.
     private ulong _promised;
 
+    // The term of a prepare that is being written. A primary that was confirmed meanwhile would be deposed during its first write.
+    private ulong _bid;
+
     public void Receive(IActorContext context, Message message)
     {
         switch (message)
@@ -118,7 +121,9 @@ internal sealed class OrderAcceptor(
 
         // An owner that has missed the election promises first.
         bool isPromising = vote.Kind == VoteKind.Prepare || vote.Term > _promised;
-        if (!isPromising && vote.Term == _promised)
+        bool isNewBid = vote.Kind == VoteKind.Prepare && vote.Term > Math.Max(_promised, _bid);
+        _bid = isNewBid ? vote.Term : _bid;
+        if (isNewBid || (!isPromising && vote.Term == _promised))
             Follow(context, vote.ReplyTo.Node, vote.Via);
         _termKey ??= RegisterState.TermKeyOf((int)context.Self.Number, partitions);
         records.Change(context, isPromising ? _termKey : vote.Key, new ReplicaChange.OrderVote(vote, isPromising));
@@ -126,11 +131,12 @@ internal sealed class OrderAcceptor(
 
     private void OnPreVote(IActorContext context, PreVoteRequest poll)
     {
-        if (poll.Term > 0 && poll.Term >= _promised)
+        ulong latest = Math.Max(_promised, _bid);
+        if (poll.Term > 0 && poll.Term >= latest)
             Follow(context, poll.ReplyTo.Node, poll.Via);
         else if (!FollowsOtherThan(context, poll.ReplyTo.Node) || poll.Reachable?.Contains(_via ?? _primary!.Value) is false)
             _primary = null;
-        Detour.Send(context, poll.Via, poll.ReplyTo, new PreVoteResponse(poll.Ticket, _allowed is not null, _promised, _primary));
+        Detour.Send(context, poll.Via, poll.ReplyTo, new PreVoteResponse(poll.Ticket, _allowed is not null, latest, _primary));
     }
 
     private bool FollowsOtherThan(IActorContext context, NodeId node) =>
@@ -159,6 +165,7 @@ internal sealed class OrderAcceptor(
     private void Answer(IActorContext context, OrderVoteRequest request, OrderVoteResponse response)
     {
         bound.Leave();
+        _bid = request.Term == _bid ? 0 : _bid;
         Detour.Send(context, request.Via, request.ReplyTo, response);
     }
 }

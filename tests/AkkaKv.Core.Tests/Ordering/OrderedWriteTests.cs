@@ -147,6 +147,21 @@ public sealed class OrderedWriteTests
     }
 
     [Fact]
+    public void An_idle_primary_is_not_confirmed_by_an_owner_that_is_writing_a_later_promise()
+    {
+        _world.Run(First, "set k 0");
+        _world.Disconnect(First, Second);
+        _world.Advance(TimeSpan.FromSeconds(3));
+        _world.Stores[Third].Holds = true;
+        ulong[] calls = [.. new[] { Second, First }.Select(node => _world.Start(node, OrderWorld.CommandOf("incr k")))];
+
+        _world.Stores[Third].Holds = false;
+        _world.Stores[Third].Release();
+
+        calls.Select(_world.Finish).ToArray().ShouldBe(["1", "2"]);
+    }
+
+    [Fact]
     public void A_primary_whose_disk_hangs_steps_aside()
     {
         _world.Run(Other, "set k 0");
