@@ -1,5 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Reaping;
+using AkkaKv.Core.Replica;
 using AkkaKv.Wire.Codec;
 using Google.Protobuf.Reflection;
 
@@ -67,7 +68,8 @@ public sealed class MessageRegistryTests
         foreach (Message message in OneOfEachType())
         {
             MessageRegistration registration = MessageRegistry.Of(message);
-            StoreKey? key = message.GetType().GetProperty("Key")?.GetValue(message) switch
+            Message carried = message is Detour detour ? detour.Carried : message;
+            StoreKey? key = carried.GetType().GetProperty("Key")?.GetValue(carried) switch
             {
                 StoreKey own => own,
                 DeadKey dead => dead.Key,
