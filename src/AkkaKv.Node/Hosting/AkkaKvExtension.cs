@@ -24,6 +24,9 @@ namespace AkkaKv.Node.Hosting;
 public sealed class AkkaKvExtension : IExtension
 #pragma warning restore CA1001
 {
+    /// <summary>A large store opens in the background after this time, so that the program can answer its liveness probes.</summary>
+    private static readonly TimeSpan OpeningWaitMax = TimeSpan.FromSeconds(10);
+
     private readonly ExtendedActorSystem _system;
     private readonly StartingNodeService _api = new();
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -33,7 +36,10 @@ public sealed class AkkaKvExtension : IExtension
     private NodeSecurity? _security;
     private int _isStarted;
 
-    internal AkkaKvExtension(ExtendedActorSystem system) => _system = system;
+    internal AkkaKvExtension(ExtendedActorSystem system) => (_system, Client) = (system, ClientOf(_api));
+
+    /// <summary>The client for the program's own calls. They wait up to 10 s while the node starts or is busy.</summary>
+    public IAkkaKvClient Client { get; }
 
     /// <summary>The node's API. Before the node runs and after it has stopped it answers "not ready".</summary>
     public IAkkaKvNode Api => _api;
@@ -72,6 +78,12 @@ public sealed class AkkaKvExtension : IExtension
         Begin(options);
         await Started;
     }
+
+    internal static IAkkaKvClient ClientOf(IAkkaKvNode node) =>
+        new InProcessClient(node, new WaitingClient(() => node, () => node is StartingNodeService { HasEnded: true }));
+
+    /// <summary>Fails if the settings do not fit the data directory or the machine, which only the opening shows.</summary>
+    internal async Task CheckOpeningAsync() => await await Task.WhenAny(_opening!, Task.Delay(OpeningWaitMax, CancellationToken.None));
 
     /// <summary>Reports "not ready" from now on, so that clients turn to other nodes. Requests are still served.</summary>
     internal void AnnounceStop() => _api.AnnounceStop();
@@ -168,7 +180,7 @@ public sealed class AkkaKvExtension : IExtension
         catch (Exception cause)
 #pragma warning restore CA1031
         {
-            _api.StartsWith(() => $"The start failed: {cause.Message}");
+            _api.FailStart(cause.Message);
             log(new NodeEvent(NodeEventId.Failed, NodeEventLevel.Error, $"AkkaKv cannot start: {cause.Message}"));
             _started.TrySetException(cause);
         }
@@ -179,10 +191,14 @@ public sealed class AkkaKvExtension : IExtension
     {
         _api.StartsWith(static () => "");
         NodeSettings settings = options.Settings;
+        if (settings.IsSingle && store.Configuration is { } grown && grown.Everyone.Skip(1).Any())
+            throw new AkkaKvConfigurationException([$"{settings.Node.DataDirectory} belongs to a cluster of several nodes, which a single "
+                + "node cannot reach. Start it with WithAkkaKv and its Endpoint."]);
         if (store.Configuration is null && settings.Akka.Join)
             return (await JoinAdmission.AskAsync(_system, settings.Cluster.Name, log, _stopping.Token), true);
         if (store.Configuration is null && !settings.Node.Bootstrap && settings.Cluster.Members.Count < settings.Cluster.N)
-            throw new AkkaKvConfigurationException([OptionsChecks.TooFewMembers(settings.Cluster)]);
+            throw new AkkaKvConfigurationException(
+                [OptionsChecks.TooFewMembers(settings.Cluster) + " For one node, call WithAkkaKvSingleNode."]);
         return (store.Configuration, false);
     }
 

@@ -6,13 +6,13 @@ using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Gateway;
 using AkkaKv.Node.Members;
-using AkkaKv.Node.Metrics;
 using AkkaKv.Node.Remoting;
 using AkkaKv.Node.Sharding;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Node.Hosting;
 
@@ -24,7 +24,7 @@ public static class AkkaKvHosting
 
     // The program's host ends the actor system after its web server has stopped. Akka.NET's own hook would end it at SIGTERM, during
     // pending requests.
-    private const string ShutdownHocon = "akka.coordinated-shutdown.run-by-clr-shutdown-hook = off";
+    internal const string ShutdownHocon = "akka.coordinated-shutdown.run-by-clr-shutdown-hook = off";
 
     /// <summary>
     /// Registers the node in the program's actor system as <see cref="IAkkaKvNode"/> and as its narrow interfaces, such as
@@ -34,8 +34,9 @@ public static class AkkaKvHosting
     {
         ArgumentNullException.ThrowIfNull(services);
         return services
-            .AddSingleton(static provider => AkkaKvExtension.Of(provider.GetRequiredService<ActorSystem>()).Api)
-            .AddSingleton<IAkkaKvClient>(static provider => new InProcessClient(provider.GetRequiredService<IAkkaKvNode>()))
+            .AddSingleton(static provider =>
+                (provider.GetService<SingleNode>()?.Extension ?? AkkaKvExtension.Of(provider.GetRequiredService<ActorSystem>())).Api)
+            .AddSingleton<IAkkaKvClient>(static provider => AkkaKvExtension.ClientOf(provider.GetRequiredService<IAkkaKvNode>()))
             .AddSingleton<IKeyValueStore>(static provider => provider.GetRequiredService<IAkkaKvClient>())
             .AddSingleton<IStrongStore>(static provider => provider.GetRequiredService<IAkkaKvClient>())
             .AddSingleton<IKeyLister>(static provider => provider.GetRequiredService<IAkkaKvClient>())
@@ -43,6 +44,26 @@ public static class AkkaKvHosting
             .AddSingleton<IClusterAdmin>(static provider => provider.GetRequiredService<IAkkaKvNode>())
             .AddSingleton<INodeDiagnostics>(static provider => provider.GetRequiredService<IAkkaKvNode>());
     }
+
+    /// <summary>
+    /// Adds a durable store of one node, which opens no port, and the services of <see cref="AddAkkaKv"/>. It starts before the hosted
+    /// services and stops after them. The program needs no actor system.
+    /// </summary>
+    /// <param name="settings">Further settings by their names, such as <c>Limits:ValueBytesMax</c>.</param>
+    /// <exception cref="AkkaKvConfigurationException">The settings cannot work; names every reason.</exception>
+    public static IServiceCollection AddAkkaKvSingleNode(
+        this IServiceCollection services, string dataDirectory, IReadOnlyDictionary<string, string>? settings = null)
+    {
+        AkkaKvOptions options = AkkaKvOptions.OfSingleNode(dataDirectory, settings);
+        return services.AddAkkaKv().AddLogging()
+            .AddSingleton(provider => new SingleNode(options, provider.GetRequiredService<ILoggerFactory>().CreateLogger("AkkaKv")))
+            .AddHostedService<SingleNodeLifetime>();
+    }
+
+    /// <summary>Hosts the node of <see cref="AddAkkaKvSingleNode"/> in the program's actor system, with a gateway and no region.</summary>
+    public static AkkaConfigurationBuilder WithAkkaKvSingleNode(
+        this AkkaConfigurationBuilder builder, string dataDirectory, IReadOnlyDictionary<string, string>? settings = null) =>
+        builder.WithNode(name: null, _ => AkkaKvOptions.OfSingleNode(dataDirectory, settings));
 
     /// <summary>
     /// Hosts a node in the actor system: adds its HOCON behind the program's own, starts it in the background when the system starts,
@@ -143,12 +164,12 @@ public static class AkkaKvHosting
         return builder
             .AddHocon(AkkaKvConfig.Base, HoconAddMode.Append)
             .AddHocon(ShutdownHocon, HoconAddMode.Append)
-            .WithActors((system, registry, services) => Start(system, registry, services, options(system)))
+            .WithActors((system, registry, services) => StartAsync(system, registry, services, options(system)))
             .WithHealthCheck(
                 HealthCheckName, (system, _, cancellation) => CheckAsync(system, cancellation), tags: ["akka", "ready", HealthCheckName]);
     }
 
-    private static void Start(ActorSystem system, IActorRegistry registry, IDependencyResolver services, AkkaKvOptions options)
+    private static Task StartAsync(ActorSystem system, IActorRegistry registry, IDependencyResolver services, AkkaKvOptions options)
     {
         AkkaKvExtension extension = AkkaKvExtension.Of(system);
         extension.Begin(options);
@@ -164,6 +185,9 @@ public static class AkkaKvHosting
                     registry.Register<AkkaKvRegion>(extension.Region);
             },
             TaskScheduler.Default);
+
+        // A joining node waits for the Akka cluster, which later steps of the program may have to start.
+        return options.Settings.Akka.Join ? Task.CompletedTask : extension.CheckOpeningAsync();
     }
 
     private static async Task<HealthCheckResult> CheckAsync(ActorSystem system, CancellationToken cancellation)

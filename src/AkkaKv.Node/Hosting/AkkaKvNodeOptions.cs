@@ -82,7 +82,8 @@ public sealed class AkkaKvNodeOptions
 
     /// <summary>The settings as text, complete once the actor system is known.</summary>
     /// <exception cref="AkkaKvConfigurationException">A property is missing, or the endpoint cannot be found out.</exception>
-    internal AkkaKvOptions Build(ActorSystem system)
+    /// <param name="system">May be null if the node's endpoint is set.</param>
+    internal AkkaKvOptions Build(ActorSystem? system)
     {
         string name = NodeName ?? throw new AkkaKvConfigurationException(["NodeName must be the name of this node; found none. Set it."]);
         var settings = new Dictionary<string, string>(Settings, StringComparer.OrdinalIgnoreCase) { ["Node:Name"] = name };
@@ -105,12 +106,12 @@ public sealed class AkkaKvNodeOptions
     }
 
     // Behind those that the settings list by their names; this node itself where nothing lists it.
-    private void AddMembers(Dictionary<string, string> settings, string name, ActorSystem system)
+    private void AddMembers(Dictionary<string, string> settings, string name, ActorSystem? system)
     {
         string[] listed = [.. settings.Where(setting => IsMemberName(setting.Key)).Select(setting => setting.Value)];
         var members = new List<AkkaKvMember>(_members);
         if (!listed.Contains(name, StringComparer.Ordinal) && members.All(member => member.Name != name))
-            members.Add(new AkkaKvMember(name, Endpoint ?? EndpointOf(system)) { Http = Http, Zone = Zone });
+            members.Add(new AkkaKvMember(name, Endpoint ?? EndpointOf(system!)) { Http = Http, Zone = Zone });
         for (int index = 0; index < members.Count; index++)
             members[index].AddTo(settings, listed.Length + index);
     }

@@ -54,6 +54,30 @@ public sealed record AkkaKvOptions
         return Read(HoconSettings.Of(config));
     }
 
+    /// <summary>The name and the endpoint are those of a local cluster's first node. It listens there once it grows.</summary>
+    internal static AkkaKvOptions OfSingleNode(string dataDirectory, IReadOnlyDictionary<string, string>? further)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(dataDirectory);
+        var node = new AkkaKvNodeOptions
+        {
+            DataDirectory = dataDirectory,
+            Endpoint = "127.0.0.1:7101",
+            Bootstrap = true,
+            N = 1,
+            R = 1,
+            W = 1,
+            MemberEvents = MemberEventMode.Ignore,
+            Settings = { ["Node:Name"] = "node-1", ["Akka:Sharding"] = "false", ["Akka:ClusterClients"] = "false" },
+        };
+        foreach ((string name, string value) in further ?? new Dictionary<string, string>())
+            node.Settings[name] = value;
+        node.NodeName = node.Settings["Node:Name"];
+        AkkaKvOptions read = node.Build(system: null);
+        return read.Settings is { Cluster.N: 1, Akka.Join: false }
+            ? new AkkaKvOptions(read.Settings with { IsSingle = true }) { Warnings = read.Warnings }
+            : throw new AkkaKvConfigurationException(["A single node takes neither Cluster:N nor Akka:Join. A cluster needs WithAkkaKv."]);
+    }
+
     private static AkkaKvOptions Read(IEnumerable<SettingValue> settings)
     {
         OptionsResult result = OptionsReader.Read(settings, [], isEmbedded: true);

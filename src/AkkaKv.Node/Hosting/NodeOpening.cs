@@ -219,12 +219,13 @@ public static class NodeOpening
             ?? throw new AkkaKvConfigurationException([SettingsPlan.QuorumPastN(settings, known)]),
     };
 
-    private static RuntimeOptions RuntimeOf(NodeSettings settings, NodePlan plan, bool isInProgram) => new()
+    internal static RuntimeOptions RuntimeOf(NodeSettings settings, NodePlan plan, bool isInProgram) => new()
     {
         Self = plan.Actors.Self,
         Cluster = settings.Cluster.Name,
         RingPartitions = plan.Actors.Topology.Partitions,
         Listen = settings.Node.PeerListen!,
+        Transport = settings.IsSingle ? static (_, _) => { } : null,
         Peers = SettingsPlan.PeersOf(settings),
         Loops = plan.Loops,
         LoopsPollSockets = plan.Loops <= NodeBudget.OfProcess.PollingLoopsMax,

@@ -117,7 +117,9 @@ internal sealed class EventLoop : IActorHost
 
     private void SendToPeer(Address to, Message message)
     {
-        if (!_peers.TrySend(to, message))
+        if (_options.Transport is { } transport)
+            transport(to, message);
+        else if (!_peers.TrySend(to, message))
             Counters.DroppedUnknownAddress++;
     }
 

@@ -7,34 +7,36 @@ using AkkaKv.Serving.Metrics;
 namespace AkkaKv.Node.Metrics;
 
 /// <summary>Measures a program's calls to its own node. The protocols use the node directly, so no request counts twice.</summary>
-internal sealed class InProcessClient(IAkkaKvNode node) : IAkkaKvClient
+/// <param name="through">Makes the calls; null for the node itself.</param>
+internal sealed class InProcessClient(IAkkaKvNode node, IAkkaKvClient? through = null) : IAkkaKvClient
 {
+    private readonly IAkkaKvClient _calls = through ?? node;
     private readonly RequestMetrics _requests = RequestGate.Of(node).Metrics;
 
-    public KvLimits Limits => node.Limits;
+    public KvLimits Limits => _calls.Limits;
 
-    public IIdService Ids => node.Ids;
+    public IIdService Ids => _calls.Ids;
 
     public ValueTask<KvResult<EntrySnapshot>> GetAsync(EntryKey key, RequestOptions? options, CancellationToken cancellationToken) =>
-        MeasureAsync(Start("get", key?.Bucket), node.GetAsync(key!, options, cancellationToken));
+        MeasureAsync(Start("get", key?.Bucket), _calls.GetAsync(key!, options, cancellationToken));
 
     public ValueTask<KvResult<WriteReceipt>> PutAsync(
         EntryKey key, PutRequest put, RequestOptions? options, CancellationToken cancellationToken) => MeasureAsync(
         Start(put?.ContentType == ContentTypes.Update ? "update" : "put", key?.Bucket),
-        node.PutAsync(key!, put!, options, cancellationToken));
+        _calls.PutAsync(key!, put!, options, cancellationToken));
 
     public ValueTask<KvResult<WriteReceipt>> DeleteAsync(
         EntryKey key, CausalContext? context, RequestOptions? options, CancellationToken cancellationToken) =>
-        MeasureAsync(Start("delete", key?.Bucket), node.DeleteAsync(key!, context, options, cancellationToken));
+        MeasureAsync(Start("delete", key?.Bucket), _calls.DeleteAsync(key!, context, options, cancellationToken));
 
     public ValueTask<KvResult<StrongResult>> ExecuteAsync(StrongRequest request, CancellationToken cancellationToken) =>
-        MeasureAsync(Start("execute", request?.Bucket), node.ExecuteAsync(request!, cancellationToken));
+        MeasureAsync(Start("execute", request?.Bucket), _calls.ExecuteAsync(request!, cancellationToken));
 
     public ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken) =>
-        MeasureAsync(Start("list", query?.Bucket), node.ListKeysAsync(query!, cancellationToken));
+        MeasureAsync(Start("list", query?.Bucket), _calls.ListKeysAsync(query!, cancellationToken));
 
     public ValueTask<KvResult<KeyEventPage>> PollEventsAsync(WatchQuery query, CancellationToken cancellationToken) =>
-        node.PollEventsAsync(query, cancellationToken);
+        _calls.PollEventsAsync(query, cancellationToken);
 
     private Call? Start(string operation, string? bucket) =>
         _requests.IsEnabled || OperationMetrics.OfProcess.IsEnabled ? new Call(operation, bucket, Stopwatch.GetTimestamp()) : null;

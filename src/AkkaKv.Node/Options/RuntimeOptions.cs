@@ -29,6 +29,9 @@ public sealed record RuntimeOptions
     /// <summary>The oldest protocol version that peers may speak at the start.</summary>
     internal int ProtocolMin { get; init; } = Hello.ProtocolVersionMin;
 
+    /// <summary>Takes the messages for other nodes, on the sender's loop. With it the node neither listens nor dials.</summary>
+    internal Action<Address, Message>? Transport { get; init; }
+
     /// <summary>The other members at the start.</summary>
     public IReadOnlyList<PeerEndpoint> Peers { get; init; } = [];
 

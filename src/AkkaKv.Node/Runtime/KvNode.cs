@@ -77,6 +77,8 @@ public sealed class KvNode : NodeService, IObservedNode, IAsyncDisposable
     /// <summary>The newest ring that the node has adopted; null before the first.</summary>
     internal RingSnapshot? Ring => _runtime.Ring;
 
+    internal NodeRuntime Host => _runtime;
+
     /// <summary>Null without TLS.</summary>
     internal NodeTls? Tls { get; }
 

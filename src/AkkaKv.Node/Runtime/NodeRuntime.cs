@@ -101,7 +101,7 @@ public sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
     /// not.
     /// </summary>
     /// <exception cref="System.Net.Sockets.SocketException">The port is taken, or the address is not this machine's.</exception>
-    public IPEndPoint Bind() => BoundTo ??= _listener.Bind();
+    public IPEndPoint Bind() => BoundTo ??= _options.Transport is null ? _listener.Bind() : _options.Listen;
 
     /// <summary>Sets the new port of a peer. Allowed at any time, with immediate effect.</summary>
     public void SetPeerEndpoint(NodeId peer, string host, int port)
@@ -119,6 +119,8 @@ public sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
         Bind();
         foreach (EventLoop loop in _loops)
             loop.StartThread();
+        if (_options.Transport is not null)
+            return;
         _running.Add(GuardAsync(_listener.RunAsync(_stop.Token)));
         _network.Start();
     }
@@ -210,6 +212,18 @@ public sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
             OnFailed(new NodeFailure(cause, null, null));
         }
     }
+
+    /// <summary>Delivers a message from the <see cref="RuntimeOptions.Transport"/> of another node.</summary>
+    internal void Receive(in Received received)
+    {
+        if (LoopOf(received.Role, received.Number) == LoopRoute.Nowhere)
+            _listener.PostOutsideLoops(received);
+        else
+            TryPost(new Address(_options.Self, received.Role, received.Number), received.Message);
+    }
+
+    /// <summary>Reports that a link of the <see cref="RuntimeOptions.Transport"/> has opened or closed.</summary>
+    internal void ReportLink(NodeId peer, bool isOpen) => (isOpen ? _hooks.PeerConnected : _hooks.PeerDisconnected)(peer);
 
     /// <summary>Stops the node because a part of it outside the loops has failed.</summary>
     internal void Fail(Exception cause) => OnFailed(new NodeFailure(cause, null, null));

@@ -15,6 +15,7 @@ internal sealed class StartingNodeService : IAkkaKvNode, IObservedNode
     private volatile IAkkaKvNode? inner;
     private volatile string reason = "The node is starting: it opens its store and connects to its peers.";
     private volatile bool isStopping;
+    private volatile string? failure;
     private volatile Func<string> waiting = static () => "";
 
     public KvLimits Limits => limits;
@@ -30,6 +31,9 @@ internal sealed class StartingNodeService : IAkkaKvNode, IObservedNode
 
     public bool IsOpen => inner is not null;
 
+    /// <summary>The node will serve no more requests.</summary>
+    public bool HasEnded => failure is not null || (inner is { } open ? open is NodeService { Stopped.IsCompleted: true } : isStopping);
+
     /// <summary>Sets the facts that are known from the settings before the node is open.</summary>
     public void Configure(string name, KvLimits limitsOfNode, ClusterFacts factsOfCluster)
     {
@@ -40,6 +44,9 @@ internal sealed class StartingNodeService : IAkkaKvNode, IObservedNode
 
     /// <summary>Sets the source of the reason why the start waits, as a sentence; empty when it does not wait.</summary>
     public void StartsWith(Func<string> waitsFor) => waiting = waitsFor;
+
+    /// <summary>From now on requests are refused with the cause, and without the advice to retry.</summary>
+    public void FailStart(string cause) => failure = $"The start failed: {cause}";
 
     /// <summary>From now on requests reach the node.</summary>
     public void Open(IAkkaKvNode service)
@@ -137,7 +144,8 @@ internal sealed class StartingNodeService : IAkkaKvNode, IObservedNode
     public ValueTask<KvResult<CheckpointInfo>> CloseCheckpointAsync(string id, CancellationToken cancellationToken) =>
         inner?.CloseCheckpointAsync(id, cancellationToken) ?? new(NotReady());
 
-    private string Reason => waiting() is { Length: > 0 } why ? why : reason;
+    private string Reason => failure ?? (waiting() is { Length: > 0 } why ? why : reason);
 
-    private KvError NotReady() => NodeErrors.NotServing(node, Reason);
+    private KvError NotReady() =>
+        NodeErrors.NotServing(node, Reason) is var error && failure is { } cause ? error with { Detail = cause } : error;
 }

@@ -7,6 +7,9 @@ namespace AkkaKv.Node.Settings;
 /// <summary>All settings of a node, checked and complete. <see cref="OptionsReader"/> makes them.</summary>
 public sealed record NodeSettings
 {
+    /// <summary>The node has no peers, and opens no port for them.</summary>
+    internal bool IsSingle { get; init; }
+
     public required ClusterOptions Cluster { get; init; }
 
     public required LocalNodeOptions Node { get; init; }

@@ -34,6 +34,9 @@ public sealed class NodeStore : IDisposable
 
     internal INodeStore Store { get; }
 
+    /// <summary>The same store in memory with its present configuration, for the next start of its node.</summary>
+    internal NodeStore Reopened() => new(Store, ConfigurationIn(Store), Partitions);
+
     /// <summary>The same, with another store around this one.</summary>
     internal NodeStore Around(Func<INodeStore, INodeStore> wrap) => new(wrap(Store), Configuration, Partitions);
 

@@ -63,6 +63,29 @@ public sealed class ProgramClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_get_that_an_actor_tells_the_region_after_ten_puts_finds_the_tenth_value()
+    {
+        ProgramNode[] nodes = await StartNodesAsync(isClusteringFirst: true);
+        foreach (ProgramNode node in nodes)
+            await UntilItHasItsShardsAsync(node);
+        IActorRef region = await nodes[1].RegionAsync();
+        using Inbox actor = Inbox.Create(nodes[1].System);
+        var options = new RequestOptions(Timeout: Patience);
+
+        for (int round = 0; round < 30; round++)
+        {
+            for (byte value = 1; value <= 10; value++)
+                actor.Send(region, new KvPut("b", $"k{round}", new PutRequest(new[] { value }, LastWriteWins: true)) { Options = options });
+            actor.Send(region, new KvGet("b", $"k{round}") { Options = options });
+
+            for (int put = 0; put < 10; put++)
+                (await actor.ReceiveAsync(Patience)).ShouldBeOfType<KvWriteResponse>().Error.ShouldBeNull();
+            KvGetResponse read = (await actor.ReceiveAsync(Patience)).ShouldBeOfType<KvGetResponse>();
+            read.Siblings.ShouldHaveSingleItem().Value.ToArray().ShouldBe([10]);
+        }
+    }
+
+    [Fact]
     public async Task A_request_that_sharding_drops_is_answered()
     {
         ProgramNode node = (await StartNodesAsync(isClusteringFirst: true, count: 1))[0];

@@ -1,0 +1,108 @@
+using System.Diagnostics;
+using AkkaKv.Api;
+
+namespace AkkaKv.Node.Services;
+
+/// <summary>A program's calls to its own node. As with a network client, they wait while the node starts or is busy.</summary>
+/// <param name="node">The node for the next attempt.</param>
+/// <param name="hasEnded">True when the node has stopped or failed, so that waiting cannot help.</param>
+#pragma warning disable CA1001 // The semaphore has no wait handle, so there is nothing to dispose of.
+internal sealed class WaitingClient(Func<IAkkaKvClient> node, Func<bool> hasEnded) : IAkkaKvClient, IIdService
+#pragma warning restore CA1001
+{
+    /// <summary>Enough to fill the batches of the disk, and half of a node's default limit, which its other protocols share.</summary>
+    private const int CallsMax = 512;
+
+    private const double PauseMillisMax = 250;
+
+    private static readonly KvError Crowded = new(
+        KvErrorCode.Busy,
+        $"The call's time ended while it waited behind {CallsMax} others of this program. Nothing was sent. Make fewer calls at a time.",
+        Retryable: true);
+
+    private readonly SemaphoreSlim _places = new(CallsMax);
+
+    /// <summary>How long a call without its own timeout may wait. Its last attempt may end later.</summary>
+    public TimeSpan Deadline { get; init; } = TimeSpan.FromSeconds(10);
+
+    public KvLimits Limits => node().Limits;
+
+    public IIdService Ids => this;
+
+    public ValueTask<KvResult<EntrySnapshot>> GetAsync(EntryKey key, RequestOptions? options, CancellationToken cancellationToken) =>
+        RunAsync(to => to.GetAsync(key, options, cancellationToken), new(options?.Timeout), cancellationToken);
+
+    public ValueTask<KvResult<WriteReceipt>> PutAsync(
+        EntryKey key, PutRequest put, RequestOptions? options, CancellationToken cancellationToken) =>
+        RunAsync(to => to.PutAsync(key, put, options, cancellationToken), new(options?.Timeout), cancellationToken);
+
+    public ValueTask<KvResult<WriteReceipt>> DeleteAsync(
+        EntryKey key, CausalContext? context, RequestOptions? options, CancellationToken cancellationToken) =>
+        RunAsync(to => to.DeleteAsync(key, context, options, cancellationToken), new(options?.Timeout), cancellationToken);
+
+    public ValueTask<KvResult<StrongResult>> ExecuteAsync(StrongRequest request, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+
+        // A renewal must not lose its lock behind a burst of writes.
+        bool isOfLocks = request.Steps.All(static step => step?.Kind is >= StepKind.Acquire and <= StepKind.Inspect);
+        var shape = new CallShape(request.Timeout, SkipsQueue: isOfLocks, IsIdempotent: isOfLocks || request.Id is not null);
+        return RunAsync(to => to.ExecuteAsync(request, cancellationToken), shape, cancellationToken);
+    }
+
+    public ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken) =>
+        RunAsync(to => to.ListKeysAsync(query, cancellationToken), default, cancellationToken);
+
+    public ValueTask<KvResult<KeyEventPage>> PollEventsAsync(WatchQuery query, CancellationToken cancellationToken) =>
+        RunAsync(to => to.PollEventsAsync(query, cancellationToken), new(SkipsQueue: true), cancellationToken);
+
+    public ValueTask<KvResult<IdBatch>> NextAsync(IdScheme scheme, int count, CancellationToken cancellationToken) =>
+        RunAsync(to => to.Ids.NextAsync(scheme, count, cancellationToken), default, cancellationToken);
+
+    public ValueTask<KvResult<SnowflakeInfo>> DecodeAsync(long id, CancellationToken cancellationToken) =>
+        RunAsync(to => to.Ids.DecodeAsync(id, cancellationToken), default, cancellationToken);
+
+    public ValueTask<KvResult<ClientLease>> LeaseWorkerAsync(Guid holder, long nowMillis, CancellationToken cancellationToken) =>
+        RunAsync(to => to.Ids.LeaseWorkerAsync(holder, nowMillis, cancellationToken), new(IsIdempotent: true), cancellationToken);
+
+    public ValueTask<KvResult<ClientRelease>> ReleaseWorkerAsync(Guid holder, long lastMillis, CancellationToken cancellationToken) =>
+        RunAsync(to => to.Ids.ReleaseWorkerAsync(holder, lastMillis, cancellationToken), new(IsIdempotent: true), cancellationToken);
+
+    private async ValueTask<KvResult<T>> RunAsync<T>(
+        Func<IAkkaKvClient, ValueTask<KvResult<T>>> call, CallShape shape, CancellationToken cancellation)
+        where T : class
+    {
+        (long began, TimeSpan limit) = (Stopwatch.GetTimestamp(), shape.Timeout ?? Deadline);
+        KvError? unknown = null;
+        for (double pauseMillis = 2; ; pauseMillis = Math.Min(2 * pauseMillis, PauseMillisMax))
+        {
+            if (!shape.SkipsQueue && !await _places.WaitAsync(MillisLeft(began, limit), cancellation).ConfigureAwait(false))
+                return unknown ?? Crowded;
+            KvResult<T> result;
+            try
+            {
+                result = await call(node()).ConfigureAwait(false);
+            }
+            finally
+            {
+                if (!shape.SkipsQueue)
+                    _places.Release();
+            }
+
+            if (result.Error is not { } error)
+                return result;
+
+            // A later refusal does not undo an attempt that may have taken effect. A repetition must arrive while its id is known.
+            if (error.Outcome == KvOutcome.Indeterminate)
+                (unknown, limit) = (error, TimeSpan.FromTicks(Math.Min(limit.Ticks, StrongRequest.IdLifetime.Ticks / 2)));
+            if (!error.Retryable || (unknown is not null && !shape.IsIdempotent) || hasEnded() || MillisLeft(began, limit) <= pauseMillis)
+                return unknown ?? error;
+            await Task.Delay((int)(pauseMillis * (1 + Random.Shared.NextDouble()) / 2), cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private static int MillisLeft(long began, TimeSpan limit) =>
+        (int)Math.Clamp(limit.TotalMilliseconds - Stopwatch.GetElapsedTime(began).TotalMilliseconds, 0, int.MaxValue);
+
+    private readonly record struct CallShape(TimeSpan? Timeout = null, bool SkipsQueue = false, bool IsIdempotent = false);
+}
