@@ -14,5 +14,6 @@ namespace AkkaKv.Api;
     Converters = [typeof(EnumTextConverter<AccessAction>)])]
 [JsonSerializable(typeof(AccessChange))]
 [JsonSerializable(typeof(AccessChanged))]
+[JsonSerializable(typeof(AccessRestored))]
 [JsonSerializable(typeof(AccessSummary))]
 internal sealed partial class AccessJson : JsonSerializerContext;

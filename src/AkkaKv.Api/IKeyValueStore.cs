@@ -67,7 +67,7 @@ public sealed record PutRequest(
     /// <summary>The expiry was read from the cluster, so a client must not convert it to a duration by its own clock.</summary>
     internal bool HasStoredExpiry { get; init; }
 
-    /// <summary>When a copied value was first written; null for now. A later time counts as now. Strong keys ignore it.</summary>
+    /// <summary>When a copied value was first written; null for now. A later time counts as now.</summary>
     internal DateTimeOffset? WrittenAt { get; init; }
 }
 

@@ -104,6 +104,9 @@ public sealed record StrongStep(StepKind Kind, ReadOnlyMemory<byte> Key)
 
     /// <summary>For acquire: if it fails, the owner takes a place in the lock's queue, or keeps its place.</summary>
     public bool Waits { get; init; }
+
+    /// <summary>For put: when a copied value was first written; null for now. A later time counts as now.</summary>
+    internal DateTimeOffset? WrittenAt { get; init; }
 }
 
 /// <summary>The outcome of a request.</summary>

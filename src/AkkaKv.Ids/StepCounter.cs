@@ -32,8 +32,11 @@ public sealed class StepCounter
     public void StartBeyond(long bound)
     {
         Invariant.Require(_bound == 0, "a counter starts once", _bound);
-        _next = Math.Max(_next, AtOrAfter(Math.Max(bound, 1)));
+        SkipTo(bound);
     }
+
+    /// <summary>Gives no further number below this one.</summary>
+    public void SkipTo(long number) => _next = Math.Max(_next, AtOrAfter(Math.Max(number, 1)));
 
     /// <summary>The bound that must be durable so that so many can be given; null when numbers end before.</summary>
     public long? BoundFor(long count)

@@ -19,8 +19,8 @@ public sealed class ClientLeaseTable
 
     private readonly SortedDictionary<int, Slot> _slots = [];
 
-    /// <summary>No lease covers a timestamp up to this, in milliseconds since 1970.</summary>
-    public long FloorMillis { get; private init; }
+    /// <summary>No new lease covers a timestamp up to this, in milliseconds since 1970.</summary>
+    public long FloorMillis { get; private set; }
 
     /// <summary>The number of worker numbers, leased or not.</summary>
     public int Count => _slots.Count;
@@ -29,6 +29,13 @@ public sealed class ClientLeaseTable
     /// <remarks>The skew counts twice: a holder may have been ahead of its node, and that node ahead of this one.</remarks>
     public static ClientLeaseTable AfterLoss(long nodeMillis, long leaseMillis) =>
         new() { FloorMillis = nodeMillis + leaseMillis + (2 * SkewMillisMax) };
+
+    /// <summary>Starts new leases after those of an earlier cluster, whose clients may outlive it.</summary>
+    public void Follow(NumberFloors floors, long leaseMillis)
+    {
+        if (floors != NumberFloors.None)
+            FloorMillis = Math.Max(FloorMillis, AfterLoss(floors.Millis, leaseMillis).FloorMillis);
+    }
 
     /// <summary>The most numbers whose table fits into a value.</summary>
     public static int CountMaxIn(int valueBytes) => (valueBytes / SlotBytesMax) - 1;

@@ -36,7 +36,7 @@ public sealed class CounterActor : Actor, IIdRules
         options.Validate();
         _counter = counter;
         _options = options;
-        _numbers = new StepCounter(counter.Step, counter.Index, counter.From);
+        _numbers = new StepCounter(counter.Step, counter.Index, Math.Max(counter.From, options.Floors.Counter));
         _queue = new IdQueue(this, options, counter.FactName);
     }
 
@@ -50,7 +50,9 @@ public sealed class CounterActor : Actor, IIdRules
 
     public override void Receive(IActorContext context, Message message)
     {
-        if (!_queue.TryReceive(context, message))
+        if (message is FloorsRaised raised)
+            _numbers.SkipTo(raised.Floors.Counter);
+        else if (!_queue.TryReceive(context, message))
             throw new InvariantException($"A counter has no use for {message.GetType().Name}");
     }
 

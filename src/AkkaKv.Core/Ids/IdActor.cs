@@ -23,6 +23,7 @@ public sealed class IdActor : Actor, IIdRules
     private readonly SnowflakeGenerator _generator;
     private readonly IdQueue _queue;
     private long _reach;
+    private long _floorMillis;
     private bool _isBatchDue;
     private WorkerGrant? _grant;
     private string _grantTrouble = "";
@@ -35,6 +36,7 @@ public sealed class IdActor : Actor, IIdRules
     {
         options.Validate();
         _options = options;
+        _floorMillis = options.Floors.Millis;
         _generator = new SnowflakeGenerator(new SnowflakeRules(options.Layout, options.SequenceStart, options.RollbackWaitMillisMax));
         _queue = new IdQueue(this, options, FactName);
     }
@@ -49,6 +51,8 @@ public sealed class IdActor : Actor, IIdRules
         long ahead = _clocks.AheadOfAll(context.WallNow.ToUnixTimeMilliseconds(), context.Now);
         if (ahead > _options.ClockAheadMax.TotalMilliseconds)
             return IdErrors.ClockAhead(ahead);
+        if (_floorMillis > 0 && _floorMillis - context.WallNow.ToUnixTimeMilliseconds() is >= 0 and var early)
+            return IdErrors.Of(SnowflakeOutcome.BeforeGrant, early + 1, _options.Layout, _reach, _grantTrouble);
         return _grant is null ? IdErrors.NoGrant(_grantTrouble) : null;
     }
 
@@ -69,6 +73,7 @@ public sealed class IdActor : Actor, IIdRules
             case WorkerGrantResponse response: OnGrant(context, response); break;
             case GrantDue: OnGrantDue(context); break;
             case BatchDue: OnBatchDue(context); break;
+            case FloorsRaised raised: _floorMillis = raised.Floors.Millis; break;
             case PeerClocksChanged changed: _clocks.Take(changed); break;
             case var _ when _queue.TryReceive(context, message): break;
             default: throw new InvariantException($"An id actor does not handle {message.GetType().Name}");

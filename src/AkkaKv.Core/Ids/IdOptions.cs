@@ -87,6 +87,9 @@ public sealed record IdOptions
     /// <summary>Numbers of a counter made durable at a time. Default 10,000: so many are skipped at most when a node restarts.</summary>
     public int CounterBlock { get; init; } = 10_000;
 
+    /// <summary>The floors of the configuration with which the node starts.</summary>
+    internal NumberFloors Floors { get; init; } = NumberFloors.None;
+
     /// <exception cref="InvariantException">When they can't work.</exception>
     public void Validate()
     {

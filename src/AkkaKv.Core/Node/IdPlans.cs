@@ -28,12 +28,17 @@ internal static class IdPlans
     }
 
     /// <summary>The topology's options with the node's needs for a worker number added.</summary>
-    public static TopologyOptions WithWorkers(TopologyOptions topology, IdOptions? ids) => ids is null
+    public static TopologyOptions WithWorkers(NodeId self, TopologyOptions topology, IdOptions? ids) => ids is null
         ? topology
         : topology with
         {
             Workers = new WorkerSettings(ids.Layout.WorkerMax + 1, ids.Layout.ToString(), ids.Worker),
             WorkerLease = ids.Lease,
+            FloorSubscribers =
+            [
+                .. Of(self, ids).Select(plan => new Address(self, plan.Role, plan.Number))
+                    .Where(actor => actor != IdAddresses.Grants(self) && actor != IdAddresses.TicketGateway(self)),
+            ],
             ClockAheadMax = ids.ClockAheadMax,
         };
 

@@ -80,8 +80,8 @@ public static class NodeBuilder
                 new RingManagerActor(options.Topology, ConfirmersOf(options), first.KnowsOther(options.Self, options.StoreId))),
             new(ActorRole.Membership, 0, () => new MembershipActor(members, options.Membership)),
             new(ActorRole.Agreement, 0, () => new AcceptorActor(options.StoreId, new ConfigurationDecisions(first))),
-            new(ActorRole.Topology, 0, () =>
-                new TopologyActor(IdPlans.WithWorkers(options.TopologyOptions, options.Ids), first, isOfSettings, options.StoreId)),
+            new(ActorRole.Topology, 0, () => new TopologyActor(
+                IdPlans.WithWorkers(options.Self, options.TopologyOptions, options.Ids), first, isOfSettings, options.StoreId)),
         };
 
         TreeShape trees = TreeShape.Of(options.Topology.Partitions, options.Replica.Tree.Leaves);
@@ -103,7 +103,7 @@ public static class NodeBuilder
         for (int gateway = 0; gateway < options.Gateway.Gateways; gateway++)
             plans.Add(new ActorPlan(ActorRole.Gateway, (ulong)gateway, () => new GatewayActor(options.Gateway)));
         if (options.Ids is { } ids)
-            plans.AddRange(IdPlans.Of(options.Self, ids with { StoreId = options.StoreId }));
+            plans.AddRange(IdPlans.Of(options.Self, ids with { StoreId = options.StoreId, Floors = first.Floors }));
         if (options.Votes)
             plans.Add(new ActorPlan(ActorRole.Recovery, 0, () => new RecoveryActor(options.StoreId, options.Topology.Partitions)));
         for (int partition = 0; partition < options.Topology.Partitions && options.Votes; partition++)

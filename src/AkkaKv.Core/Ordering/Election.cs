@@ -232,7 +232,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
             return;
         }
 
-        _bid = _highest + 1;
+        _bid = Math.Max(_highest, view.Ring.Topology.Floors.Term) + 1;
         Enter(context, Stage.Preparing, PreparePatience);
         Prepare(context, 1u << view.OwnRank);
     }

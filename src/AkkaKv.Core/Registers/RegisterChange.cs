@@ -173,7 +173,8 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
 
     private KvResult<StepResult> Put(StrongStep step)
     {
-        var value = new ValueContent(step.Value, step.ContentType, call.NowMillis, step.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0);
+        long writtenAt = Math.Min(step.WrittenAt?.ToUnixTimeMilliseconds() ?? call.NowMillis, call.NowMillis);
+        var value = new ValueContent(step.Value, step.ContentType, writtenAt, step.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0);
         if (!ContentTypes.IsStructured(step.ContentType))
             return Store(step, value);
 

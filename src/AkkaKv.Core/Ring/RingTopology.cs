@@ -55,7 +55,10 @@ public sealed record RingTopology(long Epoch, int Partitions, int ReplicaCount, 
     /// <summary>The formats that requests of this ring may write. A higher level begins a new epoch.</summary>
     public FormatLevel Formats { get; init; } = FormatLevel.Baseline;
 
-    /// <summary>The epoch of the last change of the owners: before <see cref="Epoch"/> when only the formats changed since.</summary>
+    /// <summary>New rounds and terms lie above these. Higher floors begin a new epoch, which ends the running ones.</summary>
+    public NumberFloors Floors { get; init; } = NumberFloors.None;
+
+    /// <summary>The epoch of the last change of the owners: before <see cref="Epoch"/> if only formats or floors rose since.</summary>
     public long OwnersEpoch { get => field == 0 ? Epoch : field; init => field = value == Epoch ? 0 : value; }
 
     /// <summary>Limits the length of a preference list, and so the size of version vectors.</summary>

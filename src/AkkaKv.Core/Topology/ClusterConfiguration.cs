@@ -45,6 +45,9 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
     /// <summary>The formats that the members must read, and those that they write.</summary>
     public ClusterFormats Formats { get; init; } = ClusterFormats.Baseline;
 
+    /// <summary>The bounds on the numbers of an earlier cluster, which this one continues.</summary>
+    public NumberFloors Floors { get; init; } = NumberFloors.None;
+
     /// <summary>The leases of worker numbers for ids; null until the members have agreed on an id layout.</summary>
     public WorkerLeases? Workers { get; init; }
 
@@ -112,5 +115,11 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
     }
 
     private RingTopology RingOf(IReadOnlyList<RingMember> read, IReadOnlyList<RingMember>? second) =>
-        new(RingEpoch, Partitions, ReplicaCount, read) { SecondMembers = second, Formats = Formats.Active, OwnersEpoch = OwnersEpoch };
+        new(RingEpoch, Partitions, ReplicaCount, read)
+        {
+            SecondMembers = second,
+            Formats = Formats.Active,
+            OwnersEpoch = OwnersEpoch,
+            Floors = Floors,
+        };
 }

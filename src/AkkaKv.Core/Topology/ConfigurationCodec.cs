@@ -18,6 +18,7 @@ namespace AkkaKv.Core.Topology;
 /// the leases by 0, or by 1 when there are any, and ends with the names of the moved members and moved next members. It is used as
 /// soon as a configuration has any of these. Version 4 appends the required and the active format level (one byte each) and the two
 /// epochs of <see cref="ClusterFormats"/> (varints). It is used once a level above 1 is required, so that older releases refuse it.
+/// If the highest bit of the version byte is set, the three <see cref="NumberFloors"/> (varints) follow that byte.
 /// </remarks>
 public static class ConfigurationCodec
 {
@@ -30,6 +31,7 @@ public static class ConfigurationCodec
     /// <summary>The maximum number of staged changes.</summary>
     public const int StagedMax = RingTopology.MembersMax;
 
+    private const byte FloorsBit = 0x80;
     private const byte WithoutLeases = 1;
     private const byte WithLeases = 2;
     private const byte WithMoves = 3;
@@ -39,7 +41,7 @@ public static class ConfigurationCodec
     {
         var writer = new ByteWriter(256);
         byte version = VersionOf(configuration);
-        writer.Byte(version);
+        WriteHead(ref writer, version, configuration.Floors);
         writer.VarInt((ulong)configuration.Epoch);
         writer.UInt64(configuration.ClusterId);
         writer.VarInt((ulong)configuration.Partitions);
@@ -79,10 +81,10 @@ public static class ConfigurationCodec
         if (bytes.Length is 0 or > ValueBytesMax)
             return false;
         var reader = new ByteReader(bytes);
-        byte version = reader.Byte();
+        (byte version, NumberFloors floors) = ReadHead(ref reader);
         if (version is < WithoutLeases or > WithFormats)
             return false;
-        ClusterConfiguration read = Read(ref reader);
+        ClusterConfiguration read = Read(ref reader) with { Floors = floors };
         if (version == WithLeases || (version >= WithMoves && reader.Byte() != 0))
             read = read with { LeaseEpochs = (long)reader.VarInt(), Workers = ReadWorkers(ref reader, version >= WithMoves) };
         if (version >= WithMoves)
@@ -100,6 +102,24 @@ public static class ConfigurationCodec
     }
 
     internal static bool IsText(string text) => Encoding.UTF8.GetByteCount(text) <= TextBytesMax;
+
+    private static void WriteHead(ref ByteWriter writer, byte version, NumberFloors floors)
+    {
+        writer.Byte(floors == NumberFloors.None ? version : (byte)(version | FloorsBit));
+        if (floors == NumberFloors.None)
+            return;
+        writer.VarInt(floors.Round);
+        writer.VarInt((ulong)floors.Counter);
+        writer.VarInt((ulong)floors.Millis);
+    }
+
+    private static (byte Version, NumberFloors Floors) ReadHead(ref ByteReader reader)
+    {
+        byte head = reader.Byte();
+        return head < FloorsBit
+            ? (head, NumberFloors.None)
+            : ((byte)(head - FloorsBit), new NumberFloors(reader.VarInt(), (long)reader.VarInt(), (long)reader.VarInt()));
+    }
 
     private static ClusterConfiguration Read(ref ByteReader reader)
     {

@@ -44,6 +44,8 @@ public static class ConfigurationRules
         ClusterFormats formats = configuration.Formats;
         if (!FormatRules.IsValid(configuration))
             problems.Add(ConfigurationReasons.Formats((long)FormatLevels.Newest, (long)formats.Active, (long)formats.Required));
+        if (!configuration.Floors.IsValid)
+            problems.Add(FloorReasons.OutOfRange());
         LeaseRules.AddProblems(configuration, problems);
         return problems;
     }
@@ -65,6 +67,8 @@ public static class ConfigurationRules
             return IsFounding(before, after) ? null : ConfigurationReasons.NotFounded();
         if (after.ClusterId != before.ClusterId)
             return ConfigurationReasons.ClusterIdChanged();
+        if (after.Floors != before.Floors)
+            return FloorRules.WhyNot(before, after);
         if (after.Formats != before.Formats)
             return FormatRules.IsStep(before, after) ? null : ConfigurationReasons.FormatStep();
         return IsSameRing(before, after) ? WhyNotBeside(before, after) : WhyNotOfRing(before, after);
@@ -85,6 +89,8 @@ public static class ConfigurationRules
         bool isOfSameOwners = news.OwnersEpoch <= current.RingEpoch;
         if (news.RingEpoch < current.RingEpoch || (isOfSameOwners && isOtherRing))
             return ConfigurationReasons.OtherRing();
+        if (!news.Floors.Covers(current.Floors))
+            return FloorReasons.WrongStep();
         bool isLower = news.Formats.Required < current.Formats.Required || news.Formats.Active < current.Formats.Active;
         return isLower ? ConfigurationReasons.FormatStep() : null;
     }

@@ -47,6 +47,8 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
     /// <summary>The configuration has changed.</summary>
     public void Follow(IActorContext context, ClusterConfiguration before)
     {
+        foreach (Address subscriber in Current.Floors == before.Floors ? [] : options.FloorSubscribers)
+            context.Send(subscriber, new FloorsRaised(Current.Floors));
         PushRing(context);
         HaveAllEntered &= Current.WorkEpoch == before.WorkEpoch;
     }

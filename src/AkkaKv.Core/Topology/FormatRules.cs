@@ -77,7 +77,7 @@ internal static class FormatRules
     };
 
     // A node with a staged join is not polled, so its release is unknown.
-    private static bool IsQuiet(ClusterConfiguration configuration) => configuration is { Phase: TopologyPhase.Settled, Staged.Count: 0 };
+    public static bool IsQuiet(ClusterConfiguration configuration) => configuration is { Phase: TopologyPhase.Settled, Staged.Count: 0 };
 
     private static bool HasStored(ClusterConfiguration configuration, RingMember member, MemberStatuses statuses) =>
         member.StoreId != 0 && statuses.StoreIdOf(member.Node, configuration.Epoch) == member.StoreId;

@@ -82,6 +82,7 @@ public sealed class TopologyActor : Actor
             case TopologyPollResponse status: OnStatus(context, status); break;
             case WorkerLeaseRequest request: _workers.Answer(context, request, Current, _statuses); break;
             case ReserveWorkersRequest request: OnChangeRequest(context, request, request.ReplyTo); break;
+            case RaiseFloorsRequest request: OnChangeRequest(context, request, request.ReplyTo); break;
             case ConfigurationRequest request: context.Send(request.ReplyTo, new ConfigurationResponse(Current)); break;
             case TopologyViewRequest request: OnViewRequest(context, request.ReplyTo); break;
             case TopologyPlanRequest request: OnPlanRequest(context, request.ReplyTo); break;

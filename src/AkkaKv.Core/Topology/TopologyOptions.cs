@@ -18,6 +18,9 @@ public sealed record TopologyOptions
     /// </summary>
     public TimeSpan DigestInterval { get; init; } = TimeSpan.FromSeconds(2);
 
+    /// <summary>The node's actors that get <see cref="FloorsRaised"/>.</summary>
+    internal IReadOnlyList<Address> FloorSubscribers { get; init; } = [];
+
     /// <summary>Time limit of one proposal. Default 2 s: several round trips and synced writes.</summary>
     public TimeSpan ProposalTimeout { get; init; } = TimeSpan.FromSeconds(2);
 

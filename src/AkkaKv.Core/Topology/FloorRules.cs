@@ -1,0 +1,28 @@
+using AkkaKv.Api.Reasons;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Topology;
+
+/// <summary>Raises the floors of a cluster. Answered by <see cref="TopologyChangeResponse"/>.</summary>
+public sealed record RaiseFloorsRequest(NumberFloors Floors, Address ReplyTo) : Message;
+
+/// <summary>The decision that raises <see cref="ClusterConfiguration.Floors"/>; pure. See ADR 89.</summary>
+internal static class FloorRules
+{
+    /// <summary>Begins a ring with the same owners, so that replicas refuse proposers and primaries that lack the floors.</summary>
+    public static ConfigurationStep Raise(ClusterConfiguration before, NumberFloors floors)
+    {
+        if (!FormatRules.IsQuiet(before))
+            return ConfigurationStep.Refused(FormatReasons.MembersChange());
+        return before.Formats is { Active: >= FormatLevel.OrderedWrites, IsRising: false }
+            ? ConfigurationStep.To(FormatRules.Activate(before) with { Floors = before.Floors.Merge(floors) })
+            : ConfigurationStep.Refused(FloorReasons.OlderFormats());
+    }
+
+    /// <summary>Why a successor with other floors may not follow; null when it may.</summary>
+    public static Reason? WhyNot(ClusterConfiguration before, ClusterConfiguration after) =>
+        Raise(before, after.Floors).Configuration is { } raised && ConfigurationRules.AreEqual(raised, after)
+            ? null
+            : FloorReasons.WrongStep();
+}
