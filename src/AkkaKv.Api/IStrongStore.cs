@@ -38,6 +38,16 @@ public sealed record StrongRequest(string Bucket, IReadOnlyList<StrongStep> Step
 
     /// <summary>True when no step changes anything.</summary>
     public bool IsRead => Steps.All(static step => step.Kind is StepKind.Get or StepKind.Keys or StepKind.Inspect);
+
+    /// <summary>For the commit of a transaction: the id of the hold that it ends; else 0.</summary>
+    internal ulong Hold { get; init; }
+
+    internal TimeSpan WaitTime => Steps is [{ } only] ? only.WaitTime : TimeSpan.Zero;
+
+    // A tick remains, because only an inspection that waits may have an owner. An invalid time remains for its error.
+    internal StrongRequest WaitingAtMost(TimeSpan time) => WaitTime > time && WaitTime <= StrongStep.WaiterLeaseMax
+        ? this with { Steps = [Steps[0] with { WaitTime = new TimeSpan(Math.Max(1, time.Ticks)) }] }
+        : this;
 }
 
 /// <summary>What a step does. The numbers travel between nodes.</summary>
@@ -65,7 +75,7 @@ public enum StepKind
     /// <summary>Ends the owner's lease or wait, if it has one.</summary>
     Release = 6,
 
-    /// <summary>Reads a lock.</summary>
+    /// <summary>Reads a lock, at once or after a <see cref="StrongStep.WaitTime"/>.</summary>
     Inspect = 7,
 }
 
@@ -96,7 +106,7 @@ public sealed record StrongStep(StepKind Kind, ReadOnlyMemory<byte> Key)
     /// <summary>For put: when the value expires by the nodes' wall clocks; null for never.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>For acquire, renew and release: a name that is new for each acquisition.</summary>
+    /// <summary>For acquire, renew, release and an inspect that waits: a name that is new for each acquisition.</summary>
     public string? Owner { get; init; }
 
     /// <summary>For acquire: the time to live, from 1 ms to <see cref="LeaseMax"/>. Count it from before the request is sent.</summary>
@@ -107,6 +117,10 @@ public sealed record StrongStep(StepKind Kind, ReadOnlyMemory<byte> Key)
 
     /// <summary>For put: when a copied value was first written; null for now. A later time counts as now.</summary>
     internal DateTimeOffset? WrittenAt { get; init; }
+
+    /// <summary>For inspect, as the only step: it first waits up to this time until the lock is free for the owner.</summary>
+    /// <remarks>At most <see cref="WaiterLeaseMax"/>, beside the timeout. The wait may end early. It keeps no place in the queue.</remarks>
+    public TimeSpan WaitTime { get; init; }
 }
 
 /// <summary>The outcome of a request.</summary>

@@ -35,6 +35,9 @@ internal static class HttpMetrics
 
     public static RequestTimer Start(RequestMetrics metrics, string operation) => metrics.Start("http", operation);
 
+    /// <summary>For a request whose client has chosen its duration.</summary>
+    public static void LeaveOut(HttpContext context) => context.Features.Set(new Unmeasured());
+
     public static async Task StopAfterAsync(RequestTimer timer, Task answering, HttpContext context)
     {
         try
@@ -47,7 +50,8 @@ internal static class HttpMetrics
             throw;
         }
 
-        timer.Stop(FailureOf(context));
+        if (context.Features.Get<Unmeasured>() is null)
+            timer.Stop(FailureOf(context));
     }
 
     private static RequestFailure? FailureOf(HttpContext context)
@@ -60,4 +64,6 @@ internal static class HttpMetrics
             return null;
         return new RequestFailure(problem.Type[(problem.Type.LastIndexOf(':') + 1)..], outcome);
     }
+
+    private sealed class Unmeasured;
 }

@@ -102,10 +102,14 @@ internal sealed class StrongRequests(IStrongStore store, RequestGate gate, Write
 
     private async Task<ProblemDocument?> RunAsync(HttpContext context, StrongRequest request)
     {
+        // A waiter has a place among the node's requests, so waiters get only a quarter of them.
+        request = gate.Requests > gate.Limits.RequestsInFlightMax / 4 ? request.WaitingAtMost(TimeSpan.Zero) : request;
+        if (request.WaitTime > TimeSpan.Zero)
+            HttpMetrics.LeaveOut(context);
         using ResponseLease lease = gate.Responses.Open();
         KvResult<StrongResult> outcome = await ExecuteAsync(request with { ObjectBytesMax = ResponseBudget.SmallBytes });
         if (outcome.Error is { Code: KvErrorCode.ObjectTooLarge } large)
-            outcome = lease.TryHold(large.ObjectBytes) ? await ExecuteAsync(request) : gate.Responses.Busy();
+            outcome = lease.TryHold(large.ObjectBytes) ? await ExecuteAsync(request.WaitingAtMost(default)) : gate.Responses.Busy();
         if (!outcome.TryGetValue(out StrongResult? result, out KvError? error))
             return Problems.Of(error);
 

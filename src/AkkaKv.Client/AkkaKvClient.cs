@@ -97,15 +97,18 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
         var options = new RequestOptions(Timeout: request.Timeout);
         bool mayRepeat = request.Id is not null || request.Steps.All(static step => step.Kind >= StepKind.Acquire);
         string target = "/strong" + RequestPath.QueryOf(options);
-        var shape = new CallShape(HttpMethod.Post, target, request.IsRead, StrongAnswers, AttemptTimeout(options), mayRepeat)
+        var wait = new TimeSpan(Math.Clamp(request.WaitTime.Ticks, 0, StrongStep.WaiterLeaseMax.Ticks));
+        var shape = new CallShape(HttpMethod.Post, target, request.IsRead, StrongAnswers, AttemptTimeout(options) + wait, mayRepeat)
         {
             Bucket = request.Bucket,
             Body = StrongRequestBody.Write(request, _time.GetUtcNow()),
             ContentType = "application/json",
             KeyHash = KeyRouting.HashOf(request),
-            MayHedge = request.IsRead || request.Steps is [{ Kind: StepKind.Renew or StepKind.Release }],
+            IsLongPoll = wait > TimeSpan.Zero,
+            MayHedge = (request.IsRead && wait == TimeSpan.Zero) || request.Steps is [{ Kind: StepKind.Renew or StepKind.Release }],
         };
-        Attempt attempt = await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false);
+        var deadline = new Deadline(_options.Deadline + wait, _time);
+        Attempt attempt = await _sender.SendAsync(shape, deadline, cancellationToken).ConfigureAwait(false);
         return AnswerReader.Read(attempt, received => StrongResultBody.Read(received.Body.Span, request.Steps.Count), request.IsRead);
     }
 

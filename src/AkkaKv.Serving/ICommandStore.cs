@@ -13,7 +13,7 @@ internal interface ICommandStore
     /// <summary>False when commands that do not merge run without a majority too, at the risk of their results.</summary>
     bool NeedsMajority { get; }
 
-    /// <summary>False for strong buckets, for quorums that allow no order, and until all members are upgraded.</summary>
+    /// <summary>False for quorums that allow no order, and until all members are upgraded.</summary>
     bool Orders(string bucket, RequestOptions options);
 
     /// <summary>Runs a command with one key. Without a majority, the error is <see cref="KvErrorCode.NotEnoughReplicas"/>.</summary>

@@ -20,7 +20,7 @@ public sealed class CoreRoomTests
         ["Membership"] = [],
         ["Topology"] = ["Agreement", "Ring", "Membership"],
         ["Trees"] = ["Versions"],
-        ["Registers"] = ["Structures", "Versions", "Ring"],
+        ["Registers"] = ["Operations", "Structures", "Versions", "Ring"],
         ["Recovery"] = ["Versions", "Registers", "Replica", "Membership", "Ring"],
         ["Replica"] = ["Registers", "Trees", "Structures", "Versions", "Ring"],
         ["Hints"] = ["Replica", "Versions", "Membership", "Ring"],

@@ -1,6 +1,7 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Running;
+using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Tests;
 
@@ -18,6 +19,14 @@ public sealed class StrongTests
         results.Sum(result => result.Strong.Results).ShouldBeGreaterThan(50 * Seeds);
         SimulationRun.Of(OptionsOf(1)).TraceHash.ShouldBe(results.Single(result => result.Options.Seed == 1).TraceHash);
     }
+
+    [Theory]
+    [InlineData(FormatScenario.Newest)]
+    [InlineData(FormatScenario.Upgrade)]
+    [Trait(Tier.Name, Tier.Full)]
+    public void Primaries_commands_holds_and_waits_keep_them_too(FormatScenario formats) => ParallelEnumerable.Range(1, Seeds)
+        .Select(seed => SimulationRun.Of(OptionsOf(seed) with { Formats = formats }))
+        .Where(result => result.Violation is not null).Select(result => $"{result.Options.Command}: {result.Violation}").ToArray().ShouldBeEmpty();
 
     // Each read of the damaged record began a new attempt at once, which kept the event loop busy.
     [Fact]

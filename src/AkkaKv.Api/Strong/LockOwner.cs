@@ -15,6 +15,11 @@ internal sealed class LockOwner(IStrongBucket bucket, string name, LockOptions o
         Owner = $"{string.Concat(options.Label.Where(static one => one is >= ' ' and <= '~').Take(LabelCharsMax))}/{Guid.NewGuid():N}",
     };
 
+    // When a node last failed to wait for this owner's turn.
+    private long? _pollsSince;
+
+    private TimeSpan PlaceTime => options.Lease < StrongStep.WaiterLeaseMax ? options.Lease : StrongStep.WaiterLeaseMax;
+
     public async ValueTask<KvResult<HeldLock>> AcquireAsync(CancellationToken cancellation)
     {
         if (options.Lease.TotalMilliseconds < 1 || options.Lease > StrongStep.LeaseMax)
@@ -23,7 +28,7 @@ internal sealed class LockOwner(IStrongBucket bucket, string name, LockOptions o
         KvResult<HeldLock> result = default;
         try
         {
-            return result = await PollAsync(cancellation).ConfigureAwait(false);
+            return result = await QueueAsync(cancellation).ConfigureAwait(false);
         }
         finally
         {
@@ -34,13 +39,18 @@ internal sealed class LockOwner(IStrongBucket bucket, string name, LockOptions o
     }
 
     /// <summary>A node that hangs may take only a quarter of the lease, so that there is time to ask another one.</summary>
-    public async Task<KvResult<StrongResult>> SendAsync(StepKind kind, CancellationToken cancellation)
+    public Task<KvResult<StrongResult>> SendAsync(StepKind kind, CancellationToken cancellation)
     {
-        using var late = new CancellationTokenSource(options.Lease / 4, clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellation);
         StrongStep step = kind == StepKind.Acquire
             ? _step with { Lease = options.Lease, Waits = options.Wait != TimeSpan.Zero }
             : _step with { Kind = kind };
+        return SendAsync(step, options.Lease / 4, cancellation);
+    }
+
+    private async Task<KvResult<StrongResult>> SendAsync(StrongStep step, TimeSpan patience, CancellationToken cancellation)
+    {
+        using var late = new CancellationTokenSource(patience, clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellation);
         try
         {
             // A call in the node's process ends on an event loop, where the program's code must not continue.
@@ -48,13 +58,15 @@ internal sealed class LockOwner(IStrongBucket bucket, string name, LockOptions o
                 .ContinueWith(static call => call, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default)
                 .Unwrap().ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        catch (OperationCanceledException)
         {
-            return StrongErrors.LockUnanswered(options.Lease / 4);
+            // The caller gets its own token, and not the linked one.
+            cancellation.ThrowIfCancellationRequested();
+            return StrongErrors.LockUnanswered(patience);
         }
     }
 
-    private async Task<KvResult<HeldLock>> PollAsync(CancellationToken cancellation)
+    private async Task<KvResult<HeldLock>> QueueAsync(CancellationToken cancellation)
     {
         (long began, string? reported, TimeSpan pause) = (clock.GetTimestamp(), null, PollMin);
         while (true)
@@ -71,14 +83,32 @@ internal sealed class LockOwner(IStrongBucket bucket, string name, LockOptions o
             if (result.Error is { Retryable: false, Outcome: KvOutcome.NotAttempted } || clock.GetElapsedTime(began) >= options.Wait)
                 return error;
 
-            // The polls slow down while the queue does not move, and with the distance from its head.
             bool isNews = error.Detail != reported;
             if (isNews)
                 options.OnWaiting?.Invoke(error.Detail);
             reported = error.Detail;
+            if (result.IsSuccess && await WaitForTurnAsync(options.Wait - clock.GetElapsedTime(began), cancellation).ConfigureAwait(false))
+                continue;
+
+            // The polls slow down while the queue does not move, and with the distance from its head.
             pause = isNews && result.IsSuccess ? PollMin * (1 + result.Value.Steps[0].Waiters) : pause * 1.25;
             pause = new[] { pause, PollMax, options.Lease / 8 }.Min();
             await Task.Delay(pause, clock, cancellation).ConfigureAwait(false);
         }
+    }
+
+    /// <returns>False when the node has not waited, because it is of an earlier release, busy or stopping.</returns>
+    private async Task<bool> WaitForTurnAsync(TimeSpan? left, CancellationToken cancellation)
+    {
+        // The place in the queue may be a quarter old. The wait and its margin end before the rest.
+        TimeSpan time = left < PlaceTime / 2 ? left.Value : PlaceTime / 2;
+        if (time < PollMin || (_pollsSince is { } since && clock.GetElapsedTime(since) < PlaceTime))
+            return false;
+        long sentAt = clock.GetTimestamp();
+        StrongStep wait = _step with { Kind = StepKind.Inspect, WaitTime = time };
+        KvResult<StrongResult> found = await SendAsync(wait, time + (PlaceTime / 8), cancellation).ConfigureAwait(false);
+        bool hasWaited = found.ValueOrDefault is { Steps: [{ Holder: null, Waiters: 0 }] } || clock.GetElapsedTime(sentAt) >= time / 8;
+        _pollsSince = hasWaited ? null : sentAt;
+        return hasWaited;
     }
 }

@@ -40,7 +40,8 @@ internal sealed record StepBody(
     string? Ttl = null,
     string? Owner = null,
     string? Lease = null,
-    bool Waits = false)
+    bool Waits = false,
+    string? WaitTime = null)
 {
     public static StepBody Of(StrongStep step, DateTimeOffset now) => new(
         step.Kind,
@@ -52,7 +53,8 @@ internal sealed record StepBody(
         Ttl: step.ExpiresAt is { } end ? TextOf(end - now) : null,
         Owner: step.Owner,
         Lease: step.Lease <= TimeSpan.Zero ? null : TextOf(step.Lease),
-        Waits: step.Waits);
+        Waits: step.Waits,
+        WaitTime: step.WaitTime <= TimeSpan.Zero ? null : TextOf(step.WaitTime));
 
     public StrongStep ToStep(DateTimeOffset now) => new(Op, JsonBytes.Read("key", Key, KeyBase64))
     {
@@ -64,6 +66,7 @@ internal sealed record StepBody(
         Owner = Owner,
         Lease = DurationOf("lease", Lease, now) ?? TimeSpan.Zero,
         Waits = Waits,
+        WaitTime = DurationOf("waitTime", WaitTime, now) ?? TimeSpan.Zero,
     };
 
     private static string TextOf(TimeSpan time) =>

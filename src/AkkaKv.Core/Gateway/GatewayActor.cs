@@ -82,7 +82,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
 
     private void OnStrong(IActorContext context, GatewayStrongRequest strong)
     {
-        StrongRequest request = strong.Request;
+        StrongRequest request = _isDraining ? strong.Request.WaitingAtMost(TimeSpan.Zero) : strong.Request;
         KvError? error = StrongChecks.Check(request, options.Limits) ?? NotReady() ?? NotMember() ?? Shed(context)
             ?? CheckClock(context, request.Steps.Max(static step => step.ExpiresAt));
         if (error is not null)
@@ -94,7 +94,10 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         var all = new Quorum(Ring.ReplicaCount, Ring.ReplicaCount, Ring.ReplicaCount, Strict: true, request.Timeout ?? options.Timeout);
         StoreKey key = strong.Hashed ?? StoreKey.Holding(request.Bucket, request.Steps[0].Key.Span);
         RequestPlan plan = PlanOf(context, key, all, strong.ReplyTo);
-        Begin(context, new StrongCoordinator(plan, request, IsClockAhead(context, out _), options.Lateness.Initial));
+        Begin(context, new StrongCoordinator(plan, request, IsClockAhead(context, out TimeSpan ahead), options.Lateness.Initial)
+        {
+            UsesPrimary = options.Votes && Ring.Formats >= FormatLevel.OrderedWrites, Operation = strong.Operation, ClockAhead = ahead,
+        });
     }
 
     private void OnScan(IActorContext context, GatewayScanRequest scan)

@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Versions;
 
@@ -109,4 +110,8 @@ public sealed record GatewayReportResponse(NodeReport Report) : Message;
 
 /// <summary>A client's request to a strong bucket, from a facade of this node. Answered by <see cref="RegisterResponse"/>.</summary>
 /// <param name="Hashed">The register, if the sender has hashed it to choose the gateway; else null.</param>
-public sealed record GatewayStrongRequest(StrongRequest Request, Address ReplyTo, StoreKey? Hashed = null) : Message;
+public sealed record GatewayStrongRequest(StrongRequest Request, Address ReplyTo, StoreKey? Hashed = null) : Message
+{
+    /// <inheritdoc cref="RegisterRequest.Operation"/>
+    public OrderedOperation? Operation { get; init; }
+}

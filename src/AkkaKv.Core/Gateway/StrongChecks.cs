@@ -44,6 +44,8 @@ public static class StrongChecks
             StepKind.Acquire or StepKind.Renew or StepKind.Release when !IsName(step.Owner) => StrongErrors.Owner(index),
             StepKind.Acquire when request.Steps.Count > 1 || request.Id is not null => StrongErrors.AcquireAlone(),
             StepKind.Acquire when step.Lease.TotalMilliseconds < 1 || step.Lease > StrongStep.LeaseMax => StrongErrors.Lease(step.Lease),
+            StepKind.Inspect when step.Owner is not null && !IsName(step.Owner) => StrongErrors.Owner(index),
+            StepKind.Inspect when step.WaitTime > (request.Steps.Count > 1 ? default : StrongStep.WaiterLeaseMax) => StrongErrors.Wait(),
             _ => null,
         };
     }
@@ -56,7 +58,8 @@ public static class StrongChecks
         { Value.IsEmpty: false, Kind: not StepKind.Put } => nameof(step.Value),
         { ContentType: not null, Kind: not StepKind.Put } => nameof(step.ContentType),
         { ExpiresAt: { } end } when step.Kind != StepKind.Put || end.ToUnixTimeMilliseconds() <= 0 => nameof(step.ExpiresAt),
-        { Owner: not null, Kind: not (StepKind.Acquire or StepKind.Renew or StepKind.Release) } => nameof(step.Owner),
+        { WaitTime.Ticks: < 0 } or { WaitTime.Ticks: > 0, Kind: not StepKind.Inspect } => nameof(step.WaitTime),
+        { Owner: not null, WaitTime.Ticks: 0, Kind: not (StepKind.Acquire or StepKind.Renew or StepKind.Release) } => nameof(step.Owner),
         { Lease.Ticks: not 0, Kind: not StepKind.Acquire } => nameof(step.Lease),
         { Waits: true, Kind: not StepKind.Acquire } => nameof(step.Waits),
         _ => null,

@@ -1,51 +1,163 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
 
 namespace AkkaKv.Core.Gateway;
 
-/// <summary>Finds the owner that proposes a request to a strong bucket: this node, or else the first one that accepts an offer.</summary>
-/// <remarks>Invariant: the request goes to another owner only after a response has said that it had no effect.</remarks>
+/// <summary>
+/// Finds the owner that proposes a request to a strong bucket: the primary, or else this node, or else the first that accepts an offer.
+/// </summary>
+/// <remarks>
+/// Invariant: the request goes to another owner only after a response has said that it had no effect, or if it may run twice. See ADR 85.
+/// </remarks>
 /// <param name="late">The time for an owner to accept before the next one is asked too.</param>
 public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, bool isClockAhead, TimeSpan late) : Actor
 {
     // The owner responds by the deadline. This margin only matters when that response is lost.
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(100);
 
+    // A second proposer disturbs the primary, so a short pause of the primary must not be enough.
+    private static readonly TimeSpan PatienceMax = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromMilliseconds(500);
+
+    // An owner does not see a release that is proposed behind a broken link.
+    private static readonly TimeSpan BlindWaitMax = TimeSpan.FromMilliseconds(500);
+
+    private Stage _stage;
+    private TimeSpan _waitEnd;
     private TimeSpan _deadline;
-    private TimerId? _offerTimer;
+    private TimeSpan _silentAt;
+    private TimerId? _timer;
     private KvError? _refusal;
     private int? _sentTo;
+    private int? _abandoned;
+    private int _primary;
     private ulong _ticket;
     private uint _refused;
     private int _offers;
 
+    private enum Stage
+    {
+        AtAnyOwner,
+        ReadingHere,
+        Locating,
+        AtPrimary,
+    }
+
+    /// <summary>The format level has primaries.</summary>
+    internal bool UsesPrimary { get; init; }
+
+    /// <inheritdoc cref="RegisterRequest.Operation"/>
+    internal OrderedOperation? Operation { get; init; }
+
+    /// <summary>By how much this node's wall clock is ahead of all others.</summary>
+    internal TimeSpan ClockAhead { get; init; }
+
+    private TimeSpan Patience => Min(PatienceMax, plan.Quorum.Timeout / 4);
+
+    // A late copy of a renewal only prolongs a lease. That of an acquisition could take the lock after its release.
+    private bool MayRunTwice => request.IsRead || request.Id is not null || request.Steps is [{ Kind: StepKind.Renew }];
+
     public override void Start(IActorContext context)
     {
-        _deadline = context.Now + plan.Quorum.Timeout;
-        context.StartTimer(plan.Quorum.Timeout + Grace, new CoordinatorTimeout(CoordinationPhase.Gathering));
-        if (plan.Shortage(plan.Targets.Majorities.First.Needed) is { } shortage)
+        TimeSpan wait = plan.ReachableOwners < plan.Owners.Count ? Min(request.WaitTime, BlindWaitMax) : request.WaitTime;
+        (_waitEnd, _deadline) = (context.Now + wait, context.Now + wait + plan.Quorum.Timeout);
+        context.StartTimer(wait + plan.Quorum.Timeout + Grace, new CoordinatorTimeout(CoordinationPhase.Gathering));
+        if (!UsesPrimary && (wait > TimeSpan.Zero || Operation is not null))
+            End(context, StrongErrors.NeedsUpgrade());
+        else if (plan.Shortage(plan.Targets.Majorities.First.Needed) is { } shortage)
             End(context, StrongErrors.NoMajority(mayAppear: false, shortage.Nodes ?? []) with { Code = shortage.Code });
-        else if (plan.Owners.Contains(context.Self.Node))
-            Send(context, plan.Owners.RankOf(context.Self.Node));
+        else if (!UsesPrimary)
+            UseAnyOwner(context);
+        else if (request.IsRead && Operation is null && plan.Owners.Contains(context.Self.Node))
+            ReadHere(context);
         else
-            Offer(context);
+            Locate(context);
     }
 
     public override void Receive(IActorContext context, Message message)
     {
         switch (message)
         {
+            case ProposerResponse found when _stage == Stage.Locating: OnLocated(context, found.Primary); break;
+            case ProposerResponse found when _stage == Stage.AtPrimary: OnWatched(context, found.Reachable); break;
             case GatewayOfferResponse offer when offer.Ticket < (ulong)plan.Owners.Count: Send(context, (int)offer.Ticket); break;
             case RegisterResponse done when _sentTo is { } rank && done.Ticket == _ticket: OnDone(context, rank, done.Result); break;
-            case CoordinatorTimeout { Phase: CoordinationPhase.Speculating }: Offer(context); break;
+            case CoordinatorTimeout { Phase: CoordinationPhase.Speculating }: OnLate(context); break;
             case CoordinatorTimeout: End(context, LastError()); break;
             default: break; // Reply to a different request; ignore.
         }
     }
 
-    private bool IsCandidate(int rank) => plan.IsReachable(rank) && (_refused & (1u << rank)) == 0;
+    private static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
+
+    private bool IsCandidate(int rank) => rank >= 0 && plan.IsReachable(rank) && (_refused & (1u << rank)) == 0;
+
+    private void ReadHere(IActorContext context)
+    {
+        _stage = Stage.ReadingHere;
+        Send(context, plan.Owners.RankOf(context.Self.Node));
+    }
+
+    private void Locate(IActorContext context)
+    {
+        _stage = Stage.Locating;
+        TellOrder(context, new ProposerRequest(context.Self));
+    }
+
+    private void OnLocated(IActorContext context, NodeId? primary)
+    {
+        _primary = primary is { } node ? plan.Owners.RankOf(node) : -1;
+        if (!IsCandidate(_primary) || primary == context.Self.Node)
+        {
+            UseAnyOwner(context);
+            return;
+        }
+
+        (_stage, _offers) = (Stage.AtPrimary, _primary + 1);
+        OfferTo(context, _primary);
+        WakeAfter(context, Patience);
+    }
+
+    private void OnLate(IActorContext context)
+    {
+        if (_stage != Stage.AtPrimary)
+            Offer(context);
+        else if (_sentTo is null)
+            LeavePrimary(context);
+        else
+            TellOrder(context, new ProposerRequest(context.Self));
+    }
+
+    // A request of a hold is silent while it waits for other holds.
+    private void OnWatched(IActorContext context, IReadOnlySet<NodeId> reachable)
+    {
+        bool isGone = !reachable.Contains(plan.Owners[_primary]);
+        if (MayRunTwice && (isGone || (context.Now >= _silentAt && Operation is null)))
+            LeavePrimary(context);
+        else if (isGone)
+            End(context, LastError());
+        else
+            WakeAfter(context, Patience);
+    }
+
+    private void LeavePrimary(IActorContext context)
+    {
+        TellOrder(context, new ProposerFailed(plan.Owners[_primary], Waited: TimeSpan.Zero));
+        (_abandoned, _sentTo) = (_sentTo, null);
+        UseAnyOwner(context);
+    }
+
+    private void UseAnyOwner(IActorContext context)
+    {
+        _stage = Stage.AtAnyOwner;
+        if (plan.Owners.Contains(context.Self.Node))
+            Send(context, plan.Owners.RankOf(context.Self.Node));
+        else
+            Offer(context);
+    }
 
     private void Offer(IActorContext context)
     {
@@ -54,7 +166,7 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
             int rank = _offers++ % plan.Owners.Count;
             if (!IsCandidate(rank))
                 continue;
-            context.Send(new Address(plan.Owners[rank], ActorRole.Gateway, 0), new GatewayOfferRequest((ulong)rank, context.Self));
+            OfferTo(context, rank);
             OfferLater(context);
             return;
         }
@@ -67,19 +179,30 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
             End(context, LastError());
     }
 
-    private void OfferLater(IActorContext context) =>
-        _offerTimer = context.StartTimer(late * (1 + (_offers / plan.Owners.Count)), new CoordinatorTimeout(CoordinationPhase.Speculating));
+    private void OfferTo(IActorContext context, int rank) =>
+        context.Send(new Address(plan.Owners[rank], ActorRole.Gateway, 0), new GatewayOfferRequest((ulong)rank, context.Self));
+
+    private void OfferLater(IActorContext context) => WakeAfter(context, late * (1 + (_offers / plan.Owners.Count)));
 
     private void Send(IActorContext context, int rank)
     {
         if (_sentTo is not null || context.Now >= _deadline)
             return;
-        if (_offerTimer is { } timer)
-            context.CancelTimer(timer);
-        _sentTo = rank;
-        StrongRequest timed = request with { Timeout = _deadline - context.Now };
-        long now = context.WallNow.ToUnixTimeMilliseconds();
-        context.Send(plan.ReplicaOf(rank), new RegisterRequest(plan.Key, timed, now, isClockAhead, ++_ticket, context.Self));
+        CancelTimer(context);
+        TimeSpan runsAt = _waitEnd > context.Now ? _waitEnd : context.Now;
+        (_sentTo, _silentAt) = (rank, runsAt + Min(SilenceMax, plan.Quorum.Timeout / 2));
+        StrongRequest timed = request.WaitingAtMost(runsAt - context.Now) with { Timeout = _deadline - runsAt };
+
+        // A command makes its own times of expiry, which the gateway could not refuse.
+        bool isCorrected = isClockAhead && Operation is CommandOperation;
+        long now = (isCorrected ? context.WallNow - ClockAhead : context.WallNow).ToUnixTimeMilliseconds();
+        context.Send(plan.ReplicaOf(rank), new RegisterRequest(plan.Key, timed, now, isClockAhead && !isCorrected, ++_ticket, context.Self)
+        {
+            Operation = Operation,
+            Yields = _stage == Stage.ReadingHere,
+        });
+        if (_stage == Stage.AtPrimary)
+            WakeAfter(context, Patience);
     }
 
     private void OnDone(IActorContext context, int rank, KvResult<StrongResult> result)
@@ -92,7 +215,15 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
             return;
         }
 
-        (_refusal, _sentTo, _refused) = (refusal, null, _refused | (1u << rank));
+        _sentTo = null;
+        if (_stage == Stage.ReadingHere)
+        {
+            Locate(context);
+            return;
+        }
+
+        CancelTimer(context);
+        (_stage, _refusal, _refused) = (Stage.AtAnyOwner, refusal, _refused | (1u << rank));
         Offer(context);
     }
 
@@ -102,8 +233,26 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
 
     private void End(IActorContext context, KvResult<StrongResult> result)
     {
+        // The primary may accept offers although its disk hangs.
+        if (_stage == Stage.AtPrimary && result.Error is { Code: KvErrorCode.QuorumNotReached })
+            TellOrder(context, new ProposerFailed(plan.Owners[_primary], context.Now - _waitEnd));
+        if (_abandoned is { } rank && !request.IsRead && result.Error is { Outcome: KvOutcome.NotAttempted })
+            result = StrongErrors.NoMajority(mayAppear: true, [plan.Owners[rank].Name]);
         context.Send(plan.ReplyTo, new RegisterResponse(result));
         context.Send(plan.Gateway, new RequestEnded(RequestKind.Forward, null, plan.Epoch));
         context.Stop();
+    }
+
+    private void TellOrder(IActorContext context, Message message) =>
+        context.Send(new Address(context.Self.Node, ActorRole.Order, (ulong)plan.Partition), message);
+
+    private void WakeAfter(IActorContext context, TimeSpan time) =>
+        _timer = context.StartTimer(time, new CoordinatorTimeout(CoordinationPhase.Speculating));
+
+    private void CancelTimer(IActorContext context)
+    {
+        if (_timer is { } timer)
+            context.CancelTimer(timer);
+        _timer = null;
     }
 }

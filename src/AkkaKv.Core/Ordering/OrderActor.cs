@@ -17,6 +17,7 @@ public sealed class OrderActor : Actor
     private readonly Sequencer _sequencer;
     private readonly OrderRouter _router;
     private readonly DetourSearch _detours;
+    private readonly ProposerLocator _locator;
     private readonly Queue<Message> _early = new();
     private bool _isSubscribed;
     private bool _isTicking;
@@ -28,6 +29,7 @@ public sealed class OrderActor : Actor
         _sequencer = new Sequencer(_view, _election);
         _router = new OrderRouter(_view);
         _detours = new DetourSearch(_view);
+        _locator = new ProposerLocator(_view);
     }
 
     public override void Receive(IActorContext context, Message message)
@@ -49,8 +51,10 @@ public sealed class OrderActor : Actor
             case OrderResponse response: context.Send(response.Route.Back(context.Self), response); break;
             case PrimaryRequest request when request.Route.Owner == self: OnPrimaryRequest(context, request); break;
             case PrimaryRequest request: PassOn(context, request); break;
-            case PrimaryResponse response when response.Route.Origin == self: _router.OnPrimary(context, response); break;
+            case PrimaryResponse response when response.Route.Origin == self: OnPrimary(context, response); break;
             case PrimaryResponse response: context.Send(response.Route.Back(context.Self), response); break;
+            case ProposerRequest request: _locator.OnRequest(context, request); break;
+            case ProposerFailed failed: _locator.OnFailed(context, failed); break;
             case PreVoteRequest poll: OnPreVote(context, poll); break;
             case PreVoteResponse poll: _election.OnPreVote(context, poll); break;
             case Detour detour: OnDetour(context, detour); break;
@@ -63,7 +67,7 @@ public sealed class OrderActor : Actor
 
         if (_election.IsHandingOver && _sequencer.TryClose(context))
             _election.Resign(context);
-        if (!_isTicking && (_router.IsBusy || _sequencer.IsBusy || _election.IsBusy))
+        if (!_isTicking && (_router.IsBusy || _sequencer.IsBusy || _election.IsBusy || _locator.IsBusy))
         {
             _isTicking = true;
             context.StartTimer(TickPeriod, new Tick());
@@ -74,7 +78,7 @@ public sealed class OrderActor : Actor
     private void Postpone(IActorContext context, Message message)
     {
         // The gateway bounds its calls. Peers repeat what is dropped here.
-        if (message is OrderedCall || _early.Count < JointQuorum.RanksMax)
+        if (message is OrderedCall or ProposerRequest || _early.Count < JointQuorum.RanksMax)
             _early.Enqueue(message);
         if (_isSubscribed)
             return;
@@ -94,6 +98,7 @@ public sealed class OrderActor : Actor
         _election.OnView(context);
         _sequencer.OnView(context, isNewRing);
         _router.OnView(context);
+        _locator.OnView();
         while (_early.TryDequeue(out Message? early))
             Receive(context, early);
     }
@@ -151,6 +156,12 @@ public sealed class OrderActor : Actor
         }
     }
 
+    private void OnPrimary(IActorContext context, PrimaryResponse response)
+    {
+        _router.OnPrimary(context, response);
+        _locator.OnPrimary(context, response);
+    }
+
     private void OnPreVote(IActorContext context, PreVoteRequest poll)
     {
         if (poll is { Term: 0, Via: null })
@@ -162,6 +173,7 @@ public sealed class OrderActor : Actor
     {
         context.Send(context.Self with { Role = ActorRole.Replica }, ended);
         _router.OnTermEnded(ended);
+        _locator.OnTermEnded(ended);
     }
 
     private void OnDrain(IActorContext context, GatewayDrainRequest drain)
@@ -178,6 +190,7 @@ public sealed class OrderActor : Actor
         _election.OnTick(context);
         _sequencer.OnTick(context);
         _router.OnTick(context);
+        _locator.OnTick(context);
     }
 
     private sealed record Tick : Message;

@@ -124,6 +124,8 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
     private void OnLoaded(IActorContext context)
     {
         batch.RefuseSmallReads(context, _state.Value.Payload.Length);
+        if (!_state.IsCurrent || _attempts > 1)
+            batch.Yield(context);
         if (!_state.IsCurrent && _awaitedRound != _state.Promised)
         {
             // Another proposer is between its two phases. Outbidding it now could starve it.
@@ -143,6 +145,11 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         else if (HoldsRound(content))
         {
             Accept(context, changed, _state.Accepted);
+        }
+        else if (batch.YieldsWholly)
+        {
+            // The reads would write an expiry.
+            Refuse(context, StrongErrors.Contended());
         }
         else if (_state.Promised == 0)
         {
@@ -247,8 +254,8 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         return null;
     }
 
-    private RegisterContent Run(IActorContext context, RegisterContent content, ulong ballot) =>
-        batch.Run(content, ballot, AdoptedIn(content), new LockRules(lease => proposer.Leases.AgeOf(key, lease, context.Now)));
+    private RegisterContent Run(IActorContext context, RegisterContent content, ulong ballot) => batch.Run(
+        content, ballot, AdoptedIn(content), new LockRules(lease => proposer.Leases.AgeOf(key, lease, context.Now)), context.Random);
 
     private ulong? AdoptedIn(RegisterContent content) =>
         content.Marks.Where(mark => mark.Node == proposer.Node).Select(static mark => (ulong?)mark.Attempt).FirstOrDefault();

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Registers;
@@ -11,12 +12,15 @@ internal sealed class Proposer(int requestsMax, int valueBytesMax, int partition
     // The registers with locks that a node times; about 50 MB.
     private const int TimedRegistersMax = 131_072;
 
-    private readonly RequestBound _bound = new(requestsMax);
+    private const long ClockAheadMillisMax = 60_000;
+
     private readonly Dictionary<StoreKey, Proposal> _proposals = [];
     private readonly Dictionary<ulong, Proposal> _byPhase = [];
     private StoreKey? _floorKey;
 
     public LeaseClock Leases { get; } = new(Math.Max(256, TimedRegistersMax / partitions));
+
+    public LockWaits Waits => field ??= new(this, requestsMax);
 
     /// <summary>False until the replica has caught up.</summary>
     public bool MayVote { get; private set; }
@@ -29,6 +33,10 @@ internal sealed class Proposer(int requestsMax, int valueBytesMax, int partition
     /// <summary>New with each process, each ring and each lost record. The votes and rounds of an earlier one do not count.</summary>
     public ulong Incarnation { get; private set; }
 
+    private RegisterHolds Holds => field ??= new(this, requestsMax);
+
+    private RequestBound Bound => field ??= new(requestsMax);
+
     public void Receive(IActorContext context, Message message)
     {
         switch (message)
@@ -39,6 +47,8 @@ internal sealed class Proposer(int requestsMax, int valueBytesMax, int partition
             case RegisterVoteResponse vote: _byPhase.GetValueOrDefault(vote.Ticket / JointQuorum.RanksMax)?.OnVote(context, vote); break;
             case ProposalDue due: _proposals[due.Key].Begin(context); break;
             case RegisterDeadline deadline: _proposals[deadline.Request.Key].OnDeadline(context, deadline.Request); break;
+            case LockWaitDue due: Waits.OnDue(context, due); break;
+            case HoldDue due: Holds.OnDue(context, due.Request); break;
             default: throw new InvariantException($"a proposer does not handle {message.GetType().Name}");
         }
     }
@@ -69,20 +79,32 @@ internal sealed class Proposer(int requestsMax, int valueBytesMax, int partition
 
     public void Remove(StoreKey key) => _proposals.Remove(key);
 
+    /// <summary>Runs a request that waits for no lock and no hold any longer.</summary>
+    public void Propose(IActorContext context, RegisterRequest call)
+    {
+        if (!Bound.TryEnter())
+        {
+            context.Send(call.ReplyTo, new RegisterResponse(NodeErrors.Busy(context.Self.Node.Name), call.Ticket));
+            return;
+        }
+
+        // One clock begins and ends the locks of all Redis clients, unless it is far ahead.
+        if (call.Operation is CommandOperation && context.WallNow.ToUnixTimeMilliseconds() is var now
+            && now - call.NowMillis < ClockAheadMillisMax)
+            call = call with { NowMillis = now };
+        if (!_proposals.TryGetValue(call.Key, out Proposal? proposal))
+            _proposals.Add(call.Key, proposal = new Proposal(this, call.Key, new RequestBatch(Bound, valueBytesMax)));
+        proposal.Add(context, call);
+    }
+
     private void OnAllowed(IActorContext context) =>
         (MayVote, Node, Incarnation) = (true, StableHash.Of(Encoding.UTF8.GetBytes(context.Self.Node.Name)), context.Random.NextUInt64());
 
     private void OnRequest(IActorContext context, RegisterRequest call)
     {
-        if (!MayVote || !_bound.TryEnter())
-        {
-            string self = context.Self.Node.Name;
-            context.Send(call.ReplyTo, new RegisterResponse(MayVote ? NodeErrors.Busy(self) : StrongErrors.Recovering(self), call.Ticket));
-            return;
-        }
-
-        if (!_proposals.TryGetValue(call.Key, out Proposal? proposal))
-            _proposals.Add(call.Key, proposal = new Proposal(this, call.Key, new RequestBatch(_bound, valueBytesMax)));
-        proposal.Add(context, call);
+        if (!MayVote)
+            context.Send(call.ReplyTo, new RegisterResponse(StrongErrors.Recovering(context.Self.Node.Name), call.Ticket));
+        else if (!Waits.TryAdd(context, call))
+            Holds.Add(context, call);
     }
 }

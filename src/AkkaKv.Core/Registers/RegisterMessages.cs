@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Registers;
@@ -10,7 +11,18 @@ namespace AkkaKv.Core.Registers;
 /// <param name="NowMillis">The wall clock of the client's node, Unix milliseconds.</param>
 /// <param name="IsClockAhead">That clock is far ahead of all others, so nothing expires by it.</param>
 public sealed record RegisterRequest(StoreKey Key, StrongRequest Request, long NowMillis, bool IsClockAhead, ulong Ticket, Address ReplyTo)
-    : Message;
+    : Message
+{
+    /// <summary>Null for a plain request. A hold begins before the steps, and a release follows them.</summary>
+    /// <remarks>
+    /// A command replaces the only step, which names its key. Its result succeeds if it has written. The result's value is the reply, and
+    /// its version is that of the write, or 0 for a delete.
+    /// </remarks>
+    public OrderedOperation? Operation { get; init; }
+
+    /// <summary>For a read of this node: it is refused where it would disturb another proposer.</summary>
+    internal bool Yields { get; init; }
+}
 
 public sealed record RegisterResponse(KvResult<StrongResult> Result, ulong Ticket = 0) : Message;
 
@@ -70,3 +82,9 @@ internal sealed record ProposalDue(StoreKey Key) : Message;
 
 /// <summary>Timer: a request's time is over.</summary>
 internal sealed record RegisterDeadline(RegisterRequest Request) : Message;
+
+/// <summary>Timer: a request has waited long enough for a lock. Without a request: a lease has ended.</summary>
+internal sealed record LockWaitDue(StoreKey Key, RegisterRequest? Request) : Message;
+
+/// <summary>Timer: a hold, or the wait of a request behind it, is over.</summary>
+internal sealed record HoldDue(RegisterRequest Request) : Message;

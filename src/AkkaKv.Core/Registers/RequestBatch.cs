@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
 
 namespace AkkaKv.Core.Registers;
 
@@ -25,6 +26,8 @@ internal sealed class RequestBatch(RequestBound bound, int valueBytesMax)
     /// <summary>An earlier attempt may still take effect. Only a later accept settles that.</summary>
     public bool IsInDoubt => _requests is [{ Attempts.Count: > 0 }, ..];
 
+    public bool YieldsWholly => _requests.TrueForAll(static pending => pending.Call.Yields);
+
     /// <summary>The number of requests of the latest <see cref="Run"/>.</summary>
     public int Count { get; private set; }
 
@@ -36,18 +39,26 @@ internal sealed class RequestBatch(RequestBound bound, int valueBytesMax)
 
     /// <summary>Runs the oldest requests. Their versions follow the ballot.</summary>
     /// <param name="adopted">This node's latest attempt that the content includes; null for none.</param>
-    public RegisterContent Run(RegisterContent content, ulong ballot, ulong? adopted, LockRules locks)
+    public RegisterContent Run(RegisterContent content, ulong ballot, ulong? adopted, LockRules locks, RandomSource random)
     {
         _requests.ForEach(static pending => pending.Result = null);
         long work = 0;
         for (Count = 0; Count < Math.Min(_requests.Count, RequestsMax) && _requests[Count].IsAdmitted; Count++)
         {
             Pending pending = _requests[Count];
+            if (pending.Result is not null)
+                continue; // It has run with the command before it.
             if (Count > 0 && (work += content.Bytes) > WorkBytesMax && pending.Attempts.Count == 0)
                 break;
             if (pending.Attempts.FindIndex(attempt => attempt.Number == adopted) is >= 0 and var index)
             {
                 pending.Result = pending.Attempts[index].Result;
+                continue;
+            }
+
+            if (pending.Call.Operation is CommandOperation)
+            {
+                content = RunCommands(content, (long)ballot + Count + 1, locks, random);
                 continue;
             }
 
@@ -74,6 +85,9 @@ internal sealed class RequestBatch(RequestBound bound, int valueBytesMax)
     /// <summary>Refuses the requests that cannot have had an effect, so that another owner may run them.</summary>
     public void Refuse(IActorContext context, KvError error) => Fail(context, pending => pending.MayAppear ? null : error);
 
+    /// <summary>Leaves the reads that have met a write to the primary.</summary>
+    public void Yield(IActorContext context) => Fail(context, static pending => pending.Call.Yields ? StrongErrors.Contended() : null);
+
     public void RefuseSmallReads(IActorContext context, int bytes) => Fail(context, pending =>
         pending.Call.Request is { ObjectBytesMax: > 0 and var max, IsRead: true } && bytes > max
             ? RequestErrors.ObjectTooLarge(bytes, max)
@@ -83,6 +97,18 @@ internal sealed class RequestBatch(RequestBound bound, int valueBytesMax)
     public void GiveUp(IActorContext context, RegisterRequest? call, IReadOnlyList<string> missing) => Fail(
         context,
         pending => call is null || ReferenceEquals(pending.Call, call) ? StrongErrors.NoMajority(pending.MayAppear, missing) : null);
+
+    // The requests of an adopted attempt come first, so none of these has taken effect.
+    private RegisterContent RunCommands(RegisterContent content, long version, LockRules locks, RandomSource random)
+    {
+        RegisterRequest first = _requests[Count].Call;
+        RegisterRequest[] calls = [.. _requests.Take(Count..RequestsMax)
+            .TakeWhile(next => next.IsAdmitted && RegisterCommands.ShareKey(first, next.Call)).Select(static next => next.Call)];
+        var commands = new RegisterCommands(content, calls, version, locks, valueBytesMax);
+        foreach ((int index, KvResult<StrongResult> result) in commands.Run(random, calls.Length).Index())
+            _requests[Count + index].Result = result;
+        return commands.Content;
+    }
 
     private void Fail(IActorContext context, Func<Pending, KvError?> errorOf) =>
         Answer(context, pending => errorOf(pending) is { } error ? error : default(KvResult<StrongResult>?));

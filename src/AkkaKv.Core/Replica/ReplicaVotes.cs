@@ -52,6 +52,7 @@ internal sealed class ReplicaVotes(Proposer proposer, RingFence fence, RequestBo
         Answer(context, request, new RegisterVoteResponse(request.Ticket, RegisterOutcome.Granted, state.Promised, state.Accepted, value));
         if (request.Kind == VoteKind.Accept)
             proposer.OnAccepted(context, request.Key);
+        proposer.Waits.Observe(context, request.Key, state.Value);
     }
 
     public static RegisterOutcome RefusalOf(ReplicaOutcome outcome) => outcome switch

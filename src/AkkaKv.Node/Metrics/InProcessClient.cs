@@ -30,7 +30,8 @@ internal sealed class InProcessClient(IAkkaKvNode node, IAkkaKvClient? through =
         MeasureAsync(Start("delete", key?.Bucket), _calls.DeleteAsync(key!, context, options, cancellationToken));
 
     public ValueTask<KvResult<StrongResult>> ExecuteAsync(StrongRequest request, CancellationToken cancellationToken) =>
-        MeasureAsync(Start("execute", request?.Bucket), _calls.ExecuteAsync(request!, cancellationToken));
+        MeasureAsync(
+            request?.WaitTime > TimeSpan.Zero ? null : Start("execute", request?.Bucket), _calls.ExecuteAsync(request!, cancellationToken));
 
     public ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken) =>
         MeasureAsync(Start("list", query?.Bucket), _calls.ListKeysAsync(query!, cancellationToken));

@@ -20,8 +20,9 @@ internal sealed class CommandService(
 {
     public bool NeedsMajority => settings.CommandsNeedMajority;
 
-    public bool Orders(string bucket, RequestOptions options) =>
-        !StrongNames.IsStrong(bucket) && ring() is { } known && OrderedCall.IsPossible(known, settings.QuorumOf(bucket, options));
+    public bool Orders(string bucket, RequestOptions options) => StrongNames.IsStrong(bucket)
+        ? ring()?.Formats >= FormatLevel.OrderedWrites
+        : ring() is { } known && OrderedCall.IsPossible(known, settings.QuorumOf(bucket, options));
 
     public async ValueTask<KvResult<CommandReply>> RunAsync(EntryKey key, byte[][] command, bool isResp3, RequestOptions options)
     {
@@ -61,6 +62,8 @@ internal sealed class CommandService(
 
     private async ValueTask<GatewayOperationResponse> SendAsync(EntryKey key, OrderedOperation operation, RequestOptions options)
     {
+        if (StrongNames.IsStrong(key.Bucket))
+            return await new RegisterCalls(runtime, gateways).RunAsync(key, operation, options);
         StoreKey? hashed = GatewayCalls.HashOf(key);
         if (!runtime.TryAsk(
             gateways.Of(hashed),

@@ -1,10 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
-using AkkaKv.Core.Gateway;
-using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Registers;
+using AkkaKv.Core.Operations;
 using AkkaKv.Node.Callers;
-using AkkaKv.Node.Events;
 using AkkaKv.Node.Tracing;
 using AkkaKv.Node.Traffic;
 using AkkaKv.Node.Watching;
@@ -94,23 +91,8 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
     {
         var key = new EntryKey(request.Bucket, request.Steps[0].Key);
         using RequestSpan? span = RequestSpan.IsWanted && !IsReserved(key) ? RequestSpan.Start("execute", key) : null;
-        StoreKey? hashed = GatewayCalls.HashOf(key);
-        KvResult<StrongResult> result;
-        try
-        {
-            bool isAsked = runtime.TryAsk(
-                gateways.Of(hashed),
-                (request, hashed),
-                static (ask, replyTo) => new GatewayStrongRequest(ask.request, replyTo, ask.hashed),
-                CancellationToken.None,
-                out var reply);
-            result = isAsked ? ((RegisterResponse)await reply).Result : gateways.Busy();
-        }
-        catch (NodeStoppedException)
-        {
-            result = gateways.Stopped(request.IsRead ? KvOutcome.NotAttempted : KvOutcome.Indeterminate);
-        }
-
+        ReleaseOperation? release = request.Hold == 0 ? null : new ReleaseOperation { Hold = request.Hold };
+        KvResult<StrongResult> result = await new RegisterCalls(runtime, gateways).AskAsync(request, release);
         if (events.IsActive && !IsReserved(key) && result.ValueOrDefault is not { Succeeded: false })
             Record(request, result);
         if (traffic.Keys is { } keys && !IsReserved(key) && result.ValueOrDefault is { } done)

@@ -48,6 +48,8 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, INodeR
     /// <summary>Admits the writes of large values of single keys.</summary>
     public WriteWindow LargeWrites { get; } = new(store, clock);
 
+    public TimeProvider Clock => clock;
+
     /// <summary>Unix milliseconds.</summary>
     public long Now => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -118,14 +120,21 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, INodeR
         await WriteTogetherAsync(keys[..first], options, hasOthers: true);
     }
 
-    /// <summary>Writes strong keys in one step, if none of them has changed since it was read.</summary>
-    public async ValueTask CommitAsync(UsedKey[] keys, IEnumerable<KeyReading> readings)
+    public static void RequireOneRegister(UsedKey[] keys)
     {
         EntryKey first = keys[0].Key;
         if (!Array.TrueForAll(keys, used => used.Key.Bucket == first.Bucket
             && StrongNames.RegisterOf(used.Key.Name.Span).SequenceEqual(StrongNames.RegisterOf(first.Name.Span))))
             throw new RedisException("CROSSSLOT Strong keys that are used together must have one database and one tag, as in {user}:a.");
-        if (!RedisException.Unless(await strong.ExecuteAsync(new StrongRequest(first.Bucket, [.. keys.Zip(readings, StepOf)]))).Succeeded)
+    }
+
+    /// <summary>Writes strong keys in one step, if none of them has changed since it was read.</summary>
+    /// <param name="hold">The hold that this ends; 0 for none.</param>
+    public async ValueTask CommitAsync(UsedKey[] keys, IEnumerable<KeyReading> readings, ulong hold)
+    {
+        RequireOneRegister(keys);
+        var commit = new StrongRequest(keys[0].Key.Bucket, [.. keys.Zip(readings, StepOf)]) { Hold = hold };
+        if (!RedisException.Unless(await strong.ExecuteAsync(commit)).Succeeded)
             throw RedisException.Of(RequestErrors.PreconditionFailed([]));
 
         static StrongStep StepOf(UsedKey used, KeyReading reading) => (reading.State.IsChanged

@@ -25,18 +25,19 @@ internal sealed class OrderedCommands(ICommandStore commands, KeyStore store, Re
                 return Reply.None;
         }
 
+        bool isStrong = Array.Exists(operation.Keys, static used => StrongNames.IsStrong(used.Key.Bucket));
         if (!store.LargeWrites.TryEnter(bytes, out long began))
             throw RedisException.Of(gate.Shed(WriteWindow.Limit));
         try
         {
             if (operation is not { IsTransaction: false, MayTakeLong: false, Keys: [{ Watched: null }] })
-                return await RunHeldAsync(operation);
+                return await (isStrong ? new StrongTransaction(commands, store, gate).RunAsync(operation) : RunHeldAsync(operation));
             CommandReply reply = RedisException.Unless(
                 await commands.RunAsync(operation.Key, operation.Requests[0].Parts, operation.Resp.IsThree, operation.Options));
             store.CountReplaced(reply.SiblingsReplaced);
             return new Reply(reply.Bytes);
         }
-        catch (RedisException error) when (error.Refusal == KvErrorCode.NotEnoughReplicas && !commands.NeedsMajority)
+        catch (RedisException error) when (error.Refusal == KvErrorCode.NotEnoughReplicas && !commands.NeedsMajority && !isStrong)
         {
             return Reply.None;
         }

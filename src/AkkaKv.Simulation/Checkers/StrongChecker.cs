@@ -21,7 +21,7 @@ internal sealed class StrongChecker(SimWorld world, StrongCalls calls)
         foreach (StrongCall call in _history.Where(static call => call.Result is not null))
         {
             values.TryAdd(call.Result!.Steps[0].Version, NumberOf(Wrote(call) ? call.Step.Value : call.Result.Steps[0].Value));
-            if (call.Result.Steps.DistinctBy(static step => (step.Version, NumberOf(step.Value))).Count() > 1)
+            if (!call.IsCommand && call.Result.Steps.DistinctBy(static step => (step.Version, NumberOf(step.Value))).Count() > 1)
                 world.Fail(Atomic, $"the keys of {calls.Register} differ in the {call}");
         }
 
@@ -33,7 +33,7 @@ internal sealed class StrongChecker(SimWorld world, StrongCalls calls)
 
     public void CheckLock()
     {
-        List<StrongCall> grants = _history.FindAll(static call => call is { Result.Succeeded: true, Step.Kind: not StepKind.Release });
+        List<StrongCall> grants = _history.FindAll(static call => Wrote(call) && call.Step.Kind != StepKind.Release);
         RequireOfPairs(grants, Tokens, static (one, other) => one.Step.Owner == other.Step.Owner || IsOrdered(one, other));
         Dictionary<StrongCall, long> ends = grants.ToDictionary(static grant => grant, EndOf);
         RequireOfPairs(grants, Exclusive, (one, other) => VersionOf(other) <= VersionOf(one) || other.Returned >= ends[one]);
@@ -52,8 +52,13 @@ internal sealed class StrongChecker(SimWorld world, StrongCalls calls)
         : new RegisterCall(
             call.Invoked,
             call.Result is null ? null : call.Returned,
-            Found: call.Step.IfVersion is { } version ? values[version] : null,
+            Found: call.Step.IfVersion is { } version ? values[version] : ReplacedBy(call),
             Wrote: call.Request.IsRead ? null : NumberOf(call.Step.Value));
+
+    // The reply is "$8\r\n", the number and "\r\n", or else the shorter null.
+    private static long? ReplacedBy(StrongCall call) => call is { IsCommand: true, Result.Steps: [{ Value: var reply }] }
+        ? NumberOf(reply.Length > sizeof(long) ? reply[4..] : default)
+        : null;
 
     private static bool Wrote(StrongCall call) => call is { Result.Succeeded: true, Request.IsRead: false };
 

@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
 using AkkaKv.Simulation.World;
 
@@ -16,6 +17,9 @@ internal sealed record StrongCall(StrongRequest Request, long Invoked)
 
     /// <summary>Every attempt was refused without an effect.</summary>
     public bool IsRefused { get; set; }
+
+    /// <summary>The put was sent as GETSET, so its result has a reply with the value before it.</summary>
+    public bool IsCommand { get; init; }
 
     public StrongStep Step => Request.Steps[0];
 
@@ -34,6 +38,8 @@ internal sealed class StrongCalls(SimWorld world, params byte[][] keys) : IWorld
 
     public StoreKey Register => field ??= StoreKey.Holding(Bucket, keys[0]);
 
+    public IReadOnlyList<byte[]> Keys => keys;
+
     public List<StrongCall> History { get; } = [];
 
     /// <summary>False once a majority of the owners in one ring has lost its copy or was declared dead, at whatever times.</summary>
@@ -42,14 +48,15 @@ internal sealed class StrongCalls(SimWorld world, params byte[][] keys) : IWorld
     public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation) => _copies.Observe(message);
 
     /// <param name="tries">More than 1 only for requests that may be repeated.</param>
-    public void Send(StrongStep step, string? id, int tries, RandomSource random, Action<StrongResult?> done)
+    public void Send(
+        StrongStep step, string? id, int tries, RandomSource random, Action<StrongResult?> done, OrderedOperation? operation = null)
     {
         var request = new StrongRequest(Bucket, [.. keys.Select(key => step with { Key = key })])
         {
             Id = id,
             Timeout = TimeSpan.FromMilliseconds(random.Of(50, 300, 1500)),
         };
-        var call = new StrongCall(request, world.Now);
+        var call = new StrongCall(request, world.Now) { IsCommand = operation is CommandOperation };
         History.Add(call);
         Attempt(wereRefused: true);
 
@@ -58,7 +65,8 @@ internal sealed class StrongCalls(SimWorld world, params byte[][] keys) : IWorld
             SimNode node = random.Of<SimNode>([.. random.Chance(0.2) && world.Deployed.Any() ? world.Deployed : world.Members]);
             Address gateway = node.Life?.GatewayOf(Register) ?? default;
             bool isUp = node.IsUp;
-            world.Calls.Ask(node, gateway, replyTo => new GatewayStrongRequest(request, replyTo), PatienceTicks, reply =>
+            var ask = new GatewayStrongRequest(request, ReplyTo: default) { Operation = operation };
+            world.Calls.Ask(node, gateway, replyTo => ask with { ReplyTo = replyTo }, PatienceTicks + step.WaitTime.Ticks, reply =>
             {
                 KvResult<StrongResult> result = (reply as RegisterResponse)?.Result ?? default;
                 bool isRefused = wereRefused && (!isUp || result.Error is { Outcome: KvOutcome.NotAttempted });

@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
 using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Workload;
@@ -31,7 +32,45 @@ internal sealed class StrongSession(SimWorld world, StrongCalls calls, bool isLo
             world.After((_random.Chance(0.5) ? 0 : period - (world.Now % period)) + _random.Micros(10, 20_000), isLock ? UseLock : UseKeys);
     }
 
+    // Until the format level has risen, the nodes refuse commands, holds and waits.
+    private bool UsesNewest(double share) => world.Shape.Formats != FormatScenario.Held && _random.Chance(share);
+
     private void UseKeys()
+    {
+        if (UsesNewest(0.1))
+            RunTransaction();
+        else if (calls.Keys.Count == 1 && UsesNewest(0.3))
+            RunCommand();
+        else
+            RunStep();
+    }
+
+    private StrongStep NextPut() => new(StepKind.Put, default) { Value = BitConverter.GetBytes(calls.History.Count + 1L) };
+
+    private void RunCommand()
+    {
+        StrongStep put = NextPut();
+        var command = new CommandOperation([[.. "getset"u8], calls.Keys[0], put.Value.ToArray()], IsResp3: false);
+        calls.Send(put, id: null, tries: 1, _random, OnKeys, command);
+    }
+
+    private void RunTransaction()
+    {
+        var hold = new HoldOperation(HoldsOthers: false) { Hold = _random.NextUInt64() };
+        calls.Send(new StrongStep(StepKind.Get, default), id: null, tries: 1, _random, Commit, hold);
+
+        // Some clients die with their hold.
+        void Commit(StrongResult? read)
+        {
+            var release = new ReleaseOperation { Hold = hold.Hold };
+            if (read is null || _random.Chance(0.1))
+                Continue();
+            else
+                calls.Send(NextPut() with { IfVersion = read.Steps[0].Version }, id: null, tries: 1, _random, OnKeys, release);
+        }
+    }
+
+    private void RunStep()
     {
         long value = calls.History.Count + 1;
         StepKind kind = _random.Chance(0.1) ? StepKind.Delete : _random.Of(StepKind.Get, StepKind.Put);
@@ -41,11 +80,13 @@ internal sealed class StrongSession(SimWorld world, StrongCalls calls, bool isLo
             IfVersion = kind != StepKind.Get && _random.Chance(0.6) ? _version : null,
         };
         string? id = _random.Chance(0.25) ? $"{value}" : null;
-        calls.Send(step, id, tries: id is null ? 1 : 3, _random, result =>
-        {
-            _version = result?.Steps[0].Version ?? _version;
-            Continue();
-        });
+        calls.Send(step, id, tries: id is null ? 1 : 3, _random, OnKeys);
+    }
+
+    private void OnKeys(StrongResult? result)
+    {
+        _version = result?.Steps[0].Version ?? _version;
+        Continue();
     }
 
     private void UseLock()
@@ -60,7 +101,11 @@ internal sealed class StrongSession(SimWorld world, StrongCalls calls, bool isLo
             bool isGone = kind == StepKind.Release || _random.Chance(0.1);
             _holds = result is { Succeeded: true } && !isGone;
             _acquisitions += isGone ? 1 : 0;
-            Continue();
+            var wait = new StrongStep(StepKind.Inspect, default) { Owner = step.Owner, WaitTime = step.Lease / 2 };
+            if (step.Waits && !_holds && UsesNewest(0.7))
+                calls.Send(wait, id: null, tries: 1, _random, _ => Continue());
+            else
+                Continue();
         });
     }
 }

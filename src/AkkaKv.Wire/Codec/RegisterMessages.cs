@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Versions;
 using BodyCase = AkkaKv.Wire.V1.Envelope.BodyOneofCase;
@@ -17,10 +18,11 @@ internal static class RegisterMessages
             Case = BodyCase.RegisterRequest,
             Version = WireCodec.VersionOfRegisters,
             TakenBy = [ActorRole.Replica],
-            Class = call => ClassRules.BySize(call.Request.Steps.Sum(static step => step.Value.Length)),
+            Class = call => ClassRules.BySize(
+                int.CreateSaturating(call.Request.Steps.Sum(static step => step.Value.Length) + (call.Operation?.Bytes ?? 0))),
             Response = new(typeof(RegisterResponse), call => call.ReplyTo),
             PartitionKey = call => call.Key,
-            ToProto = (envelope, call, sender) => envelope.RegisterRequest = ToProto(call, sender),
+            ToProto = (envelope, call, sender) => envelope.RegisterRequest = With(call.Operation, ToProto(call, sender)),
             FromProto = (envelope, sender) => FromProto(envelope.RegisterRequest, sender),
         },
         new MessageRegistration<RegisterResponse>
@@ -85,7 +87,32 @@ internal static class RegisterMessages
         KvError? error = StrongChecks.Check(request, Limits);
         Fields.Require(error is null, "a forwarded request is valid", error?.Slug);
         StoreKey key = StoreKey.Holding(request.Bucket, request.Steps[0].Key.Span);
-        return new(key, request, MillisOf(call.NowMillis), call.IsClockAhead, call.Ticket, Fields.FromProto(call.ReplyTo, sender));
+        return new(key, request, MillisOf(call.NowMillis), call.IsClockAhead, call.Ticket, Fields.FromProto(call.ReplyTo, sender))
+        {
+            Operation = OperationOf(call, request),
+        };
+    }
+
+    private static V1.RegisterRequest With(OrderedOperation? operation, V1.RegisterRequest call)
+    {
+        if (operation is CommandOperation command)
+            call.Command = new() { IsResp3 = command.IsResp3, Parts = { command.Parts.Select(static part => Fields.Opaque(part)) } };
+        else if (operation is HoldOperation)
+            call.Hold = operation.Hold;
+        else if (operation is ReleaseOperation)
+            call.Release = operation.Hold;
+        return call;
+    }
+
+    private static OrderedOperation? OperationOf(V1.RegisterRequest call, StrongRequest request)
+    {
+        if (call.HasHold)
+            return new HoldOperation(HoldsOthers: false) { Hold = call.Hold };
+        if (call.Command is not { } command)
+            return call.HasRelease ? new ReleaseOperation { Hold = call.Release } : null;
+        Fields.Require(command.Parts.Count > 0, "a command has a name; parts", command.Parts.Count);
+        Fields.Require(request is { Steps.Count: 1, IsRead: false, Id: null }, "a command replaces one write; steps", request.Steps.Count);
+        return new CommandOperation([.. command.Parts.Select(static part => part.ToByteArray())], command.IsResp3);
     }
 
     private static V1.RegisterStep ToProto(StrongStep step) => new()
@@ -99,6 +126,7 @@ internal static class RegisterMessages
         ExpiresAtMillis = step.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0,
         Owner = step.Owner ?? "",
         LeaseTicks = step.Lease.Ticks,
+        WaitTicks = step.WaitTime.Ticks,
         Waits = step.Waits,
     };
 
@@ -111,6 +139,7 @@ internal static class RegisterMessages
         ExpiresAt = step.ExpiresAtMillis == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(MillisOf(step.ExpiresAtMillis)),
         Owner = Optional(step.Owner),
         Lease = new TimeSpan(step.LeaseTicks),
+        WaitTime = new TimeSpan(step.WaitTicks),
         Waits = step.Waits,
     };
 

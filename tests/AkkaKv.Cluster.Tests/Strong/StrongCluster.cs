@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Processes;
 
@@ -16,6 +17,17 @@ internal static class StrongCluster
         }
 
         return client;
+    }
+
+    /// <summary>A node takes a wait for a lock once its format level has primaries.</summary>
+    public static async Task WaitForPrimariesAsync(this ProcessCluster cluster)
+    {
+        var wait = new StrongRequest("strong:probe", [new(StepKind.Inspect, "free"u8.ToArray()) { WaitTime = TimeSpan.FromSeconds(1) }]);
+        foreach (NodeProcess node in cluster.Nodes)
+        {
+            using var client = AkkaKvClient.Connect(node.Url);
+            await Wait.UntilAsync($"{node.Name} uses primaries", async () => (await client.ExecuteAsync(wait)).IsSuccess);
+        }
     }
 
     public static ChildProcess StartTool(this ProcessCluster cluster, params string[] arguments) => ChildProcess.Start(

@@ -53,6 +53,7 @@ public sealed class StrongKeyTests(ITestOutputHelper output)
     public Task Redis_commands_and_lock_clients_work_in_a_strong_database() => ProcessCluster.RunAsync(output, RedisCluster.Shape, async cluster =>
     {
         using AkkaKvClient client = await cluster.ConnectVotersAsync();
+        await cluster.WaitForPrimariesAsync();
         using RawClient first = new(cluster.Nodes[0].ClientPort()), second = new(cluster.Nodes[1].ClientPort());
         first.Pipeline("select 16", "set k a nx", "set k b nx", "set k c xx", "append k d", "getset k e", "watch {t}a").ShouldBe(
             ["+OK", "+OK", "$-1", "+OK", ":2", "$cd", "+OK"]);
@@ -60,7 +61,7 @@ public sealed class StrongKeyTests(ITestOutputHelper output)
         first.Pipeline("multi", "del {t}b", "exec", "hget {t}b f", "dbsize")[2..].ShouldBe(["*-1", "$1", ":3"]);
         first.Ask("smove one two member").ShouldStartWith("-CROSSSLOT");
 
-        // The primary of the slot does not order the updates of other protocols.
+        // Commands and the updates of other protocols change the same value.
         await using ConnectionMultiplexer redis = await RedisClientTests.ConnectAsync(cluster.Nodes[2], "resp3");
         for (int round = 0; round < 30; round++)
         {
@@ -70,6 +71,7 @@ public sealed class StrongKeyTests(ITestOutputHelper output)
         }
 
         first.Ask("get n").ShouldBe("$60");
+        await RunTransactionsBesideHotWritersAsync(first, redis.GetDatabase(16), client);
         await UseRedisLockAsync(redis.GetDatabase(17));
         foreach ((string program, string script) in new[] { ("/usr/bin/python3", "lock.py"), ("node", "lock.js") })
         {
@@ -85,6 +87,36 @@ public sealed class StrongKeyTests(ITestOutputHelper output)
 
     private static StrongStep Book(string ticket, int guest) =>
         new(StepKind.Put, Encoding.UTF8.GetBytes(ticket)) { Value = new[] { (byte)guest }, IfVersion = 0 };
+
+    private static async Task RunTransactionsBesideHotWritersAsync(RawClient raw, IDatabase database, AkkaKvClient client)
+    {
+        Task transactions = Task.Factory.StartNew(
+            () =>
+            {
+                for (int round = 1; round <= 30; round++)
+                    raw.Pipeline("multi", "incr {h}n", "rpush {h}log x", "exec")[^1].ShouldEndWith($" :{round}");
+            },
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
+        int[] increments = await Task.WhenAll(Enumerable.Range(0, 6).Select(async writer =>
+        {
+            int count = 0;
+            for (; !transactions.IsCompleted; count++)
+            {
+                if (writer % 2 == 0)
+                    await database.StringIncrementAsync("{h}n");
+                else
+                    (await client.StrongBucket("strong:db16").UpdateAsync("{h}n", new Update().Increment(""))).Value.Succeeded.ShouldBeTrue();
+            }
+
+            return count;
+        }));
+
+        await transactions;
+        raw.Pipeline("get {h}n", "lpop {h}log", "expire {h}log 100", "llen {h}log", "rename {h}log moved", "persist moved", "del moved", "del moved")
+            .ShouldBe([$"${30 + increments.Sum()}", "$x", ":1", ":29", "+OK", ":1", ":1", ":0"]);
+    }
 
     private static async Task UseRedisLockAsync(IDatabase database)
     {

@@ -1,6 +1,8 @@
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Tests.Harness;
 
@@ -17,6 +19,16 @@ internal static class RegisterWorld
 
     public static ulong Start(this TestWorld world, int node, StrongStep[] steps, string? id = null) =>
         world.Ask(world.Nodes[node], caller => new GatewayStrongRequest(new(Bucket, steps) { Id = id }, caller));
+
+    public static ulong Start(this TestWorld world, int node, StrongStep step, OrderedOperation operation) =>
+        world.Ask(world.Nodes[node], caller => new GatewayStrongRequest(new(Bucket, [step]), caller) { Operation = operation });
+
+    /// <summary>The owners of "key" in their order, and then the other nodes.</summary>
+    public static int[] Ranked(this TestWorld world) =>
+        [.. world.OwnersOf(EntryKey.FromText(Bucket, "key")).Union(world.Nodes).Select(node => Array.IndexOf(world.Nodes, node))];
+
+    public static (long Prepares, long Accepts) Rounds(this TestWorld world) =>
+        (world.Counted.GetValueOrDefault(Counter.StrongPrepares), world.Counted.GetValueOrDefault(Counter.StrongAccepts));
 
     public static KvResult<StrongResult> Await(this TestWorld world, ulong call)
     {

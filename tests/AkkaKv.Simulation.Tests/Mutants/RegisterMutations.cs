@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
@@ -27,6 +28,15 @@ internal sealed class ChangesInput(Func<IActorContext, Message, Message?> change
 
     public static Mutation KeepsNoFloor() => new ChangesInput(static (_, message) =>
         message is ReplicaMergeRequest { Key.Bucket: StrongNames.Prefix } floor ? floor with { Object = default } : message);
+
+    // No coordinator waits for ticket 0. A write ignores the bound that marks the second copy.
+    public static Mutation RunsCommandsTwice() => new ChangesInput(static (context, message) =>
+    {
+        if (message is not RegisterRequest { Operation: CommandOperation, Request.ObjectBytesMax: 0 } call)
+            return message;
+        context.Send(context.Self, call with { Request = call.Request with { ObjectBytesMax = 1 } });
+        return call with { Ticket = 0 };
+    });
 
     public static Mutation IgnoresIds() => OfRequests(static request => request with { Id = null });
 

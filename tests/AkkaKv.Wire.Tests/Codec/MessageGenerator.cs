@@ -70,7 +70,7 @@ internal sealed class MessageGenerator(ulong seed)
         g => new TopologyNews(g.Configuration()),
         g => new TopologyPollRequest(g.Epoch(), g.Flip(), g.Reply()),
         g => new TopologyPollResponse(Sender, 1_000 + (long)(g.Random.NextUInt64() >> 17), g.Random.Next(1_000), g.Random.NextUInt64(), g.Work()) { Workers = g.Maybe(g.Need) },
-        g => new RegisterRequest(Register, g.Strong(), g.Random.Next(int.MaxValue), g.Flip(), g.Random.NextUInt64(), g.Reply()),
+        g => g.WithOperation(new RegisterRequest(Register, g.Strong(), g.Random.Next(int.MaxValue), g.Flip(), g.Random.NextUInt64(), g.Reply())),
         g => new RegisterResponse(g.Flip() ? g.Error() : new StrongResult(g.Flip(), [g.Step(), g.Step()]), g.Random.NextUInt64()),
         g => g.RegisterVote((VoteKind)g.Random.Next(3)),
         g => new RegisterVoteResponse(g.Random.NextUInt64(), (RegisterOutcome)g.Random.Next(6), g.Random.NextUInt64(), g.Random.NextUInt64(), g.Maybe(g.Content)),
@@ -117,8 +117,17 @@ internal sealed class MessageGenerator(ulong seed)
             IfVersion = Flip() ? null : Epoch(), FencingToken = Flip() ? null : 1 + Epoch(), Value = Bytes(300), ContentType = Maybe(() => "a/b"), ExpiresAt = Instant(),
         };
         var acquire = new StrongStep(StepKind.Acquire, Register.Name) { Owner = "owner", Lease = TimeSpan.FromSeconds(1 + Random.Next(60)), Waits = Flip() };
-        return Flip() ? request with { Steps = [acquire] } : request with { Steps = [put, put], Id = Maybe(() => "id") };
+        var wait = new StrongStep(StepKind.Inspect, Register.Name) { Owner = Maybe(() => "owner"), WaitTime = new TimeSpan(1 + Random.Next(1 << 20)) };
+        return Flip() ? request with { Steps = [Flip() ? acquire : wait] } : request with { Steps = Flip() ? [put] : [put, put], Id = Maybe(() => "id") };
     }
+
+    private RegisterRequest WithOperation(RegisterRequest call) => call with
+    {
+        Operation = call.Request is { Steps: [{ Kind: StepKind.Put }], Id: null } ? new CommandOperation([Bytes(9), Bytes(30)], Flip())
+            : Flip() ? null
+            : Flip() ? new HoldOperation(HoldsOthers: false) { Hold = Random.NextUInt64() }
+            : new ReleaseOperation { Hold = Random.NextUInt64() },
+    };
 
     private StepResult Step() => new(Epoch())
     {

@@ -1,0 +1,73 @@
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Replica;
+
+namespace AkkaKv.Core.Ordering;
+
+/// <summary>Names the primary to requests for strong keys. Any owner may propose them, so they never wait for a search.</summary>
+internal sealed class ProposerLocator(PartitionView view)
+{
+    // A primary that has failed a request is avoided for a multiple of the lost time, so that it costs only a share of the requests.
+    private const int AvoidFactor = 10;
+
+    private static readonly TimeSpan AvoidTimeMax = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan ReviewPeriod = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SearchTimeMax = TimeSpan.FromSeconds(3);
+
+    private readonly PrimarySearch _search = new(view);
+    private NodeId? _primary;
+    private (NodeId Node, TimeSpan Until)? _avoided;
+    private TimeSpan? _searchedAt;
+
+    public bool IsBusy => _search.IsRunning;
+
+    public void OnRequest(IActorContext context, ProposerRequest request)
+    {
+        bool isAvoided = _avoided is var (node, until) && node == _primary && context.Now < until;
+        context.Send(request.ReplyTo, new ProposerResponse(isAvoided ? null : _primary, view.Reachability.Reachable));
+        if (context.Now - _searchedAt < ReviewPeriod)
+            return;
+        _searchedAt = context.Now;
+        _search.Start(context);
+    }
+
+    public void OnPrimary(IActorContext context, PrimaryResponse response)
+    {
+        if (_search.OnResponse(context, response))
+            _primary = response.Route.Via is null ? response.Primary : null;
+        else if (response.Answer == PrimaryAnswer.CutOff && response.Route is { Via: null } route && route.Owner == _primary)
+            _primary = null;
+    }
+
+    public void OnFailed(IActorContext context, ProposerFailed failed)
+    {
+        TimeSpan time = failed.Waited * AvoidFactor;
+        if (time > TimeSpan.Zero)
+            _avoided = (failed.Primary, context.Now + (time < AvoidTimeMax ? time : AvoidTimeMax));
+        Forget(failed.Primary);
+    }
+
+    public void OnTermEnded(TermEnded ended) => Forget(ended.Primary);
+
+    // The first reachable owner usually wins the search.
+    public void OnView()
+    {
+        if (_primary is not { } known || !view.Reachability.IsReachable(known) || !view.Owners.First.Contains(known))
+            _primary = view.Owners.First.Where(view.Reachability.IsReachable).Select(static owner => (NodeId?)owner).FirstOrDefault();
+        _searchedAt = null;
+        _search.Stop();
+    }
+
+    public void OnTick(IActorContext context)
+    {
+        if (context.Now - _searchedAt > SearchTimeMax)
+            _search.Stop();
+        _search.OnTick(context);
+    }
+
+    private void Forget(NodeId node)
+    {
+        if (node == _primary)
+            (_primary, _searchedAt) = (null, _search.IsRunning ? _searchedAt : null);
+    }
+}

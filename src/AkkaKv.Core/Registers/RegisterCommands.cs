@@ -1,0 +1,67 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+
+namespace AkkaKv.Core.Registers;
+
+/// <summary>Runs commands of Redis on one key of a register, between one get and one put.</summary>
+/// <param name="calls">They wait together, so the time of the last one is within each of them.</param>
+/// <param name="firstVersion">Each further command has the next one.</param>
+internal sealed class RegisterCommands(
+    RegisterContent content, IReadOnlyList<RegisterRequest> calls, long firstVersion, LockRules locks, int valueBytesMax)
+{
+    /// <summary>The same instance as before when nothing has changed.</summary>
+    public RegisterContent Content { get; private set; } = content;
+
+    private ReadOnlyMemory<byte> Key => calls[0].Request.Steps[0].Key;
+
+    public static bool ShareKey(RegisterRequest one, RegisterRequest other) =>
+        other.Operation is CommandOperation && one.Request.Steps[0].Key.Span.SequenceEqual(other.Request.Steps[0].Key.Span);
+
+    /// <returns>The results of the first commands, at least one, as in <see cref="RegisterRequest.Operation"/>.</returns>
+    public KvResult<StrongResult>[] Run(RandomSource random, int commandsMax)
+    {
+        KvResult<StrongResult> read = RunStep(new StrongStep(StepKind.Get, Key), firstVersion);
+        if (read.ValueOrDefault is not { Steps: [var found] })
+            return [read];
+        Sibling[] values = found.Version == 0 ? [] : [new("", found.Value, found.ContentType, found.WrittenAt, found.ExpiresAt)];
+        var run = new CommandRun(values, calls[^1].NowMillis, valueBytesMax, random);
+        do
+        {
+            run.Run((CommandOperation)calls[run.Count].Operation!);
+        }
+        while (run.Count < commandsMax && run.TakesMore);
+
+        OperationResult changed = OperationResult.Nothing with { Change = KeyEventKind.Put };
+        OperationResult[] results = [.. Enumerable.Range(0, run.Count).Select(index => run.ResultOf(index, changed))];
+        int last = Array.FindLastIndex(results, static result => result.Change is not null);
+
+        // One command may have made the value too large for all.
+        if (last >= 0 && Write(run.ToWholePut(), firstVersion + last) is { } error)
+            return run.Count > 1 ? Run(random, commandsMax: 1) : [error];
+        bool exists = Content.KeyOf(Key) is not null;
+        return [.. results.Select((result, index) => ResultOf(result, exists && result.Change is not null ? firstVersion + index : 0))];
+    }
+
+    private static KvResult<StrongResult> ResultOf(OperationResult result, long version) =>
+        new StrongResult(Succeeded: result.Change is not null, [new StepResult(version) { Value = result.Reply }]);
+
+    private KvError? Write(PutRequest? put, long version)
+    {
+        if (put?.Value.Length > valueBytesMax)
+            return RequestErrors.ValueTooLarge(put.Value.Length, valueBytesMax);
+        StrongStep step = put is null
+            ? new(StepKind.Delete, Key)
+            : new(StepKind.Put, Key) { Value = put.Value, ContentType = put.ContentType, ExpiresAt = put.ExpiresAt };
+        return RunStep(step, version).Error;
+    }
+
+    private KvResult<StrongResult> RunStep(StrongStep step, long version)
+    {
+        RegisterRequest call = calls[^1] with { Request = new StrongRequest(calls[0].Request.Bucket, [step]) };
+        var change = new RegisterChange(Content, call, version, locks, valueBytesMax);
+        KvResult<StrongResult> result = change.Run();
+        Content = change.Content;
+        return result;
+    }
+}

@@ -1,0 +1,48 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Registers;
+using AkkaKv.Node.Callers;
+using AkkaKv.Node.Events;
+using AkkaKv.Serving;
+
+namespace AkkaKv.Node.Services;
+
+/// <summary>Sends requests and operations on strong keys to their gateway.</summary>
+internal sealed class RegisterCalls(INodeRuntime runtime, GatewayCalls gateways)
+{
+    public async ValueTask<KvResult<StrongResult>> AskAsync(StrongRequest request, OrderedOperation? operation)
+    {
+        StoreKey? hashed = GatewayCalls.HashOf(new EntryKey(request.Bucket, request.Steps[0].Key));
+        try
+        {
+            bool isAsked = runtime.TryAsk(
+                gateways.Of(hashed),
+                (request, hashed, operation),
+                static (ask, replyTo) => new GatewayStrongRequest(ask.request, replyTo, ask.hashed) { Operation = ask.operation },
+                CancellationToken.None,
+                out var reply);
+            return isAsked ? ((RegisterResponse)await reply).Result : gateways.Busy();
+        }
+        catch (NodeStoppedException)
+        {
+            return gateways.Stopped(request.IsRead ? KvOutcome.NotAttempted : KvOutcome.Indeterminate);
+        }
+    }
+
+    /// <summary>Runs a command, a hold or a release, and responds as for an ordinary key.</summary>
+    public async ValueTask<GatewayOperationResponse> RunAsync(EntryKey key, OrderedOperation operation, RequestOptions options)
+    {
+        // The step of a hold only names the register, and Inspect has the smallest result.
+        StepKind kind = operation is not CommandOperation command ? StepKind.Inspect : command.Deletes ? StepKind.Delete : StepKind.Put;
+        if (!StrongKeys.RequestOf(key, new StrongStep(kind, key.Name), context: null, options).TryGetValue(out var request, out var error)
+            || !(await AskAsync(request, operation)).TryGetValue(out StrongResult? done, out error))
+            return new(error);
+        (var result, long version) = (new OperationResult(done.Steps[0].Value), done.Steps[0].Version);
+        if (request.IsRead || !done.Succeeded)
+            return new(result);
+        WriteReceipt receipt = StrongKeys.ReceiptOf(key, new StepResult(version));
+        return new(result with { Change = version == 0 ? KeyEventKind.Delete : KeyEventKind.Put }, receipt);
+    }
+}
