@@ -23,6 +23,9 @@ public enum ChangeKind : byte
 
     /// <summary>A member gets other addresses. No data moves.</summary>
     Move = 5,
+
+    /// <summary>The cluster gets another N. See <see cref="ClusterChange.OfReplicas"/>.</summary>
+    Replicas = 6,
 }
 
 /// <summary>A change of the members.</summary>
@@ -34,7 +37,19 @@ public enum ChangeKind : byte
 /// </param>
 /// <param name="Dead">Leave and replace only: the node will never answer again, so nothing is fetched from it.</param>
 [method: JsonConstructor]
-public sealed partial record ClusterChange(ChangeKind Kind, string Node, ClusterMember? Member = null, bool Dead = false);
+public sealed partial record ClusterChange(ChangeKind Kind, string Node, ClusterMember? Member = null, bool Dead = false)
+{
+    /// <summary>The <see cref="Node"/> of a change of N, by which it is unstaged. No member can have this name.</summary>
+    public const string AllNodes = "*";
+
+    /// <summary>The new N of <see cref="ChangeKind.Replicas"/>; null for the other kinds.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? N { get; init; }
+
+    /// <summary>A change of the number of replicas of each key. The default R and W follow it.</summary>
+    /// <param name="n">1 to 15, and at most the number of members after the commit.</param>
+    public static ClusterChange OfReplicas(int n) => new(ChangeKind.Replicas, AllNodes) { N = n };
+}
 
 /// <summary>A change that was accepted.</summary>
 /// <param name="Detail">What was done, in a sentence.</param>

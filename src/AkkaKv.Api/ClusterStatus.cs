@@ -94,6 +94,10 @@ public sealed record ClusterStatus(
     /// <summary>True while the change is being reverted.</summary>
     public bool TakenBack { get; init; }
 
+    /// <summary>N after the running change; null when it stays.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? NextN { get; init; }
+
     /// <summary>The leased worker numbers, ordered by number.</summary>
     public IReadOnlyList<WorkerInfo> Workers { get; init; } = [];
 

@@ -50,6 +50,16 @@ public static class QuorumErrors
             facts.Missing);
     }
 
+    /// <summary>A read found no value, but only on replicas that may lack it.</summary>
+    internal static KvError AbsenceUnproven(int needed, IReadOnlyList<string> missing) => new(
+        KvErrorCode.QuorumNotReached,
+        "The replicas that answered have no value of the key, but some of them may lack it: they have lost data, or are new owners. "
+            + $"No answer from: {string.Join(", ", missing)}. Nothing was changed. Try again when these are back.",
+        KvOutcome.NotAttempted,
+        Retryable: true,
+        needed,
+        Nodes: missing);
+
     /// <summary>A write got fewer acknowledgements than W, after it was sent.</summary>
     /// <param name="facts">The quorum of the write.</param>
     /// <param name="second">Null while the members do not change.</param>

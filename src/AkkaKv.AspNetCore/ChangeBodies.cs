@@ -13,6 +13,8 @@ internal sealed record ChangeOrder
     public ClusterMember? Member { get; init; }
 
     public bool Dead { get; init; }
+
+    public int? N { get; init; }
 }
 
 /// <summary>The body of a commit.</summary>
@@ -62,6 +64,8 @@ internal sealed record ChangesBody(
     FormatStatus? Formats,
     string Waiting)
 {
+    public int? NextN { get; init; }
+
     public static ChangesBody Of(ClusterStatus info) => new(
         info.Epoch,
         info.ClusterId,
@@ -76,7 +80,10 @@ internal sealed record ChangesBody(
         info.Progress,
         info.Workers,
         info.Formats,
-        info.Waiting);
+        info.Waiting)
+    {
+        NextN = info.NextN,
+    };
 }
 
 /// <summary>A change that was accepted.</summary>

@@ -54,7 +54,7 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
             return;
         }
 
-        var change = new ClusterChange(kind, order!.Node ?? order.Member!.Name, order.Member, order.Dead);
+        var change = new ClusterChange(kind, NodeOf(order!), order!.Member, order.Dead) { N = order.N };
         await AnswerAsync(context, ChangeAuditText.Stage(change), node.Value.StageAsync(change, context.RequestAborted));
     }
 
@@ -62,12 +62,14 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
     {
         var (order, problem) = await OrderReader.ReadAsync(context, StrictJson.Bodies.ChangeOrder);
         problem ??= ProblemOfParts(order!);
-        string? name = order?.Node ?? order?.Member?.Name;
+        string? name = order is null ? null : NodeOf(order);
         if (problem is not null)
             await ProblemWriter.WriteAsync(context, problem);
         else
             await AnswerAsync(context, ChangeAuditText.Unstage(name!), node.Value.UnstageAsync(name!, context.RequestAborted));
     }
+
+    private static string NodeOf(ChangeOrder order) => order.Node ?? order.Member?.Name ?? ClusterChange.AllNodes;
 
     private static ProblemDocument? ProblemOf(ChangeOrder order) => order.Kind is null
         ? Problems.OrderIncomplete($"\"kind\", one of {string.Join(", ", EnumText.All<ChangeKind>())}")
@@ -78,7 +80,8 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
         bool isWhole = order.Member is null or { Name: not null, Endpoint: not null, Http: not null, Zone: not null, StoreId: not null };
         if (!isWhole)
             return Problems.OrderIncomplete("a \"member\" whose parts are texts: at least its \"name\"");
-        bool isNamed = order.Node is not null || (order.Member is not null && order.Kind != EnumText.Of(ChangeKind.Replace));
+        bool isNamed = order.Node is not null || order.Kind == EnumText.Of(ChangeKind.Replicas)
+            || (order.Member is not null && order.Kind != EnumText.Of(ChangeKind.Replace));
         return isNamed ? null : Problems.OrderIncomplete("\"node\", the member that changes");
     }
 

@@ -1,7 +1,9 @@
 using System.Buffers.Binary;
 using System.Text;
+using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Recovery;
+using AkkaKv.Core.Replica;
 using AkkaKv.Storage.Backup;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Encryption;
@@ -106,6 +108,8 @@ internal sealed class LogOpening : IDisposable
         engine.Append(RecordType.Opened, default, session.ToBytes());
         if (_options.RenewWriter)
             RenewVoter(engine);
+        if (hasVoted && renewedBecause is not null)
+            NoteLoss(engine, mayLackVotes ? Completeness.Refilling : Completeness.Doubtful);
         if (mayLackVotes)
             AppendFact(engine, RecoveryActor.FactName, []);
         else if (hasVoted && renewedBecause is not null)
@@ -283,6 +287,12 @@ internal sealed class LogOpening : IDisposable
         var voter = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(voter, DrawId());
         AppendFact(engine, VoterFact, voter);
+    }
+
+    private void NoteLoss(LogEngine engine, Completeness loss)
+    {
+        var record = RefillRecord.Decode(_facts.TryRead(RefillRecord.FactName, out ReadOnlyMemory<byte> stored) ? stored : default);
+        AppendFact(engine, RefillRecord.FactName, record.After(loss).Encode());
     }
 
     private void AppendFact(LogEngine engine, string name, byte[] value)

@@ -27,14 +27,14 @@ internal static class ConfigurationReasons
 
     public static Reason DeadWithoutChange() => new($"A member may be declared dead only during a change.");
 
-    public static Reason ChangeKind(long found) => new($"The kind of a change must be 0 to 5, but is {found}.");
+    public static Reason ChangeKind(long found) => new($"The kind of a change must be 0 to 6, but is {found}.");
 
     public static Reason ChangeWithoutNode(long max) => new($"A change must name a node in 1 to {max} bytes.");
 
     public static Reason NextEpoch(long before, long found) =>
         new($"Epoch {before} must be followed by the next one, but {found} was found.");
 
-    public static Reason SizesChanged() => new($"The numbers of partitions and replicas must never change.");
+    public static Reason SizesChanged() => new($"The number of partitions must never change.");
 
     public static Reason NotFounded() => new($"A cluster without an id must be founded before anything else.");
 

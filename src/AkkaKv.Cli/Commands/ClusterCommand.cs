@@ -13,6 +13,7 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
     private readonly Argument<string> _newNode = new("NEW") { Description = "The name of the node that replaces it." };
     private readonly Argument<double> _weight = new("WEIGHT") { Description = "Its share of the data relative to the others, 0.1 to 100." };
     private readonly Argument<string> _zone = new("ZONE") { Description = "Its failure zone; '' for no zone." };
+    private readonly Argument<int> _replicas = new("N") { Description = "The replicas of each key, 1 to 15." };
     private readonly Option<bool> _dead = new("--dead")
     {
         Description = "The node will never return: the change fetches no data from it and does not wait for it.",
@@ -23,7 +24,7 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
         Description = "A joining member that will never return; repeat the option for several.",
         HelpName = "NAME",
     };
-    private readonly Option<bool> _undo = new("--undo") { Description = "Removes the staged change of the node." };
+    private readonly Option<bool> _undo = new("--undo") { Description = "Removes this staged change." };
     private readonly Option<long?> _epoch = new("--epoch")
     {
         Description = "The epoch of the plan that you have reviewed. Default: the current plan.",
@@ -36,8 +37,8 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
     {
         var command = new Command(
             "cluster",
-            "Shows and changes the members of the cluster: stage changes with join, leave, replace, move, weight or zone, review the plan, "
-                + "commit.");
+            "Shows and changes the members of the cluster: stage changes with join, leave, replace, move, weight, zone or replicas, "
+                + "review the plan, commit.");
         command.Subcommands.Add(Sub("status", "Shows the members and the progress of a change.", StatusAsync));
         command.Subcommands.Add(Join());
         command.Subcommands.Add(
@@ -51,6 +52,7 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
         command.Subcommands.Add(Move());
         command.Subcommands.Add(Weight());
         command.Subcommands.Add(Zone());
+        command.Subcommands.Add(Replicas());
         command.Subcommands.Add(Sub("plan", "Shows what a commit would move, and between which nodes.", PlanAsync));
         command.Subcommands.Add(Sub("commit", "Starts the staged changes.", CommitAsync, _wait, _epoch));
         command.Subcommands.Add(
@@ -132,6 +134,17 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
             "zone", "Stages a member's new zone.", parse => new ClusterChange(
                 ChangeKind.Zone, NodeOf(parse), new ClusterMember(NodeOf(parse), Zone: parse.GetRequiredValue(_zone))), _undo);
         command.Arguments.Add(_zone);
+        return command;
+    }
+
+    private Command Replicas()
+    {
+        Command command = Sub(
+            "replicas",
+            "Stages a new N for the cluster; the default R and W follow.",
+            (parse, cancellation) => StageAsync(parse, ClusterChange.OfReplicas(parse.GetValue(_replicas)), cancellation),
+            _undo);
+        command.Arguments.Add(_replicas);
         return command;
     }
 

@@ -14,7 +14,7 @@ internal sealed class ClusterPrinter(Terminal terminal)
         string id = info.ClusterId.Length > 0 ? "cluster " + info.ClusterId : "not founded yet";
         string phase = EnumText.Of(info.Phase) + (info.TakenBack ? " (reverting)" : "");
         output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{id}, epoch {info.Epoch}, {phase}; {info.Partitions} "
-            + $"partitions, {info.N} replicas"));
+            + $"partitions, {info.N} replicas{(info.NextN is { } n ? $", changing to {n}" : "")}"));
         TablePrinter.ForOut(terminal).Print(
             [
                 "NODE",
@@ -52,6 +52,7 @@ internal sealed class ClusterPrinter(Terminal terminal)
             ChangeKind.Weight => string.Create(CultureInfo.InvariantCulture, $"{change.Node} gets the weight {member?.Weight}"),
             ChangeKind.Move => $"{change.Node} moves to {member?.Endpoint}{(member?.Http.Length > 0 ? ", clients at " + member.Http : "")}",
             ChangeKind.Zone => $"{change.Node} gets the zone '{member?.Zone}'",
+            ChangeKind.Replicas => $"N becomes {change.N}",
             _ => $"{change.Node} leaves{dead}",
         };
     }

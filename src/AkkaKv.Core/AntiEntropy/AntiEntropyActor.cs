@@ -30,8 +30,12 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
     private CompareRun? _compare;
     private Reason _lastFailure = Reason.None;
 
+    /// <summary>Null in a node whose replicas always count as complete.</summary>
+    internal Refill? Refill { get; init; }
+
     public override void Start(IActorContext context)
     {
+        Refill?.Start(context);
         context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), new RingSubscribe(context.Self));
         context.Send(new Address(context.Self.Node, ActorRole.Membership, 0), new SubscribeReachability(context.Self));
 
@@ -49,7 +53,9 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
             case ExchangePause pause: With(context, pause.Exchange, exchange => exchange.Resume(context, pause)); break;
             case ExchangeSilence silence: With(context, silence.Exchange, exchange => exchange.LookForSilence(context)); break;
             case ExchangeTick: OnTick(context); break;
-            case RingChanged changed: OnRing(context, changed.Ring); break;
+            case RingChanged changed: OnRing(context, changed.Ring); OnRefill(context, changed); break;
+            case DirectoryChecked or CompareResponse or RefillStatusRequest: OnRefill(context, message); break;
+            case FactReadResponse or FactWriteResponse or RefillWriteDue: OnRefill(context, message); break;
             case ReachabilityChanged changed: OnReachability(context, changed.Snapshot); break;
             case ForegroundLatency latency: _pace.Observe(latency); break;
             case CompareStartRequest start: OnCompareStart(context, start); break;
@@ -79,6 +85,16 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
         EndAll(context, exchange => exchange.State.IsGone, ComparisonReasons.RingChanged());
     }
 
+    private void OnRefill(IActorContext context, Message message)
+    {
+        CompareRun? before = Refill?.Run;
+        Refill?.Receive(context, message);
+        if (Refill?.Run == before)
+            return;
+        EndAll(context, exchange => exchange.State.IsGone, ComparisonReasons.Replaced());
+        TickIn(context, _pace.Pause);
+    }
+
     private void OnReachability(IActorContext context, ReachabilitySnapshot snapshot)
     {
         var members = new SortedSet<NodeId>();
@@ -104,7 +120,7 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
         _tick = null;
         bool onSchedule = options.Window is not { } window || window.Contains(context.WallNow);
         while (_exchanges.Count < options.ExchangesMax
-            && (_compare?.Take(context.Now, IsReachable)
+            && (_compare?.Take(context.Now, IsReachable) ?? Refill?.Run?.Take(context.Now, IsReachable)
                 ?? _schedule.Take(context.Now, onSchedule, IsReachable, context.Random)) is { } state)
         {
             uint number = NewNumber(context.Random);
@@ -276,7 +292,7 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
         return _schedule.Pairs.Count == 0 ? ComparisonReasons.NothingShared() : ComparisonReasons.NotDue();
     }
 
-    private bool HasWaiting => _schedule.HasWaiting || _compare is { HasWaiting: true };
+    private bool HasWaiting => _schedule.HasWaiting || _compare is { HasWaiting: true } || Refill?.Run is { HasWaiting: true };
 
     private bool IsReachable(NodeId peer) => _reachability is { } snapshot && snapshot.IsReachable(peer);
 

@@ -4,7 +4,26 @@ using AkkaKv.Core.Replica;
 namespace AkkaKv.Core.Coordination;
 
 /// <summary>The cluster's N, R and W for requests that name none.</summary>
-public sealed record QuorumDefaults(int N = 3, int R = 2, int W = 2);
+public sealed record QuorumDefaults(int N = 3, int R = 2, int W = 2)
+{
+    /// <summary>The defaults for another N: majorities stay majorities, and quorums that overlap still do.</summary>
+    public (int R, int W) For(int n)
+    {
+        if (n == N)
+            return (R, W);
+        if (R == W && R == (N / 2) + 1)
+            return ((n / 2) + 1, (n / 2) + 1);
+        (int r, int w) = (Math.Min(R, n), Math.Min(W, n));
+        int missing = R + W > N ? Math.Max(0, n + 1 - r - w) : 0;
+        return r > w ? (r + missing, w) : (r, w + missing);
+    }
+
+    /// <summary>The owners that both reads and writes need with this N.</summary>
+    public int NeededOf(int n) => Math.Max(For(n).R, For(n).W);
+}
+
+/// <summary>The R and W that a request or its bucket has named; 0 for the default.</summary>
+public readonly record struct NamedQuorum(byte R, byte W);
 
 /// <summary>A bucket's settings for requests that name none; null takes the cluster's.</summary>
 /// <param name="LastWriteWins">Each write and delete replaces all values that its coordinating replica holds.</param>
@@ -15,6 +34,20 @@ public readonly record struct Quorum(int N, int R, int W, bool Strict, TimeSpan 
 {
     /// <summary>True when each read quorum meets each write quorum.</summary>
     public bool Overlapping => R + W > N;
+
+    /// <summary>The defaults by which it follows the N of a ring; null when the request or its bucket has named N.</summary>
+    internal QuorumDefaults? Defaults { get; init; }
+
+    internal NamedQuorum Named { get; init; }
+
+    /// <summary>The quorum of the same request in a ring with this N.</summary>
+    internal Quorum For(int n)
+    {
+        if (Defaults is null || n == N)
+            return this;
+        (int r, int w) = Defaults.For(n);
+        return this with { N = n, R = Named.R == 0 ? r : Math.Min(Named.R, n), W = Named.W == 0 ? w : Math.Min(Named.W, n) };
+    }
 }
 
 /// <summary>Resolves a request's quorum from the request, its bucket and the cluster's defaults.</summary>
@@ -27,33 +60,27 @@ public static class QuorumRules
     public const int ReplicasMax = ObjectBounds.OwnersMax;
 
     /// <summary>
-    /// A value that the request names is used as it is and must be valid. A default for R or W that is larger than a given N
+    /// A value that the request names is used as it is. A default for R or W that is larger than a given N
     /// is reduced to N: a request for one replica means one reply.
     /// </summary>
-    /// <param name="members">The number of nodes of the cluster.</param>
-    /// <returns>False with the error when the quorum is not valid.</returns>
-    public static bool TryResolve(
-        RequestOptions request,
-        BucketDefaults bucket,
-        QuorumDefaults cluster,
-        TimeSpan defaultTimeout,
-        int members,
-        out Quorum quorum,
-        out KvError? error)
+    /// <param name="replicas">The N of the ring, which may have changed since the defaults were set.</param>
+    public static Quorum Of(RequestOptions request, BucketDefaults bucket, QuorumDefaults cluster, TimeSpan defaultTimeout, int replicas)
     {
-        quorum = Of(request, bucket, cluster, defaultTimeout);
-        error = CheckCounts(request, quorum, members) ?? CheckTimeout(quorum.Timeout);
-        return error is null;
+        int? named = request.N ?? bucket.N;
+        int n = named ?? replicas;
+        (int r, int w) = cluster.For(replicas == cluster.N ? replicas : n);
+        (r, w) = (request.R ?? Math.Min(bucket.R ?? r, n), request.W ?? Math.Min(bucket.W ?? w, n));
+        return new Quorum(n, r, w, request.Mode == QuorumMode.Strict, request.Timeout ?? defaultTimeout)
+        {
+            Defaults = named is null ? cluster : null,
+            Named = new(byte.CreateSaturating(request.R ?? bucket.R ?? 0), byte.CreateSaturating(request.W ?? bucket.W ?? 0)),
+        };
     }
 
-    /// <summary>The quorum of <see cref="TryResolve"/>, without its checks.</summary>
-    public static Quorum Of(RequestOptions request, BucketDefaults bucket, QuorumDefaults cluster, TimeSpan defaultTimeout)
-    {
-        int n = request.N ?? bucket.N ?? cluster.N;
-        int r = request.R ?? Math.Min(bucket.R ?? cluster.R, n);
-        int w = request.W ?? Math.Min(bucket.W ?? cluster.W, n);
-        return new Quorum(n, r, w, request.Mode == QuorumMode.Strict, request.Timeout ?? defaultTimeout);
-    }
+    /// <param name="members">The number of nodes of the cluster.</param>
+    /// <returns>Null when the quorum of the request is valid.</returns>
+    public static KvError? Check(RequestOptions request, Quorum quorum, int members) =>
+        CheckCounts(request, quorum, members) ?? CheckTimeout(quorum.Timeout);
 
     private static KvError? CheckCounts(RequestOptions request, Quorum quorum, int members)
     {

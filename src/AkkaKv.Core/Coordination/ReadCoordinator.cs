@@ -121,6 +121,7 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
         int slot = (int)(done.Ticket - _firstTicket);
         if (_tally.IsOwner(slot) && !_asked[slot])
             return; // Reply to a different request; ignore.
+        _tally.Note(slot, done.Completeness);
         if (done is not { Outcome: ReplicaOutcome.Done, Digest: { } digest })
             OnObject(context, slot, done);
         else if (_tally.IsOwner(slot))
@@ -179,7 +180,9 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
     {
         if (_phase == CoordinationPhase.Repairing)
             RepairWhenAllReplied(context);
-        else if (_tally.IsReached && !AwaitsSecondOwner(context))
+        else if (IsDoubtful)
+            HearAllOwners(context);
+        else if (_tally.IsReached && !AwaitsSecondOwner(context) && !AwaitsFirstOwner(context))
             Answer(context);
         else if (IsHopeless)
             Fail(context, NotReached(context, QuorumObstacle.Refused, rank => _tally.HasRefused(rank) || !_plan.IsReachable(rank)));
@@ -195,6 +198,33 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
             Ask(context, 1, atLeast: 0);
         return _silentOwners > 0;
     }
+
+    // A key that was written with N = 1 is on the first owner alone.
+    private bool AwaitsFirstOwner(IActorContext context) => policy.ProvesAbsence && _tally.IsNothing && _asked[0] && _tally.IsOpen(0)
+        && _phase == CoordinationPhase.Speculating && context.Now - _startedAt < policy.SpeculationDelay;
+
+    private void HearAllOwners(IActorContext context)
+    {
+        Ask(context, _plan.Owners.Count, atLeast: 0);
+        if (_silentOwners == 0 && !_newerRing.IsPending)
+            AnswerInDoubt(context);
+    }
+
+    private void AnswerInDoubt(IActorContext context)
+    {
+        if (Evidence.IsEnough(context.WallNow))
+        {
+            Answer(context);
+            return;
+        }
+
+        context.Count(Counter.QuorumFailures);
+        Fail(context, QuorumErrors.AbsenceUnproven(_plan.Quorum.R, _plan.NamesWhere(rank => !_tally.HasAnswered(rank))));
+    }
+
+    private ReadEvidence Evidence => new(_plan, _tally, policy);
+
+    private bool IsDoubtful => _tally.IsReached && Evidence.IsDoubtful;
 
     private bool IsHopeless => !_newerRing.IsPending && IsShort;
 
@@ -247,7 +277,7 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
             return;
         CompareDigests(context);
         int expected = _digests?.TakeRecent(_tally) ?? 0;
-        if (_tally.IsReached && expected == 0)
+        if (_tally.IsReached && expected == 0 && (!IsDoubtful || (!_plan.Quorum.Strict && Evidence.IsEnough(context.WallNow))))
         {
             Answer(context);
             return;
@@ -288,6 +318,8 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
             Finish(context);
         else if (_phase == CoordinationPhase.Repairing)
             Repair(context);
+        else if (IsDoubtful)
+            AnswerInDoubt(context);
         else
             Fail(context, NotReached(
                 context,

@@ -14,6 +14,9 @@ public readonly record struct ReadPolicy(
 {
     /// <summary>As in <see cref="Api.RequestOptions"/>.</summary>
     internal bool ForCommands { get; init; }
+
+    /// <summary>A read that finds no value considers that the key may have been written with a smaller N.</summary>
+    internal bool ProvesAbsence { get; init; }
 }
 
 /// <summary>

@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Replica;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Coordination;
@@ -69,6 +70,11 @@ public sealed class ReadTally
 
     /// <summary>True when some replies lack values that others have.</summary>
     public bool SawDifference { get; private set; }
+
+    internal Witnesses Witnesses { get; private set; }
+
+    /// <summary>Records the completeness of a slot's replica, which may come with a digest, before its reply counts.</summary>
+    internal void Note(int slot, Completeness claim) => Witnesses = IsOwner(slot) ? Witnesses.WithClaim(slot, claim) : Witnesses;
 
     /// <summary>Adds a slot for a fallback.</summary>
     /// <returns>Its slot.</returns>
@@ -179,6 +185,7 @@ public sealed class ReadTally
     {
         _answers[slot] = IsOwner(slot) ? answer : Answer.OfFallback;
         Owners += IsOwner(slot) ? 1 : 0;
+        Witnesses = IsOwner(slot) ? Witnesses.WithAnswer(slot) : Witnesses;
         Got++;
     }
 

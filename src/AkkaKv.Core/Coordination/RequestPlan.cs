@@ -17,11 +17,11 @@ public sealed class RequestPlan
     public RequestPlan(StoreKey key, Quorum quorum, RingSnapshot ring, IReadOnlySet<NodeId> reachable)
     {
         Key = key;
-        Quorum = quorum;
+        Quorum = quorum.For(ring.ReplicaCount);
         _ring = ring;
         _reachable = reachable;
         Partition = ring.PartitionOf(key);
-        Targets = JointOwners.Of(ring, Partition, quorum.N);
+        Targets = quorum.Defaults is not null ? JointOwners.Of(ring, Partition) : JointOwners.Of(ring, Partition, quorum.N);
     }
 
     public StoreKey Key { get; }
@@ -40,7 +40,13 @@ public sealed class RequestPlan
     public PreferenceList Owners => Targets.First;
 
     /// <summary>The ranks among <see cref="Targets"/> that must hold a write durably.</summary>
-    public JointQuorum WriteQuorum => Targets.QuorumOf(Quorum.W);
+    public JointQuorum WriteQuorum => Targets.QuorumOf(Quorum.W, Quorum.For((_ring.Second ?? _ring).ReplicaCount).W);
+
+    /// <summary>The ranks below this one are owners by the ring's own N. Only they get the keys of transfers and anti-entropy.</summary>
+    internal int RingOwners => _ring.OwnersPerPartition;
+
+    /// <summary>What another node needs to plan the request for another N; null when its N cannot change.</summary>
+    internal NamedQuorum? Named => Quorum.Defaults is not null && _ring.Formats >= FormatLevel.OrderedWrites ? Quorum.Named : null;
 
     /// <summary>Nodes without disk space for the write. They are treated as unreachable.</summary>
     public IReadOnlySet<NodeId> Full { get; init; } = FrozenSet<NodeId>.Empty;
@@ -134,7 +140,7 @@ public sealed class RequestPlan
         return QuorumErrors.UnreachableDuringChange(needed, Targets.Second.Count, owners, others, Quorum.Strict, names);
     }
 
-    private uint ReachableRanks()
+    internal uint ReachableRanks()
     {
         uint ranks = 0;
         for (int rank = 0; rank < Targets.Count; rank++)

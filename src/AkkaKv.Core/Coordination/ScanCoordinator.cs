@@ -35,6 +35,8 @@ public sealed class ScanCoordinator : Actor
     private readonly HashSet<NodeId> _listed = [];
     private readonly SortedSet<StoreKey> _keys = new(Comparer<StoreKey>.Create(StoreKey.CompareByHash));
     private ulong _lastHash;
+    private Witnesses _witnesses;
+    private uint _reachable;
 
     public ScanCoordinator(ScanPlan plan)
     {
@@ -51,6 +53,7 @@ public sealed class ScanCoordinator : Actor
             if (!_plan.Reachable.Contains(_owners[rank]))
                 continue;
             _awaited.Add(_owners[rank]);
+            _reachable |= 1u << rank;
             var replica = new Address(_owners[rank], ActorRole.Replica, (ulong)_partition);
             context.Send(replica, new ReplicaScanRequest(_plan.Bucket, _plan.Cursor, (ulong)rank, context.Self, _plan.Ring.Epoch));
         }
@@ -78,6 +81,7 @@ public sealed class ScanCoordinator : Actor
         if (done.Outcome == ReplicaOutcome.Done && done.LastHash >= _plan.Cursor)
         {
             _listed.Add(_owners[done.Ticket]);
+            _witnesses = _witnesses.WithAnswer((int)done.Ticket).WithClaim((int)done.Ticket, done.Completeness);
             _lastHash = Math.Min(_lastHash, done.LastHash);
             _keys.UnionWith(done.Keys);
         }
@@ -102,7 +106,8 @@ public sealed class ScanCoordinator : Actor
     private bool IsMet(Quorum quorum)
     {
         int reachable = _owners.Take(quorum.N).Count(_plan.Reachable.Contains);
-        return _owners.Take(quorum.N).Count(_listed.Contains) >= Math.Max(quorum.R, Math.Min(2, reachable));
+        return _owners.Take(quorum.N).Count(_listed.Contains) >= Math.Max(quorum.R, Math.Min(2, reachable))
+            && _witnesses.ProveAbsence(QuorumHalf.OfFirst(Math.Min(quorum.N, _owners.Length), quorum.R), _reachable);
     }
 
     private sealed record ScanTimeout : Message;

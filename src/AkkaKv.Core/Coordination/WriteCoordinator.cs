@@ -122,7 +122,7 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
         context.Count(Counter.ConflictingWrites, done.Siblings > 1 ? 1 : 0);
         int own = _plan.Targets.RankOf(context.Self.Node);
         _tally.Acknowledge(own);
-        _replaced = 1u << own;
+        _replaced = done.IsRefilling ? 0 : 1u << own;
         Distribute(context);
     }
 

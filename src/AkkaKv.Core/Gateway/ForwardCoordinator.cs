@@ -113,6 +113,7 @@ public sealed class ForwardCoordinator(RequestPlan plan, WriteContent write, Tim
             plan.Epoch)
         {
             ReplacesOlder = write.ReplacesOlder,
+            Named = plan.Named,
         });
     }
 

@@ -109,7 +109,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             return;
         }
 
-        Quorum[] quorums = options.QuorumsOf(scan.Bucket);
+        Quorum[] quorums = options.QuorumsOf(scan.Bucket, Ring.ReplicaCount);
         var plan = new ScanPlan(scan.Bucket ?? "", scan.Cursor, quorums, Ring, _reachability!.Reachable, scan.ReplyTo, context.Self);
         Begin(context, new ScanCoordinator(plan));
     }
@@ -290,8 +290,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             return;
         }
 
-        var quorum = new Quorum(
-            forwarded.N, forwarded.R, forwarded.W, forwarded.Strict, TimeSpan.FromMilliseconds(forwarded.TimeLeftMillis));
+        Quorum quorum = options.QuorumOf(forwarded);
         RequestPlan plan = PlanOf(context, forwarded.Key, quorum, forwarded.ReplyTo, forwarded.Ticket, forwarded.Content);
         if (forwarded.Epoch > plan.Epoch && !plan.Owners.Contains(context.Self.Node))
             Begin(context, new LateRingCoordinator(forwarded, context.Self, plan.Epoch));
@@ -356,9 +355,9 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         if (error is not null)
             return false;
         key = request.Hashed ?? StoreKey.Holding(request.Key.Bucket, request.Key.Name.Span);
-        BucketDefaults bucket = options.DefaultsOf(request.Key.Bucket);
-        return QuorumRules.TryResolve(
-            request.Options, bucket, options.Quorum, options.Timeout, Ring.MembersInOrder.Count, out quorum, out error);
+        quorum = options.QuorumOf(request.Key.Bucket, request.Options, Ring.ReplicaCount);
+        error = QuorumRules.Check(request.Options, quorum, Ring.MembersInOrder.Count);
+        return error is null;
     }
 
     private static readonly TimeSpan UpdatePatienceMax = TimeSpan.FromMilliseconds(200);

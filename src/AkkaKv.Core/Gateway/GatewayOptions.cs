@@ -69,19 +69,29 @@ public sealed record GatewayOptions
     internal bool Votes { get; init; }
 
     /// <summary>The quorum of a request, unchecked.</summary>
-    public Quorum QuorumOf(string bucket, RequestOptions request) => QuorumRules.Of(request, DefaultsOf(bucket), Quorum, Timeout);
+    /// <param name="replicas">The N of the ring.</param>
+    public Quorum QuorumOf(string bucket, RequestOptions request, int replicas) =>
+        QuorumRules.Of(request, DefaultsOf(bucket), Quorum, Timeout, replicas);
+
+    internal Quorum QuorumOf(GatewayForwardedPutRequest put) =>
+        new(put.N, put.R, put.W, put.Strict, TimeSpan.FromMilliseconds(put.TimeLeftMillis))
+        {
+            Defaults = put.Named is null ? null : Quorum,
+            Named = put.Named ?? default,
+        };
 
     internal BucketDefaults DefaultsOf(string bucket) => Buckets.GetValueOrDefault(bucket) ?? NoBucket;
 
     /// <summary>The quorums that a page of a scan must satisfy, in no order.</summary>
     /// <param name="bucket">Null for all buckets.</param>
-    internal Quorum[] QuorumsOf(string? bucket) =>
+    internal Quorum[] QuorumsOf(string? bucket, int replicas) =>
         [.. (bucket is null ? Buckets.Select(static one => one.Value).Append(NoBucket) : [DefaultsOf(bucket)])
-            .Select(defaults => QuorumRules.Of(RequestOptions.Default, defaults, Quorum, Timeout))];
+            .Select(defaults => QuorumRules.Of(RequestOptions.Default, defaults, Quorum, Timeout, replicas))];
 
     internal ReadPolicy PolicyOf(RequestOptions read, TimeSpan late) => new(
         late, ReadsAskAllOneIn, read.ObjectBytesMax, read.WithoutValues, read.WithoutContext, read.WithoutValues ? 0 : DigestAboveBytes)
     {
         ForCommands = read.ForCommands,
+        ProvesAbsence = Votes,
     };
 }

@@ -52,7 +52,7 @@ public sealed record NodeOptions(NodeId Self, RingTopology Topology, GatewayOpti
     /// <summary>Settings of unique ids; null disables them.</summary>
     public IdOptions? Ids { get; init; }
 
-    /// <summary>Whether the node catches up with strong keys and ordered writes, and then votes on them.</summary>
+    /// <summary>Whether the node catches up after a loss of data, and votes on strong keys and ordered writes.</summary>
     public bool Votes { get; init; }
 }
 
@@ -74,6 +74,7 @@ public static class NodeBuilder
         bool isOfSettings = options.Configuration is null;
         NodeId[] members = [.. new SortedSet<NodeId>(first.Everyone.Select(member => member.Node)) { options.Self }];
         options = options with { Topology = first.Ring, Gateway = options.Gateway with { Votes = options.Votes } };
+        options = options with { TopologyOptions = options.TopologyOptions with { ChecksDirectory = options.Votes } };
         var plans = new List<ActorPlan>
         {
             new(ActorRole.RingManager, 0, () =>
@@ -85,14 +86,15 @@ public static class NodeBuilder
         };
 
         TreeShape trees = TreeShape.Of(options.Topology.Partitions, options.Replica.Tree.Leaves);
-        plans.Add(new ActorPlan(ActorRole.AntiEntropy, 0, () => new AntiEntropyActor(options.AntiEntropy, trees)));
+        plans.Add(new ActorPlan(
+            ActorRole.AntiEntropy, 0, () => new AntiEntropyActor(options.AntiEntropy, trees) { Refill = RefillOf(options, first) }));
 
         options.Transfer.Require();
         plans.Add(new ActorPlan(ActorRole.Transfer, 0, () => new TransferActor(options.Transfer)));
 
         // For every partition, owned or not: a request may use a larger N than the default, and the ring may change.
         for (int partition = 0; partition < options.Topology.Partitions; partition++)
-            plans.Add(new ActorPlan(ActorRole.Replica, (ulong)partition, () => new ReplicaActor(options.Replica, trees)));
+            plans.Add(new ActorPlan(ActorRole.Replica, (ulong)partition, () => ReplicaOf(options, trees)));
         for (int partition = 0; partition < options.Topology.Partitions; partition++)
             plans.Add(HintsOf(options, partition));
         for (int partition = 0; partition < options.Topology.Partitions; partition++)
@@ -109,6 +111,21 @@ public static class NodeBuilder
         for (int partition = 0; partition < options.Topology.Partitions && options.Votes; partition++)
             plans.Add(new ActorPlan(ActorRole.Order, (ulong)partition, () => new OrderActor(options.Gateway, options.Replica)));
         return plans;
+    }
+
+    private static ReplicaActor ReplicaOf(NodeOptions options, TreeShape trees) =>
+        new(options.Replica, trees) { Completeness = options.Votes ? Completeness.Refilling : Completeness.Complete };
+
+    private static Refill? RefillOf(NodeOptions options, ClusterConfiguration first)
+    {
+        ulong[] buckets = [.. options.Gateway.Buckets.Where(static one => one.Value.N is not null)
+            .Select(static one => RefillRecord.HashOf(one.Key, one.Value.N!.Value)).Order()];
+
+        // A node without a directory id never founds a cluster.
+        DirectoryChecked? directory = first.ClusterId == 0 && options.StoreId != 0
+            ? null
+            : new(first.KnowsOther(options.Self, options.StoreId), first.RingEpoch);
+        return options.Votes ? new Refill(first.Partitions, buckets, directory) : null;
     }
 
     private static List<Address> ConfirmersOf(NodeOptions options)

@@ -53,7 +53,7 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
         (Ring, Reachability) = (ring, reachability);
         if (!IsKnown)
             return;
-        Owners = JointOwners.Of(ring, (int)context.Self.Number, ring.ReplicaCount);
+        Owners = JointOwners.Of(ring, (int)context.Self.Number);
         OwnRank = Owners.RankOf(context.Self.Node);
         Unreachable = All & ~RanksOf(reachability.Reachable);
         HasDirectMajority = ReachesMajority;
@@ -80,9 +80,7 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
     public JointQuorum QuorumOf(int w)
     {
         (QuorumHalf first, QuorumHalf second) = Owners.Majorities;
-        return new(
-            first with { Needed = Math.Max(w, first.Needed) },
-            second with { Needed = Math.Max(Math.Min(w, second.Count), second.Needed) });
+        return Owners.QuorumOf(Math.Max(VotesIn(Ring, w), first.Needed), Math.Max(VotesIn(Ring.Second ?? Ring, w), second.Needed));
     }
 
     /// <summary>The first of a ticket for each rank. They start at random, so that no response to an earlier process counts.</summary>
@@ -113,4 +111,8 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
         long own = context.WallNow.ToUnixTimeMilliseconds(), ahead = Clocks.AheadOfAll(own, context.Now);
         return ahead > gateway.ClockAheadMax.TotalMilliseconds ? own - ahead : own;
     }
+
+    // The client's node has chosen W for the N of its ring. While N changes, default reads of either half must find the write.
+    private int VotesIn(RingSnapshot half, int w) => Math.Min(
+        half.ReplicaCount, Ring.Topology.SecondReplicaCount is null ? w : Math.Max(w, gateway.Quorum.NeededOf(half.ReplicaCount)));
 }

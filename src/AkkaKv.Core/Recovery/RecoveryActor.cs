@@ -87,7 +87,7 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
     {
         while (_ring is not null && _reachability is not null && _running < PartitionsAtOnce && _waiting.TryDequeue(out int partition))
         {
-            NodeId[] others = JointOwners.Of(_ring, partition, _ring.ReplicaCount).Except(context.Self.Node);
+            NodeId[] others = JointOwners.Of(_ring, partition).Except(context.Self.Node);
             if (!Array.TrueForAll(others, _reachability.IsReachable))
             {
                 _postponed.Add(partition);

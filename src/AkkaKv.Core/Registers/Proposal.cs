@@ -75,7 +75,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
             return;
         }
 
-        (_incarnation, _owners) = (proposer.Incarnation, JointOwners.Of(ring, partition, ring.ReplicaCount));
+        (_incarnation, _owners) = (proposer.Incarnation, JointOwners.Of(ring, partition));
         _state = RegisterState.Of(SiblingSet.Empty);
         AskSelf(context, Stage.Loading, VoteOf(context, VoteKind.Read, ballot: 0, known: 0));
     }

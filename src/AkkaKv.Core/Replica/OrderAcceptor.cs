@@ -28,6 +28,8 @@ internal sealed class OrderAcceptor(
     // The term of a prepare that is being written. A primary that was confirmed meanwhile would be deposed during its first write.
     private ulong _bid;
 
+    public Completeness Completeness { get; set; }
+
     public void Receive(IActorContext context, Message message)
     {
         switch (message)
@@ -101,7 +103,8 @@ internal sealed class OrderAcceptor(
         {
             Object = vote.Reported,
             Version = vote.Version,
-            IsRefilling = _allowed!.LacksOrderedKeys,
+            IsRefilling = _allowed!.LacksOrderedKeys
+                || (Completeness == Completeness.Refilling && vote.Version == VersionHash.Of(SiblingSet.Empty)),
         });
     }
 

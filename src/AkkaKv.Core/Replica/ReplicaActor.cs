@@ -37,6 +37,9 @@ public sealed class ReplicaActor : Actor
         _scans = new ReplicaScans(shape.Partitions);
     }
 
+    /// <summary>The initial value holds until the first <see cref="CompletenessChanged"/>.</summary>
+    internal Completeness Completeness { get => _writes.Completeness; init => _writes.Completeness = value; }
+
     public override void Receive(IActorContext context, Message message)
     {
         switch (message)
@@ -46,6 +49,7 @@ public sealed class ReplicaActor : Actor
             case ReplicaMergeRequest merge: OnMerge(context, merge); break;
             case ReplicaScanRequest scan: OnScan(context, scan); break;
             case RingChanged changed: OnRing(context, changed.Ring); break;
+            case CompletenessChanged changed: _writes.Completeness = changed.Completeness; break;
             case ReplicaForgetRequest forget: OnForget(context, forget); break;
             case ReplicaClearBeginRequest begin: OnClearBegin(context, begin); break;
             case ReplicaClearEnd: _clearing.End(); break;
@@ -64,7 +68,7 @@ public sealed class ReplicaActor : Actor
             case ReplicaHealResponse done: _writes.OnHealed(context, done); break;
             case HealDue: _writes.OnHealDue(context); break;
             case TreeNodesRequest or TreeKeysRequest or TreeKeysEnd or TreeDiscard: _tree.Receive(context, message); break;
-            case StoreScanResponse done when _scans.Asked(done): _scans.OnScanned(context, done); break;
+            case StoreScanResponse done when _scans.Asked(done): _scans.OnScanned(context, done, Completeness); break;
             case StoreScanResponse or TreeSlice: _tree.Receive(context, message); break;
             default: throw new InvariantException($"A replica has no use for {message.GetType().Name}");
         }
@@ -163,6 +167,7 @@ public sealed class ReplicaActor : Actor
         context.Send(read.ReplyTo, new ReplicaReadResponse(read.Ticket, ReplicaOutcomes.Of(done.Outcome), sendsDigest ? default : found)
         {
             ObjectBytes = done.ObjectBytes,
+            Completeness = Completeness,
             Digest = sendsDigest ? StableHash.Of(found.Span) : null,
         });
         if (done.Outcome == StoreOutcome.Corrupt)

@@ -78,6 +78,9 @@ public sealed record ReplicaReadResponse(ulong Ticket, ReplicaOutcome Outcome, R
 
     /// <summary>The <see cref="StableHash"/> of an object that was left out; null when the response has the object.</summary>
     public ulong? Digest { get; init; }
+
+    /// <summary>Fallbacks and replicas of earlier releases always claim to be complete.</summary>
+    public Completeness Completeness { get; init; }
 }
 
 /// <summary>
@@ -117,6 +120,9 @@ public sealed record ReplicaPutResponse(
 
     /// <summary>The error of <see cref="ReplicaOutcome.StructureRefused"/>.</summary>
     public KvError? Refusal { get; init; }
+
+    /// <summary>The replica may lack earlier values of the key.</summary>
+    public bool IsRefilling { get; init; }
 
     /// <summary>The response to a write that was refused before a dot was made.</summary>
     public static ReplicaPutResponse Refused(ulong ticket, ReplicaOutcome outcome, int siblings = 0) =>

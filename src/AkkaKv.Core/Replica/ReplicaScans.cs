@@ -13,6 +13,9 @@ public sealed record ReplicaScanRequest(string Bucket, ulong FirstHash, ulong Ti
 /// <param name="Keys">All keys of the bucket from the request's first hash to <paramref name="LastHash"/>, in no order.</param>
 public sealed record ReplicaScanResponse(ulong Ticket, ReplicaOutcome Outcome, IReadOnlyList<StoreKey> Keys, ulong LastHash) : Message
 {
+    /// <inheritdoc cref="ReplicaReadResponse.Completeness"/>
+    public Completeness Completeness { get; init; }
+
     public static ReplicaScanResponse Refused(ulong ticket, ReplicaOutcome outcome) => new(ticket, outcome, [], 0);
 }
 
@@ -35,7 +38,7 @@ internal sealed class ReplicaScans(int partitions)
             context.Send(scan.ReplyTo, ReplicaScanResponse.Refused(scan.Ticket, isHere ? ReplicaOutcome.Busy : ReplicaOutcome.Corrupt));
     }
 
-    public void OnScanned(IActorContext context, StoreScanResponse done)
+    public void OnScanned(IActorContext context, StoreScanResponse done, Completeness completeness)
     {
         _scans.Remove(done.Ticket, out ReplicaScanRequest? scan);
         if (done is { NextCursor: >= 0, Keys.Count: 0 })
@@ -46,7 +49,7 @@ internal sealed class ReplicaScans(int partitions)
 
         ulong last = done.NextCursor < 0 ? LastHashOf(context) : done.Keys.Max(static key => key.Hash);
         StoreKey[] keys = [.. done.Keys.Where(key => IsWanted(key, scan!.Bucket))];
-        context.Send(scan!.ReplyTo, new ReplicaScanResponse(scan.Ticket, ReplicaOutcome.Done, keys, last));
+        context.Send(scan!.ReplyTo, new ReplicaScanResponse(scan.Ticket, ReplicaOutcome.Done, keys, last) { Completeness = completeness });
     }
 
     private static bool IsWanted(StoreKey key, string bucket) => bucket switch

@@ -49,6 +49,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
 
     public OrderAcceptor Order { get; }
 
+    public Completeness Completeness { get => Order.Completeness; set => Order.Completeness = value; }
+
     public ulong TakeTicket() => _records.TakeTicket();
 
     /// <summary>Takes a client's write, which waits while there are no dots.</summary>
@@ -265,6 +267,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         change.Response = new ReplicaPutResponse(put.Ticket, ReplicaOutcome.Done, dot, encoded, changed.Seen, siblings)
         {
             Results = results,
+            IsRefilling = Completeness == Completeness.Refilling,
         };
         _records.Write(context, work, changed, encoded, change);
     }
@@ -285,7 +288,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             return;
         }
 
-        bool replacesAll = change.HeldNothingElse = incoming.Includes(staged);
+        bool replacesAll = incoming.Includes(staged);
+        change.HeldNothingElse = replacesAll && Completeness != Completeness.Refilling;
         if (staged.Includes(incoming))
         {
             _clearing.Note(work.Key, merge);

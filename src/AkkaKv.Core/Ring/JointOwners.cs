@@ -41,6 +41,10 @@ public readonly struct JointOwners
     /// <summary>The node of a rank.</summary>
     public NodeId this[int rank] => rank < First.Count ? First[rank] : _added[rank - First.Count];
 
+    /// <summary>The owners by each half's own N.</summary>
+    public static JointOwners Of(RingSnapshot ring, int partition) =>
+        new(ring.OwnersOf(partition), ring.Second?.OwnersOf(partition) ?? default);
+
     /// <param name="n">The owners of each half; at most as many as the half has members.</param>
     public static JointOwners Of(RingSnapshot ring, int partition, int n) =>
         new(ring.OwnersOf(partition, n), ring.Second?.OwnersOf(partition, n) ?? default);
@@ -67,6 +71,10 @@ public readonly struct JointOwners
     /// The quorum of a write. A second list of fewer than <paramref name="needed"/> nodes must agree as a whole; a first one
     /// has been checked against the request before.
     /// </summary>
-    public JointQuorum QuorumOf(int needed) =>
-        new(QuorumHalf.OfFirst(First.Count, needed), new QuorumHalf(_secondRanks, Math.Min(needed, Second.Count)));
+    public JointQuorum QuorumOf(int needed) => QuorumOf(needed, needed);
+
+    /// <summary>The same, with a W for each list.</summary>
+    public JointQuorum QuorumOf(int first, int second) => Second.Count == 0
+        ? new(QuorumHalf.OfFirst(First.Count, Math.Max(first, Math.Min(second, First.Count))), QuorumHalf.Empty)
+        : new(QuorumHalf.OfFirst(First.Count, first), new QuorumHalf(_secondRanks, Math.Min(second, Second.Count)));
 }

@@ -24,3 +24,8 @@ public sealed record RingConfirmed(long Epoch, Address Sender) : Message;
 
 /// <summary>All confirmers of this node have adopted the ring of this epoch. Sent by the ring manager to the topology actor.</summary>
 public sealed record RingAdoptedByAll(long Epoch) : Message;
+
+/// <summary>What a stored configuration of a founded cluster says about this node's data directory. Sent to anti-entropy.</summary>
+/// <param name="IsReplaced">The node is a member under another directory, so it has lost its data.</param>
+/// <param name="RingEpoch">Older rings may name other owners.</param>
+public sealed record DirectoryChecked(bool IsReplaced, long RingEpoch) : Message;

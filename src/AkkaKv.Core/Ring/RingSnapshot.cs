@@ -26,8 +26,8 @@ public sealed class RingSnapshot
         Topology = topology with { Members = members };
         MembersInOrder = members;
         OwnersPerPartition = Math.Min(topology.ReplicaCount, members.Length);
-        if (topology.SecondMembers is { } second)
-            Second = Of(topology with { Members = second, SecondMembers = null }, before);
+        if (topology.SecondHalf() is { } second)
+            Second = Of(second, before);
         if (before?.WithSamePlaces(topology, members) is { } same)
         {
             (_placement, _owners, _walks, _indexes) = (same._placement, same._owners, same._walks, same._indexes);

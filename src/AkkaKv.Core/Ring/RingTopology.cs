@@ -52,6 +52,9 @@ public sealed record RingTopology(long Epoch, int Partitions, int ReplicaCount, 
     /// </summary>
     public IReadOnlyList<RingMember>? SecondMembers { get; init; }
 
+    /// <summary>N of the second half while N changes; null when both halves have the same.</summary>
+    public int? SecondReplicaCount { get; init; }
+
     /// <summary>The formats that requests of this ring may write. A higher level begins a new epoch.</summary>
     public FormatLevel Formats { get; init; } = FormatLevel.Baseline;
 
@@ -67,6 +70,11 @@ public sealed record RingTopology(long Epoch, int Partitions, int ReplicaCount, 
     /// <summary>Limits the time to compute a ring. Larger than any cluster for which the balance was measured.</summary>
     public const int MembersMax = 1024;
 
+    /// <summary>The second half as a topology of its own; null when nothing changes.</summary>
+    public RingTopology? SecondHalf() => SecondMembers is { } second
+        ? this with { Members = second, ReplicaCount = SecondReplicaCount ?? ReplicaCount, SecondMembers = null, SecondReplicaCount = null }
+        : null;
+
     /// <summary>All problems; empty when it is valid.</summary>
     public IReadOnlyList<Reason> Problems()
     {
@@ -77,6 +85,8 @@ public sealed record RingTopology(long Epoch, int Partitions, int ReplicaCount, 
             problems.Add(RingReasons.Partitions(Token.PartitionsMax, Partitions));
         if (ReplicaCount is < 1 or > ReplicaCountMax)
             problems.Add(RingReasons.ReplicaCount(ReplicaCountMax, ReplicaCount));
+        if (SecondReplicaCount is < 1 or > ReplicaCountMax)
+            problems.Add(RingReasons.ReplicaCount(ReplicaCountMax, SecondReplicaCount.Value));
         if (Members is null || Members.Count is < 1 or > MembersMax)
             problems.Add(RingReasons.MemberCount(MembersMax, Members?.Count ?? 0));
         else

@@ -14,7 +14,7 @@ public static class ChangePlanning
         ConfigurationStep step = ConfigurationSteps.Commit(configuration);
         if (step.Configuration is not { } committed)
             return new TopologyPlanResponse(null, step.Problem);
-        RingSnapshot after = RingSnapshot.Of(committed.Ring with { Members = committed.Next!, SecondMembers = null });
+        RingSnapshot after = RingSnapshot.Of(committed.NextRing());
         RingSnapshot before = RingSnapshot.Of(configuration.Ring);
         var warnings = new List<Reason>();
         AddWarnings(configuration, committed, isReachable, warnings);
@@ -83,11 +83,16 @@ public static class ChangePlanning
         ClusterConfiguration before, ClusterConfiguration committed, Func<NodeId, bool> isReachable, List<Reason> warnings)
     {
         IReadOnlyList<RingMember> next = committed.Next!;
-        if (next.Count < before.ReplicaCount)
-            warnings.Add(PlanReasons.FewMembers(next.Count, before.ReplicaCount));
+        int replicas = committed.NextRing().ReplicaCount;
+        if (replicas > before.ReplicaCount)
+            warnings.Add(ReplicaCountReasons.Rises(before.ReplicaCount, replicas));
+        if (replicas < before.ReplicaCount)
+            warnings.Add(ReplicaCountReasons.Falls(before.ReplicaCount, replicas));
+        if (next.Count < replicas)
+            warnings.Add(PlanReasons.FewMembers(next.Count, replicas));
         int zones = next.Select(member => member.Zone).Distinct(StringComparer.Ordinal).Count();
-        if (zones < before.ReplicaCount && next.Any(member => member.Zone.Length > 0))
-            warnings.Add(PlanReasons.FewZones(zones, before.ReplicaCount));
+        if (zones < replicas && next.Any(member => member.Zone.Length > 0))
+            warnings.Add(PlanReasons.FewZones(zones, replicas));
         foreach (RingMember member in before.Members)
         {
             if (isReachable(member.Node) || committed.Gone.Contains(member.Node))

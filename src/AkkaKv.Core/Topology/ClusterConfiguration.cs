@@ -11,7 +11,7 @@ namespace AkkaKv.Core.Topology;
 /// <param name="Epoch">1 for the first configuration.</param>
 /// <param name="ClusterId">Drawn when the cluster was founded; 0 before. Nodes of clusters with different ids refuse each other.</param>
 /// <param name="Partitions">Q.</param>
-/// <param name="ReplicaCount">N unless a request overrides it.</param>
+/// <param name="ReplicaCount">N before the change, unless a request overrides it.</param>
 /// <param name="Members">The members before the change, ordered by name.</param>
 public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Partitions, int ReplicaCount, IReadOnlyList<RingMember> Members)
 {
@@ -19,6 +19,9 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
 
     /// <summary>The members after the change, ordered by name; null when settled.</summary>
     public IReadOnlyList<RingMember>? Next { get; init; }
+
+    /// <summary>N after the change; null when it stays.</summary>
+    public int? NextReplicaCount { get; init; }
 
     /// <summary>
     /// Members before or after the change that the operator declared dead, ordered by name. The change neither waits for
@@ -86,12 +89,17 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
     /// <summary>The topology from which the ring is computed.</summary>
     public RingTopology Ring => Phase switch
     {
-        TopologyPhase.Settled => RingOf(Members, null),
-        TopologyPhase.WriteBothReadOld => RingOf(Members, Next),
-        TopologyPhase.WriteBothReadNew => RingOf(Next!, Members),
-        TopologyPhase.WriteNew => RingOf(IsTakenBack ? Members : Next!, null),
+        TopologyPhase.Settled => RingOf(Members, ReplicaCount),
+        TopologyPhase.WriteBothReadOld =>
+            RingOf(Members, ReplicaCount) with { SecondMembers = Next, SecondReplicaCount = NextReplicaCount },
+        TopologyPhase.WriteBothReadNew =>
+            NextRing() with { SecondMembers = Members, SecondReplicaCount = NextReplicaCount is null ? null : ReplicaCount },
+        TopologyPhase.WriteNew => IsTakenBack ? RingOf(Members, ReplicaCount) : NextRing(),
         _ => throw new InvariantException($"every phase has a ring; {Phase} has none"),
     };
+
+    /// <summary>The topology at the end of the change, unless that is aborted.</summary>
+    public RingTopology NextRing() => RingOf(Next ?? Members, NextReplicaCount ?? ReplicaCount);
 
     /// <summary>A copy with the next epoch, to be modified further.</summary>
     internal ClusterConfiguration Following() => this with { Epoch = Epoch + 1, LeaseEpochs = 0 };
@@ -114,12 +122,6 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
         return false;
     }
 
-    private RingTopology RingOf(IReadOnlyList<RingMember> read, IReadOnlyList<RingMember>? second) =>
-        new(RingEpoch, Partitions, ReplicaCount, read)
-        {
-            SecondMembers = second,
-            Formats = Formats.Active,
-            OwnersEpoch = OwnersEpoch,
-            Floors = Floors,
-        };
+    private RingTopology RingOf(IReadOnlyList<RingMember> members, int replicaCount) =>
+        new(RingEpoch, Partitions, replicaCount, members) { Formats = Formats.Active, OwnersEpoch = OwnersEpoch, Floors = Floors };
 }

@@ -18,6 +18,7 @@ namespace AkkaKv.Core.Topology;
 /// the leases by 0, or by 1 when there are any, and ends with the names of the moved members and moved next members. It is used as
 /// soon as a configuration has any of these. Version 4 appends the required and the active format level (one byte each) and the two
 /// epochs of <see cref="ClusterFormats"/> (varints). It is used once a level above 1 is required, so that older releases refuse it.
+/// Version 5 appends the next N, or 0, and a staged change of N ends with its N (varints). It is used only while N is to change.
 /// If the highest bit of the version byte is set, the three <see cref="NumberFloors"/> (varints) follow that byte.
 /// </remarks>
 public static class ConfigurationCodec
@@ -36,6 +37,7 @@ public static class ConfigurationCodec
     private const byte WithLeases = 2;
     private const byte WithMoves = 3;
     private const byte WithFormats = 4;
+    private const byte WithNextReplicas = 5;
 
     public static ReadOnlyMemory<byte> Encode(ClusterConfiguration configuration)
     {
@@ -71,6 +73,8 @@ public static class ConfigurationCodec
 
         if (version >= WithFormats)
             WriteFormats(ref writer, configuration.Formats);
+        if (version >= WithNextReplicas)
+            writer.VarInt((ulong)(configuration.NextReplicaCount ?? 0));
         return writer.Written;
     }
 
@@ -82,7 +86,7 @@ public static class ConfigurationCodec
             return false;
         var reader = new ByteReader(bytes);
         (byte version, NumberFloors floors) = ReadHead(ref reader);
-        if (version is < WithoutLeases or > WithFormats)
+        if (version is < WithoutLeases or > WithNextReplicas)
             return false;
         ClusterConfiguration read = Read(ref reader) with { Floors = floors };
         if (version == WithLeases || (version >= WithMoves && reader.Byte() != 0))
@@ -91,6 +95,8 @@ public static class ConfigurationCodec
             read = read with { Members = ReadMoved(ref reader, read.Members), Next = ReadMovedNext(ref reader, read.Next) };
         if (version >= WithFormats)
             read = read with { Formats = ReadFormats(ref reader) };
+        if (version >= WithNextReplicas && reader.Count(RingTopology.ReplicaCountMax) is > 0 and var replicas)
+            read = read with { NextReplicaCount = replicas };
         if (!reader.IsComplete || ConfigurationRules.Problems(read).Count > 0)
             return false;
 
@@ -151,6 +157,8 @@ public static class ConfigurationCodec
 
     private static byte VersionOf(ClusterConfiguration configuration)
     {
+        if (ReplicaCountRules.WantedIn(configuration) is not null)
+            return WithNextReplicas;
         if (configuration.Formats != ClusterFormats.Baseline)
             return WithFormats;
         bool isMoved = configuration.Members.Any(member => member.IsMoved) || configuration.Next?.Any(member => member.IsMoved) == true;
@@ -277,6 +285,8 @@ public static class ConfigurationCodec
         writer.Byte(change.Member is null ? (byte)0 : (byte)1);
         if (change.Member is { } member)
             WriteMember(ref writer, member);
+        if (change.Kind == ChangeKind.Replicas)
+            writer.VarInt((ulong)(change.ReplicaCount ?? 0));
     }
 
     private static StagedChange ReadChange(ref ByteReader reader)
@@ -285,6 +295,7 @@ public static class ConfigurationCodec
         var node = new NodeId(reader.Text(TextBytesMax));
         bool isDead = reader.Byte() != 0;
         RingMember? member = reader.Byte() == 0 ? null : ReadMember(ref reader);
-        return new StagedChange(kind, node, member, isDead);
+        int? replicas = kind == ChangeKind.Replicas ? reader.Count(RingTopology.ReplicaCountMax) : null;
+        return new StagedChange(kind, node, member, isDead) { ReplicaCount = replicas };
     }
 }

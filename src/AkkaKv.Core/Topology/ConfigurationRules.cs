@@ -46,6 +46,8 @@ public static class ConfigurationRules
             problems.Add(ConfigurationReasons.Formats((long)FormatLevels.Newest, (long)formats.Active, (long)formats.Required));
         if (!configuration.Floors.IsValid)
             problems.Add(FloorReasons.OutOfRange());
+        if (ReplicaCountRules.ProblemOf(configuration) is { } replicas)
+            problems.Add(replicas);
         LeaseRules.AddProblems(configuration, problems);
         return problems;
     }
@@ -61,7 +63,7 @@ public static class ConfigurationRules
             return Reason.Join(problems);
         if (after.Epoch != before.Epoch + 1)
             return ConfigurationReasons.NextEpoch(before.Epoch, after.Epoch);
-        if (after.Partitions != before.Partitions || after.ReplicaCount != before.ReplicaCount)
+        if (after.Partitions != before.Partitions)
             return ConfigurationReasons.SizesChanged();
         if (before.ClusterId == 0)
             return IsFounding(before, after) ? null : ConfigurationReasons.NotFounded();
@@ -85,7 +87,8 @@ public static class ConfigurationRules
         if (news.Partitions != current.Partitions)
             return ConfigurationReasons.OtherPartitions(news.Partitions, current.Partitions);
         bool isOtherRing = !AreAlike(news.Ring.Members, current.Ring.Members)
-            || !AreAlike(news.Ring.SecondMembers, current.Ring.SecondMembers) || news.ReplicaCount != current.ReplicaCount;
+            || !AreAlike(news.Ring.SecondMembers, current.Ring.SecondMembers) || news.Ring.ReplicaCount != current.Ring.ReplicaCount
+            || news.Ring.SecondReplicaCount != current.Ring.SecondReplicaCount;
         bool isOfSameOwners = news.OwnersEpoch <= current.RingEpoch;
         if (news.RingEpoch < current.RingEpoch || (isOfSameOwners && isOtherRing))
             return ConfigurationReasons.OtherRing();
@@ -251,11 +254,11 @@ public static class ConfigurationRules
 
     private static void AddChangeProblems(StagedChange change, List<Reason> problems)
     {
-        if (change.Kind > ChangeKind.Move)
+        if (change.Kind > ChangeKind.Replicas)
             problems.Add(ConfigurationReasons.ChangeKind((byte)change.Kind));
         else if (string.IsNullOrEmpty(change.Node.Name) || !ConfigurationCodec.IsText(change.Node.Name))
             problems.Add(ConfigurationReasons.ChangeWithoutNode(ConfigurationCodec.TextBytesMax));
-        else if (change.Member is null != (change.Kind == ChangeKind.Leave))
+        else if (change.Member is null != (change.Kind is ChangeKind.Leave or ChangeKind.Replicas))
             problems.Add(StagingReasons.WrongMember(change.Node.Name));
         else if (change.Member is { } member)
             AddTextProblems(member, problems);

@@ -72,7 +72,8 @@ public static class ConfigurationSteps
     {
         StagedChange[] kept = [.. before.Staged.Where(change => change.Node != node && change.Member?.Node != node)];
         return kept.Length == before.Staged.Count
-            ? ConfigurationStep.Refused(ChangeReasons.NotStaged(node.Name))
+            ? ConfigurationStep.Refused(
+                node.Name == ClusterChange.AllNodes ? ReplicaCountReasons.NotStaged() : ChangeReasons.NotStaged(node.Name))
             : ConfigurationStep.To(before.Following() with { Staged = kept });
     }
 
@@ -86,11 +87,17 @@ public static class ConfigurationSteps
         StagedOutcome outcome = StagedChanges.Apply(before.Members, before.Staged);
         if (outcome.Problems.Count > 0)
             return ConfigurationStep.Refused(outcome.Problems);
+
+        // The default R and W follow N, so with fewer members no request might reach them.
+        int? replicas = ReplicaCountRules.WantedIn(before);
+        if (replicas > outcome.Members.Count)
+            return ConfigurationStep.Refused(ReplicaCountReasons.FewMembers(replicas.Value, outcome.Members.Count));
         return ConfigurationStep.To(before.Following() with
         {
             RingEpoch = before.Epoch + 1,
             Phase = TopologyPhase.WriteBothReadOld,
             Next = outcome.Members,
+            NextReplicaCount = replicas,
             Gone = outcome.Gone,
             Staged = [],
         });
@@ -157,7 +164,9 @@ public static class ConfigurationSteps
     {
         Phase = TopologyPhase.Settled,
         Members = members,
+        ReplicaCount = before.Ring.ReplicaCount,
         Next = null,
+        NextReplicaCount = null,
         Gone = [],
         IsTakenBack = false,
     };

@@ -49,6 +49,9 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
     {
         foreach (Address subscriber in Current.Floors == before.Floors ? [] : options.FloorSubscribers)
             context.Send(subscriber, new FloorsRaised(Current.Floors));
+        bool isReplaced = Current.KnowsOther(context.Self.Node, storeId);
+        if (options.ChecksDirectory && Current.ClusterId != 0 && (isReplaced || before.ClusterId == 0))
+            context.Send(new Address(context.Self.Node, ActorRole.AntiEntropy, 0), new DirectoryChecked(isReplaced, Current.RingEpoch));
         PushRing(context);
         HaveAllEntered &= Current.WorkEpoch == before.WorkEpoch;
     }

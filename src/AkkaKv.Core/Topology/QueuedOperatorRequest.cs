@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Kernel;
 
@@ -50,6 +51,8 @@ internal sealed record QueuedOperatorRequest(ulong Number, Message Request, Addr
     /// <summary>The result of the request.</summary>
     public Reason Done() => Request switch
     {
+        TopologyStageRequest { IsTakenBack: true, Change.Node.Name: ClusterChange.AllNodes } => ReplicaCountReasons.Unstaged(),
+        TopologyStageRequest { Change.ReplicaCount: { } n } => ReplicaCountReasons.Staged(n),
         TopologyStageRequest { IsTakenBack: true } stage => ChangeReasons.Unstaged(stage.Change.Node.Name),
         TopologyStageRequest stage when Proposed is { Next: not null } => ChangeReasons.DeclaredDead(stage.Change.Node.Name),
         TopologyStageRequest stage => ChangeReasons.Staged(stage.Change.Node.Name),

@@ -8,4 +8,10 @@ namespace AkkaKv.Core.Topology;
 /// <param name="Node">The node that it changes.</param>
 /// <param name="Member">The new description of the member; null for a leave.</param>
 /// <param name="IsDead">For leave and replace: the node is dead. The change neither fetches from it nor waits for it.</param>
-public sealed record StagedChange(ChangeKind Kind, NodeId Node, RingMember? Member, bool IsDead = false);
+public sealed record StagedChange(ChangeKind Kind, NodeId Node, RingMember? Member, bool IsDead = false)
+{
+    /// <summary>The new N of <see cref="ChangeKind.Replicas"/>; null for the other kinds.</summary>
+    public int? ReplicaCount { get; init; }
+
+    public static StagedChange OfReplicas(int n) => new(ChangeKind.Replicas, new NodeId(ClusterChange.AllNodes), null) { ReplicaCount = n };
+}

@@ -23,7 +23,7 @@ public static class StagedChanges
         var problems = new List<Reason>();
         var gone = new SortedSet<NodeId>();
         var named = new SortedSet<NodeId>();
-        foreach (StagedChange change in staged)
+        foreach (StagedChange change in staged.Where(static change => change.Kind != ChangeKind.Replicas))
         {
             if (ProblemOf(members, named, change) is { } problem)
             {

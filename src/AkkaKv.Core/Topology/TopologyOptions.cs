@@ -77,6 +77,9 @@ public sealed record TopologyOptions
     /// </summary>
     public FormatLevel FormatsMax { get; init; } = FormatLevels.Newest;
 
+    /// <summary>The node's anti-entropy takes <see cref="DirectoryChecked"/>.</summary>
+    internal bool ChecksDirectory { get; init; }
+
     /// <summary>The terms of the leases that are proposed now.</summary>
     internal LeaseTerms TermsAt(TimeSpan now) => new(WorkerLease, now);
 

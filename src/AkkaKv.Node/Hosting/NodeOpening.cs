@@ -215,8 +215,7 @@ public static class NodeOpening
     // All members must have the same partitions and N, so they come from the configuration and not from the settings.
     private static NodePlan With(NodeSettings settings, NodePlan plan, ClusterConfiguration known, Action<NodeEvent> log) => plan with
     {
-        Actors = SettingsPlan.WithConfiguration(settings, plan.Actors, known, log)
-            ?? throw new AkkaKvConfigurationException([SettingsPlan.QuorumPastN(settings, known)]),
+        Actors = SettingsPlan.WithConfiguration(settings, plan.Actors, known, log),
     };
 
     internal static RuntimeOptions RuntimeOf(NodeSettings settings, NodePlan plan, bool isInProgram) => new()

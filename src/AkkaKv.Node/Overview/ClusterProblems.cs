@@ -21,7 +21,7 @@ internal static class ClusterProblems
             .. overview.Members.Any(static one => one.Member.Self) ? [] : OfReadiness(own.Health, own.Draining),
             .. overview.Members.SelectMany(one => links.WarningsOf(one.Member.Name), (one, text) => Split(Warning, one.Member.Name, text)),
             .. overview.Members.SelectMany(member => OfMember(member, overview)),
-            .. OfRing(overview, Math.Max(options.Gateway.Quorum.R, options.Gateway.Quorum.W)),
+            .. OfRing(overview, options.Gateway.Quorum.NeededOf(overview.Changes.N)),
             .. OfChange(overview.Changes, noPlan),
         ];
         if (options.Ids is { Layout.HorizonUnixMillis: <= ValueContent.LastMillis } ids

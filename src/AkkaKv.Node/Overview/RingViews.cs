@@ -48,16 +48,16 @@ internal sealed class RingViews(IClusterAdmin admin, TimeProvider clock)
 
     private static RingOverview Place(ClusterConfiguration known)
     {
-        string[][] before = OwnersOf(known, known.Members);
-        if ((known.Next ?? ConfigurationSteps.Commit(known).Configuration?.Next) is not { } next)
+        string[][] before = OwnersOf((known with { Phase = TopologyPhase.Settled }).Ring);
+        if ((known.Next is null ? ConfigurationSteps.Commit(known).Configuration : known) is not { } changing)
             return new RingOverview(before, null, [], []);
-        string[][] after = OwnersOf(known, next);
+        string[][] after = OwnersOf(changing.NextRing());
         return new(before, after, [.. Enumerable.Range(0, before.Length).Where(at => !before[at].ToHashSet().SetEquals(after[at]))], []);
     }
 
-    private static string[][] OwnersOf(ClusterConfiguration known, IReadOnlyList<RingMember> members)
+    private static string[][] OwnersOf(RingTopology topology)
     {
-        var ring = RingSnapshot.Of(known.Ring with { Members = members, SecondMembers = null });
+        var ring = RingSnapshot.Of(topology);
         return [.. Enumerable.Range(0, ring.Partitions).Select(at => ring.OwnersOf(at).Select(static owner => owner.Name).ToArray())];
     }
 }

@@ -22,7 +22,7 @@ internal sealed class CommandService(
 
     public bool Orders(string bucket, RequestOptions options) => StrongNames.IsStrong(bucket)
         ? ring()?.Formats >= FormatLevel.OrderedWrites
-        : ring() is { } known && OrderedCall.IsPossible(known, settings.QuorumOf(bucket, options));
+        : ring() is { } known && OrderedCall.IsPossible(known, settings.QuorumOf(bucket, options, known.ReplicaCount));
 
     public async ValueTask<KvResult<CommandReply>> RunAsync(EntryKey key, byte[][] command, bool isResp3, RequestOptions options)
     {

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
@@ -48,7 +49,7 @@ internal sealed class HealthService(
             reasons.Add($"The node is drained, so load balancers avoid it. End that with 'akkakv drain {_self} --undo'.");
         if (stored.ReadOnlyBecause is { } readOnly)
             reasons.Add($"The store takes no writes: {readOnly}");
-        if (WhyNoQuorum(views) is { } noQuorum)
+        if (WhyNoQuorum(views, status?.N ?? plan.Actors.Topology.ReplicaCount) is { } noQuorum)
             reasons.Add(noQuorum);
         if (plan.Security?.NotReadyBecause is { } noUsers)
             reasons.Add(noUsers);
@@ -60,14 +61,14 @@ internal sealed class HealthService(
         };
     }
 
-    private string? WhyNoQuorum(GatewayMembersResponse[] views)
+    private string? WhyNoQuorum(GatewayMembersResponse[] views, int replicas)
     {
         QuorumDefaults quorum = plan.Actors.Gateway.Quorum;
         foreach (GatewayMembersResponse view in views)
         {
             if (view.Members.Count == 0)
                 return $"The node does not know its ring yet. If this lasts, check the other members. {runtime.PeerProblems}".TrimEnd();
-            int needed = Math.Min(Math.Max(quorum.R, quorum.W), view.Members.Count);
+            int needed = Math.Min(quorum.NeededOf(replicas), view.Members.Count);
             int reachable = view.Members.Count(static member => member.Reachable);
             if (reachable < needed)
                 return $"A default quorum needs {needed} reachable members; this node reaches {reachable}. {runtime.PeerProblems}";
@@ -87,6 +88,15 @@ internal sealed class HealthService(
         {
             warnings.Add($"This node has not caught up with the strong keys of {left} partitions, and does not vote on them. "
                 + "It needs all other owners for that: bring back the members that are away.");
+        }
+
+        Address refill = recovery with { Role = ActorRole.AntiEntropy };
+        if (plan.Actors.Votes
+            && await gateway.AskAsync<RefillStatusResponse>(refill, static to => new RefillStatusRequest(to), default)
+                is { PartitionsLeft: > 0 and var lacking })
+        {
+            warnings.Add($"This node may lack keys of {lacking} partitions, and is comparing them with all other owners. "
+                + "Keep those running: reads of absent keys may fail without them.");
         }
 
         return warnings;

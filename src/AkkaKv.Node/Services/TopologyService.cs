@@ -34,7 +34,8 @@ internal sealed class TopologyService(INodeRuntime runtime, NodeId self, TimePro
         ArgumentNullException.ThrowIfNull(node);
 
         // The node alone identifies its staged change; of the change only the node counts.
-        return StageAsync(new ClusterChange(ChangeKind.Leave, node), isUndone: true, cancellationToken);
+        ClusterChange change = node == ClusterChange.AllNodes ? ClusterChange.OfReplicas(1) : new(ChangeKind.Leave, node);
+        return StageAsync(change, isUndone: true, cancellationToken);
     }
 
     public async ValueTask<KvResult<ChangePlanInfo>> PlanAsync(CancellationToken cancellationToken = default)

@@ -27,6 +27,7 @@ internal static class TopologyText
             told.Waiting.Text)
         {
             TakenBack = configuration.IsTakenBack,
+            NextN = configuration.NextReplicaCount,
             Workers = [.. WorkersOf(configuration)],
             Formats = new FormatStatus(
                 (int)configuration.Formats.Active,
@@ -68,6 +69,13 @@ internal static class TopologyText
     public static KvResult<StagedChange> Parse(ClusterChange change)
     {
         ChangeKind kind = change.Kind;
+        if (kind == ChangeKind.Replicas || change.N is not null)
+        {
+            return change.N is { } n && change == ClusterChange.OfReplicas(n)
+                ? StagedChange.OfReplicas(n)
+                : RequestErrors.ChangeRefused("A change of N must have the kind replicas and its n, and no node or member. Correct it.");
+        }
+
         if (ProblemOfName("A change's node", change.Node) is { } wrongNode)
             return RequestErrors.ChangeRefused(wrongNode);
         if (kind == ChangeKind.Leave)
@@ -124,7 +132,7 @@ internal static class TopologyText
         new(member.Node.Name, member.Endpoint, member.Http, member.Weight, member.Zone, IdText(member.StoreId));
 
     private static ClusterChange Of(StagedChange staged) =>
-        new(staged.Kind, staged.Node.Name, staged.Member is { } member ? Of(member) : null, staged.IsDead);
+        new(staged.Kind, staged.Node.Name, staged.Member is { } member ? Of(member) : null, staged.IsDead) { N = staged.ReplicaCount };
 
     private static LoadInfo Of(PlannedLoad load) => new(load.Node.Name, load.Zone, load.Weight, load.Replicas, load.Share);
 

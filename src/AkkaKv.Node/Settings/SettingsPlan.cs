@@ -82,24 +82,22 @@ internal static class SettingsPlan
     /// The actors of a node that knows its cluster's configuration: what all members must have in common comes from there,
     /// whatever the settings say, and the log says where they differ.
     /// </summary>
-    /// <returns>Null when the settings cannot be reconciled: see <see cref="QuorumPastN"/>.</returns>
-    public static NodeOptions? WithConfiguration(
+    public static NodeOptions WithConfiguration(
         NodeSettings settings, NodeOptions actors, ClusterConfiguration known, Action<NodeEvent> log)
     {
         ClusterOptions cluster = settings.Cluster;
         if (known.Partitions != cluster.Partitions)
             Say($"Cluster:Partitions is {cluster.Partitions} in the settings and {known.Partitions} in the cluster, for its whole "
                 + "life: that counts.");
+        (int r, int w) = actors.Gateway.Quorum.For(known.ReplicaCount);
         if (known.ReplicaCount != cluster.N)
-            Say($"Cluster:N is {cluster.N} in the settings and {known.ReplicaCount} in the cluster: that counts.");
+            Say($"Cluster:N is {cluster.N} in the settings and {known.ReplicaCount} in the cluster: that counts, with R = {r} and "
+                + $"W = {w}. To change it, run 'akkakv cluster replicas {cluster.N}' and commit.");
         if (cluster.FormatLevelMax < (int)known.Formats.Required)
             Say($"Cluster:FormatLevelMax is {cluster.FormatLevelMax}, but the cluster requires level {(int)known.Formats.Required} "
                 + "already. A level never falls: remove the setting.");
         SayAddresses(settings, known, Say);
-        if (Math.Max(cluster.R, cluster.W) > known.ReplicaCount)
-            return null;
-        var quorum = new QuorumDefaults(known.ReplicaCount, cluster.R, cluster.W);
-        return actors with { Configuration = known, Topology = known.Ring, Gateway = actors.Gateway with { Quorum = quorum } };
+        return actors with { Configuration = known, Topology = known.Ring };
 
         void Say(string text) => log(new NodeEvent(NodeEventId.SettingsDiffer, NodeEventLevel.Warning, text));
     }
@@ -125,11 +123,6 @@ internal static class SettingsPlan
                 + "--commit'.");
         }
     }
-
-    /// <summary>Why <see cref="WithConfiguration"/> gave nothing.</summary>
-    public static string QuorumPastN(NodeSettings settings, ClusterConfiguration known) =>
-        $"Cluster:R and Cluster:W must be at most the cluster's N, which is {known.ReplicaCount}; found R = {settings.Cluster.R} "
-            + $"and W = {settings.Cluster.W}. Lower them.";
 
     /// <summary>The bytes of the secret that seals context tokens; where none is set it is made from the cluster's name.</summary>
     public static byte[] SecretOf(ClusterOptions cluster) =>

@@ -14,8 +14,10 @@ internal static class HistoryRules
     /// <returns>Null when it may follow; otherwise the reason why not.</returns>
     public static string? WhyNot(ClusterConfiguration before, ClusterConfiguration after)
     {
-        if (after.Partitions != before.Partitions || after.ReplicaCount != before.ReplicaCount)
-            return "Q and N never change";
+        if (after.Partitions != before.Partitions)
+            return "Q never changes";
+        if ((after.ReplicaCount, after.NextReplicaCount) != ReplicasAfter(before, after.Phase))
+            return "N changes only at the end of a change that was staged with it";
         if (before.ClusterId != 0 && after.ClusterId != before.ClusterId)
             return "a cluster keeps its id";
         if (before.ClusterId == 0 && (after.ClusterId == 0 || !IsSameRing(before, after)))
@@ -43,6 +45,13 @@ internal static class HistoryRules
         (TopologyPhase.WriteNew, TopologyPhase.Settled) => true,
         (TopologyPhase.WriteBothReadOld, TopologyPhase.WriteNew) => before.IsTakenBack,
         _ => false,
+    };
+
+    private static (int N, int? Next) ReplicasAfter(ClusterConfiguration before, TopologyPhase phase) => (before.Phase, phase) switch
+    {
+        (_, TopologyPhase.Settled) => (before.IsTakenBack ? before.ReplicaCount : before.NextReplicaCount ?? before.ReplicaCount, null),
+        (TopologyPhase.Settled, _) => (before.ReplicaCount, before.Staged.Max(static change => change.ReplicaCount)),
+        _ => (before.ReplicaCount, before.NextReplicaCount),
     };
 
     private static bool IsStep(ClusterConfiguration before, ClusterConfiguration after)
@@ -74,7 +83,8 @@ internal static class HistoryRules
     {
         RingTopology old = before.Ring;
         RingTopology now = after.Ring;
-        return old.Formats == now.Formats && AreAlike(old.Members, now.Members) && AreAlike(old.SecondMembers, now.SecondMembers);
+        return old.Formats == now.Formats && AreAlike(old.Members, now.Members) && AreAlike(old.SecondMembers, now.SecondMembers)
+            && old.ReplicaCount == now.ReplicaCount;
     }
 
     private static bool AreAlike(IReadOnlyList<RingMember>? left, IReadOnlyList<RingMember>? right)

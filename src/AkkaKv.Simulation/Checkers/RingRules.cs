@@ -13,12 +13,13 @@ internal static class RingRules
     public static string? WhyUnsound(ClusterConfiguration configuration)
     {
         RingTopology topology = configuration.Ring;
-        return WhyUnsound(topology, topology.Members) ?? (topology.SecondMembers is { } second ? WhyUnsound(topology, second) : null);
+        return WhyUnsound(topology) ?? (topology.SecondHalf() is { } second ? WhyUnsound(second) : null);
     }
 
-    private static string? WhyUnsound(RingTopology topology, IReadOnlyList<RingMember> members)
+    private static string? WhyUnsound(RingTopology topology)
     {
-        var ring = RingSnapshot.Of(topology with { Members = members, SecondMembers = null });
+        IReadOnlyList<RingMember> members = topology.Members;
+        var ring = RingSnapshot.Of(topology with { SecondMembers = null });
         int expected = Math.Min(topology.ReplicaCount, members.Count);
         Dictionary<NodeId, string> zoneOf = members.ToDictionary(static member => member.Node, static member => member.Zone);
         for (int partition = 0; partition < topology.Partitions; partition++)

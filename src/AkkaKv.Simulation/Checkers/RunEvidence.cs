@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
@@ -141,8 +142,13 @@ internal sealed class RunEvidence
     public int CopiesLost(Operation write, long to) => CopiesLost(_world, write.Key.Store, write.InvokedAt, to);
 
     /// <inheritdoc cref="CopiesLost(Operation, long)"/>
-    public static int CopiesLost(SimWorld world, StoreKey key, long from, long to) =>
-        DisksLost(world, from, to) + world.Damaged.HowMany(key, from, to) + world.LivingDead.HowMany(from, to);
+    public static int CopiesLost(SimWorld world, StoreKey key, long from, long to)
+    {
+        int lost = DisksLost(world, from, to) + world.Damaged.HowMany(key, from, to) + world.LivingDead.HowMany(from, to);
+
+        // N may have fallen to 1 since the write.
+        return world.Shape.Resizes && lost > 0 ? RingTopology.ReplicaCountMax : lost;
+    }
 
     private static int DisksLost(SimWorld world, long from, long to)
     {

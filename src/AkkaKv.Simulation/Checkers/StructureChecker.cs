@@ -23,7 +23,7 @@ internal sealed class StructureChecker(SimWorld world, EntryKey key, IReadOnlyLi
     /// <summary>The object of all owners; null while they differ.</summary>
     public SiblingSet? AgreedObject()
     {
-        ReadOnlyMemory<byte>[] found = [.. world.Ring.OwnersOf(world.Ring.PartitionOf(_stored), world.Shape.Replicas)
+        ReadOnlyMemory<byte>[] found = [.. world.Ring.OwnersOf(world.Ring.PartitionOf(_stored), world.Ring.ReplicaCount)
             .Select(owner => world.Nodes[SimNode.IndexOf(owner)].Life!.Store.Look(_stored).Object)];
         bool areSame = Array.TrueForAll(found, one => one.Span.SequenceEqual(found[0].Span));
         return areSame && SiblingSetCodec.TryDecode(found[0], out SiblingSet set) ? set : null;

@@ -51,7 +51,7 @@ internal sealed class FaultInjector(SimWorld world, SimNetwork network, Func<Sim
     }
 
     // From other owners, if there are any.
-    private bool CanHealRecords(SimNode node) => node.IsUp && world.Shape.Replicas > 1 && world.Members.Count > 1;
+    private bool CanHealRecords(SimNode node) => node.IsUp && world.Ring.ReplicaCount > 1 && world.Members.Count > 1;
 
     private void Inject(PlannedFault fault)
     {

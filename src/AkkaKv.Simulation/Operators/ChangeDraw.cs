@@ -88,6 +88,13 @@ internal sealed class ChangeDraw(SimWorld world, SimNetwork network, RandomSourc
                 : new StagedChange(ChangeKind.Leave, dead, null, IsDead: true);
         if (IsSomebodyRotten)
             return Join(seen);
+        if (world.Shape.Resizes && random.Chance(0.5))
+        {
+            int members = Math.Clamp(StagedChanges.Apply(seen.Members, seen.Staged).Members.Count, 1, 5);
+            int n = random.Of(1, members, members, random.Between(1, members));
+            return n == seen.ReplicaCount ? Join(seen) : StagedChange.OfReplicas(n);
+        }
+
         RingMember member = seen.Members[random.Next(seen.Members.Count)];
         bool isDead = NodeOf(member.Node).SeemsDead;
         return random.Next(20) switch

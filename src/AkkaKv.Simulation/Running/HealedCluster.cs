@@ -119,7 +119,7 @@ internal sealed class HealedCluster(
         foreach (WorkloadKey key in plan.Keys)
         {
             ReadOnlyMemory<byte>? first = null;
-            foreach (NodeId owner in OwnersOf(key, world.Shape.Replicas))
+            foreach (NodeId owner in OwnersOf(key, world.Ring.ReplicaCount))
             {
                 ReadOnlyMemory<byte> found = StoreOf(owner).Look(key.Store).Object;
                 first ??= found;
@@ -140,7 +140,7 @@ internal sealed class HealedCluster(
     {
         foreach (WorkloadKey key in plan.Keys)
         {
-            if (key.Replicas > world.Shape.Replicas)
+            if (LargestN(key) > world.Ring.ReplicaCount)
                 continue;
             foreach (SimNode node in world.Members)
             {
@@ -162,7 +162,9 @@ internal sealed class HealedCluster(
 
     private NodeStore StoreOf(NodeId node) => world.Nodes[SimNode.IndexOf(node)].Life!.Store;
 
-    private int ReplicasOf(WorkloadKey key) => Math.Min(key.Replicas, world.Ring.MembersInOrder.Count);
+    private int LargestN(WorkloadKey key) => world.Shape.Resizes ? world.Ring.ReplicaCount : key.Replicas;
+
+    private int ReplicasOf(WorkloadKey key) => Math.Min(LargestN(key), world.Ring.MembersInOrder.Count);
 
     private PreferenceList OwnersOf(WorkloadKey key, int n) => world.Ring.OwnersOf(world.Ring.PartitionOf(key.Store), n);
 
@@ -221,7 +223,7 @@ internal sealed class HealedCluster(
         foreach (WorkloadKey key in plan.Keys)
         {
             var objects = new List<SiblingSet>();
-            foreach (NodeId owner in OwnersOf(key, key.Replicas))
+            foreach (NodeId owner in OwnersOf(key, LargestN(key)))
             {
                 StoreReadResponse found = StoreOf(owner).Look(key.Store);
                 bool whole = SiblingSetCodec.TryDecode(found.Object, out SiblingSet set);
@@ -274,7 +276,7 @@ internal sealed class HealedCluster(
             // Anti-entropy copies a key to all its default owners, also one that was written with a smaller N.
             if (key is null && !world.Shape.StoresAreItsOwn)
                 continue;
-            if (key is not null && OwnersOf(key, Math.Max(key.Replicas, world.Shape.Replicas)).Contains(node.Id))
+            if (key is not null && OwnersOf(key, Math.Max(LargestN(key), world.Ring.ReplicaCount)).Contains(node.Id))
                 continue;
             SiblingSetCodec.TryDecode(node.Life.Store.Look(held).Object, out SiblingSet set);
             strays.Add(new StrayObject(node.Id, key?.Index ?? -1, set));

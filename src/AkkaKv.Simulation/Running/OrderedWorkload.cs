@@ -40,7 +40,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
 
     private OrderedCalls[] All => [_log, _swapped, _register, _queue, _counter, _hash];
 
-    private bool CanOrder => world.Members.Count > world.Shape.Replicas / 2 && world.Ring.Formats >= FormatLevel.OrderedWrites;
+    private bool CanOrder => world.Members.Count > world.Ring.ReplicaCount / 2 && world.Ring.Formats >= FormatLevel.OrderedWrites;
 
     public void Start()
     {
@@ -145,7 +145,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         SimNode[] owners = [.. world.Ring.OwnersOf(world.Ring.PartitionOf(_log.Key)).Select(owner => world.Nodes[SimNode.IndexOf(owner)])];
 
         // With fewer members than N, the clients' quorum may be all of them.
-        if (owners.Length <= (world.Shape.Replicas / 2) + 1 || world.Shape.IsCrowded || !_random.Chance(0.25))
+        if (owners.Length <= (world.Ring.ReplicaCount / 2) + 1 || world.Shape.IsCrowded || !_random.Chance(0.25))
             return;
         (int from, int to) = (owners[0].Index, _random.Of<SimNode>([.. world.Members.Where(node => node != owners[0])]).Index);
         foreach (SimLink link in _random.Of<SimLink[]>([Link(from, to)], [Link(to, from)], [Link(from, to), Link(to, from)]))

@@ -29,6 +29,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Whether further clients send commands and conditional puts.</summary>
     public bool Ordered { get; init; }
 
+    /// <summary>Whether operators change N as well as the members.</summary>
+    public bool Resize { get; init; }
+
     /// <summary>Whether the nodes encrypt their values, and their keys are rotated.</summary>
     public bool Encryption { get; init; }
 
@@ -59,6 +62,8 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
                 command += " --strong";
             if (Ordered)
                 command += " --ordered";
+            if (Resize)
+                command += " --resize";
             if (Encryption)
                 command += " --encryption";
             return Without.Count == 0 ? command : $"{command} --without {string.Join(',', Without)}";

@@ -38,7 +38,8 @@ public sealed class SimulationRun
     {
         _options = options;
         var streams = new SeedStreams(options.Seed);
-        WorldShape shape = seams.Shape(ShapeOf(options, streams));
+        WorldShape drawn = ShapeOf(options, streams);
+        WorldShape shape = seams.Shape(options.Resize ? drawn.WithResizing() : drawn);
         _world = new SimWorld(streams, shape, seams);
         _network = new SimNetwork(_world);
         _world.Network = _network;
@@ -71,7 +72,7 @@ public sealed class SimulationRun
         WorldShape shape = WorldShape.Draw(streams.Of("shape"), options.Nodes);
         RandomSource random = streams.Of("changes");
         bool changes = random.Chance(0.5);
-        if (options.Changes == Occurrence.Always || (options.Changes == Occurrence.Sometimes && changes))
+        if (options.Resize || options.Changes == Occurrence.Always || (options.Changes == Occurrence.Sometimes && changes))
             shape = WithChanges(shape, random, streams);
         return shape with
         {

@@ -61,7 +61,7 @@ internal sealed class StructureWorkload
     // A cluster that repairs itself needs no read.
     private void Repair(EntryKey key)
     {
-        int owners = Math.Min(_world.Shape.Replicas, _world.Members.Count);
+        int owners = Math.Min(_world.Ring.ReplicaCount, _world.Members.Count);
         var all = new RequestOptions(owners, owners, Mode: QuorumMode.Strict);
         if (!_world.Shape.RepairsItself)
             StructureSession.Ask(_world, _world.Members[0], key, replyTo => new GatewayGetRequest(key, all, replyTo), static _ => { });

@@ -48,6 +48,7 @@ internal sealed class ClientPool
         {
             ReplacesOlder = operation.ReplacesOlder,
         };
+        options = operation.HasDefaultQuorum ? options with { N = null, R = null, W = null } : options;
         return operation.Kind switch
         {
             OperationKind.Get => new GatewayGetRequest(operation.Key.Entry, options, replyTo),

@@ -131,6 +131,8 @@ internal sealed class ClientSession
         bool quiet = false, Operation? source = null, bool isLoose = false)
     {
         int node = DrawNode();
+        bool isDefault = _world.Shape.Resizes && !quiet;
+        quorum = isDefault ? (1, 1, 1) : quorum;
         return new Operation
         {
             Number = _history.NextNumber,
@@ -145,6 +147,7 @@ internal sealed class ClientSession
             Timeout = quiet ? TimeSpan.FromSeconds(2) : TimeSpan.FromMilliseconds(_random.Of(50, 200, 500, 2_000)),
             InvokedAt = _world.Now,
             IsQuiet = quiet,
+            HasDefaultQuorum = isDefault,
             Source = kind == OperationKind.Get ? null : source,
             LastWriteWins = isLoose && _history.NextNumber % 2 == 0,
             ReplacesOlder = isLoose && _history.NextNumber % 2 == 1,

@@ -53,6 +53,9 @@ internal sealed class Operation
     /// <summary>Part of the fault-free start.</summary>
     public bool IsQuiet { get; init; }
 
+    /// <summary>The request names no N, R and W. The checkers take 1 for each: the smallest quorums that overlap.</summary>
+    public bool HasDefaultQuorum { get; init; }
+
     public bool LastWriteWins { get; init; }
 
     /// <summary>See <see cref="RequestOptions.ReplacesOlder"/>.</summary>

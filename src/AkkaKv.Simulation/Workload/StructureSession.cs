@@ -108,9 +108,9 @@ internal sealed class StructureSession(SimWorld world, List<StructureUpdate> all
 
     private RequestOptions DrawOptions()
     {
-        int n = Math.Min(world.Shape.Replicas, world.Ring.MembersInOrder.Count);
+        int n = Math.Min(world.Ring.ReplicaCount, world.Ring.MembersInOrder.Count);
         TimeSpan timeout = TimeSpan.FromMilliseconds(_random.Of(50, 200, 500));
-        return new RequestOptions(n, _random.Between(1, n), _random.Between(1, n), Timeout: timeout);
+        return new RequestOptions(world.Shape.Resizes ? null : n, _random.Between(1, n), _random.Between(1, n), Timeout: timeout);
     }
 
     private SimNode DrawNode() => _random.Of<SimNode>([.. world.Deployed]);

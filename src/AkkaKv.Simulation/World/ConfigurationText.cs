@@ -10,6 +10,7 @@ internal static class ConfigurationText
     public static string Of(ClusterConfiguration configuration)
     {
         string next = configuration.Next is null ? "" : $" -> [{Of(configuration.Next)}]";
+        next += configuration.NextReplicaCount is { } n ? $" N {n}" : "";
         string gone = configuration.Gone.Count == 0 ? "" : $" without {string.Join(", ", configuration.Gone)}";
         string staged = configuration.Staged.Count == 0 ? "" : $" staged ({string.Join("; ", configuration.Staged.Select(Of))})";
         string back = configuration.IsTakenBack ? " taken back" : "";
@@ -27,7 +28,8 @@ internal static class ConfigurationText
         + (lease.IsGivenUp ? " given up" : "");
 
     private static string Of(StagedChange change) =>
-        $"{change.Kind} {change.Node}{(change.IsDead ? " dead" : "")}{(change.Member is null ? "" : " as " + Of(change.Member))}";
+        $"{change.Kind} {change.Node}{(change.IsDead ? " dead" : "")}{(change.Member is null ? "" : " as " + Of(change.Member))}"
+        + change.ReplicaCount;
 
     private static string Of(IReadOnlyList<RingMember> members) => string.Join(", ", members.Select(Of));
 

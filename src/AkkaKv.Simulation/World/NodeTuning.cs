@@ -20,6 +20,7 @@ internal static class NodeTuning
     public static NodeOptions Of(SimWorld world, SimNode node, int loops, ClusterConfiguration? configuration)
     {
         WorldShape shape = world.Shape;
+        int quorum = shape.Resizes ? (shape.Replicas / 2) + 1 : Math.Min(2, shape.Replicas);
         return new NodeOptions(
             node.Id,
             configuration?.Ring ?? world.Founding,
@@ -27,7 +28,7 @@ internal static class NodeTuning
             {
                 ContextSecret = SimWorld.Secret,
                 Places = [],
-                Quorum = new QuorumDefaults(shape.Replicas, Math.Min(2, shape.Replicas), Math.Min(2, shape.Replicas)),
+                Quorum = new QuorumDefaults(shape.Replicas, quorum, quorum),
                 Gateways = loops,
                 DigestAboveBytes = world.Streams.Of("digests").Of(0, 0, 0, 0, 1, 80),
             },

@@ -16,6 +16,9 @@ internal sealed record WorldShape
     /// <summary>The members change during the run.</summary>
     public bool Changes { get; init; }
 
+    /// <summary>N changes during the run, and clients use the default quorums.</summary>
+    public bool Resizes { get; init; }
+
     /// <summary>Operators believe that silent nodes are lost, and declare them dead.</summary>
     public bool DeclaresLiving { get; init; }
 
@@ -27,7 +30,7 @@ internal sealed record WorldShape
 
     public required int Partitions { get; init; }
 
-    /// <summary>The cluster's N.</summary>
+    /// <summary>The cluster's N at the start.</summary>
     public required int Replicas { get; init; }
 
     /// <summary>Messages within a node are separate events, as between the event loops of a real one.</summary>
@@ -141,6 +144,15 @@ internal sealed record WorldShape
             RepairsItself = true,
         };
     }
+
+    /// <summary>The same with operators who also change N. The members must change already.</summary>
+    public WorldShape WithResizing() => this with
+    {
+        Resizes = true,
+        Replicas = Math.Min(Replicas, Nodes),
+        Strong = true,
+        Formats = Formats == FormatScenario.Held ? FormatScenario.Newest : Formats,
+    };
 
     /// <summary>
     /// The same with operators who declare dead what lives. The longer the farewells, the longer those may ask for

@@ -76,6 +76,7 @@ internal static class GatewayMessages
             R = (uint)put.R,
             W = (uint)put.W,
             Strict = put.Strict,
+            Named = put.Named is { } named ? new V1.NamedQuorum { R = named.R, W = named.W } : null,
 
             // A deadline that passed while the message waited here is no fault of the protocol's.
             TimeLeftMillis = (uint)Math.Clamp(put.TimeLeftMillis, 0, TimeLeftMillisMax),
@@ -105,6 +106,9 @@ internal static class GatewayMessages
             Fields.EpochOf(put.Epoch))
         {
             ReplacesOlder = put.ReplacesOlder,
+            Named = put.Named is null ? null : new NamedQuorum(
+                (byte)Fields.IntOf(put.Named.R, 0, ReplicasMax, "R is at most 15"),
+                (byte)Fields.IntOf(put.Named.W, 0, ReplicasMax, "W is at most 15")),
         };
     }
 

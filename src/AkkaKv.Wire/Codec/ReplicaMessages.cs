@@ -84,6 +84,7 @@ internal static class ReplicaMessages
             Outcome = (uint)done.Outcome,
             Object = Fields.Opaque(done.Object),
             ObjectBytes = done.ObjectBytes,
+            Completeness = (uint)done.Completeness,
         };
         if (done.Digest is { } digest)
             response.Digest = digest;
@@ -95,7 +96,11 @@ internal static class ReplicaMessages
         {
             ObjectBytes = Fields.BytesOf(done.ObjectBytes),
             Digest = done.HasDigest ? done.Digest : null,
+            Completeness = CompletenessOf(done.Completeness),
         };
+
+    public static Completeness CompletenessOf(uint number) =>
+        (Completeness)Fields.IntOf(number, 0, (int)Completeness.Refilling, "a replica's completeness is 0 to 2");
 
     public static V1.ReplicaMergeRequest ToProto(ReplicaMergeRequest merge, NodeId sender) => new()
     {

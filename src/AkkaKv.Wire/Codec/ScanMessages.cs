@@ -56,8 +56,12 @@ internal static class ScanMessages
         Outcome = (uint)done.Outcome,
         Keys = { done.Keys.Select(static key => Fields.Opaque(key.Bytes)) },
         LastHash = done.LastHash,
+        Completeness = (uint)done.Completeness,
     };
 
     private static ReplicaScanResponse FromProto(V1.ReplicaScanResponse done) =>
-        new(done.Ticket, ReplicaMessages.OutcomeOf(done.Outcome), [.. done.Keys.Select(Fields.KeyOf)], done.LastHash);
+        new(done.Ticket, ReplicaMessages.OutcomeOf(done.Outcome), [.. done.Keys.Select(Fields.KeyOf)], done.LastHash)
+        {
+            Completeness = ReplicaMessages.CompletenessOf(done.Completeness),
+        };
 }

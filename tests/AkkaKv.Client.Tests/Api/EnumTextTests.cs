@@ -9,7 +9,7 @@ public sealed class EnumTextTests
     [Fact]
     public void Texts_of_earlier_releases_stay()
     {
-        EnumText.All<ChangeKind>().ShouldBe(["join", "leave", "replace", "weight", "zone", "move"]);
+        EnumText.All<ChangeKind>().ShouldBe(["join", "leave", "replace", "weight", "zone", "move", "replicas"]);
         EnumText.All<TopologyPhase>().ShouldBe(["settled", "write-both-read-old", "write-both-read-new", "write-new"]);
         EnumText.All<MemberState>().ShouldBe(["unknown", "reachable", "suspected", "disconnected"]);
         EnumText.All<RepairState>().ShouldBe(["unknown", "none", "running", "done"]);

@@ -86,6 +86,60 @@ public sealed class ProgramClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_single_embedded_node_grows_to_three_replicas()
+    {
+        ProgramNode first = await StartAsync(builder => builder.WithAkkaKvSingleNode(Path.Combine(_directory, "node-1")));
+        await AkkaKvExtension.Of(first.System).Started.WaitAsync(Patience);
+        var key = EntryKey.FromText("b", "k");
+        await UntilAsync(status => status.Formats!.Level == 2);
+        (await first.Api.PutAsync(key, new PutRequest("v"u8.ToArray()))).Error.ShouldBeNull();
+        _programs.Remove(first);
+        await first.DisposeAsync();
+
+        AkkaKvMember[] members = MembersOf(3);
+        first = await StartAsync(builder => Configure(builder, members[..1], 0, isClusteringFirst: true, seed: null));
+        await AkkaCluster.Get(first.System).JoinAsync(first.Address);
+        await AkkaKvExtension.Of(first.System).Started.WaitAsync(Patience);
+        await CommitAsync(new ClusterChange(ChangeKind.Move, "node-1", new ClusterMember("node-1", members[0].Endpoint)));
+        await UntilAsync(status => status.Next is null);
+        foreach (AkkaKvMember member in members.Skip(1))
+        {
+            await StartAsync(builder => builder
+                .WithRemoting(ProgramNode.AnyPort)
+                .WithClustering(new ClusterOptions { SeedNodes = [first.Address.ToString()] })
+                .WithAkkaKv(node => (node.NodeName, node.Endpoint, node.Join, node.DataDirectory) =
+                    (member.Name, member.Endpoint, true, Path.Combine(_directory, member.Name))));
+            var join = new ClusterChange(ChangeKind.Join, member.Name, new ClusterMember(member.Name, member.Endpoint));
+            (await first.Api.StageAsync(join)).Error.ShouldBeNull();
+        }
+
+        await CommitAsync(ClusterChange.OfReplicas(3));
+        await UntilAsync(status => status.NextN == 3);
+        await UntilAsync(status => status.N == 3);
+
+        foreach (ProgramNode node in _programs)
+        {
+            await AkkaKvExtension.Of(node.System).Started.WaitAsync(Patience);
+            EntrySnapshot read = (await node.Api.GetAsync(key)).Value;
+            (read.Found, read.Quorum!.N, read.Quorum.Needed).ShouldBe((true, 3, 2));
+        }
+
+        async Task CommitAsync(ClusterChange change)
+        {
+            (await first.Api.StageAsync(change)).Error.ShouldBeNull();
+            (await first.Api.CommitAsync((await first.Api.PlanAsync()).Value.Epoch)).Error.ShouldBeNull();
+        }
+
+        async Task UntilAsync(Func<ClusterStatus, bool> holds)
+        {
+            using var over = new CancellationTokenSource(Patience);
+            using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+            while (!holds((await first.Api.StatusAsync()).Value))
+                await ticks.WaitForNextTickAsync(over.Token);
+        }
+    }
+
+    [Fact]
     public async Task A_request_that_sharding_drops_is_answered()
     {
         ProgramNode node = (await StartNodesAsync(isClusteringFirst: true, count: 1))[0];

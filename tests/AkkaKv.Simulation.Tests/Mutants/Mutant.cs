@@ -121,6 +121,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         OfChange("takes every key for one written with a larger N", StrayChecker.NothingStrays, ActorRole.TransferSource,
             () => new LeavesWhatIsToBeCleared()),
         OfChange("continues without a member", Barrier, ActorRole.Topology, () => new TakesEveryAnswerForDone()),
+        .. ResizeMutants.All,
         OfUpgrade("ignores older members", FormatChecker.Allowed, () => new IgnoresOlderMembers()),
         OfUpgrade("activates a level before all have stored it", FormatChecker.Stored, () => new ActivatesBeforeAllHaveStored()),
         new("touches the sequence before it looks for a rollback", IdChecker.Unique,

@@ -32,11 +32,12 @@ internal sealed class MessageGenerator(ulong seed)
         },
         g => new ReplicaReadResponse(g.Random.NextUInt64(), g.Outcome(), g.Bytes(3000))
         {
+            Completeness = (Completeness)g.Random.Next(3),
             ObjectBytes = g.Random.Next(1 << 30), Digest = g.Flip() ? (ulong)g.Random.Next(2) * g.Random.NextUInt64() : null,
         },
         g => new ReplicaMergeRequest(g.Key(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { IfHeld = g.Flip() },
         g => new ReplicaMergeResponse(g.Random.NextUInt64(), g.Outcome()) { HeldNothingElse = g.Flip() },
-        g => new GatewayForwardedPutRequest(g.Key(), g.Vector(), g.Content(), g.Flip(), 1 + g.Random.Next(15), g.Random.Next(16), 1 + g.Random.Next(15), g.Flip(), g.Random.Next(60_001), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { ReplacesOlder = g.Flip() },
+        g => new GatewayForwardedPutRequest(g.Key(), g.Vector(), g.Content(), g.Flip(), 1 + g.Random.Next(15), g.Random.Next(16), 1 + g.Random.Next(15), g.Flip(), g.Random.Next(60_001), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { ReplacesOlder = g.Flip(), Named = g.Flip() ? new NamedQuorum((byte)g.Random.Next(16), (byte)g.Random.Next(16)) : null },
         g => new PutResponse(g.Flip() ? g.Error() : new WriteReceipt(
             g.Maybe(() => g.Text(40)), g.Maybe(() => new CausalContext(g.Bytes(g.Random.Next(20) == 0 ? CausalContext.TokenBytesMax : 200))), g.Random.Next(101),
             g.Maybe(g.Quorum)) { ReplacedAll = g.Flip(), Results = g.Bytes(100) }, g.Random.NextUInt64(), g.Epoch()),
@@ -55,7 +56,7 @@ internal sealed class MessageGenerator(ulong seed)
         g => new RelayRequest(g.Key().Bytes, g.Epoch(), g.Random.NextUInt64(), g.Reply()),
         g => new RelayResponse(g.Random.NextUInt64(), g.Key().Bytes, g.Epoch(), g.Flip()),
         g => new ReplicaScanRequest(g.Flip() ? "" : "carts", g.Random.NextUInt64(), g.Random.NextUInt64(), g.Reply(), g.Epoch()),
-        g => new ReplicaScanResponse(g.Random.NextUInt64(), g.Outcome(), [.. g.Versions().Select(key => key.Key)], g.Random.NextUInt64()),
+        g => new ReplicaScanResponse(g.Random.NextUInt64(), g.Outcome(), [.. g.Versions().Select(key => key.Key)], g.Random.NextUInt64()) { Completeness = (Completeness)g.Random.Next(3) },
         g => new TransferPullRequest(g.Random.Next(65_536), (long)(g.Random.NextUInt64() >> 1), 1 + g.Random.Next(TransferPullRequest.BytesMaxMost), g.Random.NextUInt64(), g.Reply()),
         g => new TransferBatch(g.Random.NextUInt64(), (TransferOutcome)g.Random.Next(3), g.Flip() ? -1 : (long)(g.Random.NextUInt64() >> 1), g.Moved(), [.. g.Versions().Select(key => key.Key)], g.Random.Next(5)),
         g => new GossipDigest(Sender, (long)(g.Random.NextUInt64() >> 1), g.Entries()),

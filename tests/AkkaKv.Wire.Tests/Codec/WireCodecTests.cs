@@ -49,6 +49,7 @@ public sealed class WireCodecTests(ITestOutputHelper output)
         typeof(MembersChanged), typeof(EpochEntered), typeof(EpochWorkRequest), typeof(EpochWorkResponse), typeof(TopologyCatchUp), typeof(PeersWanted),
         typeof(TopologyViewRequest), typeof(TopologyViewResponse), typeof(TopologyStageRequest), typeof(TopologyPlanRequest), typeof(TopologyPlanResponse), typeof(TopologyCommitRequest),
         typeof(TopologyAbortRequest), typeof(TopologyChangeResponse), typeof(RingConfirmed), typeof(RingAdoptedByAll),
+        typeof(DirectoryChecked), typeof(CompletenessChanged), typeof(RefillStatusRequest), typeof(RefillStatusResponse),
         typeof(RingSubscribe), typeof(RingTopologyAdopted), typeof(RingChanged),
         typeof(CompareStartRequest), typeof(CompareResponse), typeof(ReplicaClearBeginRequest), typeof(ReplicaClearBeginResponse), typeof(ReplicaClearEnd), typeof(ReapingAllowed),
         typeof(ClearStepRequest), typeof(ClearStepResponse), typeof(TreeDiscard), typeof(ReplicaHealResponse),

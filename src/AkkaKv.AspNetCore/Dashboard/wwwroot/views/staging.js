@@ -17,7 +17,8 @@ const kinds = {
 const draft = { kind: 'leave', node: '', name: '', endpoint: '', http: '', zone: '', weight: '1', dead: false };
 const has = part => kinds[draft.kind].parts.includes(part);
 
-export const describeChange = ({ kind, node, member, dead }) => `${node}${dead ? ' is dead and' : ''} ${kinds[kind].describe(member)}`;
+export const describeChange = ({ kind, node, member, dead, n }) =>
+  kind === 'replicas' ? `N becomes ${n}` : `${node}${dead ? ' is dead and' : ''} ${kinds[kind].describe(member)}`;
 
 export function stageCard({ changes }) {
   const names = changes.members.map(member => member.name);

@@ -1,0 +1,33 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Reasons;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Topology;
+
+/// <summary>The rules of a change of N, which passes through the phases of a change of the members. See ADR 88.</summary>
+internal static class ReplicaCountRules
+{
+    /// <summary>The N that is staged, or that a change in progress leads to; null when there is none.</summary>
+    public static int? WantedIn(ClusterConfiguration configuration) =>
+        configuration.NextReplicaCount ?? configuration.Staged.FirstOrDefault(IsOfReplicas)?.ReplicaCount;
+
+    /// <returns>Null when the configuration changes N validly, or not at all.</returns>
+    public static Reason? ProblemOf(ClusterConfiguration configuration)
+    {
+        StagedChange[] staged = [.. configuration.Staged.Where(IsOfReplicas)];
+        if (staged.Length > 1)
+            return ReplicaCountReasons.Twice();
+        if (configuration is { NextReplicaCount: not null, Next: null }
+            || (staged is [var change] && change != StagedChange.OfReplicas(change.ReplicaCount ?? 0)))
+            return ReplicaCountReasons.Malformed();
+        return WantedIn(configuration) switch
+        {
+            null => null,
+            int n and (< 1 or > RingTopology.ReplicaCountMax) => RingReasons.ReplicaCount(RingTopology.ReplicaCountMax, n),
+            int n when n == configuration.ReplicaCount => ReplicaCountReasons.Same(n),
+            _ => configuration.Formats.Active < FormatLevel.OrderedWrites ? ReplicaCountReasons.OldFormats() : null,
+        };
+    }
+
+    private static bool IsOfReplicas(StagedChange change) => change.Kind == ChangeKind.Replicas;
+}
