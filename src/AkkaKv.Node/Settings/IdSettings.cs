@@ -110,20 +110,24 @@ internal static class IdSettings
             + "it, and each node gets its own.";
 
     /// <summary>The settings of one node of a local cluster, with all id schemes. Explicit settings are not changed.</summary>
+    /// <param name="nodes">The nodes that founded it. Later ones have no counter, because it would repeat their numbers.</param>
     public static IReadOnlyList<string> LocalFlags(int index, int nodes, OptionsResult configured)
     {
         var flags = new List<string>();
         Add("Ids:TicketPrimary", "node-1");
         if (nodes > 1)
             Add("Ids:TicketStandby", "node-2");
+        if (index >= nodes && !IsSet("Ids:IncrementNodes"))
+            return flags;
         Add("Ids:IncrementNodes", nodes.ToString(CultureInfo.InvariantCulture));
         Add("Ids:IncrementIndex", index.ToString(CultureInfo.InvariantCulture));
         return flags;
 
+        bool IsSet(string name) => configured.Settings.Any(setting => setting.Name == name && setting.Origin != SettingOrigin.Default);
+
         void Add(string name, string value)
         {
-            bool isSet = configured.Settings.Any(setting => setting.Name == name && setting.Origin != SettingOrigin.Default);
-            if (!isSet)
+            if (!IsSet(name))
                 flags.Add($"--{name}={value}");
         }
     }

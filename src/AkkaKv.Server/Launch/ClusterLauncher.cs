@@ -18,6 +18,9 @@ internal sealed class ClusterLauncher(
     /// <summary>The certificates with which it asks the nodes whether they are ready; null without TLS.</summary>
     public NodeCertificates? Certificates { get; init; }
 
+    /// <summary>The N to which the cluster grows when nodes join it.</summary>
+    public int Replicas { get; init; }
+
     /// <summary>Runs until <paramref name="stop"/> is cancelled.</summary>
     /// <returns>The exit code: that of the first node that ends before the cluster is ready.</returns>
     public async Task<int> RunAsync(CancellationToken stop)
@@ -25,11 +28,12 @@ internal sealed class ClusterLauncher(
         var children = plan.Select(node => new ChildNode(node, self, lines)).ToArray();
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         lines.Log(LauncherEventId.Starting, LogLevel.Information, $"Starting {Names(plan)} with data in {dataDirectory}.");
-        foreach (var child in children)
-            child.Start();
-        var watches = children.Select(child => WatchAsync(child, ending.Token)).ToArray();
+        var watches = new List<Task>();
+        Start(joiners: false);
         try
         {
+            if (!await GrowAsync(() => Start(joiners: true), ending.Token))
+                return firstDeath.Task.IsCompleted ? await firstDeath.Task : stop.IsCancellationRequested ? ExitCodes.Ok : ExitCodes.Failed;
             var ready = WaitReadyAsync(ending.Token);
             if (await Task.WhenAny(ready, firstDeath.Task) == firstDeath.Task)
                 return await firstDeath.Task;
@@ -42,9 +46,65 @@ internal sealed class ClusterLauncher(
         finally
         {
             await ending.CancelAsync();
-            await StopAsync(children, watches);
+            await StopAsync(children, [.. watches]);
             lines.Finish();
         }
+
+        void Start(bool joiners)
+        {
+            foreach (var child in children.Where(child => child.Plan.Joins == joiners))
+            {
+                child.Start();
+                watches.Add(WatchAsync(child, ending.Token));
+            }
+        }
+    }
+
+    private async Task<bool> GrowAsync(Action startJoiners, CancellationToken ending)
+    {
+        if (!plan.Any(node => node.Joins))
+            return true;
+        lines.Log(LauncherEventId.Growing, LogLevel.Information, $"The cluster grows by {Names(plan.Where(node => node.Joins))}.");
+        using var client = ClusterHttp.NewClient(WaitingPause, Certificates);
+        var growth = new ClusterGrowth(client, plan, Replicas, startJoiners);
+        long movedAt = clock.GetTimestamp();
+        long reportedAt = movedAt;
+        while (await growth.ContinueAsync(CancellationToken.None) is { } waiting)
+        {
+            movedAt = growth.IsMoving ? clock.GetTimestamp() : movedAt;
+            if (clock.GetElapsedTime(movedAt) >= ReadyTimeout)
+            {
+                lines.Log(LauncherEventId.NotReady, LogLevel.Error, $"The cluster cannot grow. {waiting}");
+                return false;
+            }
+
+            if (clock.GetElapsedTime(reportedAt) >= WaitingPause)
+            {
+                lines.Log(LauncherEventId.Waiting, LogLevel.Information, waiting);
+                reportedAt = clock.GetTimestamp();
+            }
+
+            if (firstDeath.Task.IsCompleted || !await PauseAsync(ReadyPoll, ending))
+                return false;
+        }
+
+        return true;
+    }
+
+    // Nodes whose directories are not of the first node's cluster would serve without its keys.
+    private async Task<bool> IsOneClusterAsync(HttpClient client)
+    {
+        var status = await new JoinClient(client).ChangesOfAsync(plan[0].Url, CancellationToken.None);
+        string strangers = Names(plan.Where(node => status?.Members.Concat(status.Next ?? []).All(one => one.Name != node.Name) == true));
+        if (strangers.Length > 0)
+        {
+            lines.Log(
+                LauncherEventId.NotReady,
+                LogLevel.Error,
+                $"{strangers}: not in the cluster of {plan[0].Name}. Move their directories away and start again, so that they join it.");
+        }
+
+        return strangers.Length == 0;
     }
 
     private async Task WatchAsync(ChildNode child, CancellationToken ending)
@@ -82,7 +142,7 @@ internal sealed class ClusterLauncher(
             }
 
             if (waiting.Count == 0)
-                return true;
+                return await IsOneClusterAsync(client);
             if (clock.GetElapsedTime(startedAt) >= ReadyTimeout)
                 return NotReady(waiting);
             if (clock.GetElapsedTime(reportedAt) >= WaitingPause)

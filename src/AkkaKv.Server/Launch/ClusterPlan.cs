@@ -23,6 +23,9 @@ internal sealed record PlannedNode(string Name, int HttpPort, int PeerPort, stri
     /// <summary>The port for memcached clients on loopback; null for none.</summary>
     public int? MemcachedPort { get; init; }
 
+    /// <summary>The cluster exists, and the node is no member yet.</summary>
+    public bool Joins { get; init; }
+
     public static string UrlOf(int port, TlsSettings? tls) => $"{(tls is null ? "http" : "https")}://127.0.0.1:{port}";
 }
 
@@ -33,7 +36,8 @@ internal sealed record PlannedNode(string Name, int HttpPort, int PeerPort, stri
 internal static class ClusterPlan
 {
     /// <summary>Plans the nodes.</summary>
-    public static IReadOnlyList<PlannedNode> Of(CommandLine line, OptionsResult configured, string? configFile)
+    public static IReadOnlyList<PlannedNode> Of(
+        CommandLine line, OptionsResult configured, string? configFile, ExistingCluster? existing = null)
     {
         TlsSettings? tls = configured.Options!.Tls;
         string[] certs = tls is null ? [] : [$"--certs={tls.Directory}"];
@@ -48,18 +52,22 @@ internal static class ClusterPlan
             string[] config = configFile is null ? [] : [$"--config={configFile}"];
             int? redisPort = line.RedisPort == 0 ? null : line.RedisPort + index;
             int? memcachedPort = line.MemcachedPort == 0 ? null : line.MemcachedPort + index;
+            bool joins = existing?.Joiners.Contains(name) == true;
+            string[] cluster = joins ? [members[index], $"--join={PlannedNode.UrlOf(line.HttpPort, tls)}"] : members;
             return new PlannedNode(
                 name,
                 line.HttpPort + index,
                 line.PeerPort + index,
                 data,
                 [
-                    $"--node={name}", $"--data={data}", .. members, .. config, .. certs, .. quorum, .. loops, .. memory,
+                    $"--node={name}", $"--data={data}", .. cluster, .. config, .. certs, .. quorum, .. loops, .. memory,
                     .. ListenFlag("Node:RedisListen", redisPort), .. ListenFlag("Node:MemcachedListen", memcachedPort),
-                    .. IdSettings.LocalFlags(index, line.Nodes, configured), .. SharedFlags(line, configured.Options.Akka, index),
+                    .. IdSettings.LocalFlags(index, existing?.Founders ?? line.Nodes, configured),
+                    .. SharedFlags(line, configured.Options.Akka, index),
                 ])
             {
                 Tls = tls,
+                Joins = joins,
                 RedisPort = redisPort,
                 MemcachedPort = memcachedPort,
             };

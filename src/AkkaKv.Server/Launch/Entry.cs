@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Runtime.InteropServices;
 using AkkaKv.Arguments;
+using AkkaKv.Node.Hosting;
 using AkkaKv.Node.Settings;
 using AkkaKv.Security.Certificates;
 
@@ -65,6 +66,16 @@ internal static class Entry
             return ExitCodes.PortInUse;
         }
 
+        try
+        {
+            plan = ClusterPlan.Of(line, configured, configFile, ExistingCluster.In(configured.Options!, plan));
+        }
+        catch (Exception unusable) when (unusable is NodeRefusedException or IOException or UnauthorizedAccessException)
+        {
+            await errors.WriteLineAsync(unusable.Message);
+            return ExitCodes.DataDirectoryUnusable;
+        }
+
         SocketThreads.ShareAmong(line.Nodes);
         using var stop = new CancellationTokenSource();
         using var interrupt = OnSignal(PosixSignal.SIGINT, stop);
@@ -73,6 +84,7 @@ internal static class Entry
         var launcher = new ClusterLauncher(plan, SelfCommand.Current(), line.Restart, dataDirectory, output, TimeProvider.System)
         {
             Certificates = certificates[0],
+            Replicas = Math.Min(configured.Options.Cluster.N, line.Nodes),
         };
         return await launcher.RunAsync(stop.Token);
     }

@@ -38,7 +38,11 @@ internal sealed class JoinClient(HttpClient http) : IClusterContact
 
     /// <inheritdoc/>
     public async Task<string?> ClusterIdOfAsync(Uri node, CancellationToken cancellation) =>
-        (await GetAsync(new Uri(node, "/cluster/changes"), PlainJson.Bodies.ChangesBody, cancellation))?.ClusterId;
+        (await ChangesOfAsync(node, cancellation))?.ClusterId;
+
+    /// <returns>Null when the node does not respond, or refuses.</returns>
+    public Task<ChangesBody?> ChangesOfAsync(Uri node, CancellationToken cancellation) =>
+        GetAsync(new Uri(node, "/cluster/changes"), PlainJson.Bodies.ChangesBody, cancellation);
 
     /// <inheritdoc/>
     public Task<RingInfo?> RingOfAsync(Uri node, CancellationToken cancellation) =>
@@ -61,7 +65,7 @@ internal sealed class JoinClient(HttpClient http) : IClusterContact
         }
     }
 
-    private static bool IsOfTheNetwork(Exception failure, CancellationToken cancellation) =>
+    public static bool IsOfTheNetwork(Exception failure, CancellationToken cancellation) =>
         failure is HttpRequestException or IOException or SocketException
         || (failure is OperationCanceledException && !cancellation.IsCancellationRequested);
 

@@ -23,4 +23,7 @@ internal enum LauncherEventId
 
     /// <summary>Lines were dropped, because nothing read the output of the launcher or of a node.</summary>
     LinesDropped = 2007,
+
+    /// <summary>New nodes join the cluster of an existing directory.</summary>
+    Growing = 2008,
 }

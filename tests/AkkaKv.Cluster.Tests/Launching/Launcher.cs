@@ -12,12 +12,14 @@ internal sealed partial class Launcher : IAsyncDisposable
     private const int PortInUse = 3;
 
     private readonly HttpClient _http = KvHttp.NewClient();
+    private readonly string[] _command;
 
-    private Launcher(TempDirectory work, int httpPort, ChildProcess process)
+    private Launcher(TempDirectory work, int httpPort, string[] command, IReadOnlyList<string> flags)
     {
+        _command = command;
         Work = work;
         HttpPort = httpPort;
-        Process = process;
+        Process = ChildProcess.Start([.. command, .. flags], work.Path);
         Http = [.. Enumerable.Range(httpPort, 3).Select(port => new KvHttp(_http, new Uri($"http://127.0.0.1:{port}")))];
     }
 
@@ -25,7 +27,7 @@ internal sealed partial class Launcher : IAsyncDisposable
 
     public int HttpPort { get; }
 
-    public ChildProcess Process { get; }
+    public ChildProcess Process { get; private set; }
 
     /// <summary>The nodes, in order.</summary>
     public IReadOnlyList<KvHttp> Http { get; }
@@ -53,6 +55,16 @@ internal sealed partial class Launcher : IAsyncDisposable
     public IReadOnlyList<string> Commands(string program) =>
         [.. Process.Text.Split('\n').Where(line => line.StartsWith("  " + program, StringComparison.Ordinal)).Select(line => line.Trim())];
 
+    /// <summary>Stops the cluster, and starts its directory with other flags.</summary>
+    public async Task RestartAsync(IReadOnlyList<string> flags, string until = "Stop with Ctrl-C.")
+    {
+        Process.Signal(Signals.Terminate);
+        (await Process.WaitForExitAsync()).ShouldBe(0);
+        await Process.DisposeAsync();
+        Process = ChildProcess.Start([.. _command, .. flags], Work.Path);
+        await Process.WaitForTextAsync(until);
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (int node in NodeIds.Where(Signals.IsRunning))
@@ -69,13 +81,15 @@ internal sealed partial class Launcher : IAsyncDisposable
             var work = new TempDirectory();
             int httpPort = FreePorts.TakeRow(3);
             int peerPort = FreePorts.TakeRow(3);
-            var process = ChildProcess.Start(
+            var launcher = new Launcher(
+                work,
+                httpPort,
                 [
                     Programs.Dotnet, Programs.Server, "--http-port", $"{httpPort}", "--peer-port", $"{peerPort}",
-                    "--data", work.Of("data of a person"), .. flags,
+                    "--data", work.Of("data of a person"),
                 ],
-                work.Path);
-            var launcher = new Launcher(work, httpPort, process);
+                flags);
+            ChildProcess process = launcher.Process;
             await Wait.UntilAsync(
                 "the launcher is ready or ends", () => process.HasExited || process.Text.Contains("Stop with", StringComparison.Ordinal));
             if (!process.HasExited || await process.WaitForExitAsync() != PortInUse)
