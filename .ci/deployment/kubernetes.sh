@@ -4,11 +4,13 @@ kube() { kubectl --server https://127.0.0.1:6443 --insecure-skip-tls-verify --to
 export KUBECONFIG=/dev/null
 
 start_api_server() {
+  rm -rf kube
   mkdir kube
   echo 'check,check,1,system:masters' >kube/tokens
   openssl ecparam -genkey -name prime256v1 -noout -out kube/key
   etcd --data-dir kube/etcd --unsafe-no-fsync >etcd.out 2>&1 &
-  kube-apiserver --etcd-servers http://127.0.0.1:2379 --advertise-address 10.1.0.1 --service-cluster-ip-range 10.2.0.0/24 \
+  kube-apiserver --etcd-servers http://127.0.0.1:2379 --service-cluster-ip-range 10.2.0.0/24 \
+    --bind-address 127.0.0.1 --advertise-address 127.0.0.1 --endpoint-reconciler-type none \
     --cert-dir kube --token-auth-file kube/tokens --authorization-mode RBAC --service-account-issuer https://check \
     --service-account-key-file kube/key --service-account-signing-key-file kube/key >api.out 2>&1 &
   trap 'kill -KILL $(jobs -p)' EXIT

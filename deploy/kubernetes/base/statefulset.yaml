@@ -7,6 +7,11 @@ spec:
   serviceName: akkakv-nodes
   # A node is ready only with a quorum, so the first pod cannot be ready before the second one starts.
   podManagementPolicy: Parallel
+  # With Parallel, the controller's own rollout deletes a pod while another is unready, and ignores the disruption budget.
+  # Run deploy/kubernetes/rollout instead. The null removes the default from an existing StatefulSet.
+  updateStrategy:
+    type: OnDelete
+    rollingUpdate: null
   # A restarted node receives its hints before the next one stops.
   minReadySeconds: 30
   selector:
