@@ -63,7 +63,7 @@ public sealed class ReapActor(ReapOptions options, bool isSettled) : Actor
             case RoundTimeout timeout: OnRoundTimeout(context, timeout.Round); break;
             case ReapForget forget: OnForget(context, forget.Key); break;
             case ReplicaForgetResponse done: OnForgotten(context, done); break;
-            case ReapStatusRequest request: context.Send(request.ReplyTo, _last ?? Nothing(context)); break;
+            case ReapStatusRequest request: context.Send(request.ReplyTo, Status(context)); break;
             default: throw new InvariantException($"a reaper does not handle {message.GetType().Name}");
         }
     }
@@ -100,7 +100,7 @@ public sealed class ReapActor(ReapOptions options, bool isSettled) : Actor
         if (!IsSettled)
         {
             _agreed.Clear();
-            _last = new ReapStatusResponse(PartitionOf(context), 0, [new ReapWait(ReapReasons.Changing, 0)]);
+            _last = null;
             SweepLater(context);
             return;
         }
@@ -325,7 +325,13 @@ public sealed class ReapActor(ReapOptions options, bool isSettled) : Actor
             context.Count(Counter.TombstonesReaped);
     }
 
-    private static ReapStatusResponse Nothing(IActorContext context) => new(PartitionOf(context), 0, []);
+    // The last sweep may be an hour old, so it does not say whether the members are being changed.
+    private ReapStatusResponse Status(IActorContext context) => new(
+        PartitionOf(context),
+        _last?.Dead ?? 0,
+        _ring is null || IsSettled
+            ? [.. _last?.Waiting.Where(static wait => wait.Reason != ReapReasons.Changing) ?? []]
+            : [new ReapWait(ReapReasons.Changing, _last?.Dead ?? 0)]);
 
     private static string ReasonOf(ReapVerdict verdict) => verdict switch
     {

@@ -137,8 +137,20 @@ public sealed class ReapActorTests
         Holders().ShouldBe(Owners, ignoreOrder: true);
         Why().ShouldBe(["the members are being changed"]);
         TellAll(new ReapingAllowed(true));
+        Why().ShouldBeEmpty();
         _world.Advance(TimeSpan.FromSeconds(40));
         Holders().ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void A_sweep_that_is_due_before_the_first_ring_is_not_reported_as_a_change_of_the_members()
+    {
+        _world.Loses = (_, to, message) => to.Role == ActorRole.Reaper && message is RingChanged;
+        _world.Restart(Owners[0]);
+        _world.Advance(TimeSpan.FromSeconds(2));
+        _world.Loses = (_, _, _) => false;
+        TellAll(new RingChanged(_world.Ring));
+        Why().ShouldBeEmpty();
     }
 
     [Fact]
