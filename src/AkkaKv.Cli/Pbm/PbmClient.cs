@@ -1,8 +1,10 @@
+using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text.Json;
 using AkkaKv.Api.Pbm;
+using AkkaKv.Api.Sockets;
 using AkkaKv.Cli.Bench;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client.Options;
@@ -28,13 +30,14 @@ internal sealed class PbmClient(Uri url, Func<(ClientSecurityOptions All, Client
     {
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         silence.CancelAfter(SilenceMax);
-        using var tcp = new TcpClient { NoDelay = true };
         bool isSent = false;
         try
         {
-            await tcp.ConnectAsync(url.IdnHost, url.Port, silence.Token);
-            await using var secure = new SslStream(tcp.GetStream());
-            (PbmLines lines, Credentials? login) = await OpenAsync(tcp.GetStream(), secure, silence.Token);
+            var host = new DnsEndPoint(url.IdnHost, url.Port);
+            using Socket socket = await new SocketDialler(TimeProvider.System).ConnectAsync(host, silence.Token);
+            await using var plain = new NetworkStream(socket);
+            await using var secure = new SslStream(plain);
+            (PbmLines lines, Credentials? login) = await OpenAsync(plain, secure, silence.Token);
             isSent = true;
             await lines.WriteAsync(request with { User = login?.User, Secret = login?.Secret }, silence.Token);
             PbmResponse response;

@@ -5,6 +5,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote.Transport;
+using AkkaKv.Api.Sockets;
 using AkkaKv.Node.Connections;
 using AkkaKv.Node.Settings;
 
@@ -161,9 +162,9 @@ internal sealed class TlsTransport : Transport
     {
         try
         {
-            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-            using (CancellationTokenSource deadline = Deadline())
-                await socket.ConnectAsync(remote.Host!.Trim('[', ']'), remote.Port!.Value, deadline.Token);
+            using CancellationTokenSource deadline = Deadline();
+            var target = new DnsEndPoint(remote.Host!.Trim('[', ']'), remote.Port!.Value);
+            using Socket socket = await new SocketDialler(TimeProvider.System).ConnectAsync(target, deadline.Token);
             await ServeAsync(new SocketConnection(socket), Dialled, remote, opened.SetResult);
         }
         catch (Exception cause) when (!opened.Task.IsCompleted)

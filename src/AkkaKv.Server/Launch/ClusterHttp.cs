@@ -19,20 +19,21 @@ internal static class ClusterHttp
     /// <param name="certificates">With them, each connection uses TLS, and both ends present a node certificate.</param>
     public static HttpClient NewClient(TimeSpan timeout, NodeCertificates? certificates = null)
     {
-        var handler = new SocketsHttpHandler { UseProxy = false };
-        if (certificates is not null)
+        var handler = new SocketsHttpHandler
         {
-            handler.ConnectTimeout = timeout;
-            handler.ConnectCallback = (context, cancellation) => ConnectAsync(context.DnsEndPoint, certificates, cancellation);
-        }
-
+            UseProxy = false,
+            ConnectTimeout = timeout,
+            ConnectCallback = (context, cancellation) => ConnectAsync(context.DnsEndPoint, certificates, cancellation),
+        };
         return new HttpClient(handler) { Timeout = timeout };
     }
 
     // The handler's own handshake would name the URL's host, for which a node may present its public certificate.
-    private static async ValueTask<Stream> ConnectAsync(DnsEndPoint node, NodeCertificates certificates, CancellationToken cancellation)
+    private static async ValueTask<Stream> ConnectAsync(DnsEndPoint node, NodeCertificates? certificates, CancellationToken cancellation)
     {
         Socket socket = await new SocketDialler(TimeProvider.System).ConnectAsync(node, cancellation);
+        if (certificates is null)
+            return new NetworkStream(socket, ownsSocket: true);
         SslStream? stream = null;
         string? refusal = null;
         try
