@@ -98,6 +98,9 @@ public sealed record ClusterStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? NextN { get; init; }
 
+    /// <summary>Which votes are missing while the members can decide nothing; otherwise null.</summary>
+    public string? NoMajority { get; init; }
+
     /// <summary>The leased worker numbers, ordered by number.</summary>
     public IReadOnlyList<WorkerInfo> Workers { get; init; } = [];
 

@@ -60,6 +60,7 @@ internal sealed record ChangesBody(
     IReadOnlyList<string> Gone,
     IReadOnlyList<ClusterChange> Staged,
     IReadOnlyList<MemberProgress> Progress,
+    string? NoMajority,
     IReadOnlyList<WorkerInfo> Workers,
     FormatStatus? Formats,
     string Waiting)
@@ -78,6 +79,7 @@ internal sealed record ChangesBody(
         info.Gone,
         info.Staged,
         info.Progress,
+        info.NoMajority,
         info.Workers,
         info.Formats,
         info.Waiting)

@@ -12,10 +12,11 @@ internal static class OrderReader
     private const int BytesMax = 16 << 10;
 
     /// <summary>Reads the body; an empty one is a request without any properties.</summary>
-    public static async Task<(T? Order, ProblemDocument? Problem)> ReadAsync<T>(HttpContext context, JsonTypeInfo<T> type)
+    public static async Task<(T? Order, ProblemDocument? Problem)> ReadAsync<T>(
+        HttpContext context, JsonTypeInfo<T> type, int bytesMax = BytesMax)
         where T : class
     {
-        var bytes = new byte[BytesMax + 1];
+        var bytes = new byte[bytesMax + 1];
         int count;
         try
         {
@@ -26,8 +27,8 @@ internal static class OrderReader
             return (null, RequestBodies.ProblemOf(unreadable, context));
         }
 
-        if (count > BytesMax)
-            return (null, Problems.OrderMalformed($"it has more than {BytesMax} bytes"));
+        if (count > bytesMax)
+            return (null, Problems.OrderMalformed($"it has more than {bytesMax} bytes"));
         try
         {
             return JsonSerializer.Deserialize(count == 0 ? "{}"u8 : bytes.AsSpan(0, count), type) is { } order

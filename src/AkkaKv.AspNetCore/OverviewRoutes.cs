@@ -14,6 +14,9 @@ internal sealed class OverviewRoutes(RouteServices shared)
     /// <summary>Concurrent requests of each kind: streams, operators' requests, and looks at replicas.</summary>
     public const int RequestsMax = 16;
 
+    // The largest configuration in Base64.
+    private const int RefoundBytesMax = 700 << 10;
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     private KvResult<IClusterObserver> Observer => (shared.Node.Value as IObservedNode)?.Observer
@@ -26,12 +29,17 @@ internal sealed class OverviewRoutes(RouteServices shared)
         (RouteGate streams, RouteGate operators) = (GateOf("open dashboards", true), GateOf("requests for other members", false));
         routes.MapPlain("/cluster/overview", [HttpMethods.Get], RoutePermissions.Operator, context => WatchRoutes.IsStream(context.Request)
             ? streams.AnswerAsync(context, StreamAsync, ProblemWriter.WriteAsync)
-            : operators.AnswerAsync(context, OnceAsync, ProblemWriter.WriteAsync));
+            : operators.AnswerAsync(context, OnceAsync, ProblemWriter.WriteAsync)).WithMetadata(this);
         GateOf("requests for replicas", isForClients: true)
             .Guard(routes.MapGet("/cluster/replicas/{bucket}", ReplicasAsync).WithMetadata(RoutePermissions.ByHandler));
         MapAction(HttpMethods.Post, "repair", RoutePermissions.Operator, MemberAction.Repair);
         MapAction(HttpMethods.Post, "drain", RoutePermissions.Members, MemberAction.Drain);
         MapAction(HttpMethods.Delete, "drain", RoutePermissions.Members, MemberAction.EndDrain);
+        routes.MapPlain(
+            "/cluster/refound",
+            [HttpMethods.Get, HttpMethods.Post],
+            RoutePermissions.Members,
+            context => operators.AnswerAsync(context, RefoundAsync, ProblemWriter.WriteAsync));
         routes.MapPlain("/security/session", [HttpMethods.Get], RoutePermissions.Public, SessionAsync);
         DashboardFiles.Map(routes, shared.CountShed);
 
@@ -41,6 +49,10 @@ internal sealed class OverviewRoutes(RouteServices shared)
             needed,
             context => operators.AnswerAsync(context, admitted => ActAsync(admitted, action), ProblemWriter.WriteAsync));
     }
+
+    /// <summary>The dashboard sends a header that an EventSource cannot send. It shows an error, and reconnects by itself.</summary>
+    public static bool MayBeEventSource(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<OverviewRoutes>() is not null
+        && WatchRoutes.IsStream(context.Request) && context.Request.Headers.XRequestedWith.Count == 0;
 
     private static Task ReplyAsync<T>(HttpContext context, KvResult<T> result, JsonTypeInfo<T> type)
         where T : class
@@ -128,6 +140,25 @@ internal sealed class OverviewRoutes(RouteServices shared)
         Caller.Of(context).Audit(context, member);
         var receipt = Observer.TryGetValue(out var observer, out var error) ? await observer.ActAsync(member, action) : error;
         await ReplyAsync(context, receipt, OverviewJson.Default.ActionReceipt);
+    }
+
+    private async Task RefoundAsync(HttpContext context)
+    {
+        (RefoundOrder? order, ProblemDocument? problem) = HttpMethods.IsPost(context.Request.Method)
+            ? await OrderReader.ReadAsync(context, OverviewJson.Default.RefoundOrder, RefoundBytesMax)
+            : default;
+        if (problem is not null)
+        {
+            await ProblemWriter.WriteAsync(context, problem);
+            return;
+        }
+
+        if (order is not null)
+            Caller.Of(context).Audit(context, "found the cluster again");
+        KvResult<RefoundState> state = !Observer.TryGetValue(out var observer, out var error) ? error
+            : order is null ? await observer.Refounder.StateAsync(context.RequestAborted)
+            : await observer.Refounder.AdoptAsync(order, context.RequestAborted);
+        await ReplyAsync(context, state, OverviewJson.Default.RefoundState);
     }
 
     private async Task SessionAsync(HttpContext context)

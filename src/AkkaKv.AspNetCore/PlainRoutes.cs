@@ -4,7 +4,7 @@ namespace AkkaKv.AspNetCore;
 internal static class PlainRoutes
 {
     /// <summary>Maps a route that refuses all query parameters instead of ignoring them.</summary>
-    public static void MapPlain(
+    public static IEndpointConventionBuilder MapPlain(
         this IEndpointRouteBuilder routes, string path, IEnumerable<string> methods, RoutePermissions needed, RequestDelegate answer) =>
         routes.MapMethods(path, methods, context => context.Request.Query.Keys.FirstOrDefault() is { } name
             ? ProblemWriter.WriteAsync(context, Problems.NoQuery(name))

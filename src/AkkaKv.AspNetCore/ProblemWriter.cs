@@ -21,7 +21,7 @@ internal static class ProblemWriter
         // For the metrics.
         context.Features.Set(problem);
         var response = context.Response;
-        if (problem.Status is 429 or 503 && WatchRoutes.IsWatchStream(context))
+        if (problem.Status is 429 or 503 && (WatchRoutes.IsWatchStream(context) || OverviewRoutes.MayBeEventSource(context)))
             return WatchRoutes.PostponeAsync(response, problem);
         if (problem.Retryable && problem.Status is 429 or 503)
             response.Headers.RetryAfter = "1";

@@ -295,6 +295,9 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
     internal ValueTask<KvResult<ActionReceipt>> DrainAsync(string member, bool isDrained, CancellationToken cancellationToken) =>
         new OverviewCalls(_sender).DrainAsync(member, isDrained, cancellationToken);
 
+    internal Task<KvResult<RefoundState>> RefoundAsync(Uri node, RefoundOrder? order, CancellationToken cancellationToken) =>
+        new OverviewCalls(_sender).RefoundAsync(node, order, cancellationToken);
+
     /// <summary>The version on a node's welcome page; null if it does not respond, or if a program has its own page there.</summary>
     internal async Task<string?> VersionOfAsync(Uri endpoint, CancellationToken cancellationToken)
     {

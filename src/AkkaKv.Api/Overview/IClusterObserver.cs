@@ -10,6 +10,8 @@ internal interface IObservedNode
 /// <summary>The requests of the dashboard that one node passes on to the others. The caller checks the permissions.</summary>
 internal interface IClusterObserver
 {
+    IRefounder Refounder { get; }
+
     /// <summary>Also makes the members measure their requests for some seconds. See <see cref="ClusterOverview.VisibleTo"/>.</summary>
     Task<KvResult<ClusterOverview>> OverviewAsync(CancellationToken cancellationToken);
 

@@ -12,6 +12,8 @@ namespace AkkaKv.Api.Overview;
     Converters = [typeof(SignedDurationJson)])]
 [JsonSerializable(typeof(ClusterOverview))]
 [JsonSerializable(typeof(KeyReplicas))]
+[JsonSerializable(typeof(RefoundOrder))]
+[JsonSerializable(typeof(RefoundState))]
 [JsonSerializable(typeof(MemberRequest))]
 [JsonSerializable(typeof(MemberResponse))]
 internal sealed partial class OverviewJson : JsonSerializerContext;

@@ -46,6 +46,9 @@ internal static class OperatorOperations
         Change("DELETE /cluster/changes", "unstageChange", "Remove a staged change").Takes(Bodies.ChangeOrder, """{"node":"n4"}""");
         Change("POST /cluster/commit", "commit", "Start the changes of a plan").Takes(Bodies.CommitOrder, """{"epoch":7}""");
         Change("POST /cluster/abort", "abort", "Remove or revert the changes").Takes(Bodies.AbortOrder, "{}");
+        api.Add("GET /cluster/refound", "planRefounding", "Plan to found the cluster again").Returns(OverviewJson.Default.RefoundState);
+        api.Add("POST /cluster/refound", "refound", "Give such a plan to this survivor").Fails(409)
+            .Takes(OverviewJson.Default.RefoundOrder, """{"configuration":"BA=="}""").Returns(OverviewJson.Default.RefoundState);
         api.Add("POST /cluster/join", "join", "Request to join").Note("A new node sends this request itself.").Fails(409)
             .Takes(Bodies.JoinOrder, """{"cluster":"shop","member":{"name":"n4","endpoint":"10.0.0.4:7101"}}""").Returns(Bodies.JoinBody);
 

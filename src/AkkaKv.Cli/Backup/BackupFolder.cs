@@ -37,7 +37,7 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest)
         if (IsBackup(path))
             return Read(path);
         IReadOnlyList<BackupFolder> backups = Directory.Exists(path) ? In(path) : [];
-        return backups.DistinctBy(static backup => backup.Manifest.ClusterId).Count() switch
+        return backups.DistinctBy(static backup => ClusterLineage.Of(backup.Manifest.ClusterId)).Count() switch
         {
             0 => throw new UsageException($"{path} holds no complete backup. Give a backup, or the directory of the backups"),
             1 => backups[^1],

@@ -57,6 +57,7 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
         command.Subcommands.Add(Sub("commit", "Starts the staged changes.", CommitAsync, _wait, _epoch));
         command.Subcommands.Add(
             Sub("abort", "Removes the staged changes, or reverts a change before its last phase.", AbortAsync, _gone));
+        command.Subcommands.Add(new RefoundCommand(terminal, connection).Build());
         command.Subcommands.Add(new UpgradeCheckCommand(terminal, connection).Build());
         return command;
     }

@@ -26,11 +26,13 @@ internal sealed class StatusCommand(Terminal terminal, ConnectionFlags connectio
         var report = (await client.Diagnostics.ReportAsync(cancellation)).Value;
         var answers = await MemberInquiry.AllAsync(client, report.Members, cancellation);
         string answerer = report.Members.FirstOrDefault(member => member.Self)?.Name ?? "the answering node";
-        StatusRow[] rows = StatusReport.RowsOf(answers, answerer, terminal.Time.GetUtcNow());
+        var cluster = await client.Admin.StatusAsync(cancellation);
+        ListedProblem[] problems = ProblemList.Of(cluster.ValueOrDefault, answers, answerer, terminal.Time.GetUtcNow());
+        StatusRow[] rows = StatusReport.RowsOf(answers, problems);
         if (connection.IsJson(parse))
             JsonText.Print(terminal, rows.Select(Json));
         else
-            ReportPrinter.Print(terminal, StatusReport.Of(rows, report.IsComplete, answerer, Last(rows)), OptionalColumns);
+            ReportPrinter.Print(terminal, StatusReport.Of(rows, problems, report.IsComplete, answerer, Last(rows)), OptionalColumns);
         return ExitCode.Ok;
     }
 

@@ -11,11 +11,12 @@ internal static class UpgradeBlockers
 
     public static string[] Of(ClusterStatus cluster, IReadOnlyList<NodeAnswer> answers, DateTimeOffset now) =>
     [
+        .. ProblemList.Of(cluster, answers, answerer: "", now).Where(problem => problem.BlocksRestart).Select(problem => problem.Line),
         .. OfCluster(cluster),
         .. cluster.Everyone().Where(member => answers.All(answer => answer.Member.Name != member.Name))
             .Select(member => $"{member.Name}: it is missing from the list of members. Run the command again."),
         .. SilentNodes.Of(answers).Select(silent => $"{silent.Node}: its state is unknown: {silent.Reason}"),
-        .. answers.SelectMany(answer => OfHealth(answer, now).Concat(OfReport(answer)).Select(text => $"{answer.Member.Name}: {text}")),
+        .. answers.SelectMany(answer => OfHealth(answer).Concat(OfReport(answer)).Select(text => $"{answer.Member.Name}: {text}")),
     ];
 
     private static IEnumerable<string> OfCluster(ClusterStatus cluster)
@@ -26,7 +27,7 @@ internal static class UpgradeBlockers
             yield return $"Keys have fewer than {ReplicasMin} replicas, so a stopped node leaves no majority. Plan for an outage.";
     }
 
-    private static IEnumerable<string> OfHealth(NodeAnswer answer, DateTimeOffset now)
+    private static IEnumerable<string> OfHealth(NodeAnswer answer)
     {
         if (answer.Health is not { } health)
             yield break;
@@ -34,11 +35,6 @@ internal static class UpgradeBlockers
             yield return $"it is not ready. {string.Join(' ', health.Reasons)}";
         if (health.Store.GetValueOrDefault("kind") == "memory")
             yield return "its store is in memory, so a restart empties it. Run 'akkakv repair' after each restart.";
-
-        // Only its warnings about itself: a skew or a late comparison does not endanger a restart.
-        NodeAnswer own = answer with { Member = answer.Member with { Health = null }, Report = null };
-        foreach (string warning in StatusWarnings.Of(own, health.Node, now))
-            yield return warning;
     }
 
     private static IEnumerable<string> OfReport(NodeAnswer answer)

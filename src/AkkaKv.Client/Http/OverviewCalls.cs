@@ -22,6 +22,23 @@ internal sealed class OverviewCalls(RequestSender sender)
         OverviewJson.Default.ActionReceipt,
         cancellationToken);
 
+    /// <summary>Goes to this node only, once.</summary>
+    public async Task<KvResult<RefoundState>> RefoundAsync(Uri node, RefoundOrder? order, CancellationToken cancellation)
+    {
+        CallShape shape = order is null
+            ? new(HttpMethod.Get, "/cluster/refound", IsRead: true, [HttpStatusCode.OK], AttemptTimeout)
+            : new(HttpMethod.Post, "/cluster/refound", IsRead: false, [HttpStatusCode.OK], AttemptTimeout)
+            {
+                Body = JsonSerializer.SerializeToUtf8Bytes(order, OverviewJson.Default.RefoundOrder),
+                ContentType = "application/json",
+            };
+        return AnswerReader.Read(
+            await sender.OnceAsync(node, shape, sender.NewDeadline(), cancellation).ConfigureAwait(false),
+            received => JsonSerializer.Deserialize(received.Body.Span, OverviewJson.Default.RefoundState) is { Members: not null } state
+                ? state
+                : throw new JsonException("it has no members"));
+    }
+
     private async ValueTask<KvResult<T>> SendAsync<T>(HttpMethod method, string path, JsonTypeInfo<T> type, CancellationToken cancellation)
         where T : class
     {

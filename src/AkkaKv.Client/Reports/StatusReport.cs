@@ -6,7 +6,7 @@ namespace AkkaKv.Client.Reports;
 /// <summary>A member in a status.</summary>
 /// <param name="Answer">Its report about itself, and the answering node's view of it.</param>
 /// <param name="Hints">Keys that all responding nodes keep for it.</param>
-/// <param name="Warnings">Problems that need an operator.</param>
+/// <param name="Warnings">Its problems. The answering node also has those of the cluster.</param>
 internal sealed record StatusRow(NodeAnswer Answer, long Hints, IReadOnlyList<string> Warnings);
 
 /// <summary>One node's view of the members, each member's report about itself, and the problems that need an operator.</summary>
@@ -22,22 +22,22 @@ internal static class StatusReport
     ];
 
     /// <param name="answers">One for each member.</param>
-    /// <param name="answerer">The node that reported the state of the others.</param>
-    /// <param name="now">The time by this machine's clock.</param>
-    public static StatusRow[] RowsOf(IReadOnlyList<NodeAnswer> answers, string answerer, DateTimeOffset now)
-    {
-        var links = new BrokenLinks(answers.Select(answer => (answer.Member.Name, answer.Report)));
-        return [.. answers.Select(answer => new StatusRow(
+    /// <param name="problems">Those of the members and of the cluster.</param>
+    public static StatusRow[] RowsOf(IReadOnlyList<NodeAnswer> answers, IReadOnlyList<ListedProblem> problems) =>
+    [
+        .. answers.Select(answer => new StatusRow(
             answer,
             HintsFor(answer.Member.Name, answers),
-            [.. links.WarningsOf(answer.Member.Name), .. StatusWarnings.Of(answer, answerer, now)]))];
-    }
+            [.. problems.Where(one => one.Node is null ? answer.Member.Self : one.Node == answer.Member.Name).Select(one => one.Text)])),
+    ];
 
     /// <param name="rows">One for each member.</param>
+    /// <param name="problems">Those of the members and of the cluster.</param>
     /// <param name="isComplete">False when <paramref name="answerer"/> did not report everything in time.</param>
     /// <param name="answerer">The node that reported the state of the others.</param>
     /// <param name="last">The last sentence.</param>
-    public static TextReport Of(IReadOnlyList<StatusRow> rows, bool isComplete, string answerer, string last)
+    public static TextReport Of(
+        IReadOnlyList<StatusRow> rows, IReadOnlyList<ListedProblem> problems, bool isComplete, string answerer, string last)
     {
         var foot = new List<string>();
         foreach (var answer in rows.Select(row => row.Answer).Where(each => each.Health is { Ready: false } || each.Error is not null))
@@ -45,8 +45,7 @@ internal static class StatusReport
         foot.AddRange(rows.Where(row => Fact(row.Answer, "compaction").Length > 0 && Fact(row.Answer, "compactionWait") != NothingToCompact)
             .GroupBy(row => CompactionOf(row.Answer), row => row.Answer.Member.Name, StringComparer.Ordinal)
             .Select(nodes => $"The compaction of {string.Join(", ", nodes)} {nodes.Key}."));
-        foreach (var row in rows)
-            foot.AddRange(row.Warnings.Select(warning => $"! {row.Answer.Member.Name}: {warning}"));
+        foot.AddRange(problems.Select(problem => $"! {problem.Line}"));
         int away = rows.Count(row => !row.Answer.Member.Reachable);
         if (away > 1)
         {

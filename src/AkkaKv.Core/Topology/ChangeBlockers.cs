@@ -87,7 +87,8 @@ internal static class ChangeBlockers
         : NodeReasons.Unreachable(node.Name);
 
     private static bool IsOther(ClusterConfiguration configuration, RingMember member, MemberStatuses statuses) =>
-        member.StoreId != 0 && statuses.StoreIdOf(member.Node, configuration.Epoch) is var storeId and not 0 && storeId != member.StoreId;
+        member.StoreId != 0 && statuses.Of(member.Node) is { StoreId: not 0 and var storeId } status
+        && status.Epoch >= configuration.Epoch && storeId != member.StoreId;
 
     /// <summary>The first reasons, and the number of the others.</summary>
     public static Reason Limited(IEnumerable<Reason> all)

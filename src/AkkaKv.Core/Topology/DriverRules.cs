@@ -66,7 +66,7 @@ internal static class DriverRules
 
     /// <summary>The number of votes that decide the next epoch: all members to found a cluster, otherwise a majority.</summary>
     public static int QuorumOf(ClusterConfiguration configuration) =>
-        configuration.ClusterId == 0 ? configuration.Members.Count : (configuration.Members.Count / 2) + 1;
+        configuration.ClusterId == 0 ? configuration.Members.Count : (configuration.Members.Count(Refounding.Votes) / 2) + 1;
 
     /// <summary>
     /// Whether so many members lost their data directories that no quorum remains, so that nothing newer can have been decided:

@@ -45,7 +45,7 @@ internal sealed class Proposing(TopologyOptions options)
     private static Voter[] VotersOn(ClusterConfiguration before, ClusterConfiguration next)
     {
         IReadOnlyList<RingMember> known = before.ClusterId == 0 ? next.Members : before.Members;
-        return [.. known.Select(member => new Voter(member.Node, member.StoreId))];
+        return [.. known.Where(Refounding.Votes).Select(member => new Voter(member.Node, member.StoreId))];
     }
 
     /// <returns>The decided configuration, to be adopted; null when it is not usable or not new.</returns>

@@ -85,6 +85,7 @@ public sealed class TopologyActor : Actor
             case RaiseFloorsRequest request: OnChangeRequest(context, request, request.ReplyTo); break;
             case ConfigurationRequest request: context.Send(request.ReplyTo, new ConfigurationResponse(Current)); break;
             case TopologyViewRequest request: OnViewRequest(context, request.ReplyTo); break;
+            case RefoundRequest request: Refounding.Adopt(context, request, _store, _storeId, MissingVotes(context)); break;
             case TopologyPlanRequest request: OnPlanRequest(context, request.ReplyTo); break;
             case TopologyStageRequest request: OnChangeRequest(context, request, request.ReplyTo); break;
             case TopologyCommitRequest request: OnChangeRequest(context, request, request.ReplyTo); break;
@@ -300,8 +301,17 @@ public sealed class TopologyActor : Actor
         return StagedChanges.Has(Current.Members, context.Self.Node) ? null : ChangeReasons.SentToStranger(context.Self.Node.Name);
     }
 
-    private TopologyViewResponse View(IActorContext context) =>
-        new(Current, _statuses.All, Waiting(context)) { FormatsWaiting = FormatRules.WhyNotNewest(Current, _statuses) };
+    private TopologyViewResponse View(IActorContext context) => new(Current, _statuses.All, Waiting(context))
+    {
+        FormatsWaiting = FormatRules.WhyNotNewest(Current, _statuses),
+        MissingVotes = MissingVotes(context),
+        Reachable = [.. Everyone.Select(member => member.Node).Where(_statuses.IsReachable)],
+    };
+
+    // A node that has left reaches no member, which says nothing about their majority.
+    private Reason MissingVotes(IActorContext context) => Current.ClusterId != 0 && StagedChanges.Has(Everyone, context.Self.Node)
+        ? ChangeBlockers.MissingVotes(Current, _statuses, context.Now)
+        : Reason.None;
 
     private Reason Waiting(IActorContext context) => Reason.Join(
         _neighbours.Left(context.Self.Node, Current),

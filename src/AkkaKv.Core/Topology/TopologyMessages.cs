@@ -87,6 +87,12 @@ public sealed record TopologyViewRequest(Address ReplyTo) : Message;
 public sealed record TopologyViewResponse(ClusterConfiguration Configuration, IReadOnlyList<TopologyPollResponse> Members, Reason Waiting)
     : Message
 {
+    /// <summary>Why the members of a founded cluster can decide nothing; none when they can.</summary>
+    public Reason MissingVotes { get; init; } = Reason.None;
+
+    /// <summary>The members that this node reaches, itself included.</summary>
+    public IReadOnlyList<NodeId> Reachable { get; init; } = [];
+
     /// <summary>Why the format level does not rise; none when it is the newest, or about to rise.</summary>
     public Reason FormatsWaiting { get; init; } = Reason.None;
 }

@@ -46,7 +46,8 @@ internal sealed class TopologyNeighbours(ClusterConfiguration first, TimeSpan fa
     public void Adopt(IActorContext context, ClusterConfiguration before, ClusterConfiguration after)
     {
         NodeId self = context.Self.Node;
-        IReadOnlyList<RingMember> earlier = [.. Everyone, .. before.Members.Where(member => before.Gone.Contains(member.Node))];
+        IReadOnlyList<RingMember> earlier =
+            [.. Everyone, .. before.Members.Where(member => before.Gone.Contains(member.Node) && Refounding.Votes(member))];
         Everyone = after.Everyone;
         _heard.RemoveWhere(node => !after.Staged.Any(change => change.Member?.Node == node));
         if (StagedChanges.Has(Everyone, self))
@@ -58,7 +59,13 @@ internal sealed class TopologyNeighbours(ClusterConfiguration first, TimeSpan fa
             && !StagedChanges.Has(Everyone, member.Node) && !StagedChanges.Has(_farewells, member.Node))];
         foreach (RingMember leaver in leavers)
             context.Send(new Address(leaver.Node, ActorRole.Topology, 0), new TopologyNews(after));
-        if (leavers.Length > 0 && _leftAt == 0)
+
+        // Only a new connection checks the cluster's id.
+        if (after.ClusterId != before.ClusterId && before.ClusterId != 0)
+        {
+            _farewells.Clear();
+        }
+        else if (leavers.Length > 0 && _leftAt == 0)
         {
             _farewells.AddRange(leavers);
             _farewell++;

@@ -14,6 +14,8 @@ internal sealed class ClusterObserver(
 
     private readonly SharedCall<KvResult<ClusterOverview>> _overviews = new(builder.BuildAsync, TimeSpan.FromMilliseconds(250), clock);
 
+    public required IRefounder Refounder { get; init; }
+
     public Task<KvResult<ClusterOverview>> OverviewAsync(CancellationToken cancellationToken) => _overviews.GetAsync(cancellationToken);
 
     public async Task<KvResult<KeyReplicas>> ReplicasAsync(EntryKey key, RequestOptions options)

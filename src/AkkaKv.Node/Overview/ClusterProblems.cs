@@ -9,18 +9,22 @@ using static AkkaKv.Api.Overview.ProblemSeverity;
 
 namespace AkkaKv.Node.Overview;
 
-/// <summary>The problems of an overview as text: the warnings of <c>akkakv status</c>, and those of the cluster as a whole.</summary>
+/// <summary>The problems of an overview: the <see cref="ProblemList"/>, and the states that a terminal has in tables.</summary>
 internal static class ClusterProblems
 {
     /// <param name="own">The collecting node, which may be no member.</param>
+    /// <param name="answers">The report of each member.</param>
     /// <param name="noPlan">The reason why the staged changes cannot be committed.</param>
-    public static ClusterProblem[] Of(ClusterOverview overview, MemberDetails own, BrokenLinks links, KvError? noPlan, NodeOptions options)
+    public static ClusterProblem[] Of(
+        ClusterOverview overview, MemberDetails own, IReadOnlyList<NodeAnswer> answers, KvError? noPlan, NodeOptions options)
     {
+        var listed = ProblemList.Of(overview.Changes, answers, overview.Node, overview.At, showsRestarts: true)
+            .ToLookup(static problem => problem.Node, StringComparer.Ordinal);
         List<ClusterProblem> problems =
         [
+            .. listed[null].Select(static problem => Split(problem.Severity, null, problem.Text)),
             .. overview.Members.Any(static one => one.Member.Self) ? [] : OfReadiness(own.Health, own.Draining),
-            .. overview.Members.SelectMany(one => links.WarningsOf(one.Member.Name), (one, text) => Split(Warning, one.Member.Name, text)),
-            .. overview.Members.SelectMany(member => OfMember(member, overview)),
+            .. overview.Members.SelectMany(member => OfMember(member, [.. listed[member.Member.Name]])),
             .. OfRing(overview, options.Gateway.Quorum.NeededOf(overview.Changes.N)),
             .. OfChange(overview.Changes, noPlan),
         ];
@@ -42,17 +46,15 @@ internal static class ClusterProblems
             : [new(Error, health.Node, $"{health.Node} is not ready.", string.Join(' ', health.Reasons))];
     }
 
-    private static IEnumerable<ClusterProblem> OfMember(MemberOverview member, ClusterOverview overview)
+    private static IEnumerable<ClusterProblem> OfMember(MemberOverview member, ListedProblem[] listed)
     {
         string name = member.Member.Name;
-        var answer = new NodeAnswer(member.Member, member.Details?.Health, member.Details?.Report, Error: null);
-        IReadOnlyList<string> warnings = StatusWarnings.Of(answer, overview.Node, overview.At, showsRestarts: true);
         if (!member.Member.Reachable)
-            return [new(Error, name, $"{name} is unreachable.", warnings is [var absence, ..] ? absence : "Check that it runs.")];
+            return [new(Error, name, $"{name} is unreachable.", listed is [var absence, ..] ? absence.Text : "Check that it runs.")];
         IEnumerable<ClusterProblem> first = member.Details is { } details
             ? OfReadiness(details.Health, details.Draining)
             : [new(Warning, name, $"The figures of {name} are missing.", member.Silence ?? "")];
-        return first.Concat(warnings.Select(warning => Split(Warning, name, warning)));
+        return first.Concat(listed.Select(problem => Split(problem.Severity, name, problem.Text)));
     }
 
     private static IEnumerable<ClusterProblem> OfRing(ClusterOverview overview, int quorum)

@@ -57,8 +57,9 @@ internal sealed class OverviewBuilder(
             [.. keys.Where(static key => key.Bytes >= KeyTally.LargeBytesMin).OrderByDescending(static key => key.Bytes)],
             IdsOf(Options),
             [.. samples.SelectMany(static sample => sample.Events).OrderByDescending(static logged => logged.At).Take(EventsMax)]);
-        var links = new BrokenLinks(names.Select(name => (name, byName[name].Sample?.Details.Report)));
-        return overview with { Problems = ClusterProblems.Of(overview, byName[self].Sample!.Details, links, plan.Error, Options) };
+        NodeAnswer[] answers = [.. members.Select(
+            one => new NodeAnswer(one.Member, one.Details?.Health, byName[one.Member.Name].Sample?.Details.Report, Error: null))];
+        return overview with { Problems = ClusterProblems.Of(overview, byName[self].Sample!.Details, answers, plan.Error, Options) };
     }
 
     private static IdsOverview? IdsOf(NodeOptions options) => options.Ids?.Layout is { } ids

@@ -14,13 +14,10 @@ internal static class StoreCommands
         NodeHealth health = (await call.Target.Node.HealthAsync(call.Cancellation)).Value;
         await call.WriteAsync([$"{health.Node} is {(health.Ready ? "ready" : "not ready")}.", .. health.Reasons]);
         NodeReport report = (await call.Target.Node.ReportAsync(call.Cancellation)).Value;
-        foreach (MemberInfo member in report.Members)
-        {
-            var answer = new NodeAnswer(member, member.Self ? health : null, member.Self ? report : null, Error: null);
-            IReadOnlyList<string> warnings = StatusWarnings.Of(answer, health.Node, call.Target.Clock.GetUtcNow());
-            await call.WriteAsync(warnings.Select(warning => $"{member.Name}: {warning}"));
-        }
-
+        NodeAnswer[] answers =
+            [.. report.Members.Select(member => new NodeAnswer(member, member.Self ? health : null, member.Self ? report : null, null))];
+        ClusterStatus? cluster = (await call.Target.Node.StatusAsync(call.Cancellation)).ValueOrDefault;
+        await call.WriteAsync(ProblemList.Of(cluster, answers, health.Node, call.Target.Clock.GetUtcNow()).Select(static one => one.Line));
         await call.ListAsync((await call.Target.Node.MembersAsync(call.Cancellation)).Value.Select(LineOf), "nodes");
     }
 

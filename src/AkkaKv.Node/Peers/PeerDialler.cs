@@ -79,10 +79,18 @@ internal sealed class PeerDialler(
         Hello own = options.HelloTo(link.Node.Name, group, peers.ClusterId, peers.Process, peers.ProtocolMin);
         await HandshakeExchange.SendAsync(connection, output => HandshakeCodec.Write(own, output), deadline);
         HelloAnswer answer = await HandshakeExchange.ReceiveAsync(connection, buffer, HandshakeCodec.ReadAnswer, deadline);
+        peers.Met(answer.Hello.ClusterId);
+        ThrowIfShutOut();
         string? refusal = answer.Refusal ?? own.RefusalOf(answer.Hello);
         if (refusal is not null)
             throw new WireFormatException(refusal);
         return (own.VersionWith(answer.Hello), answer.Hello.Process);
+    }
+
+    private void ThrowIfShutOut()
+    {
+        if (peers.IsShutOut)
+            throw new WireFormatException(Hello.FoundedWithout(options.Self.Name));
     }
 
     private async Task CarryAsync(IConnection connection, int version, ulong process, ReceiveBuffer buffer, CancellationToken stop)
@@ -95,6 +103,8 @@ internal sealed class PeerDialler(
         Task reading = ReadSignsOfLifeAsync(connection, buffer, life, ended.Token);
         try
         {
+            // Another dialler may have closed all connections just before this one was up.
+            ThrowIfShutOut();
             await await Task.WhenAny(watching, reading);
         }
         catch (Exception cause) when (IsOfTheNetwork(cause) && sender.Failure is { } failure && IsClosedByPeer(failure))

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Wire.Codec;
 
@@ -14,6 +15,7 @@ internal sealed class PeerTable
     private readonly UnsentBytes[] _unsent = [.. Enumerable.Range(0, PeerLink.Classes).Select(static _ => new UnsentBytes())];
     private volatile FrozenDictionary<string, PeerLink> _byName = FrozenDictionary<string, PeerLink>.Empty;
     private ulong _clusterId;
+    private ulong _successorId;
 
     /// <summary>By name.</summary>
     public IReadOnlyList<PeerLink> Links => [.. _byName.Values.OrderBy(link => link.Node.Name, StringComparer.Ordinal)];
@@ -33,6 +35,19 @@ internal sealed class PeerTable
     {
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>The cluster was founded again without this node. It connects to no peer, so former members form no quorum.</summary>
+    public bool IsShutOut => ClusterLineage.Succeeds(Volatile.Read(ref _successorId), ClusterId);
+
+    /// <summary>Takes the cluster id of a node that has answered at a member's address.</summary>
+    public void Met(ulong clusterId)
+    {
+        if (IsShutOut || !ClusterLineage.Succeeds(clusterId, ClusterId))
+            return;
+        Volatile.Write(ref _successorId, clusterId);
+        foreach (PeerLink link in Links)
+            link.MoveTo(link.Endpoint.Host, link.Endpoint.Port);
     }
 
     public UnsentBytes UnsentOf(MessageClass group) => _unsent[(int)group];

@@ -56,7 +56,10 @@ public sealed class KvNode : NodeService, IObservedNode, IAsyncDisposable
         Member = new MemberService(this, plan.Node, _store, Gateways, clock.GetUtcNow());
         MemberCalls calls = relay.Members = new MemberCalls(relay, Member);
         _observer = new(() => new ClusterObserver(
-            this, calls, new OverviewBuilder(this, Gateways, calls, plan.Node, plan.Runtime.Cluster, clock), () => Ring, clock));
+            this, calls, new OverviewBuilder(this, Gateways, calls, plan.Node, plan.Runtime.Cluster, clock), () => Ring, clock)
+        {
+            Refounder = new RefoundService(Gateways, plan.Node, clock),
+        });
     }
 
     /// <summary>Calls between a facade of this node and those of other nodes.</summary>

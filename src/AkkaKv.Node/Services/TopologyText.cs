@@ -28,6 +28,7 @@ internal static class TopologyText
         {
             TakenBack = configuration.IsTakenBack,
             NextN = configuration.NextReplicaCount,
+            NoMajority = told.MissingVotes.IsNone ? null : told.MissingVotes.Text,
             Workers = [.. WorkersOf(configuration)],
             Formats = new FormatStatus(
                 (int)configuration.Formats.Active,

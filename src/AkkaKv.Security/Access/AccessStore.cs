@@ -77,7 +77,7 @@ internal sealed class AccessStore(IStrongStore store, AccessSnapshot? copy, Func
 
             // A linearizable read is older than the copy only if the key's owners have lost their disks. Revoked credentials must
             // not return then.
-            if (before?.Cluster == cluster && before.Supersedes(found))
+            if (before is not null && ClusterLineage.Of(before.Cluster) == ClusterLineage.Of(cluster) && before.Supersedes(found))
                 return (await WriteAsync(before, read.Version)).Error is { } failed ? failed : new Stored(_known, read.Version);
 
             // A copy from another cluster is dropped.

@@ -16,7 +16,7 @@ internal sealed class DrillCluster : IKeyValueStore
     private readonly RandomSource _random;
     private readonly SimNetwork _network;
 
-    public DrillCluster(ulong seed, int nodes)
+    public DrillCluster(ulong seed, int nodes, Func<WorldShape, WorldShape>? reshape = null)
     {
         var streams = new SeedStreams(seed);
         _random = streams.Of("drill");
@@ -30,7 +30,7 @@ internal sealed class DrillCluster : IKeyValueStore
             SiblingsMax = Limits.SiblingsMax,
             TreeLeaves = 32,
         };
-        World = new SimWorld(streams, shape, new WorldSeams());
+        World = new SimWorld(streams, reshape?.Invoke(shape) ?? shape, new WorldSeams());
         World.Network = _network = new SimNetwork(World);
         World.Reply = (number, message) => World.Calls.Answer(number, message);
         StartAll();

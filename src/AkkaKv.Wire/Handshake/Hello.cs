@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Ring;
 using AkkaKv.Wire.Codec;
 
@@ -38,6 +39,11 @@ public sealed record Hello(
     public static int ProtocolMinOf(FormatLevel required) =>
         required >= FormatLevel.OrderedWrites ? WireCodec.VersionOfOrderedWrites : ProtocolVersionMin;
 
+    /// <summary>The refusal of a node whose directory is from before its cluster was founded again.</summary>
+    public static string FoundedWithout(string node) =>
+        $"The cluster was founded again without {node}. Stop that node, and let it join with an empty directory. If it is a survivor, "
+        + "repeat 'akkakv cluster refound'.";
+
     /// <summary>The version in which this side speaks to the other.</summary>
     public int VersionWith(Hello other) => Math.Min(ProtocolMax, other.ProtocolMax);
 
@@ -56,6 +62,10 @@ public sealed record Hello(
         if (other.Cluster != Cluster)
             return $"{Node} belongs to cluster '{Cluster}'; {other.Node} belongs to '{other.Cluster}'. Correct the cluster's name "
                 + "or the peer's address.";
+        if (ClusterLineage.Succeeds(ClusterId, other.ClusterId))
+            return FoundedWithout(other.Node);
+        if (ClusterLineage.Succeeds(other.ClusterId, ClusterId))
+            return FoundedWithout(Node);
         if (other.ClusterId != ClusterId && other.ClusterId != 0 && ClusterId != 0)
         {
             return $"wrong cluster: {Node} belongs to cluster '{Cluster}' with the id {ClusterId:x16}; {other.Node} belongs to "

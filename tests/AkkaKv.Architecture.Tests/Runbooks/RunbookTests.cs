@@ -8,10 +8,10 @@ public sealed class RunbookTests
     /// <summary>Each '!' line that passes on other texts, and the files or methods that write these.</summary>
     private static readonly Dictionary<string, string[]> Origins = new()
     {
-        ["StatusReport ! …: …"] =
+        ["StatusReport ! …"] =
         [
             "StatusWarnings.", "HealthService.WarningsAsync", "HealthService.ClockAhead", "AccessCopy.Save", "AuditFile.",
-            "NodeSecurity.PollUsersAsync", "NodeSecurity.RepeatAsync", "BrokenLinks.",
+            "NodeSecurity.PollUsersAsync", "NodeSecurity.RepeatAsync", "BrokenLinks.", "ProblemList.",
         ],
         ["SilentNodes ! Figures of … are missing: …"] = ["SilentNodes."],
         ["RepairReport ! …"] = ["RepairRun.Update", "RepairRun.Miss", "RepairCommand.StartAsync", "RepairCommand.AskAsync"],

@@ -47,6 +47,7 @@ public sealed class UpgradeCheckTests : IDisposable
     [Theory]
     [InlineData("settled", "write-new", "have not settled")]
     [InlineData("'clusterId':'c'", "'clusterId':''", "have not settled")]
+    [InlineData("'n':3", "'n':3,'noMajority':'Two are lost.'", "The cluster has no majority. Two are lost.")]
     [InlineData("'n':3", "'n':2", "fewer than 3 replicas")]
     [InlineData(",{'name':'node-3'}", "", "fewer than 3 replicas")]
     [InlineData("{'name':'node-3'}", "{'name':'node-4'}", "node-4: it is missing")]

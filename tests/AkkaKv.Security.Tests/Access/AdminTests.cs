@@ -111,6 +111,21 @@ public sealed class AdminTests
     }
 
     [Fact]
+    public async Task The_users_outlast_a_new_founding_that_has_lost_their_key()
+    {
+        using TestAccess test = await WithAnnAsync();
+        AccessControl before = EmptyNodeOf("01aaaa1234567890");
+        (await before.Admin.SetUpAsync(null, isReset: false)).Value.Secret.ShouldNotBeNull();
+        before.SaveCopy();
+        AccessControl after = EmptyNodeOf("02bbbb1234567890");
+        await after.RefreshAsync();
+        after.Known.Users.Select(user => user.Name).ShouldBe(["admin"]);
+
+        AccessControl EmptyNodeOf(string id) =>
+            new(NodeOf(test).Options with { ClusterId = () => Task.FromResult<string?>(id) }, new MemoryRegister(), test.Clock);
+    }
+
+    [Fact]
     public async Task A_file_from_another_cluster_is_dropped()
     {
         using TestAccess test = await WithAnnAsync();

@@ -87,6 +87,10 @@ public sealed class OverviewRouteTests(ServedNode node) : IClassFixture<ServedNo
         await using RoutesServer server = await RoutesServer.StartAsync(node.Facade());
         HttpResponseMessage[] streams = await Task.WhenAll(Enumerable.Range(0, OverviewRoutes.RequestsMax).Select(_ => OpenAsync(server)));
 
+        HttpResponseMessage postponed = await OpenAsync(server);
+        postponed.StatusCode.ShouldBe(HttpStatusCode.OK, "an EventSource gives up after any other status");
+        (await postponed.Content.ReadAsStringAsync()).ShouldStartWith("retry: 1000\n: ");
+        server.Http.DefaultRequestHeaders.Add("X-Requested-With", "dashboard");
         (await OpenAsync(server)).StatusCode.ShouldBe(HttpStatusCode.TooManyRequests);
         (await server.Http.GetAsync("/cluster/overview")).StatusCode.ShouldBe(HttpStatusCode.OK);
         server.App.Lifetime.StopApplication();

@@ -48,6 +48,7 @@ public sealed class WireCodecTests(ITestOutputHelper output)
         typeof(ReserveWorkersRequest), typeof(ConfigurationRequest), typeof(ConfigurationResponse),
         typeof(MembersChanged), typeof(EpochEntered), typeof(EpochWorkRequest), typeof(EpochWorkResponse), typeof(TopologyCatchUp), typeof(PeersWanted),
         typeof(TopologyViewRequest), typeof(TopologyViewResponse), typeof(TopologyStageRequest), typeof(TopologyPlanRequest), typeof(TopologyPlanResponse), typeof(TopologyCommitRequest),
+        typeof(RefoundRequest),
         typeof(TopologyAbortRequest), typeof(TopologyChangeResponse), typeof(RingConfirmed), typeof(RingAdoptedByAll),
         typeof(DirectoryChecked), typeof(CompletenessChanged), typeof(RefillStatusRequest), typeof(RefillStatusResponse),
         typeof(RingSubscribe), typeof(RingTopologyAdopted), typeof(RingChanged),

@@ -1,0 +1,83 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Reasons;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Topology;
+
+/// <summary>Founds a cluster again from the members that are left after the loss of a majority. See ADR 90.</summary>
+/// <remarks>
+/// The result is not decided: an operator gives it to each survivor. It begins a new history under a new cluster id, in which the lost
+/// members have no vote and leave as dead by an ordinary change.
+/// </remarks>
+public static class Refounding
+{
+    // Each history begins at a multiple of this, above all epochs that the lost members can have decided.
+    private const long EpochsPerHistory = 1_000_000_000;
+
+    // In place of the id of a lost member's directory.
+    private const ulong LostStore = ulong.MaxValue;
+
+    /// <summary>The first configuration of the new history. The survivors are the members that the node of the view reaches.</summary>
+    public static ConfigurationStep Plan(TopologyViewResponse view, long nowMillis)
+    {
+        ClusterConfiguration old = view.Configuration;
+        if (view.MissingVotes.IsNone)
+            return ConfigurationStep.Refused(old.ClusterId == 0 ? ChangeReasons.NotFounded() : RefoundReasons.HasMajority());
+        var survivors = new List<RingMember>();
+        foreach (RingMember member in old.Everyone.Where(member => view.Reachable.Contains(member.Node)))
+        {
+            if (view.Members.FirstOrDefault(status => status.From == member.Node && status.Epoch == old.Epoch) is not { } reported)
+                return ConfigurationStep.Refused(RefoundReasons.OtherEpoch(member.Node.Name, old.Epoch));
+            survivors.Add(member with { StoreId = reported.StoreId });
+        }
+
+        // In each phase of an interrupted change, the owners that serve the reads have all acknowledged writes.
+        RingTopology ring = old.Ring;
+        RingMember[] members = [.. ring.Members.Select(member => StagedChanges.Find(survivors, member.Node) is { } survivor
+            ? survivor with { Weight = member.Weight, Zone = member.Zone }
+            : member with { StoreId = LostStore })];
+        long epoch = ((old.Epoch / EpochsPerHistory) + 1) * EpochsPerHistory;
+        ulong hash = survivors.Aggregate((ulong)old.Epoch, static (seed, one) => StableHash.Of(BitConverter.GetBytes(one.StoreId), seed));
+        var settled = new ClusterConfiguration(epoch, ClusterLineage.Next(old.ClusterId, hash), ring.Partitions, ring.ReplicaCount, members)
+        {
+            RingEpoch = epoch,
+            Formats = old.Formats,
+            Workers = old.Workers,
+            Floors = old.Floors.After(nowMillis),
+            Staged =
+            [
+                .. members.Where(static one => !Votes(one)).Select(static one => new StagedChange(ChangeKind.Leave, one.Node, null, true)),
+                .. survivors.Where(one => !StagedChanges.Has(members, one.Node))
+                    .Select(static one => new StagedChange(ChangeKind.Join, one.Node, one with { Place = "" })),
+            ],
+        };
+        return settled.Staged.Count == 0 ? ConfigurationStep.To(settled) : ConfigurationSteps.Commit(settled);
+    }
+
+    internal static bool Votes(RingMember member) => member.StoreId != LostStore;
+
+    /// <summary>Begins to store the configuration. A node takes one plan for each history, so two plans share no voter.</summary>
+    internal static void Adopt(IActorContext context, RefoundRequest request, ConfigurationStore store, ulong storeId, Reason missingVotes)
+    {
+        (ClusterConfiguration current, ClusterConfiguration next, NodeId self) = (store.Current, request.Configuration, context.Self.Node);
+        Reason refusal = Reason.None;
+        if (current.ClusterId == 0 || next.ClusterId != current.ClusterId)
+        {
+            if (!ClusterLineage.Succeeds(next.ClusterId, current.ClusterId) || next.Partitions != current.Partitions
+                || next.RingEpoch / EpochsPerHistory <= store.NewestEpoch / EpochsPerHistory)
+                refusal = RefoundReasons.NoSuccessor(self.Name);
+            else if (StagedChanges.Find(next.Everyone, self)?.StoreId != storeId)
+                refusal = RefoundReasons.NoSurvivor(self.Name);
+            else if (missingVotes.IsNone)
+                refusal = RefoundReasons.HasMajority();
+            else
+                store.Offer(context, next);
+        }
+
+        context.Send(request.ReplyTo, new TopologyChangeResponse(refusal.IsNone, refusal, current.Epoch));
+    }
+}
+
+/// <summary>Makes this node a member of a new history. <see cref="TopologyChangeResponse"/> answers before that is on disk.</summary>
+public sealed record RefoundRequest(ClusterConfiguration Configuration, Address ReplyTo) : Message;
