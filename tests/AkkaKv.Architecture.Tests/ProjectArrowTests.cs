@@ -23,6 +23,7 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Node"] =
             ["AkkaKv.Api", "AkkaKv.ClusterClient", "AkkaKv.Core", "AkkaKv.Ids", "AkkaKv.Security", "AkkaKv.Serving", "AkkaKv.Storage",
                 "AkkaKv.Wire"],
+        ["AkkaKv.Persistence"] = ["AkkaKv.Api"],
         ["AkkaKv.Persistence.Sql"] = ["AkkaKv.Core", "AkkaKv.Node", "AkkaKv.Storage"],
         ["AkkaKv.Host.AkkaNet"] = ["AkkaKv.Api", "AkkaKv.ClusterClient", "AkkaKv.Node"],
         ["AkkaKv.Management"] = ["AkkaKv.Api", "AkkaKv.Node", "AkkaKv.Security"],
@@ -82,7 +83,7 @@ public sealed class ProjectArrowTests
         string[] users =
         [
             "AkkaKv.Node", "AkkaKv.Persistence.Sql", "AkkaKv.ClusterClient", "AkkaKv.Coordination", "AkkaKv.Management",
-            "AkkaKv.Host.AkkaNet",
+            "AkkaKv.Host.AkkaNet", "AkkaKv.Persistence",
         ];
         foreach (string path in SourceTree.CSharpFiles("src").Where(path => !users.Any(project => IsIn(path, project))))
             SourceTree.Lines(path).ShouldNotContain(line => line.StartsWith("using Akka.", StringComparison.Ordinal), path);

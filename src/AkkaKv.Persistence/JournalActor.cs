@@ -1,0 +1,113 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Persistence;
+using Akka.Persistence.Journal;
+using AkkaKv.Persistence.Storage;
+using Google.Protobuf;
+
+namespace AkkaKv.Persistence;
+
+/// <summary>The journal plugin.</summary>
+internal sealed class JournalActor(Config config) : AsyncWriteJournal
+{
+    private readonly PluginContext _plugin = PluginContext.Of(Context.System, config);
+    private readonly WriteQueues _writes = new();
+
+    public override Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>
+        _plugin.RecoverAsync(async cancellation =>
+        {
+            await _writes.WhenIdle(persistenceId).WaitAsync(cancellation);
+            return (await _plugin.Events.HeadAsync(_plugin.StreamOf(persistenceId), cancellation)).Highest;
+        });
+
+    public override Task ReplayMessagesAsync(
+        IActorContext context,
+        string persistenceId,
+        long fromSequenceNr,
+        long toSequenceNr,
+        long max,
+        Action<IPersistentRepresentation> recoveryCallback) => _plugin.Events.ReplayAsync(
+            _plugin.StreamOf(persistenceId), fromSequenceNr, toSequenceNr, max, stored => recoveryCallback(Decode(stored)));
+
+    protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken) =>
+        _writes.RunAsync(persistenceId, () => _plugin.Events.DeleteAsync(_plugin.StreamOf(persistenceId), toSequenceNr));
+
+    protected override async Task<IImmutableList<Exception?>> WriteMessagesAsync(
+        IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
+    {
+        EncodedWrite[] writes = [.. messages.Select(Encode)];
+        await Task.WhenAll(writes
+            .GroupBy(static write => write.Source.PersistenceId)
+            .Select(actor => _writes.RunAsync(actor.Key, () => AppendAsync(actor.Key, [.. actor]))));
+        return writes.Select(static write => write.Rejection).ToImmutableArray();
+    }
+
+    // A rejected write uses up its sequence numbers too. Otherwise an old incarnation could skip past the events of a new one.
+    private async Task AppendAsync(string persistenceId, EncodedWrite[] writes)
+    {
+        for (int next = 0; next < writes.Length;)
+        {
+            var append = new Change { Stream = _plugin.StreamOf(persistenceId), Lowest = writes[next].Source.LowestSequenceNr };
+            long bytes = 0;
+            do
+            {
+                append.Events.AddRange(writes[next].Events);
+                append.Highest = writes[next].Source.HighestSequenceNr;
+                bytes += writes[next++].Bytes;
+            }
+            while (next < writes.Length && bytes + writes[next].Bytes <= _plugin.Bucket.WriteBytesMax);
+
+            if (!await _plugin.Events.AppendAsync(append))
+                throw new JournalConflictException(persistenceId, append.Lowest);
+        }
+    }
+
+    private EncodedWrite Encode(AtomicWrite write)
+    {
+        int max = _plugin.Bucket.WriteBytesMax;
+        try
+        {
+            StoredEvent[] events = [.. ((IEnumerable<IPersistentRepresentation>)write.Payload).Select(EncodeEvent)];
+            long bytes = events.Sum(static stored => 1L + CodedOutputStream.ComputeMessageSize(stored));
+            return bytes <= max ? new EncodedWrite(write, events, bytes, Rejection: null) : throw new ArgumentException(
+                $"The events of one Persist or PersistAll must have at most {max} bytes, half of Limits:ValueBytesMax; found {bytes}.");
+        }
+        catch (Exception rejection) when (rejection is not OutOfMemoryException)
+        {
+            return new EncodedWrite(write, [], 0, rejection);
+        }
+    }
+
+    private StoredEvent EncodeEvent(IPersistentRepresentation message)
+    {
+        var tagged = message.Payload as Tagged?;
+        var stored = new StoredEvent
+        {
+            PersistenceId = message.PersistenceId,
+            SequenceNr = message.SequenceNr,
+            Writer = message.WriterGuid ?? "",
+            AdapterManifest = message.Manifest ?? "",
+            Ticks = message.Timestamp > 0 ? message.Timestamp : _plugin.Bucket.Clock.GetUtcNow().UtcTicks,
+            Payload = _plugin.Serialize(tagged?.Payload ?? message.Payload),
+        };
+        foreach (string tag in tagged?.Tags ?? Enumerable.Empty<string>())
+        {
+            // A committed tag that cannot be a key would fail every checkpoint.
+            _ = _plugin.Bucket.KeyOf(StreamNames.Tags, tag);
+            stored.Tags.Add(tag);
+        }
+
+        return stored;
+    }
+
+    private Persistent Decode(StoredEvent stored) => new(
+        _plugin.Deserialize(stored.Payload),
+        stored.SequenceNr,
+        stored.PersistenceId,
+        stored.AdapterManifest,
+        writerGuid: stored.Writer,
+        timestamp: stored.Ticks);
+
+    private sealed record EncodedWrite(AtomicWrite Source, StoredEvent[] Events, long Bytes, Exception? Rejection);
+}

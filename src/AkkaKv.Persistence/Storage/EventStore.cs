@@ -1,0 +1,125 @@
+using System.Runtime.CompilerServices;
+
+namespace AkkaKv.Persistence.Storage;
+
+/// <summary>The streams of one journal, as one process uses them. Safe for concurrent use.</summary>
+internal sealed class EventStore
+{
+    private readonly JournalBucket _bucket;
+    private readonly StreamStore _streams;
+    private readonly GroupCommit _commits;
+    private readonly CancellationToken _stopping;
+
+    public EventStore(JournalBucket bucket, JournalLayout layout, CancellationToken stopping)
+    {
+        (_bucket, _stopping) = (bucket, stopping);
+        _streams = new StreamStore(bucket, layout.PageBytes);
+        _commits = new GroupCommit(bucket, new CommitLog(bucket, _streams, layout.Slots, stopping), new WriterTurns(bucket, stopping));
+    }
+
+    public static IOException UnknownOutcome(Change change, Exception cause) =>
+        new($"A write to {change.Stream} has failed, and only a recovery shows whether it was stored. {cause.Message}", cause);
+
+    /// <summary>Stores all events or none. Returns false if the stream has reached the lowest sequence number before.</summary>
+    public async Task<bool> AppendAsync(Change append)
+    {
+        append.AppendId = JournalBucket.NewId();
+        StoredEvent? last = append.Events is [.., var final] ? final : null;
+        last?.AppendId = append.AppendId;
+        CommitOutcome outcome = await _commits.CommitAsync(append);
+        if (outcome != CommitOutcome.Overtaken || last is null)
+            return outcome == CommitOutcome.Committed;
+
+        await foreach (StoredEvent stored in QueryAsync(append.Stream, last.SequenceNr, last.SequenceNr, refresh: null, _stopping))
+            return stored.AppendId == append.AppendId;
+        if ((await HeadAsync(append.Stream, _stopping)).DeletedTo >= last.SequenceNr)
+            throw UnknownOutcome(append, new EventsDeletedException(append.Stream));
+        return false;
+    }
+
+    /// <summary>Deletes the present events up to a position. Their pages go at the next checkpoint.</summary>
+    public async Task DeleteAsync(string stream, long to)
+    {
+        StreamHead head = await HeadAsync(stream, _stopping);
+        to = Math.Min(to, head.Highest);
+        if (to > head.DeletedTo)
+            await _commits.CommitAsync(new Change { Stream = stream, DeletedTo = to });
+    }
+
+    /// <summary>Adds an actor to the list of ids, even if it has no event.</summary>
+    public async Task RegisterAsync(string stream, CancellationToken cancellation)
+    {
+        if ((await HeadAsync(stream, cancellation)).Applied == 0)
+            await _commits.CommitAsync(new Change { Stream = stream }).WaitAsync(cancellation);
+    }
+
+    public async Task<StreamHead> HeadAsync(string stream, CancellationToken cancellation) =>
+        await _streams.HeadAsync(stream, await _commits.ViewAsync().WaitAsync(cancellation), cancellation);
+
+    /// <summary>Fails if a deletion overtakes it, because an actor must not recover from events with a gap.</summary>
+    public async Task ReplayAsync(string stream, long from, long to, long max, Action<StoredEvent> replay)
+    {
+        await foreach (StoredEvent stored in _streams.ReadAsync(stream, await HeadAsync(stream, _stopping), from, to, _stopping))
+        {
+            if (max-- <= 0)
+                return;
+            replay(stored);
+        }
+    }
+
+    /// <summary>The events between two positions, both included. With an interval it waits for those that are not written yet.</summary>
+    public async IAsyncEnumerable<StoredEvent> QueryAsync(
+        string stream, long from, long to, TimeSpan? refresh, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        for (from = Math.Max(from, 1); from <= to;)
+        {
+            LogView view = await _commits.ViewAsync().WaitAsync(cancellation);
+            StreamHead head = await _streams.HeadAsync(stream, view, cancellation);
+            to = refresh is null ? Math.Min(to, head.Highest) : to;
+            await using var events = _streams.ReadAsync(stream, head, from, to, cancellation).GetAsyncEnumerator(cancellation);
+            bool? hasNext;
+            while ((hasNext = await MoveNextAsync(events)) == true)
+            {
+                from = events.Current.PositionIn(stream) + 1;
+                yield return events.Current;
+            }
+
+            if (hasNext is null)
+                continue;
+            if (refresh is not { } interval || head.Highest >= to)
+                yield break;
+            await WaitForChangeAsync(stream, view, interval, cancellation);
+        }
+    }
+
+    // Null if a deletion has overtaken the reader.
+    private static async ValueTask<bool?> MoveNextAsync(IAsyncEnumerator<StoredEvent> events)
+    {
+        try
+        {
+            return await events.MoveNextAsync();
+        }
+        catch (EventsDeletedException)
+        {
+            return null;
+        }
+    }
+
+    private async Task WaitForChangeAsync(string stream, LogView view, TimeSpan interval, CancellationToken cancellation)
+    {
+        long seen;
+        do
+        {
+            seen = view.Last;
+            await Task.Delay(interval, _bucket.Clock, cancellation);
+            view = await _commits.ViewAsync().WaitAsync(cancellation);
+        }
+        while (view.Checkpoint <= seen && !view.ChangesOf(stream, seen).Any());
+    }
+}
+
+/// <summary>Sizes that belong to the format. Tests use smaller ones, to reach every boundary often.</summary>
+internal sealed record JournalLayout(int Slots, int PageBytes)
+{
+    public static JournalLayout Default { get; } = new(Slots: 256, PageBytes: 32 << 10);
+}

@@ -1,0 +1,156 @@
+using System.Runtime.CompilerServices;
+
+namespace AkkaKv.Persistence.Storage;
+
+/// <summary>A deletion has overtaken a reader.</summary>
+internal sealed class EventsDeletedException(string stream) : IOException($"Events of {stream} were deleted while they were being read.");
+
+/// <summary>Keeps each stream as numbered pages, and a head with the events after the last page.</summary>
+/// <remarks>A page depends only on the log, so all processes that write it write the same bytes. Its size is part of the format.</remarks>
+internal sealed class StreamStore(JournalBucket bucket, int pageBytes)
+{
+    /// <summary>The head with the view's changes. It is as new as the view, or newer.</summary>
+    public async Task<StreamHead> HeadAsync(string stream, LogView view, CancellationToken cancellation)
+    {
+        StreamHead head = (await bucket.GetAsync<StreamHead>(stream, cancellation)).Value;
+        foreach ((long entry, Change change) in view.ChangesOf(stream, head.Applied))
+        {
+            Advance(head, entry, change);
+            head.Tail.AddRange(change.Events);
+        }
+
+        return head;
+    }
+
+    /// <summary>The events between two positions, both included.</summary>
+    /// <exception cref="EventsDeletedException">The head is outdated.</exception>
+    public async IAsyncEnumerable<StoredEvent> ReadAsync(
+        string stream, StreamHead head, long from, long to, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        long next = from <= head.DeletedTo + 1 ? head.FirstPage : await SeekAsync(stream, head, from, cancellation);
+        from = Math.Max(from, head.DeletedTo + 1);
+        var ahead = new Queue<Task<Page>>();
+        for (int window = 1; from <= to; window = Math.Min(2 * window, JournalBucket.Parallelism))
+        {
+            while (next < head.Pages && ahead.Count < window)
+                ahead.Enqueue(PageAsync(stream, next++, cancellation));
+            bool isTail = ahead.Count == 0;
+            foreach (StoredEvent stored in isTail ? head.Tail : (await ahead.Dequeue()).Events)
+            {
+                long position = stored.PositionIn(stream);
+                if (position > to)
+                    yield break;
+                if (position >= from)
+                    yield return stored;
+            }
+
+            if (isTail)
+                yield break;
+        }
+    }
+
+    /// <summary>Stores the view's changes of a stream. Several processes may do so at once, and may stop at any step.</summary>
+    public async Task ApplyAsync(string stream, LogView view, CancellationToken cancellation)
+    {
+        Versioned<StreamHead> current = await bucket.GetAsync<StreamHead>(stream, cancellation);
+        while (view.ChangesOf(stream, current.Value.Applied).Any())
+        {
+            StreamHead head = current.Value;
+            long deletedBefore = head.DeletedTo;
+            Dictionary<long, Page> pages = Paginate(stream, head, view);
+            await JournalBucket.ForEachAsync(pages, page => bucket.PutAsync(KeyOf(stream, page.Key), page.Value, cancellation));
+            try
+            {
+                if (head.DeletedTo > deletedBefore)
+                    head.FirstPage = await SeekAsync(stream, head, head.DeletedTo + 1, cancellation);
+                (_, current) = await bucket.SwapAsync(stream, current.Version, head, cancellation);
+            }
+            catch (EventsDeletedException)
+            {
+                current = await bucket.GetAsync<StreamHead>(stream, cancellation);
+            }
+
+            // A faster process may have removed these pages before this one wrote them.
+            await RemoveAsync(stream, pages.Keys.Where(page => page < current.Value.RemovedPages), cancellation);
+        }
+
+        StreamHead stored = current.Value;
+        if (stored.RemovedPages < stored.FirstPage)
+        {
+            await RemoveAsync(stream, Enumerable.Sequence(stored.RemovedPages, stored.FirstPage - 1, 1), cancellation);
+            stored.RemovedPages = stored.FirstPage;
+            await bucket.SwapAsync(stream, current.Version, stored, cancellation);
+        }
+    }
+
+    private static string KeyOf(string stream, long page) => $"{stream}/{page}";
+
+    private static void Advance(StreamHead head, long entry, Change change)
+    {
+        head.Applied = entry;
+        head.DeletedTo = Math.Max(head.DeletedTo, change.DeletedTo);
+        long highest = change is { Highest: 0, Events: [.., var copy] } ? copy.Offset : change.Highest;
+        if (highest > head.Highest)
+            (head.Highest, head.AppendId) = (highest, change.AppendId);
+        if (change.DeletedTo > 0)
+        {
+            StoredEvent[] kept = [.. head.Tail.Where(stored => stored.PositionIn(change.Stream) > head.DeletedTo)];
+            head.Tail.Clear();
+            head.Tail.AddRange(kept);
+        }
+    }
+
+    private Dictionary<long, Page> Paginate(string stream, StreamHead head, LogView view)
+    {
+        var pages = new Dictionary<long, Page>();
+        int? bytes = null;
+        foreach ((long entry, Change change) in view.ChangesOf(stream, head.Applied))
+        {
+            Advance(head, entry, change);
+            if (bytes is null || change.DeletedTo > 0)
+                bytes = head.Tail.Sum(static stored => stored.CalculateSize());
+            foreach (StoredEvent stored in change.Events)
+            {
+                head.Tail.Add(stored);
+                if ((bytes += stored.CalculateSize()) < pageBytes)
+                    continue;
+                pages[head.Pages++] = new Page { Events = { head.Tail } };
+                head.PagedTo = stored.PositionIn(stream);
+                head.Tail.Clear();
+                bytes = 0;
+            }
+        }
+
+        return pages;
+    }
+
+    // Finds the first page that reaches a position. It searches from the end in growing steps, because most readers want recent events.
+    private async Task<long> SeekAsync(string stream, StreamHead head, long position, CancellationToken cancellation)
+    {
+        if (position > head.PagedTo || head.FirstPage == head.Pages)
+            return head.Pages;
+        long low = head.FirstPage, high = head.Pages - 1;
+        for (long step = 1; low < high; step = Math.Min(2 * step, head.Pages))
+        {
+            long probe = Math.Max(high - step, (low + high) / 2);
+            if ((await PageAsync(stream, probe, cancellation)).Events[^1].PositionIn(stream) < position)
+                low = probe + 1;
+            else
+                high = probe;
+        }
+
+        return low;
+    }
+
+    private async Task<Page> PageAsync(string stream, long number, CancellationToken cancellation)
+    {
+        if (await bucket.GetAsync<Page>(KeyOf(stream, number), cancellation) is { Version: > 0 } page)
+            return page.Value;
+        if ((await bucket.GetAsync<StreamHead>(stream, cancellation)).Value.FirstPage > number)
+            throw new EventsDeletedException(stream);
+        throw bucket.Inconsistent(KeyOf(stream, number));
+    }
+
+    private Task RemoveAsync(string stream, IEnumerable<long> pages, CancellationToken cancellation) =>
+        JournalBucket.ForEachAsync(pages, page => bucket.DeleteAsync(KeyOf(stream, page), cancellation));
+}
