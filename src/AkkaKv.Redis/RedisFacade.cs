@@ -3,6 +3,7 @@ using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Listeners.Connections;
 using AkkaKv.Redis.Clients;
+using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
@@ -18,16 +19,18 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
     private volatile RedisNode? _node;
     private long _lastId;
 
-    /// <summary>Begins to serve clients, and the commands that other nodes relay.</summary>
+    /// <summary>Begins to serve clients, and the calls of other nodes.</summary>
     /// <param name="services">The services of the application that <c>HttpFacade.Build</c> made.</param>
-    public void Open(IAkkaKvNode node, INodeRelay relay, IServiceProvider services, TimeProvider clock)
+    public void Open(IAkkaKvNode node, INodePeers peers, IServiceProvider services, TimeProvider clock)
     {
-        _node = new RedisNode(node, relay, services.GetRequiredService<RequestGate>(), clock, clusterEndpoint)
+        _node = new RedisNode(node, peers, services.GetRequiredService<RequestGate>(), clock, clusterEndpoint)
         {
             Stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping,
         };
         _node.StartReviewingLogins();
-        relay.Handler = _node.ServeAsync;
+        peers.Relay.Handler = _node.ServeAsync;
+        if (peers is IFacadeHost host)
+            host.Facade = _node.Peers;
     }
 
     /// <summary>Lets the other nodes run the commands of this one's keys, so that none of their clients notices its stop.</summary>

@@ -26,7 +26,7 @@ internal interface ICommandStore
     ValueTask ReleaseAsync(EntryKey key, RequestOptions options);
 }
 
-/// <summary>The relay of a node in this process. The node's public type would make its users reference this assembly.</summary>
+/// <summary>The peers of a node in this process. The node's public type would make its users reference this assembly.</summary>
 internal interface ICommandHost
 {
     ICommandStore Commands { get; }

@@ -27,13 +27,15 @@ public sealed class CoreRoomTests
         ["Reaping"] = ["Registers", "Replica", "Structures", "Versions", "Membership", "Ring"],
         ["AntiEntropy"] = ["Replica", "Trees", "Versions", "Membership", "Ring"],
         ["Transfer"] = ["Topology", "AntiEntropy", "Reaping", "Hints", "Replica", "Versions", "Membership", "Ring"],
+        ["Legacy"] = [],
+        ["Watching"] = ["Legacy", "Topology", "Membership", "Ring"],
         ["Ids"] = [],
         ["Coordination"] = ["Replica", "Ring", "Structures", "Versions", "Hints"],
         ["Operations"] = ["Versions"],
         ["Ordering"] =
             ["Gateway", "Operations", "Coordination", "Hints", "Replica", "Registers", "Trees", "Structures", "Versions", "Membership", "Ring"],
         ["Gateway"] = ["Operations", "Registers", "Coordination", "Ring", "Membership", "Versions", "Hints", "AntiEntropy", "Reaping", "Topology"],
-        ["Node"] = ["Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
+        ["Node"] = ["Watching", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
     };
 
     private static readonly string[] BannedTypes =

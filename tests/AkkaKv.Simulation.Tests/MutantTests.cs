@@ -27,6 +27,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         ["ordered: takes no detour"] = 16,
         ["ordered: accepts an old term"] = 7,
         ["never scrubs"] = 81,
+        ["watch: hides the overflow of a log"] = 11,
         ["empties a replaced file that a backup still reads"] = 79,
         ["keeps the writer id of a restored directory"] = 74,
         ["proposes another value than the accepted one"] = 55,
@@ -100,7 +101,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         foreach (int seed in Enumerable.Range(1, SeedsMax).OrderBy(seed => seed != KnownSeeds.GetValueOrDefault(mutant.Name)))
         {
             var options = new SimulationOptions((ulong)seed) { Changes = mutant.Changes, Structures = mutant.Structures };
-            options = mutant.Ordered ? options with { Ordered = true, Operations = 20, Ids = Occurrence.Never } : options;
+            options = mutant.Ordered ? options with { Ordered = true, NoWatches = !mutant.Watches, Operations = 20, Ids = Occurrence.Never } : options;
             RunResult result = SimulationRun.Of(mutant.Strong ? options with { Strong = true, Operations = 20 } : options, mutant.Seams);
             if (result.Violation is not { } violation)
                 continue;

@@ -16,13 +16,14 @@ public sealed class OrderTests
 
         results.Where(result => result.Violation is not null).Select(result => $"{result.Options.Command}: {result.Violation}").ShouldBeEmpty();
         results.Sum(result => result.Ordered.Results).ShouldBeGreaterThan(50 * Seeds);
+        results.Sum(result => result.Watches.Delivered).ShouldBeGreaterThan(20 * Seeds);
         SimulationRun.Of(OptionsOf(1, nodes)).TraceHash.ShouldBe(results.Single(result => result.Options.Seed == 1).TraceHash);
     }
 
     [Theory]
     [InlineData(216, 5, "an owner that had lost unsynced writes answered the read of a new primary")]
     public void A_seed_that_has_failed_passes(int seed, int nodes, string fault) =>
-        SimulationRun.Of(OptionsOf(seed, nodes)).Violation.ShouldBeNull(fault);
+        SimulationRun.Of(OptionsOf(seed, nodes) with { NoWatches = true }).Violation.ShouldBeNull(fault);
 
     private static SimulationOptions OptionsOf(int seed, int nodes) => new((ulong)seed, nodes, Operations: 20) { Ordered = true };
 }

@@ -45,13 +45,13 @@ public enum ActorRole : byte
     /// <summary>Sends a partition's objects to its new owners. Its number is the partition.</summary>
     TransferSource = 14,
 
-    /// <summary>The host: its connections to other nodes, and its log. Its number is always 0.</summary>
+    /// <summary>The host: its connections to other nodes, its watchers, and its log. Its number is always 0.</summary>
     Network = 15,
 
     /// <summary>Issues unique ids. Its numbers are in <c>IdAddresses</c>.</summary>
     Ids = 16,
 
-    /// <summary>Carries calls between the facades of nodes. Its number is always 0.</summary>
+    /// <summary>Carries calls of bytes between facades, as peer protocol 6 does. Its number is always 0.</summary>
     Relay = 17,
 
     /// <summary>Lets a new data directory catch up before it votes on strong keys. Its number is always 0.</summary>
@@ -59,6 +59,15 @@ public enum ActorRole : byte
 
     /// <summary>Routes the ordered writes of a partition, and runs them as its primary. Its number is the partition.</summary>
     Order = 19,
+
+    /// <summary>Keeps the writes of this node's clients for watchers. Its number is always 0.</summary>
+    EventLog = 30,
+
+    /// <summary>Serves this node's watchers from the logs of all members. Its number is always 0.</summary>
+    EventFeed = 31,
+
+    /// <summary>Carries calls between the facades of nodes. Its number is always 0.</summary>
+    PeerCalls = 32,
 }
 
 /// <summary>The destination of a message: a node and a path within it. Written <c>node-2/replica/17</c>.</summary>
@@ -71,6 +80,9 @@ public readonly record struct Address(NodeId Node, ActorRole Role, ulong Number)
         ActorRole.Store => "store",
         ActorRole.Replica => "replica",
         ActorRole.Relay => "relay",
+        ActorRole.EventLog => "event-log",
+        ActorRole.EventFeed => "event-feed",
+        ActorRole.PeerCalls => "peer-calls",
         ActorRole.Recovery => "recovery",
         ActorRole.Order => "order",
         ActorRole.Request => "request",

@@ -14,6 +14,7 @@ using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 using AkkaKv.Core.Transfer;
 using AkkaKv.Core.Trees;
+using AkkaKv.Core.Watching;
 
 namespace AkkaKv.Core.Node;
 
@@ -48,6 +49,9 @@ public sealed record NodeOptions(NodeId Self, RingTopology Topology, GatewayOpti
 
     /// <summary>Settings of failure detection.</summary>
     public MembershipOptions Membership { get; init; } = new();
+
+    /// <summary>Settings of watches. With null the builder leaves their actors out; a real node then uses its limits.</summary>
+    public WatchOptions? Watches { get; init; }
 
     /// <summary>Settings of unique ids; null disables them.</summary>
     public IdOptions? Ids { get; init; }
@@ -104,6 +108,12 @@ public static class NodeBuilder
                 ActorRole.TransferSource, (ulong)partition, () => new TransferSourceActor(options.Transfer, options.Topology.Partitions)));
         for (int gateway = 0; gateway < options.Gateway.Gateways; gateway++)
             plans.Add(new ActorPlan(ActorRole.Gateway, (ulong)gateway, () => new GatewayActor(options.Gateway)));
+        if (options.Watches is { } watches)
+        {
+            plans.Add(new ActorPlan(ActorRole.EventLog, 0, () => new EventLogActor(watches)));
+            plans.Add(new ActorPlan(ActorRole.EventFeed, 0, () => new EventFeedActor(watches)));
+        }
+
         if (options.Ids is { } ids)
             plans.AddRange(IdPlans.Of(options.Self, ids with { StoreId = options.StoreId, Floors = first.Floors }));
         if (options.Votes)

@@ -94,6 +94,7 @@ public sealed class TopologyActor : Actor
             case Agreement.AgreementUndecided undecided: OnUndecided(context, undecided); break;
             case PollTick: OnPollTick(context); break;
             case DigestTick: OnDigestTick(context); break;
+            case PeersSubscribe subscribe: _neighbours.Subscribe(context, subscribe.Subscriber); break;
             case FarewellEnd end: _neighbours.EndFarewells(context, Current, end); break;
             case QuestionDeadline deadline: _requests.Expire(context, deadline, Current, Waiting(context)); break;
             case GatherDeadline deadline: _requests.EndGather(context, deadline, View(context)); break;

@@ -44,6 +44,9 @@ public sealed record PeersWanted(ulong ClusterId, IReadOnlyList<RingMember> Othe
     public FormatLevel Formats { get; init; } = FormatLevel.Baseline;
 }
 
+/// <summary>Subscribes a long-lived actor to <see cref="PeersWanted"/>; the current peers are sent at once.</summary>
+internal sealed record PeersSubscribe(Address Subscriber) : Message;
+
 // ---- Between nodes.
 
 /// <summary>

@@ -14,6 +14,7 @@ internal sealed class TopologyNeighbours(ClusterConfiguration first, TimeSpan fa
 {
     private readonly List<RingMember> _farewells = [];
     private readonly SortedSet<NodeId> _heard = [];
+    private readonly List<Address> _subscribers = [];
     private PeersWanted? _pushed;
     private NodeId[] _pushedMembers = [];
     private long _leftAt;
@@ -21,6 +22,13 @@ internal sealed class TopologyNeighbours(ClusterConfiguration first, TimeSpan fa
 
     /// <summary>All members of the current configuration, ordered by name; computed once.</summary>
     public IReadOnlyList<RingMember> Everyone { get; private set; } = first.Everyone;
+
+    /// <summary>Only after the first <see cref="Push"/>.</summary>
+    public void Subscribe(IActorContext context, Address subscriber)
+    {
+        _subscribers.Add(subscriber);
+        context.Send(subscriber, _pushed!);
+    }
 
     /// <summary>Records that a node with a staged join is running.</summary>
     public void Heard(NodeId node, ClusterConfiguration configuration)
@@ -97,6 +105,8 @@ internal sealed class TopologyNeighbours(ClusterConfiguration first, TimeSpan fa
         {
             _pushed = new PeersWanted(configuration.ClusterId, others) { Formats = configuration.Formats.Required };
             context.Send(new Address(self, ActorRole.Network, 0), _pushed);
+            foreach (Address subscriber in _subscribers)
+                context.Send(subscriber, _pushed);
         }
 
         // A node that returns before its farewell time is over was connected all the time, but not a member.

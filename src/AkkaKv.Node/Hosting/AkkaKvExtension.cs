@@ -208,7 +208,7 @@ public sealed class AkkaKvExtension : IExtension
         lock (_startOrStop)
             _stopping.Cancel();
         if (Node is { Stopped.IsCompleted: false } running && (DrainSetup.IsIn(_system) || running.HasBeenPrimary))
-            await ForwardDrain.DeclineAsync(running.Relay, untilIdle: true, CancellationToken.None);
+            await ForwardDrain.DeclineAsync(running.Peers, untilIdle: true, CancellationToken.None);
 
         // If the node is still opening, its store must be closed too. If it failed to open, the reason was logged.
         Task<KvNode> opening = _opening!;

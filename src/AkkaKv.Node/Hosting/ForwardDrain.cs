@@ -1,4 +1,4 @@
-using AkkaKv.Api;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Node.Hosting;
 
@@ -12,7 +12,7 @@ internal static class ForwardDrain
 
     // A forwarded write that is pending at the stop has an unknown outcome. One that was accepted may still be on its way, so the node
     // must be idle several times in a row.
-    public static async Task DeclineAsync(INodeRelay? relay, bool untilIdle, CancellationToken cancellation)
+    public static async Task DeclineAsync(INodePeers? peers, bool untilIdle, CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(ForwardsWaitMax);
@@ -22,7 +22,7 @@ internal static class ForwardDrain
             int idleTimes = 0;
             do
             {
-                idleTimes = relay is null || await relay.DeclineForwardsAsync(limit.Token) ? idleTimes + 1 : 0;
+                idleTimes = peers is null || await peers.DeclineForwardsAsync(limit.Token) ? idleTimes + 1 : 0;
             }
             while (untilIdle && idleTimes < IdleTimesMin && await ticks.WaitForNextTickAsync(limit.Token));
         }

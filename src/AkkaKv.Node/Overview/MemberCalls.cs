@@ -1,34 +1,32 @@
 using System.Text.Json;
-using AkkaKv.Api;
 using AkkaKv.Api.Overview;
+using AkkaKv.Node.Legacy;
+using AkkaKv.Node.PeerCalls;
 
 namespace AkkaKv.Node.Overview;
 
-/// <summary>Carries requests to the <see cref="MemberService"/> of any member: a byte for the format, then JSON.</summary>
-internal sealed class MemberCalls(INodeRelay relay, MemberService local)
+/// <summary>Carries requests to the <see cref="MemberService"/> of any member.</summary>
+internal sealed class MemberCalls(NodePeers peers, NodeRelay relay, MemberService local)
 {
-    // No other call of the relay and no other response begins with this byte. An earlier release declines the call.
-    private const byte Format = 2;
     private const int ServedMax = 64;
 
     private int _served;
 
     public static MemberResponse Unreachable { get; } = new(Failure: "It is unreachable. Check that it runs.");
 
-    public static bool IsCall(ReadOnlyMemory<byte> payload) => payload.Span is [Format, ..];
-
     public async Task<MemberResponse> CallAsync(string member, MemberRequest request, TimeSpan timeout)
     {
-        if (member == relay.Self)
+        if (member == peers.Self)
             return await local.ServeAsync(request);
-        byte[] call = [Format, .. JsonSerializer.SerializeToUtf8Bytes(request, OverviewJson.Default.MemberRequest)];
-        byte[]? response = (await relay.CallAsync(member, call, timeout)).ValueOrDefault;
+        byte[] call = JsonSerializer.SerializeToUtf8Bytes(request, OverviewJson.Default.MemberRequest);
+        ReadOnlyMemory<byte>? response =
+            await (peers.IsUpgraded ? peers.OverviewOfAsync(member, call, timeout) : relay.OverviewOfAsync(member, call, timeout));
 
         // The response arrives on an event loop.
         await Task.Yield();
-        if (Decode(response) is { } decoded)
+        if (response is { IsEmpty: false } json && Decode(json.Span) is { } decoded)
             return decoded;
-        if (!relay.ReachablePeers.Contains(member))
+        if (!peers.ReachablePeers.Contains(member))
             return Unreachable;
         return new(Failure: response is null
             ? "It did not respond in time. Check its load."
@@ -43,7 +41,7 @@ internal sealed class MemberCalls(INodeRelay relay, MemberService local)
             if (Interlocked.Increment(ref _served) > ServedMax)
                 return default;
             await Task.Yield();
-            MemberRequest? request = JsonSerializer.Deserialize(call.Span[1..], OverviewJson.Default.MemberRequest);
+            MemberRequest? request = JsonSerializer.Deserialize(call.Span, OverviewJson.Default.MemberRequest);
             return request is null ? default : Encode(await local.ServeAsync(request));
         }
 #pragma warning disable CA1031 // An exception would stop the node, which a report must never do. The operator sees the text.
@@ -59,13 +57,13 @@ internal sealed class MemberCalls(INodeRelay relay, MemberService local)
     }
 
     private static byte[] Encode(MemberResponse response) =>
-        [Format, .. JsonSerializer.SerializeToUtf8Bytes(response, OverviewJson.Default.MemberResponse)];
+        JsonSerializer.SerializeToUtf8Bytes(response, OverviewJson.Default.MemberResponse);
 
     private static MemberResponse? Decode(ReadOnlySpan<byte> response)
     {
         try
         {
-            return response is [Format, .. var json] ? JsonSerializer.Deserialize(json, OverviewJson.Default.MemberResponse) : null;
+            return JsonSerializer.Deserialize(response, OverviewJson.Default.MemberResponse);
         }
         catch (JsonException)
         {

@@ -6,11 +6,14 @@ using AkkaKv.Core.Membership;
 using AkkaKv.Core.Node;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
+using AkkaKv.Core.Watching;
 using AkkaKv.Node.Connections;
 using AkkaKv.Node.Events;
+using AkkaKv.Node.Legacy;
 using AkkaKv.Node.Loops;
 using AkkaKv.Node.Options;
 using AkkaKv.Node.Overview;
+using AkkaKv.Node.PeerCalls;
 using AkkaKv.Node.Services;
 using AkkaKv.Node.Stores;
 using AkkaKv.Node.Watching;
@@ -28,13 +31,16 @@ namespace AkkaKv.Node.Runtime;
 /// </remarks>
 public sealed class KvNode : NodeService, IObservedNode, IAsyncDisposable
 {
+    private const int ResponseShareOfEvents = 8;
+
     private readonly INodeStore _store;
     private readonly INodeStoreLayer? _layer;
     private readonly NodeRuntime _runtime;
+    private readonly NodeRelay _relay;
     private readonly Lazy<ClusterObserver> _observer;
 
     private KvNode(KvNodePlan plan, NodeStore store, NodeRuntime runtime, IReadOnlyList<ActorPlan> actors, TimeProvider clock)
-        : base(plan.Node, store, runtime, actors, clock)
+        : base(plan.Node, store, runtime, actors, new EventLog(runtime, plan.Runtime.Self, runtime.PostAlways), clock)
     {
         Self = plan.Runtime.Self;
         Partitions = plan.Node.Actors.Topology.Partitions;
@@ -45,16 +51,20 @@ public sealed class KvNode : NodeService, IObservedNode, IAsyncDisposable
         foreach (ActorPlan actor in actors)
             _runtime.Spawn(actor.Role, actor.Number, actor.Make);
         bool votes = plan.Node.Actors.Votes;
-        var relay = new NodeRelay(runtime, Self, Gateways, Events)
+        var peers = new NodePeers(runtime, plan.Node.Actors, Gateways, () => Ring, runtime.Fail)
         {
             Commands = new CommandService(runtime, Gateways, plan.Node.Actors.Gateway, () => votes ? Ring : null, Events, Traffic),
-            OrderActors = votes ? plan.Node.Actors.Topology.Partitions : 0,
         };
-        _runtime.Spawn(ActorRole.Relay, 0, () => new RelayActor(relay));
-        Relay = relay;
-        Feed = new EventFeed(new EventCluster(runtime, relay, Events, Limits), clock);
+        peers.Relay = _relay = new NodeRelay(runtime, peers, Gateways, runtime.Fail);
+        Peers = peers;
+        _runtime.Spawn(ActorRole.PeerCalls, 0, () => new PeerCallActor(peers));
+        _runtime.Spawn(ActorRole.Relay, 0, () => new RelayActor(_relay.Serve, _relay.Pull));
+        Feed = new EventFeed(runtime, Self);
+        _runtime.Watches = (Events, Feed);
+        _ = Feed.EndWithNodeAsync();
         Member = new MemberService(this, plan.Node, _store, Gateways, clock.GetUtcNow());
-        MemberCalls calls = relay.Members = new MemberCalls(relay, Member);
+        var calls = new MemberCalls(peers, _relay, Member);
+        peers.ServeOverview = calls.ServeAsync;
         _observer = new(() => new ClusterObserver(
             this, calls, new OverviewBuilder(this, Gateways, calls, plan.Node, plan.Runtime.Cluster, clock), () => Ring, clock)
         {
@@ -63,7 +73,10 @@ public sealed class KvNode : NodeService, IObservedNode, IAsyncDisposable
     }
 
     /// <summary>Calls between a facade of this node and those of other nodes.</summary>
-    public INodeRelay Relay { get; }
+    [Obsolete("Send messages between your programs with Akka.NET, or watch a key with IKeyWatcher.")]
+    public INodeRelay Relay => _relay;
+
+    internal INodePeers Peers { get; }
 
     /// <summary>The clients of other nodes may have writes in flight here.</summary>
     internal bool HasBeenPrimary => _runtime.CountedByActors[(int)Counter.TermsWon] > 0;
@@ -109,7 +122,7 @@ public sealed class KvNode : NodeService, IObservedNode, IAsyncDisposable
         {
             KvNodePlan known = plan.With(store);
             NodeStore layered = known.Layer is { } layer ? store.Around(layer.Around) : store;
-            return new KvNode(known, layered, RuntimeOf(known, layered.Store, clock), NodeBuilder.Of(known.Node.Actors), clock);
+            return new KvNode(known, layered, RuntimeOf(known, layered.Store, clock), ActorsOf(known.Node.Actors), clock);
         }
         catch
         {
@@ -147,6 +160,13 @@ public sealed class KvNode : NodeService, IObservedNode, IAsyncDisposable
         {
             _store.Dispose();
         }
+    }
+
+    private static IReadOnlyList<ActorPlan> ActorsOf(NodeOptions options)
+    {
+        KvLimits limits = options.Gateway.Limits;
+        var watches = new WatchOptions(limits.ResponseBytesInFlightMax / ResponseShareOfEvents, limits.RequestTimeout);
+        return NodeBuilder.Of(options with { Watches = options.Watches ?? watches });
     }
 
     private static NodeRuntime RuntimeOf(KvNodePlan plan, INodeStore store, TimeProvider clock)

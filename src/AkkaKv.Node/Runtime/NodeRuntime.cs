@@ -4,6 +4,7 @@ using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Watching;
 using AkkaKv.Node.Callers;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Inboxes;
@@ -11,6 +12,7 @@ using AkkaKv.Node.Loops;
 using AkkaKv.Node.Options;
 using AkkaKv.Node.Peers;
 using AkkaKv.Node.Polling;
+using AkkaKv.Node.Watching;
 using AkkaKv.Serving;
 using AkkaKv.Wire.Codec;
 
@@ -72,6 +74,9 @@ public sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
         get => Volatile.Read(ref _ring);
         private set => Volatile.Write(ref _ring, value);
     }
+
+    /// <summary>They take the messages of the actors of watches. Set before the start.</summary>
+    internal (EventLog Log, EventFeed Feed)? Watches { get; set; }
 
     /// <summary>The address at which it listens for peers; null before <see cref="Bind"/>.</summary>
     public IPEndPoint? BoundTo { get; private set; }
@@ -235,6 +240,12 @@ public sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
         {
             case RingChanged changed:
                 Ring = changed.Ring;
+                return true;
+            case EventsWanted wanted:
+                Watches?.Log.Take(wanted);
+                return true;
+            case WatchResponse page:
+                Watches?.Feed.Take(page);
                 return true;
             case ExchangeDelayed delayed:
                 _hooks.Log(new NodeEvent(

@@ -23,8 +23,6 @@ namespace AkkaKv.Node.Services;
 /// <summary>The API of a node in this process. Derived classes start and stop the node.</summary>
 public abstract class NodeService : IAkkaKvNode
 {
-    private const int ResponseShareOfEvents = 8;
-
     private static readonly TimeSpan RingWait = TimeSpan.FromSeconds(10);
 
     private readonly NodePlan _plan;
@@ -40,7 +38,8 @@ public abstract class NodeService : IAkkaKvNode
 
     /// <param name="plan">The plan of the node after its store was opened.</param>
     /// <param name="actors">The actors of the node.</param>
-    private protected NodeService(NodePlan plan, NodeStore store, INodeRuntime runtime, IReadOnlyList<ActorPlan> actors, TimeProvider clock)
+    private protected NodeService(
+        NodePlan plan, NodeStore store, INodeRuntime runtime, IReadOnlyList<ActorPlan> actors, EventLog events, TimeProvider clock)
     {
         _plan = plan;
         NodeId self = plan.Actors.Self;
@@ -51,9 +50,7 @@ public abstract class NodeService : IAkkaKvNode
         Invariant.Require(
             plan.Actors.Topology.Partitions == store.Partitions, "the store is cut by the ring's partitions", store.Partitions);
         _topology = new TopologyService(runtime, self, clock, isThere: actors.Any(actor => actor.Role == ActorRole.Topology));
-
-        // The log and the copies of all members' logs share it.
-        Events = new EventLog(() => Limits.ResponseBytesInFlightMax / ResponseShareOfEvents / (runtime.PeerNames.Count + 2), clock);
+        Events = events;
         _gateway = new GatewayCalls(runtime, self, store.Partitions, plan.Loops);
         _reports = new ReportService(runtime, plan, _store, _gateway, clock);
         Traffic = new TrafficMeter(clock);

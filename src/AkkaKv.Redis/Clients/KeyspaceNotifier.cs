@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
+using AkkaKv.Serving.Legacy;
 
 namespace AkkaKv.Redis.Clients;
 
@@ -9,7 +10,7 @@ namespace AkkaKv.Redis.Clients;
 /// Redis has no message for a gap. A subscriber expects one only after a disconnection, so it is disconnected when events are lost, and
 /// when a node stops responding.
 /// </remarks>
-internal sealed class KeyspaceNotifier(IKeyWatcher watcher, INodeRelay relay, Subscriptions subscriptions)
+internal sealed class KeyspaceNotifier(IKeyWatcher watcher, ILegacyRelay relay, Subscriptions subscriptions)
 {
     private readonly Lock _lock = new();
     private Task<KvResult<KeyEventPage>>? _start;

@@ -7,6 +7,7 @@ using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Legacy;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
+using AkkaKv.Serving.Legacy;
 
 namespace AkkaKv.Redis.Clients;
 
@@ -17,15 +18,16 @@ internal sealed class RedisNode
 
     private readonly KeyQueues _queues;
 
-    public RedisNode(IAkkaKvNode api, INodeRelay relay, RequestGate gate, TimeProvider clock, DnsEndPoint? clusterEndpoint)
+    public RedisNode(IAkkaKvNode api, INodePeers peers, RequestGate gate, TimeProvider clock, DnsEndPoint? clusterEndpoint)
     {
-        (Api, Relay, Gate, Clock, StartedAt) = (api, relay, gate, clock, clock.GetTimestamp());
+        ILegacyRelay relay = peers.Relay;
+        (Api, Members, Gate, Clock, StartedAt) = (api, peers, gate, clock, clock.GetTimestamp());
         Store = new KeyStore(api, api, relay, gate.Responses, clock);
         _queues = new KeyQueues(Store, gate, clock);
-        OrderedCommands? ordered = relay is ICommandHost host ? new(host.Commands, Store, gate) : null;
+        OrderedCommands? ordered = peers is ICommandHost host ? new(host.Commands, Store, gate) : null;
         Router = new OperationRunner(Store, ordered, new SlotRouter(_queues, relay, gate).RunAsync, gate);
         SlowLog = new SlowLog(clock);
-        Peers = new PeerNodes(relay, api, clusterEndpoint);
+        Peers = new PeerNodes(peers, Subscriptions, gate, clusterEndpoint);
         Blocked = new BlockedClients(api, clock);
         Notifier = new KeyspaceNotifier(api, relay, Subscriptions);
         IsCluster = clusterEndpoint is not null;
@@ -37,7 +39,7 @@ internal sealed class RedisNode
     /// <summary>Null when clients need no login.</summary>
     public IAccessControl? Access { get; }
 
-    public INodeRelay Relay { get; }
+    public INodePeers Members { get; }
 
     public RequestGate Gate { get; }
 
@@ -99,7 +101,7 @@ internal sealed class RedisNode
         try
         {
             // A busy node must learn that another one stops, too.
-            if (Peers.TryServe(call, out Reply served))
+            if (RelayedFacadeCalls.TryServe(Members.Relay, Peers.Endpoint, call, out Reply served))
                 return served.Bytes;
             if (!hasPlace)
                 return RedisException.Of(Gate.TooManyRequests()).Reply.Bytes;

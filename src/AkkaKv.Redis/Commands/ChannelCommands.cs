@@ -54,8 +54,8 @@ internal static class ChannelCommands
     {
         Subscriptions.RequireChannel(request[1]);
         RedisNode node = client.Node;
-        Task<Reply[]> others = node.Peers.CallAllAsync(Reply.Bulks(request.Parts));
+        Task<long[]> others = node.Peers.PublishAsync(request[1], request[2]);
         int own = await Task.Run(() => node.Subscriptions.Deliver(request[1], request[2]), CancellationToken.None);
-        return own + (await others).Sum(static count => count.Bytes.Span is [(byte)':', ..] ? count.Number : 0);
+        return own + (await others).Sum();
     }
 }

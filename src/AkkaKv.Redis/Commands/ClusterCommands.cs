@@ -28,11 +28,11 @@ internal static class ClusterCommands
         {
             _ when !node.IsCluster => Disabled,
             ("keyslot", 3) => HashSlot.Of(request[2]),
-            ("myid", 2) => IdOf(node.Relay.Self),
+            ("myid", 2) => IdOf(node.Members.Self),
             ("info", 2) => InfoOf(await PrimariesAsync(node)),
             ("slots", 2) => SlotsOf(await PrimariesAsync(node)),
             ("shards", 2) => Reply.Array([.. (await PrimariesAsync(node)).Select(primary => ShardOf(primary, client.Resp))]),
-            ("nodes", 2) => string.Concat((await PrimariesAsync(node)).Select(primary => LineOf(primary, IdOf(node.Relay.Self)))),
+            ("nodes", 2) => string.Concat((await PrimariesAsync(node)).Select(primary => LineOf(primary, IdOf(node.Members.Self)))),
             _ => throw RedisException.Subcommand(request),
         };
     }
@@ -43,7 +43,7 @@ internal static class ClusterCommands
             .ToDictionary(static one => one.Key, static one => new Primary(IdOf(one.Key), one.Value, []), StringComparer.Ordinal);
         for (int slot = 0; slot < HashSlot.Count; slot++)
         {
-            string name = node.Relay.ReachableMembersAt(HashSlot.TokenOf(slot)).FirstOrDefault(primaries.ContainsKey)
+            string name = node.Members.ReachableMembersAt(HashSlot.TokenOf(slot)).FirstOrDefault(primaries.ContainsKey)
                 ?? throw RedisException.NoPrimary;
             List<(int First, int Last)> ranges = primaries[name].Ranges;
             if (ranges is [.., var (first, last)] && last == slot - 1)

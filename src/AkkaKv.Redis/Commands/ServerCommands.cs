@@ -26,7 +26,7 @@ internal static class ServerCommands
         [
             ("Server", [
                 $"redis_version:{ConnectionCommands.RedisVersion}", $"redis_mode:{node.Mode}", "server_name:akkakv",
-                $"akkakv_node:{node.Relay.Self}", $"process_id:{Environment.ProcessId}",
+                $"akkakv_node:{node.Members.Self}", $"process_id:{Environment.ProcessId}",
                 $"uptime_in_seconds:{(long)node.Clock.GetElapsedTime(node.StartedAt).TotalSeconds}"]),
             ("Clients", [$"connected_clients:{node.Clients.Count}"]),
             ("Memory", [
@@ -36,7 +36,7 @@ internal static class ServerCommands
             ("Persistence", ["loading:0"]),
             ("Stats", [$"akkakv_requests_in_flight:{node.Gate.Requests}", $"akkakv_siblings_replaced:{node.Store.SiblingsReplaced}"]),
             ("Replication", ["role:master", "connected_slaves:0"]),
-            ("Cluster", [$"cluster_enabled:{(node.IsCluster ? 1 : 0)}", $"akkakv_reachable_nodes:{node.Relay.ReachablePeers.Count + 1}"]),
+            ("Cluster", [$"cluster_enabled:{(node.IsCluster ? 1 : 0)}", $"akkakv_reachable_nodes:{node.Members.ReachablePeers.Count + 1}"]),
         ];
         HashSet<string> wanted = Enumerable.Range(1, request.Count - 1).Select(request.Keyword).ToHashSet(StringComparer.OrdinalIgnoreCase);
         bool wantsAll = wanted.Count == 0 || wanted.Overlaps(["all", "default", "everything"]);

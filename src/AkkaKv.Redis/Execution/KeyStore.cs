@@ -5,6 +5,7 @@ using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
+using AkkaKv.Serving.Legacy;
 
 namespace AkkaKv.Redis.Execution;
 
@@ -30,7 +31,7 @@ internal sealed record KeyReading(KeyState State, EntrySnapshot Entry)
 }
 
 /// <summary>Reads and writes the single values of Redis in a store with siblings. Each failure is a <see cref="RedisException"/>.</summary>
-internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, INodeRelay relay, ResponseBudget budget, TimeProvider clock)
+internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegacyRelay relay, ResponseBudget budget, TimeProvider clock)
 {
     // A read ends on an event loop of the node. Commands on larger values would delay its other work.
     private const int InlineBytesMax = 4 << 10;

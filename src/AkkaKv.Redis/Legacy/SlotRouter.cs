@@ -2,12 +2,13 @@ using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Serving.Budget;
+using AkkaKv.Serving.Legacy;
 
 namespace AkkaKv.Redis.Legacy;
 
 /// <summary>Brings a change to the <see cref="KeyQueues"/> of its slot's node. Nothing fences that node. See ADRs 49 and 50.</summary>
 /// <remarks>It serves a cluster that is being upgraded, and callers whose quorums allow no order.</remarks>
-internal sealed class SlotRouter(KeyQueues queues, INodeRelay relay, RequestGate gate)
+internal sealed class SlotRouter(KeyQueues queues, ILegacyRelay relay, RequestGate gate)
 {
     // The wait in the queue, the read and the write.
     private const int TimeoutsPerOperation = 3;

@@ -136,7 +136,7 @@ internal sealed class MemcachedDispatcher(RedisClient client)
         [
             $"pid {Environment.ProcessId}", $"uptime {(long)node.Clock.GetElapsedTime(node.StartedAt).TotalSeconds}",
             $"time {node.Clock.GetUtcNow().ToUnixTimeSeconds()}", $"version {Version}", $"curr_connections {node.Clients.Count}",
-            "evictions 0", $"akkakv_node {node.Relay.Self}", $"akkakv_reachable_nodes {node.Relay.ReachablePeers.Count + 1}",
+            "evictions 0", $"akkakv_node {node.Members.Self}", $"akkakv_reachable_nodes {node.Members.ReachablePeers.Count + 1}",
             $"akkakv_siblings_replaced {node.Store.SiblingsReplaced}", $"akkakv_noreply_errors {node.UnreportedErrors.Value}",
         ];
         return MemcachedText.Line(string.Concat(figures.Select(static figure => $"STAT {figure}\r\n")) + "END");

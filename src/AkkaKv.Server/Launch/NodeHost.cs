@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Security;
 using AkkaKv.Node.Settings;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Server.Launch;
 
@@ -12,7 +13,7 @@ public interface INodeHost : IAsyncDisposable
     IAkkaKvNode Node { get; }
 
     /// <summary>Calls to other nodes; used only after <see cref="StartAsync"/> has completed.</summary>
-    INodeRelay Relay { get; }
+    INodePeers Peers { get; }
 
     /// <summary>The reason why the start is not complete, for display; empty when it waits for nothing else.</summary>
     string Waiting { get; }

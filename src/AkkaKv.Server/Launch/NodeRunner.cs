@@ -28,7 +28,7 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
 {
     private readonly RedisFacade _redis = new(options.Node.RedisClusterEndpoint);
     private readonly SystemdService? _systemd = SystemdService.OfProcess(errors);
-    private volatile INodeRelay? _relay;
+    private volatile INodePeers? _peers;
     private volatile ISocketPoller? _poller;
 
     /// <summary>Runs until a signal, or until <paramref name="parentGone"/> completes.</summary>
@@ -92,8 +92,8 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
             await host.StartAsync(stopping);
             _poller = (host.Node as KvNode)?.Poller;
             if (ClientPorts().Any())
-                _redis.Open(host.Node, host.Relay, app.Services, TimeProvider.System);
-            _relay = host.Relay;
+                _redis.Open(host.Node, host.Peers, app.Services, TimeProvider.System);
+            _peers = host.Peers;
             service.Open(host.Node);
             if (stopping.IsCancellationRequested)
                 service.Close();
@@ -136,10 +136,10 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
             if (service.IsOpen && !stopping.Task.IsCompleted)
             {
                 service.AnnounceStop();
-                await ForwardDrain.DeclineAsync(_relay, untilIdle: false, atOnce.Token);
+                await ForwardDrain.DeclineAsync(_peers, untilIdle: false, atOnce.Token);
                 await _redis.HandOverAsync().WaitAsync(atOnce.Token);
                 await app.Services.GetRequiredService<ConnectionDrain>().DrainAsync(atOnce.Token);
-                await ForwardDrain.DeclineAsync(_relay, untilIdle: true, atOnce.Token);
+                await ForwardDrain.DeclineAsync(_peers, untilIdle: true, atOnce.Token);
             }
         }
         catch (OperationCanceledException) when (atOnce.IsCancellationRequested)

@@ -5,6 +5,7 @@ using AkkaKv.Node.Hosting;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Security;
 using AkkaKv.Node.Settings;
+using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Server.Launch;
@@ -21,7 +22,7 @@ internal sealed class StandaloneNodeHost(NodeSettings settings, IAkkaKvNode faca
 
     public IAkkaKvNode Node => _node ?? throw new InvalidOperationException("The API is used after the start.");
 
-    public INodeRelay Relay => ((KvNode)Node).Relay;
+    public INodePeers Peers => ((KvNode)Node).Peers;
 
     public string Waiting => _waiting;
 

@@ -22,7 +22,8 @@ public sealed record RunResult(
     IReadOnlyList<long> Counted,
     IReadOnlyList<string> Transcript,
     StrongCounts Strong = default,
-    StrongCounts Ordered = default);
+    StrongCounts Ordered = default,
+    WatchCounts Watches = default);
 
 /// <summary>The outcomes of the operations and other counts.</summary>
 public sealed record RunCounts(long Operations, long Succeeded, long NotAttempted, long Indeterminate, long NewThenOld, long SessionMisses,

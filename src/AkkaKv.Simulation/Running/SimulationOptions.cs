@@ -32,6 +32,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Whether operators change N as well as the members.</summary>
     public bool Resize { get; init; }
 
+    /// <summary>Leaves out the watchers of a run with <see cref="Ordered"/>.</summary>
+    public bool NoWatches { get; init; }
+
     /// <summary>Whether the nodes encrypt their values, and their keys are rotated.</summary>
     public bool Encryption { get; init; }
 
@@ -61,7 +64,7 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
             if (Strong)
                 command += " --strong";
             if (Ordered)
-                command += " --ordered";
+                command += NoWatches ? " --ordered --no-watches" : " --ordered";
             if (Resize)
                 command += " --resize";
             if (Encryption)

@@ -28,6 +28,7 @@ public sealed class SimulationRun
     private readonly List<PlannedFault> _schedule;
     private readonly OperatorSession[] _operators;
     private readonly HealedCluster _healed;
+    private readonly WatchWorkload? _watches;
     private readonly BackupDrill _backups;
     private readonly IdSession[] _idSessions;
     private readonly StructureWorkload? _structures;
@@ -59,6 +60,7 @@ public sealed class SimulationRun
         _schedule.RemoveAll(fault => options.Without.Contains(fault.Index));
         _operators = shape.Changes ? [new OperatorSession(_world, _network, 0), new OperatorSession(_world, _network, 1)] : [];
         _healed = new HealedCluster(_world, _network, _checkers.Reachability, _plan, _clients, _history);
+        _watches = shape.Watches ? new WatchWorkload(_world) : null;
         _backups = new BackupDrill(_world);
         _structures = options.Structures ? new StructureWorkload(_world, _plan.FaultTicks, isVaried: options.Seed % 2 == 1) : null;
         _strong = options.Strong ? new StrongWorkload(_world, _plan.FaultTicks) : null;
@@ -76,6 +78,7 @@ public sealed class SimulationRun
             shape = WithChanges(shape, random, streams);
         return shape with
         {
+            Watches = options is { Ordered: true, NoWatches: false },
             Ids = IdShape.Draw(streams.Of("ids"), shape, options.Ids),
             Strong = options.Strong || options.Ordered,
             Formats = options is { Ordered: true, Formats: FormatScenario.Held } ? FormatScenario.Newest : options.Formats,
@@ -116,6 +119,7 @@ public sealed class SimulationRun
                     break;
             }
 
+            _watches?.Check();
             _structures?.Check();
             _strong?.Check();
             _ordered?.Check();
@@ -167,6 +171,7 @@ public sealed class SimulationRun
             one.Start();
         foreach (IdSession session in _idSessions)
             session.Start();
+        _watches?.Start();
         _structures?.Start();
         _strong?.Start();
         _ordered?.Start();
@@ -222,6 +227,6 @@ public sealed class SimulationRun
         return new RunResult(
             _options, _world.Violation, _world.Shape.ToString(), _world.Trace.Hash, _world.Trace.Events, _world.Now, counts,
                 _faults.Injected, planned, _world.Counted, transcript, _strong?.Counts ?? default,
-            _ordered?.Counts ?? default);
+            _ordered?.Counts ?? default, _watches?.Counts ?? default);
     }
 }

@@ -42,6 +42,8 @@ internal sealed class SweepArguments
 
     private readonly Option<bool> _ordered = CheckedOption.Flag("--ordered", "Further clients send commands and conditional puts.");
 
+    private readonly Option<bool> _noWatches = CheckedOption.Flag("--no-watches", "Leaves out the watchers that --ordered adds.");
+
     private readonly Option<bool> _encryption = CheckedOption.Flag("--encryption", "Nodes encrypt their values and rotate their keys.");
 
     private readonly Option<FormatScenario?> _formats = CheckedOption.Of<FormatScenario?>(
@@ -68,7 +70,7 @@ internal sealed class SweepArguments
     {
         Option[] all =
         [
-            _seeds, _resize,
+            _seeds, _resize, _noWatches,
             _first, _minutes, _processorMinutes, _soak, _nodes, _operations, _faults, _changes, _ids, _structures, _without,
             _workers, _twiceEvery, _noShrink, _replay, _tell, _strong, _ordered, _encryption, _formats,
         ];
@@ -105,6 +107,7 @@ internal sealed class SweepArguments
             Structures = parse.GetValue(_structures),
             Strong = parse.GetValue(_strong),
             Ordered = parse.GetValue(_ordered),
+            NoWatches = parse.GetValue(_noWatches),
             Encryption = parse.GetValue(_encryption),
             Formats = parse.GetValue(_formats) ?? FormatScenario.Held,
             Without = parse.GetValue(_without) ?? [],

@@ -25,6 +25,7 @@ internal sealed class SweepSummary
     private long _events;
     private double _virtualSeconds;
     private ulong _hash;
+    private WatchCounts _watches;
     private StrongCounts _strong;
     private StrongCounts _ordered;
 
@@ -54,6 +55,7 @@ internal sealed class SweepSummary
         _compactions += result.Counts.Compactions;
         _events += result.Events;
         _virtualSeconds += result.VirtualTicks / (double)TimeSpan.TicksPerSecond;
+        _watches = new(_watches.Delivered + result.Watches.Delivered, _watches.Losses + result.Watches.Losses);
         _hash ^= result.TraceHash;
         (_strong, _ordered) = (_strong.Plus(result.Strong), _ordered.Plus(result.Ordered));
         for (int kind = 0; kind < _faults.Length; kind++)
@@ -84,6 +86,8 @@ internal sealed class SweepSummary
             $"{_events} events; {_lostDisks} disks lost; {_orders} orders of operators taken, {_changes} changes of members ended, " +
             $"{_livingDead} nodes declared dead that lived; {_compactions} compactions; {RunTwice} seeds run twice; " +
             $"trace hash {_hash:x16}");
+        if (_watches != default)
+            text.AppendLine($"watches: {_watches.Delivered} acknowledged writes delivered; {_watches.Losses} losses reported");
         if (_strong.Registers > 0)
             text.AppendLine($"strong: {_strong.Results} results checked; {_strong.Intact} of {_strong.Registers} registers to their end");
         if (_ordered.Registers > 0)

@@ -1,3 +1,4 @@
+using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Topology;
@@ -14,6 +15,11 @@ internal interface IWorldObserver
 {
     /// <summary>An actor sends a message. The process may die before it leaves.</summary>
     void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
+    {
+    }
+
+    /// <summary>A client hands a request to a running process.</summary>
+    void RequestPosted(IKeyRequest request)
     {
     }
 

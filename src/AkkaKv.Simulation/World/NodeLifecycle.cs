@@ -1,3 +1,4 @@
+using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Node;
@@ -90,8 +91,12 @@ internal sealed class NodeLifecycle : IActorHost
     public Address GatewayOf(StoreKey key) => new(Node.Id, ActorRole.Gateway, (ulong)LoopOfHash(key.Hash));
 
     /// <summary>A message from outside: from a peer, a client or the host.</summary>
-    public void Post(Address to, Message message, int operation, ulong content = 0) =>
+    public void Post(Address to, Message message, int operation, ulong content = 0)
+    {
+        if (message is IKeyRequest request)
+            World.Observers.RequestPosted(request);
         When(() => Receive(new Delivery(to, message, operation, content)));
+    }
 
     /// <summary>Runs work of this process now, or, in order, when it resumes.</summary>
     public void When(Action work)
@@ -142,7 +147,7 @@ internal sealed class NodeLifecycle : IActorHost
             Store.Submit(_loop, message);
         else if (to.Role == ActorRole.Caller)
             World.Reply(unchecked((int)to.Number), message);
-        else if (message is PeersWanted wanted)
+        else if (to.Role == ActorRole.Network && message is PeersWanted wanted)
             World.Network.Want(Node, wanted);
         else if (to.Role != ActorRole.Network)
             Enqueue(new Delivery(to, message, operation, 0));

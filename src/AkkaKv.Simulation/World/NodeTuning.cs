@@ -2,12 +2,14 @@ using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
+using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Node;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Topology;
 using AkkaKv.Core.Transfer;
 using AkkaKv.Core.Trees;
+using AkkaKv.Core.Watching;
 using AkkaKv.Simulation.Seeds;
 
 namespace AkkaKv.Simulation.World;
@@ -43,6 +45,7 @@ internal static class NodeTuning
             TopologyOptions = Speaking(shape) with { FormatsMax = node.FormatsMax },
             Ids = shape.Ids?.OptionsOf(world, node),
             Votes = shape.Strong,
+            Watches = shape.Watches ? WatchesOf(world.Streams.Of("watches")) : null,
             Transfer = Moving,
             AntiEntropy = Comparisons(shape),
             Hints = HintsOf(shape),
@@ -50,6 +53,17 @@ internal static class NodeTuning
                 new TimeSpan(shape.Grace), TimeSpan.FromSeconds(1), BatchKeysMax: 3) { AnswerTimeout = TimeSpan.FromSeconds(1) },
         };
     }
+
+    // The smallest log holds about four events.
+    private static WatchOptions WatchesOf(RandomSource random) => new(random.Of(10_000, 50_000, 1 << 22), TimeSpan.FromMilliseconds(500))
+    {
+        LogLifetime = TimeSpan.FromSeconds(random.Of(4, 300)),
+        FeedLifetime = TimeSpan.FromMilliseconds(500),
+        PullPause = TimeSpan.FromMilliseconds(random.Of(10, 100, 400)),
+        BatchBytesMax = random.Of(1000, 1 << 20),
+        PageBytesMax = random.Of(5000, 1 << 17),
+        ExaminedEventsMax = random.Of(30, 20_000),
+    };
 
     private static TransferOptions Moving { get; } = new()
     {

@@ -1,3 +1,4 @@
+using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Topology;
@@ -17,6 +18,12 @@ internal sealed class WorldObservers : IWorldObserver
     {
         foreach (IWorldObserver observer in _observers)
             observer.MessageSent(process, from, to, message, operation);
+    }
+
+    public void RequestPosted(IKeyRequest request)
+    {
+        foreach (IWorldObserver observer in _observers)
+            observer.RequestPosted(request);
     }
 
     public void WriteStaged(SimNode node, NodeStore store, StoreWriteRequest write)

@@ -95,6 +95,9 @@ internal sealed record WorldShape
     /// <summary>The nodes vote on strong keys.</summary>
     public bool Strong { get; init; }
 
+    /// <summary>The nodes have an event log and a feed.</summary>
+    public bool Watches { get; init; }
+
     /// <summary>Replicas converge without reads, through anti-entropy.</summary>
     public required bool RepairsItself { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Wire.Codec.Legacy;
 
 namespace AkkaKv.Wire.Codec;
 
@@ -29,6 +30,8 @@ internal static class MessageRegistry
             .. IdMessages.All,
             .. ScanMessages.All,
             .. RelayMessages.All,
+            .. WatchMessages.All,
+            .. PeerCallMessages.All,
             .. RegisterMessages.All,
             .. OrderMessages.All, .. ElectionMessages.All, .. DetourMessages.All,
         ];

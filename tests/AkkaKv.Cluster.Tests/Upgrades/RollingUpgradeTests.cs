@@ -47,6 +47,7 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output) : IDisposable
                 await ReplaceAsync(cluster.Nodes[step.Node], step);
                 await CheckAsync(cluster, step.CanRollBack);
                 await data.WriteAndCheckAsync();
+                await UpgradeCalls.CheckAsync(cluster);
                 await ids.LeaseAndRenewAsync();
                 await ids.TakeFromMembersAsync();
 

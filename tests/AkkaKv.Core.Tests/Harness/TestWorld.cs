@@ -11,6 +11,7 @@ using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Transfer;
+using AkkaKv.Core.Watching;
 using AkkaKv.Simulation.Virtual;
 
 namespace AkkaKv.Core.Tests.Harness;
@@ -36,7 +37,8 @@ internal sealed class TestWorld : IVirtualWorld
         HintOptions? hints = null,
         AntiEntropyOptions? antiEntropy = null,
         ReapOptions? reaping = null,
-        TransferOptions? transfer = null, bool votes = false)
+        TransferOptions? transfer = null, bool votes = false,
+        WatchOptions? watches = null)
     {
         _runtime = new VirtualRuntime(this);
         Nodes = Enumerable.Range(1, nodes).Select(i => new NodeId($"node-{i}")).ToArray();
@@ -50,6 +52,7 @@ internal sealed class TestWorld : IVirtualWorld
             Reaping = reaping ?? ReapOptions.Default,
             Transfer = transfer ?? new TransferOptions(),
             Votes = votes,
+            Watches = watches,
         };
         foreach (NodeId node in Nodes)
         {

@@ -6,6 +6,7 @@ using AkkaKv.Core.Structures;
 using AkkaKv.Core.Tests.Structures;
 using AkkaKv.Core.Versions;
 using AkkaKv.Redis.Execution;
+using AkkaKv.Serving.Legacy;
 
 namespace AkkaKv.Redis.Tests.Collections;
 
@@ -35,7 +36,7 @@ internal static class Primary
         .Replace("\r\n", " ", StringComparison.Ordinal).Trim();
 
     // A context is the version of the last read.
-    private sealed class Replica(Owner owner, long skewMillis) : TimeProvider, IKeyValueStore, INodeRelay
+    private sealed class Replica(Owner owner, long skewMillis) : TimeProvider, IKeyValueStore, ILegacyRelay
     {
         private VersionVector? _read;
 
@@ -44,8 +45,6 @@ internal static class Primary
         public bool HasPeerWithoutStructures => false;
 
         public string Self => throw new NotSupportedException();
-
-        public IReadOnlyList<string> ReachablePeers => throw new NotSupportedException();
 
         public Func<ReadOnlyMemory<byte>, Task<ReadOnlyMemory<byte>>>? Handler { get; set; }
 
@@ -71,8 +70,6 @@ internal static class Primary
         }
 
         public IEnumerable<string> ReachableMembersAt(ulong token) => throw new NotSupportedException();
-
-        public Task<bool> DeclineForwardsAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
         public void Avoid(string node) => throw new NotSupportedException();
 

@@ -1,14 +1,18 @@
 using AkkaKv.Api;
 using AkkaKv.Redis.Clients;
+using AkkaKv.Serving;
+using AkkaKv.Serving.Legacy;
 
 namespace AkkaKv.Redis.Tests.Execution;
 
 /// <summary>One node is the primary of all slots.</summary>
-internal sealed class Relay(string self, Func<RedisNode> primary) : INodeRelay
+internal sealed class Relay(string self, Func<RedisNode> primary) : INodePeers, ILegacyRelay
 {
     public string Self => self;
 
     public IReadOnlyList<string> ReachablePeers { get; init; } = [];
+
+    ILegacyRelay INodePeers.Relay => this;
 
     public bool HasPeerWithoutStructures { get; init; } = true;
 

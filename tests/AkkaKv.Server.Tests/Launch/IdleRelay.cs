@@ -1,15 +1,19 @@
 using AkkaKv.Api;
+using AkkaKv.Serving;
+using AkkaKv.Serving.Legacy;
 
 namespace AkkaKv.Server.Tests.Launch;
 
 /// <summary>The relay of a node without peers and without requests.</summary>
-internal sealed class IdleRelay : INodeRelay
+internal sealed class IdleRelay : INodePeers, ILegacyRelay
 {
     public bool DeclinesForwards { get; private set; }
 
     public string Self => "a";
 
     public IReadOnlyList<string> ReachablePeers => [];
+
+    ILegacyRelay INodePeers.Relay => this;
 
     public bool HasPeerWithoutStructures => false;
 

@@ -8,6 +8,7 @@ using AkkaKv.Node.Hosting;
 using AkkaKv.Node.Security;
 using AkkaKv.Node.Settings;
 using AkkaKv.Server.Launch;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Server.Tests.Launch;
 
@@ -223,7 +224,7 @@ public sealed class LauncherTests : IDisposable
         parent.SetResult();
         (await run).ShouldBe(ExitCodes.Ok);
         host.Disposed.ShouldBeTrue();
-        ((IdleRelay)host.Relay).DeclinesForwards.ShouldBeTrue();
+        ((IdleRelay)host.Peers).DeclinesForwards.ShouldBeTrue();
     }
 
     [Fact]
@@ -293,7 +294,7 @@ public sealed class LauncherTests : IDisposable
 
     private sealed class FakeHost : INodeHost
     {
-        public INodeRelay Relay { get; } = new IdleRelay();
+        public INodePeers Peers { get; } = new IdleRelay();
 
         public TaskCompletionSource Starting { get; } = new();
 

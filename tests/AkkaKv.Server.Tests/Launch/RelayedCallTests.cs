@@ -1,7 +1,7 @@
 using System.Text;
+using AkkaKv.Node.Legacy;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Tests.Node;
-using AkkaKv.Node.Watching;
 using AkkaKv.Redis;
 using AkkaKv.Serving.Budget;
 using Microsoft.Extensions.DependencyInjection;
@@ -38,14 +38,14 @@ public sealed class RelayedCallTests
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddSingleton(gate);
         using IHost host = builder.Build();
-        new RedisFacade().Open(node, node.Relay, host.Services, TimeProvider.System);
+        new RedisFacade().Open(node, node.Peers, host.Services, TimeProvider.System);
         int served = 0;
 
         for (int seed = 0; seed < 20_000; seed++)
         {
             byte[] call = CallOf(new Random(seed));
             EventCodec.DecodePull(call).ShouldBeNull();
-            (await Record.ExceptionAsync(async () => served += (await node.Relay.Handler!(call)).Span is [not (byte)'-', ..] ? 1 : 0))
+            (await Record.ExceptionAsync(async () => served += (await node.Peers.Relay.Handler!(call)).Span is [not (byte)'-', ..] ? 1 : 0))
                 .ShouldBeNull($"seed {seed}");
         }
 

@@ -58,7 +58,7 @@ internal sealed class ObservedCluster : IAsyncDisposable
             MapOperatorRoutes = routes => MetricsRoute.Map(routes, Metrics),
         };
         _app = HttpFacade.Build(options, Nodes[0], TimeProvider.System);
-        redis.Open(Nodes[0], Nodes[0].Relay, _app.Services, TimeProvider.System);
+        redis.Open(Nodes[0], Nodes[0].Peers, _app.Services, TimeProvider.System);
     }
 
     public List<KvNode> Nodes { get; }

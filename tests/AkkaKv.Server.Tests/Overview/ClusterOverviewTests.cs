@@ -130,13 +130,23 @@ public sealed class ClusterOverviewTests : IAsyncLifetime
         foreach (string json in new[] { "", "{", "null", "{}", """{"action":99}""", """{"key":{}}""", """{"key":{"bucket":"?"}}""" })
         {
             byte[] call = [2, .. Encoding.UTF8.GetBytes(json)];
-            (await B.Relay.CallAsync("a", call, Wait.Long)).Error.ShouldBeNull(json);
+            (await B.Peers.Relay.CallAsync("a", call, Wait.Long)).Error.ShouldBeNull(json);
 
             // An earlier release passes the call to its Redis facade.
-            (await _cluster.Nodes[0].Relay.Handler!(call)).ToArray().FirstOrDefault().ShouldNotBe(call[0], json);
+            (await _cluster.Nodes[0].Peers.Relay.Handler!(call)).ToArray().FirstOrDefault().ShouldNotBe(call[0], json);
         }
 
         _cluster.Nodes[0].Stopped.IsCompleted.ShouldBeFalse();
+    }
+
+    [Fact]
+    [Obsolete("It tests an obsolete interface.")]
+    public async Task The_obsolete_relay_carries_the_calls_of_a_program()
+    {
+        B.Relay.Handler = static call => Task.FromResult(call[1..]);
+        INodeRelay relay = _cluster.Nodes[0].Relay;
+        relay.ReachablePeers.ShouldBe(["b", "c"], ignoreOrder: true);
+        (await relay.CallAsync("b", "abc"u8.ToArray(), Wait.Long)).Value.ShouldBe("bc"u8.ToArray());
     }
 
     private async Task<IReadOnlyList<KeyReplica>> ReplicasAsync(string query = "") =>

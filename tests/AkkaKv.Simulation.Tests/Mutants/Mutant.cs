@@ -154,6 +154,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         OfStructure("overwrites a structured set", StructureChecker.Additions, () => ChangesUpdates.Overwrites("/set", "$set")),
         OfStructure("removes a structured member before it has arrived", StructureChecker.Removals, ChangesUpdates.IgnoresContexts),
         OfStructure("pushes a structured element before the earlier one has arrived", StructureChecker.Order, ChangesUpdates.IgnoresContexts),
+        .. WatchMutants.All,
         .. OrderMutants.All,
         OfStrong("forgets a promise", StrongChecker.Linearizable, () => new ForgetsPromises()),
         OfStrong("votes after losing its disk", StrongChecker.Linearizable, ChangesInput.VotesAtOnce),
@@ -175,6 +176,8 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
 
     /// <summary>Whether clients use strong keys in the seeds that search for it.</summary>
     public bool Strong { get; init; }
+
+    public bool Watches { get; init; }
 
     public bool Ordered { get; init; }
 

@@ -6,6 +6,7 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Legacy;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
@@ -17,6 +18,7 @@ using AkkaKv.Core.Topology;
 using AkkaKv.Core.Transfer;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
+using AkkaKv.Core.Watching;
 using AkkaKv.Ids;
 
 namespace AkkaKv.Wire.Tests.Codec;
@@ -53,6 +55,16 @@ internal sealed class MessageGenerator(ulong seed)
         g => new TreeKeysRequest(g.Leaves(), g.Indexes(100, TreeShape.LeavesMax), (long)(g.Random.NextUInt64() >> 1), g.Random.NextUInt64(), g.Reply()),
         g => new TreeKeysResponse(g.Random.NextUInt64(), g.State(), g.Versions(), g.Flip() ? -1 : (long)(g.Random.NextUInt64() >> 1)),
         g => new TreeKeysEnd(g.Reply()),
+        g => new EventPullRequest(new(g.Random.NextUInt64(), g.Term()), g.Random.NextUInt64(), g.Reply()),
+        g => new EventPullResponse(g.Random.NextUInt64(), new(new(g.Random.NextUInt64(), g.Term()), g.Term() << 32, [.. g.Versions().Select(one => g.Event(one.Key))])),
+        g => new PeerPublishRequest(g.Bytes(100), g.Bytes(300), g.Random.NextUInt64(), g.Reply()),
+        g => new PeerPublishResponse(g.Random.NextUInt64(), g.Random.Next(1000)),
+        g => new PeerEndpointRequest(g.Random.NextUInt64(), g.Reply()),
+        g => new PeerEndpointResponse(g.Random.NextUInt64(), g.Text(50), g.Random.Next(65_536)),
+        g => new PeerAvoidRequest(g.Random.NextUInt64(), g.Reply()),
+        g => new PeerAvoidResponse(g.Random.NextUInt64()),
+        g => new PeerOverviewRequest(g.Bytes(300), g.Random.NextUInt64(), g.Reply()),
+        g => new PeerOverviewResponse(g.Random.NextUInt64(), g.Bytes(300)),
         g => new RelayRequest(g.Key().Bytes, g.Epoch(), g.Random.NextUInt64(), g.Reply()),
         g => new RelayResponse(g.Random.NextUInt64(), g.Key().Bytes, g.Epoch(), g.Flip()),
         g => new ReplicaScanRequest(g.Flip() ? "" : "carts", g.Random.NextUInt64(), g.Random.NextUInt64(), g.Reply(), g.Epoch()),
@@ -171,6 +183,9 @@ internal sealed class MessageGenerator(ulong seed)
     private Address Reply() => new(Flip() ? Sender : new NodeId(Name()), (ActorRole)(1 + Random.Next(7)), Random.NextUInt64());
 
     private ReplicaOutcome Outcome() => (ReplicaOutcome)Random.Next(Enum.GetValues<ReplicaOutcome>().Length);
+
+    private KeyEvent Event(StoreKey key) =>
+        new((KeyEventKind)Random.Next(3), new(key.Bucket, key.Name), Maybe(Name), Flip() ? null : new(key.Bytes)) { IsIndeterminate = Flip() };
 
     private int Leaves() => TreeShape.LeavesMin << Random.Next(11);
 

@@ -9,6 +9,7 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Legacy;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Reaping;
@@ -20,6 +21,7 @@ using AkkaKv.Core.Topology;
 using AkkaKv.Core.Transfer;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
+using AkkaKv.Core.Watching;
 using AkkaKv.Ids;
 using AkkaKv.Wire.Codec;
 using Xunit.Abstractions;
@@ -41,6 +43,7 @@ public sealed class WireCodecTests(ITestOutputHelper output)
         typeof(GatewayMembersRequest), typeof(GatewayMembersResponse), typeof(GatewayRingRequest), typeof(GatewayRingResponse),
         typeof(GatewayPlacementRequest), typeof(GatewayPlacementResponse), typeof(GatewayReportRequest), typeof(GatewayReportResponse),
         typeof(PeerConnected), typeof(PeerDisconnected), typeof(ReachabilityChanged), typeof(SubscribeReachability),
+        typeof(EventPullFailed), typeof(EventsWanted), typeof(KeyWritten), typeof(EventsDropped), typeof(WatchRequest), typeof(WatchResponse), typeof(WatchWaitEnded), typeof(RelayedPull),
         typeof(PeerClocksChanged), typeof(SubscribePeerClocks),
         typeof(MembershipStatusRequest), typeof(MembershipStatusResponse),
         typeof(FactReadRequest), typeof(FactReadResponse), typeof(FactWriteRequest), typeof(FactWriteResponse), typeof(FactListRequest), typeof(FactListResponse), typeof(DecisionRulesChanged), typeof(AgreementDecided), typeof(AgreementUndecided),

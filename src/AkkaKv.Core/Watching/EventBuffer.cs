@@ -1,16 +1,9 @@
+using System.Runtime.InteropServices;
 using AkkaKv.Api;
 
-namespace AkkaKv.Node.Watching;
+namespace AkkaKv.Core.Watching;
 
-/// <summary>The number of the next event of one log.</summary>
-/// <param name="Log">Random for each log; 0 for an unknown one.</param>
-internal readonly record struct LogPosition(ulong Log, ulong Next);
-
-/// <summary>Consecutive events of a log.</summary>
-/// <param name="Head">The end of the log, which may be past these events.</param>
-internal sealed record EventBatch(LogPosition Start, ulong Head, IReadOnlyList<KeyEvent> Events);
-
-/// <summary>The newest events of one log, without a gap. Not for several threads.</summary>
+/// <summary>The newest events of one log, without a gap.</summary>
 internal sealed class EventBuffer(LogPosition start)
 {
     // The objects of an event, its bucket and its tag.
@@ -30,7 +23,18 @@ internal sealed class EventBuffer(LogPosition start)
     public bool Continues(LogPosition position) => position.Log == start.Log && position.Next >= _first;
 
     /// <param name="next">The number of a position that the buffer continues.</param>
-    public IEnumerable<KeyEvent> From(ulong next) => _events.Skip(int.CreateSaturating(next - _first));
+    public ReadOnlySpan<KeyEvent> From(ulong next) => CollectionsMarshal.AsSpan(_events)[(int)(Math.Min(next, End.Next) - _first)..];
+
+    /// <summary>The events from a position on, or the oldest ones if the buffer does not have it.</summary>
+    public EventBatch BatchFrom(LogPosition position, int bytesMax)
+    {
+        LogPosition from = Continues(position) && position.Next <= End.Next ? position : Start;
+        ReadOnlySpan<KeyEvent> unread = From(from.Next);
+        int count = 0;
+        for (int bytes = 0; count < unread.Length && bytes < bytesMax; count++)
+            bytes += BytesOf(unread[count]);
+        return new EventBatch(from, End.Next, unread[..count].ToArray());
+    }
 
     /// <summary>Past the limit it drops the oldest quarter, so that the rest is seldom moved.</summary>
     public void Add(KeyEvent one, long bytesMax)

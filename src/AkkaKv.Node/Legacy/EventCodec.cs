@@ -1,14 +1,10 @@
-using System.Buffers.Text;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Watching;
 
-namespace AkkaKv.Node.Watching;
+namespace AkkaKv.Node.Legacy;
 
-/// <summary>A watcher's position in the log of each member.</summary>
-/// <param name="Epoch">The epoch of these members.</param>
-internal sealed record WatchCursor(ulong Epoch, Dictionary<string, LogPosition> Positions);
-
-/// <summary>The bytes of pulls, batches and cursors. Each begins with the version. Decoding returns null for other bytes.</summary>
+/// <summary>Pulls and batches in calls of the relay. Each begins with the version. Decoding returns null for other bytes.</summary>
 internal static class EventCodec
 {
     // No call of a facade and no reply of one begins with this byte.
@@ -58,46 +54,13 @@ internal static class EventCodec
         return input.IsComplete ? new EventBatch(start, head, events) : null;
     }
 
-    /// <summary>A cursor has a checksum: a damaged position would skip events silently.</summary>
-    public static string Encode(WatchCursor cursor)
-    {
-        var output = new ByteWriter(128);
-        output.Byte(Version);
-        output.VarInt(cursor.Epoch);
-        foreach ((string node, LogPosition position) in cursor.Positions)
-        {
-            output.Text(node);
-            Write(ref output, position);
-        }
-
-        output.UInt64(StableHash.Of(output.Written.Span));
-        return Base64Url.EncodeToString(output.Written.Span);
-    }
-
-    public static WatchCursor? DecodeCursor(string text)
-    {
-        byte[] bytes = Base64Url.IsValid(text) ? Base64Url.DecodeFromChars(text) : [];
-        var input = new ByteReader(bytes);
-        if (input.Byte() != Version)
-            return null;
-        var cursor = new WatchCursor(input.VarInt(), []);
-        while (input is { Left: > sizeof(ulong), Failed: false })
-            cursor.Positions[input.Text(TextBytesMax)] = ReadPosition(ref input);
-        return input.UInt64() is var sum && input.IsComplete && sum == StableHash.Of(bytes.AsSpan(..^sizeof(ulong))) ? cursor : null;
-    }
-
     private static ByteWriter Begin(LogPosition position)
     {
         var output = new ByteWriter(256);
         output.Byte(Version);
-        Write(ref output, position);
-        return output;
-    }
-
-    private static void Write(ref ByteWriter output, LogPosition position)
-    {
         output.UInt64(position.Log);
         output.VarInt(position.Next);
+        return output;
     }
 
     private static LogPosition ReadPosition(ref ByteReader input) => new(input.UInt64(), input.VarInt());

@@ -1,10 +1,9 @@
-using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Legacy;
 using AkkaKv.Core.Membership;
-using AkkaKv.Node.Runtime;
-using AkkaKv.Node.Watching;
+using AkkaKv.Node.Legacy;
 
-namespace AkkaKv.Node.Tests.Node;
+namespace AkkaKv.Node.Tests.Legacy;
 
 public sealed class RelayActorTests
 {
@@ -52,7 +51,7 @@ public sealed class RelayActorTests
         public Side(string name)
         {
             Self = new Address(new NodeId(name), ActorRole.Relay, 0);
-            _actor = new RelayActor(new NodeRelay(runtime: null!, Self.Node, gateways: null!, new EventLog(() => 0, TimeProvider.System)) { Commands = null!, Handler = ServeWithoutEnd });
+            _actor = new RelayActor(_ => Served++, _ => throw new NotSupportedException());
         }
 
         public Address Self { get; }
@@ -93,11 +92,5 @@ public sealed class RelayActorTests
         public void Stop() => throw new NotSupportedException();
 
         public void Count(Counter counter, long amount = 1) => throw new NotSupportedException();
-
-        private Task<ReadOnlyMemory<byte>> ServeWithoutEnd(ReadOnlyMemory<byte> call)
-        {
-            Served++;
-            return new TaskCompletionSource<ReadOnlyMemory<byte>>().Task;
-        }
     }
 }

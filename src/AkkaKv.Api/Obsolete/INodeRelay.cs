@@ -1,6 +1,7 @@
 namespace AkkaKv.Api;
 
 /// <summary>Calls from a facade of this node to the same facade of another node, over the store's connections.</summary>
+[Obsolete("Send messages between your programs with Akka.NET, or watch a key with IKeyWatcher.")]
 public interface INodeRelay
 {
     /// <summary>The name of this node.</summary>

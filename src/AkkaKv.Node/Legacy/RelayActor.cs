@@ -1,8 +1,8 @@
-using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Legacy;
 using AkkaKv.Core.Membership;
 
-namespace AkkaKv.Node.Runtime;
+namespace AkkaKv.Node.Legacy;
 
 /// <summary>A call of this node. Answered by <see cref="RelayResponse"/> or <see cref="RelayLost"/>.</summary>
 internal sealed record RelayCallRequest(NodeId Node, ReadOnlyMemory<byte> Payload, TimeSpan Timeout, Address ReplyTo) : Message;
@@ -18,12 +18,13 @@ internal sealed record RelayServed(Address ReplyTo, ulong Ticket, ReadOnlyMemory
 /// A node that wakes from a pause must not serve a call that its sender has given up: an old SET would replace newer ones. So a call
 /// must start by a time of the receiver's clock, and the sender reports it lost only after that time.
 /// </remarks>
-internal sealed class RelayActor(NodeRelay relay) : Actor
+internal sealed class RelayActor(Action<RelayRequest> serve, Action<RelayedPull> pull) : Actor
 {
     private readonly Dictionary<ulong, Call> _calls = [];
 
     // From the last response of each node. Its time in transit makes the offset too small, which is the safe side.
     private readonly Dictionary<NodeId, long> _clockOffsets = [];
+    private ReachabilitySnapshot? _reachability;
 
     public override void Start(IActorContext context) =>
         context.Send(new Address(context.Self.Node, ActorRole.Membership, 0), new SubscribeReachability(context.Self));
@@ -33,6 +34,7 @@ internal sealed class RelayActor(NodeRelay relay) : Actor
         switch (message)
         {
             case RelayCallRequest call: OnCall(context, call); break;
+            case RelayedPull wanted: pull(wanted); break;
             case RelayResponse response: OnResponse(context, response); break;
             case RelayLost lost: OnLost(context, lost); break;
             case RelayRequest request: OnRequest(context, request); break;
@@ -55,7 +57,7 @@ internal sealed class RelayActor(NodeRelay relay) : Actor
     private void Send(IActorContext context, Call call)
     {
         (NodeId node, ReadOnlyMemory<byte> payload, _, _) = call.Request;
-        if (!relay.Reaches(node))
+        if (_reachability?.IsReachable(node) is not true)
         {
             End(context, call, new RelayResponse(call.Ticket, default, context.Now.Ticks));
             return;
@@ -71,7 +73,7 @@ internal sealed class RelayActor(NodeRelay relay) : Actor
     {
         long now = context.Now.Ticks;
         if (now < request.StartByTicks && request.StartByTicks <= now + (2 * LifetimeOf(request.Payload).Ticks))
-            _ = relay.ServeAsync(request);
+            serve(request);
         else
             context.Send(request.ReplyTo, new RelayResponse(request.Ticket, default, now, WasLate: true));
     }
@@ -103,9 +105,9 @@ internal sealed class RelayActor(NodeRelay relay) : Actor
 
     private void OnReachability(IActorContext context, ReachabilitySnapshot snapshot)
     {
-        relay.Adopt(snapshot);
+        _reachability = snapshot;
         _clockOffsets.Clear();
-        foreach (Call call in _calls.Values.Where(call => !relay.Reaches(call.Request.Node)).ToArray())
+        foreach (Call call in _calls.Values.Where(call => !snapshot.IsReachable(call.Request.Node)).ToArray())
             OnLost(context, new RelayLost(call.Ticket));
     }
 

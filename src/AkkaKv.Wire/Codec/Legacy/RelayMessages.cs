@@ -1,10 +1,10 @@
-using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Legacy;
 using BodyCase = AkkaKv.Wire.V1.Envelope.BodyOneofCase;
 
-namespace AkkaKv.Wire.Codec;
+namespace AkkaKv.Wire.Codec.Legacy;
 
-/// <summary>Calls between facades. A caller waits for the response where the order matters.</summary>
+/// <summary>Calls of bytes, with which peer protocol 6 carries all calls between facades.</summary>
 internal static class RelayMessages
 {
     public static readonly MessageRegistration[] All =

@@ -1,0 +1,42 @@
+using System.Net;
+using AkkaKv.Api.Spelling;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Serving;
+using AkkaKv.Serving.Legacy;
+
+namespace AkkaKv.Redis.Legacy;
+
+/// <summary>The calls between facades as RESP in the relay, while a member may run an earlier release.</summary>
+internal sealed class RelayedFacadeCalls(ILegacyRelay relay, TimeSpan timeout) : IFacadeCalls
+{
+    private static readonly Reply EndpointCall = Reply.Array("endpoint.v1");
+
+    // The name of the node follows.
+    private static readonly Reply StoppingCall = Reply.Join([Reply.Header('*', 2), "stopping.v1"]);
+
+    /// <returns>False for the calls of other classes.</returns>
+    /// <exception cref="RedisException">The call is malformed.</exception>
+    public static bool TryServe(ILegacyRelay relay, DnsEndPoint? own, ReadOnlyMemory<byte> call, out Reply reply)
+    {
+        bool isStopping = call.Span.StartsWith(StoppingCall.Bytes.Span), wantsEndpoint = call.Span.SequenceEqual(EndpointCall.Bytes.Span);
+        if (isStopping)
+            relay.Avoid(StrictText.TryDecode(RequestParser.ReadAll(call)[0][1], out string? name) ? name : throw RedisException.Syntax);
+        reply = !wantsEndpoint ? Reply.Ok : own is null ? Reply.None : Reply.Array(relay.Self, own.Host, $"{own.Port}");
+        return isStopping || wantsEndpoint;
+    }
+
+    public async Task<long> PublishAsync(string node, byte[] channel, byte[] message)
+    {
+        Reply count = await CallAsync(node, Reply.Array("publish", Reply.Bulk(channel), Reply.Bulk(message)));
+        return count.Bytes.Span is [(byte)':', ..] ? count.Number : 0;
+    }
+
+    public async Task<DnsEndPoint?> EndpointOfAsync(string node) => await CallAsync(node, EndpointCall) is { IsError: false } reply
+        && RequestParser.ReadAll(reply.Bytes) is [{ Count: 3 } one] && StrictText.TryDecode(one[1], out string? host)
+            ? new DnsEndPoint(host, (ushort)one.Integer(2))
+            : null;
+
+    public Task AnnounceStopAsync(string node) => CallAsync(node, Reply.Join([StoppingCall, relay.Self]));
+
+    private async Task<Reply> CallAsync(string node, Reply call) => new((await relay.CallAsync(node, call.Bytes, timeout)).ValueOrDefault);
+}

@@ -1,0 +1,34 @@
+using System.Net;
+
+namespace AkkaKv.Serving;
+
+/// <summary>Calls to the Redis facade of another node. Each is sent once, and its response may arrive on an event loop.</summary>
+internal interface IFacadeCalls
+{
+    /// <returns>The subscribers that have received the message; 0 without a response.</returns>
+    Task<long> PublishAsync(string node, byte[] channel, byte[] message);
+
+    /// <returns>Null without an address for clients of Redis Cluster, and without a response.</returns>
+    Task<DnsEndPoint?> EndpointOfAsync(string node);
+
+    /// <summary>The other node then directs no clients and no calls to this one until it returns.</summary>
+    Task AnnounceStopAsync(string node);
+}
+
+/// <summary>Serves these calls. It starts on an event loop, so it must not block. An exception stops the node.</summary>
+internal interface IFacadeHandler
+{
+    DnsEndPoint? Endpoint { get; }
+
+    /// <returns>The subscribers that have received the message.</returns>
+    Task<int> DeliverAsync(ReadOnlyMemory<byte> channel, ReadOnlyMemory<byte> message);
+}
+
+/// <summary>A node that carries these calls as messages of their own.</summary>
+internal interface IFacadeHost : IFacadeCalls
+{
+    /// <summary>All members read these messages. Until then, none may be sent.</summary>
+    bool IsUpgraded { get; }
+
+    IFacadeHandler? Facade { get; set; }
+}
