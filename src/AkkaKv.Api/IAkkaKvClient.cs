@@ -14,4 +14,18 @@ public interface IAkkaKvClient : IKeyValueStore, IStrongStore, IKeyLister, IKeyW
         .TryGetValue(out EntrySnapshot? read, out KvError? error)
             ? new EntrySummary(read.Found, read.Siblings.Count, read.Context, read.Quorum)
             : error;
+
+    /// <summary>Writes with <see cref="WriteOrder.Replace"/>, and with the context of a read for nodes that ignore the order.</summary>
+    async ValueTask<KvResult<WriteReceipt>> ReplaceAsync(
+        EntryKey key, PutRequest put, RequestOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(key?.Bucket, nameof(key));
+        ArgumentNullException.ThrowIfNull(put);
+        KvResult<EntrySummary> head =
+            StrongNames.IsStrong(key.Bucket) ? default : await HeadAsync(key, options, cancellationToken).ConfigureAwait(false);
+        if (head.Error is { } error)
+            return error;
+        options = (options ?? RequestOptions.Default) with { Order = WriteOrder.Replace };
+        return await PutAsync(key, put with { Context = head.ValueOrDefault?.Context }, options, cancellationToken).ConfigureAwait(false);
+    }
 }

@@ -10,6 +10,9 @@ public interface IKeyValueStore
     /// <summary>The limits on keys, values and siblings.</summary>
     KvLimits Limits { get; }
 
+    /// <summary>The clock by which to compute <see cref="PutRequest.ExpiresAt"/>: that of the system, except in tests.</summary>
+    TimeProvider Clock => TimeProvider.System;
+
     /// <summary>Reads a key: merges the replies of R replicas.</summary>
     /// <returns>The values of the key. A key that was never written, or was deleted, is a success without siblings.</returns>
     ValueTask<KvResult<EntrySnapshot>> GetAsync(

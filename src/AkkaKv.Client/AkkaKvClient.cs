@@ -52,6 +52,8 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
     /// <inheritdoc/>
     public KvLimits Limits => _options.Limits;
 
+    TimeProvider IKeyValueStore.Clock => _time;
+
     /// <summary>Changes of the cluster's members.</summary>
     public IClusterAdmin Admin { get; }
 

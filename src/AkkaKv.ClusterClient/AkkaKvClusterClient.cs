@@ -19,7 +19,7 @@ namespace AkkaKv.ClusterClient;
 /// for ids, is sent again when no response arrives; a write is sent once, and a write without a response is reported as
 /// indeterminate. What a node refuses before it does anything is sent again, after a pause.
 /// </remarks>
-public sealed class AkkaKvClusterClient : IWorkerLeaseService, IDisposable
+public sealed partial class AkkaKvClusterClient : IAkkaKvClient, IIdService, IDisposable
 {
     private readonly ReceptionistLink _link;
     private readonly GatewayExchange _exchange;
@@ -98,39 +98,24 @@ public sealed class AkkaKvClusterClient : IWorkerLeaseService, IDisposable
     }
 
     /// <summary>Sends a read.</summary>
-    public async ValueTask<KvGetResponse> SendAsync(KvGet get, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(get);
-        KvGet sent = get with { ValueBytesMax = Math.Min(get.ValueBytesMax ?? int.MaxValue, Limits.ValueBytesMax) };
-        return RequestCheck.Of(get.Key, null, Limits) is { } error
-            ? KvGetResponse.Failed(error)
-            : await _exchange.SendAsync(
-                sent, CallShape.Repeatable(get.Options.Timeout), response => response.Error, KvGetResponse.Failed, cancellationToken);
-    }
+    public ValueTask<KvGetResponse> SendAsync(KvGet get, CancellationToken cancellationToken = default) =>
+        ReadAsync(get, queues: false, cancellationToken);
 
     /// <summary>Sends a write, with a time to live if it has one.</summary>
-    public async ValueTask<KvWriteResponse> SendAsync(KvPut put, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(put);
-        KvError? error = RequestCheck.Of(put.Key, put.Put.Context, Limits) ?? RequestCheck.Of(put.Put.Value, Limits);
-        return error is not null ? KvWriteResponse.Failed(error) : await WriteAsync(put, put.Options, cancellationToken);
-    }
+    public ValueTask<KvWriteResponse> SendAsync(KvPut put, CancellationToken cancellationToken = default) =>
+        WriteAsync(put, queues: false, cancellationToken);
 
     /// <summary>Sends a delete.</summary>
-    public async ValueTask<KvWriteResponse> SendAsync(KvDelete delete, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(delete);
-        return RequestCheck.Of(delete.Key, delete.Context, Limits) is { } error
-            ? KvWriteResponse.Failed(error)
-            : await WriteAsync(delete, delete.Options, cancellationToken);
-    }
+    public ValueTask<KvWriteResponse> SendAsync(KvDelete delete, CancellationToken cancellationToken = default) =>
+        WriteAsync(delete, queues: false, cancellationToken);
 
     /// <summary>Sends a request for ids.</summary>
     public async ValueTask<KvIdsResponse> SendAsync(KvNextIds ids, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(ids);
-        return await _exchange.SendAsync(
+        KvIdsResponse made = await _exchange.SendAsync(
             ids, CallShape.Repeatable(null), response => response.Error, KvIdsResponse.Failed, cancellationToken);
+        return made with { CorrelationId = ids.CorrelationId };
     }
 
     /// <summary>Leaves the cluster's receptionist. Calls under way end by their deadlines.</summary>
@@ -140,7 +125,29 @@ public sealed class AkkaKvClusterClient : IWorkerLeaseService, IDisposable
         await _exchange.SendAsync(
             request, CallShape.Repeatable(null), response => response.Error, KvWorkerResponse.Failed, cancellationToken);
 
-    private async ValueTask<KvWriteResponse> WriteAsync(IKvMessage write, RequestOptions options, CancellationToken cancellationToken) =>
-        await _exchange.SendAsync(
-            write, CallShape.Write(options.Timeout), response => response.Error, KvWriteResponse.Failed, cancellationToken);
+    private async ValueTask<KvGetResponse> ReadAsync(KvGet get, bool queues, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(get);
+        KvGet sent = get with { ValueBytesMax = Math.Min(get.ValueBytesMax ?? int.MaxValue, Limits.ValueBytesMax) };
+        CallShape shape = CallShape.Repeatable(get.Options.Timeout) with { Queues = queues };
+        KvGetResponse read = RequestCheck.Of(get.Key, null, Limits) is { } error
+            ? KvGetResponse.Failed(error)
+            : await _exchange.SendAsync(sent, shape, response => response.Error, KvGetResponse.Failed, cancellationToken);
+        return read with { Key = get.Key, CorrelationId = get.CorrelationId };
+    }
+
+    private async ValueTask<KvWriteResponse> WriteAsync(IKvWriteRequest write, bool queues, CancellationToken cancellationToken)
+    {
+        (RequestOptions options, CausalContext? context, int bytes) = write switch
+        {
+            KvPut put => (put.Options, put.Put.Context, put.Put.Value.Length),
+            KvDelete delete => (delete.Options, delete.Context, 0),
+            _ => throw new ArgumentNullException(nameof(write)),
+        };
+        CallShape shape = CallShape.Write(options.Timeout) with { Queues = queues };
+        KvWriteResponse written = (RequestCheck.Of(write.Key, context, Limits) ?? RequestCheck.OfBytes(bytes, Limits)) is { } error
+            ? KvWriteResponse.Failed(error)
+            : await _exchange.SendAsync(write, shape, response => response.Error, KvWriteResponse.Failed, cancellationToken);
+        return written with { Key = write.Key, CorrelationId = write.CorrelationId };
+    }
 }

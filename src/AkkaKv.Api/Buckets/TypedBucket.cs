@@ -195,7 +195,7 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
     }
 
     private PutRequest PutOf(ReadOnlyMemory<byte> bytes, CausalContext? context, TimeSpan? timeToLive) =>
-        new(bytes, _serializer.ContentType, context, TimeProvider.System.GetUtcNow() + timeToLive);
+        new(bytes, _serializer.ContentType, context, timeToLive is null ? null : client.Clock.GetUtcNow() + timeToLive);
 
     private ReadOnlyMemory<byte> BytesOf(T value) => value is null
         ? throw new ArgumentNullException(nameof(value), "A value must not be null. To remove a key, use DeleteAsync.")

@@ -14,6 +14,8 @@ internal sealed class IdsOverHttp(RequestSender sender, TimeSpan attemptTimeout)
 
     public async ValueTask<KvResult<IdBatch>> NextAsync(IdScheme scheme, int count = 1, CancellationToken cancellationToken = default)
     {
+        if (count is < 1 or > IIdService.CountMax)
+            return RequestErrors.IdCount(count);
         string target = string.Create(CultureInfo.InvariantCulture, $"/ids/{EnumText.Of(scheme)}?count={count}");
         return AnswerReader.Read(await SendAsync(target, cancellationToken).ConfigureAwait(false), Ids);
     }

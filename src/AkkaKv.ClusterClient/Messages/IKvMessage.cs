@@ -14,3 +14,26 @@ public interface IKvKeyRequest : IKvMessage
     /// <summary>The key.</summary>
     EntryKey Key { get; }
 }
+
+/// <summary>A <see cref="KvPut"/> or a <see cref="KvDelete"/>.</summary>
+public interface IKvWriteRequest : IKvKeyRequest, IKvCorrelated;
+
+/// <summary>A request whose response repeats a value of the sender, or that response.</summary>
+public interface IKvCorrelated : IKvMessage
+{
+    /// <summary>The longest <see cref="CorrelationId"/>. Setting a longer one throws an <see cref="ArgumentException"/>.</summary>
+    public const int CharsMax = 256;
+
+    /// <summary>Any text by which the sender recognizes the response. Null for none, and from a node of an earlier release.</summary>
+    string? CorrelationId { get; }
+
+    /// <summary>A copy with another id.</summary>
+    IKvCorrelated WithCorrelationId(string? id);
+}
+
+internal static class Correlation
+{
+    public static string? Checked(string? id) => id?.Length > IKvCorrelated.CharsMax
+        ? throw new ArgumentException($"A correlation id must have at most {IKvCorrelated.CharsMax} characters; found {id.Length}.")
+        : id;
+}

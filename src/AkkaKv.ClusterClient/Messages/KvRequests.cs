@@ -4,7 +4,7 @@ namespace AkkaKv.ClusterClient.Messages;
 
 /// <summary>Reads a key. Answered by <see cref="KvGetResponse"/>.</summary>
 /// <param name="Key">The key.</param>
-public sealed record KvGet(EntryKey Key) : IKvKeyRequest
+public sealed record KvGet(EntryKey Key) : IKvKeyRequest, IKvCorrelated
 {
     /// <summary>Reads a key whose name is the UTF-8 bytes of a text.</summary>
     public KvGet(string bucket, string key)
@@ -21,12 +21,17 @@ public sealed record KvGet(EntryKey Key) : IKvKeyRequest
     /// error instead.
     /// </summary>
     public int? ValueBytesMax { get; init; }
+
+    /// <inheritdoc/>
+    public string? CorrelationId { get; init => field = Correlation.Checked(value); }
+
+    IKvCorrelated IKvCorrelated.WithCorrelationId(string? id) => this with { CorrelationId = id };
 }
 
 /// <summary>Writes a value. Answered by <see cref="KvWriteResponse"/>.</summary>
 /// <param name="Key">The key.</param>
 /// <param name="Put">The value and its metadata.</param>
-public sealed record KvPut(EntryKey Key, PutRequest Put) : IKvKeyRequest
+public sealed record KvPut(EntryKey Key, PutRequest Put) : IKvWriteRequest
 {
     /// <summary>Writes a key whose name is the UTF-8 bytes of a text.</summary>
     public KvPut(string bucket, string key, PutRequest put)
@@ -62,6 +67,11 @@ public sealed record KvPut(EntryKey Key, PutRequest Put) : IKvKeyRequest
                 : now + timeToLive,
         };
     }
+
+    /// <inheritdoc/>
+    public string? CorrelationId { get; init => field = Correlation.Checked(value); }
+
+    IKvCorrelated IKvCorrelated.WithCorrelationId(string? id) => this with { CorrelationId = id };
 }
 
 /// <summary>
@@ -70,7 +80,7 @@ public sealed record KvPut(EntryKey Key, PutRequest Put) : IKvKeyRequest
 /// </summary>
 /// <param name="Key">The key.</param>
 /// <param name="Context">The context of the sender's last read of the key; null for none.</param>
-public sealed record KvDelete(EntryKey Key, CausalContext? Context = null) : IKvKeyRequest
+public sealed record KvDelete(EntryKey Key, CausalContext? Context = null) : IKvWriteRequest
 {
     /// <summary>Deletes a key whose name is the UTF-8 bytes of a text.</summary>
     public KvDelete(string bucket, string key, CausalContext? context = null)
@@ -80,12 +90,23 @@ public sealed record KvDelete(EntryKey Key, CausalContext? Context = null) : IKv
 
     /// <summary>The number of replicas that must respond, and the time limit.</summary>
     public RequestOptions Options { get; init; } = RequestOptions.Default;
+
+    /// <inheritdoc/>
+    public string? CorrelationId { get; init => field = Correlation.Checked(value); }
+
+    IKvCorrelated IKvCorrelated.WithCorrelationId(string? id) => this with { CorrelationId = id };
 }
 
 /// <summary>Requests unique ids. Answered by <see cref="KvIdsResponse"/>.</summary>
 /// <param name="Scheme">The kind of ids.</param>
 /// <param name="Count">1 to <see cref="IIdService.CountMax"/>.</param>
-public sealed record KvNextIds(IdScheme Scheme, int Count = 1) : IKvMessage;
+public sealed record KvNextIds(IdScheme Scheme, int Count = 1) : IKvCorrelated
+{
+    /// <inheritdoc/>
+    public string? CorrelationId { get; init => field = Correlation.Checked(value); }
+
+    IKvCorrelated IKvCorrelated.WithCorrelationId(string? id) => this with { CorrelationId = id };
+}
 
 /// <summary>
 /// Requests the cluster's configuration, as a joining node does. Answered by <see cref="KvConfigurationResponse"/>.

@@ -8,7 +8,7 @@ namespace AkkaKv.ClusterClient.Messages;
 /// <param name="Quorum">The quorum of the read; null when there is an error.</param>
 /// <param name="Error">Why the read failed; null when it succeeded.</param>
 public sealed record KvGetResponse(
-    IReadOnlyList<Sibling> Siblings, CausalContext? Context, QuorumReport? Quorum, KvError? Error = null) : IKvMessage
+    IReadOnlyList<Sibling> Siblings, CausalContext? Context, QuorumReport? Quorum, KvError? Error = null) : IKvCorrelated
 {
     /// <summary>A failed read.</summary>
     public static KvGetResponse Failed(KvError error) => new([], null, null, error);
@@ -27,6 +27,14 @@ public sealed record KvGetResponse(
         KvErrorCode.ValueTooLarge,
         $"The values of this key have {found} bytes, and the client can receive {valueBytesMax}. "
         + "Raise akka.remote.dot-netty.tcp.maximum-frame-size of the client's actor system, or read the key over HTTP."));
+
+    /// <summary>The key of the request; null from a node of an earlier release.</summary>
+    public EntryKey? Key { get; init; }
+
+    /// <inheritdoc/>
+    public string? CorrelationId { get; init => field = Correlation.Checked(value); }
+
+    IKvCorrelated IKvCorrelated.WithCorrelationId(string? id) => this with { CorrelationId = id };
 }
 
 /// <summary>The response to <see cref="KvPut"/> and <see cref="KvDelete"/>.</summary>
@@ -41,23 +49,41 @@ public sealed record KvGetResponse(
 /// <param name="Quorum">The quorum of the write; null when there is an error.</param>
 /// <param name="Error">Why the write failed; null when it succeeded.</param>
 public sealed record KvWriteResponse(
-    string? Tag, CausalContext? Context, int Siblings, QuorumReport? Quorum, KvError? Error = null) : IKvMessage
+    string? Tag, CausalContext? Context, int Siblings, QuorumReport? Quorum, KvError? Error = null) : IKvCorrelated
 {
     /// <summary>As in <see cref="WriteReceipt"/>.</summary>
     public ReadOnlyMemory<byte> Results { get; init; }
 
+    /// <summary>The result of a write as a message.</summary>
+    public static KvWriteResponse Of(KvResult<WriteReceipt> result) => result.TryGetValue(out WriteReceipt? receipt, out KvError? error)
+        ? new(receipt.Tag, receipt.Context, receipt.Siblings, receipt.Quorum) { Results = receipt.Results }
+        : Failed(error);
+
     /// <summary>A failed write.</summary>
     public static KvWriteResponse Failed(KvError error) => new(null, null, 0, null, error);
+
+    /// <summary>The key of the request; null from a node of an earlier release.</summary>
+    public EntryKey? Key { get; init; }
+
+    /// <inheritdoc/>
+    public string? CorrelationId { get; init => field = Correlation.Checked(value); }
+
+    IKvCorrelated IKvCorrelated.WithCorrelationId(string? id) => this with { CorrelationId = id };
 }
 
 /// <summary>The response to <see cref="KvNextIds"/>.</summary>
 /// <param name="Ids">In increasing order, where the scheme has one; empty when there is an error.</param>
 /// <param name="Warning">A warning for the operator, such as the end of the time bits within five years; null for none.</param>
 /// <param name="Error">Why there are no ids; null when there are.</param>
-public sealed record KvIdsResponse(IReadOnlyList<string> Ids, string? Warning = null, KvError? Error = null) : IKvMessage
+public sealed record KvIdsResponse(IReadOnlyList<string> Ids, string? Warning = null, KvError? Error = null) : IKvCorrelated
 {
     /// <summary>A refusal.</summary>
     public static KvIdsResponse Failed(KvError error) => new([], null, error);
+
+    /// <inheritdoc/>
+    public string? CorrelationId { get; init => field = Correlation.Checked(value); }
+
+    IKvCorrelated IKvCorrelated.WithCorrelationId(string? id) => this with { CorrelationId = id };
 }
 
 /// <summary>The response to <see cref="KvConfigurationRequest"/>.</summary>

@@ -34,7 +34,8 @@ public sealed record AkkaKvClusterClientOptions
     public int AttemptsMax { get; init; } = 6;
 
     /// <summary>
-    /// The most calls under way; the next one is refused as busy. Default: 1,000. The calls that arrive while no contact
+    /// The most calls under way. A further one of <see cref="Api.IAkkaKvClient"/> waits up to <see cref="Deadline"/> for a place, and
+    /// any other is refused as busy. Default: 1,000. The calls that arrive while no contact
     /// is known are kept in memory, so this bounds them too.
     /// </summary>
     public int RequestsMax { get; init; } = 1_000;

@@ -7,13 +7,15 @@ using AkkaClient = Akka.Cluster.Tools.Client.ClusterClient;
 namespace AkkaKv.ClusterClient.Sending;
 
 /// <summary>Sends a request to the gateway of the contact, and again where that is safe.</summary>
+#pragma warning disable CA1001 // The semaphore has no wait handle, so there is nothing to dispose of.
 internal sealed class GatewayExchange(ReceptionistLink link, AkkaKvClusterClientOptions options, TimeProvider time)
+#pragma warning restore CA1001
 {
     private static readonly TimeSpan ResponseMargin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
 
-    private int _underWay;
+    private readonly SemaphoreSlim _places = new(options.RequestsMax);
 
     /// <summary>Sends a request until a response arrives that needs no repetition, or its deadline passes.</summary>
     /// <param name="request">The request.</param>
@@ -25,11 +27,11 @@ internal sealed class GatewayExchange(ReceptionistLink link, AkkaKvClusterClient
         IKvMessage request, CallShape shape, Func<T, KvError?> errorOf, Func<KvError, T> failed, CancellationToken cancellationToken)
         where T : class, IKvMessage
     {
-        if (Interlocked.Increment(ref _underWay) > options.RequestsMax)
-        {
-            Interlocked.Decrement(ref _underWay);
+        // Watchers and waiters for locks must not keep the places of the writes that they wait for.
+        if (shape.Wait > TimeSpan.Zero)
+            return await RepeatAsync(request, shape, errorOf, failed, cancellationToken);
+        if (!await _places.WaitAsync(shape.Queues ? options.Deadline : TimeSpan.Zero, cancellationToken))
             return failed(GatewayErrors.Busy(options.RequestsMax));
-        }
 
         try
         {
@@ -37,7 +39,7 @@ internal sealed class GatewayExchange(ReceptionistLink link, AkkaKvClusterClient
         }
         finally
         {
-            Interlocked.Decrement(ref _underWay);
+            _places.Release();
         }
     }
 
@@ -46,25 +48,31 @@ internal sealed class GatewayExchange(ReceptionistLink link, AkkaKvClusterClient
         where T : class, IKvMessage
     {
         long start = time.GetTimestamp();
-        TimeSpan attemptTimeout = Longer(options.AttemptTimeout, shape.Timeout + ResponseMargin);
-        TimeSpan deadline = Longer(options.Deadline, attemptTimeout);
+        TimeSpan attemptTimeout = Longer(options.AttemptTimeout, shape.Timeout + ResponseMargin) + shape.Wait;
+        TimeSpan deadline = Longer(options.Deadline + (2 * shape.Wait), attemptTimeout);
+
+        // A later refusal does not undo an attempt that may have taken effect.
+        T? unknown = null;
         TimeSpan pause = PauseMin;
         for (int attempt = 1; ; attempt++)
         {
             TimeSpan left = deadline - time.GetElapsedTime(start);
             TimeSpan limit = shape.IsRepeatable && attempt < options.AttemptsMax && attemptTimeout < left ? attemptTimeout : left;
             object? reply = await AskAsync(request, limit, cancellationToken);
-            if (reply is null)
-            {
-                if (!shape.IsRepeatable || attempt >= options.AttemptsMax || time.GetElapsedTime(start) >= deadline)
-                    return failed(GatewayErrors.Timeout(time.GetElapsedTime(start), shape.IsRepeatable));
-                continue;
-            }
-
-            T response = reply as T ?? failed(GatewayErrors.OfForeign(reply, shape.IsRepeatable));
-            bool mayRepeat = errorOf(response) is { Retryable: true, Outcome: KvOutcome.NotAttempted };
-            if (!mayRepeat || attempt >= options.AttemptsMax || time.GetElapsedTime(start) + pause >= deadline)
+            TimeSpan elapsed = time.GetElapsedTime(start);
+            T response = reply as T
+                ?? failed(reply is null ? GatewayErrors.Timeout(elapsed, shape.IsRead) : GatewayErrors.OfForeign(reply, shape.IsRead));
+            if (errorOf(response) is not { } error)
                 return response;
+            if (error.Outcome == KvOutcome.Indeterminate)
+                unknown = response;
+
+            // A repetition must arrive while the key remembers the request's id.
+            bool mayRepeat = error.Retryable && (unknown is null || (shape.IsRepeatable && elapsed < StrongRequest.IdLifetime / 2));
+            if (!mayRepeat || attempt >= options.AttemptsMax || elapsed + pause >= deadline)
+                return unknown ?? response;
+            if (reply is null)
+                continue;
             await Task.Delay(pause, time, cancellationToken);
             pause = pause * 2 < PauseMax ? pause * 2 : PauseMax;
         }

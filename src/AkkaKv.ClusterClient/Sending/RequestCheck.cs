@@ -26,8 +26,16 @@ internal static class RequestCheck
             + "Read the key again and use the context of that reply.");
     }
 
-    public static KvError? Of(ReadOnlyMemory<byte> value, KvLimits limits) => value.Length <= limits.ValueBytesMax ? null : new KvError(
+    public static KvError? Of(StrongRequest request, KvLimits limits) => request.Steps.Count > StrongRequest.StepsMax
+        ? new KvError(KvErrorCode.InvalidUpdate, $"A request must have 1 to {StrongRequest.StepsMax} steps; found {request.Steps.Count}.")
+        : request.Steps.Select(step => Of(new EntryKey(request.Bucket, step.Key), null, limits)).FirstOrDefault(error => error is not null)
+            ?? OfBytes((request.Id?.Length ?? 0) + request.Steps.Sum(BytesOf), limits);
+
+    private static long BytesOf(StrongStep step) =>
+        (long)step.Key.Length + step.Value.Length + (step.ContentType?.Length ?? 0) + (step.Owner?.Length ?? 0);
+
+    public static KvError? OfBytes(long bytes, KvLimits limits) => bytes <= limits.ValueBytesMax ? null : new KvError(
         KvErrorCode.ValueTooLarge,
-        $"A value must have at most {limits.ValueBytesMax} bytes to be sent by this actor system; found {value.Length}. "
+        $"A value must have at most {limits.ValueBytesMax} bytes to be sent by this actor system; found {bytes}. "
         + "Raise akka.remote.dot-netty.tcp.maximum-frame-size, or write the value over HTTP.");
 }

@@ -33,6 +33,7 @@ internal static class KvMessageKinds
 
     private const int FieldsMax = 64;
     private const int SiblingsMax = 4_096;
+    private const int ItemsMax = 65_536;
 
     private static readonly KvMessageKind[] All =
     [
@@ -45,6 +46,12 @@ internal static class KvMessageKinds
         Of<KvMemberRequest>("member1", Body.MemberRequest, SmallBytesMax, FieldsMax, MemberParts.Write, _ => new KvMemberRequest()),
         Of<KvLeaseWorker>("lease1", Body.LeaseRequest, SmallBytesMax, FieldsMax, WorkerParts.Write, WorkerParts.ReadLease),
         Of<KvReleaseWorker>("release1", Body.ReleaseRequest, SmallBytesMax, FieldsMax, WorkerParts.Write, WorkerParts.ReadRelease),
+        Of<KvExecute>("execute1", Body.ExecuteRequest, PutBytesMax, ItemsMax, StrongParts.Write, StrongParts.ReadRequest),
+        Of<KvListKeys>("list1", Body.ListRequest, SmallBytesMax, FieldsMax, QueryParts.Write, QueryParts.ReadList),
+        Of<KvDecodeId>("decode1", Body.DecodeRequest, SmallBytesMax, FieldsMax, QueryParts.Write, QueryParts.ReadDecode),
+        Of<KvPollEvents>("poll1", Body.PollRequest, SmallBytesMax, FieldsMax, WatchParts.Write, WatchParts.ReadPoll),
+        Of<KvSubscribe>("subscribe1", Body.Subscribe, SmallBytesMax, FieldsMax, WatchParts.Write, WatchParts.ReadSubscribe),
+        Of<KvUnsubscribe>("unsubscribe1", Body.Unsubscribe, SmallBytesMax, FieldsMax, WatchParts.Write, WatchParts.ReadUnsubscribe),
         Of<KvGetResponse>(
             "get1r", Body.GetResponse, GetResponseBytesMax, FieldsMax + SiblingsMax, ResponseParts.Write, ResponseParts.ReadGet),
         Of<KvWriteResponse>("write1r", Body.WriteResponse, SmallBytesMax, FieldsMax, ResponseParts.Write, ResponseParts.ReadWrite),
@@ -54,6 +61,13 @@ internal static class KvMessageKinds
             "config1r", Body.ConfigurationResponse, ConfigurationBytesMax, FieldsMax, MemberParts.Write, MemberParts.ReadConfiguration),
         Of<KvMemberResponse>("member1r", Body.MemberResponse, SmallBytesMax, FieldsMax, MemberParts.Write, MemberParts.ReadMember),
         Of<KvWorkerResponse>("worker1r", Body.WorkerResponse, SmallBytesMax, FieldsMax, WorkerParts.Write, WorkerParts.ReadResponse),
+        Of<KvExecuteResponse>(
+            "execute1r", Body.ExecuteResponse, GetResponseBytesMax, ItemsMax, StrongParts.Write, StrongParts.ReadResponse),
+        Of<KvKeysResponse>("list1r", Body.ListResponse, GetResponseBytesMax, ItemsMax, QueryParts.Write, QueryParts.ReadKeys),
+        Of<KvDecodeResponse>("decode1r", Body.DecodeResponse, SmallBytesMax, FieldsMax, QueryParts.Write, QueryParts.ReadDecoded),
+        Of<KvEventsResponse>("poll1r", Body.PollResponse, PutBytesMax, ItemsMax, WatchParts.Write, WatchParts.ReadEvents),
+        Of<KvChanged>("changed1r", Body.Changed, SmallBytesMax, ItemsMax, WatchParts.Write, WatchParts.ReadChanged),
+        Of<KvUnsubscribed>("unsubscribe1r", Body.Unsubscribed, SmallBytesMax, FieldsMax, WatchParts.Write, WatchParts.ReadUnsubscribed),
         Of<KvFailure>("failure1r", Body.Failure, SmallBytesMax, FieldsMax, ResponseParts.Write, ResponseParts.ReadFailure),
     ];
 

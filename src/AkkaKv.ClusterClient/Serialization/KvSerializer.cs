@@ -32,6 +32,8 @@ public sealed class KvSerializer(ExtendedActorSystem system) : SerializerWithStr
         KvMessageKind kind = KindOf(obj);
         var envelope = new V1.Envelope { Version = KvUnknown.NewestVersion };
         kind.Write((IKvMessage)obj, envelope);
+        if (obj is IKvCorrelated { CorrelationId: { } id })
+            envelope.CorrelationId = id;
         RequireSize(kind, envelope.CalculateSize());
         return envelope.ToByteArray();
     }
@@ -71,7 +73,10 @@ public sealed class KvSerializer(ExtendedActorSystem system) : SerializerWithStr
 
         if (envelope.BodyCase != kind.Body)
             throw new SerializationException($"A message {kind.Manifest} must contain {kind.Body}; found {envelope.BodyCase}.");
-        return kind.Read(envelope);
+        if (envelope.CorrelationId.Length > IKvCorrelated.CharsMax)
+            throw new SerializationException($"A correlation id must have at most {IKvCorrelated.CharsMax} characters.");
+        IKvMessage? message = kind.Read(envelope);
+        return envelope.HasCorrelationId && message is IKvCorrelated plain ? plain.WithCorrelationId(envelope.CorrelationId) : message;
     }
 
     private static KvMessageKind KindOf(object message) => KvMessageKinds.ByType(message) ?? throw new ArgumentException(

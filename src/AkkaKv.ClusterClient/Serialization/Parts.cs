@@ -10,6 +10,8 @@ namespace AkkaKv.ClusterClient.Serialization;
 /// </summary>
 internal static class Parts
 {
+    private const int RepeatedKeyBytesMax = 80 << 10;
+
     private static readonly long TimeMillisMin = DateTimeOffset.MinValue.ToUnixTimeMilliseconds();
     private static readonly long TimeMillisMax = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
     private static readonly long SpanMillisMax = TimeSpan.MaxValue.Ticks / TimeSpan.TicksPerMillisecond;
@@ -23,11 +25,17 @@ internal static class Parts
         ? throw new SerializationException("A request must name its key; found none.")
         : new EntryKey(key.Bucket, key.Name.Memory);
 
+    /// <summary>The key in a response. One far above all limits is left out, so that its refusal still fits into a message.</summary>
+    public static V1.Key? RepeatedKey(EntryKey? key) =>
+        key is null || key.Bucket.Length + key.Name.Length > RepeatedKeyBytesMax ? null : ToProto(key);
+
+    public static EntryKey? OptionalKey(V1.Key? key) => key is null ? null : FromProto(key);
+
     public static V1.Options? ToProto(RequestOptions options)
     {
         if (options == RequestOptions.Default)
             return null;
-        var proto = new V1.Options { Order = (int)options.Order };
+        var proto = new V1.Options { Order = (int)options.Order, WithoutValues = options.WithoutValues };
         if (options.N is { } n)
             proto.N = n;
         if (options.R is { } r)
@@ -49,6 +57,7 @@ internal static class Parts
         options.HasTimeoutMillis ? SpanOf(options.TimeoutMillis) : null)
     {
         Order = (WriteOrder)options.Order,
+            WithoutValues = options.WithoutValues,
     };
 
     public static V1.Quorum? ToProto(QuorumReport? quorum) => quorum is null ? null : new V1.Quorum
@@ -74,6 +83,8 @@ internal static class Parts
             Detail = error.Detail,
             Indeterminate = error.Outcome == KvOutcome.Indeterminate,
             Retryable = error.Retryable,
+            ListsTags = error.Tags is not null,
+            Tags = { error.Tags ?? [] },
         };
         if (error.Needed is { } needed)
             proto.Needed = needed;
@@ -91,7 +102,10 @@ internal static class Parts
         error.Retryable,
         error.HasNeeded ? error.Needed : null,
         error.HasGot ? error.Got : null,
-        error.Nodes.Count == 0 ? null : [.. error.Nodes]);
+        error.Nodes.Count == 0 ? null : [.. error.Nodes])
+        {
+            Tags = error.ListsTags ? [.. error.Tags] : null,
+        };
 
     public static CausalContext? ContextOf(bool has, ByteString token) => has ? new CausalContext(token.Memory) : null;
 

@@ -13,6 +13,7 @@ internal static class ResponseParts
         proto.Siblings.AddRange(response.Siblings.Select(ToProto));
         if (response.Context is { } context)
             proto.Context = Parts.Opaque(context.Token);
+        proto.Key = Parts.RepeatedKey(response.Key);
         envelope.GetResponse = proto;
     }
 
@@ -23,13 +24,17 @@ internal static class ResponseParts
             [.. response.Siblings.Where(sibling => !sibling.Deleted).Select(FromProto)],
             Parts.ContextOf(response.HasContext, response.Context),
             Parts.FromProto(response.Quorum),
-            Parts.FromProto(response.Error));
+            Parts.FromProto(response.Error))
+        {
+            Key = Parts.OptionalKey(response.Key),
+        };
     }
 
     public static void Write(KvWriteResponse response, V1.Envelope envelope)
     {
         var proto = new V1.WriteResponse
         {
+            Key = Parts.RepeatedKey(response.Key),
             Siblings = response.Siblings,
             Results = Parts.Opaque(response.Results),
             Quorum = Parts.ToProto(response.Quorum),
@@ -52,6 +57,7 @@ internal static class ResponseParts
             Parts.FromProto(response.Quorum),
             Parts.FromProto(response.Error))
         {
+            Key = Parts.OptionalKey(response.Key),
             Results = response.Results.IsEmpty ? default : response.Results.Memory,
         };
     }
@@ -88,7 +94,7 @@ internal static class ResponseParts
 
     private static V1.Sibling ToProto(Sibling sibling)
     {
-        var proto = new V1.Sibling { Tag = sibling.Tag, Value = Parts.Opaque(sibling.Value) };
+        var proto = new V1.Sibling { Tag = sibling.Tag, Value = Parts.Opaque(sibling.Value), OmittedBytes = sibling.OmittedBytes };
         if (sibling.ContentType is { } contentType)
             proto.ContentType = contentType;
         if (sibling.WrittenAt is { } writtenAt)
@@ -103,5 +109,8 @@ internal static class ResponseParts
         sibling.Value.Memory,
         sibling.HasContentType ? sibling.ContentType : null,
         sibling.HasWrittenAtMillis ? Parts.TimeOf(sibling.WrittenAtMillis) : null,
-        sibling.HasExpiresAtMillis ? Parts.TimeOf(sibling.ExpiresAtMillis) : null);
+        sibling.HasExpiresAtMillis ? Parts.TimeOf(sibling.ExpiresAtMillis) : null)
+    {
+        OmittedBytes = sibling.OmittedBytes,
+    };
 }

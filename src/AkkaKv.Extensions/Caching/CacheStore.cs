@@ -159,9 +159,9 @@ internal sealed class CacheStore(IKeyValueStore store, string bucket, TimeProvid
         }
     }
 
-    // The store follows real time, also when an application's tests have replaced its clock.
+    // The store has its own clock, also when an application's tests have replaced that of the application.
     private DateTimeOffset? ExpiryOf(CacheHeader header) => header.ExpiresMillis - NowMillis is < LifetimeMillisMax and var left
-        ? DateTimeOffset.UtcNow.AddMilliseconds(Math.Max(0, left) + ExpiryMarginMillis)
+        ? store.Clock.GetUtcNow().AddMilliseconds(Math.Max(0, left) + ExpiryMarginMillis)
         : null;
 
     private EntryKey KeyOf(string key)

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using AkkaKv.Api;
 using AkkaKv.ClusterClient.Messages;
+using AkkaKv.ClusterClient.Streams;
 
 namespace AkkaKv.Node.Gateway;
 
@@ -14,11 +15,16 @@ public sealed class AkkaKvGateway : UntypedActor
     public const string ActorName = "akkakv-gateway";
 
     private readonly KvRequestHandler _handler;
+    private readonly IActorRef _subscriptions;
 
     /// <param name="node">The node's API.</param>
     /// <param name="cluster">The name of AkkaKv's cluster.</param>
     /// <param name="self">The node's description of itself as a member.</param>
-    public AkkaKvGateway(IAkkaKvNode node, string cluster, ClusterMember self) => _handler = new KvRequestHandler(node, cluster, self);
+    public AkkaKvGateway(IAkkaKvNode node, string cluster, ClusterMember self)
+    {
+        _handler = new KvRequestHandler(node, cluster, self);
+        _subscriptions = Context.ActorOf(Props.Create(() => new KvSubscriptionActor(node)), "subscriptions");
+    }
 
     /// <summary>Sends a request to the gateway of another member.</summary>
     /// <returns>Null when the member has no gateway, or when the response does not arrive in time.</returns>
@@ -38,7 +44,9 @@ public sealed class AkkaKvGateway : UntypedActor
     /// <inheritdoc/>
     protected override void OnReceive(object message)
     {
-        if (!_handler.TryAnswer(message, Sender, Self))
+        if (message is KvSubscribe or KvUnsubscribe)
+            _subscriptions.Forward(message);
+        else if (!_handler.TryAnswer(message, Sender, Self))
             Unhandled(message);
     }
 }

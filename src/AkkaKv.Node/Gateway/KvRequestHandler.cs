@@ -18,48 +18,49 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
 
     private readonly RequestGate _gate = RequestGate.Of(node);
     private readonly LargeReads _largeReads = new(node, RequestGate.Of(node).Responses);
+    private readonly BoundedResults _bounded = new(node);
     private readonly SenderQueues _queues = new(node, TimeProvider.System);
 
     /// <summary>Sends the response to the request's sender, now or when the node has it.</summary>
     /// <returns>False when the message is not a request.</returns>
     public bool TryAnswer(object message, IActorRef sender, IActorRef replier)
     {
-        SenderTurn turn;
-        switch (message)
+        SenderTurn? turn = message is IKvKeyRequest { Key: var key } ? new SenderTurn(sender, key) : null;
+        var to = new Caller(message, sender, replier, turn);
+        Task? answering = message switch
         {
-            case KvGet get:
-                turn = new SenderTurn(sender, get.Key);
-                _ = AnswerAsync(Start("get"), GetAsync(get, turn), sender, replier, KvGetResponse.Failed, turn);
-                return true;
-            case KvPut put:
-                turn = new SenderTurn(sender, put.Key);
-                string operation = put.Put?.ContentType == ContentTypes.Update ? "update" : "put";
-                _ = AnswerAsync(Start(operation), PutAsync(put, turn), sender, replier, KvWriteResponse.Failed, turn);
-                return true;
-            case KvDelete delete:
-                turn = new SenderTurn(sender, delete.Key);
-                _ = AnswerAsync(Start("delete"), DeleteAsync(delete, turn), sender, replier, KvWriteResponse.Failed, turn);
-                return true;
-            case KvNextIds ids: _ = AnswerAsync(Start("ids"), NextIdsAsync(ids), sender, replier, KvIdsResponse.Failed); return true;
-            case KvLeaseWorker lease:
-                _ = AnswerAsync(timer: default, LeaseAsync(lease), sender, replier, KvWorkerResponse.Failed);
-                return true;
-            case KvReleaseWorker release:
-                _ = AnswerAsync(timer: default, ReleaseAsync(release), sender, replier, KvWorkerResponse.Failed);
-                return true;
-            case KvConfigurationRequest:
-                _ = AnswerAsync(timer: default, ConfigurationAsync(), sender, replier, _ => new KvConfigurationResponse(cluster, default));
-                return true;
-            case KvMemberRequest: sender.Tell(new KvMemberResponse(self), replier); return true;
-            case KvUnknown { IsRequest: true } unknown: sender.Tell(unknown.ToFailure(), replier); return true;
-            default: return false;
-        }
+            KvGet get => AnswerAsync(Start("get"), GetAsync(get, turn!), to, KvGetResponse.Failed),
+            KvPut put => AnswerAsync(
+                Start(put.Put?.ContentType == ContentTypes.Update ? "update" : "put"), PutAsync(put, turn!), to, KvWriteResponse.Failed),
+            KvDelete delete => AnswerAsync(Start("delete"), DeleteAsync(delete, turn!), to, KvWriteResponse.Failed),
+            KvExecute execute => AnswerAsync(
+                execute.Request?.WaitTime > TimeSpan.Zero ? default : Start("execute"),
+                ExecuteAsync(execute, turn!),
+                to,
+                static error => new(null, error)),
+            KvListKeys list => AnswerAsync(Start("list"), ListAsync(list), to, static error => new(null, error)),
+            KvPollEvents poll => AnswerAsync(timer: default, _bounded.PollAsync(poll), to, static error => new(null, error)),
+            KvNextIds ids => AnswerAsync(Start("ids"), NextIdsAsync(ids), to, KvIdsResponse.Failed),
+            KvDecodeId decode => AnswerAsync(timer: default, DecodeAsync(decode), to, static error => new(null, error)),
+            KvLeaseWorker lease => AnswerAsync(timer: default, LeaseAsync(lease), to, KvWorkerResponse.Failed),
+            KvReleaseWorker release => AnswerAsync(timer: default, ReleaseAsync(release), to, KvWorkerResponse.Failed),
+            KvConfigurationRequest => AnswerAsync(timer: default, ConfigurationAsync(), to, _ => new(cluster, default)),
+            _ => null,
+        };
+        IKvMessage? immediate = message switch
+        {
+            KvMemberRequest => new KvMemberResponse(self),
+            KvUnknown { IsRequest: true } unknown => unknown.ToFailure(),
+            _ => null,
+        };
+        if (immediate is not null)
+            to.Tell(immediate);
+        return answering is not null || immediate is not null;
     }
 
     private RequestTimer Start(string operation) => _gate.Metrics.Start("akka", operation);
 
-    private async Task AnswerAsync<T>(
-        RequestTimer timer, ValueTask<T> answer, IActorRef sender, IActorRef replier, Func<KvError, T> failed, SenderTurn? turn = null)
+    private async Task AnswerAsync<T>(RequestTimer timer, ValueTask<T> answer, Caller to, Func<KvError, T> failed)
         where T : IKvMessage
     {
         T response;
@@ -74,15 +75,16 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
             response = failed(ErrorOf(cause));
         }
 
-        KvError? error = (response as KvGetResponse)?.Error ?? (response as KvWriteResponse)?.Error ?? (response as KvIdsResponse)?.Error;
+        KvError? error = (response as KvGetResponse)?.Error ?? (response as KvWriteResponse)?.Error ?? (response as KvIdsResponse)?.Error
+            ?? (response as KvExecuteResponse)?.Error ?? (response as KvKeysResponse)?.Error;
         try
         {
             timer.Stop(RequestFailure.Of(error));
-            sender.Tell(response, replier);
+            to.Tell(response);
         }
         finally
         {
-            _queues.End(turn, error);
+            _queues.End(to.Turn, error);
         }
     }
 
@@ -126,13 +128,34 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
     {
         // The node refuses a larger value for its size, which tells the sender not to retry.
         int bytes = put.Put.Value.Length <= node.Limits.ValueBytesMax ? put.Put.Value.Length : 0;
-        return ResponseOf(await AdmitAsync(bytes, () => _queues.RunAsync(
-            turn, put.Options, () => node.PutAsync(put.Key, put.PutAt(TimeProvider.System.GetUtcNow()), put.Options))));
+        return KvWriteResponse.Of(await AdmitAsync(bytes, () => _queues.RunAsync(
+            turn, put.Options, () => node.PutAsync(put.Key, put.PutAt(node.Clock.GetUtcNow()), put.Options))));
     }
 
     private async ValueTask<KvWriteResponse> DeleteAsync(KvDelete delete, SenderTurn turn) =>
-        ResponseOf(await AdmitAsync(bytes: 0, () => _queues.RunAsync(
+        KvWriteResponse.Of(await AdmitAsync(bytes: 0, () => _queues.RunAsync(
             turn, delete.Options, () => node.DeleteAsync(delete.Key, delete.Context, delete.Options))));
+
+    private async ValueTask<KvExecuteResponse> ExecuteAsync(KvExecute execute, SenderTurn turn)
+    {
+        StrongRequest request = execute.Request;
+        int bytes = (int)Math.Min(request.Steps.Sum(static step => (long)step.Value.Length), node.Limits.ValueBytesMax);
+        KvResult<StrongResult> result = await AdmitAsync(
+            bytes, () => _queues.RunAsync(turn, new RequestOptions(Timeout: request.Timeout), () => _bounded.ExecuteAsync(execute)));
+        return new(result.ValueOrDefault, result.Error);
+    }
+
+    private async ValueTask<KvKeysResponse> ListAsync(KvListKeys list)
+    {
+        KvResult<KeyList> result = await AdmitAsync(bytes: 0, () => _bounded.ListAsync(list));
+        return new(result.ValueOrDefault, result.Error);
+    }
+
+    private async ValueTask<KvDecodeResponse> DecodeAsync(KvDecodeId decode)
+    {
+        KvResult<SnowflakeInfo> result = await node.Ids.DecodeAsync(decode.Id);
+        return new(result.ValueOrDefault, result.Error);
+    }
 
     private async ValueTask<KvResult<T>> AdmitAsync<T>(int bytes, Func<ValueTask<KvResult<T>>> run)
         where T : class
@@ -175,13 +198,25 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
         cluster,
         (await node.StatusAsync()).ValueOrDefault is { ClusterId.Length: > 0 } status ? status.Encoded : default);
 
-    private static KvWriteResponse ResponseOf(KvResult<WriteReceipt> result) =>
-        result.TryGetValue(out WriteReceipt? receipt, out KvError? error)
-            ? new KvWriteResponse(receipt.Tag, receipt.Context, receipt.Siblings, receipt.Quorum) { Results = receipt.Results }
-            : KvWriteResponse.Failed(error);
-
     private static KvError ErrorOf(Exception cause) => new(
         KvErrorCode.NotReady,
         $"The gateway failed in an unexpected way: {cause.Message} Send the request to another node, and report the failure.",
         KvOutcome.Indeterminate);
+
+    private readonly record struct Caller(object Request, IActorRef Sender, IActorRef Replier, SenderTurn? Turn)
+    {
+        public void Tell(IKvMessage response)
+        {
+            (EntryKey? key, string? id) = ((Request as IKvKeyRequest)?.Key, (Request as IKvCorrelated)?.CorrelationId);
+            IKvMessage matched = response switch
+            {
+                KvGetResponse read => read with { Key = key, CorrelationId = id },
+                KvWriteResponse written => written with { Key = key, CorrelationId = id },
+                KvExecuteResponse executed => executed with { Key = key, CorrelationId = id },
+                IKvCorrelated other => other.WithCorrelationId(id),
+                _ => response,
+            };
+            Sender.Tell(matched, Replier);
+        }
+    }
 }

@@ -67,6 +67,8 @@ public abstract class NodeService : IAkkaKvNode
     /// <inheritdoc/>
     public IIdService Ids { get; }
 
+    TimeProvider IKeyValueStore.Clock => _clock;
+
     /// <inheritdoc/>
     public IAccessControl? Access => Security?.Access;
 

@@ -27,6 +27,8 @@ internal sealed class WaitingClient(Func<IAkkaKvClient> node, Func<bool> hasEnde
 
     public KvLimits Limits => node().Limits;
 
+    public TimeProvider Clock => node().Clock;
+
     public IIdService Ids => this;
 
     public ValueTask<KvResult<EntrySnapshot>> GetAsync(EntryKey key, RequestOptions? options, CancellationToken cancellationToken) =>

@@ -52,7 +52,7 @@ public sealed class AkkaKvClusterClientTests() : TestKit(Settings), IAsyncLifeti
         });
 
         var put = new PutRequest("v"u8.ToArray(), "text/plain", LastWriteWins: true);
-        (await client.PutAsync(Key, put, new RequestOptions(W: 3))).ShouldBe(new KvWriteResponse("1.1", Context, 1, Quorum));
+        (await client.PutAsync(Key, put, new RequestOptions(W: 3))).ShouldBe(new KvWriteResponse("1.1", Context, 1, Quorum) { Key = Key });
         KvGetResponse read = await client.GetAsync(Key);
         (read.Context, read.Siblings.ShouldHaveSingleItem().ContentType).ShouldBe((Context, "text/plain"));
         (await client.DeleteAsync(Key, read.Context)).Tag.ShouldBe("1.2");
@@ -134,6 +134,21 @@ public sealed class AkkaKvClusterClientTests() : TestKit(Settings), IAsyncLifeti
         await arrived.Task;
         (await client.GetAsync(Key)).Error.ShouldNotBeNull().Code.ShouldBe(KvErrorCode.Busy);
         await first;
+    }
+
+    [Theory]
+    [InlineData(null, 1)]
+    [InlineData("id", 2)]
+    public async Task A_strong_write_is_repeated_only_with_an_id_and_a_later_refusal_leaves_its_outcome_unknown(string? id, int expected)
+    {
+        int attempts = 0;
+        KvError[] errors = [NodeErrors.NoResponse("It timed out.", isRead: false), new(KvErrorCode.InsufficientStorage, "It is full.")];
+        AkkaKvClusterClient client = await ConnectAsync(request =>
+            request is KvExecute ? new KvExecuteResponse(null, errors[attempts++]) : new KvGetResponse([], null, Quorum));
+
+        KvResult<StrongResult> result = await client.ExecuteAsync(new("strong:b", [new(StepKind.Put, Key.Name)]) { Id = id });
+
+        (result.Error, attempts).ShouldBe((errors[0], expected));
     }
 
     [Fact]

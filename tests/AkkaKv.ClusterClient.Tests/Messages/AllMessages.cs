@@ -15,6 +15,28 @@ internal static class AllMessages
     private static readonly KvError Error = new(
         KvErrorCode.QuorumNotReached, "Too few replicas answered.", KvOutcome.Indeterminate, true, 2, 1, ["node-2", "node-3"]);
 
+    private static readonly EntryKey Key = EntryKey.FromText("b", "k");
+    private static readonly WatchQuery Watch = WatchQuery.Of(Key) with { Cursor = "c" };
+
+    private static readonly KeyEvent Change =
+        new(KeyEventKind.Delete, Key, "1.2", Token(3)) { IsIndeterminate = true, Cursor = "c", MissingNodes = ["n"] };
+
+    public static StrongStep Step { get; } = new(StepKind.Put, Key.Name)
+    {
+        IfVersion = 0,
+        FencingToken = 2,
+        Value = Key.Name,
+        ContentType = "t",
+        ExpiresAt = Time,
+        Owner = "o",
+        Lease = TimeSpan.FromSeconds(1),
+        Waits = true,
+        WaitTime = TimeSpan.FromSeconds(2),
+    };
+
+    public static StepResult Result { get; } =
+        new(7) { Value = Key.Name, ContentType = "t", WrittenAt = Time, ExpiresAt = Time, Holder = "o", Waiters = 1, Keys = [Key.Name] };
+
     public static IReadOnlyDictionary<string, IKvMessage> Named { get; } = new Dictionary<string, IKvMessage>(StringComparer.Ordinal)
     {
         ["get"] = new KvGet("b", "k"),
@@ -55,6 +77,21 @@ internal static class AllMessages
         ["configuration"] = new KvConfigurationResponse("c", new byte[] { 1, 0 }),
         ["member"] = new KvMemberResponse(
             new ClusterMember("node-1", "10.0.0.1:7101", "http://10.0.0.1:7000", 1.5, "zone-a", "00000000000000ff")),
+        ["head"] = new KvGet(Key) { Options = new() { WithoutValues = true }, CorrelationId = "7" },
+        ["summary"] = new KvGetResponse([new("1.7", default, null, null, null) { OmittedBytes = 9 }], null, null) { Key = Key },
+        ["mismatch"] = KvWriteResponse.Failed(new(KvErrorCode.PreconditionFailed, "") { Tags = [] }) with { Key = Key, CorrelationId = "" },
+        ["execute"] = new KvExecute(new("b", [Step]) { Id = "i", Timeout = Options.Timeout }) { ResultBytesMax = 9 },
+        ["executed"] = new KvExecuteResponse(new(true, [Result, new(0)])) { Key = Key },
+        ["list"] = new KvListKeys(new("b") { Prefix = Key.Name, Limit = 5, Cursor = 6 }) { ResultBytesMax = 9 },
+        ["keys"] = new KvKeysResponse(new([Key], 6)),
+        ["decode"] = new KvDecodeId(5),
+        ["decoded"] = new KvDecodeResponse(new(5, Time, 1, 2, 3)),
+        ["poll"] = new KvPollEvents(Watch) { ResultBytesMax = 9 },
+        ["events"] = new KvEventsResponse(new([Change, new(KeyEventKind.Lost)], "c", ["n"])),
+        ["subscribe"] = new KvSubscribe(new WatchQuery(Bucket: null)) { CorrelationId = "7" },
+        ["changed"] = new KvChanged(Change) { CorrelationId = "7" },
+        ["unsubscribe"] = new KvUnsubscribe(Watch),
+        ["unsubscribed"] = new KvUnsubscribed(Watch, new(KvErrorCode.Busy, "Busy.")),
         ["failure"] = new KvFailure(new KvError(KvErrorCode.NotReady, "Unknown."), "scan2", 1),
     };
 

@@ -47,6 +47,20 @@ public sealed class RoundTripTests() : TestKit(Settings)
     }
 
     [Fact]
+    public void Every_property_of_a_step_and_of_its_result_is_tested()
+    {
+        UnsetOf(AllMessages.Step, new StrongStep(default, default)).ShouldBeEmpty();
+        UnsetOf(AllMessages.Result, new StepResult(0)).ShouldBeEmpty();
+
+        static IEnumerable<string> UnsetOf<T>(T sample, T empty) =>
+            typeof(T).GetProperties().Where(one => one.CanWrite && Equals(one.GetValue(sample), one.GetValue(empty))).Select(one => one.Name);
+    }
+
+    [Fact]
+    public void A_correlation_id_has_a_limit() =>
+        Should.Throw<ArgumentException>(() => new KvGet("b", "k") { CorrelationId = new string('x', 257) }).Message.ShouldContain("256");
+
+    [Fact]
     public void Every_kind_of_message_is_tested() =>
         KvMessageKinds.Names.Except(AllMessages.Named.Values.Select(new KvSerializer((ExtendedActorSystem)Sys).Manifest)).ShouldBeEmpty();
 

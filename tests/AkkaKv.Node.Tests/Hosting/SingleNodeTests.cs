@@ -1,4 +1,6 @@
 using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Remote.Hosting;
 using AkkaKv.Api;
 using AkkaKv.Api.Buckets;
 using AkkaKv.Cluster.Tests.Processes;
@@ -71,6 +73,55 @@ public sealed class SingleNodeTests : IDisposable
             (node.NodeName, node.DataDirectory, node.Endpoint) = ("node-1", _directory, $"127.0.0.1:{FreePorts.Take(1)[0]}")));
 
         (await Should.ThrowAsync<AkkaKvConfigurationException>(program.StartAsync)).Message.ShouldContain("WithAkkaKvSingleNode");
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task A_single_node_grows_into_a_cluster_and_then_no_longer_starts_alone()
+    {
+        await using (ServiceProvider single = ServicesOf($"{_directory}/node-1"))
+            await single.GetRequiredService<IAkkaKvClient>().Bucket<int>("b").PutManyAsync(Enumerable.Range(0, 50).ToDictionary(at => $"{at}"));
+        string[] endpoints = [.. FreePorts.Take(2).Select(port => $"127.0.0.1:{port}")];
+
+        await using (ProgramNode first = await StartMemberAsync("node-1", endpoints[0], seed: null))
+        {
+            (await first.Api.StageAsync(new(ChangeKind.Move, "node-1", new ClusterMember("node-1", endpoints[0])))).Error.ShouldBeNull();
+            await CommitAsync(first.Api, changes: 1);
+            await using ProgramNode second = await StartMemberAsync("node-2", endpoints[1], first);
+            await CommitAsync(first.Api, changes: 1);
+
+            (await AkkaKvExtension.Of(second.System).Client.Bucket<int>("b").ScanAsync().CountAsync()).ShouldBe(50);
+        }
+
+        await using ServiceProvider alone = ServicesOf($"{_directory}/node-1");
+        (await Should.ThrowAsync<AkkaKvConfigurationException>(() => StartAsync(alone))).Message.ShouldContain("several nodes");
+    }
+
+    private static async Task CommitAsync(IAkkaKvNode node, int changes)
+    {
+        await UntilAsync(async status => status.Staged.Count == changes && (await node.CommitAsync(status.Epoch)).IsSuccess);
+        await UntilAsync(status => Task.FromResult(status is { Phase: TopologyPhase.Settled, Staged: [] }));
+
+        async Task UntilAsync(Func<ClusterStatus, Task<bool>> holds)
+        {
+            using var over = new CancellationTokenSource(TimeSpan.FromSeconds(40));
+            using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+            while ((await node.StatusAsync()).ValueOrDefault is not { } status || !await holds(status))
+                await ticks.WaitForNextTickAsync(over.Token);
+        }
+    }
+
+    private async Task<ProgramNode> StartMemberAsync(string name, string endpoint, ProgramNode? seed)
+    {
+        var program = new ProgramNode(akka => akka.WithRemoting(ProgramNode.AnyPort).WithClustering().WithAkkaKv(node =>
+        {
+            (node.NodeName, node.DataDirectory, node.Endpoint, node.Join) = (name, $"{_directory}/{name}", endpoint, seed is not null);
+            node.N = node.R = node.W = 1;
+        }));
+        await program.StartAsync();
+        await Akka.Cluster.Cluster.Get(program.System).JoinAsync((seed ?? program).Address);
+        await AkkaKvExtension.Of(program.System).Started;
+        return program;
     }
 
     private static ServiceProvider ServicesOf(string directory) =>
