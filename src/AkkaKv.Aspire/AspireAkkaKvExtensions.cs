@@ -54,7 +54,10 @@ public static class AspireAkkaKvExtensions
             return;
         services.AddHealthChecks().Add(new HealthCheckRegistration(
             serviceKey is null ? "akkakv-client" : $"akkakv-client-{serviceKey}",
-            provider => new ReadHealthCheck(provider.GetRequiredKeyedService<IAkkaKvClient>(serviceKey), settings.HealthCheckBucket),
+            provider => new ReadHealthCheck(provider.GetRequiredKeyedService<IAkkaKvClient>(serviceKey), settings.HealthCheckBucket)
+            {
+                MayBeForbidden = settings.HealthCheckBucket == new AkkaKvSettings().HealthCheckBucket,
+            },
             failureStatus: null,
             tags: null));
     }

@@ -30,6 +30,7 @@ public static class AkkaKvIntegrations
     {
         StrongKeyNames.CheckBucket(bucket);
         return services.AddLogging()
+            .AddSingleton(new UsedCache(bucket))
             .AddSingleton<IBufferDistributedCache>(provider =>
                 new DistributedCache(CacheStoreOf(provider, bucket), provider.GetRequiredService<ILogger<DistributedCache>>()))
             .AddSingleton<IDistributedCache>(static provider => provider.GetRequiredService<IBufferDistributedCache>());
@@ -86,8 +87,12 @@ public static class AkkaKvIntegrations
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentException.ThrowIfNullOrEmpty(bucket);
-        return builder.Add(
-            new HealthCheckRegistration(name, provider => new ReadHealthCheck(ClientOf(provider), bucket), failureStatus, tags, timeout));
+        return builder.Add(new HealthCheckRegistration(name, CheckOf, failureStatus, tags, timeout));
+
+        ReadHealthCheck CheckOf(IServiceProvider provider) => new(ClientOf(provider), bucket)
+        {
+            MayBeForbidden = bucket == CacheBucket && provider.GetService<UsedCache>()?.Bucket != bucket,
+        };
     }
 
     /// <summary>Adds a policy that gives each partition, such as a user or an address, one limit across all processes.</summary>
@@ -113,4 +118,6 @@ public static class AkkaKvIntegrations
     private static IAkkaKvClient ClientOf(IServiceProvider provider) => provider.GetService<IAkkaKvClient>()
         ?? throw new InvalidOperationException(
             "No IAkkaKvClient is registered. Call services.AddAkkaKvClient(configuration), or services.AddAkkaKv() for an embedded node.");
+
+    private sealed record UsedCache(string Bucket);
 }

@@ -27,6 +27,7 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Persistence.Sql"] = ["AkkaKv.Core", "AkkaKv.Node", "AkkaKv.Storage"],
         ["AkkaKv.Host.AkkaNet"] = ["AkkaKv.Api", "AkkaKv.ClusterClient", "AkkaKv.Node"],
         ["AkkaKv.Management"] = ["AkkaKv.Api", "AkkaKv.Node", "AkkaKv.Security"],
+        ["AkkaKv.Testing"] = ["AkkaKv.Api", "AkkaKv.Core", "AkkaKv.Node", "AkkaKv.Serving", "AkkaKv.Storage", "AkkaKv.Wire"],
         ["AkkaKv.EntityFrameworkCore"] = ["AkkaKv.Api", "AkkaKv.Extensions"],
         ["AkkaKv.Client"] = ["AkkaKv.Api"],
         ["AkkaKv.OpenTelemetry"] = ["AkkaKv.Api"],

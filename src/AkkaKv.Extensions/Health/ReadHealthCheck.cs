@@ -8,8 +8,15 @@ internal sealed class ReadHealthCheck(IKeyValueStore store, string bucket) : IHe
 {
     private static readonly RequestOptions OwnersOnly = new(Mode: QuorumMode.Strict);
 
+    /// <summary>The bucket is only a default, which the application's role need not include.</summary>
+    public bool MayBeForbidden { get; init; }
+
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken) =>
-        (await store.GetAsync(EntryKey.FromText(bucket, "#health"), OwnersOnly, cancellationToken).ConfigureAwait(false)).Error is { } error
-            ? new HealthCheckResult(context.Registration.FailureStatus, $"{error.Slug}: {error.Detail}")
-            : HealthCheckResult.Healthy();
+        (await store.GetAsync(EntryKey.FromText(bucket, "#health"), OwnersOnly, cancellationToken).ConfigureAwait(false)).Error switch
+        {
+            null => HealthCheckResult.Healthy(),
+            { Code: KvErrorCode.Forbidden } when MayBeForbidden => HealthCheckResult.Healthy(
+                $"A node accepts the login, which may not read {bucket}. To check a quorum too, name a bucket of the application."),
+            var error => new HealthCheckResult(context.Registration.FailureStatus, $"{error.Slug}: {error.Detail}"),
+        };
 }

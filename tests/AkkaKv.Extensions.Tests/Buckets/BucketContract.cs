@@ -12,6 +12,14 @@ public sealed class EmbeddedBucketTests(ClusterFixture cluster) : BucketContract
 [Collection(nameof(ClusterFixture))]
 public sealed class NetworkBucketTests(ClusterFixture cluster) : BucketContract(cluster.Client);
 
+[Collection(nameof(ClusterFixture))]
+[Trait(Tier.Name, Tier.Full)]
+public sealed class ClusterClientBucketTests(ClusterFixture cluster) : BucketContract(cluster.OverAkka);
+
+[Collection(nameof(ClusterFixture))]
+[Trait(Tier.Name, Tier.Full)]
+public sealed class TestStoreBucketTests(ClusterFixture cluster) : BucketContract(cluster.InMemory.Client);
+
 public abstract class BucketContract(IAkkaKvClient client)
 {
     private readonly string _name = ClusterFixture.NewName();

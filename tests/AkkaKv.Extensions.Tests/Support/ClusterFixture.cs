@@ -1,4 +1,6 @@
+using Akka.Actor;
 using Akka.Cluster.Hosting;
+using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 using AkkaKv.Api;
@@ -6,7 +8,10 @@ using AkkaKv.AspNetCore;
 using AkkaKv.Client;
 using AkkaKv.Client.Options;
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.ClusterClient;
+using AkkaKv.ClusterClient.Options;
 using AkkaKv.Node.Hosting;
+using AkkaKv.Testing;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -27,7 +32,18 @@ public sealed class ClusterFixture : IAsyncLifetime
     public IReadOnlyList<Uri> Urls { get; private set; } = [];
 
     /// <summary>The first node, called in process.</summary>
-    public IAkkaKvClient Embedded => Nodes[0];
+    public IAkkaKvClient Embedded => _programs[0].Services.GetRequiredService<IAkkaKvClient>();
+
+    /// <summary>An actor system outside of the cluster.</summary>
+    public ActorSystem Outside { get; } = ActorSystem.Create("outside", ConfigurationFactory
+        .ParseString(Hocon + "\nakka { actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }")
+        .WithFallback(AkkaKvClusterClient.Config));
+
+    /// <summary>The first node, called from <see cref="Outside"/>.</summary>
+    public AkkaKvClusterClient OverAkka { get; private set; } = null!;
+
+    /// <summary>Another cluster.</summary>
+    public TestStore InMemory { get; private set; } = null!;
 
     /// <summary>A network client of all nodes.</summary>
     public AkkaKvClient Client { get; private set; } = null!;
@@ -51,11 +67,24 @@ public sealed class ClusterFixture : IAsyncLifetime
         Client = new AkkaKvClient(options, TimeProvider.System, new Random(1));
         foreach (IAkkaKvNode node in Nodes)
             await Wait.UntilAsync("the node serves ordinary and strong keys", () => ServesAsync(node), 3 * Wait.Long);
+        var akka = Akka.Cluster.Cluster.Get(_programs[0].Services.GetRequiredService<ActorSystem>());
+        await akka.JoinAsync(akka.SelfAddress);
+        var contact = new AkkaKvClusterClientOptions
+        {
+            Contacts = [$"{akka.SelfAddress}"],
+            AttemptTimeout = Wait.Long / 2,
+            Deadline = Wait.Long,
+            AcceptableHeartbeatPause = Wait.Long,
+        };
+        OverAkka = new AkkaKvClusterClient(Outside, contact, TimeProvider.System);
+        InMemory = await TestStore.StartAsync(new() { Deadline = Wait.Long, Settings = { ["Limits:RequestTimeoutMillis"] = "30000" } });
     }
 
     public async Task DisposeAsync()
     {
         Client?.Dispose();
+        InMemory?.Dispose();
+        await Outside.Terminate();
         await Task.WhenAll(_programs.Select(static program => Task.Run(async () =>
         {
             await program.StopAsync();

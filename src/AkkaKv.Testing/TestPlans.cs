@@ -1,0 +1,60 @@
+using AkkaKv.Core.Node;
+using AkkaKv.Node.Hosting;
+using AkkaKv.Node.Runtime;
+using AkkaKv.Node.Settings;
+using AkkaKv.Node.Stores;
+
+namespace AkkaKv.Testing;
+
+/// <summary>The plans of real nodes, with few partitions and short intervals.</summary>
+internal static class TestPlans
+{
+    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan Gossip = TimeSpan.FromMilliseconds(100);
+
+    public static IEnumerable<KvNodePlan> Of(TestStoreOptions options)
+    {
+        NodeSettings first = SettingsOf(options);
+
+        // The network reports each cut, so silence only means a busy machine or a debugger.
+        UpkeepOptions upkeep = first.Upkeep with { GossipInterval = Gossip, AcceptablePause = TimeSpan.FromHours(1), HintSpread = Poll };
+        foreach (string name in first.Cluster.Members.Select(static member => member.Name))
+        {
+            NodeSettings settings = first with { Node = first.Node with { Name = name }, Upkeep = upkeep };
+            NodePlan plan = SettingsPlan.Of(settings, happened => options.Log?.Invoke($"{name}: {happened.Text}"));
+            NodeOptions actors = plan.Actors with
+            {
+                TopologyOptions = plan.Actors.TopologyOptions with { PollInterval = Poll, DigestInterval = Gossip },
+                AntiEntropy = plan.Actors.AntiEntropy with { RebuildPoll = Poll, RetryDelay = Poll },
+            };
+            plan = plan with { Actors = actors, DataDirectory = null, Store = plan.Store with { Time = new NodeClock(options.Clock) } };
+            yield return new(plan, NodeOpening.RuntimeOf(settings, plan, isInProgram: true) with { LoopsPollSockets = false });
+        }
+    }
+
+    private static NodeSettings SettingsOf(TestStoreOptions options)
+    {
+        int replicas = Math.Min(options.Nodes, 3);
+        var node = new AkkaKvNodeOptions { NodeName = "node-1", Partitions = 16, N = replicas };
+        node.R = node.W = (replicas / 2) + 1;
+
+        // A FakeTimeProvider begins in the year 2000, before the default epoch.
+        const string Epoch = "Ids:EpochMillis";
+        long yesterday = Math.Max(0, options.Clock.GetUtcNow().ToUnixTimeMilliseconds() - TimeSpan.MillisecondsPerDay);
+        if (yesterday < long.Parse(SettingsCatalog.All.First(static setting => setting.Name == Epoch).Default!))
+            node.Settings[Epoch] = $"{yesterday}";
+        foreach ((string name, string value) in options.Settings)
+            node.Settings[name] = value;
+
+        // A member needs an endpoint, although it is neither opened nor dialled.
+        for (int number = 1; number <= options.Nodes; number++)
+            node.Members.Add(new AkkaKvMember($"node-{number}", $"127.0.0.1:{number}"));
+        return node.Build(system: null).Settings;
+    }
+
+    /// <summary>Timers keep real time: a stopped clock would stop elections and retries, and a jump would end running requests.</summary>
+    private sealed class NodeClock(TimeProvider wall) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => wall.GetUtcNow();
+    }
+}
