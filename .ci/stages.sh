@@ -6,7 +6,7 @@ source .ci/tools.sh
 export CI=true DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 
 ci_stages=(lint build dependencies quick-tests packages compat ci-tests fresh-seeds)
-extra_stages=(site deploy full-tests fixed-seeds ordered-seeds)
+extra_stages=(site introductions deploy full-tests fixed-seeds ordered-seeds)
 declare -A simulators=()
 
 run_stage() {
@@ -20,6 +20,7 @@ run_stage() {
     compat) install_from_debian curl ip:iproute2 && run_checks .ci/compat ;;
     ci-tests) run_tier Ci ;;
     site) run_checks check_site ;;
+    introductions) install_from_debian curl redis-cli:redis-tools && run_checks .ci/introductions ;;
     deploy) install_from_debian jq socat openssl ip:iproute2 systemd-analyze:systemd && run_checks .ci/deploy ;;
     full-tests) run_tier Full ;;
     *-seeds) finish_simulator "$1" ;;

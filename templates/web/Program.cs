@@ -10,7 +10,7 @@ builder.Services.AddAkkaKvBucket("carts", new BucketOptions<Cart>
     // Two requests may change a cart at the same time. AkkaKv keeps both versions, and this merges them.
     Resolver = ConflictResolver.Merge<Cart>((one, other) => one.With(other.Items)),
 });
-builder.Services.AddHealthChecks().AddAkkaKv();
+builder.Services.AddHealthChecks().AddAkkaKv("carts");
 
 var app = builder.Build();
 app.MapHealthChecks("/healthz");
