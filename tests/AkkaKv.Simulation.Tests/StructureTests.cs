@@ -7,7 +7,7 @@ public sealed class StructureTests
     private const int Seeds = 100;
 
     [Fact]
-    [Trait(Tier.Name, Tier.Ci)]
+    [Trait(Tier.Name, Tier.Full)]
     public void Structured_values_keep_their_promises_under_all_faults()
     {
         RunResult[] results = [.. ParallelEnumerable.Range(1, Seeds).Select(seed => SimulationRun.Of(OptionsOf(seed)))];

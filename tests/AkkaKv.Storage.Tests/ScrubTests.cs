@@ -15,7 +15,7 @@ public class ScrubTests(ITestOutputHelper output)
     private readonly MixedLog _log = new();
 
     [Fact]
-    [Trait(Tier.Name, Tier.Ci)]
+    [Trait(Tier.Name, Tier.Full)]
     public void With_any_byte_flipped_or_any_file_truncated_a_store_heals_or_refuses_to_open()
     {
         _log.Disk.List().Count.ShouldBe(9, "four files of the log, three indexes, the manifest and the synced position");
