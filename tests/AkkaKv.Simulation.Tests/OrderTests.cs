@@ -1,4 +1,5 @@
 using AkkaKv.Simulation.Running;
+using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Tests;
 
@@ -24,6 +25,12 @@ public sealed class OrderTests
     [InlineData(216, 5, "an owner that had lost unsynced writes answered the read of a new primary")]
     public void A_seed_that_has_failed_passes(int seed, int nodes, string fault) =>
         SimulationRun.Of(OptionsOf(seed, nodes) with { NoWatches = true }).Violation.ShouldBeNull(fault);
+
+    [Theory]
+    [InlineData(2766, "the checker expected a unique reply of an increment without a majority")]
+    [InlineData(4613, "the checker took a delete without a majority, which found nothing, for an ordered one")]
+    public void A_seed_without_ids_that_has_failed_passes(int seed, string fault) =>
+        SimulationRun.Of(OptionsOf(seed, nodes: 5) with { Ids = Occurrence.Never }).Violation.ShouldBeNull(fault);
 
     private static SimulationOptions OptionsOf(int seed, int nodes) => new((ulong)seed, nodes, Operations: 20) { Ordered = true };
 }

@@ -48,7 +48,9 @@ internal sealed class OrderChecker(SimWorld world, OrderedCalls calls)
             int sum = int.Parse(one.Reply!);
             Require(sum > known.Count(other => other.Returned < one.Invoked), Once, one);
             Require(sum <= all.Count(other => !other.IsRefused && other.Invoked <= one.Returned), Once, one);
-            Require(known.Count(other => other.Reply == one.Reply) == 1, Once, one);
+
+            // The reply of an increment without a majority may count writes that are later undone.
+            Require(!isAlwaysOrdered || known.Count(other => other.Reply == one.Reply) == 1, Once, one);
         }
     }
 

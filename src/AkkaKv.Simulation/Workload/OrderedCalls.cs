@@ -41,6 +41,7 @@ internal sealed class OrderedCalls : IWorldObserver
     private readonly VoterCopies _copies;
     private readonly EntryKey _key;
     private readonly bool _merges;
+    private readonly HashSet<Message> _unorderedMisses = new(ReferenceEqualityComparer.Instance);
 
     /// <param name="merges">The key's promises also cover writes without an order.</param>
     public OrderedCalls(SimWorld world, string name, bool merges)
@@ -67,6 +68,10 @@ internal sealed class OrderedCalls : IWorldObserver
     {
         _copies.Observe(message);
         IsIntact &= _merges || message is not ReplicaPutRequest put || !put.Key.Equals(Key);
+
+        // Without a majority, a delete that finds nothing writes nothing. It is no part of the order.
+        if (!_merges && from.Role == ActorRole.Request && message is GatewayOperationResponse { Result.ValueOrDefault: { Change: null } })
+            _unorderedMisses.Add(message);
     }
 
     public void DataLost(SimNode node) => _copies.NoteLoss(node);
@@ -103,12 +108,14 @@ internal sealed class OrderedCalls : IWorldObserver
             IsIntact &= _copies.AreIntact;
             KvResult<OperationResult> result = (reply as GatewayOperationResponse)?.Result ?? default;
             LastError = result.Error ?? (reply as PutResponse)?.Result.Error;
+            bool isMiss = reply is not null && _unorderedMisses.Remove(reply) && name == "del";
+            bool isKnown = reply is not null && LastError is null && IsIntact && !isMiss;
             History[command.Number - 1] = command with
             {
                 Returned = _world.Now,
                 Deadline = reply is null ? long.MaxValue : _world.Now + PatienceTicks,
-                Reply = reply is not null && LastError is null && IsIntact ? TextOf(result.ValueOrDefault?.Reply ?? default) : null,
-                IsRefused = !wasUp || LastError is { Outcome: KvOutcome.NotAttempted },
+                Reply = isKnown ? TextOf(result.ValueOrDefault?.Reply ?? default) : null,
+                IsRefused = !wasUp || isMiss || LastError is { Outcome: KvOutcome.NotAttempted },
             };
             done();
         });
