@@ -14,6 +14,8 @@ tests:
       - {series: 'akkakv_request_duration_seconds_bucket{le="1"}', values: 0+1000x70}
       - {series: 'akkakv_request_duration_seconds_bucket{le="+Inf"}', values: 0+1000x70}
       - {series: 'akkakv_store_full', values: 0+0x70}
+      - {series: 'akkakv_store_memory_low', values: 0+0x70}
+      - {series: 'akkakv_store_memory_full', values: 0+0x70}
       - {series: 'akkakv_store_free_bytes', values: 3e9+0x70}
       - {series: 'akkakv_store_log_bytes', values: 1e10+0x70}
       - {series: 'akkakv_store_compaction_failing', values: 0+0x70}
@@ -44,6 +46,8 @@ tests:
       - {series: 'akkakv_request_duration_seconds_bucket{le="1"}', values: 0+1000x70}
       - {series: 'akkakv_request_duration_seconds_bucket{le="+Inf"}', values: 0+1000x70}
       - {series: 'akkakv_store_full', values: 1+0x70}
+      - {series: 'akkakv_store_memory_low', values: 1+0x70}
+      - {series: 'akkakv_store_memory_full', values: 1+0x70}
       - {series: 'akkakv_store_free_bytes', values: 2e9+0x70}
       - {series: 'akkakv_store_log_bytes', values: 1e10+0x70}
       - {series: 'akkakv_store_compaction_failing', values: 1+0x70}
@@ -70,6 +74,8 @@ tests:
           - {labels: '{alertname="AkkaKvSlowRequests"}', value: 1}
           - {labels: '{alertname="AkkaKvDiskFull"}', value: 1}
           - {labels: '{alertname="AkkaKvDiskLow"}', value: 1}
+          - {labels: '{alertname="AkkaKvMemoryFull"}', value: 1}
+          - {labels: '{alertname="AkkaKvMemoryLow"}', value: 1}
           - {labels: '{alertname="AkkaKvCompactionFailing"}', value: 1}
           - {labels: '{alertname="AkkaKvDamagedRecords"}', value: 1}
           - {labels: '{alertname="AkkaKvDamagedFiles"}', value: 1}

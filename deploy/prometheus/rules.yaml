@@ -65,6 +65,20 @@ groups:
         annotations:
           summary: "The free space of {{ $labels.instance }} is below 1 GiB or a quarter of its log."
           runbook: docs/operating/alerts.md#akkakvdisklow
+      - alert: AkkaKvMemoryFull
+        expr: akkakv_store_memory_full == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses writes because its memory is full."
+          runbook: docs/operating/alerts.md#akkakvmemoryfull
+      - alert: AkkaKvMemoryLow
+        expr: akkakv_store_memory_low == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses more than 80 % of its store's memory."
+          runbook: docs/operating/alerts.md#akkakvmemorylow
       - alert: AkkaKvCompactionFailing
         expr: akkakv_store_compaction_failing == 1
         for: 10m

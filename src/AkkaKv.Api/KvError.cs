@@ -66,7 +66,7 @@ public enum KvErrorCode
     /// <summary>The key holds more bytes than <see cref="RequestOptions.ObjectBytesMax"/> allows the read to load.</summary>
     ObjectTooLarge,
 
-    /// <summary>The disks of the key's owners are nearly full. Reads and deletes still work.</summary>
+    /// <summary>The disks or the memory of the key's owners are nearly full. Reads and deletes still work.</summary>
     InsufficientStorage,
 
     /// <summary>The node has no such checkpoint, or it cannot make one.</summary>

@@ -13,7 +13,7 @@ public static class ReplicaErrors
     /// <summary>The same as <see cref="Busy"/>, but a later write of the key may include this one.</summary>
     public static KvError BusyAndUnsure(string node) => new(
         KvErrorCode.Busy,
-        $"Node {node} is busy or its disk is nearly full, and it refused this write. A later write of the same key may include it, "
+        $"Node {node} is busy or nearly full, and it refused this write. A later write of the same key may include it, "
             + "so it may still appear. Read the key before you write it again.",
         KvOutcome.Indeterminate,
         Nodes: [node]);
@@ -32,9 +32,9 @@ public static class ReplicaErrors
     /// <param name="full">The nodes that are known to have no space.</param>
     public static KvError InsufficientStorage(IReadOnlyList<string> full) => new(
         KvErrorCode.InsufficientStorage,
-        $"Disks are nearly full, at least of {string.Join(", ", full)}, and too few other nodes can take the write. Nothing was stored. "
-            + "Reads and deletes still work. Free disk space or add nodes: the nodes then accept writes again by themselves. GET /ready on "
-            + "a node shows its disk space.",
+        $"The disk or the memory is nearly full, at least on {string.Join(", ", full)}, and too few other nodes can take the write. "
+            + "Nothing was stored. Reads and deletes still work. Free space or add nodes: the nodes then accept writes again by "
+            + "themselves. GET /ready on a node shows which space it lacks.",
         Nodes: full);
 
     /// <summary>The disk failed while the write was being made durable.</summary>

@@ -65,7 +65,7 @@ internal sealed class KvBatches(
     private ProblemDocument? Parse(
         HttpContext context, KvTargetKind kind, byte[] body, RequestOptions options, out Func<Task<ProblemDocument?>> run)
     {
-        (int bytes, DateTimeOffset now) = (body.Length, clock.GetUtcNow());
+        (int bytes, DateTimeOffset now) = (body.Length, clock.GetUtcNow() + gate.ClockCorrection);
         CancellationToken cancellation = StreamBudget.TokenOfLargeWork(context);
         ProblemDocument? malformed;
         switch (kind)

@@ -219,7 +219,7 @@ internal sealed class KvWrites(
 
     private ProblemDocument? AddLife(TimeSpan life, out DateTimeOffset? expiry)
     {
-        var now = clock.GetUtcNow();
+        var now = clock.GetUtcNow() + gate.ClockCorrection;
         expiry = life < DateTimeOffset.MaxValue - now ? now + life : null;
         return expiry is null ? Problems.InvalidQuery("ttl", life.ToString(), "a time before the year 10000", null) : null;
     }

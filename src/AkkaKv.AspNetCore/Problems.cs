@@ -226,7 +226,7 @@ internal static class Problems
         KvErrorCode.NotEnoughReplicas => "Not enough replicas are reachable",
         KvErrorCode.QuorumNotReached => "The quorum was not reached",
         KvErrorCode.StoreReadOnly => "The node takes no writes",
-        KvErrorCode.InsufficientStorage => "The disks are nearly full",
+        KvErrorCode.InsufficientStorage => "The nodes are nearly full",
         KvErrorCode.Busy => "The node is busy",
         KvErrorCode.NotReady => "The node is not ready",
         KvErrorCode.IdsUnavailable => "The node cannot issue such ids now",

@@ -19,7 +19,7 @@ internal sealed class StrongRequests(IStrongStore store, RequestGate gate, Write
         run = () => RunAsync(context, request);
         try
         {
-            request = StrongRequestBody.Read(body, clock.GetUtcNow()) with { Timeout = options.Timeout };
+            request = StrongRequestBody.Read(body, clock.GetUtcNow() + gate.ClockCorrection) with { Timeout = options.Timeout };
             return StrongKeys.HasQuorum(options) ? Problems.Of(StrongErrors.Quorum()) : Authorize(context, request);
         }
         catch (JsonException malformed)

@@ -29,7 +29,7 @@ internal sealed class KeyValueService : V1.KeyValue.KeyValueBase
     {
         CallState call = CallState.Of(context);
         call.IsUpdate = request.ContentType == ContentTypes.Update;
-        BatchPut put = Requests.PutOf(request, call.Shared.Clock.GetUtcNow());
+        BatchPut put = Requests.PutOf(request, call.Shared.Clock.GetUtcNow() + call.Gate.ClockCorrection);
         CallErrors.ThrowIf(KvBatches.AuthorizePut(call.Http, put));
         var write = new KeyWrite(put.Key, put.Put, put.Put.Context, Requests.ConditionOf(request.Condition));
         return write.RunAsync(request.IdempotencyKey, request.Options, context);
@@ -57,7 +57,7 @@ internal sealed class KeyValueService : V1.KeyValue.KeyValueBase
     public override async Task<V1.BatchWriteResponse> BatchPut(V1.BatchPutRequest request, ServerCallContext context)
     {
         (CallState call, RequestOptions options) = (CallState.Of(context), Requests.OptionsOf(request.Options, context));
-        (KvBatches batches, DateTimeOffset now) = (call.Entries.Batches, call.Shared.Clock.GetUtcNow());
+        (KvBatches batches, DateTimeOffset now) = (call.Entries.Batches, call.Shared.Clock.GetUtcNow() + call.Gate.ClockCorrection);
         List<BatchPut> puts = [.. request.Puts.Select(put => Requests.EntryOf(put, now))];
         CallErrors.ThrowIf(KvBatches.RefusalOf(call.Http, puts));
         var writes = await batches.RunAsync(

@@ -51,6 +51,7 @@ internal sealed class Compactor
             IsUrgent = () => _planner.IsUrgent,
             BytesWritten = () => log.Engine.BytesWritten,
             FreedSliceBytes = options.FreedSliceBytes,
+            WorkBytesMax = options.WorkBytesMax,
             Time = options.Time,
         };
         _pace = new CompactionPace(options.Time, options.SegmentBytes / 64);

@@ -128,6 +128,9 @@ public sealed record StoreStatus(
     /// <summary>Null for a store without a disk.</summary>
     public DiskSpaceStatus? Disk { get; init; }
 
+    /// <summary>Null for a store without a limit of its memory.</summary>
+    public MemorySpaceStatus? Memory { get; init; }
+
     /// <summary>Null for a store without encryption.</summary>
     public EncryptionStatus? Encryption { get; init; }
 }
@@ -138,6 +141,12 @@ public sealed record StoreStatus(
 /// Why the store refuses writes that need space, and what to do; null while it accepts them. It accepts them again by itself.
 /// </param>
 public sealed record DiskSpaceStatus(long FreeBytes, string? Shortage);
+
+/// <summary>The memory of the store.</summary>
+/// <param name="UsedBytes">What counts against the limit.</param>
+/// <param name="IsFull">The store refuses writes that need more.</param>
+/// <param name="Warning">What to do because the store is full or nearly so; otherwise null.</param>
+public sealed record MemorySpaceStatus(long UsedBytes, long BytesMax, bool IsFull, string? Warning);
 
 /// <summary>What compaction does, and has done since the store was opened.</summary>
 /// <param name="State">What it does now, or why it waits.</param>

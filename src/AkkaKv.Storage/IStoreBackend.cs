@@ -8,9 +8,21 @@ internal interface IStoreBackend
     /// <summary>True when the store refuses all writes until it is reopened.</summary>
     bool IsReadOnly { get; }
 
-    /// <summary>Whether there is space for a write now.</summary>
+    /// <summary>Whether the disk has space for a write now.</summary>
     /// <param name="freesSpace">The key needs less space after it.</param>
     bool HasSpace(bool freesSpace);
+
+    /// <summary>The memory of the objects, and the part of it that dead keys and free places take.</summary>
+    (long Bytes, long IdleBytes) ObjectMemory => default;
+
+    /// <summary>Whether a write needs more memory than the present object of its key.</summary>
+    /// <param name="number">The key's entry in the index.</param>
+    bool Enlarges(StoreWriteRequest write, int number) => false;
+
+    /// <summary>Starts the evictions that a write needs.</summary>
+    void MakeSpace(StoreWriteRequest write, Action<Address, Message> send)
+    {
+    }
 
     /// <summary>The bytes that an operation counts against the limit of pending bytes.</summary>
     long SizeOf(StoreKey key, ReadOnlyMemory<byte> stored);

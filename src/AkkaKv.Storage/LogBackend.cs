@@ -50,7 +50,7 @@ internal sealed class LogBackend(
         StoreKey key = operation.Key!;
         KeyIndex keys = index.Of(operation.Space);
         if (operation.Kind == StagedKind.Put)
-            keys.Put(key.Bytes.Span, key.Hash, operation.At, operation.RecordBytes);
+            keys.SetLife(keys.Put(key.Bytes.Span, key.Hash, operation.At, operation.RecordBytes), operation.Life);
         else
             keys.Remove(key.Bytes.Span, key.Hash);
     }

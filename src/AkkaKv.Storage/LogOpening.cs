@@ -42,7 +42,7 @@ internal sealed class LogOpening : IDisposable
         Invariant.Require(loops is > 0 and <= ushort.MaxValue, "a store has 1 to 65,535 loops", loops);
         (_disk, _options, _loopOfHash) = (disk, options, loopOfHash);
         _indexes = Enumerable.Range(0, loops).Select(_ => new LoopIndex()).ToArray();
-        _loader = new IndexLoader(_indexes);
+        _loader = new IndexLoader(_indexes, options.WorkBytesMax);
     }
 
     /// <exception cref="StoreOpenException">The directory cannot be opened; see that type.</exception>
@@ -71,6 +71,13 @@ internal sealed class LogOpening : IDisposable
         {
             segments.Dispose();
             held?.Dispose();
+            if (failure.GetBaseException() is OutOfMemoryException or AggregateException { InnerException: OutOfMemoryException })
+            {
+                Array.Clear(_indexes);
+                throw new StoreOpenException(
+                    $"The keys of {_disk.Directory} do not fit in the memory of this process. Start it with more memory.", failure);
+            }
+
             if (failure is EncryptionKeyException)
                 throw new StoreOpenException(failure.Message, failure);
             if (failure is IOException)

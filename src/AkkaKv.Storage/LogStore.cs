@@ -17,6 +17,7 @@ public sealed class LogStore : INodeStore
     private readonly StoreOptions _options;
     private readonly Func<ulong, int> _loopOfHash;
     private readonly DiskSpace _space;
+    private readonly MemorySpace _memory;
     private readonly Committer _committer;
     private readonly CommitQueue _queue;
     private readonly StorePort?[] _ports;
@@ -33,6 +34,7 @@ public sealed class LogStore : INodeStore
         _loopOfHash = loopOfHash;
         _queue = new CommitQueue(options.PendingBytesMax);
         _space = new DiskSpace(log.Disk, log.Engine, options, _queue);
+        _memory = new MemorySpace(options with { Evicts = false });
         _committer = new Committer(log.Engine, options, log.DotsInUse, _space, log.Encryption?.NewEncryptor());
         _ports = new StorePort?[log.Indexes.Length];
         _compactor = new Compactor(log, options, loopOfHash, _queue, _committer, _space);
@@ -74,6 +76,7 @@ public sealed class LogStore : INodeStore
         Compaction = _compactor.Status,
         Scrub = _compactor.Scrubber.Status,
         Disk = _space.Status,
+        Memory = _memory.Status,
         Encryption = _compactor.Rotation?.Status,
     };
 
@@ -121,7 +124,8 @@ public sealed class LogStore : INodeStore
         Invariant.Require(_ports[loop] is null, "each loop opens its port once", loop);
         LoopIndex index = _log.Indexes[loop];
         var backend = new LogBackend(index, _log, _queue, _committer, _space, _compactor.Damaged);
-        _ports[loop] = new StorePort(loop, completed, index, _queue, _loopOfHash, backend, _log.Facts);
+        _ports[loop] = new StorePort(loop, completed, index, _queue, _loopOfHash, backend, _log.Facts, _memory);
+        _ports[loop]!.ReportMemory();
         _compactor.AddLoop(loop, completed);
         if (_writer is not null && _compactor.HasAllLoops)
             _compactor.StartThread();

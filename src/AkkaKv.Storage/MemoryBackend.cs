@@ -1,16 +1,26 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Index;
-using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Storage;
 
-/// <summary>The objects of one loop, in memory: the index refers to a list instead of a log.</summary>
-internal sealed class MemoryBackend(LoopIndex index, CommitQueue pending, Func<ulong> takeDots, ulong writerId, int dotsPerBlock)
-    : IStoreBackend
+/// <summary>The objects of one loop, in memory.</summary>
+internal sealed class MemoryBackend(
+    LoopIndex index, CommitQueue pending, Func<ulong> takeDots, ulong writerId, int dotsPerBlock, MemorySpace memory) : IStoreBackend
 {
-    private readonly List<ReadOnlyMemory<byte>> _places = [];
-    private readonly Stack<int> _free = new();
+    // About what a key takes beside its name and its object.
+    private const int KeyOverheadBytes = 88;
+
+    private readonly MemoryObjects _objects = new();
+    private readonly MemoryObjects _hints = new();
     private long _batches;
+
+    // What the writes and evictions of this turn will add to the memory.
+    private long _turnBytes;
+
+    /// <summary>The replica that evicts the key with a hash; null when nothing is evicted.</summary>
+    public Func<ulong, Address>? EvictorOfHash { get; init; }
+
+    public (long Bytes, long IdleBytes) ObjectMemory => (_objects.Bytes + _hints.Bytes, _objects.IdleBytes + _hints.IdleBytes);
 
     public bool IsReadOnly => false;
 
@@ -23,10 +33,36 @@ internal sealed class MemoryBackend(LoopIndex index, CommitQueue pending, Func<u
 
     public StoreReadResponse Read(StoreReadRequest read)
     {
-        ReadOnlyMemory<byte> found = TryFind(index.Of(read.Space), read.Key, out int place) ? _places[place] : default;
+        int number = NumberOf(read.Space, read.Key);
+        if (number >= 0 && read.IsUse && MayEvict(read.Space, read.Key))
+            _objects.Link(number);
+        ReadOnlyMemory<byte> found = ObjectsOf(read.Space)[number];
         return read.Refuses(found.Length)
             ? StoreReadResponse.TooLarge(read.Ticket, found.Length)
             : new StoreReadResponse(read.Ticket, StoreOutcome.Done, found);
+    }
+
+    public bool Enlarges(StoreWriteRequest write, int number) => write.Object.Length > ObjectsOf(write.Space)[number]!.Length;
+
+    // A write evicts at most twice its size, because the evictions of other writes may still be under way. The replica may keep a key,
+    // so the key stays in the order.
+    public void MakeSpace(StoreWriteRequest write, Action<Address, Message> send)
+    {
+        if (EvictorOfHash is null)
+            return;
+        byte[]? before = ObjectsOf(write.Space)[NumberOf(write.Space, write.Key)];
+        long growth = write.Object.Length + (before is null ? write.Key.Bytes.Length + KeyOverheadBytes : -before.Length);
+        _turnBytes = memory.IsFull ? 0 : _turnBytes + growth;
+        long wanted = Math.Min(2 * growth, memory.ExcessBytes + _turnBytes);
+        for (int first = MemoryObjects.None; wanted > 0 && _objects.Oldest != first;)
+        {
+            int number = _objects.Oldest;
+            StoreKey key = index.Of(StoreSpace.Objects).KeyOf(number);
+            long bytes = SizeOf(key, _objects[number]) + KeyOverheadBytes;
+            (first, wanted, _turnBytes) = (first == MemoryObjects.None ? number : first, wanted - bytes, _turnBytes - bytes);
+            _objects.Link(number);
+            send(EvictorOfHash(key.Hash), new StoreEvictionDue(key));
+        }
     }
 
     // A commit completes immediately, but the completion still passes through the host: responses within the same turn
@@ -40,6 +76,7 @@ internal sealed class MemoryBackend(LoopIndex index, CommitQueue pending, Func<u
         }
 
         batch.Outcome = StoreOutcome.Done;
+        _turnBytes = 0;
         pending.Release(batch.Bytes);
         Volatile.Write(ref _batches, _batches + 1);
         batch.Completed(batch);
@@ -49,37 +86,27 @@ internal sealed class MemoryBackend(LoopIndex index, CommitQueue pending, Func<u
     {
         KeyIndex keys = index.Of(operation.Space);
         StoreKey key = operation.Key!;
-        bool known = TryFind(keys, key, out int place);
         if (operation.Kind == StagedKind.Remove)
         {
-            if (!known)
-                return;
+            if (NumberOf(operation.Space, key) is >= 0 and var removed)
+                ObjectsOf(operation.Space).Set(removed, null, isDead: true);
             keys.Remove(key.Bytes.Span, key.Hash);
-            _places[place] = default;
-            _free.Push(place);
             return;
         }
 
-        if (!known)
-            place = NewPlace();
-        _places[place] = operation.Object;
-        keys.Put(key.Bytes.Span, key.Hash, LogPosition.Unpack((ulong)place), operation.Object.Length);
+        // The object may be a view of a larger buffer, which would stay alive uncounted.
+        int number = keys.Put(key.Bytes.Span, key.Hash, default, operation.Object.Length);
+        keys.SetLife(number, operation.Life);
+        ObjectsOf(operation.Space).Set(number, operation.Object.ToArray(), operation.Life.IsDead);
+        if (MayEvict(operation.Space, key))
+            _objects.Link(number, asOldest: operation.Life.IsDead);
     }
 
     public StoreReserveDotsResponse Dots(StoreOutcome outcome, ulong first) => new(outcome, writerId, first, dotsPerBlock);
 
-    private static bool TryFind(KeyIndex keys, StoreKey key, out int place)
-    {
-        bool found = keys.TryFind(key.Bytes.Span, key.Hash, out LogPosition at, out _);
-        place = (int)at.Packed;
-        return found;
-    }
+    private bool MayEvict(StoreSpace space, StoreKey key) => EvictorOfHash is not null && space == StoreSpace.Objects && !key.IsStrong;
 
-    private int NewPlace()
-    {
-        if (_free.TryPop(out int place))
-            return place;
-        _places.Add(default);
-        return _places.Count - 1;
-    }
+    private int NumberOf(StoreSpace space, StoreKey key) => index.Of(space).NumberOf(key.Bytes.Span, key.Hash);
+
+    private MemoryObjects ObjectsOf(StoreSpace space) => space == StoreSpace.Hints ? _hints : _objects;
 }

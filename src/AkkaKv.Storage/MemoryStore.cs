@@ -15,6 +15,7 @@ public sealed class MemoryStore : INodeStore
     private readonly Func<ulong, int> _loopOfHash;
     private readonly CommitQueue _pending;
     private readonly FactTable _facts = new();
+    private readonly MemorySpace _memory;
     private long _lastDot;
 
     public MemoryStore(StoreOptions options, int loops, Func<ulong, int> loopOfHash)
@@ -23,6 +24,7 @@ public sealed class MemoryStore : INodeStore
         _options = options;
         _loopOfHash = loopOfHash;
         _pending = new CommitQueue(options.PendingBytesMax);
+        _memory = new MemorySpace(options);
         _indexes = Enumerable.Range(0, loops).Select(_ => new LoopIndex()).ToArray();
         _backends = new MemoryBackend?[loops];
         ulong actor = options.DrawId();
@@ -52,16 +54,25 @@ public sealed class MemoryStore : INodeStore
         Commits: 0,
         Syncs: 0,
         CutBytes: 0,
-        PrepareFault: null);
+        PrepareFault: null)
+    {
+        Memory = _memory.Status,
+    };
+
+    /// <summary>The replica that removes the key with a hash. <see cref="StoreOptions.Evicts"/> needs it.</summary>
+    public Func<ulong, Address>? ReplicaOfHash { get; init; }
 
     /// <inheritdoc/>
     public IStorePort OpenPort(int loop, Action<StoreCompletion> completed)
     {
         Invariant.Require(loop >= 0 && loop < _backends.Length, "the loop is one of the store's", loop);
         Invariant.Require(_backends[loop] is null, "each loop opens its port once", loop);
-        var backend = new MemoryBackend(_indexes[loop], _pending, TakeDots, Identity.WriterId, _options.DotsPerBlock);
+        var backend = new MemoryBackend(_indexes[loop], _pending, TakeDots, Identity.WriterId, _options.DotsPerBlock, _memory)
+        {
+            EvictorOfHash = _options.Evicts ? ReplicaOfHash : null,
+        };
         _backends[loop] = backend;
-        return new StorePort(loop, completed, _indexes[loop], _pending, _loopOfHash, backend, _facts);
+        return new StorePort(loop, completed, _indexes[loop], _pending, _loopOfHash, backend, _facts, _memory);
     }
 
     /// <inheritdoc/>

@@ -83,6 +83,8 @@ internal record struct StagedOperation(
     /// <summary>The fact's name; null for other kinds.</summary>
     public string? Fact { get; init; }
 
+    public RecordLife Life { get; init; }
+
     public LogPosition At { get; set; }
 
     public int RecordBytes { get; set; }

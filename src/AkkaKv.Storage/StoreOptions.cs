@@ -71,6 +71,15 @@ public sealed record StoreOptions
     /// <summary>The largest size of all files together, in bytes; 0 for all that the disk has.</summary>
     public long BytesMax { get; init; }
 
+    /// <summary>The memory for the index, and for the objects of a memory store; 0 for no limit. A quarter more is the reserve.</summary>
+    public long MemoryBytesMax { get; init; }
+
+    /// <summary>At that limit a memory store has its least recently used keys removed.</summary>
+    public bool Evicts { get; init; }
+
+    /// <summary>The memory for the keys that an opening or a compaction holds beside the index.</summary>
+    internal long WorkBytesMax => MemoryBytesMax == 0 ? long.MaxValue : MemoryBytesMax / 8;
+
     /// <summary>The time between two looks for free space while the disk is nearly full.</summary>
     public TimeSpan SpaceInterval { get; init; } = TimeSpan.FromSeconds(1);
 
@@ -91,11 +100,14 @@ public sealed record StoreOptions
     /// </summary>
     public Action<string>? BecameReadOnly { get; init; }
 
-    /// <summary>Called on the writer's thread, with the reason, when the store begins to refuse writes that need space.</summary>
+    /// <summary>Called on any thread, with the reason, when the store begins to refuse writes that need space.</summary>
     public Action<string>? BecameFull { get; init; }
 
-    /// <summary>Called on the writer's thread when the store accepts these writes again.</summary>
+    /// <summary>Called on any thread when the store accepts these writes again.</summary>
     public Action<string>? HasSpaceAgain { get; init; }
+
+    /// <summary>Called on any thread, with a warning, when the store nears the limit of its memory.</summary>
+    public Action<string>? MemoryBecameLow { get; init; }
 
     /// <summary>Called once with each damaged place, on a loop's thread or the compaction's. Must be quick.</summary>
     public Action<string>? FoundDamage { get; init; }
@@ -114,6 +126,7 @@ public sealed record StoreOptions
         bool segmentFits = SegmentBytes is >= 4096 and <= 1 << 30 && SegmentBytes % 8 == 0;
         Require(segmentFits, "SegmentBytes must be 4 KiB to 1 GiB and a multiple of 8", SegmentBytes);
         Require(PendingBytesMax > 0, "PendingBytesMax must be positive", PendingBytesMax);
+        Require(MemoryBytesMax >= 0, "MemoryBytesMax must not be negative", MemoryBytesMax);
         Require(DotsPerBlock > 0, "DotsPerBlock must be positive", DotsPerBlock);
         Require(DotsPerReservation >= DotsPerBlock, "DotsPerReservation must be at least DotsPerBlock", DotsPerReservation);
         Require(SyncInterval > TimeSpan.Zero, "SyncInterval must be positive", SyncInterval);

@@ -13,11 +13,13 @@ internal sealed class StorePort(
     CommitQueue pending,
     Func<ulong, int> loopOfHash,
     IStoreBackend backend,
-    FactTable facts)
+    FactTable facts,
+    MemorySpace memory)
     : IStorePort
 {
     private readonly Stack<StoreCompletion> _free = new();
     private StoreCompletion? _turn;
+    private (long Bytes, long IdleBytes) _reported;
 
     // Operations staged and not yet completed.
     private int _underWay;
@@ -33,14 +35,21 @@ internal sealed class StorePort(
                 break;
             case StoreWriteRequest write:
                 var put = new StagedOperation(StagedKind.Put, write.Space, write.Key, write.Object, write.Ticket, write.ReplyTo);
-                Stage(put, write.FreesSpace, send);
+                backend.MakeSpace(write, send);
+                Stage(put with { Life = write.Life }, backend.HasSpace(write.FreesSpace) && HasMemoryFor(write), send);
                 break;
             case StoreRemoveRequest remove:
                 var removal = new StagedOperation(StagedKind.Remove, remove.Space, remove.Key, default, remove.Ticket, remove.ReplyTo);
-                Stage(removal, freesSpace: true, send);
+                Stage(removal, backend.HasSpace(freesSpace: true), send);
                 break;
             case StoreScanRequest scan:
                 send(scan.ReplyTo, Scan(scan));
+                break;
+            case StoreDueRequest due:
+                send(due.ReplyTo, TakeDue(due));
+                break;
+            case StoreRecordExamined examined:
+                Describe(examined.Key, examined.Life);
                 break;
             case StoreReserveDotsRequest reserve:
                 StageDots(reserve, send);
@@ -104,16 +113,53 @@ internal sealed class StorePort(
 
         completion.Clear();
         _free.Push(completion);
+        ReportMemory();
+    }
+
+    /// <summary>Brings this loop's part of the store's memory up to date.</summary>
+    public void ReportMemory()
+    {
+        (long bytes, long idleBytes) = backend.ObjectMemory;
+        (bytes, idleBytes) = (bytes + index.ChargedBytes, idleBytes + index.IdleBytes);
+        memory.Add(bytes - _reported.Bytes, idleBytes - _reported.IdleBytes);
+        _reported = (bytes, idleBytes);
+    }
+
+    private bool HasMemoryFor(StoreWriteRequest write)
+    {
+        if (!memory.IsFull)
+            return true;
+        KeyIndex keys = index.Of(write.Space);
+        int number = keys.NumberOf(write.Key.Bytes.Span, write.Key.Hash);
+
+        // A dead key does not count, so a new value makes it count again.
+        bool needsMore = number < 0 || keys.IsDead(number) || backend.Enlarges(write, number);
+        return !needsMore || memory.Admits(write, isNewKey: number < 0);
+    }
+
+    private StoreDueResponse TakeDue(StoreDueRequest due)
+    {
+        var found = new List<StoreKey>();
+        long bytes = index.Of(StoreSpace.Objects).TakeDue(due, found);
+        return new StoreDueResponse(found, bytes, memory.IsShort || !backend.HasSpace(freesSpace: false));
+    }
+
+    private void Describe(StoreKey key, RecordLife life)
+    {
+        KeyIndex keys = index.Of(StoreSpace.Objects);
+        if (keys.NumberOf(key.Bytes.Span, key.Hash) is >= 0 and var number)
+            keys.SetLife(number, life);
+        ReportMemory();
     }
 
     private StoreScanResponse Scan(StoreScanRequest scan)
     {
         var found = new List<StoreKey>();
-        long next = index.Of(scan.Space).Scan(scan.FirstHash, scan.LastHash, scan.Cursor, found);
+        long next = index.Of(scan.Space).Scan(scan.FirstHash, scan.LastHash, scan.Cursor, found, scan.OnlyDead);
         return new StoreScanResponse(scan.Ticket, found, next);
     }
 
-    private void Stage(in StagedOperation operation, bool freesSpace, Action<Address, Message> send)
+    private void Stage(in StagedOperation operation, bool hasSpace, Action<Address, Message> send)
     {
         StoreKey key = operation.Key!;
         RequireOwned(key);
@@ -122,7 +168,7 @@ internal sealed class StorePort(
             send(operation.ReplyTo, new StoreWriteResponse(operation.Ticket, StoreOutcome.ReadOnly));
         else if (operation.Kind == StagedKind.Remove && IsSurelyAbsent(operation.Space, key))
             send(operation.ReplyTo, new StoreWriteResponse(operation.Ticket, StoreOutcome.Done));
-        else if (!backend.HasSpace(freesSpace))
+        else if (!hasSpace)
             send(operation.ReplyTo, new StoreWriteResponse(operation.Ticket, StoreOutcome.InsufficientStorage));
         else if (!pending.TryReserve(bytes))
             send(operation.ReplyTo, new StoreWriteResponse(operation.Ticket, StoreOutcome.Busy));

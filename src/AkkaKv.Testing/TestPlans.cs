@@ -24,6 +24,8 @@ internal static class TestPlans
             NodePlan plan = SettingsPlan.Of(settings, happened => options.Log?.Invoke($"{name}: {happened.Text}"));
             NodeOptions actors = plan.Actors with
             {
+                // A test moves all clocks at once, which the nodes would learn from each other only by the next gossip.
+                Membership = plan.Actors.Membership with { SetsClusterClock = false },
                 TopologyOptions = plan.Actors.TopologyOptions with { PollInterval = Poll, DigestInterval = Gossip },
                 AntiEntropy = plan.Actors.AntiEntropy with { RebuildPoll = Poll, RetryDelay = Poll },
             };

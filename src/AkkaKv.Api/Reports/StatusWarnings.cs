@@ -43,6 +43,9 @@ internal static class StatusWarnings
             warnings.Add(keyFault);
         if (answer.Report is { } report)
         {
+            // It must not block a restart, by which a node gets more memory.
+            if (answer.Health?.Store.GetValueOrDefault("memoryWarning") is { } memory)
+                warnings.Add(memory);
             AddReport(warnings, report);
             AddSiblings(warnings, answer.Health);
         }

@@ -115,7 +115,7 @@ internal sealed class Operation(JsonObject json, Schemas schemas)
         429 => "A limit of the node is reached.",
         500 => "The node has failed, or its data is damaged.",
         503 => "The node is not ready, or too few nodes respond. Check `outcome` before you repeat a write.",
-        507 => "The disks of too many owners are nearly full.",
+        507 => "The disks or the memory of too many owners are nearly full.",
         _ => throw new ArgumentOutOfRangeException(nameof(status), status, "The status has no description. Add it."),
     };
 }

@@ -212,7 +212,7 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
 
     private void AnswerInDoubt(IActorContext context)
     {
-        if (Evidence.IsEnough(context.WallNow))
+        if (Evidence.IsEnough(context.ClusterNow))
         {
             Answer(context);
             return;
@@ -246,7 +246,7 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
     private void Answer(IActorContext context)
     {
         QuorumReport report = _plan.Report(_plan.Quorum.R, _tally.Got, context.Self.Node);
-        context.Send(_plan.ReplyTo, new GetResponse(ClientView.Of(_tally.Merged, _plan, report, context.WallNow, policy)));
+        context.Send(_plan.ReplyTo, new GetResponse(ClientView.Of(_tally.Merged, _plan, report, context.ClusterNow, policy)));
         _latency = context.Now - _startedAt;
         if (policy.WithoutValues)
         {
@@ -277,7 +277,7 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
             return;
         CompareDigests(context);
         int expected = _digests?.TakeRecent(_tally) ?? 0;
-        if (_tally.IsReached && expected == 0 && (!IsDoubtful || (!_plan.Quorum.Strict && Evidence.IsEnough(context.WallNow))))
+        if (_tally.IsReached && expected == 0 && (!IsDoubtful || (!_plan.Quorum.Strict && Evidence.IsEnough(context.ClusterNow))))
         {
             Answer(context);
             return;

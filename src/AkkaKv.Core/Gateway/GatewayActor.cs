@@ -116,7 +116,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
 
     private void OnPut(IActorContext context, GatewayPutRequest put)
     {
-        if ((RequestChecks.CheckPut(put.Put, options.Limits, context.WallNow) ?? CheckClock(context, put.Put.ExpiresAt)) is { } fault)
+        if ((RequestChecks.CheckPut(put.Put, options.Limits, context.ClusterNow) ?? CheckClock(context, put.Put.ExpiresAt)) is { } fault)
         {
             context.Send(put.ReplyTo, new PutResponse(fault));
             return;
@@ -125,7 +125,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         var content = new ValueContent(
             put.Put.Value,
             put.Put.ContentType,
-            (put.Put.WrittenAt < context.WallNow ? put.Put.WrittenAt.Value : context.WallNow).ToUnixTimeMilliseconds(),
+            (put.Put.WrittenAt < context.ClusterNow ? put.Put.WrittenAt.Value : context.ClusterNow).ToUnixTimeMilliseconds(),
             put.Put.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0);
         if (put.Options.Yields && _adoption.Ring?.Formats >= FormatLevel.OrderedWrites)
             content = content with { Yields = true };
@@ -151,8 +151,8 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     // removes the values of the coordinating replica.
     private void OnDelete(IActorContext context, GatewayDeleteRequest delete)
     {
-        var tombstone = new ValueContent(default, null, context.WallNow.ToUnixTimeMilliseconds(), IsTombstone: true);
-        bool lastWriteWins = delete.Context is null || options.DefaultsOf(delete.Key.Bucket).LastWriteWins;
+        var tombstone = new ValueContent(default, null, context.ClusterNow.ToUnixTimeMilliseconds(), IsTombstone: true);
+        bool lastWriteWins = delete.Context is null || (!delete.KeepsUnseen && options.DefaultsOf(delete.Key.Bucket).LastWriteWins);
         Write(context, delete, delete.Context, tombstone, lastWriteWins);
     }
 

@@ -30,7 +30,11 @@ public sealed record GatewayPutRequest(EntryKey Key, PutRequest Put, RequestOpti
 
 /// <summary>A client's delete, from a facade of this node. Answered by <see cref="PutResponse"/>.</summary>
 public sealed record GatewayDeleteRequest(
-    EntryKey Key, CausalContext? Context, RequestOptions Options, Address ReplyTo, StoreKey? Hashed = null) : Message, IKeyRequest;
+    EntryKey Key, CausalContext? Context, RequestOptions Options, Address ReplyTo, StoreKey? Hashed = null) : Message, IKeyRequest
+{
+    /// <summary>It removes only what its context covers, also in a bucket where the last write wins.</summary>
+    public bool KeepsUnseen { get; init; }
+}
 
 /// <summary>A page of a client's scan, from a facade of this node. Answered by <see cref="ScanResponse"/>.</summary>
 /// <param name="Bucket">Null for all buckets.</param>

@@ -195,7 +195,7 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
 
         // A command makes its own times of expiry, which the gateway could not refuse.
         bool isCorrected = isClockAhead && Operation is CommandOperation;
-        long now = (isCorrected ? context.WallNow - ClockAhead : context.WallNow).ToUnixTimeMilliseconds();
+        long now = (isCorrected ? context.WallNow - ClockAhead : context.ClusterNow).ToUnixTimeMilliseconds();
         context.Send(plan.ReplicaOf(rank), new RegisterRequest(plan.Key, timed, now, isClockAhead && !isCorrected, ++_ticket, context.Self)
         {
             Operation = Operation,

@@ -58,7 +58,7 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
             return;
         }
 
-        long now = context.WallNow.ToUnixTimeMilliseconds();
+        long now = context.ClusterNow.ToUnixTimeMilliseconds();
         _run = new CommandRun(command.Overwrites ? null : entry.Siblings, now, valueBytesMax, context.Random);
         _run.Run(command);
         if (!_run.Merges)

@@ -110,8 +110,8 @@ internal sealed class HintTable : IRecordRules<HintRecord, HintChange>
         }
     }
 
-    bool IRecordRules<HintRecord, HintChange>.FreesSpace(StagedWork<HintRecord, HintChange> work, HintRecord record) =>
-        work.Staged is { } staged && record.Targets.Length < staged.Targets.Length;
+    WriteTraits IRecordRules<HintRecord, HintChange>.TraitsOf(IActorContext context, StagedWrite<HintRecord, HintChange> write) =>
+        new(FreesSpace: write.Work.Staged is { } staged && write.Record.Targets.Length < staged.Targets.Length);
 
     void IRecordRules<HintRecord, HintChange>.OnWritten(
         IActorContext context, StagedWrite<HintRecord, HintChange> write, StoreOutcome outcome)

@@ -29,6 +29,8 @@ public sealed class ActorCell : TimerOwner, IActorContext
 
     public DateTimeOffset WallNow => _table.Host.WallNow;
 
+    public ClusterClock Clock => _table.Host.Clock;
+
     public RandomSource Random => _table.Host.Random;
 
     public void Send(Address to, Message message) => _table.Host.Send(this, to, message);
@@ -40,6 +42,8 @@ public sealed class ActorCell : TimerOwner, IActorContext
     public Address Spawn(ActorRole role, Actor actor) => _table.Spawn(role, actor);
 
     public void Stop() => IsStopping = true;
+
+    public void SetClock(ClusterClock clock) => _table.Host.Clock = clock;
 
     public void Count(Counter counter, long amount = 1) => _table.Host.Count(counter, amount);
 }

@@ -8,6 +8,13 @@ public interface IActorHost
     /// <summary>The node's wall clock, UTC.</summary>
     DateTimeOffset WallNow { get; }
 
+    /// <summary>One for all loops of the node. A host that does not keep it runs by its own wall clock.</summary>
+    ClusterClock Clock
+    {
+        get => ClusterClock.Own;
+        set { }
+    }
+
     /// <summary>Randomness for the actors; see <see cref="IActorContext.Random"/>.</summary>
     RandomSource Random { get; }
 

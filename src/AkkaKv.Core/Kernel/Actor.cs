@@ -30,8 +30,14 @@ public interface IActorContext
     /// <summary>Monotonic time since the node started; the same throughout one handler.</summary>
     TimeSpan Now { get; }
 
-    /// <summary>The wall clock, UTC. It may jump in either direction: use it for display and expiry, never for ordering.</summary>
+    /// <summary>The wall clock, UTC. It may jump in either direction: use it for display and ids, never for ordering.</summary>
     DateTimeOffset WallNow { get; }
+
+    /// <summary>The members' clocks, as the node last read them.</summary>
+    ClusterClock Clock => ClusterClock.Own;
+
+    /// <summary>The time at which values are written and by which they expire. It may jump too.</summary>
+    DateTimeOffset ClusterNow => Clock.At(WallNow, Now);
 
     /// <summary>
     /// Randomness, seeded by the host: with a new seed at each start, or with a simulator's seed so that the run can be
@@ -71,6 +77,11 @@ public interface IActorContext
     /// inbox, are dropped and counted.
     /// </summary>
     void Stop();
+
+    /// <summary>Replaces <see cref="Clock"/> for all actors of the node.</summary>
+    void SetClock(ClusterClock clock)
+    {
+    }
 
     /// <summary>Adds to one of the node's counters. The protocol never reads a counter.</summary>
     void Count(Counter counter, long amount = 1);

@@ -60,6 +60,9 @@ public enum ActorRole : byte
     /// <summary>Routes the ordered writes of a partition, and runs them as its primary. Its number is the partition.</summary>
     Order = 19,
 
+    /// <summary>Frees the expired values of a partition. Its number is the partition.</summary>
+    Expiry = 20,
+
     /// <summary>Keeps the writes of this node's clients for watchers. Its number is always 0.</summary>
     EventLog = 30,
 
@@ -93,6 +96,7 @@ public readonly record struct Address(NodeId Node, ActorRole Role, ulong Number)
         ActorRole.Hints => "hints",
         ActorRole.AntiEntropy => "anti-entropy",
         ActorRole.Reaper => "reaper",
+        ActorRole.Expiry => "expiry",
         ActorRole.Agreement => "agreement",
         ActorRole.Topology => "topology",
         ActorRole.Transfer => "transfer",

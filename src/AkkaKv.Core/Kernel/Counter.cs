@@ -98,4 +98,10 @@ public enum Counter : byte
 
     /// <summary>Writes that asked for an order, and were made without one because no majority could give it.</summary>
     UnorderedWrites,
+
+    /// <summary>Objects whose expired values this node has freed.</summary>
+    KeysExpired,
+
+    /// <summary>Keys removed because the memory store needed their space.</summary>
+    KeysEvicted,
 }

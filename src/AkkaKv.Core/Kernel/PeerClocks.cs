@@ -14,7 +14,7 @@ public sealed record PeerClocksChanged(IReadOnlyList<long> OffsetsMillis) : Mess
 public sealed class PeerClocks
 {
     /// <summary>2025-01-01. A clock before this release was made has never been set, so it proves nothing.</summary>
-    private const long FirstPlausibleMillis = 1_735_689_600_000;
+    internal const long FirstPlausibleMillis = 1_735_689_600_000;
 
     private IReadOnlyList<long> _offsetsMillis = [];
 

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Hashing;
+using AkkaKv.Api.Security;
 using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.Core.Kernel;
@@ -34,6 +35,9 @@ public sealed class StoreKey : IEquatable<StoreKey>
 
     /// <summary>True for a register of a strong bucket.</summary>
     public bool IsStrong => Bytes.Span.Slice(1, Bytes.Span[0]).StartsWith("strong:"u8);
+
+    /// <summary>True for the cluster's own records: terms, floors, users and leases.</summary>
+    public bool IsSystem => IsStrong && Bucket is StrongNames.Prefix or Principal.ReservedBucket;
 
     /// <summary>The key of the object that holds a client's key. Strong keys with the same tag share one.</summary>
     public static StoreKey Holding(string bucket, ReadOnlySpan<byte> name) =>

@@ -21,7 +21,7 @@ public enum StoreOutcome : byte
     /// <summary>Not read: the object is larger than <see cref="StoreReadRequest.ObjectBytesMax"/>.</summary>
     ObjectTooLarge = 5,
 
-    /// <summary>Refused, and never stored: the disk is nearly full. Writes that free space and removals are still accepted.</summary>
+    /// <summary>Refused, and never stored: the disk or the memory is nearly full. Writes that free space are still accepted.</summary>
     InsufficientStorage = 6,
 }
 
@@ -41,6 +41,9 @@ public sealed record StoreReadRequest(StoreKey Key, ulong Ticket, Address ReplyT
 {
     /// <summary>The largest object that the sender takes; 0 for any.</summary>
     public long ObjectBytesMax { get; init; }
+
+    /// <summary>A client wants the value, so a store that evicts keeps the key longer.</summary>
+    public bool IsUse { get; init; }
 
     /// <summary>True when the sender does not take an object of this size.</summary>
     public bool Refuses(long objectBytes) => ObjectBytesMax > 0 && objectBytes > ObjectBytesMax;
@@ -66,6 +69,11 @@ public sealed record StoreWriteRequest(
 {
     /// <summary>The key needs less space afterwards, so the write is also accepted while the disk is nearly full.</summary>
     public bool FreesSpace { get; init; }
+
+    /// <summary>Another node has stored it already, so it may take a part of the memory's reserve.</summary>
+    public bool IsCopy { get; init; }
+
+    public RecordLife Life { get; init; }
 }
 
 public sealed record StoreWriteResponse(ulong Ticket, StoreOutcome Outcome) : Message;
@@ -82,7 +90,11 @@ public sealed record StoreRemoveRequest(StoreKey Key, ulong Ticket, Address Repl
 /// </summary>
 /// <param name="Cursor">0 at first, then the cursor of the last response.</param>
 public sealed record StoreScanRequest(
-    ulong FirstHash, ulong LastHash, long Cursor, ulong Ticket, Address ReplyTo, StoreSpace Space = StoreSpace.Objects) : Message;
+    ulong FirstHash, ulong LastHash, long Cursor, ulong Ticket, Address ReplyTo, StoreSpace Space = StoreSpace.Objects) : Message
+{
+    /// <summary>Leaves out the keys that are not known to be <see cref="RecordLife.IsDead"/>.</summary>
+    public bool OnlyDead { get; init; }
+}
 
 /// <param name="Keys">Some keys of the range, in no order; none of them has a larger hash than one of a later response.</param>
 /// <param name="NextCursor">Where to continue; −1 at the end.</param>

@@ -24,6 +24,9 @@ internal sealed class MemberOpinion(NodeId node, PhiOptions options)
     /// <summary>Its wall clock minus this node's monotonic clock, as last pushed; null before the first response.</summary>
     public long? PushedClockMillis { get; set; }
 
+    /// <summary>The same from its last quick response, for the <see cref="ClusterClock"/>.</summary>
+    public long? ClockReading { get; set; }
+
     public bool IsConnected => _connected;
 
     public bool IsReachable => State == MemberState.Reachable;

@@ -50,6 +50,7 @@ public sealed class MembershipActor : Actor
         PhiOptions phi = _options.PhiAmong(_members.Length);
         _opinions = Array.ConvertAll(_members, member => member == self ? null : new MemberOpinion(member, phi) { Since = _startedAt });
         _targets = new GossipTargets(_opinions, _options);
+        SetClock(context);
         StartTick(context);
     }
 
@@ -129,6 +130,7 @@ public sealed class MembershipActor : Actor
         }
 
         Push(context, losesOne);
+        SetClock(context);
         foreach (NodeId member in members)
         {
             if (_nonMembers.Remove(member))
@@ -203,7 +205,12 @@ public sealed class MembershipActor : Actor
         if (opinion is null)
             return;
         if (WallClockSkew.Estimate(context.Now, context.WallNow, delta) is { } skew)
+        {
             _clocks.Take(context, opinion, skew, _opinions);
+            opinion.ClockReading = WallClockSkew.ReadingOf(context.Now, delta) ?? opinion.ClockReading;
+            SetClock(context);
+        }
+
         if (Take(context, delta.Entries))
             SendDigest(context, delta.From);
     }
@@ -280,8 +287,20 @@ public sealed class MembershipActor : Actor
 
     private void Push(IActorContext context, bool hasLostMember = false)
     {
-        if (_reachability.Push(context, _opinions, hasLostMember))
-            _clocks.Push(context, _opinions);
+        if (!_reachability.Push(context, _opinions, hasLostMember))
+            return;
+        _clocks.Push(context, _opinions);
+        SetClock(context);
+    }
+
+    private void SetClock(IActorContext context)
+    {
+        if (_options.SetsClusterClock)
+            context.SetClock(new ClusterClock(Readings(reachable: true), Readings(reachable: false), _members.Length, context.Now));
+
+        IEnumerable<long> Readings(bool reachable) => _opinions
+            .Where(opinion => opinion?.ClockReading is not null && opinion.WasPushedReachable == reachable)
+            .Select(static opinion => opinion!.ClockReading!.Value);
     }
 
     private int IndexOf(NodeId member) => _indexes.TryGetValue(member, out int index) ? index : -1;

@@ -5,6 +5,9 @@ namespace AkkaKv.Core.Membership;
 /// <summary>Settings of heartbeats, gossip and failure detection.</summary>
 public sealed record MembershipOptions
 {
+    /// <summary>False lets values expire by the node's own clock instead of the <see cref="Kernel.ClusterClock"/>.</summary>
+    public bool SetsClusterClock { get; init; } = true;
+
     /// <summary>
     /// Time between two rounds of gossip; see <see cref="BeatTicks"/> for heartbeats. Default 1 s: detecting a failure
     /// within seconds is enough, and a round costs a few packets.

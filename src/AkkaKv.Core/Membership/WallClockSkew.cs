@@ -1,6 +1,8 @@
+using AkkaKv.Core.Kernel;
+
 namespace AkkaKv.Core.Membership;
 
-/// <summary>Estimates how far a peer's wall clock is ahead: for display, never for ordering.</summary>
+/// <summary>Estimates how far a peer's wall clock is ahead: for display and expiry, never for ordering.</summary>
 internal static class WallClockSkew
 {
     private static readonly TimeSpan RoundTripMax = TimeSpan.FromSeconds(10);
@@ -22,5 +24,12 @@ internal static class WallClockSkew
             return null;
         double fraction = wallNow.Ticks % TimeSpan.TicksPerMillisecond / (double)TimeSpan.TicksPerMillisecond;
         return answer.WallMillis + (roundTripMillis / 2) - (wallNow.ToUnixTimeMilliseconds() + fraction);
+    }
+
+    /// <summary>A plausible response as a reading of the <see cref="ClusterClock"/>; null when it took too long to be exact.</summary>
+    public static long? ReadingOf(TimeSpan now, GossipDelta answer)
+    {
+        long nowMillis = (long)now.TotalMilliseconds, errorMillis = (nowMillis - (answer.SentAtMicros / 1_000)) / 2;
+        return errorMillis < ClusterClock.ToleranceMillis ? answer.WallMillis + errorMillis - nowMillis : null;
     }
 }

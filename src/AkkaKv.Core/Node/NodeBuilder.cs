@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Agreement;
 using AkkaKv.Core.AntiEntropy;
+using AkkaKv.Core.Expiry;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Ids;
@@ -28,6 +29,9 @@ public sealed record NodeOptions(NodeId Self, RingTopology Topology, GatewayOpti
 
     /// <summary>Settings of the removal of deleted keys.</summary>
     public ReapOptions Reaping { get; init; } = ReapOptions.Default;
+
+    /// <summary>The time between two looks for expired values in a partition; null keeps them until they are reaped.</summary>
+    public TimeSpan? ExpiryInterval { get; init; }
 
     /// <summary>Settings of anti-entropy.</summary>
     public AntiEntropyOptions AntiEntropy { get; init; } = new();
@@ -114,6 +118,8 @@ public static class NodeBuilder
             plans.Add(new ActorPlan(ActorRole.EventFeed, 0, () => new EventFeedActor(watches)));
         }
 
+        for (int partition = 0; partition < options.Topology.Partitions && options.ExpiryInterval is { } interval; partition++)
+            plans.Add(new ActorPlan(ActorRole.Expiry, (ulong)partition, () => new ExpiryActor(interval, options.Gateway)));
         if (options.Ids is { } ids)
             plans.AddRange(IdPlans.Of(options.Self, ids with { StoreId = options.StoreId, Floors = first.Floors }));
         if (options.Votes)

@@ -243,7 +243,7 @@ internal sealed class OrderedWrite(
         {
             Fail(context, election.IsHandingOver ? null : OrderErrors.NoMajority());
         }
-        else if (!Quorum.CanBeReachedWithout(view.Unreachable | view.RanksOf(full)) && _written.VisibleAt(0) > 0)
+        else if (!Quorum.CanBeReachedWithout(view.Unreachable | view.RanksOf(full)) && _written.AddsValueTo(_start.Seen))
         {
             Fail(context, ReplicaErrors.InsufficientStorage([.. full.Order().Select(static node => node.Name)]));
         }

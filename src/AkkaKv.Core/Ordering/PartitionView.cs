@@ -108,7 +108,7 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
     /// <summary>The wall clock in Unix milliseconds; that of the next member if this one is far ahead of all.</summary>
     public long WallMillis(IActorContext context)
     {
-        long own = context.WallNow.ToUnixTimeMilliseconds(), ahead = Clocks.AheadOfAll(own, context.Now);
+        long own = context.ClusterNow.ToUnixTimeMilliseconds(), ahead = Clocks.AheadOfAll(own, context.Now);
         return ahead > gateway.ClockAheadMax.TotalMilliseconds ? own - ahead : own;
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Reaping;
@@ -16,26 +17,26 @@ namespace AkkaKv.Core.Reaping;
 /// </remarks>
 internal sealed class AgreedKeys(TimeSpan grace, int keysMax)
 {
-    private Dictionary<StoreKey, Agreement> _agreed = [];
-    private Dictionary<StoreKey, Agreement> _found = [];
+    private Dictionary<ulong, Agreement> _agreed = [];
+    private Dictionary<ulong, Agreement> _found = [];
 
     /// <summary>Records that a sweep found the key. True while its grace period is running: the members need not be asked.</summary>
-    public bool IsWaiting(DeadKey key, TimeSpan now)
+    public bool IsWaiting(DeadKey key, TimeSpan now, TimeSpan? shortGrace = null)
     {
-        if (!_agreed.TryGetValue(key.Key, out Agreement? agreed) || agreed.Version != key.Version || now - agreed.Since >= grace)
+        if (!_agreed.TryGetValue(IdOf(key), out Agreement agreed) || now - agreed.Since >= (shortGrace ?? grace))
             return false;
-        _found[key.Key] = agreed;
+        _found[IdOf(key)] = agreed;
         return true;
     }
 
     /// <summary>Records that all members agreed on the key, with these views.</summary>
     /// <returns>True when they also agreed before the grace period, with the same version and views: the key may be removed.</returns>
-    public bool Confirm(DeadKey key, ulong views, TimeSpan now)
+    public bool Confirm(DeadKey key, ulong views, TimeSpan now, TimeSpan? shortGrace = null)
     {
-        if (_agreed.TryGetValue(key.Key, out Agreement? agreed) && agreed.Version == key.Version && agreed.Views == views)
-            return now - agreed.Since >= grace;
+        if (_agreed.TryGetValue(IdOf(key), out Agreement agreed) && agreed.Views == views)
+            return now - agreed.Since >= (shortGrace ?? grace);
         if (_found.Count < keysMax)
-            _found[key.Key] = new Agreement(key.Version, views, now);
+            _found[IdOf(key)] = new Agreement(views, now);
         return false;
     }
 
@@ -52,5 +53,9 @@ internal sealed class AgreedKeys(TimeSpan grace, int keysMax)
         _found = [];
     }
 
-    private sealed record Agreement(ulong Version, ulong Views, TimeSpan Since);
+    // The keys themselves would take as much memory as they do in the index.
+    private static ulong IdOf(DeadKey key) => StableHash.Of(key.Key.Bytes.Span, key.Version);
+
+    [StructLayout(LayoutKind.Auto)]
+    private readonly record struct Agreement(ulong Views, TimeSpan Since);
 }

@@ -1,3 +1,4 @@
+using AkkaKv.Api.Structures;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
@@ -34,6 +35,12 @@ internal static class DeadRule
 
         return set.Count > 0 && !StructuredValue.ExistsAt(set, ValueContent.LastMillis);
     }
+
+    /// <summary>The grace of a dead object on a node that is short of space; null for the usual one.</summary>
+    /// <remarks>Leases need the usual grace, and the ids of updates their lifetime.</remarks>
+    public static TimeSpan? ShortGraceOf(SiblingSet set, ReapOptions options) => set.AddsValueTo(VersionVector.Empty) ? null
+        : !set.HasPaths ? options.ShortGrace
+        : new TimeSpan(Math.Clamp(Update.IdLifetime.Ticks, options.ShortGrace.Ticks, options.Grace.Ticks));
 
     public static ulong VersionOf(ReadOnlyMemory<byte> encoded) => StableHash.Of(encoded.Span);
 }

@@ -29,6 +29,8 @@ public sealed class ReapActor(ReapOptions options, bool isSettled) : Actor
     private ReapRound? _round;
     private ReapStatusResponse? _last;
     private bool _isAllowed = isSettled;
+    private bool _isShortOfSpace;
+    private TimerId _sweepTimer;
     private TimerId _roundTimer;
     private ulong _boot;
     private ulong _nextTicket;
@@ -44,7 +46,7 @@ public sealed class ReapActor(ReapOptions options, bool isSettled) : Actor
         NodeId self = context.Self.Node;
         context.Send(new Address(self, ActorRole.RingManager, 0), new RingSubscribe(context.Self));
         context.Send(new Address(self, ActorRole.Membership, 0), new SubscribeReachability(context.Self));
-        context.StartTimer(options.SweepInterval * context.Random.NextDouble(), new SweepDue());
+        _sweepTimer = context.StartTimer(SweepInterval * context.Random.NextDouble(), new SweepDue());
     }
 
     public override void Receive(IActorContext context, Message message)
@@ -54,6 +56,7 @@ public sealed class ReapActor(ReapOptions options, bool isSettled) : Actor
             case RingChanged changed: OnRing(changed.Ring); break;
             case ReapingAllowed allowed: OnAllowed(allowed.IsAllowed); break;
             case ReachabilityChanged changed: _reachability = changed.Snapshot; break;
+            case SpaceChanged space: OnSpace(context, space.IsShort); break;
             case SweepDue: OnSweepDue(context); break;
             case StoreScanResponse done: OnScanned(context, done); break;
             case StoreReadResponse done: OnStoreReadDone(context, done); break;
@@ -73,6 +76,21 @@ public sealed class ReapActor(ReapOptions options, bool isSettled) : Actor
     private static Address StoreOf(IActorContext context) => new(context.Self.Node, ActorRole.Store, 0);
 
     private bool IsSettled => _isAllowed && _ring is { Second: null };
+
+    private TimeSpan SweepInterval =>
+        _isShortOfSpace && options.ShortGrace / 4 < options.SweepInterval ? options.ShortGrace / 4 : options.SweepInterval;
+
+    private bool IsFirstOwner(IActorContext context) => _ring!.OwnersOf(PartitionOf(context))[0] == context.Self.Node;
+
+    // The first owner may have space, so this node sweeps too. Each sweeper needs its own two agreements.
+    private void OnSpace(IActorContext context, bool isShort)
+    {
+        _isShortOfSpace = isShort;
+        if (!isShort || _sweep is not null)
+            return;
+        context.CancelTimer(_sweepTimer);
+        SweepLater(context);
+    }
 
     private void OnRing(RingSnapshot ring)
     {
@@ -105,7 +123,7 @@ public sealed class ReapActor(ReapOptions options, bool isSettled) : Actor
             return;
         }
 
-        if (_ring is null || _reachability is null || _ring.OwnersOf(PartitionOf(context))[0] != context.Self.Node)
+        if (_ring is null || _reachability is null || !(_isShortOfSpace || IsFirstOwner(context)))
         {
             _agreed.Clear();
             _last = null;
@@ -113,7 +131,7 @@ public sealed class ReapActor(ReapOptions options, bool isSettled) : Actor
             return;
         }
 
-        _sweep = new ReapSweep();
+        _sweep = new ReapSweep { ShortGrace = _isShortOfSpace ? options.ShortGrace : null };
         Scan(context, 0);
     }
 
@@ -122,7 +140,10 @@ public sealed class ReapActor(ReapOptions options, bool isSettled) : Actor
         int partition = PartitionOf(context);
         ulong first = Token.FirstOf(partition, _ring!.Partitions).Value;
         ulong last = Token.LastOf(partition, _ring.Partitions).Value;
-        context.Send(StoreOf(context), new StoreScanRequest(first, last, cursor, 0, context.Self));
+
+        // Frequent sweeps must not read every record. At a lower level expired keys have no markers, so the store takes them for live.
+        bool onlyDead = _sweep!.ShortGrace is not null && _ring.Formats >= FormatLevel.OrderedWrites;
+        context.Send(StoreOf(context), new StoreScanRequest(first, last, cursor, 0, context.Self) { OnlyDead = onlyDead });
     }
 
     private void OnScanned(IActorContext context, StoreScanResponse done)
@@ -174,7 +195,7 @@ public sealed class ReapActor(ReapOptions options, bool isSettled) : Actor
             return;
         _sweep!.Dead++;
         var dead = new DeadKey(key, DeadRule.VersionOf(done.Object));
-        if (_agreed.IsWaiting(dead, context.Now))
+        if (_agreed.IsWaiting(dead, context.Now, _sweep.ShortGrace is null ? null : DeadRule.ShortGraceOf(set, options)))
             _sweep.Waits(ReapReasons.Grace);
         else
             _sweep.Batch.Add(dead);
@@ -233,7 +254,7 @@ public sealed class ReapActor(ReapOptions options, bool isSettled) : Actor
             ReapVerdict verdict = round.VerdictOf(i);
             if (verdict != ReapVerdict.Agreed)
                 _sweep!.Waits(ReasonOf(verdict));
-            else if (_agreed.Confirm(round.Keys[i], views, context.Now))
+            else if (_agreed.Confirm(round.Keys[i], views, context.Now, _sweep!.ShortGrace))
                 ForgetEverywhere(context, round.Keys[i]);
             else
                 _sweep!.Waits(ReapReasons.Grace);
@@ -251,14 +272,14 @@ public sealed class ReapActor(ReapOptions options, bool isSettled) : Actor
     private void EndSweep(IActorContext context)
     {
         _agreed.EndSweep();
-        _last = new ReapStatusResponse(PartitionOf(context), _sweep!.Dead, _sweep.Waiting());
+        _last = IsFirstOwner(context) ? new ReapStatusResponse(PartitionOf(context), _sweep!.Dead, _sweep.Waiting()) : null;
         _sweep = null;
         SweepLater(context);
     }
 
     // A random interval, so that the partitions do not sweep at the same time.
     private void SweepLater(IActorContext context) =>
-        context.StartTimer(options.SweepInterval * (0.75 + (0.5 * context.Random.NextDouble())), new SweepDue());
+        _sweepTimer = context.StartTimer(SweepInterval * (0.75 + (0.5 * context.Random.NextDouble())), new SweepDue());
 
     private void OnCheck(IActorContext context, ReapCheckRequest check)
     {

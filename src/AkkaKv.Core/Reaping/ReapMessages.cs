@@ -47,6 +47,9 @@ public sealed record ReapCheckResponse(ulong Round, NodeId Member, ulong View, I
 /// </summary>
 public sealed record ReapForget(DeadKey Key) : Message;
 
+/// <summary>Whether the node's store needs the space of its dead keys, so that <see cref="ReapOptions.ShortGrace"/> applies.</summary>
+public sealed record SpaceChanged(bool IsShort) : Message;
+
 /// <summary>Requests the reaping status of one partition. Answered by <see cref="ReapStatusResponse"/>.</summary>
 public sealed record ReapStatusRequest(Address ReplyTo) : Message;
 

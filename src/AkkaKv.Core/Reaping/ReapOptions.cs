@@ -19,6 +19,9 @@ public sealed record ReapOptions(TimeSpan Grace, TimeSpan SweepInterval, int Bat
 
     public static ReapOptions Default { get; } = new(TimeSpan.FromDays(1), TimeSpan.FromHours(1));
 
+    /// <summary>The grace of deleted keys while a node is short of space; at most the usual one. Default five minutes.</summary>
+    public TimeSpan ShortGrace { get => field < Grace ? field : Grace; init; } = TimeSpan.FromMinutes(5);
+
     /// <summary>Time limit for the members' responses.</summary>
     public TimeSpan AnswerTimeout { get; init; } = TimeSpan.FromSeconds(5);
 }

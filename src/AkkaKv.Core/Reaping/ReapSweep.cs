@@ -12,6 +12,9 @@ internal sealed class ReapSweep
     /// <summary>The cursor of the next part of the scan; −1 after the last part.</summary>
     public long Cursor { get; private set; }
 
+    /// <summary>Null unless the node is short of space.</summary>
+    public TimeSpan? ShortGrace { get; init; }
+
     public List<DeadKey> Batch { get; } = [];
 
     /// <summary>The number of dead keys found.</summary>

@@ -187,7 +187,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         context.Count(Counter.StrongAccepts);
         batch.Record(_attempt = context.Random.NextUInt64());
         var mark = new AttemptMark(proposer.Node, _incarnation, _attempt);
-        ValueContent value = changed.With(mark).ToValue(context.WallNow.ToUnixTimeMilliseconds());
+        ValueContent value = changed.With(mark).ToValue(context.ClusterNow.ToUnixTimeMilliseconds());
         AskSelf(context, Stage.Accepting, VoteOf(context, VoteKind.Accept, after + (ulong)batch.Count, after) with { Value = value });
     }
 

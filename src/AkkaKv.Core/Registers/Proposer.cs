@@ -89,7 +89,7 @@ internal sealed class Proposer(int requestsMax, int valueBytesMax, int partition
         }
 
         // One clock begins and ends the locks of all Redis clients, unless it is far ahead.
-        if (call.Operation is CommandOperation && context.WallNow.ToUnixTimeMilliseconds() is var now
+        if (call.Operation is CommandOperation && context.ClusterNow.ToUnixTimeMilliseconds() is var now
             && now - call.NowMillis < ClockAheadMillisMax)
             call = call with { NowMillis = now };
         if (!_proposals.TryGetValue(call.Key, out Proposal? proposal))

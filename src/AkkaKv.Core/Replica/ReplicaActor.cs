@@ -51,6 +51,8 @@ public sealed class ReplicaActor : Actor
             case RingChanged changed: OnRing(context, changed.Ring); break;
             case CompletenessChanged changed: _writes.Completeness = changed.Completeness; break;
             case ReplicaForgetRequest forget: OnForget(context, forget); break;
+            case ReplicaExpireRequest expire: _writes.Space.Expire(context, expire); break;
+            case StoreEvictionDue due: _writes.Space.Evict(context, due.Key); break;
             case ReplicaClearBeginRequest begin: OnClearBegin(context, begin); break;
             case ReplicaClearEnd: _clearing.End(); break;
             case StoreReadResponse done when PartitionTree.Asked(done): _tree.Receive(context, done); break;
@@ -78,6 +80,7 @@ public sealed class ReplicaActor : Actor
     {
         _clearing.Adopt(ring);
         _writes.Adopt(ring);
+        _writes.Space.Adopt(ring);
         _proposer.Adopt(ring);
         _fence.Adopt(context, ring);
     }
@@ -94,7 +97,8 @@ public sealed class ReplicaActor : Actor
 
         ulong ticket = _writes.TakeTicket();
         _reads.Add(ticket, read);
-        var request = new StoreReadRequest(read.Key, ticket, context.Self) { ObjectBytesMax = read.ObjectBytesMax };
+        bool isUse = !read.WithoutValues;
+        var request = new StoreReadRequest(read.Key, ticket, context.Self) { ObjectBytesMax = read.ObjectBytesMax, IsUse = isUse };
         context.Send(new Address(context.Self.Node, ActorRole.Store, 0), request);
     }
 

@@ -30,6 +30,19 @@ internal abstract record ReplicaChange
         public bool Stays { get; set; }
     }
 
+    /// <summary>The replacement of expired values by markers.</summary>
+    public sealed record Expire(ReplicaExpireRequest Request) : ReplicaChange
+    {
+        /// <summary>See <see cref="ReplicaExpireResponse.QuorumDueMillis"/>.</summary>
+        public long QuorumDueMillis { get; set; }
+    }
+
+    /// <summary>The removal of a key whose memory the store needs. It has no reply.</summary>
+    public sealed record Evict : ReplicaChange
+    {
+        public static readonly Evict Instance = new();
+    }
+
     /// <summary>Changes nothing: makes sure that the record can be read, or is healed. It has no reply.</summary>
     public sealed record Heal : ReplicaChange
     {

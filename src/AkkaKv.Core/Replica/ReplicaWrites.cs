@@ -41,6 +41,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         _votes = votes;
         _records = new StagedRecords<SiblingSet, ReplicaChange>(this, StoreSpace.Objects);
         Order = new OrderAcceptor(_records, fence, bound, partitions);
+        Space = new ReplicaSpace(_records);
         _damaged = new DamagedRecords(options, dots)
         {
             GaveUp = (context, work) => _records.GiveUp(context, work, ReplicaOutcome.Corrupt),
@@ -48,6 +49,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     }
 
     public OrderAcceptor Order { get; }
+
+    public ReplicaSpace Space { get; }
 
     public Completeness Completeness { get => Order.Completeness; set => Order.Completeness = value; }
 
@@ -159,22 +162,15 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             case ReplicaChange.Forget forget: Apply(context, work, forget); break;
             case ReplicaChange.Vote vote: Apply(context, work, vote); break;
             case ReplicaChange.OrderVote vote: Order.Apply(context, work, vote); break;
+            case ReplicaChange.Expire expire: Space.Apply(context, work, expire); break;
+            case ReplicaChange.Evict evict: Space.Apply(context, work, evict); break;
             case ReplicaChange.Heal: Apply(work); break;
             default: throw new InvariantException($"A replica applies puts, merges and removals; found {change.GetType().Name}");
         }
     }
 
-    // A tombstone may be larger than a small value, but it is reaped later. A delete keeps the siblings that its client has not seen.
-    bool IRecordRules<SiblingSet, ReplicaChange>.FreesSpace(StagedWork<SiblingSet, ReplicaChange> work, SiblingSet record)
-    {
-        foreach (VersionedValue value in record.Values)
-        {
-            if (!value.Content.IsTombstone && work.Durable?.Seen.Covers(value.Dot) is not true)
-                return false;
-        }
-
-        return true;
-    }
+    WriteTraits IRecordRules<SiblingSet, ReplicaChange>.TraitsOf(IActorContext context, StagedWrite<SiblingSet, ReplicaChange> write) =>
+        WriteTraits.Of(context.Self.Node, write);
 
     // The tree shows what a read shows: it changes when the write is durable, not when it is staged.
     void IRecordRules<SiblingSet, ReplicaChange>.OnWritten(
@@ -206,6 +202,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             case ReplicaChange.Forget forget: Finish(context, forget, outcome == ReplicaOutcome.Done); break;
             case ReplicaChange.Vote vote: _votes.Finish(context, vote, outcome); break;
             case ReplicaChange.OrderVote vote: Order.Finish(context, vote, outcome); break;
+            case ReplicaChange.Expire expire: ReplicaSpace.Finish(context, expire, outcome == ReplicaOutcome.Done); break;
+            case ReplicaChange.Evict: context.Count(Counter.KeysEvicted, outcome == ReplicaOutcome.Done ? 1 : 0); break;
             case ReplicaChange.Heal: break;
             default: throw new InvariantException($"A replica finishes puts, merges and removals; found {change.GetType().Name}");
         }
@@ -242,7 +240,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
 
         // A write also replaces what no reader can see, because nothing is lost with it: tombstones and expired values.
         // By a clock that is far ahead, valid values would have expired.
-        long now = context.WallNow.ToUnixTimeMilliseconds();
+        long now = context.ClusterNow.ToUnixTimeMilliseconds();
         SiblingSet visible = staged.WithoutHidden(put.IsClockAhead ? 0 : now);
         (SiblingSet changed, int siblings, ReadOnlyMemory<byte> results, KvError? error) =
             PutRules.EffectOf(staged, visible, put, dot, now, _options);
@@ -317,7 +315,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         ReplicaForgetRequest forget = change.Request;
         bool isAgreed = work.WritesUnderWay == 0
             && work.Staged!.Count > 0
-            && !StructuredValue.HasAnyValue(work.Staged, context.WallNow.ToUnixTimeMilliseconds())
+            && !StructuredValue.HasAnyValue(work.Staged, context.ClusterNow.ToUnixTimeMilliseconds())
             && StableHash.Of(SiblingSetCodec.Encode(work.Staged).Span) == forget.Version;
         ClearVerdict verdict = isAgreed ? ClearVerdict.Goes : ClearVerdict.Waits;
         if (forget.ClearStamp is { } stamp)

@@ -26,8 +26,8 @@ internal interface IRecordRules<TRecord, TChange>
     /// <summary>Stages the change, finishes it, or makes it wait for a write of the key.</summary>
     void Apply(IActorContext context, StagedWork<TRecord, TChange> work, TChange change);
 
-    /// <summary>Whether the key will need less space with this record.</summary>
-    bool FreesSpace(StagedWork<TRecord, TChange> work, TRecord record);
+    /// <summary>What the store must know of a write that is about to be staged.</summary>
+    WriteTraits TraitsOf(IActorContext context, StagedWrite<TRecord, TChange> write);
 
     /// <summary>The store has answered a write. Its changes are finished next.</summary>
     void OnWritten(IActorContext context, StagedWrite<TRecord, TChange> write, StoreOutcome outcome);
@@ -127,7 +127,7 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
     public void Write(IActorContext context, StagedWork<TRecord, TChange> work, TRecord record, ReadOnlyMemory<byte> bytes, TChange change)
     {
         var write = new StagedWrite<TRecord, TChange>(work, record, change);
-        bool freesSpace = rules.FreesSpace(work, record);
+        (bool frees, bool isCopy, RecordLife life) = rules.TraitsOf(context, write);
         work.Staged = record;
         work.Newest = write;
         work.WritesUnderWay++;
@@ -135,7 +135,7 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
         _writes.Add(ticket, write);
         context.Send(StoreOf(context), bytes.IsEmpty
             ? new StoreRemoveRequest(work.Key, ticket, context.Self, space)
-            : new StoreWriteRequest(work.Key, bytes, ticket, context.Self, space) { FreesSpace = freesSpace });
+            : new StoreWriteRequest(work.Key, bytes, ticket, context.Self, space) { FreesSpace = frees, IsCopy = isCopy, Life = life });
     }
 
     /// <summary>Finishes a change that the staged record already includes as soon as that record is durable.</summary>

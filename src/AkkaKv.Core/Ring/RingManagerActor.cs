@@ -9,7 +9,7 @@ namespace AkkaKv.Core.Ring;
 public sealed class RingManagerActor : Actor
 {
     /// <summary>Limit of subscribers: the long-lived actors of a node, some for each partition. Requests never subscribe.</summary>
-    public const int SubscribersMax = (4 * 65_536) + 1024;
+    public const int SubscribersMax = (5 * 65_536) + 1024;
 
     private readonly List<Address> _subscribers = [];
     private readonly HashSet<Address> _known = [];

@@ -84,8 +84,10 @@ public static class Layers
         if (stored is [] or [{ Path.IsEmpty: true }])
             return stored;
         var masks = new Masks(stored);
-        bool isDeleted = Array.Exists(
-            stored, static value => value is { IsOrdered: true, Path.IsEmpty: true, Content: { IsTombstone: true, Yields: false } });
+
+        // The marker of an expired value is no delete.
+        bool isDeleted = Array.Exists(stored, static value =>
+            value is { IsOrdered: true, Path.IsEmpty: true, Content: { IsTombstone: true, Yields: false, ExpiresAtMillis: 0 } });
         return masks.IsEmpty && !isDeleted ? stored
             : Array.FindAll(stored, value => !Masks.IsMask(value) && !masks.Cover(value) && !(isDeleted && value.Content.Yields));
     }

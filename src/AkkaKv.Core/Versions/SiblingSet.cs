@@ -85,6 +85,30 @@ public sealed class SiblingSet
         ? this
         : new SiblingSet(Seen, Array.FindAll(_values, value => value.Content.IsVisibleAt(nowMillis)));
 
+    /// <summary>This set with a marker in the place of each plain value that has expired; the same instance if there is none.</summary>
+    /// <remarks>A marker is a tombstone with the value's dot and times. It is the same version, so no replica needs to be told.</remarks>
+    public SiblingSet WithExpiryMarkers(long nowMillis)
+    {
+        return !Array.Exists(_stored, HasExpired) ? this : new SiblingSet(Seen, Array.ConvertAll(_stored, value => HasExpired(value)
+            ? value with { Content = value.Content with { Payload = default, ContentType = null, IsTombstone = true } }
+            : value));
+
+        bool HasExpired(VersionedValue one) =>
+            one is { Path.IsEmpty: true, Content.IsTombstone: false } && !one.Content.IsVisibleAt(nowMillis);
+    }
+
+    /// <summary>True when a write that the vector does not cover has added more than tombstones.</summary>
+    public bool AddsValueTo(VersionVector seen)
+    {
+        foreach (VersionedValue value in _values)
+        {
+            if (!value.Content.IsTombstone && !seen.Covers(value.Dot))
+                return true;
+        }
+
+        return false;
+    }
+
     /// <summary>This set with the sizes of the plain values in their place. The size of a structured one depends on its entries.</summary>
     public SiblingSet WithoutPayloads() => new(Seen, Array.ConvertAll(_stored, static value => !value.Path.IsEmpty ? value : value with
     {
@@ -101,8 +125,9 @@ public sealed class SiblingSet
             int order = Order(left, other, right);
             if (order == 0)
             {
-                kept.Add(_stored[left++]);
-                right++;
+                // One side may have the marker of an expired value.
+                kept.Add(other._stored[right].Content.IsTombstone ? other._stored[right] : _stored[left]);
+                (left, right) = (left + 1, right + 1);
             }
             else if (order < 0)
             {
@@ -118,7 +143,7 @@ public sealed class SiblingSet
         return new SiblingSet(seen, Ballot == 0 && other.Ballot == 0 ? kept.ToArray() : Layers.WithoutRemoved(seen, kept.ToArray()));
     }
 
-    /// <summary>True when merging the other set would not change this one.</summary>
+    /// <summary>True when merging the other set would not change this one, except by markers of expired values.</summary>
     public bool Includes(SiblingSet other)
     {
         if (!Seen.Covers(other.Seen))

@@ -46,7 +46,7 @@ public enum NodeEventId
     /// <summary>The store cannot free the space of superseded records.</summary>
     CompactionFailed = 1013,
 
-    /// <summary>The disk is nearly full, and the store refuses writes that need space.</summary>
+    /// <summary>The disk or the memory is nearly full, and the store refuses writes that need space.</summary>
     InsufficientStorage = 1014,
 
     /// <summary>The disk has space again, and the store accepts all writes.</summary>
@@ -60,6 +60,9 @@ public enum NodeEventId
 
     /// <summary>Other users had or have access to the data directory or the key file.</summary>
     FilePermissions = 1018,
+
+    /// <summary>The store has used 80 % of its memory.</summary>
+    MemoryLow = 1019,
 
     /// <summary>The progress of opening the store, when that takes long.</summary>
     StoreOpening = 1020,

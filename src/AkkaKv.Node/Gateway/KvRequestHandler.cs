@@ -129,7 +129,7 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
         // The node refuses a larger value for its size, which tells the sender not to retry.
         int bytes = put.Put.Value.Length <= node.Limits.ValueBytesMax ? put.Put.Value.Length : 0;
         return KvWriteResponse.Of(await AdmitAsync(bytes, () => _queues.RunAsync(
-            turn, put.Options, () => node.PutAsync(put.Key, put.PutAt(node.Clock.GetUtcNow()), put.Options))));
+            turn, put.Options, () => node.PutAsync(put.Key, put.PutAt(node.Clock.GetUtcNow() + _gate.ClockCorrection), put.Options))));
     }
 
     private async ValueTask<KvWriteResponse> DeleteAsync(KvDelete delete, SenderTurn turn) =>

@@ -68,6 +68,18 @@ internal sealed class EventLoop : IActorHost
 
     public DateTimeOffset WallNow => _world.Clock.GetUtcNow();
 
+    ClusterClock IActorHost.Clock { get => _world.ClusterClock; set => _world.ClusterClock = value; }
+
+    /// <summary>The cluster's time minus this machine's. Safe to read from any thread.</summary>
+    public TimeSpan ClockCorrection
+    {
+        get
+        {
+            DateTimeOffset wall = WallNow;
+            return _world.ClusterClock.At(wall, new TimeSpan(_world.NowTicks())) - wall;
+        }
+    }
+
     /// <summary>Completes when the thread has ended.</summary>
     public Task Ended => _ended.Task;
 

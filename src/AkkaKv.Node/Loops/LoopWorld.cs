@@ -13,6 +13,8 @@ internal sealed class LoopWorld(TimeProvider clock, CallTable calls, PeerTable p
 
     public TimeProvider Clock { get; } = clock;
 
+    public ClusterClock ClusterClock { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = ClusterClock.Own;
+
     public CallTable Calls { get; } = calls;
 
     public PeerTable Peers { get; } = peers;

@@ -23,7 +23,7 @@ internal sealed class InProcessClient(IAkkaKvNode node, IAkkaKvClient? through =
     public ValueTask<KvResult<WriteReceipt>> PutAsync(
         EntryKey key, PutRequest put, RequestOptions? options, CancellationToken cancellationToken) => MeasureAsync(
         Start(put?.ContentType == ContentTypes.Update ? "update" : "put", key?.Bucket),
-        _calls.PutAsync(key!, put!, options, cancellationToken));
+        _calls.PutAsync(key!, ByClusterTime(put!), options, cancellationToken));
 
     public ValueTask<KvResult<WriteReceipt>> DeleteAsync(
         EntryKey key, CausalContext? context, RequestOptions? options, CancellationToken cancellationToken) =>
@@ -31,13 +31,29 @@ internal sealed class InProcessClient(IAkkaKvNode node, IAkkaKvClient? through =
 
     public ValueTask<KvResult<StrongResult>> ExecuteAsync(StrongRequest request, CancellationToken cancellationToken) =>
         MeasureAsync(
-            request?.WaitTime > TimeSpan.Zero ? null : Start("execute", request?.Bucket), _calls.ExecuteAsync(request!, cancellationToken));
+            request?.WaitTime > TimeSpan.Zero ? null : Start("execute", request?.Bucket),
+            _calls.ExecuteAsync(ByClusterTime(request!), cancellationToken));
 
     public ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken) =>
         MeasureAsync(Start("list", query?.Bucket), _calls.ListKeysAsync(query!, cancellationToken));
 
     public ValueTask<KvResult<KeyEventPage>> PollEventsAsync(WatchQuery query, CancellationToken cancellationToken) =>
         _calls.PollEventsAsync(query, cancellationToken);
+
+    // The program has made its expiries by this machine's clock. The HTTP client sends lifetimes for the same reason.
+    private PutRequest ByClusterTime(PutRequest put) =>
+        put is { ExpiresAt: not null, HasStoredExpiry: false } && node is ILocalNode { ClockCorrection: { Ticks: not 0 } correction }
+            ? put with { ExpiresAt = Shifted(put.ExpiresAt, correction) }
+            : put;
+
+    private StrongRequest ByClusterTime(StrongRequest request) =>
+        node is ILocalNode { ClockCorrection: { Ticks: not 0 } correction } && request is { Steps: { } steps } && !steps.Contains(null)
+            ? request with { Steps = [.. steps.Select(step => step with { ExpiresAt = Shifted(step.ExpiresAt, correction) })] }
+            : request;
+
+    private static DateTimeOffset? Shifted(DateTimeOffset? expiry, TimeSpan by) => expiry is { UtcTicks: var ticks }
+        ? new DateTimeOffset(Math.Clamp(ticks + by.Ticks, 0, DateTimeOffset.MaxValue.UtcTicks), TimeSpan.Zero)
+        : null;
 
     private Call? Start(string operation, string? bucket) =>
         _requests.IsEnabled || OperationMetrics.OfProcess.IsEnabled ? new Call(operation, bucket, Stopwatch.GetTimestamp()) : null;

@@ -36,6 +36,8 @@ internal static class MetricCatalog
         Counter("exchange_keys_moved", "Objects that anti-entropy moved, in either direction."),
         Counter("exchange_bytes_moved", "Bytes of those objects."),
         Counter("tombstones_reaped", "Deleted and expired keys whose tombstones were removed."),
+        Counter("keys_expired", "Keys whose expired values this node has freed."),
+        Counter("keys_evicted", "Keys removed because the memory store needed their space."),
         Counter("transfer_keys", "Objects fetched because this node becomes their owner."),
         Counter("transfer_bytes", "Bytes of those objects."),
         Counter("transfer_batches", "Batches of fetched objects."),

@@ -18,6 +18,7 @@ using AkkaKv.Node.Services;
 using AkkaKv.Node.Stores;
 using AkkaKv.Node.Watching;
 using AkkaKv.Serving;
+using AkkaKv.Serving.Budget;
 using AkkaKv.Storage;
 using AkkaKv.Wire.Codec;
 
@@ -29,11 +30,12 @@ namespace AkkaKv.Node.Runtime;
 /// <see cref="Start"/>, <see cref="DisposeAsync"/>. A node needs no actor system; one that is given a node's loops
 /// (<see cref="Loops"/>) can run its own actors on them.
 /// </remarks>
-public sealed class KvNode : NodeService, IObservedNode, IAsyncDisposable
+public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IAsyncDisposable
 {
     private const int ResponseShareOfEvents = 8;
 
     private readonly INodeStore _store;
+    private readonly bool _evicts;
     private readonly INodeStoreLayer? _layer;
     private readonly NodeRuntime _runtime;
     private readonly NodeRelay _relay;
@@ -46,6 +48,7 @@ public sealed class KvNode : NodeService, IObservedNode, IAsyncDisposable
         Partitions = plan.Node.Actors.Topology.Partitions;
         Tls = plan.Node.Security?.Tls;
         _store = store.Store;
+        _evicts = plan.Node.Store.Evicts;
         _layer = plan.Layer;
         _runtime = runtime;
         foreach (ActorPlan actor in actors)
@@ -107,6 +110,10 @@ public sealed class KvNode : NodeService, IObservedNode, IAsyncDisposable
     internal MemberService Member { get; }
 
     KvResult<IClusterObserver> IObservedNode.Observer => _observer.Value;
+
+    TimeSpan ILocalNode.ClockCorrection => Loops[0].ClockCorrection;
+
+    long? ILocalNode.KeysEvicted => _evicts ? _runtime.CountedByActors[(int)Counter.KeysEvicted] : null;
 
     private protected override EventFeed Feed { get; }
 

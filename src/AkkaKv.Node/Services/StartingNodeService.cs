@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Overview;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Node.Services;
 
@@ -7,7 +8,7 @@ namespace AkkaKv.Node.Services;
 /// The API of a node that may be starting or stopping. It responds immediately, with "not ready" before the node is open and
 /// after it has closed.
 /// </summary>
-internal sealed class StartingNodeService : IAkkaKvNode, IObservedNode
+internal sealed class StartingNodeService : IAkkaKvNode, IObservedNode, ILocalNode
 {
     private volatile string node = "this node";
     private volatile KvLimits limits = new();
@@ -28,6 +29,10 @@ internal sealed class StartingNodeService : IAkkaKvNode, IObservedNode
     public IAccessControl? Access { get; set; }
 
     public KvResult<IClusterObserver> Observer => (inner as IObservedNode)?.Observer ?? NotReady();
+
+    public TimeSpan ClockCorrection => (inner as ILocalNode)?.ClockCorrection ?? TimeSpan.Zero;
+
+    public long? KeysEvicted => (inner as ILocalNode)?.KeysEvicted;
 
     public bool IsOpen => inner is not null;
 

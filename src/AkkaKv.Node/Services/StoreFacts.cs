@@ -36,6 +36,8 @@ internal static class StoreFacts
                 facts[NodeHealth.InsufficientStorage] = shortage;
         }
 
+        if (status.Memory is { } memory)
+            AddMemory(facts, memory);
         if (status.Compaction is { } compaction)
             AddCompaction(facts, compaction);
         if (status.Scrub is { } scrub)
@@ -59,6 +61,16 @@ internal static class StoreFacts
         if (identity.RenewedBecause is { } renewed)
             facts["actorRenewedBecause"] = renewed;
         return facts;
+    }
+
+    private static void AddMemory(SortedDictionary<string, string> facts, MemorySpaceStatus memory)
+    {
+        facts["memoryBytes"] = Number(memory.UsedBytes);
+        facts["memoryBytesMax"] = Number(memory.BytesMax);
+        facts["isMemoryLow"] = memory.Warning is null ? "0" : "1";
+        facts["isMemoryFull"] = memory.IsFull ? "1" : "0";
+        if (memory.Warning is { } warning)
+            facts["memoryWarning"] = warning;
     }
 
     private static void AddCompaction(SortedDictionary<string, string> facts, CompactionStatus compaction)

@@ -7,8 +7,8 @@ namespace AkkaKv.Node.Settings;
 /// that suit one node, because more requests would only wait.
 /// </summary>
 /// <remarks>
-/// The shares add up to less than half of the memory. The rest is for the index, for objects that the node reads and merges for its peers,
-/// and for what the garbage collector has not freed yet.
+/// The shares of requests add up to less than half of the memory. The store and its reserve get three quarters of the rest. The last
+/// quarter is for objects that the node reads and merges for its peers, and for what the garbage collector has not freed yet.
 /// </remarks>
 /// <param name="MemoryBytes">The memory that the garbage collector may use; it follows the cgroup of the process.</param>
 /// <param name="Files">The limit of the process on open files and sockets.</param>
@@ -21,6 +21,7 @@ public sealed record NodeBudget(long MemoryBytes, long Files)
     public const int FilesMin = 192;
 
     private const int FilesOfIdleNode = 112;
+    private const long BytesOfIdleNode = 16 << 20;
 
     // Two for each assembly that the server could load into memory instead.
     private const int FilesOfAssemblies = 208;
@@ -33,7 +34,7 @@ public sealed record NodeBudget(long MemoryBytes, long Files)
 
     /// <summary>The settings whose automatic values follow from the memory.</summary>
     public static IReadOnlyList<string> MemorySettings { get; } =
-        ["Limits:RequestsInFlightMax", "Limits:RequestBytesInFlightMax", "Limits:ResponseBytesInFlightMax"];
+        ["Limits:RequestsInFlightMax", "Limits:RequestBytesInFlightMax", "Limits:ResponseBytesInFlightMax", "Store:MemoryBytesMax"];
 
     /// <summary>Bytes of request bodies.</summary>
     public long RequestBytes => Math.Min(64L << 20, MemoryBytes / 16);
@@ -46,6 +47,13 @@ public sealed record NodeBudget(long MemoryBytes, long Files)
 
     /// <summary>Bytes that wait for one peer. All peers together have three times as many.</summary>
     public long PeerBytes => Math.Min(128L << 20, MemoryBytes / 24);
+
+    /// <summary>Bytes of the index, and of the objects of a memory store.</summary>
+    public long DataBytes =>
+        Math.Max(MemoryBytes / 8, (MemoryBytes - RequestBytes - ResponseBytes - StoreBytes - (3 * PeerBytes) - BytesOfIdleNode) / 5 * 3);
+
+    /// <summary>Dead keys whose grace runs at a time. Each takes about 100 bytes.</summary>
+    internal long KeysInGrace => MemoryBytes / 1024;
 
     /// <summary>Bytes of hints that a database keeps. The node has them all in memory as well.</summary>
     public long DatabaseHintBytes => Math.Min(1L << 30, MemoryBytes / 16);
@@ -95,6 +103,7 @@ public sealed record NodeBudget(long MemoryBytes, long Files)
         "Limits:RequestsInFlightMax" => Requests,
         "Limits:RequestBytesInFlightMax" => RequestBytes,
         "Limits:ResponseBytesInFlightMax" => ResponseBytes,
+        "Store:MemoryBytesMax" => DataBytes,
         "Limits:ConnectionsMax" => Connections,
         _ => throw new ArgumentException($"The budget decides no setting {setting}.", nameof(setting)),
     };

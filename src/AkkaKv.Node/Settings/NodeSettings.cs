@@ -163,6 +163,12 @@ public sealed record StoreSettings
     /// <summary>The largest size of the node's log; 0 for all that the disk has.</summary>
     public required long BytesMax { get; init; }
 
+    /// <summary>The memory for keys, and in a memory store for values.</summary>
+    public long MemoryBytesMax { get; init; } = NodeBudget.OfProcess.DataBytes;
+
+    /// <summary>At that limit a memory store removes the least recently used keys instead of refusing writes.</summary>
+    public bool Evicts { get; init; }
+
     /// <summary>False lets the log grow until the disk is nearly full.</summary>
     public required bool Compaction { get; init; }
 

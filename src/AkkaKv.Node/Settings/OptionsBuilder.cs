@@ -168,6 +168,8 @@ internal sealed class OptionsBuilder
         SyncIntervalMillis = Number("Store:SyncIntervalMillis"),
         SegmentBytes = Number("Store:SegmentBytes"),
         BytesMax = Long("Store:BytesMax"),
+        MemoryBytesMax = LongOrAuto("Store:MemoryBytesMax"),
+        Evicts = string.Equals(values["Store:Eviction"].Text, "lru", StringComparison.OrdinalIgnoreCase),
         Compaction = bool.Parse(values["Store:Compaction"].Text),
         ScrubIntervalHours = Long("Store:ScrubIntervalHours"),
         RepairDamaged = bool.Parse(values["Store:RepairDamaged"].Text),
@@ -202,6 +204,7 @@ internal sealed class OptionsBuilder
         AntiEntropyWindow = Optional("AntiEntropy:Window") is { } window ? SettingRule.AsWindow(window) : null,
         TombstoneGrace = Seconds("Tombstones:GraceSeconds"),
         TombstoneSweepInterval = Seconds("Tombstones:SweepIntervalSeconds"),
+        LowSpaceGrace = Seconds("Tombstones:LowSpaceGraceSeconds"),
         AllowShortGrace = bool.Parse(values["Tombstones:AllowShortGrace"].Text),
     };
 

@@ -10,7 +10,7 @@ internal static class OptionsChecks
 
     public static IEnumerable<string> Of(NodeSettings options) =>
         Quorums(options).Concat(Members(options)).Concat(Growing(options)).Concat(Limits(options)).Concat(Tombstones(options.Upkeep))
-            .Concat(ShardStates(options.Akka)).Concat(HintLocations(options));
+            .Concat(ShardStates(options.Akka)).Concat(HintLocations(options)).Concat(Eviction(options));
 
     private static IEnumerable<string> Quorums(NodeSettings options)
     {
@@ -101,6 +101,19 @@ internal static class OptionsChecks
                 + $"{options.Store.BytesMax}. Raise it, or lower Store:SegmentBytes.";
     }
 
+    private static IEnumerable<string> Eviction(NodeSettings options)
+    {
+        if (options.Store is { Evicts: true, Kind: not StoreKind.Memory })
+            yield return "Store:Eviction lru needs Store:Kind memory; found log. Change one of them.";
+
+        // The launcher has no name, and lowers N for its nodes.
+        int usual = options.Node.Name is null ? 1 : options.Cluster.N;
+        int n = options.Buckets.Values.Select(static bucket => bucket.N ?? 1).Append(usual).Max();
+        if (options.Store.Evicts && n > 1)
+            yield return "Store:Eviction lru needs N = 1 in the cluster and in every bucket, because other owners would bring evicted keys "
+                + $"back; found N = {n}. Lower N, or give the values an expiry instead.";
+    }
+
     private static IEnumerable<string> ShardStates(AkkaSettings akka)
     {
         if (akka is { ShardState: ShardStateStore.PostgreSql, ShardDatabase: null })
@@ -136,10 +149,12 @@ internal static class OptionsChecks
                 + "raise the second.";
         }
 
-        if (upkeep.TombstoneGrace < TombstoneGraceMin && !upkeep.AllowShortGrace)
+        (string name, TimeSpan grace) = upkeep.LowSpaceGrace < upkeep.TombstoneGrace
+            ? ("Tombstones:LowSpaceGraceSeconds", upkeep.LowSpaceGrace)
+            : ("Tombstones:GraceSeconds", upkeep.TombstoneGrace);
+        if (grace < TombstoneGraceMin && !upkeep.AllowShortGrace)
         {
-            yield return $"Tombstones:GraceSeconds must be at least {TombstoneGraceMin.TotalSeconds}; found "
-                + $"{upkeep.TombstoneGrace.TotalSeconds}. "
+            yield return $"{name} must be at least {TombstoneGraceMin.TotalSeconds}; found {grace.TotalSeconds}. "
                 + "Otherwise a late message could bring back a deleted key. Raise it, or set "
                 + "Tombstones:AllowShortGrace to true for an experiment in which deleted keys may return.";
         }

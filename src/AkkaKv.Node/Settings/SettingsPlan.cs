@@ -46,6 +46,9 @@ internal static class SettingsPlan
             BecameReadOnly = reason =>
                 log(new NodeEvent(NodeEventId.StoreReadOnly, NodeEventLevel.Error, $"The store takes no more writes: {reason}")),
             BytesMax = settings.Store.BytesMax,
+            MemoryBytesMax = settings.Store.MemoryBytesMax,
+            Evicts = settings.Store.Evicts,
+            MemoryBecameLow = text => log(new NodeEvent(NodeEventId.MemoryLow, NodeEventLevel.Warning, text)),
             Compacts = settings.Store.Compaction,
             ScrubInterval = TimeSpan.FromHours(settings.Store.ScrubIntervalHours),
             BecameFull = reason => log(new NodeEvent(NodeEventId.InsufficientStorage, NodeEventLevel.Warning, reason)),
@@ -171,6 +174,7 @@ internal static class SettingsPlan
         var actors = new NodeOptions(
             self, new RingTopology(1, cluster.Partitions, cluster.N, members), gateway, ReplicaOf(settings.Limits))
         {
+            ExpiryInterval = TimeSpan.FromSeconds(5),
             TopologyOptions = new TopologyOptions { FormatsMax = (FormatLevel?)cluster.FormatLevelMax ?? FormatLevels.Newest },
         };
         var hints = actors.Hints with { ObjectBytesMax = FrameBytesOf(settings.Limits.ValueBytesMax) };

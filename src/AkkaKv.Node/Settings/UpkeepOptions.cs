@@ -34,6 +34,9 @@ public sealed record UpkeepOptions
     /// <summary>The interval at which a partition is searched for dead keys.</summary>
     public required TimeSpan TombstoneSweepInterval { get; init; }
 
+    /// <summary>The grace, if it is shorter, while a node's memory or disk is nearly full.</summary>
+    public TimeSpan LowSpaceGrace { get; init; } = TimeSpan.FromMinutes(5);
+
     /// <summary>Permits a grace below five minutes, with which deleted keys may return.</summary>
     public bool AllowShortGrace { get; init; }
 }

@@ -18,7 +18,13 @@ internal static class UpkeepPlan
             Interval = upkeep.AntiEntropyInterval,
             Window = upkeep.AntiEntropyWindow is { } window ? new DailyWindow(window.From, window.To) : null,
         },
-        Reaping = actors.Reaping with { Grace = upkeep.TombstoneGrace, SweepInterval = upkeep.TombstoneSweepInterval },
+        Reaping = actors.Reaping with
+        {
+            Grace = upkeep.TombstoneGrace,
+            ShortGrace = upkeep.LowSpaceGrace,
+            SweepInterval = upkeep.TombstoneSweepInterval,
+            AgreedMax = (int)Math.Clamp(NodeBudget.OfProcess.KeysInGrace / actors.Topology.Partitions, 1, actors.Reaping.AgreedMax),
+        },
     };
 
     private static MembershipOptions MembershipOf(UpkeepOptions upkeep)

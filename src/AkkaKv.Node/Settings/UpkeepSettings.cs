@@ -26,6 +26,8 @@ internal static class UpkeepSettings
             "The part of each day, in UTC, for scheduled comparisons; always when unset. A repair on command ignores it."),
         new("Tombstones:GraceSeconds", "86400", SettingRule.Whole(1, 31_536_000),
             "The time between the two agreements of all members that a key is dead, before it is removed; at least 300."),
+        new("Tombstones:LowSpaceGraceSeconds", "300", SettingRule.Whole(1, 2_592_000),
+            "The grace, if it is shorter, while a node's memory or disk is nearly full."),
         new("Tombstones:SweepIntervalSeconds", "3600", SettingRule.Whole(1, 2_592_000),
             "The time between two searches of a partition for dead keys."),
         new("Tombstones:AllowShortGrace", "false", SettingRule.OneOf("true", "false"),

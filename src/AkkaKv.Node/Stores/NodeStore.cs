@@ -1,3 +1,4 @@
+using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 using AkkaKv.Storage;
@@ -77,8 +78,9 @@ public sealed class NodeStore : IDisposable
     private static INodeStore Open(NodePlan plan, int partitions)
     {
         int LoopOfHash(ulong hash) => new Token(hash).PartitionIn(partitions) % plan.Loops;
+        Address ReplicaOfHash(ulong hash) => new(plan.Actors.Self, ActorRole.Replica, (ulong)new Token(hash).PartitionIn(partitions));
         return plan.DataDirectory is null
-            ? new MemoryStore(plan.Store, plan.Loops, LoopOfHash)
+            ? new MemoryStore(plan.Store, plan.Loops, LoopOfHash) { ReplicaOfHash = ReplicaOfHash }
             : LogStore.Open(plan.DataDirectory, plan.Store, plan.Loops, LoopOfHash);
     }
 

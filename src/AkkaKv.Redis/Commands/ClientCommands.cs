@@ -42,7 +42,7 @@ internal static class ClientCommands
             case ("reply", "off", 3): client.RepliesToSkip = long.MaxValue; break;
             case ("reply", "skip", 3): client.RepliesToSkip = Math.Max(client.RepliesToSkip, 2); break;
 
-            // The node evicts nothing for its memory, and keeps no times of access.
+            // The node evicts no clients, and counts every read as a use of its key.
             case ("no-evict" or "no-touch", "on" or "off", 3): break;
             default: throw RedisException.Subcommand(request);
         }

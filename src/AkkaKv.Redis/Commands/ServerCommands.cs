@@ -32,7 +32,7 @@ internal static class ServerCommands
             ("Memory", [
                 $"used_memory:{GC.GetTotalMemory(forceFullCollection: false)}", $"used_memory_rss:{Environment.WorkingSet}",
                 $"akkakv_allocated_bytes:{GC.GetTotalAllocatedBytes()}", $"akkakv_gc_collections:{GC.CollectionCount(0)}",
-                $"akkakv_gc_pause_usec:{(long)GC.GetTotalPauseDuration().TotalMicroseconds}", "maxmemory_policy:noeviction"]),
+                $"akkakv_gc_pause_usec:{(long)GC.GetTotalPauseDuration().TotalMicroseconds}", $"maxmemory_policy:{PolicyOf(node)}"]),
             ("Persistence", ["loading:0"]),
             ("Stats", [$"akkakv_requests_in_flight:{node.Gate.Requests}", $"akkakv_siblings_replaced:{node.Store.SiblingsReplaced}"]),
             ("Replication", ["role:master", "connected_slaves:0"]),
@@ -79,13 +79,13 @@ internal static class ServerCommands
     private static (string Name, object Value)[] SettingsOf(RedisNode node) =>
     [
         ("databases", RedisClient.Buckets.Count), ("timeout", 0), ("save", ""), ("appendonly", "yes"), ("maxmemory", 0),
-        ("maxmemory-policy", "noeviction"), ("proto-max-bulk-len", node.Api.Limits.ValueBytesMax),
+        ("maxmemory-policy", PolicyOf(node)), ("proto-max-bulk-len", node.Api.Limits.ValueBytesMax),
         (SlowThreshold, node.SlowLog.ThresholdMicros), ("slowlog-max-len", SlowLog.EntriesMax), (KeyspaceEvents, "KEg$lshz"),
     ];
 
     private static Reply Time(RedisClient client, Request request)
     {
-        DateTimeOffset now = client.Node.Clock.GetUtcNow();
+        DateTimeOffset now = client.Node.Clock.GetUtcNow() + client.Node.Gate.ClockCorrection;
         return Reply.Array($"{now.ToUnixTimeSeconds()}", $"{(now.Millisecond * 1000) + now.Microsecond}");
     }
 
@@ -107,4 +107,6 @@ internal static class ServerCommands
                 throw RedisException.Subcommand(request);
         }
     }
+
+    private static string PolicyOf(RedisNode node) => node.Gate.KeysEvicted is null ? "noeviction" : "allkeys-lru";
 }

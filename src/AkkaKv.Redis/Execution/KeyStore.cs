@@ -52,7 +52,7 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
     public TimeProvider Clock => clock;
 
     /// <summary>Unix milliseconds.</summary>
-    public long Now => clock.GetUtcNow().ToUnixTimeMilliseconds();
+    public long Now => (clock.GetUtcNow() + ((store as ILocalNode)?.ClockCorrection ?? default)).ToUnixTimeMilliseconds();
 
     public void CountReplaced(int siblings) => Interlocked.Add(ref _siblingsReplaced, siblings);
 

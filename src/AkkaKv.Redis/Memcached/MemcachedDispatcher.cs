@@ -135,8 +135,9 @@ internal sealed class MemcachedDispatcher(RedisClient client)
         string[] figures =
         [
             $"pid {Environment.ProcessId}", $"uptime {(long)node.Clock.GetElapsedTime(node.StartedAt).TotalSeconds}",
-            $"time {node.Clock.GetUtcNow().ToUnixTimeSeconds()}", $"version {Version}", $"curr_connections {node.Clients.Count}",
-            "evictions 0", $"akkakv_node {node.Members.Self}", $"akkakv_reachable_nodes {node.Members.ReachablePeers.Count + 1}",
+            $"time {node.Store.Now / 1000}", $"version {Version}", $"curr_connections {node.Clients.Count}",
+            $"evictions {node.Gate.KeysEvicted ?? 0}",
+            $"akkakv_node {node.Members.Self}", $"akkakv_reachable_nodes {node.Members.ReachablePeers.Count + 1}",
             $"akkakv_siblings_replaced {node.Store.SiblingsReplaced}", $"akkakv_noreply_errors {node.UnreportedErrors.Value}",
         ];
         return MemcachedText.Line(string.Concat(figures.Select(static figure => $"STAT {figure}\r\n")) + "END");

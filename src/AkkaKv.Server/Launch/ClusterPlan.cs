@@ -164,7 +164,7 @@ internal static class ClusterPlan
         ? [$"--Node:Loops={SocketThreads.LoopsOfEach(nodes)}"]
         : [];
 
-    // This matters only on a small machine. On a large one the limits of each node are constants.
+    // On a large machine only the store's limit is divided. The others are constants there.
     private static string[] SharedMemory(int nodes, OptionsResult configured)
     {
         NodeBudget whole = NodeBudget.OfProcess;

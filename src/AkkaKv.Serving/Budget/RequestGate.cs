@@ -22,6 +22,12 @@ internal sealed class RequestGate(IAkkaKvNode node)
     /// <summary>The limits of the node.</summary>
     public KvLimits Limits => node.Limits;
 
+    /// <inheritdoc cref="ILocalNode.ClockCorrection"/>
+    public TimeSpan ClockCorrection => (node as ILocalNode)?.ClockCorrection ?? TimeSpan.Zero;
+
+    /// <inheritdoc cref="ILocalNode.KeysEvicted"/>
+    public long? KeysEvicted => (node as ILocalNode)?.KeysEvicted;
+
     /// <summary>The bytes of responses.</summary>
     public ResponseBudget Responses { get; } = new(node);
 

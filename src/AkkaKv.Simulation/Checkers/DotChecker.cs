@@ -120,6 +120,15 @@ internal sealed class DotChecker(SimWorld world) : IWorldObserver
         }
     }
 
+    /// <summary>The writes whose values a marker has replaced. They stay hidden if the clocks go back.</summary>
+    public HashSet<int> Marked { get; } = [];
+
+    public void NoteMarker(Dot dot)
+    {
+        if (OperationOf(dot) is > 0 and int operation && Marked.Add(operation))
+            _forgotten.TryAdd(operation, world.Now);
+    }
+
     /// <summary>The writes that some replica reaped, with the time of the first.</summary>
     public IReadOnlyDictionary<int, long> AllForgotten => _forgotten;
 
@@ -172,7 +181,7 @@ internal sealed class DotChecker(SimWorld world) : IWorldObserver
             RequireSame(dot, _made[dot].Operation, made.Operation);
     }
 
-    private static long MillisOf(SimNode node) => node.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+    private static long MillisOf(SimNode node) => node.ClusterNow.ToUnixTimeMilliseconds();
 
     private void RequireSame(Dot dot, int known, int found)
     {
@@ -191,6 +200,8 @@ internal sealed class DotChecker(SimWorld world) : IWorldObserver
 
         public bool IsFor(ValueContent content, SiblingSet set)
         {
+            if (content is { IsTombstone: true, ExpiresAtMillis: not 0 })
+                return false;
             if (!content.IsTombstone)
                 return PayloadCodec.OperationOf(content.Payload) == Operation;
 

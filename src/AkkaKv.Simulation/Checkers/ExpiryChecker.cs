@@ -49,7 +49,8 @@ internal sealed class ExpiryChecker : IRunChecker
         foreach (int candidate in hidden)
         {
             if (evidence.History.Find(candidate) is not { IsAcknowledgedWrite: true, ExpiresAtMillis: not 0 } write
-                || write.ExpiresAtMillis <= read.AnsweredAtMillis || read.Shown.Contains(candidate))
+                || write.ExpiresAtMillis <= read.AnsweredAtMillis || read.Shown.Contains(candidate)
+                || evidence.Dots.Marked.Contains(candidate))
                 continue;
             if (!IsCovered(evidence, candidate, read.Shown) && !IsCovered(evidence, candidate, hidden))
                 broken($"{read} hid {write} although its replicas reported it, and the clock of its node was {read.AnsweredAtMillis}");

@@ -12,6 +12,7 @@ internal sealed class LiveCheckers
         var configurations = new ConfigurationChecker(world);
         world.Observers.Add(Dots);
         world.Observers.Add(new HintKeepingChecker(world));
+        world.Observers.Add(new MarkerChecker(world, Dots));
         world.Observers.Add(new StoreChecker(world));
         world.Observers.Add(new FullDiskChecker(world));
         world.Observers.Add(Reachability);

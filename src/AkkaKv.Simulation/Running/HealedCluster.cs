@@ -123,7 +123,8 @@ internal sealed class HealedCluster(
             {
                 ReadOnlyMemory<byte> found = StoreOf(owner).Look(key.Store).Object;
                 first ??= found;
-                if (!found.Span.SequenceEqual(first.Value.Span))
+                if (!found.Span.SequenceEqual(first.Value.Span) && !(SiblingSetCodec.TryDecode(found, out SiblingSet one)
+                    && SiblingSetCodec.TryDecode(first.Value, out SiblingSet other) && ConvergenceChecker.Agree(one, other)))
                     return false;
             }
         }

@@ -26,6 +26,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Whether further clients use strong keys and a lock.</summary>
     public bool Strong { get; init; }
 
+    /// <summary>Whether values expire by the cluster's time, and are freed before they are reaped.</summary>
+    public bool Expiry { get; init; }
+
     /// <summary>Whether further clients send commands and conditional puts.</summary>
     public bool Ordered { get; init; }
 
@@ -63,6 +66,8 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
                 command += " --structures";
             if (Strong)
                 command += " --strong";
+            if (Expiry)
+                command += " --expiry";
             if (Ordered)
                 command += NoWatches ? " --ordered --no-watches" : " --ordered";
             if (Resize)

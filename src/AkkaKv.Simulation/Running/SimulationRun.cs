@@ -79,9 +79,11 @@ public sealed class SimulationRun
         return shape with
         {
             Watches = options is { Ordered: true, NoWatches: false },
+            FreesExpired = options.Expiry,
             Ids = IdShape.Draw(streams.Of("ids"), shape, options.Ids),
             Strong = options.Strong || options.Ordered,
-            Formats = options is { Ordered: true, Formats: FormatScenario.Held } ? FormatScenario.Newest : options.Formats,
+            Formats = (options.Ordered || options.Expiry) && options.Formats == FormatScenario.Held
+                ? FormatScenario.Newest : options.Formats,
         };
     }
 

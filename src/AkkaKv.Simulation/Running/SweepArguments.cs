@@ -40,6 +40,8 @@ internal sealed class SweepArguments
     private readonly Option<bool> _resize = CheckedOption.Flag("--resize", "Operators change N as well as the members.");
     private readonly Option<bool> _strong = CheckedOption.Flag("--strong", "Further clients use strong keys and a lock.");
 
+    private readonly Option<bool> _expiry = CheckedOption.Flag("--expiry", "Values expire by the cluster's time, and become markers.");
+
     private readonly Option<bool> _ordered = CheckedOption.Flag("--ordered", "Further clients send commands and conditional puts.");
 
     private readonly Option<bool> _noWatches = CheckedOption.Flag("--no-watches", "Leaves out the watchers that --ordered adds.");
@@ -72,7 +74,7 @@ internal sealed class SweepArguments
         [
             _seeds, _resize, _noWatches,
             _first, _minutes, _processorMinutes, _soak, _nodes, _operations, _faults, _changes, _ids, _structures, _without,
-            _workers, _twiceEvery, _noShrink, _replay, _tell, _strong, _ordered, _encryption, _formats,
+            _workers, _twiceEvery, _noShrink, _replay, _tell, _strong, _expiry, _ordered, _encryption, _formats,
         ];
         foreach (Option option in all)
             command.Options.Add(option);
@@ -106,6 +108,7 @@ internal sealed class SweepArguments
             Ids = parse.GetValue(_ids) ?? Occurrence.Sometimes,
             Structures = parse.GetValue(_structures),
             Strong = parse.GetValue(_strong),
+            Expiry = parse.GetValue(_expiry),
             Ordered = parse.GetValue(_ordered),
             NoWatches = parse.GetValue(_noWatches),
             Encryption = parse.GetValue(_encryption),

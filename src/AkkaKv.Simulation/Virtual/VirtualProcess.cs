@@ -25,6 +25,8 @@ internal sealed class VirtualProcess : IActorHost
 
     DateTimeOffset IActorHost.WallNow => _runtime.World.WallOf(Node);
 
+    public ClusterClock Clock { get; set; } = ClusterClock.Own;
+
     RandomSource IActorHost.Random => _runtime.World.RandomOf(_actors.Current!.Self);
 
     /// <summary>The number of actors with a role.</summary>

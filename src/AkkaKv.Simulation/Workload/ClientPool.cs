@@ -74,7 +74,7 @@ internal sealed class ClientPool
         if (!_pending.Remove(number, out var pending))
             return; // The client had timed out, or the response arrived twice.
         Operation operation = pending.Operation;
-        operation.AnsweredAtMillis = pending.Life.Node.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+        operation.AnsweredAtMillis = pending.Life.Node.ClusterNow.ToUnixTimeMilliseconds();
         if (message is GetResponse get)
             TakeRead(operation, get.Result);
         else

@@ -170,7 +170,7 @@ internal sealed class ClientSession
     {
         if (!_random.Chance(_plan.Expiring))
             return 0;
-        DateTimeOffset now = _world.Nodes[node].Clock.GetUtcNow();
+        DateTimeOffset now = _world.Nodes[node].ClusterNow;
         DateTimeOffset expiry = _random.Chance(0.8) ? now.AddTicks(_random.Micros(1_000, 4_000_000)) : now.AddDays(30);
         return expiry.ToUnixTimeMilliseconds();
     }

@@ -9,10 +9,14 @@ internal sealed class NodeClock(SimWorld world, long offsetTicks, double driftPe
     private static readonly DateTimeOffset Epoch = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     private long _offsetTicks = offsetTicks;
+    private long _setBackTicks;
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
-    public void Jump(long ticks) => _offsetTicks += ticks;
+    /// <summary>The time by the largest offset that the clock has had. Other nodes may still count from such a reading.</summary>
+    public DateTimeOffset Latest => GetUtcNow().AddTicks(_setBackTicks);
+
+    public void Jump(long ticks) => (_offsetTicks, _setBackTicks) = (_offsetTicks + ticks, Math.Max(0, _setBackTicks - ticks));
 
     public override DateTimeOffset GetUtcNow() => Epoch.AddTicks(world.Now + _offsetTicks + (long)(world.Now * driftPerSecond));
 

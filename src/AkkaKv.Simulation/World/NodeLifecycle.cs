@@ -70,6 +70,11 @@ internal sealed class NodeLifecycle : IActorHost
 
     DateTimeOffset IActorHost.WallNow => Node.Clock.GetUtcNow();
 
+    public ClusterClock Clock { get; set; } = ClusterClock.Own;
+
+    /// <summary>The time by which values expire on this node.</summary>
+    public DateTimeOffset ClusterNow => Clock.At(Node.Clock.GetUtcNow(), new TimeSpan(World.Now - StartedAt));
+
     public void Start(NodeOptions options)
     {
         foreach (ActorPlan plan in World.Seams.ActorPlans(options))

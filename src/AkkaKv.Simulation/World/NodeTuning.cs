@@ -3,6 +3,7 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Membership;
 using AkkaKv.Core.Node;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Replica;
@@ -46,6 +47,8 @@ internal static class NodeTuning
             Ids = shape.Ids?.OptionsOf(world, node),
             Votes = shape.Strong,
             Watches = shape.Watches ? WatchesOf(world.Streams.Of("watches")) : null,
+            Membership = new MembershipOptions { SetsClusterClock = shape.FreesExpired },
+            ExpiryInterval = shape.FreesExpired ? TimeSpan.FromMilliseconds(500) : null,
             Transfer = Moving,
             AntiEntropy = Comparisons(shape),
             Hints = HintsOf(shape),

@@ -14,6 +14,9 @@ internal sealed class SimNode(int index, NodeClock clock)
 
     public NodeClock Clock { get; } = clock;
 
+    /// <summary>The time by which values expire on this node.</summary>
+    public DateTimeOffset ClusterNow => Life?.ClusterNow ?? Clock.GetUtcNow();
+
     public required SimDisk Disk { get; set; }
 
     /// <summary>The member entry of the operator.</summary>

@@ -92,6 +92,9 @@ internal sealed record WorldShape
 
     public FormatScenario Formats { get; init; }
 
+    /// <summary>Values expire by the cluster's time, and markers replace them.</summary>
+    public bool FreesExpired { get; init; }
+
     /// <summary>The nodes vote on strong keys.</summary>
     public bool Strong { get; init; }
 

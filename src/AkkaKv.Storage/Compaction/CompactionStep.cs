@@ -35,6 +35,9 @@ internal sealed record CompactionScope(
     long SegmentBytes,
     int PieceBytes)
 {
+    /// <inheritdoc cref="StoreOptions.WorkBytesMax"/>
+    public long WorkBytesMax { get; init; } = long.MaxValue;
+
     /// <summary>Returns the position before which the log is durable.</summary>
     public required Func<Log.LogPosition> Floor { get; init; }
 

@@ -135,7 +135,10 @@ internal sealed class NeededRecords(CompactionScope scope, CompactedFile target,
         KeyIndex removed = _removed.Of(SpaceOf(record.Type)!.Value);
         if (removed.TryFind(key, record.Hash, out _, out _))
             return false;
-        removed.Put(key, record.Hash, record.At, 0);
+
+        // A repeated removal only wastes disk space.
+        if (removed.Bytes < scope.WorkBytesMax)
+            removed.Put(key, record.Hash, record.At, 0);
         return true;
     }
 

@@ -9,9 +9,11 @@ namespace AkkaKv.Storage.Index;
 /// changes of one bucket then follow each other while the bucket is in the processor's cache. Changes of one key keep their order. Large
 /// batches are applied by one thread for each loop.
 /// </summary>
-internal sealed class IndexLoader(LoopIndex[] indexes) : IDisposable
+/// <param name="batchBytesMax">Bounds the part of the buffers that is touched, and so takes memory.</param>
+internal sealed class IndexLoader(LoopIndex[] indexes, long batchBytesMax = long.MaxValue) : IDisposable
 {
     private const int ChangesMax = 1 << 20;
+    private const int ChangeBytes = 32;
     private const int KeyBytesMax = 64 << 20;
 
     // Fewer changes than this are applied before another thread has started.
@@ -29,7 +31,7 @@ internal sealed class IndexLoader(LoopIndex[] indexes) : IDisposable
 
     public void Put(int loop, StoreSpace space, ReadOnlySpan<byte> key, ulong hash, LogPosition at, int recordBytes)
     {
-        if (_count == ChangesMax || _keyBytes + key.Length > KeyBytesMax)
+        if (_count == ChangesMax || _keyBytes + key.Length > KeyBytesMax || _keyBytes + ((long)_count * ChangeBytes) > batchBytesMax)
             Apply();
         key.CopyTo(_keys.Span[_keyBytes..]);
         _changes.Span[_count++] = new Change(hash, at, recordBytes, _keyBytes, (ushort)key.Length, (ushort)loop, space);

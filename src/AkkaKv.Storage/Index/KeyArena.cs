@@ -1,70 +1,64 @@
-using System.Runtime.InteropServices;
+using System.Numerics;
 using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Storage.Index;
 
 /// <summary>
-/// Keys stored one after the other in chunks of 64 KiB that never move. A key's address counts units of four bytes, so
-/// 32 bits address 16 GiB of keys. The space of a released key is reused for the next key of the same length.
+/// The keys of each length, numbered and without gaps, in chunks of at most 4 KiB. The last key fills the slot of a removed one, so keys
+/// of any length can use the memory that removals free.
 /// </summary>
 internal sealed class KeyArena
 {
-    private const int ChunkBytes = 1 << 16;
-    private const int UnitBytes = 4;
-    private const int UnitsPerChunk = ChunkBytes / UnitBytes;
+    private const int ChunkBits = 12;
 
-    private readonly List<byte[]> _chunks = [];
-    private int _used = ChunkBytes;
+    private Slots[] _byLength = [];
 
-    // Heads of the free lists by length in units, as address + 1. Each free space stores the next one in its first
-    // unit.
-    private uint[] _free = [];
+    public long Bytes { get; private set; }
 
-    public long Bytes => (long)_chunks.Count * ChunkBytes;
-
+    /// <returns>The key's slot among those of its length.</returns>
     public uint Add(ReadOnlySpan<byte> key)
     {
-        Invariant.Require(key.Length is > 0 and <= ChunkBytes, "a key is not empty and fits a chunk", key.Length);
-        int units = UnitsOf(key.Length);
-        uint unit = units < _free.Length && _free[units] != 0 ? Reuse(units) : Append(units);
-        key.CopyTo(Room(unit, key.Length));
-        return unit;
-    }
-
-    public ReadOnlySpan<byte> Get(uint unit, int length) => Room(unit, length);
-
-    public void Remove(uint unit, int length)
-    {
-        int units = UnitsOf(length);
-        if (units >= _free.Length)
-            Array.Resize(ref _free, units + 1);
-        MemoryMarshal.Write(Room(unit, UnitBytes), _free[units]);
-        _free[units] = unit + 1;
-    }
-
-    private static int UnitsOf(int length) => (length + UnitBytes - 1) / UnitBytes;
-
-    private uint Reuse(int units)
-    {
-        uint unit = _free[units] - 1;
-        _free[units] = MemoryMarshal.Read<uint>(Room(unit, UnitBytes));
-        return unit;
-    }
-
-    private uint Append(int units)
-    {
-        int size = units * UnitBytes;
-        if (_used + size > ChunkBytes)
+        Invariant.Require(key.Length is > 0 and <= 1 << ChunkBits, "a key is not empty and fits a chunk", key.Length);
+        if (key.Length >= _byLength.Length)
+            Array.Resize(ref _byLength, key.Length + 1);
+        ref Slots slots = ref _byLength[key.Length];
+        slots.Chunks ??= [];
+        if (slots.Count >> SlotBitsOf(key.Length) == slots.Chunks.Count)
         {
-            _chunks.Add(new byte[ChunkBytes]);
-            _used = 0;
+            slots.Chunks.Add(new byte[key.Length << SlotBitsOf(key.Length)]);
+            Bytes += slots.Chunks[^1].Length;
         }
 
-        uint unit = checked((uint)(((_chunks.Count - 1) * (long)UnitsPerChunk) + (_used / UnitBytes)));
-        _used += size;
-        return unit;
+        key.CopyTo(Room(slots.Count, key.Length));
+        return slots.Count++;
     }
 
-    private Span<byte> Room(uint unit, int length) =>
-        _chunks[(int)(unit / UnitsPerChunk)].AsSpan((int)(unit % UnitsPerChunk) * UnitBytes, length);
+    public ReadOnlySpan<byte> Get(uint slot, int length) => Room(slot, length);
+
+    /// <summary>The key that the next removal of this length moves.</summary>
+    public ReadOnlySpan<byte> Last(int length) => Room(_byLength[length].Count - 1, length);
+
+    public void Remove(uint slot, int length)
+    {
+        Last(length).CopyTo(Room(slot, length));
+        ref Slots slots = ref _byLength[length];
+        if (--slots.Count > (long)(slots.Chunks.Count - 1) << SlotBitsOf(length))
+            return;
+        Bytes -= slots.Chunks[^1].Length;
+        slots.Chunks.RemoveAt(slots.Chunks.Count - 1);
+    }
+
+    private static int SlotBitsOf(int length) => ChunkBits - BitOperations.Log2(BitOperations.RoundUpToPowerOf2((uint)length));
+
+    private Span<byte> Room(uint slot, int length)
+    {
+        int bits = SlotBitsOf(length);
+        return _byLength[length].Chunks[(int)(slot >> bits)].AsSpan(((int)slot & ((1 << bits) - 1)) * length, length);
+    }
+
+    private struct Slots
+    {
+        public List<byte[]> Chunks;
+        public uint Count;
+    }
 }

@@ -16,13 +16,16 @@ internal sealed class KeyBucket(int depth)
     private const int SlotsMax = 1024;
 
     // The object and the header of its array, as the runtime lays them out on 64 bits.
-    private const int OverheadBytes = 32 + 24;
+    private const int OverheadBytes = 40 + 24;
 
     private int[] _slots = [];
 
     public int Depth => depth;
 
     public int Count { get; private set; }
+
+    /// <summary>No entry is due before these Unix seconds.</summary>
+    public uint DueMin { get; set; }
 
     public int Bytes => OverheadBytes + (_slots.Length * sizeof(int));
 

@@ -5,7 +5,7 @@ namespace AkkaKv.Storage.Index;
 
 /// <summary>
 /// The position of each key's newest record, for one loop and one space. Used by one thread. Takes at most 40 bytes per key
-/// beyond the key itself: 24 for the entry, 5.7 to 11.5 for slots, and the rounding of the arena and the buckets.
+/// beyond the key itself: 24 for the entry, 5.7 to 11.5 for slots, and the rounding of the arena and the buckets. An expiry takes 4.
 /// </summary>
 /// <remarks>
 /// Extendible hashing (Fagin et al. 1979) over the top 32 bits of the hash, in hash order: a bucket holds all keys of one
@@ -15,7 +15,7 @@ namespace AkkaKv.Storage.Index;
 /// 3. Growth pauses the loop for the time of one bucket, whatever the number of keys.
 /// The top 8 bits choose a directory; each directory doubles independently. The bits below choose the bucket, which occupies
 /// several directory slots when its range is wider than one slot. Partitions of other loops are wide buckets without
-/// entries. Buckets are not merged: an empty one takes 56 bytes.
+/// entries. Buckets are not merged: an empty one takes 64 bytes.
 /// </remarks>
 internal sealed class KeyIndex
 {
@@ -28,6 +28,11 @@ internal sealed class KeyIndex
 
     // One part of a scan takes tens of microseconds, and its response is tens of kilobytes.
     private const int ScanKeys = 1024;
+    private const int ScanKeyBytes = 128;
+
+    // The replica holds the objects of all due keys of a batch at once.
+    private const int DueKeysMax = 64;
+    private const int DueBytesMax = 128 << 10;
 
     // Shared by all indexes for ranges that never held a key; nothing is added to it.
     private static readonly KeyBucket[] Unused = [new KeyBucket(DirectoryBits)];
@@ -35,14 +40,17 @@ internal sealed class KeyIndex
     private readonly KeyBucket[][] _directories = new KeyBucket[Directories][];
     private readonly IndexEntries _entries = new();
     private readonly FileUse _files;
+    private readonly ulong _hashMask;
     private long _count;
+    private long _deadBytes;
     private long _liveBytes;
     private long _tableBytes;
 
     /// <param name="files">Counts the bytes of this index's records by file.</param>
-    public KeyIndex(FileUse files)
+    /// <param name="hashMask">The hash of a key must be its <see cref="StableHash"/> under this mask. Fewer bits make collisions.</param>
+    public KeyIndex(FileUse files, ulong hashMask = ulong.MaxValue)
     {
-        _files = files;
+        (_files, _hashMask) = (files, hashMask);
         Array.Fill(_directories, Unused);
     }
 
@@ -56,10 +64,24 @@ internal sealed class KeyIndex
     /// <summary>The memory of the index: entries, buckets and keys.</summary>
     public long Bytes => _entries.Bytes + Volatile.Read(ref _tableBytes);
 
+    /// <summary>The part of <see cref="Bytes"/> that dead keys and free entries take.</summary>
+    public long IdleBytes => _deadBytes + ((_entries.Count - _count) * IndexEntries.EntryBytes);
+
+    /// <returns>The number of the key's entry, which it keeps until it is removed; −1 when it is not in the index.</returns>
+    public int NumberOf(ReadOnlySpan<byte> key, ulong hash) => BucketOf(TopOf(hash)).Find(_entries, key, TopOf(hash));
+
+    public bool IsDead(int number) => _entries[number].IsDead;
+
+    public StoreKey KeyOf(int number)
+    {
+        bool valid = StoreKey.TryRead(_entries.KeyOf(_entries[number]).ToArray(), out StoreKey? key);
+        Invariant.Require(valid, "a key in the index is a store key");
+        return key!;
+    }
+
     public bool TryFind(ReadOnlySpan<byte> key, ulong hash, out LogPosition at, out int recordBytes)
     {
-        uint top = TopOf(hash);
-        int number = BucketOf(top).Find(_entries, key, top);
+        int number = NumberOf(key, hash);
         if (number < 0)
         {
             (at, recordBytes) = (default, 0);
@@ -72,7 +94,8 @@ internal sealed class KeyIndex
     }
 
     /// <summary>Points a key at its newest record and drops the older position.</summary>
-    public void Put(ReadOnlySpan<byte> key, ulong hash, LogPosition at, int recordBytes)
+    /// <returns>The number of its entry.</returns>
+    public int Put(ReadOnlySpan<byte> key, ulong hash, LogPosition at, int recordBytes)
     {
         uint top = TopOf(hash);
         int number = BucketOf(top).Find(_entries, key, top);
@@ -82,6 +105,53 @@ internal sealed class KeyIndex
         CountBytes(entry, at, recordBytes);
         entry.Place = at.Packed;
         entry.RecordBytes = recordBytes;
+        return number;
+    }
+
+    public void SetLife(int number, RecordLife life)
+    {
+        ref IndexEntry entry = ref _entries[number];
+        if (entry.IsDead != life.IsDead)
+            _deadBytes += (life.IsDead ? 1 : -1) * (entry.KeyBytes + IndexEntries.EntryBytes + sizeof(int));
+        entry.IsDead = life.IsDead;
+        _entries.SetDue(number, life.DueMillis);
+        KeyBucket bucket = BucketOf(entry.HashTop);
+        bucket.DueMin = Math.Min(bucket.DueMin, _entries.DueOf(number));
+    }
+
+    /// <summary>Adds some due keys; see <see cref="StoreDueRequest"/>. It visits only buckets that have one.</summary>
+    /// <returns>The bytes of their records.</returns>
+    public long TakeDue(StoreDueRequest request, List<StoreKey> found)
+    {
+        (uint first, uint last, long bytes) = (TopOf(request.FirstHash), TopOf(request.LastHash), 0);
+        long now = Math.Clamp(request.NowMillis / 1000, 0, uint.MaxValue - 1);
+        for (long next = first; next <= last; next = EndOf(BucketOf((uint)next), next))
+        {
+            KeyBucket bucket = BucketOf((uint)next);
+            if (bucket.Count == 0 || bucket.DueMin > now)
+                continue;
+            uint dueMin = uint.MaxValue;
+            foreach (int value in bucket.Slots)
+            {
+                int number = value - 1;
+                if (number < 0)
+                    continue;
+                if (_entries.DueOf(number) > now || _entries[number].HashTop < first || _entries[number].HashTop > last)
+                {
+                    dueMin = Math.Min(dueMin, _entries.DueOf(number));
+                    continue;
+                }
+
+                _entries.SetDue(number, 0);
+                found.Add(KeyOf(number));
+                if ((bytes += _entries[number].RecordBytes) >= DueBytesMax || found.Count == DueKeysMax)
+                    return bytes;
+            }
+
+            bucket.DueMin = dueMin;
+        }
+
+        return bytes;
     }
 
     /// <summary>Points a key at the copy of its record, unless the key was written or removed since.</summary>
@@ -102,9 +172,12 @@ internal sealed class KeyIndex
         if (number < 0)
             return false;
         CountBytes(_entries[number], default, 0);
+        SetLife(number, default);
+        ReadOnlySpan<byte> lastKey = _entries.LastKey(key.Length);
+        int last = NumberOf(lastKey, StableHash.Of(lastKey) & _hashMask);
         int before = bucket.Bytes;
         bucket.Remove(_entries, number);
-        _entries.Remove(number);
+        _entries.Remove(number, last);
         NoteTables(bucket.Bytes - before);
         Volatile.Write(ref _count, _count - 1);
         return true;
@@ -115,7 +188,7 @@ internal sealed class KeyIndex
     /// 0, or the value that the last call returned: the top bits of the first hash not yet returned.
     /// </param>
     /// <returns>The next cursor; −1 at the end of the range.</returns>
-    public long Scan(ulong firstHash, ulong lastHash, long cursor, List<StoreKey> found)
+    public long Scan(ulong firstHash, ulong lastHash, long cursor, List<StoreKey> found, bool onlyDead = false)
     {
         Invariant.Require(cursor is >= 0 and <= uint.MaxValue, "a scan continues with the cursor of its last response", cursor);
         ulong from = Math.Max(firstHash, (ulong)cursor << 32);
@@ -125,10 +198,8 @@ internal sealed class KeyIndex
         for (int examined = 0; examined < ScanKeys;)
         {
             KeyBucket bucket = BucketOf((uint)next);
-            Tell(bucket, from, lastHash, found);
-            examined += 1 + bucket.Count;
-            long width = 1L << (32 - bucket.Depth);
-            next = (next & -width) + width;
+            examined += 1 + Math.Max(bucket.Count, Tell(bucket, from, lastHash, onlyDead, found) / ScanKeyBytes);
+            next = EndOf(bucket, next);
             if (next > TopOf(lastHash))
                 return -1;
         }
@@ -151,20 +222,27 @@ internal sealed class KeyIndex
         return end < _entries.Count;
     }
 
-    private void Tell(KeyBucket bucket, ulong from, ulong lastHash, List<StoreKey> found)
+    // The first hash after the bucket that holds this one.
+    private static long EndOf(KeyBucket bucket, long top) => (top | ((1L << (32 - bucket.Depth)) - 1)) + 1;
+
+    /// <returns>The bytes of the keys that it has copied.</returns>
+    private int Tell(KeyBucket bucket, ulong from, ulong lastHash, bool onlyDead, List<StoreKey> found)
     {
+        int bytes = 0;
         foreach (int value in bucket.Slots)
         {
             if (value == 0)
                 continue;
             ref IndexEntry entry = ref _entries[value - 1];
-            if (entry.HashTop < TopOf(from) || entry.HashTop > TopOf(lastHash))
+            if (entry.HashTop < TopOf(from) || entry.HashTop > TopOf(lastHash) || (onlyDead && !entry.IsDead))
                 continue;
-            bool valid = StoreKey.TryRead(_entries.KeyOf(entry).ToArray(), out StoreKey? key);
-            Invariant.Require(valid, "a key in the index is a store key");
-            if (key!.Hash >= from && key.Hash <= lastHash)
+            StoreKey key = KeyOf(value - 1);
+            bytes += entry.KeyBytes;
+            if (key.Hash >= from && key.Hash <= lastHash)
                 found.Add(key);
         }
+
+        return bytes;
     }
 
     private int Add(ReadOnlySpan<byte> key, uint top)

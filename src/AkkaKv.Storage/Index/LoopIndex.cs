@@ -5,6 +5,9 @@ namespace AkkaKv.Storage.Index;
 /// <summary>The keys of one loop, with a separate index for each space.</summary>
 internal sealed class LoopIndex
 {
+    // The hint actors hold each key once more, with its place in their queues.
+    private const int HintOverheadBytes = 256;
+
     private readonly KeyIndex _objects;
     private readonly KeyIndex _hints;
 
@@ -18,6 +21,12 @@ internal sealed class LoopIndex
     public FileUse Files { get; } = new();
 
     public long Bytes => _objects.Bytes + _hints.Bytes;
+
+    /// <summary>What the keys count against the limit of the memory.</summary>
+    public long ChargedBytes => Bytes + _hints.Bytes - _hints.IdleBytes + (_hints.Count * HintOverheadBytes);
+
+    /// <inheritdoc cref="KeyIndex.IdleBytes"/>
+    public long IdleBytes => _objects.IdleBytes + _hints.IdleBytes;
 
     public KeyIndex Of(StoreSpace space) => space switch
     {

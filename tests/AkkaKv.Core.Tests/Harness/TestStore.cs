@@ -11,6 +11,7 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId)
     private readonly Queue<Message> _held = new();
     private readonly HashSet<(StoreSpace, StoreKey)> _damaged = [];
     private readonly Dictionary<string, ReadOnlyMemory<byte>> _facts = new(StringComparer.Ordinal);
+    private readonly Dictionary<StoreKey, RecordLife> _lives = [];
     private ulong _nextDot = 1;
 
     /// <summary>Whether writes and removals wait for <see cref="Release"/>.</summary>
@@ -89,6 +90,15 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId)
             case StoreRemoveRequest remove:
                 Take(remove, remove.ReplyTo, remove.Ticket);
                 break;
+            case StoreDueRequest due:
+                List<StoreKey> keys = [.. _lives.Where(one => one.Value.DueMillis != 0 && one.Value.DueMillis <= due.NowMillis)
+                    .Select(one => one.Key).Where(key => key.Hash >= due.FirstHash && key.Hash <= due.LastHash)];
+                keys.ForEach(key => _lives.Remove(key));
+                Send(due.ReplyTo, new StoreDueResponse(keys, 0, IsFull));
+                break;
+            case StoreRecordExamined examined:
+                _lives[examined.Key] = examined.Life;
+                break;
             case StoreScanRequest scan:
                 Send(scan.ReplyTo, Scan(scan));
                 break;
@@ -156,6 +166,8 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId)
         {
             _spaces[write.Space][write.Key] = write.Object;
             _damaged.Remove((write.Space, write.Key));
+            if (write.Space == StoreSpace.Objects)
+                _lives[write.Key] = write.Life;
             Writes++;
         }
 

@@ -37,6 +37,7 @@ internal sealed class TestWorld : IVirtualWorld
         HintOptions? hints = null,
         AntiEntropyOptions? antiEntropy = null,
         ReapOptions? reaping = null,
+        TimeSpan? expiryInterval = null,
         TransferOptions? transfer = null, bool votes = false,
         WatchOptions? watches = null)
     {
@@ -50,6 +51,7 @@ internal sealed class TestWorld : IVirtualWorld
             Hints = hints ?? new HintOptions(),
             AntiEntropy = antiEntropy ?? OnCommand,
             Reaping = reaping ?? ReapOptions.Default,
+            ExpiryInterval = expiryInterval,
             Transfer = transfer ?? new TransferOptions(),
             Votes = votes,
             Watches = watches,
@@ -80,6 +82,9 @@ internal sealed class TestWorld : IVirtualWorld
     public TimeSpan Now => _runtime.Now;
 
     public DateTimeOffset WallNow { get; set; } = DateTimeOffset.UnixEpoch.AddYears(50);
+
+    /// <summary>Gives each node a wall clock of its own, instead of <see cref="WallNow"/>.</summary>
+    public Func<NodeId, DateTimeOffset>? ClockOf { get; set; }
 
     public RandomSource Random { get; } = new(1);
 
@@ -220,7 +225,7 @@ internal sealed class TestWorld : IVirtualWorld
 
     public static Address MembershipOf(NodeId node) => new(node, ActorRole.Membership, 0);
 
-    DateTimeOffset IVirtualWorld.WallOf(NodeId node) => WallNow;
+    DateTimeOffset IVirtualWorld.WallOf(NodeId node) => ClockOf?.Invoke(node) ?? WallNow;
 
     RandomSource IVirtualWorld.RandomOf(Address actor) => actor.Role == ActorRole.Membership ? GossipRandom : Random;
 

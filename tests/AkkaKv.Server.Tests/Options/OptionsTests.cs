@@ -109,6 +109,8 @@ public sealed partial class OptionsTests : IDisposable
     [InlineData("--Store:Kind=disk", "one of log, memory")]
     [InlineData("--Store:SegmentBytes=1048576", "at least twice Limits:ValueBytesMax")]
     [InlineData("--Store:BytesMax=500000000", "at least 8 times Store:SegmentBytes (536870912)")]
+    [InlineData("--Store:Eviction=lru", "needs Store:Kind memory")]
+    [InlineData("--Tombstones:LowSpaceGraceSeconds=5", "LowSpaceGraceSeconds must be at least 300")]
     [InlineData("--Limits:ValueBytesMax=16777217", "from 1 to 16777216")]
     [InlineData("--Limits:RequestBytesInFlightMax=5", "at least one value")]
     [InlineData("--Limits:SiblingsWarn=101", "at most Limits:SiblingsMax")]
@@ -134,6 +136,11 @@ public sealed partial class OptionsTests : IDisposable
     [InlineData("--Metrics:OtlpEndpoint=collector", "an http or https URL")]
     public void What_is_invalid_says_what_is_required_and_found(string flag, string error) =>
         Read(flag).Errors.ShouldContain(one => one.Contains(error));
+
+    [Fact]
+    public void A_node_with_replicas_may_not_evict() =>
+        Read("--node=a", "--member=name=a,endpoint=h:1", "--Store:Kind=memory", "--Store:Eviction=lru")
+            .Errors.ShouldContain(one => one.Contains("needs N = 1"));
 
     [Fact]
     public void With_certificates_the_URLs_of_members_must_be_https()

@@ -4,7 +4,6 @@ using AkkaKv.Core.Agreement;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Membership;
 using AkkaKv.Core.Node;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Ring;
@@ -58,6 +57,10 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         OfRead("judges expiry by a late clock", Expiry, () => new ReadsLateClock()),
         OfRead("judges expiry by an early clock", Expiry, () => new ReadsEarlyClock()),
         OfActor("counts expiry from the arrival", Expiry, ActorRole.Replica, () => new ExpiresFromArrival()),
+        new("frees values by its own clock", MarkerChecker.Promise, Changing(ActorRole.Expiry, () => new FreesByOwnClock()) with
+        {
+            Shape = shape => shape with { FreesExpired = true, Formats = FormatScenario.Newest },
+        }),
         OfRead("seals with another secret", Session, () => new SealsWithAnotherSecret()),
         new("shows old values too", "no read returns a value together with one that it covers", new WorldSeams { ActorPlans = WithMemory }),
         OfActor("reaps tombstones at once", Deleted, ActorRole.Replica, () => new ReapsTombstonesAtOnce()),
@@ -90,7 +93,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         OfActor("takes old heartbeats for new ones", Silence, ActorRole.Membership, () => new TakesOldHeartbeatsForNew()),
         new("suspects others because of its own pause", Silence, new WorldSeams
         {
-            ActorPlans = options => NodeBuilder.Of(options with { Membership = new MembershipOptions { LateTickMin = TimeSpan.FromDays(1) } }),
+            ActorPlans = options => NodeBuilder.Of(options with { Membership = options.Membership with { LateTickMin = TimeSpan.FromDays(1) } }),
         }),
         OfActor("stays behind a forged heartbeat of itself", "a healed cluster is alive within bounded time", ActorRole.Membership,
             () => new StaysBehindForgedHeartbeats()),

@@ -34,6 +34,8 @@ internal sealed class MutantActor(Actor inner, Mutation mutation, Func<Actor, Mu
 
         public DateTimeOffset WallNow => mutation.WallNow(host);
 
+        public ClusterClock Clock => host.Clock;
+
         public RandomSource Random => host.Random;
 
         public void Send(Address to, Message message)
@@ -50,6 +52,8 @@ internal sealed class MutantActor(Actor inner, Mutation mutation, Func<Actor, Mu
             host.Spawn(role, ofSpawned?.Invoke(actor) is { } changed ? new MutantActor(actor, changed) : actor);
 
         public void Stop() => host.Stop();
+
+        public void SetClock(ClusterClock clock) => host.SetClock(clock);
 
         public void Count(Counter counter, long amount = 1) => host.Count(counter, amount);
     }

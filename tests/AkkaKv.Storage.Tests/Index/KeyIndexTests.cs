@@ -15,7 +15,7 @@ public class KeyIndexTests
     public void The_index_agrees_with_a_dictionary(ulong seed, ulong mask)
     {
         var random = new RandomSource(seed);
-        var index = new KeyIndex(new FileUse());
+        var index = new KeyIndex(new FileUse(), mask);
         var twin = new Dictionary<string, (LogPosition At, int Bytes)>(StringComparer.Ordinal);
         for (int step = 0; step < 20_000; step++)
         {

@@ -1,0 +1,156 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Reaping;
+using AkkaKv.Core.Registers;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Expiry;
+
+/// <summary>Frees the expired values of one partition, a batch of the store's due keys at a time. See ADR 87.</summary>
+/// <remarks>
+/// The dot of a plain value fixes its expiry, so the replica frees it alone. A write that this replica has missed may have prolonged a
+/// structured value or a register, so these are removed as a client would do it, after a read of the other owners.
+/// </remarks>
+/// <param name="interval">The time between two requests to a store without due keys.</param>
+public sealed class ExpiryActor(TimeSpan interval, GatewayOptions gateway) : Actor
+{
+    // For all partitions together. After an opening every key is examined, and clients need the disk too.
+    private const double BytesPerSecond = 100e6;
+    private const double UnexpiredKeysPerSecond = 5_000;
+
+    // The time that each owner leaves to those before it.
+    private const long RankDelayMillis = 15_000;
+
+    private readonly Queue<StoreKey> _forQuorum = new();
+    private RingSnapshot? _ring;
+    private long _passedMillis;
+    private double _pauseSeconds;
+    private int _open;
+    private bool _isShortOfSpace;
+
+    public override void Start(IActorContext context)
+    {
+        context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), new RingSubscribe(context.Self));
+        context.StartTimer(interval * context.Random.NextDouble(), new BatchDue());
+    }
+
+    public override void Receive(IActorContext context, Message message)
+    {
+        switch (message)
+        {
+            case RingChanged changed: _ring = changed.Ring; break;
+            case BatchDue: OnBatchDue(context); break;
+            case StoreDueResponse due: OnDueKeys(context, due); break;
+            case ReplicaExpireResponse done: OnExamined(context, done); break;
+            case GetResponse read: OnRead(context, read.Result); break;
+            case PutResponse done: OnRemoved(context, done.Result.Error); break;
+            case RegisterResponse done: OnRemoved(context, done.Result.Error); break;
+            default: throw new InvariantException($"the expiry does not handle {message.GetType().Name}");
+        }
+    }
+
+    private static int PartitionOf(IActorContext context) => (int)context.Self.Number;
+
+    private void OnBatchDue(IActorContext context)
+    {
+        if (_ring is null)
+        {
+            context.StartTimer(interval, new BatchDue());
+            return;
+        }
+
+        // An earlier release would keep the value beside the others' markers, and the key would never be reaped. A request that began
+        // before the expiry may still prolong the value.
+        long passed = _ring.Formats >= FormatLevel.OrderedWrites ? context.Clock.PassedByMajority(context.WallNow, context.Now) : 0;
+        _passedMillis = Math.Max(0, passed - (long)gateway.Timeout.TotalMilliseconds);
+        ulong first = Token.FirstOf(PartitionOf(context), _ring.Partitions).Value;
+        ulong last = Token.LastOf(PartitionOf(context), _ring.Partitions).Value;
+        context.Send(new Address(context.Self.Node, ActorRole.Store, 0), new StoreDueRequest(first, last, _passedMillis, context.Self));
+    }
+
+    private void OnDueKeys(IActorContext context, StoreDueResponse due)
+    {
+        if (due.IsShortOfSpace != _isShortOfSpace)
+            context.Send(context.Self with { Role = ActorRole.Reaper }, new SpaceChanged(due.IsShortOfSpace));
+        (_open, _pauseSeconds, _isShortOfSpace) = (due.Keys.Count, due.RecordBytes / BytesPerSecond, due.IsShortOfSpace);
+        foreach (StoreKey key in due.Keys)
+            context.Send(context.Self with { Role = ActorRole.Replica }, new ReplicaExpireRequest(key, _passedMillis, context.Self));
+        if (_open == 0)
+            context.StartTimer(interval, new BatchDue());
+    }
+
+    private void OnExamined(IActorContext context, ReplicaExpireResponse done)
+    {
+        if (done.IsFreed)
+            context.Count(Counter.KeysExpired);
+        else if (done.QuorumDueMillis != 0 && _ring!.Second is null
+            && _passedMillis - done.QuorumDueMillis >= OwnersBefore(context) * RankDelayMillis)
+            _forQuorum.Enqueue(done.Key);
+        else
+            _pauseSeconds += 1 / UnexpiredKeysPerSecond;
+        if (--_open == 0)
+            Continue(context);
+    }
+
+    private int OwnersBefore(IActorContext context) =>
+        _ring!.OwnersOf(PartitionOf(context)).TakeWhile(owner => owner != context.Self.Node).Count();
+
+    private void Continue(IActorContext context)
+    {
+        if (!_forQuorum.TryPeek(out StoreKey? key))
+        {
+            context.StartTimer(TimeSpan.FromSeconds(_pauseSeconds * _ring!.Partitions), new BatchDue());
+        }
+        else if (key.IsStrong)
+        {
+            // Every request to a register removes its expired keys.
+            var read = new StrongRequest(key.Bucket, [new StrongStep(StepKind.Get, key.Name)]);
+            context.Send(GatewayOf(context), new GatewayStrongRequest(read, context.Self, key));
+        }
+        else
+        {
+            // A single owner may have acknowledged a prolongation.
+            int owners = gateway.QuorumOf(key.Bucket, RequestOptions.Default, _ring!.ReplicaCount).N;
+            var read = new RequestOptions(R: owners, Mode: QuorumMode.Strict) { WithoutValues = true };
+            context.Send(GatewayOf(context), new GatewayGetRequest(new EntryKey(key.Bucket, key.Name), read, context.Self, key));
+        }
+    }
+
+    private void OnRead(IActorContext context, KvResult<EntrySnapshot> read)
+    {
+        StoreKey key = _forQuorum.Peek();
+        if (read.ValueOrDefault is { Found: false, Context: { } seen } && _ring!.Second is null)
+        {
+            var delete = new GatewayDeleteRequest(new EntryKey(key.Bucket, key.Name), seen, RequestOptions.Default, context.Self, key);
+            context.Send(GatewayOf(context), delete with { KeepsUnseen = true });
+        }
+        else
+        {
+            Next(context, read.Error);
+        }
+    }
+
+    private void OnRemoved(IActorContext context, KvError? error)
+    {
+        context.Count(Counter.KeysExpired, error is null ? 1 : 0);
+        Next(context, error);
+    }
+
+    // The other keys would probably wait for their timeouts too. They become due again.
+    private void Next(IActorContext context, KvError? error)
+    {
+        _forQuorum.Dequeue();
+        _pauseSeconds += error is null ? 0 : 1 / UnexpiredKeysPerSecond;
+        if (error?.Code == KvErrorCode.QuorumNotReached)
+            _forQuorum.Clear();
+        Continue(context);
+    }
+
+    private Address GatewayOf(IActorContext context) =>
+        new(context.Self.Node, ActorRole.Gateway, context.Self.Number % (ulong)gateway.Gateways);
+
+    private sealed record BatchDue : Message;
+}

@@ -1,0 +1,25 @@
+using System.Runtime.InteropServices;
+
+namespace AkkaKv.Core.Kernel;
+
+/// <summary>What the index knows of an object. It is not durable: after an opening, every key is due.</summary>
+/// <param name="DueMillis">When the object should be examined for expired values, Unix milliseconds; 0 for never.</param>
+/// <param name="IsDead">It has no value, and waits for reaping.</param>
+[StructLayout(LayoutKind.Auto)]
+public readonly record struct RecordLife(long DueMillis, bool IsDead);
+
+/// <summary>
+/// Takes some due keys of a partition. They are not due again until a write or a <see cref="StoreRecordExamined"/> says so. Answered by
+/// <see cref="StoreDueResponse"/>.
+/// </summary>
+public sealed record StoreDueRequest(ulong FirstHash, ulong LastHash, long NowMillis, Address ReplyTo) : Message;
+
+/// <param name="RecordBytes">The size of their records together.</param>
+/// <param name="IsShortOfSpace">The store needs the space of its dead keys.</param>
+public sealed record StoreDueResponse(IReadOnlyList<StoreKey> Keys, long RecordBytes, bool IsShortOfSpace) : Message;
+
+/// <summary>Describes the durable object of a key to the store. A write under way replaces the description.</summary>
+public sealed record StoreRecordExamined(StoreKey Key, RecordLife Life) : Message;
+
+/// <summary>The store needs memory, and asks a replica to remove its least recently used key.</summary>
+public sealed record StoreEvictionDue(StoreKey Key) : Message;

@@ -1,0 +1,63 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Registers;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Structures;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Replica;
+
+/// <summary>Frees the expired values of a key; sent only within a node. Answered by <see cref="ReplicaExpireResponse"/>.</summary>
+/// <param name="PassedMillis">A time that the clocks of a majority have passed.</param>
+public sealed record ReplicaExpireRequest(StoreKey Key, long PassedMillis, Address ReplyTo) : Message;
+
+/// <param name="IsFreed">Markers have replaced plain values.</param>
+/// <param name="QuorumDueMillis">When a structured value or a register has expired, which only a quorum can remove; else 0.</param>
+public sealed record ReplicaExpireResponse(StoreKey Key, bool IsFreed, long QuorumDueMillis) : Message;
+
+/// <summary>The changes by which a replica frees space without a client: expiry and eviction. See ADR 87.</summary>
+internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> records)
+{
+    private const long RetryMillis = 10_000;
+
+    private bool _isOnlyCopy;
+
+    // Another owner would bring an evicted key back, and a majority could forget an ordered write.
+    public void Adopt(RingSnapshot ring) => _isOnlyCopy = ring is { ReplicaCount: 1, Second: null };
+
+    public void Expire(IActorContext context, ReplicaExpireRequest request) =>
+        records.Change(context, request.Key, new ReplicaChange.Expire(request));
+
+    public void Evict(IActorContext context, StoreKey key) => records.Change(context, key, ReplicaChange.Evict.Instance);
+
+    public void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Evict change)
+    {
+        if (_isOnlyCopy && !work.Key.IsStrong && work.WritesUnderWay == 0 && !work.Staged!.Seen.IsEmpty)
+            records.Write(context, work, SiblingSet.Empty, default, change);
+    }
+
+    public void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Expire change)
+    {
+        (SiblingSet held, long now) = (work.Staged!, change.Request.PassedMillis);
+        RecordLife life = WriteTraits.LifeOf(held, long.MinValue);
+        SiblingSet marked = work.Key.IsStrong || work.WritesUnderWay > 0 ? held : held.WithExpiryMarkers(now);
+        bool hasEnded = life.DueMillis != 0 && !StructuredValue.HasAnyValue(held, now);
+        var retry = new RecordLife(now + RetryMillis, IsDead: false);
+        if (marked != held || work.WritesUnderWay > 0)
+            life = retry; // The store may refuse the write.
+        else if (!hasEnded)
+            life = WriteTraits.LifeOf(held, now);
+        else if (work.Key.IsStrong && RegisterCodec.Decode(RegisterState.Of(held).Value) is not { Keys.IsEmpty: false })
+            life = new RecordLife(0, IsDead: true); // Wall clocks must not end a lease.
+        else
+            (change.QuorumDueMillis, life) = (life.DueMillis, retry);
+
+        context.Send(new Address(context.Self.Node, ActorRole.Store, 0), new StoreRecordExamined(work.Key, life));
+        if (marked == held)
+            Finish(context, change, isFreed: false);
+        else
+            records.Write(context, work, marked, SiblingSetCodec.Encode(marked), change);
+    }
+
+    public static void Finish(IActorContext context, ReplicaChange.Expire change, bool isFreed) =>
+        context.Send(change.Request.ReplyTo, new ReplicaExpireResponse(change.Request.Key, isFreed, change.QuorumDueMillis));
+}

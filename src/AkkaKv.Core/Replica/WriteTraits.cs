@@ -1,0 +1,51 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Registers;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Replica;
+
+/// <summary>The properties of a <see cref="StoreWriteRequest"/> by which a store manages its space.</summary>
+[StructLayout(LayoutKind.Auto)]
+internal readonly record struct WriteTraits(bool FreesSpace, bool IsCopy = false, RecordLife Life = default)
+{
+    public static WriteTraits Of(NodeId self, StagedWrite<SiblingSet, ReplicaChange> write)
+    {
+        (StoreKey key, SiblingSet before) = (write.Work.Key, write.Work.Durable ?? SiblingSet.Empty);
+
+        // A tombstone may be larger than a small value, but it is reaped later. A delete keeps the siblings that its client has not seen.
+        // An operator who frees space must be able to log in.
+        bool frees = !write.Record.AddsValueTo(before.Seen) || key.IsSystem || (key.IsStrong && AddsNoEntry(before, write.Record));
+        bool isCopy = write.Changes[0] switch
+        {
+            ReplicaChange.Put => false,
+            ReplicaChange.Vote vote => vote.Request.ReplyTo.Node != self,
+            ReplicaChange.OrderVote vote => vote.Request.ReplyTo.Node != self,
+            _ => true,
+        };
+        return new WriteTraits(frees, isCopy, LifeOf(write.Record, afterMillis: long.MinValue));
+    }
+
+    /// <param name="afterMillis">Expiries up to this time have been handled.</param>
+    public static RecordLife LifeOf(SiblingSet set, long afterMillis)
+    {
+        (long due, bool isDead) = (long.MaxValue, set.Count > 0);
+        foreach (VersionedValue value in set.Stored)
+        {
+            // The expiry of a structured value is a tombstone with a path.
+            ValueContent content = value.Content;
+            isDead &= content.IsTombstone;
+            if (content.ExpiresAtMillis != 0 && content.ExpiresAtMillis > afterMillis && !(content.IsTombstone && value.Path.IsEmpty))
+                due = Math.Min(due, content.ExpiresAtMillis);
+        }
+
+        return new RecordLife(isDead || due == long.MaxValue ? 0 : due, isDead);
+    }
+
+    // Each accept has a new ballot, also that of a read, a delete, or the renewal of a lease.
+    private static bool AddsNoEntry(SiblingSet before, SiblingSet after) =>
+        RegisterCodec.Decode(RegisterState.Of(before).Value) is { } old && RegisterCodec.Decode(RegisterState.Of(after).Value) is { } next
+        && NewestOf(next) <= NewestOf(old) && next.Bytes <= old.Bytes;
+
+    private static long NewestOf(RegisterContent content) => content.Keys.Aggregate(0L, static (max, key) => Math.Max(max, key.Version));
+}

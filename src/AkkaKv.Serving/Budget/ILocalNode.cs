@@ -1,0 +1,11 @@
+namespace AkkaKv.Serving.Budget;
+
+/// <summary>What the protocols know of a node in their process, beyond its API.</summary>
+internal interface ILocalNode
+{
+    /// <summary>The cluster's time minus this machine's. A lifetime starts at the cluster's time.</summary>
+    TimeSpan ClockCorrection { get; }
+
+    /// <summary>Null for a node that never evicts.</summary>
+    long? KeysEvicted { get; }
+}

@@ -1,0 +1,116 @@
+using System.Globalization;
+using AkkaKv.Core.Kernel;
+
+namespace AkkaKv.Storage;
+
+/// <summary>Decides which writes the memory has space for. All loops share it. See ADR 87.</summary>
+/// <remarks>
+/// A deleted key keeps its memory until it is reaped. Such <em>idle</em> bytes do not count while they fit in a reserve above the limit,
+/// so deletes make space at once. Writes under way are not counted: <see cref="StoreOptions.PendingBytesMax"/> bounds them.
+/// </remarks>
+internal sealed class MemorySpace(StoreOptions options)
+{
+    private readonly Lock _changing = new();
+    private readonly long _limit = options.MemoryBytesMax == 0 ? long.MaxValue / 2 : options.MemoryBytesMax;
+    private long _bytes;
+    private long _idleBytes;
+    private volatile Level _level;
+
+    private enum Level
+    {
+        Ample,
+        Low,
+        Full,
+    }
+
+    public MemorySpaceStatus? Status => options.MemoryBytesMax == 0 ? null : new(UsedBytes, _limit, IsFull, WarningOf(_level));
+
+    public bool IsFull => _level == Level.Full;
+
+    /// <summary>Dead keys should be reaped soon.</summary>
+    public bool IsShort => Bytes >= LowMark;
+
+    /// <summary>The bytes that an eviction should free; negative below the limit.</summary>
+    public long ExcessBytes => Bytes - _limit;
+
+    private long Bytes => Volatile.Read(ref _bytes);
+
+    private long Reserve => _limit / 4;
+
+    private long UsedBytes => Bytes - (options.Evicts ? 0 : Math.Min(Volatile.Read(ref _idleBytes), Reserve));
+
+    // A store that evicts stays at its limit, and is full only when evictions free too little.
+    private long FullMark => options.Evicts ? _limit + Reserve : _limit;
+
+    private long LowMark => options.Evicts ? FullMark : _limit / 5 * 4;
+
+    /// <summary>Whether a full store accepts a write that needs more memory.</summary>
+    /// <remarks>
+    /// Equal owners fill up together. With a margin for copies, a write is refused by its first owner, before anything is stored.
+    /// </remarks>
+    public bool Admits(StoreWriteRequest write, bool isNewKey)
+    {
+        if (write.Key.IsSystem || (write.FreesSpace && !isNewKey))
+            return true;
+
+        // Deletes of absent keys must leave a part of the reserve to those that make space.
+        if (write.FreesSpace)
+            return Bytes < FullMark + (Reserve / 2);
+
+        // A strong key cannot be read until a majority has the value that its proposer has stored.
+        return write.IsCopy && UsedBytes < FullMark + (_limit / (write.Key.IsStrong ? 8 : 16));
+    }
+
+    /// <summary>Takes the changes of one loop's figures.</summary>
+    public void Add(long bytes, long idleBytes)
+    {
+        if (bytes == 0 && idleBytes == 0)
+            return;
+        Interlocked.Add(ref _bytes, bytes);
+        Interlocked.Add(ref _idleBytes, idleBytes);
+        if (NextLevel() == _level)
+            return;
+        lock (_changing)
+        {
+            // Another loop may have changed the figures, and compared them with the old level.
+            while (NextLevel() is var next && next != _level)
+                Enter(next);
+        }
+    }
+
+    // A level ends a little below its mark, so that it does not flap.
+    private Level NextLevel()
+    {
+        (long used, long margin, Level level) = (UsedBytes, _limit / 64, _level);
+        return used >= FullMark - (level == Level.Full ? margin : 0) ? Level.Full
+            : used >= LowMark - (level == Level.Ample ? 0 : margin) ? Level.Low
+            : Level.Ample;
+    }
+
+    private void Enter(Level level)
+    {
+        (bool wasFull, _level) = (IsFull, level);
+        if (level == Level.Full)
+            options.BecameFull?.Invoke(WarningOf(level)!);
+        else if (wasFull)
+            options.HasSpaceAgain?.Invoke($"The store uses {Share} of memory. The node accepts writes that need more again.");
+        else if (level == Level.Low)
+            options.MemoryBecameLow?.Invoke(WarningOf(level)!);
+    }
+
+    private string Share => string.Create(CultureInfo.InvariantCulture, $"{UsedBytes / 1e6:N1} of {_limit / 1e6:N1} MB");
+
+    private string? WarningOf(Level level) => level switch
+    {
+        Level.Low => $"The store's memory is nearly full ({Share}). At the limit the node refuses writes that need more. {Advice}",
+        Level.Full => $"The store's memory is full ({Share}). The node refuses writes that need more, and still serves reads and deletes. "
+            + Advice,
+        _ => null,
+    };
+
+    private string Advice => "Delete keys, add nodes, or give the node more memory (Store:MemoryBytesMax)."
+        + (options.Evicts ? " It evicts no strong keys, and nothing while N is above 1 or the members change."
+            : Volatile.Read(ref _idleBytes) > Reserve ? " Deleted keys free the rest of their memory when they are reaped, which takes "
+                + "minutes and needs all members: see 'akkakv tombstones'."
+            : "");
+}

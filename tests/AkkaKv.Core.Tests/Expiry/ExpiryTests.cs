@@ -1,0 +1,201 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Reaping;
+using AkkaKv.Core.Registers;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Tests.Harness;
+using AkkaKv.Core.Tests.Ordering;
+using AkkaKv.Core.Trees;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Tests.Expiry;
+
+/// <summary>Three nodes whose clocks are right, 30 s behind and 30 s ahead.</summary>
+public sealed class ExpiryTests
+{
+    private static readonly StoreKey Stored = StoreKey.Of("db0", "k"u8);
+    private static readonly string Large = new('v', 2000);
+
+    private readonly int[] _skews = [0, -30, 30];
+    private readonly TestWorld _world = new(
+        reaping: ReapOptions.Default with { ShortGrace = TimeSpan.FromSeconds(40) }, expiryInterval: TimeSpan.FromSeconds(1), votes: true);
+
+    public ExpiryTests()
+    {
+        _world.ClockOf = node => Now.AddSeconds(_skews[Array.IndexOf(Nodes, node)]);
+        _world.Adopt(_world.Topology with { Epoch = 2, Formats = FormatLevel.OrderedWrites });
+        Pass(10);
+    }
+
+    private DateTimeOffset Now => DateTimeOffset.UnixEpoch.AddYears(60) + _world.Now;
+
+    private NodeId[] Nodes => _world.Nodes;
+
+    [Theory]
+    [InlineData(0, -30, 30)]
+    [InlineData(30, 0, -30)]
+    [InlineData(-30, 30, 0)]
+    public void A_value_lives_equally_long_on_all_nodes(int first, int second, int third)
+    {
+        (_skews[0], _skews[1], _skews[2]) = (first, second, third);
+        Pass(10);
+        _world.Run(Nodes[0], "set k v ex 20").ShouldBe("OK");
+        Pass(19);
+        Nodes.Count(IsFound).ShouldBe(3);
+        Pass(2);
+        Nodes.Count(IsFound).ShouldBe(0);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void The_loss_of_a_member_does_not_move_the_time(int lost)
+    {
+        _world.Run(Nodes[0], "set k v ex 20").ShouldBe("OK");
+        _world.Split(Nodes[lost]);
+        Pass(19);
+        Nodes.Except([Nodes[lost]]).Count(IsFound).ShouldBe(2);
+        Sizes(Stored).Distinct().Count().ShouldBe(1, "a node that is alone frees nothing");
+        Pass(2);
+        Nodes.Except([Nodes[lost]]).Count(IsFound).ShouldBe(0);
+    }
+
+    [Fact]
+    public void A_clock_that_jumps_is_outvoted_at_once()
+    {
+        _world.Run(Nodes[0], "set k v ex 20").ShouldBe("OK");
+        _skews[2] = 100_000_000;
+        Nodes.Count(IsFound).ShouldBe(3);
+        Pass(10);
+        Nodes.Count(IsFound).ShouldBe(3);
+    }
+
+    [Fact]
+    public void A_marker_is_the_same_version_and_wins_each_merge()
+    {
+        _world.Run(Nodes[0], $"set k {Large} ex 5").ShouldBe("OK");
+        SiblingSet whole = Held(Nodes[0]);
+        Pass(10);
+        SiblingSet marked = Held(Nodes[0]);
+        Sizes(Stored).ShouldAllBe(bytes => bytes > 0 && bytes < 60);
+        VersionHash.Of(marked).ShouldBe(VersionHash.Of(whole));
+        whole.Merge(marked).VisibleAt(0).ShouldBe(0);
+        marked.Merge(whole).VisibleAt(0).ShouldBe(0);
+
+        // The digests of a read differ while one replica has the value.
+        _world.Stores[Nodes[1]].Set(Stored, SiblingSetCodec.Encode(whole));
+        Nodes.Count(node => _world.Get(node, OrderWorld.Key, new RequestOptions(R: 3)).Value.Found).ShouldBe(0);
+        Held(Nodes[0]).VisibleAt(0).ShouldBe(0);
+        _world.Run(Nodes[1], "append k x").ShouldBe("1");
+    }
+
+    [Fact]
+    public void A_marker_does_not_hide_a_value_that_was_set_without_a_majority()
+    {
+        _world.Run(Nodes[0], "set k v ex 5").ShouldBe("OK");
+        Pass(10);
+        var content = new ValueContent("x"u8.ToArray(), null, 1) { Yields = true };
+        Held(Nodes[0]).Merge(SiblingSet.Empty.Put(VersionVector.Empty, new Dot(77, 1), content)).VisibleAt(0).ShouldBe(1);
+    }
+
+    [Fact]
+    public void Full_nodes_free_expired_collections_and_strong_values()
+    {
+        _world.Run(Nodes[0], $"sadd k {Large}").ShouldBe("1");
+        _world.Run(Nodes[0], "expire k 5").ShouldBe("1");
+        Strong(StepKind.Put, "{t}a", Now.AddSeconds(5)).Error.ShouldBeNull();
+        Fill(Nodes);
+        Pass(10);
+        Sizes(Stored).Concat(Sizes(StoreKey.Holding("strong:s", "{t}a"u8))).ShouldAllBe(bytes => bytes > 0 && bytes < 200);
+    }
+
+    [Fact]
+    public void An_owner_that_has_missed_a_prolongation_does_not_remove_the_collection()
+    {
+        NodeId[] owners = _world.OwnersOf(OrderWorld.Key);
+        _world.Run(owners[0], "sadd k m").ShouldBe("1");
+        _world.Run(owners[0], "expire k 5").ShouldBe("1");
+        _world.Loses = (_, to, message) => to.Node == owners[1] && message is OrderVoteRequest or ReplicaMergeRequest;
+        _world.Run(owners[0], "persist k").ShouldBe("1");
+        Pass(40);
+        _world.Trace.ShouldContain(one => one.From.Role == ActorRole.Expiry && one.Message is GatewayGetRequest);
+        _world.Heal().Length.ShouldBe(1);
+    }
+
+    [Fact]
+    public void A_collection_stays_while_an_absent_owner_may_have_prolonged_it()
+    {
+        _world.Run(Nodes[0], $"sadd k {Large}").ShouldBe("1");
+        _world.Run(Nodes[0], "expire k 5").ShouldBe("1");
+        _world.Split(Nodes[1]);
+        Pass(60);
+        Sizes(Stored).ShouldAllBe(bytes => bytes > 2000);
+        _world.Heal();
+        Pass(20);
+        Sizes(Stored).ShouldAllBe(bytes => bytes < 200);
+    }
+
+    [Fact]
+    public void Full_nodes_refuse_growth_and_serve_reads_removals_and_elections()
+    {
+        _world.Run(Nodes[0], "sadd k a b").ShouldBe("2");
+        Strong(StepKind.Put, "{t}a").Error.ShouldBeNull();
+        Strong(StepKind.Put, "{t}b").Error.ShouldBeNull();
+        Fill(Nodes);
+        _world.Run(Nodes[0], "sadd k c").ShouldBe("NotAttempted");
+        KvError refusal = Strong(StepKind.Put, "{t}c").Error.ShouldNotBeNull();
+        (refusal.Code, refusal.Outcome).ShouldBe((KvErrorCode.InsufficientStorage, KvOutcome.NotAttempted));
+        Strong(StepKind.Get, "{t}a").Value.Steps[0].Value.Length.ShouldBe(2000);
+        Strong(StepKind.Delete, "{t}a").Error.ShouldBeNull();
+        _world.Run(Nodes[0], "srem k a").ShouldBe("1");
+        Array.ForEach(Nodes, _world.Restart);
+        _world.Adopt(_world.Topology with { Epoch = 2, Formats = FormatLevel.OrderedWrites });
+        Pass(3);
+        _world.Run(Nodes[0], "del k").ShouldBe("1");
+    }
+
+    [Fact]
+    public void Any_owner_that_is_short_of_space_reaps_after_the_short_grace()
+    {
+        _world.Put(Nodes[0], OrderWorld.Key, "v").Error.ShouldBeNull();
+        _world.Wait<PutResponse>(_world.Ask(Nodes[0], to => new GatewayDeleteRequest(OrderWorld.Key, null, RequestOptions.Default, to)));
+        Fill(_world.OwnersOf(OrderWorld.Key)[2]);
+        Pass(40);
+        Sizes(Stored).ShouldAllBe(bytes => bytes > 0);
+        Pass(30);
+        Sizes(Stored).ShouldAllBe(bytes => bytes == 0);
+    }
+
+    [Fact]
+    public void A_key_with_other_owners_is_never_evicted()
+    {
+        _world.Run(Nodes[0], "set k v").ShouldBe("OK");
+        _world.Post(new Address(Nodes[0], ActorRole.Replica, (ulong)_world.Ring.PartitionOf(Stored)), new StoreEvictionDue(Stored));
+        _world.Run();
+        Held(Nodes[0]).Count.ShouldBe(1);
+    }
+
+    private KvResult<StrongResult> Strong(StepKind kind, string key, DateTimeOffset? expiry = null)
+    {
+        var step = new StrongStep(kind, EntryKey.FromText("s", key).Name) { Value = new byte[kind == StepKind.Put ? 2000 : 0], ExpiresAt = expiry };
+        return _world.Wait<RegisterResponse>(_world.Ask(Nodes[0], to => new GatewayStrongRequest(new("strong:s", [step]), to))).Result;
+    }
+
+    private void Fill(params NodeId[] nodes) => Array.ForEach(nodes, node => _world.Stores[node].IsFull = true);
+
+    private void Pass(int seconds) => _world.Advance(TimeSpan.FromSeconds(seconds));
+
+    private bool IsFound(NodeId node) => _world.Get(node, OrderWorld.Key).Value.Found;
+
+    private int[] Sizes(StoreKey key) => [.. Nodes.Select(node => _world.Stores[node].Object(key).Length)];
+
+    private SiblingSet Held(NodeId node)
+    {
+        SiblingSetCodec.TryDecode(_world.Stores[node].Object(Stored), out SiblingSet set).ShouldBeTrue();
+        return set;
+    }
+}
