@@ -5,7 +5,7 @@ using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.AspNetCore;
 
-/// <summary>The routes of exports and backups: the keys of the cluster, and the checkpoints of this node.</summary>
+/// <summary>The routes of exports and backups: the keys and floors of the cluster, and the checkpoints of this node.</summary>
 internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
 {
     private const string Checkpoints = "/cluster/checkpoints";
@@ -21,6 +21,7 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapMethods("/cluster/keys", [HttpMethods.Get], KeysAsync).WithMetadata(RoutePermissions.ByHandler);
+        routes.MapPlain("/cluster/floors", [HttpMethods.Post], RoutePermissions.Members, RaiseFloorsAsync);
         routes.MapPlain(Checkpoints, [HttpMethods.Post], OfCheckpoints, OpenAsync);
         routes.MapPlain(Checkpoints + "/{id}", [HttpMethods.Delete], OfCheckpoints, CloseAsync);
         routes.MapPlain(Checkpoints + "/{id}/{file}/{offset:long:min(0)}", [HttpMethods.Get], OfCheckpoints, ReadAsync);
@@ -49,6 +50,22 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
         return text is null || CursorText.TryParse(text, out cursor)
             ? null
             : Problems.InvalidQuery("cursor", text, CursorText.Required, null);
+    }
+
+    private async Task RaiseFloorsAsync(HttpContext context)
+    {
+        var (order, problem) = await OrderReader.ReadAsync(context, StrictJson.Bodies.FloorsOrder);
+        if (order is not { NowMillis: > 0 })
+        {
+            await ProblemWriter.WriteAsync(context, problem ?? Problems.OrderIncomplete("\"nowMillis\", the time of your clock"));
+            return;
+        }
+
+        Caller.Of(context).Audit(context, "raise the floors of versions and ids");
+        KvResult<FloorsReceipt> result = node.Value is IFloorAdmin floors
+            ? await floors.RaiseFloorsAsync(order, context.RequestAborted)
+            : RequestErrors.ChangeRefused("The program has replaced its node by one without floors. Ask another member.");
+        await JsonReply.WriteAsync(context, result, static receipt => receipt, PlainJson.Bodies.FloorsReceipt);
     }
 
     private async Task OpenAsync(HttpContext context)

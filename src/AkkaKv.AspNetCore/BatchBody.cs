@@ -51,16 +51,32 @@ internal sealed record BatchEntry(
     byte[]? ValueBase64,
     string? ContentType,
     string? Ttl,
-    bool? Lww)
+    bool? Lww,
+    string? ExpiresAt,
+    string? WrittenAt)
 {
     public EntryKey ToGet() => Context is null ? ToDelete().Key : throw new JsonException("A read must not have \"context\".");
 
-    public BatchDelete ToDelete() => this is { Value: null, ValueBase64: null, ContentType: null, Ttl: null, Lww: null }
-        ? new BatchDelete(ReadKey(), ReadContext())
-        : throw new JsonException("Only a put may have \"value\", \"valueBase64\", \"contentType\", \"ttl\" or \"lww\".");
+    public BatchDelete ToDelete() =>
+        this is { Value: null, ValueBase64: null, ContentType: null, Ttl: null, Lww: null, ExpiresAt: null, WrittenAt: null }
+            ? new BatchDelete(ReadKey(), ReadContext())
+            : throw new JsonException("Only a put may have \"value\", \"valueBase64\", \"contentType\", \"ttl\", \"lww\" or a time.");
 
-    public BatchPut ToPut(DateTimeOffset now) =>
-        new(ReadKey(), new PutRequest(JsonBytes.Read("value", Value, ValueBase64), ContentType, ReadContext(), ReadExpiry(now), Lww));
+    public BatchPut ToPut(DateTimeOffset now) => new(
+        ReadKey(),
+        new PutRequest(JsonBytes.Read("value", Value, ValueBase64), ContentType, ReadContext(), ReadExpiry(now), Lww)
+        {
+            WrittenAt = ReadInstant("writtenAt", WrittenAt),
+        });
+
+    private static DateTimeOffset? ReadInstant(string name, string? text)
+    {
+        if (text is null)
+            return null;
+        return InstantText.TryParse(text, out DateTimeOffset instant)
+            ? instant
+            : throw new JsonException($"\"{name}\" must be a time with its zone, as in 2030-01-31T12:00:00Z.");
+    }
 
     private EntryKey ReadKey() => new(Bucket ?? throw new JsonException("It must have \"bucket\"."), JsonBytes.Read("key", Key, KeyBase64));
 
@@ -76,7 +92,9 @@ internal sealed record BatchEntry(
     private DateTimeOffset? ReadExpiry(DateTimeOffset now)
     {
         if (Ttl is null)
-            return null;
+            return ReadInstant("expiresAt", ExpiresAt);
+        if (ExpiresAt is not null)
+            throw new JsonException("It must not have both \"ttl\" and \"expiresAt\".");
         return DurationText.TryParse(Ttl, out TimeSpan life) && life > TimeSpan.Zero && life < DateTimeOffset.MaxValue - now
             ? now + life
             : throw new JsonException($"\"ttl\" must be {DurationText.Required}, and end before the year 10000.");

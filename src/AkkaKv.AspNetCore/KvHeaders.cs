@@ -14,6 +14,7 @@ internal static class KvHeaders
     public const string Quorum = "X-AkkaKv-Quorum";
     public const string Siblings = "X-AkkaKv-Siblings";
     public const string Tag = "X-AkkaKv-Tag";
+    public const string Untyped = "X-AkkaKv-Untyped";
     public const string WrittenAt = "X-AkkaKv-Written-At";
 
     /// <summary>The content type of a value that was written without one.</summary>

@@ -93,6 +93,8 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
             response.Headers[KvHeaders.Expires] = InstantText.Format(expiry);
         if (EntityTags.Matches(context.Request.Headers.IfNoneMatch, etag))
             return NotModified(response);
+        if (sibling.ContentType is null)
+            response.Headers[KvHeaders.Untyped] = "true";
         response.ContentType = sibling.ContentType ?? KvHeaders.UnnamedContentType;
         response.Headers.ContentSecurityPolicy = Sandbox;
         response.ContentLength = sibling.ValueBytes;

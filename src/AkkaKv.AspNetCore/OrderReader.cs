@@ -16,6 +16,23 @@ internal static class OrderReader
         HttpContext context, JsonTypeInfo<T> type, int bytesMax = BytesMax)
         where T : class
     {
+        (ReadOnlyMemory<byte> bytes, ProblemDocument? problem) = await ReadBytesAsync(context, bytesMax);
+        if (problem is not null)
+            return (null, problem);
+        try
+        {
+            return JsonSerializer.Deserialize(bytes.IsEmpty ? "{}"u8 : bytes.Span, type) is { } order
+                ? (order, null)
+                : (null, Problems.OrderMalformed("it is null"));
+        }
+        catch (JsonException malformed)
+        {
+            return (null, Problems.OrderMalformed(BatchBody.ReasonOf(malformed)));
+        }
+    }
+
+    public static async Task<(ReadOnlyMemory<byte> Bytes, ProblemDocument? Problem)> ReadBytesAsync(HttpContext context, int bytesMax)
+    {
         var bytes = new byte[bytesMax + 1];
         int count;
         try
@@ -24,20 +41,9 @@ internal static class OrderReader
         }
         catch (IOException unreadable)
         {
-            return (null, RequestBodies.ProblemOf(unreadable, context));
+            return (default, RequestBodies.ProblemOf(unreadable, context));
         }
 
-        if (count > bytesMax)
-            return (null, Problems.OrderMalformed($"it has more than {bytesMax} bytes"));
-        try
-        {
-            return JsonSerializer.Deserialize(count == 0 ? "{}"u8 : bytes.AsSpan(0, count), type) is { } order
-                ? (order, null)
-                : (null, Problems.OrderMalformed("it is null"));
-        }
-        catch (JsonException malformed)
-        {
-            return (null, Problems.OrderMalformed(BatchBody.ReasonOf(malformed)));
-        }
+        return (bytes.AsMemory(0, count), count > bytesMax ? Problems.OrderMalformed($"it has more than {bytesMax} bytes") : null);
     }
 }

@@ -11,6 +11,12 @@ internal sealed class SecurityRoutes(Lazy<IAkkaKvNode> node)
     private const int RequestsMax = 64;
     private const int UnprivilegedRequestsMax = 16;
 
+    // Users, roles and tokens take at most half of this. The rest is for revocations.
+    private const int RestoredBytesMax = 1 << 20;
+
+    // All members read restored users from this format level on.
+    private const int RestoreLevel = 2;
+
     // The parser's own message may quote a password.
     private static readonly ProblemDocument Malformed = Problems.OrderMalformed(
         $"it must have \"action\" ({string.Join(", ", EnumText.All<AccessAction>())}) and \"name\", and may have \"password\", "
@@ -24,6 +30,7 @@ internal sealed class SecurityRoutes(Lazy<IAkkaKvNode> node)
         routes.MapPlain("/security", [HttpMethods.Get], RoutePermissions.Of(Permissions.Users), Bounded(SummarizeAsync));
         routes.MapPlain("/security", [HttpMethods.Post], RoutePermissions.ByHandler, Bounded(ChangeAsync));
         routes.MapPlain("/security/login", [HttpMethods.Post], RoutePermissions.ByHandler, Bounded(LoginAsync));
+        routes.MapPlain("/security/restore", [HttpMethods.Post], RoutePermissions.Of(Permissions.Users), Bounded(RestoreAsync));
         routes.MapPlain("/security/whoami", [HttpMethods.Get], RoutePermissions.ByHandler, WhoAmIAsync);
     }
 
@@ -47,6 +54,23 @@ internal sealed class SecurityRoutes(Lazy<IAkkaKvNode> node)
             await ReplyAsync(context, await access.Admin.ChangeAsync(Caller.Of(context).Login!, change, Caller.SourceOf(context)));
         else
             await ProblemWriter.WriteAsync(context, Malformed);
+    }
+
+    private async Task RestoreAsync(HttpContext context, AccessControl access)
+    {
+        (ReadOnlyMemory<byte> saved, ProblemDocument? problem) = await OrderReader.ReadBytesAsync(context, RestoredBytesMax);
+        KvResult<ClusterStatus> status = await node.Value.StatusAsync(context.RequestAborted);
+        if ((problem ?? (status.Error is { } error ? Problems.Of(error) : null)) is { } refusal)
+        {
+            await ProblemWriter.WriteAsync(context, refusal);
+            return;
+        }
+
+        // The status has arrived on an event loop.
+        await Task.Yield();
+        bool mayRollBack = status.Value.Formats is not { Level: >= RestoreLevel };
+        var result = await access.Admin.RestoreAsync(Caller.Of(context).Login!, saved, mayRollBack, Caller.SourceOf(context));
+        await JsonReply.WriteAsync(context, result, static restored => restored, AccessJson.Default.AccessRestored);
     }
 
     private static async Task LoginAsync(HttpContext context, AccessControl access)

@@ -35,7 +35,13 @@ internal static class StrongKeys
     /// <summary>A put, or a delete for null.</summary>
     public static StrongStep StepOf(EntryKey key, PutRequest? put) => put is null
         ? new(StepKind.Delete, key.Name)
-        : new(StepKind.Put, key.Name) { Value = put.Value, ContentType = put.ContentType, ExpiresAt = put.ExpiresAt };
+        : new(StepKind.Put, key.Name)
+        {
+            Value = put.Value,
+            ContentType = put.ContentType,
+            ExpiresAt = put.ExpiresAt,
+            WrittenAt = put.WrittenAt,
+        };
 
     public static KvResult<StrongRequest> RequestOf(EntryKey key, StrongStep step, CausalContext? context, RequestOptions? options)
     {

@@ -11,7 +11,7 @@ internal static class ClientOperations
     private const string Entry = "/kv/{bucket}/{key}";
 
     private static readonly string[] OfKey = [KvHeaders.Context, KvHeaders.Siblings, KvHeaders.Quorum, KvHeaders.Coordinator, "ETag"];
-    private static readonly string[] OfValue = [.. OfKey, KvHeaders.WrittenAt, KvHeaders.Expires];
+    private static readonly string[] OfValue = [.. OfKey, KvHeaders.WrittenAt, KvHeaders.Expires, KvHeaders.Untyped];
 
     private static HttpJson Bodies => PlainJson.Bodies;
 

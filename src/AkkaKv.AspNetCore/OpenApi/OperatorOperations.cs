@@ -60,6 +60,9 @@ internal static class OperatorOperations
         api.Tag = "Backups";
         api.Add("GET /cluster/keys", "scanKeys", "List all keys, also deleted ones").With("query", "bucket", "cursor")
             .Returns(Bodies.KeysBody);
+        api.Add("POST /cluster/floors", "raiseFloors", "Continue the versions and ids of a lost cluster").Returns(Bodies.FloorsReceipt)
+            .Note("`akkakv restore` sends this. It cannot be undone. `nowMillis` must be within 10 minutes of the node's clock.").Fails(409)
+            .Takes(Bodies.FloorsOrder, """{"round":5,"counter":10001,"seenMillis":1767225600000,"nowMillis":1767225600000}""");
         api.Add("POST /cluster/checkpoints", "openCheckpoint", "Open a checkpoint").Returns(Bodies.CheckpointInfo).Fails(404);
         api.Add("GET /cluster/checkpoints/{id}/{file}/{offset}", "readCheckpoint", "Read a file of a checkpoint").Fails(404)
             .Returns(200, "Up to 1 MiB; empty when only zeros follow.").As("application/octet-stream", Text("binary"));
@@ -90,6 +93,8 @@ internal static class OperatorOperations
         api.Add("POST /security", "changeAccess", "Change a user, a role or a token").Returns(bodies.AccessChanged).Fails(409)
             .Takes(bodies.AccessChange, """{"action":"set-role","name":"readers","grants":["read"]}""");
         api.Add("POST /security/login", "login", "Exchange a password for a token").Returns(bodies.AccessChanged).Fails(409);
+        api.Add("POST /security/restore", "restoreAccess", "Restore users and revocations").Returns(bodies.AccessRestored).Fails(409)
+            .Note("`akkakv restore` sends the document that a backup holds.").Takes(Operation.Json, new() { ["type"] = "object" }, "{}");
         api.Add("GET /security/whoami", "whoAmI", "Show the user and its grants").Returns(bodies.NamedGrants);
     }
 }

@@ -22,10 +22,11 @@ internal static class Parameters
         KvHeaders.Expires => Of(Text("date-time"), "When the value stops being visible."),
         KvHeaders.Id => Of(Text(), "In a strong bucket, a write that is repeated with this key takes effect once."),
         KvHeaders.Node => Of(Text(), "The name of the node that responds."),
-        KvHeaders.OriginalTime => Of(Text("date-time"), "When a copied value was first written. A strong bucket ignores it."),
+        KvHeaders.OriginalTime => Of(Text("date-time"), "When a copied value was first written."),
         KvHeaders.Problem => Of(Text(), "For HEAD: the problem, in base64."),
         KvHeaders.Quorum => Of(Text(), "As in `n=3 w=2 got=2 overlapping=true`."),
         KvHeaders.Siblings => Of(Number(0, int.MaxValue), "The number of the key's concurrent values."),
+        KvHeaders.Untyped => Of(Text(), "`true` if the value was stored without a content type."),
         KvHeaders.WrittenAt => Of(Text("date-time"), "By the clock of the node that wrote the value."),
         OrderHeader.Name => Of(
             OneOf(EnumText.All<WriteOrder>()),

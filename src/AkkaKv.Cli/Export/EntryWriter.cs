@@ -8,7 +8,11 @@ using AkkaKv.Client.Reports;
 namespace AkkaKv.Cli.Export;
 
 /// <summary>A key and the concurrent values that it is to have.</summary>
-internal sealed record KeyValues(EntryKey Key, IReadOnlyList<PutRequest> Values);
+internal sealed record KeyValues(EntryKey Key, IReadOnlyList<PutRequest> Values)
+{
+    /// <summary>A strong key is to refuse writes with a lower token; 0 for none.</summary>
+    public long FencingToken { get; init; }
+}
 
 /// <summary>
 /// Gives keys the values of an export or a backup, by ordinary writes that replace what the keys hold. Repeating it does no harm.
@@ -16,7 +20,7 @@ internal sealed record KeyValues(EntryKey Key, IReadOnlyList<PutRequest> Values)
 internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, ProgressLine progress)
 {
     private const int WritesAtOnce = 32;
-    private const int BatchKeysMax = 1024;
+    private const int BatchKeysMax = 4096;
     private const int BatchBytesMax = 4 << 20;
     private const int AttemptsMax = 5;
 
@@ -26,6 +30,9 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
     private long _written;
     private long _failed;
     private long _expired;
+
+    /// <summary>A scan has found no keys, and no entry is repeated.</summary>
+    public bool IsClusterEmpty { get; init; }
 
     /// <summary>The keys that were written.</summary>
     public long Written => Interlocked.Read(ref _written);
@@ -58,12 +65,14 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
         using IEnumerator<KeyValues> remaining = entries.GetEnumerator();
         if (position is not null)
             SkipTo(position, remaining, done, cancellation);
+        var batches = new EntryBatches(client, _reads);
         try
         {
             foreach (IReadOnlyCollection<KeyValues> batch in Batches(remaining))
             {
                 await _reads.RefreshAsync(cancellation);
-                await Parallel.ForEachAsync(batch, AtOnce(cancellation), WriteAsync);
+                IEnumerable<KeyValues> left = await batches.WriteAsync(batch, IsClusterEmpty, Count, cancellation);
+                await Parallel.ForEachAsync(left, AtOnce(cancellation), WriteAsync);
                 foreach (KeyValues entry in batch)
                     done.Add(entry);
                 position = done.PositionWith(Failed);
@@ -142,12 +151,25 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
     private async ValueTask WriteAsync(KeyValues entry, CancellationToken cancellation)
     {
         bool isLive = false;
-        if (await TryReplaceAsync(entry.Key, PutAsync, cancellation))
-            Interlocked.Increment(ref isLive ? ref _written : ref _expired);
+
+        // The token is first, because its write has the present time.
+        bool isFenced = entry.FencingToken == 0 || await TryReplaceAsync(entry.Key, _ => FenceAsync(entry, cancellation), cancellation);
+        if (await TryReplaceAsync(entry.Key, PutAsync, cancellation) && isFenced)
+            Count(entry, isLive);
 
         // The cluster's clock decides what has expired, so a wrong clock here deletes nothing.
         async Task<KvError?> PutAsync(EntrySummary present)
         {
+            if (Sequences.Has(entry.Key))
+            {
+                // If the sequence advances after this read, the context fails.
+                KvResult<EntrySnapshot> read = await _reads.GetAsync(entry.Key, cancellation);
+                isLive = read.ValueOrDefault?.Siblings is [var only]
+                    && Sequences.NumberOf(only.Value) > Sequences.NumberOf(entry.Values[0].Value);
+                if (isLive || !read.IsSuccess)
+                    return read.Error;
+            }
+
             // The oldest is first, for a node that gives each value its own time: an older release, or one whose clock is behind.
             foreach (PutRequest value in entry.Values.OrderBy(static value => value.WrittenAt))
             {
@@ -158,13 +180,28 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
                 isLive |= error is null;
             }
 
-            if (!isLive)
-                return present.Found ? (await client.DeleteAsync(entry.Key, present.Context, null, cancellation)).Error : null;
-
-            // A strong key takes an expired value, and is absent then.
-            isLive = !(StrongNames.IsStrong(entry.Key.Bucket) && entry.Values[0].ExpiresAt <= terminal.Time.GetUtcNow());
-            return null;
+            return !isLive && present.Found ? (await client.DeleteAsync(entry.Key, present.Context, null, cancellation)).Error : null;
         }
+    }
+
+    // A strong key takes an expired value, and is absent then.
+    private void Count(KeyValues entry, bool isTaken)
+    {
+        bool isLive = isTaken && !(StrongNames.IsStrong(entry.Key.Bucket) && entry.Values[0].ExpiresAt <= terminal.Time.GetUtcNow());
+        Interlocked.Increment(ref isLive ? ref _written : ref _expired);
+    }
+
+    // A key keeps its largest token in later writes. The step fails without an error if the key has a larger one.
+    private async Task<KvError?> FenceAsync(KeyValues entry, CancellationToken cancellation)
+    {
+        var step = new StrongStep(StepKind.Put, entry.Key.Name)
+        {
+            Value = entry.Values[0].Value,
+            ContentType = entry.Values[0].ContentType,
+            FencingToken = entry.FencingToken,
+        };
+        KvError? error = (await client.ExecuteAsync(new StrongRequest(entry.Key.Bucket, [step]), cancellation)).Error;
+        return error is null ? null : error with { Detail = $"Its fencing token was not restored. {error.Detail}" };
     }
 
     // Each attempt reads the context again, which then covers what the attempt before has written.

@@ -23,10 +23,18 @@ internal sealed class OwnerReads(AkkaKvClient client, TimeProvider time, Progres
     private long _failedAt;
 
     public Task<KvResult<EntrySnapshot>> GetAsync(EntryKey key, CancellationToken cancellation) =>
-        ReadAsync(key, options => client.GetAsync(key, options, cancellation), cancellation);
+        ReadAsync(key, options => client.GetStoredAsync(key, options, cancellation), cancellation);
 
     public Task<KvResult<EntrySummary>> HeadAsync(EntryKey key, CancellationToken cancellation) =>
         ReadAsync(key, options => client.HeadAsync(key, options, cancellation), cancellation);
+
+    /// <summary>Reads keys of one bucket in one request. After an error, <see cref="HeadAsync"/> tries fewer owners.</summary>
+    public async Task<IReadOnlyList<KvResult<EntrySummary>>> HeadManyAsync(IReadOnlyList<EntryKey> keys, CancellationToken cancellation)
+    {
+        QuorumReport? usual = StrongNames.IsStrong(keys[0].Bucket) ? null : await QuorumOfAsync(keys[0], cancellation);
+        int owners = Math.Min(usual?.N ?? 0, _members) - _unreachable;
+        return await client.HeadManyAsync(keys, owners > usual?.Needed ? Strict with { R = owners } : Strict, cancellation);
+    }
 
     /// <summary>Counts the members that are away. Call it before each batch of reads.</summary>
     public async Task RefreshAsync(CancellationToken cancellation)

@@ -19,6 +19,9 @@ internal sealed class LoadCommand(Terminal terminal, ConnectionFlags connection)
     /// <summary>The largest value that a cluster can be configured for.</summary>
     private const int RecordBytesMax = 16 << 20;
 
+    /// <summary>Without a batch each record takes a connection, so fewer are in flight by default.</summary>
+    private const int SinglesAtOnce = 32;
+
     private readonly Argument<string> _file = new("FILE") { Description = "The file, or - for standard input." };
     private readonly Option<string> _key = new("--key", "-k")
     {
@@ -48,7 +51,7 @@ internal sealed class LoadCommand(Terminal terminal, ConnectionFlags connection)
     {
         Description = "Records in flight at once (1 to 1024).",
         HelpName = "N",
-        DefaultValueFactory = _ => 32,
+        DefaultValueFactory = _ => 512,
     };
     private readonly Option<string?> _failed = new("--failed")
     {
@@ -120,7 +123,8 @@ internal sealed class LoadCommand(Terminal terminal, ConnectionFlags connection)
             throw new AkkaKvException(unusable);
         acks?.Begin();
         var counts = new LoadCounts();
-        using var engine = new LoadEngine(options, Put(client, parse), counts, failures, acks, terminal.Time);
+        using var batches = new RecordBatches(client, WriteOptions(parse));
+        using var engine = new LoadEngine(options, batches.PutAsync, counts, failures, acks, terminal.Time);
         var progress = new LoadProgress(terminal, counts, () => reader.BytesRead, stream.CanSeek ? stream.Length : null);
         await engine.RunAsync(reader, progress.ShowAsync, interrupt);
         if (engine.Fault is UsageException misuse)
@@ -161,13 +165,11 @@ internal sealed class LoadCommand(Terminal terminal, ConnectionFlags connection)
         ConnectionsPerEndpointMax = options.Concurrency,
     };
 
-    private RecordPut Put(AkkaKvClient client, ParseResult parse)
-    {
-        var quorum = _quorum.Read(parse);
-        if (parse.GetValue(_blind))
-            return (key, value, cancellation) => client.PutAsync(key, new PutRequest(value, "application/json"), quorum, cancellation);
-        return (key, value, cancellation) => client.ReplaceAsync(key, new PutRequest(value, "application/json"), quorum, cancellation);
-    }
+    private RecordWriteOptions WriteOptions(ParseResult parse) => new(
+        _quorum.Read(parse),
+        parse.GetValue(_blind),
+        parse.GetValue(_retryIndeterminate),
+        parse.GetResult(_concurrency) is { Implicit: false } ? parse.GetValue(_concurrency) : SinglesAtOnce);
 
     private Stream Open(string file)
     {

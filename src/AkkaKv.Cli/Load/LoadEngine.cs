@@ -42,11 +42,16 @@ internal delegate ValueTask<KvResult<WriteReceipt>> RecordPut(EntryKey key, Read
 internal sealed class LoadEngine(
     LoadOptions options, RecordPut put, LoadCounts counts, FailureFile failures, AckLog? acks, TimeProvider time) : IDisposable
 {
+    // Thousands of records may be queued, but only so many large ones.
+    private const int LargeRecordBytes = 16 << 10;
+    private const int LargeRecordsMax = 256;
+
     private static readonly TimeSpan ReaderGrace = TimeSpan.FromMilliseconds(500);
     private static readonly KvError StoppedUnderWay = new(
         KvErrorCode.QuorumNotReached, "the load was stopped while this record was being written", KvOutcome.Indeterminate);
 
     private readonly CancellationTokenSource _end = new();
+    private readonly SemaphoreSlim _largeRecords = new(LargeRecordsMax);
     private Exception? _fault;
     private int _unavailableInARow;
 
@@ -86,7 +91,11 @@ internal sealed class LoadEngine(
         await showing;
     }
 
-    public void Dispose() => _end.Dispose();
+    public void Dispose()
+    {
+        _end.Dispose();
+        _largeRecords.Dispose();
+    }
 
     private Channel<LoadItem> NewQueue() => Channel.CreateBounded<LoadItem>(
         new BoundedChannelOptions(options.QueueRecordsMax) { SingleReader = true, SingleWriter = true });
@@ -126,10 +135,12 @@ internal sealed class LoadEngine(
     }
 
     /// <returns>False when the load was stopped first; then the record is in no queue.</returns>
-    private static async ValueTask<bool> TryEnqueueAsync(ChannelWriter<LoadItem> queue, LoadItem item, CancellationToken stop)
+    private async ValueTask<bool> TryEnqueueAsync(ChannelWriter<LoadItem> queue, LoadItem item, CancellationToken stop)
     {
         try
         {
+            if (item.Value.Length > LargeRecordBytes)
+                await _largeRecords.WaitAsync(stop);
             while (!queue.TryWrite(item))
             {
                 if (!await queue.WaitToWriteAsync(stop))
@@ -150,6 +161,8 @@ internal sealed class LoadEngine(
         {
             bool isStopped = stop.IsCancellationRequested || _end.IsCancellationRequested;
             await GuardAsync(() => isStopped ? NotAttempted(item) : WriteAsync(item, grace));
+            if (item.Value.Length > LargeRecordBytes)
+                _largeRecords.Release();
         }
     }
 

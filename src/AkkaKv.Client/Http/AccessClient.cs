@@ -40,6 +40,10 @@ public sealed class AccessClient
     public ValueTask<KvResult<AccessChanged>> LoginAsync(CancellationToken cancellationToken = default) =>
         SendAsync(Post("/security/login", []), AccessJson.Default.AccessChanged, cancellationToken);
 
+    /// <summary>Sends the users' document of a backup. Needs <see cref="Permissions.Users"/>.</summary>
+    internal ValueTask<KvResult<AccessRestored>> RestoreAsync(byte[] document, CancellationToken cancellationToken) =>
+        SendAsync(Post("/security/restore", document), AccessJson.Default.AccessRestored, cancellationToken);
+
     private static CallShape Get(string path) => new(HttpMethod.Get, path, IsRead: true, [HttpStatusCode.OK], CallTimeout);
 
     private static CallShape Post(string path, byte[] body) => new(HttpMethod.Post, path, IsRead: false, [HttpStatusCode.OK], CallTimeout)

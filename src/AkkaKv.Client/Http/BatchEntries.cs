@@ -17,14 +17,19 @@ internal static class BatchEntries
     public static byte[]? Of(BatchPut write, WriteOrder? order, DateTimeOffset now, int bodyBytesMax)
     {
         PutRequest put = write.Put;
-        if (put.Value.Length > bodyBytesMax || put.ExpiresAt <= now || put.ExpiresAt?.Year == DateTimeOffset.MaxValue.Year)
+        bool hasOddLife = !put.HasStoredExpiry && (put.ExpiresAt <= now || put.ExpiresAt?.Year == DateTimeOffset.MaxValue.Year);
+        if (put.Value.Length > bodyBytesMax || hasOddLife)
             return null;
         return Of(write.Key, put.Context, json =>
         {
             json.WriteBase64String("valueBase64", put.Value.Span);
             if (put.ContentType is { } type)
                 json.WriteString("contentType", type);
-            if (put.ExpiresAt is { } moment)
+            if (put.WrittenAt is { } written)
+                json.WriteString("writtenAt", written.UtcDateTime);
+            if (put is { ExpiresAt: { } exact, HasStoredExpiry: true })
+                json.WriteString("expiresAt", exact.UtcDateTime);
+            else if (put.ExpiresAt is { } moment)
                 json.WriteString("ttl", RequestPath.Milliseconds(moment - now));
             if (put.LastWriteWins is { } wins)
                 json.WriteBoolean("lww", wins);

@@ -18,7 +18,8 @@ internal sealed class AttemptRouter(
     {
         if (shape.KeyHash is not null)
             _discovery.Use();
-        NodeEndpoint next = endpoints.Next(isFirst ? shape.KeyHash : null);
+        NodeEndpoint? pinned = isFirst && shape.WrittenAt is not null ? Array.Find(endpoints.Listed, static one => !one.IsSuspect) : null;
+        NodeEndpoint next = pinned ?? endpoints.Next(isFirst ? shape.KeyHash : null);
         if (options.UseHttp2 && !next.IsSuspect && next.Http2.TryBeginProbe())
             _ = ProbeHttp2Async(next);
         if (endpoints.Count == 1)

@@ -34,6 +34,7 @@ internal sealed record CallShape(
 
     public DateTimeOffset? ExpiresAt { get; init; }
 
+    /// <summary>Of a copied value. These all go to one node, so that the tags of siblings with equal times keep their order.</summary>
     public DateTimeOffset? WrittenAt { get; init; }
 
     public string? Accept { get; init; }

@@ -14,13 +14,16 @@ namespace AkkaKv.Core.Ids;
 /// <param name="FromSetting">The name of the setting of <paramref name="From"/>, for error texts.</param>
 public sealed record CounterOptions(string FactName, long Step, long Index, long From, string FromSetting)
 {
+    internal const string TicketsFact = "ids/tickets";
+    internal const string IncrementFact = "ids/increment";
+
     /// <summary>A ticket server: alone, or one of a pair that issues odd and even numbers.</summary>
     public static CounterOptions Tickets(IdOptions ids, int index) =>
-        new("ids/tickets", ids.TicketNodes.Count, index, ids.TicketsFrom, "Ids:TicketsFrom");
+        new(TicketsFact, ids.TicketNodes.Count, index, ids.TicketsFrom, "Ids:TicketsFrom");
 
     /// <summary>One of n that increment.</summary>
     public static CounterOptions Increment(IdOptions ids) =>
-        new("ids/increment", ids.IncrementNodes, ids.IncrementIndex, ids.IncrementFrom, "Ids:IncrementFrom");
+        new(IncrementFact, ids.IncrementNodes, ids.IncrementIndex, ids.IncrementFrom, "Ids:IncrementFrom");
 }
 
 /// <summary>Issues the numbers of a counter in blocks; every number lies below a durable bound.</summary>

@@ -154,6 +154,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
 
     public void OnView(IActorContext context)
     {
+        HandOverBelowFloor(context);
         if (!view.MayLead || !view.ReachesMajority)
             End(context, view.MayLead ? PrimaryAnswer.CutOff : PrimaryAnswer.Declined);
         else if (IsBusy)
@@ -205,6 +206,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
             return;
         context.Count(Counter.TermsWon);
         (Term, _lastBallot, _wonAt) = (_bid, OrderBallot.StartOf(_bid), context.Now);
+        HandOverBelowFloor(context);
         _isLastResort = context.Now < _unwillingUntil && _askers.Exists(static asker => asker.Insists);
         End(context, PrimaryAnswer.Leads);
     }
@@ -277,6 +279,13 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     {
         for (int rank = 0; rank < view.Owners.Count && !IsBusy; rank++)
             view.Send(context, rank, ActorRole.Order, new TermEnded(context.Self.Node, OrderBallot.TermMax));
+    }
+
+    // A context of an earlier cluster would cover the writes of such a term.
+    private void HandOverBelowFloor(IActorContext context)
+    {
+        if (Term <= view.Ring.Topology.Floors.Term)
+            HandOver(context);
     }
 
     private void HandOver(IActorContext context)

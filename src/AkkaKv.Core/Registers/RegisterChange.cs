@@ -173,7 +173,7 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
 
     private KvResult<StepResult> Put(StrongStep step)
     {
-        long writtenAt = Math.Min(step.WrittenAt?.ToUnixTimeMilliseconds() ?? call.NowMillis, call.NowMillis);
+        long writtenAt = Math.Min(Math.Max(0, step.WrittenAt?.ToUnixTimeMilliseconds() ?? call.NowMillis), call.NowMillis);
         var value = new ValueContent(step.Value, step.ContentType, writtenAt, step.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0);
         if (!ContentTypes.IsStructured(step.ContentType))
             return Store(step, value);

@@ -23,8 +23,8 @@ internal static class ClientLeaseErrors
         + "(Ids:ClientLeaseSeconds). Retry then, run fewer generators, or request blocks of ids instead.");
 
     public static KvError Lost(long waitMillis) => Unavailable(
-        "The cluster has lost its record of the clients' worker numbers, so it leases none until all earlier leases have ended. "
-        + $"Retry in {(waitMillis / 1000) + 1} s.");
+        "The cluster was restored or has lost its record of the clients' worker numbers, so it leases none until all earlier leases "
+        + $"have ended. Retry in {(waitMillis / 1000) + 1} s.");
 
     public static KvError Contended() => Unavailable("Other nodes kept changing the leases of worker numbers. Retry in a moment.");
 

@@ -49,6 +49,7 @@ internal sealed class ClientLeaseStore(StrongService strong, GatewayCalls calls,
                 return error;
             if (TableOf(read.Steps[0], reserved) is not { } table)
                 return ClientLeaseErrors.Unreadable();
+            table.Follow(configuration.Floors, options.ClientLeaseMillis);
             changes.ForEach(change => change(table));
             var put = new StrongStep(StepKind.Put, default) { Value = table.Encode(), IfVersion = read.Steps[0].Version };
             KvResult<StrongResult> written = put.Value.Span.SequenceEqual(read.Steps[0].Value.Span) ? read : await RunAsync(put);

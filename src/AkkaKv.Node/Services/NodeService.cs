@@ -21,7 +21,7 @@ using AkkaKv.Storage;
 namespace AkkaKv.Node.Services;
 
 /// <summary>The API of a node in this process. Derived classes start and stop the node.</summary>
-public abstract class NodeService : IAkkaKvNode
+public abstract class NodeService : IAkkaKvNode, IFloorAdmin
 {
     private static readonly TimeSpan RingWait = TimeSpan.FromSeconds(10);
 
@@ -290,6 +290,9 @@ public abstract class NodeService : IAkkaKvNode
     /// <inheritdoc/>
     public ValueTask<KvResult<CheckpointInfo>> CloseCheckpointAsync(string id, CancellationToken cancellationToken = default) =>
         _checkpoints.CloseCheckpointAsync(id, cancellationToken);
+
+    ValueTask<KvResult<FloorsReceipt>> IFloorAdmin.RaiseFloorsAsync(FloorsOrder order, CancellationToken cancellationToken) =>
+        new FloorService(_topology, _clock).RaiseFloorsAsync(order, cancellationToken);
 
     /// <inheritdoc/>
     public void CountShedRequest() => _gateway.CountShedRequest();

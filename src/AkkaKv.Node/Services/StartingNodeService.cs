@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Services;
 /// The API of a node that may be starting or stopping. It responds immediately, with "not ready" before the node is open and
 /// after it has closed.
 /// </summary>
-internal sealed class StartingNodeService : IAkkaKvNode, IObservedNode, ILocalNode
+internal sealed class StartingNodeService : IAkkaKvNode, IFloorAdmin, IObservedNode, ILocalNode
 {
     private volatile string node = "this node";
     private volatile KvLimits limits = new();
@@ -139,6 +139,9 @@ internal sealed class StartingNodeService : IAkkaKvNode, IObservedNode, ILocalNo
 
     public ValueTask<KvResult<KeyPage>> ScanAsync(string? bucket, ulong cursor, CancellationToken cancellationToken) =>
         inner?.ScanAsync(bucket, cursor, cancellationToken) ?? new(NotReady());
+
+    public ValueTask<KvResult<FloorsReceipt>> RaiseFloorsAsync(FloorsOrder order, CancellationToken cancellationToken) =>
+        (inner as IFloorAdmin)?.RaiseFloorsAsync(order, cancellationToken) ?? new(NotReady());
 
     public ValueTask<KvResult<CheckpointInfo>> OpenCheckpointAsync(CancellationToken cancellationToken) =>
         inner?.OpenCheckpointAsync(cancellationToken) ?? new(NotReady());

@@ -62,7 +62,7 @@ internal sealed class TopologyService(INodeRuntime runtime, NodeId self, TimePro
             ? DecideAsync(replyTo => new TopologyStageRequest(staged, isUndone, replyTo), cancellationToken)
             : new ValueTask<KvResult<ChangeReceipt>>(error);
 
-    private async ValueTask<KvResult<ChangeReceipt>> DecideAsync(Func<Address, Message> make, CancellationToken cancellationToken)
+    public async ValueTask<KvResult<ChangeReceipt>> DecideAsync(Func<Address, Message> make, CancellationToken cancellationToken)
     {
         var response = await AskAsync<TopologyChangeResponse>(make, DecisionTimeout, cancellationToken);
         return response switch

@@ -114,6 +114,31 @@ public sealed class AccessAdmin
         });
     }
 
+    /// <summary>Adds the revocations of a backup. A new cluster also takes its users, roles and tokens.</summary>
+    /// <param name="caller">A login of the same <see cref="AccessControl"/>.</param>
+    /// <param name="backup">The value of the users' key in the backup.</param>
+    /// <param name="mayRollBack">A member may run a release that cannot read restored users.</param>
+    public async Task<KvResult<AccessRestored>> RestoreAsync(
+        ILogin caller, ReadOnlyMemory<byte> backup, bool mayRollBack, RequestSource source)
+    {
+        var request = new AuditEvent(source, caller.Principal?.Name, "restore", "");
+        if (!DocumentRestore.Read(backup.Span).TryGetValue(out AccessDocument? saved, out KvError? unread))
+            return Refuse(request, unread);
+        string? whyKept = null;
+        request = request with { Detail = $"revision {saved.Revision} of the users {saved.Id}", IsAdministrative = true };
+        KvResult<AccessChanged> result = await CommitAsync(caller, request, new AccessChanged(), (document, user) =>
+        {
+            if (!user.Has(Permissions.Users))
+                return AccessErrors.Forbidden(user, Permissions.Users);
+            whyKept = DocumentRestore.WhyKept(document, saved, mayRollBack);
+            return (whyKept is null ? document.WithUsersOf(saved) : document).WithRevocationsOf(saved);
+        });
+        string detail = whyKept is null
+            ? $"Restored {saved.Users.Count} users with their roles, tokens and revocations. Repeat all revocations since the backup."
+            : $"Restored the revoked certificates. The cluster keeps its users, roles and tokens, because {whyKept}.";
+        return result.Error is { } error ? error : new AccessRestored(whyKept is null, detail);
+    }
+
     // The caller is checked against the revision that it changes, so a revoked administrator cannot use a node that is behind.
     private async Task<KvResult<AccessChanged>> CommitAsync(
         ILogin caller, AuditEvent request, AccessChanged result, Func<AccessDocument, Principal, KvResult<AccessDocument>> edit)

@@ -28,7 +28,14 @@ internal sealed record AccessDocument(
     /// <summary>The name of the first user, and of its role.</summary>
     public const string Admin = "admin";
 
-    private const int PresentFormat = 1;
+    /// <summary>The format of a document with <see cref="RestoredFrom"/>. Older releases refuse it.</summary>
+    public const int RestoredFormat = 2;
+
+    private const int FirstFormat = 1;
+
+    /// <summary>The cluster whose users this document has taken from a backup; null if it has taken none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RestoredFrom { get; init; }
 
     public static ImmutableDictionary<string, IReadOnlyList<string>> BuiltInRoles { get; } =
     [
@@ -42,7 +49,7 @@ internal sealed record AccessDocument(
     public ImmutableDictionary<string, IReadOnlyList<string>> AllRoles => Roles.SetItems(BuiltInRoles);
 
     public static AccessDocument Empty(string cluster, DateTimeOffset now) =>
-        new(PresentFormat, cluster, Guid.CreateVersion7(now), Revision: 0, IsSetUp: false, [], [], [], []);
+        new(FirstFormat, cluster, Guid.CreateVersion7(now), Revision: 0, IsSetUp: false, [], [], [], []);
 
     /// <summary>Tools print a serial number in either case, and with or without colons and leading zeros.</summary>
     public static string SerialOf(string text) =>
@@ -53,15 +60,15 @@ internal sealed record AccessDocument(
     {
         try
         {
-            if (JsonSerializer.Deserialize(json, DocumentJson.Default.AccessDocument) is { Format: PresentFormat } document)
-                return document;
+            if (JsonSerializer.Deserialize(json, DocumentJson.Default.AccessDocument) is { Format: FirstFormat or RestoredFormat } read)
+                return read;
         }
-        catch (JsonException) when (JsonSerializer.Deserialize(json, DocumentJson.Default.DocumentFormat) is { Format: not PresentFormat })
+        catch (JsonException) when (JsonSerializer.Deserialize(json, DocumentJson.Default.DocumentFormat) is { Format: > RestoredFormat })
         {
             // The unknown fields of a newer format are not damage.
         }
 
-        throw new JsonException($"This release reads only format {PresentFormat}.");
+        throw new JsonException($"This release reads only formats {FirstFormat} and {RestoredFormat}.");
     }
 
     /// <summary>A cluster gets a second document only when empty nodes find none. The first one has its users.</summary>

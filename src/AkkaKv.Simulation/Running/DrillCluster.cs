@@ -16,7 +16,7 @@ internal sealed class DrillCluster : IKeyValueStore
     private readonly RandomSource _random;
     private readonly SimNetwork _network;
 
-    public DrillCluster(ulong seed, int nodes, Func<WorldShape, WorldShape>? reshape = null)
+    public DrillCluster(ulong seed, int nodes, Func<WorldShape, WorldShape>? reshape = null, WorldSeams? seams = null)
     {
         var streams = new SeedStreams(seed);
         _random = streams.Of("drill");
@@ -30,7 +30,7 @@ internal sealed class DrillCluster : IKeyValueStore
             SiblingsMax = Limits.SiblingsMax,
             TreeLeaves = 32,
         };
-        World = new SimWorld(streams, reshape?.Invoke(shape) ?? shape, new WorldSeams());
+        World = new SimWorld(streams, reshape?.Invoke(shape) ?? shape, seams ?? new WorldSeams());
         World.Network = _network = new SimNetwork(World);
         World.Reply = (number, message) => World.Calls.Answer(number, message);
         StartAll();
@@ -83,7 +83,8 @@ internal sealed class DrillCluster : IKeyValueStore
 
     private KvResult<WriteReceipt> Write(Func<Address, Message> request) => Ask(request) is PutResponse done ? done.Result : Silence;
 
-    private Message? Ask(Func<Address, Message> request)
+    /// <returns>Null when the chosen node gave no response.</returns>
+    public Message? Ask(Func<Address, Message> request, ActorRole role = ActorRole.Gateway)
     {
         if (_random.Chance(CrashChance))
             PlanCrash(_random.Of<SimNode>(World.Nodes));
@@ -91,7 +92,7 @@ internal sealed class DrillCluster : IKeyValueStore
             return null;
         SimNode node = _random.Of<SimNode>(up);
         Message? reply = null;
-        World.Calls.Ask(node, new Address(node.Id, ActorRole.Gateway, 0), request, 3 * Second, message => reply = message);
+        World.Calls.Ask(node, new Address(node.Id, role, 0), request, 3 * Second, message => reply = message);
         World.RunUntil(() => reply is not null || !node.IsUp, World.Now + (3 * Second));
         return reply;
     }

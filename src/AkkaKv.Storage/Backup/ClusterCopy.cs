@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Node;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
@@ -39,12 +40,22 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     {
         StoreKey key = StoreKey.Holding(bucket, name);
         if (key.IsStrong)
-            return RegisterOf(key).KeyOf(name.ToArray()) is { } entry ? [CopyOf(entry.Value)] : [];
+            return RegisterOf(key).KeyOf(name.ToArray()) is { } entry ? [CopyOf(entry.Value) with { Token = entry.FencingToken }] : [];
         SiblingSet merged = MergedOf(key);
         List<ValueContent> values = [.. merged.WithoutEntries().Values.ToArray().Select(static value => value.Content)];
         if (merged.HasPaths && StructuredValue.Read(merged, LastWriteOf(merged)) is { } structured)
             values.Add(structured);
         return [.. values.Where(static content => !content.IsTombstone).Select(content => CopyOf(Layers.Ranked(merged, content)))];
+    }
+
+    /// <summary>The highest round of a register, bound of a counter, and timestamp of a Snowflake id; 0 for none.</summary>
+    public (long Round, long Counter, long Millis) HighestNumbers()
+    {
+        NumberFloors highest = _nodes.SelectMany(static node => node.Keys(StoreSpace.Objects).Where(static key => key.IsStrong)
+                .Select(key => StoredNumbers.OfStrongKey(key, node.Read(key, StoreSpace.Objects)))
+                .Append(StoredNumbers.OfFacts(node.FactOf)))
+            .Aggregate(NumberFloors.None, static (all, one) => all.Merge(one));
+        return ((long)highest.Round, highest.Counter, highest.Millis);
     }
 
     public void Dispose() => _nodes.ForEach(static node => node.Dispose());
@@ -72,4 +83,7 @@ public sealed record CopiedValue(ReadOnlyMemory<byte> Value, string? ContentType
 {
     /// <summary>By the clock of the node that made the write.</summary>
     public DateTimeOffset? WrittenAt { get; init; }
+
+    /// <summary>The largest fencing token with which a strong key was written; 0 for none.</summary>
+    public long Token { get; init; }
 }

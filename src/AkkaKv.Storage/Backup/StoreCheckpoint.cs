@@ -14,6 +14,8 @@ public sealed class StoreCheckpoint : IDisposable
     /// <summary>The file that marks a directory as a copy, in which no node may start: it lacks the dots and votes made since.</summary>
     internal const string MarkerName = "backup";
 
+    private const long BlockBytes = 4096;
+
     private readonly IStoreDisk _disk;
     private readonly IReadOnlyList<LogFile> _log;
     private readonly LogPosition _floor;
@@ -35,7 +37,7 @@ public sealed class StoreCheckpoint : IDisposable
     /// <summary>The names and lengths of the files. Files with the same name and a tag that is not null have the same content.</summary>
     public IEnumerable<(string Name, long Bytes, string? Tag)> Files() => _small
         .Select(static file => (file.Name, (long)file.Content.Length, (string?)null))
-        .Concat(_log.Select(file => (file.Name.ToString(), file.Bytes, TagOf(file))));
+        .Concat(_log.Select(file => (file.Name.ToString(), LengthOf(file), TagOf(file))));
 
     /// <summary>Reads a part of a file.</summary>
     /// <returns>No bytes when only zeros follow; null when there is no such file.</returns>
@@ -51,6 +53,12 @@ public sealed class StoreCheckpoint : IDisposable
         long end = file.Name.Id == _floor.Segment ? _floor.Offset : file.Bytes;
         var bytes = new byte[Math.Clamp(end - offset, 0, bytesMax)];
         file.Content.ReadAt(offset, bytes);
+        if (offset < SegmentHeader.Bytes && LengthOf(file) < file.Bytes)
+        {
+            byte[] header = (file.Header with { SegmentBytes = LengthOf(file) }).ToBytes()[(int)offset..];
+            Array.Copy(header, bytes, Math.Min(header.Length, bytes.Length));
+        }
+
         // After the read, because a released file may shrink, and its missing end would look like zeros.
         ObjectDisposedException.ThrowIf(Volatile.Read(ref _isDisposed) == 1, this);
         return bytes;
@@ -63,6 +71,10 @@ public sealed class StoreCheckpoint : IDisposable
         foreach (LogFile file in _log)
             file.Release();
     }
+
+    // The last segment is mostly zeros, so its copy is a shorter segment: its records, and room for a seal.
+    private long LengthOf(LogFile file) =>
+        file.Name.Id == _floor.Segment ? Math.Min(file.Bytes, ((_floor.Offset / BlockBytes) + 2) * BlockBytes) : file.Bytes;
 
     // The header of an index has the store's id and a digest of the file's records. The last segment may be sealed by now, but the
     // checkpoint has only a part of it.

@@ -14,6 +14,7 @@ internal sealed class StoreCopy : IDisposable
 {
     private readonly SegmentTable _files = new();
     private readonly LoopIndex _index;
+    private readonly FactTable _facts;
     private readonly uint _seed;
     private readonly string _directory;
     private readonly RecordDecryptor? _decryptor;
@@ -25,10 +26,14 @@ internal sealed class StoreCopy : IDisposable
         if (keys is null && store.NeededKeys is { Count: > 0 } needed)
             throw new EncryptionKeyException($"{disk.Directory} is encrypted with key {string.Join(" and ", needed)}. Add --key-file.");
         _decryptor = keys is null ? null : new RecordDecryptor(store.StoreId, keys.Find);
-        (_index, _seed, _directory) = (store.ReadIndex(), RecordFormat.StoreSeed(store.StoreId), disk.Directory);
+        LiveRecords live = store.ReadLive();
+        (_index, _facts, _seed, _directory) = (live.Index, live.Facts, RecordFormat.StoreSeed(store.StoreId), disk.Directory);
         foreach (LogFileName name in LogLayout.Of(disk).Files)
             _files.Add(LogFile.Open(disk, name, store.StoreId));
     }
+
+    /// <summary>Empty when the node has no such fact.</summary>
+    public ReadOnlyMemory<byte> FactOf(string name) => _facts.TryRead(name, out ReadOnlyMemory<byte> value) ? value : default;
 
     public bool Has(StoreKey key, StoreSpace space) => _index.Of(space).TryFind(key.Bytes.Span, key.Hash, out _, out _);
 

@@ -16,6 +16,8 @@ internal sealed class LiveRecords
 
     public LoopIndex Index => _index;
 
+    public FactTable Facts => _facts;
+
     public void Apply(FileScan file)
     {
         foreach (ref readonly FoundRecord record in CollectionsMarshal.AsSpan(file.Records))

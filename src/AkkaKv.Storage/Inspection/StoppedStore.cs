@@ -138,9 +138,9 @@ public sealed class StoppedStore : IDisposable
         _held.Dispose();
     }
 
-    /// <summary>The position of each key's newest record.</summary>
+    /// <summary>The position of each key's newest record, and the facts.</summary>
     /// <exception cref="StoreOpenException">The log is damaged, so some of them are unknown or do not decrypt.</exception>
-    internal LoopIndex ReadIndex()
+    internal LiveRecords ReadLive()
     {
         var live = new LiveRecords();
         var altered = new List<(LogFileName Name, FoundRecord Record, byte[] Key)>();
@@ -161,7 +161,7 @@ public sealed class StoppedStore : IDisposable
                 Refuse(Alteration(name, record));
         }
 
-        return live.Index;
+        return live;
 
         static void Refuse(StoreDamage damage) => throw new StoreOpenException(damage.ToString()) { Damage = damage };
     }

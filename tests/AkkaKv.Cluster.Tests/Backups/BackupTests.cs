@@ -53,7 +53,7 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
         {
             await ProcessCluster.RunAsync(output, Small with { Nodes = nodes }, async cluster =>
             {
-                await RunAsync(cluster, "restore backups");
+                (await RunAsync(cluster, "restore backups")).ShouldNotContain("warning");
                 await CheckSpecialKeysAsync(cluster);
                 foreach (string key in before)
                     (await cluster.Nodes[^1].Http.GetAsync("/kv/load/" + key)).Texts.ShouldBe([key]);

@@ -33,6 +33,8 @@ internal sealed class NodeProxy : IDisposable
         var url = new Uri($"http://{_node.Authority}{request.Target}", unchanged);
         using var message = new HttpRequestMessage(new HttpMethod(request.Method), url);
         message.Content = request.Body.Length > 0 ? new ByteArrayContent(request.Body) : null;
+        if (request.Header("Content-Type") is { } type)
+            message.Content?.Headers.TryAddWithoutValidation("Content-Type", type);
         foreach (string name in (string[])["Accept", "X-AkkaKv-Context"])
         {
             if (request.Header(name) is { } value)

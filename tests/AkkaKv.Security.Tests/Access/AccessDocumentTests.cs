@@ -17,5 +17,5 @@ public sealed class AccessDocumentTests
 
     [Fact]
     public void A_newer_format_is_reported_instead_of_its_unknown_fields() =>
-        Should.Throw<JsonException>(() => AccessDocument.Decode("""{"format":2,"banned":[]}"""u8)).Message.ShouldContain("only format 1");
+        Should.Throw<JsonException>(() => AccessDocument.Decode("""{"format":3,"banned":[]}"""u8)).Message.ShouldContain("only formats 1 and 2");
 }

@@ -51,6 +51,16 @@ public sealed class ImportTests(ServedNode served)
         (await ReadAsync(bucket)).ShouldBeEmpty();
     }
 
+    [Theory]
+    [InlineData("import", 1960)]
+    [InlineData("strong:import", 1970)]
+    public async Task A_time_of_writing_before_1970_leaves_the_key_readable(string bucket, int year)
+    {
+        await ImportAsync(bucket, """{"value":"x","writtenAt":"1960-01-01T00:00:00Z"}""");
+
+        (await ReadAsync(bucket)).ShouldHaveSingleItem().WrittenAt!.Value.Year.ShouldBe(year);
+    }
+
     [Fact]
     public async Task An_expired_sibling_is_left_out()
     {

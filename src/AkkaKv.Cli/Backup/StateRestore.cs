@@ -1,0 +1,64 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Security;
+using AkkaKv.Cli.Export;
+using AkkaKv.Client;
+using AkkaKv.Storage.Backup;
+
+namespace AkkaKv.Cli.Backup;
+
+/// <summary>Restores the state that protects the keys: users and revocations, and the floors of versions and ids. See ADR 89.</summary>
+internal sealed class StateRestore(AkkaKvClient client, ClusterCopy copy, ProgressLine progress, TimeProvider time)
+{
+    // A later mark comes from a clock that was wrong. Waiting for it could stop all Snowflake ids for years.
+    private const long MarkAheadMillisMax = 600_000;
+
+    /// <returns>Whether the cluster has taken the users, roles and tokens.</returns>
+    public async Task<bool> RestoreUsersAsync(CancellationToken cancellation)
+    {
+        KvResult<AccessSummary> present = await client.Access.SummaryAsync(cancellation);
+        if (copy.ValuesOf(Principal.ReservedBucket, "access"u8) is not [var saved])
+        {
+            if (present.IsSuccess)
+                progress.Announce("warning: the backup has no users, roles, tokens or revocations. The cluster keeps its own");
+            return false;
+        }
+
+        const string Lack = "users, roles and tokens are not restored, and neither are revocations";
+        if (present.Error is { Code: KvErrorCode.ChangeRefused } turnedOff)
+            return Warn(Lack, turnedOff.Detail);
+        if (!(await client.Access.RestoreAsync(saved.Value.ToArray(), cancellation)).TryGetValue(out var restored, out KvError? error))
+            return WarnOrFail(Lack, "users", error);
+        progress.Announce(restored.Detail);
+        return restored.HasUsers;
+    }
+
+    /// <returns>Whether the cluster continues above the numbers of the backup's cluster.</returns>
+    public async Task<bool> RaiseFloorsAsync(DateTimeOffset backupAt, long? ticketsFrom, CancellationToken cancellation)
+    {
+        (long round, long counter, long mark) = copy.HighestNumbers();
+        long taken = backupAt.ToUnixTimeMilliseconds(), seen = Math.Clamp(mark, taken, taken + MarkAheadMillisMax);
+        if (mark > seen)
+            progress.Announce($"warning: a clock of the old cluster was {(mark - taken) / 1000} s ahead. Its Snowflake ids may repeat");
+        var order = new FloorsOrder(round, counter, seen, time.GetUtcNow().ToUnixTimeMilliseconds(), ticketsFrom);
+        if (!(await client.RaiseFloorsAsync(order, cancellation)).TryGetValue(out FloorsReceipt? floors, out KvError? error))
+            return WarnOrFail("versions, fencing tokens and ids may repeat those of the old cluster", "numbers", error);
+        progress.Announce($"Versions and fencing tokens continue above {floors.Version}, tickets and increments from {floors.Counter}.");
+        if (floors.Unconfirmed.Count > 0)
+            progress.Announce($"warning: {string.Join(", ", floors.Unconfirmed)} may issue lower ones. Start all members before clients");
+        return true;
+    }
+
+    // A user who may only write keys, and a release without these routes, still get the keys.
+    private bool WarnOrFail(string lack, string part, KvError error) => error.Code switch
+    {
+        KvErrorCode.Forbidden => Warn(lack, error.Detail),
+        KvErrorCode.InvalidMetadata => Warn(lack, $"The cluster may run an older release: {error.Detail}"),
+        _ => throw new AkkaKvException(error with { Detail = $"{error.Detail} No key was written. --skip {part} leaves this step out." }),
+    };
+
+    private bool Warn(string lack, string cause)
+    {
+        progress.Announce($"warning: {lack}. {cause} Repeat the restore once that is solved");
+        return false;
+    }
+}

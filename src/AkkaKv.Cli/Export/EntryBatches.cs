@@ -1,0 +1,79 @@
+using System.Collections.Concurrent;
+using AkkaKv.Api;
+using AkkaKv.Cli.Load;
+using AkkaKv.Client;
+
+namespace AkkaKv.Cli.Export;
+
+/// <summary>Replaces keys that have one small value, with one read and one write for many of them.</summary>
+internal sealed class EntryBatches(AkkaKvClient client, OwnerReads reads)
+{
+    // By default a node takes 768 keys of batches at a time.
+    private const int BatchesAtOnce = 4;
+
+    private readonly BatchSize _size = new();
+
+    /// <param name="entries">With different keys.</param>
+    /// <param name="areAbsent">A scan has found none of the keys, so they need no read.</param>
+    /// <param name="done">Called for each finished entry, with false if the cluster has refused its value as expired.</param>
+    /// <returns>The other entries. Each needs requests of its own, which also report its error.</returns>
+    public async Task<IEnumerable<KeyValues>> WriteAsync(
+        IEnumerable<KeyValues> entries, bool areAbsent, Action<KeyValues, bool> done, CancellationToken cancellation)
+    {
+        var left = new ConcurrentQueue<KeyValues>();
+        var atOnce = new ParallelOptions { MaxDegreeOfParallelism = BatchesAtOnce, CancellationToken = cancellation };
+        await Parallel.ForEachAsync(Split(entries, left), atOnce, async (batch, stop) =>
+        {
+            var read = new List<(KeyValues Entry, EntrySummary? Present)>();
+            var heads = areAbsent ? null : await reads.HeadManyAsync([.. batch.Entries.Select(static entry => entry.Key)], stop);
+            _size.Observe(heads ?? [], batch.Bytes);
+            foreach ((int index, KeyValues entry) in batch.Entries.Index())
+            {
+                if (heads?[index].Error is null)
+                    read.Add((entry, heads?[index].Value));
+                else
+                    left.Enqueue(entry);
+            }
+
+            var writes = await client.PutManyAsync([.. read.Select(static one => PutOf(one.Entry, one.Present))], null, stop);
+            _size.Observe(writes, batch.Bytes);
+            foreach (var ((entry, present), write) in read.Zip(writes))
+            {
+                if (write.Error is { } error ? RequestErrors.IsExpired(error) && present is not { Found: true } : write.Value.Siblings <= 1)
+                    done(entry, write.IsSuccess);
+                else
+                    left.Enqueue(entry);
+            }
+        });
+        return left;
+    }
+
+    private static BatchPut PutOf(KeyValues entry, EntrySummary? present) =>
+        new(entry.Key, entry.Values[0] with { Context = present?.Context, LastWriteWins = false, HasStoredExpiry = true });
+
+    // By bucket, because each has its own quorum.
+    private IEnumerable<(List<KeyValues> Entries, long Bytes)> Split(IEnumerable<KeyValues> entries, ConcurrentQueue<KeyValues> left)
+    {
+        foreach (IGrouping<string, KeyValues> bucket in entries.GroupBy(static entry => entry.Key.Bucket, StringComparer.Ordinal))
+        {
+            (List<KeyValues> batch, long bytes) = ([], 0);
+            foreach (KeyValues entry in bucket)
+            {
+                if (entry is not { Values: [var only], FencingToken: 0 } || Sequences.Has(entry.Key) || !_size.Takes(entry.Key, only))
+                {
+                    left.Enqueue(entry);
+                    continue;
+                }
+
+                batch.Add(entry);
+                if (!_size.IsFull(batch.Count, bytes += BatchSize.BytesOf(entry.Key, only)))
+                    continue;
+                yield return (batch, bytes);
+                (batch, bytes) = ([], 0);
+            }
+
+            if (batch.Count > 0)
+                yield return (batch, bytes);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+using System.Net;
+using System.Text.Json;
+using AkkaKv.Api;
+using AkkaKv.Client.Http;
+using AkkaKv.Client.Sending;
+
+namespace AkkaKv.Client;
+
+// The calls of restores, exports, imports and loads.
+public sealed partial class AkkaKvClient
+{
+    private static readonly TimeSpan FloorsTimeout = TimeSpan.FromSeconds(25);
+
+    /// <summary>A read in which a value that was stored without a content type has none, although HTTP names one.</summary>
+    internal async ValueTask<KvResult<EntrySnapshot>> GetStoredAsync(EntryKey key, RequestOptions options, CancellationToken cancellation)
+    {
+        Attempt attempt = await _sender.SendAsync(ReadShape(HttpMethod.Get, key, options), cancellation).ConfigureAwait(false);
+        KvResult<EntrySnapshot> read = AnswerReader.Read(attempt, KvReader.Get);
+        if (read.ValueOrDefault is { Siblings: [var only] } entry && attempt.Received?.Header(HeaderNames.Untyped) is not null)
+            return entry with { Siblings = [only with { ContentType = null }] };
+        return read;
+    }
+
+    /// <summary>Like <see cref="HeadAsync"/>, for up to <see cref="Batch.KeysMax"/> keys.</summary>
+    internal Task<IReadOnlyList<KvResult<EntrySummary>>> HeadManyAsync(
+        IReadOnlyList<EntryKey> keys, RequestOptions? options, CancellationToken cancellationToken) =>
+        BatchOf("get", options, keys.Select(static key => BatchEntries.Of(key, context: null)), static one => SummaryOf(KvReader.Get(one)))
+            .RunAsync(index => HeadAsync(keys[index], options, cancellationToken), cancellationToken);
+
+    /// <inheritdoc cref="IFloorAdmin.RaiseFloorsAsync"/>
+    internal async Task<KvResult<FloorsReceipt>> RaiseFloorsAsync(FloorsOrder order, CancellationToken cancellationToken)
+    {
+        var shape = new CallShape(HttpMethod.Post, "/cluster/floors", IsRead: false, [HttpStatusCode.OK], FloorsTimeout)
+        {
+            Body = JsonSerializer.SerializeToUtf8Bytes(order, JsonSerializerOptions.Web),
+            ContentType = "application/json",
+            RepeatIndeterminate = true,
+        };
+        return AnswerReader.Read(
+            await _sender.SendAsync(shape, new Deadline(FloorsTimeout, _time), cancellationToken).ConfigureAwait(false),
+            static received => JsonSerializer.Deserialize<FloorsReceipt>(received.Body.Span, JsonSerializerOptions.Web)
+                is { Unconfirmed: not null } receipt ? receipt : throw new JsonException("it has no floors"),
+            isRead: false);
+    }
+
+    private static EntrySummary SummaryOf(EntrySnapshot entry) => new(entry.Found, entry.Siblings.Count, entry.Context, entry.Quorum);
+}

@@ -1,0 +1,212 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using AkkaKv.Api;
+using AkkaKv.AspNetCore;
+using AkkaKv.Cli.Tests.Shell;
+using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Ids;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Node;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
+using AkkaKv.Node.Options;
+using AkkaKv.Node.Runtime;
+using AkkaKv.Node.Services;
+using AkkaKv.Node.Stores;
+using AkkaKv.Redis;
+using AkkaKv.Security.Access;
+using AkkaKv.Security.Certificates;
+using AkkaKv.Server.Routes;
+using AkkaKv.Storage;
+using AkkaKv.Tests.Shared;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace AkkaKv.Server.Tests.Backups;
+
+/// <summary>Real nodes on disks in this process, each with all client protocols.</summary>
+internal sealed class LocalCluster : IAsyncDisposable
+{
+    private const int Partitions = 4;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+
+    private readonly ScratchDirectory _data = new();
+    private readonly List<(StartingNodeService Facade, RedisFacade Redis, WebApplication App)> _servers = [];
+
+    public List<KvNode> Nodes { get; } = [];
+
+    public KvNode Node => Nodes[0];
+
+    public string Url => UrlOf(0);
+
+    public AccessControl Access => (AccessControl)_servers[0].Facade.Access!;
+
+    /// <summary>The paths of all HTTP requests.</summary>
+    public ConcurrentQueue<string> Requests { get; } = new();
+
+    /// <param name="authority">The directory of the certificates, for a cluster with logins.</param>
+    public static async Task<LocalCluster> StartAsync(int nodes = 1, KvLimits? limits = null, string? authority = null)
+    {
+        var cluster = new LocalCluster();
+        await cluster.OpenAsync(nodes, limits ?? new KvLimits(), authority);
+        return cluster;
+    }
+
+    public async Task RestartAsync(KvLimits? limits = null)
+    {
+        int nodes = Nodes.Count;
+        await StopAsync();
+        await OpenAsync(nodes, limits ?? new KvLimits(), authority: null);
+    }
+
+    public Task<CliRun> TryAsync(params string[] arguments) => CliRun.RunAsync(
+        [.. arguments, .. Enumerable.Range(0, Nodes.Count).SelectMany(node => new[] { "-e", UrlOf(node) })],
+        environment: name => _servers[0].Facade.Access is null ? null
+            : name switch { "AKKAKV_USER" => "admin", "AKKAKV_PASSWORD" => TestAccess.Password, _ => null },
+        time: TimeProvider.System);
+
+    /// <summary>Runs a command that must succeed, and returns both outputs.</summary>
+    public async Task<string> RunAsync(params string[] arguments)
+    {
+        CliRun run = await TryAsync(arguments);
+        run.Code.ShouldBe(0, run.Error + run.Out);
+        return run.Error + run.Out;
+    }
+
+    public Task<string> RedisAsync(params string[] lines) => SendAsync(1, lines);
+
+    public Task<string> MemcachedAsync(params string[] lines) => SendAsync(2, lines);
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
+        _data.Dispose();
+    }
+
+    private string UrlOf(int node) => _servers[node].App.Urls.First();
+
+    private async Task<string> SendAsync(int listener, string[] lines)
+    {
+        using var connection = new TcpClient();
+        await connection.ConnectAsync(IPAddress.Loopback, new Uri(_servers[0].App.Urls.ElementAt(listener)).Port);
+        await connection.GetStream().WriteAsync(Encoding.ASCII.GetBytes(string.Join("\r\n", [.. lines, "quit", ""])));
+        using var replies = new StreamReader(connection.GetStream(), Encoding.Latin1);
+        return (await replies.ReadToEndAsync().WaitAsync(Patience)).Replace("\r\n", " ", StringComparison.Ordinal);
+    }
+
+    private async Task OpenAsync(int nodes, KvLimits limits, string? authority)
+    {
+        for (int node = 0; node < nodes; node++)
+            await ListenAsync(limits, authority);
+        RingMember[] members = [.. Enumerable.Range(0, nodes).Select(node => new RingMember(new NodeId($"n{node}")) { Http = UrlOf(node) })];
+        Nodes.AddRange(Enumerable.Range(0, nodes).Select(node => Open(members, node, limits)));
+        foreach (var (node, server) in Nodes.Zip(_servers))
+        {
+            foreach (KvNode peer in Nodes.Where(peer => peer != node))
+                node.SetPeerEndpoint(peer.Self, "127.0.0.1", peer.Bind().Port);
+            node.Start();
+            server.Facade.Open(node);
+            server.Redis.Open(node, node.Relay, server.App.Services, TimeProvider.System);
+        }
+
+        EntryKey[] probes = [.. Enumerable.Range(0, 32).Select(number => EntryKey.FromText("strong:probe", $"{number}"))];
+        foreach (IAkkaKvNode node in Nodes)
+        {
+            await Wait.UntilAsync(
+                "the node votes at the newest level",
+                async () => (await node.StatusAsync()).ValueOrDefault?.Formats?.Level == (int)FormatLevels.Newest
+                    && (await node.HealthAsync()).Value.Ready && (await node.GetManyAsync(probes)).All(read => read.IsSuccess),
+                Patience);
+        }
+
+        if (authority is not null)
+            (await Access.Admin.SetUpAsync(TestAccess.Password, isReset: false)).Error.ShouldBeNull();
+    }
+
+    private async Task ListenAsync(KvLimits limits, string? authority)
+    {
+        (var facade, var redis, var any) = (new StartingNodeService(), new RedisFacade(), new IPEndPoint(IPAddress.Loopback, 0));
+        if (authority is not null)
+        {
+            var access = new AccessOptions
+            {
+                RequiresLogin = true, Audit = _ => { }, PasswordIterations = 1, FailureDelay = TimeSpan.Zero,
+                Certificates = new NodeCertificates(new NodeCertificateOptions(authority, "node-1"), TimeProvider.System),
+                ClusterId = async () => (await facade.StatusAsync(default)).ValueOrDefault?.ClusterId,
+            };
+            facade.Access = new AccessControl(access, facade, TimeProvider.System);
+        }
+
+        facade.Configure("node", limits, new ClusterFacts("test", "fingerprint", 1, 1));
+        var options = new HttpFacadeOptions
+        {
+            Listen = any,
+            OtherProtocols = [(any, redis.ServeAsync, "redis"), (any, redis.ServeMemcachedAsync, "memcached")],
+            UseMoreRoutes = OptionalRoutes.Use,
+        };
+        WebApplication app = HttpFacade.Build(options, facade, TimeProvider.System);
+        app.Services.GetRequiredService<DiagnosticListener>().Subscribe(new RequestLog(Requests));
+        await app.StartAsync();
+        _servers.Add((facade, redis, app));
+    }
+
+    private KvNode Open(RingMember[] members, int index, KvLimits limits)
+    {
+        (NodeId self, int majority) = (members[index].Node, (members.Length / 2) + 1);
+        var gateway = new GatewayOptions
+        {
+            ContextSecret = "s"u8.ToArray(), Places = [], Gateways = 1, Timeout = Patience, Limits = limits,
+            Quorum = new QuorumDefaults(members.Length, majority, majority),
+        };
+        var actors = new NodeOptions(self, new RingTopology(1, Partitions, members.Length, members), gateway, new ReplicaOptions())
+        {
+            Votes = true,
+            Ids = new IdOptions { TicketNodes = [members[^1].Node], IncrementNodes = members.Length, IncrementIndex = index },
+        };
+        var store = new StoreOptions
+        {
+            Node = self.Name, Cluster = "test", Time = TimeProvider.System, SegmentBytes = 8 << 20,
+            DrawId = () => BitConverter.ToUInt64(Guid.NewGuid().ToByteArray()),
+        };
+        var runtime = new RuntimeOptions
+        {
+            Self = self, Cluster = "test", RingPartitions = Partitions, Loops = 1, RunCallersAsynchronously = true,
+            Peers = [.. members.Where(member => member.Node != self).Select(member => new PeerEndpoint(member.Node, "127.0.0.1", 0))],
+        };
+        string directory = Directory.CreateDirectory(_data.File(self.Name)).FullName;
+        return KvNode.Open(new KvNodePlan(new NodePlan(actors, 1, store, directory, SiblingsWarn: 25, _ => { }), runtime), TimeProvider.System);
+    }
+
+    private async Task StopAsync()
+    {
+        foreach (var (node, server) in Nodes.Zip(_servers))
+        {
+            await server.App.StopAsync();
+            await server.App.DisposeAsync();
+            await node.DisposeAsync();
+        }
+
+        Nodes.Clear();
+        _servers.Clear();
+    }
+
+    private sealed class RequestLog(ConcurrentQueue<string> paths) : IObserver<KeyValuePair<string, object?>>
+    {
+        public void OnNext(KeyValuePair<string, object?> value)
+        {
+            if (value is { Key: "Microsoft.AspNetCore.Hosting.HttpRequestIn.Start", Value: HttpContext context })
+                paths.Enqueue(context.Request.Path.ToString());
+        }
+
+        public void OnError(Exception error) => throw error;
+
+        public void OnCompleted() => paths.Clear();
+    }
+}

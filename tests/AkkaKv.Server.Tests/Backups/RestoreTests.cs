@@ -1,0 +1,204 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using AkkaKv.Api;
+using AkkaKv.Api.Security;
+using AkkaKv.Cli.Tests.Shell;
+using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Tests.Shared;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Server.Tests.Backups;
+
+public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
+{
+    private static readonly EntryKey Sequence = EntryKey.FromText("strong:sequences", "orders");
+
+    private readonly ScratchDirectory _files = new();
+
+    private string Backups => _files.File("backups");
+
+    public void Dispose() => _files.Dispose();
+
+    [Fact]
+    public async Task A_new_cluster_takes_the_users_and_no_restore_revives_a_revoked_credential()
+    {
+        using TestAccess authority = await TestAccess.StartAsync();
+        using X509Certificate2 stolen = authority.Certificate("admin"), later = authority.Certificate("ann");
+        await using LocalCluster old = await LocalCluster.StartAsync(authority: authority.PathOf("own"));
+        await using LocalCluster fresh = await LocalCluster.StartAsync(authority: authority.PathOf("own"));
+        await ChangeAsync(old, new(AccessAction.SetRole, "shop") { Grants = ["read@carts"] });
+        await ChangeAsync(old, new(AccessAction.SetUser, "ann") { Password = TestAccess.Password, Roles = ["shop"] });
+        await ChangeAsync(old, new(AccessAction.RevokeCertificate, stolen.SerialNumber));
+        AccessChanged token = await ChangeAsync(old, new(AccessAction.CreateToken, "admin"));
+        await old.RunAsync("backup", "create", "--to", Backups);
+        fresh.Access.Login(stolen, TestAccess.Source).Error.ShouldBeNull();
+
+        (await fresh.RunAsync("restore", Backups)).ShouldContain("Restored 2 users");
+
+        (await LoginAsync(fresh, "ann", TestAccess.Password)).Value.Principal!.Grants.ShouldHaveSingleItem().ToString().ShouldBe("read@carts");
+        foreach (LocalCluster cluster in new[] { fresh, old })
+        {
+            cluster.Access.Login(stolen, TestAccess.Source).IsSuccess.ShouldBeFalse();
+            (await LoginAsync(cluster, null, token.Secret!)).Error.ShouldBeNull();
+            await ChangeAsync(cluster, new(AccessAction.RevokeToken, token.Token!.Id));
+            await ChangeAsync(cluster, new(AccessAction.RevokeCertificate, later.SerialNumber));
+            await ChangeAsync(cluster, new(AccessAction.RemoveUser, "ann"));
+
+            (await cluster.RunAsync("restore", Backups)).ShouldContain("keeps its users");
+
+            (await LoginAsync(cluster, null, token.Secret!)).IsSuccess.ShouldBeFalse();
+            (IReadOnlyList<UserSummary> users, _, _, IReadOnlyList<string> revoked) = cluster.Access.Known;
+            (users.Count, revoked.Count).ShouldBe((1, 2));
+        }
+    }
+
+    [Fact]
+    public async Task A_backup_without_users_restores_with_a_warning()
+    {
+        using TestAccess authority = await TestAccess.StartAsync();
+        await using LocalCluster old = await LocalCluster.StartAsync(), fresh = await LocalCluster.StartAsync(authority: authority.PathOf("own"));
+        await old.RunAsync("put", "k", "v");
+        await old.RunAsync("backup", "create", "--to", Backups);
+
+        (await fresh.RunAsync("restore", Backups)).ShouldMatch("(?s)warning: the backup has no users.*restored 1 keys");
+    }
+
+    [Fact]
+    public Task Numbers_continue_above_those_that_were_issued_after_the_backup() => CheckNumbersAsync(nodes: 1);
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public Task Numbers_continue_on_three_nodes() => CheckNumbersAsync(nodes: 3);
+
+    [Fact]
+    public async Task A_restore_into_the_same_cluster_sets_no_number_back_and_skips_none()
+    {
+        await using LocalCluster cluster = await LocalCluster.StartAsync();
+        long stale = (await IssueAsync(cluster))[0];
+        await cluster.Node.PutAsync(Sequence, new PutRequest("100"u8.ToArray()));
+        await cluster.RunAsync("backup", "create", "--to", Backups);
+        await IssueAsync(cluster);
+        await cluster.Node.PutAsync(Sequence, new PutRequest("200"u8.ToArray()));
+
+        await cluster.RunAsync("restore", Backups);
+
+        (await WriteFencedAsync(cluster, stale)).Succeeded.ShouldBeFalse();
+        (await TextAsync(cluster, Sequence), await NextAsync(cluster, IdScheme.Ticket)).ShouldBe(("200", 3L));
+    }
+
+    [Fact]
+    public async Task The_operator_may_choose_the_next_ticket_and_a_wrong_clock_raises_nothing()
+    {
+        await using LocalCluster old = await LocalCluster.StartAsync(), fresh = await LocalCluster.StartAsync();
+        await NextAsync(old, IdScheme.Ticket);
+        await old.RunAsync("backup", "create", "--to", Backups);
+        long now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        foreach (FloorsOrder order in new FloorsOrder[] { new(0, 0, now, now + 3_600_000), new(0, 0, now + 3_600_000, now) })
+            (await ((IFloorAdmin)fresh.Node).RaiseFloorsAsync(order, default)).Error!.Detail.ShouldContain("clock");
+
+        (await fresh.TryAsync("restore", Backups, "--tickets-from", "2")).Error.ShouldContain("must continue at 10002 or above");
+        await fresh.RunAsync("restore", Backups, "--tickets-from", "50000");
+
+        (await NextAsync(fresh, IdScheme.Ticket)).ShouldBe(50_000);
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Bulk_commands_send_batches_and_a_backup_takes_the_space_of_its_data()
+    {
+        const int Keys = 40 * Batch.KeysMax;
+        await using LocalCluster old = await LocalCluster.StartAsync(), fresh = await LocalCluster.StartAsync();
+        string records = _files.Write("in.csv", "id\n" + string.Join('\n', Enumerable.Range(0, Keys)));
+
+        (await CountAsync(old, "load", records, "--key", "id")).ShouldBeInRange(80, Keys / 4);
+        await old.RunAsync("backup", "create", "--to", Backups);
+        (await CountAsync(fresh, "restore", Backups)).ShouldBe(40);
+        (await TextAsync(fresh, EntryKey.FromText("default", "77"))).ShouldBe("""{"id":"77"}""");
+        (await CountAsync(fresh, "import", ExportOf(Keys))).ShouldBeInRange(81, 84, "two for each batch; the first ones ask for the quorum");
+
+        (await TextAsync(fresh, EntryKey.FromText("default", "77"))).ShouldBe("new");
+        Directory.GetFiles(Backups, "*", SearchOption.AllDirectories).Sum(file => new FileInfo(file).Length).ShouldBeLessThan(200 * Keys);
+    }
+
+    [Fact]
+    public async Task Lower_limits_hide_no_key_from_an_export_and_fail_no_batch()
+    {
+        await using LocalCluster cluster = await LocalCluster.StartAsync();
+        string name = new('k', 100);
+        foreach (string bucket in new[] { "db0", "strong:b" })
+            (await cluster.Node.PutAsync(EntryKey.FromText(bucket, name), new PutRequest("v"u8.ToArray()))).Error.ShouldBeNull();
+
+        await cluster.RestartAsync(new KvLimits(KeyBytesMax: 16, ValueBytesMax: 4096));
+
+        (await cluster.RunAsync("export", "-")).ShouldContain("exported 2 keys; 0 failed");
+        (await cluster.RunAsync("import", ExportOf(200))).ShouldContain("imported 200 keys; 0 failed");
+        (await cluster.RedisAsync($"GET {name}", $"DEL {name}")).ShouldBe("$1 v :1 +OK ");
+    }
+
+    private string ExportOf(int keys) => _files.Write("all.jsonl", string.Join('\n', Enumerable.Range(0, keys)
+        .Select(key => $$"""{"bucket":"default","key":"{{key}}","siblings":[{"value":"new"}]}""")));
+
+    private async Task<int> CountAsync(LocalCluster cluster, params string[] command)
+    {
+        cluster.Requests.Clear();
+        await cluster.RunAsync(command);
+        int count = cluster.Requests.Count(path => path.Split('/')[1] is "kv" or "batch");
+        output.WriteLine($"{command[0]}: {count} of {cluster.Requests.Count} requests were for keys");
+        return count;
+    }
+
+    private async Task CheckNumbersAsync(int nodes)
+    {
+        await using LocalCluster old = await LocalCluster.StartAsync(), fresh = await LocalCluster.StartAsync(nodes);
+        long stale = (await IssueAsync(old))[0];
+        await IssueAsync(old);
+        await old.Node.PutAsync(Sequence, new PutRequest("100"u8.ToArray()));
+        await old.RunAsync("backup", "create", "--to", Backups);
+        await old.RestartAsync();
+        long[] last = await IssueAsync(old);
+        await fresh.RedisAsync("SET k of-a-low-term");
+
+        (await fresh.RunAsync("restore", Backups)).ShouldNotContain("warning");
+
+        (await WriteFencedAsync(fresh, stale)).Succeeded.ShouldBeFalse();
+        (await TextAsync(fresh, Sequence)).ShouldBe("10000100");
+        (await IssueAsync(fresh)).Zip(last).ShouldAllBe(pair => pair.First > pair.Second);
+        await fresh.RestartAsync();
+        long.Parse((await fresh.Nodes[^1].Ids.NextAsync(IdScheme.Increment)).Value.Ids[0]).ShouldBeGreaterThan(last[3]);
+        await Wait.UntilAsync("Snowflake ids continue", async () => (await fresh.Node.Ids.NextAsync(IdScheme.Snowflake)).IsSuccess);
+        var lease = await fresh.Node.Ids.LeaseWorkerAsync(Guid.NewGuid(), DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), default);
+        lease.Error.ShouldNotBeNull().Detail.ShouldContain("until all earlier leases have ended");
+    }
+
+    /// <summary>A fencing token, a version, a ticket, an increment, and the ballot of an ordered write.</summary>
+    private static async Task<long[]> IssueAsync(LocalCluster cluster)
+    {
+        var release = new StrongStep(StepKind.Release, "lock"u8.ToArray()) { Owner = "me" };
+        long token = (await RunAsync(cluster, release with { Kind = StepKind.Acquire, Lease = TimeSpan.FromMinutes(1) })).Steps[0].Version;
+        StrongResult written = await WriteFencedAsync(cluster, token);
+        written.Succeeded.ShouldBeTrue();
+        await RunAsync(cluster, release);
+        (await cluster.RedisAsync("GETSET k v")).ShouldStartWith("$");
+        string tag = (await cluster.Node.GetAsync(EntryKey.FromText("db0", "k"))).Value.Siblings.ShouldHaveSingleItem().Tag;
+        (long ticket, long increment) = (await NextAsync(cluster, IdScheme.Ticket), await NextAsync(cluster, IdScheme.Increment));
+        return [token, written.Steps[0].Version, ticket, increment, long.Parse(tag.Split('-')[1])];
+    }
+
+    private static async Task<long> NextAsync(LocalCluster cluster, IdScheme scheme) =>
+        long.Parse((await cluster.Node.Ids.NextAsync(scheme)).Value.Ids[0]);
+
+    private static Task<StrongResult> WriteFencedAsync(LocalCluster cluster, long token) =>
+        RunAsync(cluster, new StrongStep(StepKind.Put, "guarded"u8.ToArray()) { Value = "v"u8.ToArray(), FencingToken = token });
+
+    private static async Task<StrongResult> RunAsync(LocalCluster cluster, StrongStep step) =>
+        (await cluster.Node.ExecuteAsync(new StrongRequest("strong:b", [step]))).Value;
+
+    private static async Task<string> TextAsync(LocalCluster cluster, EntryKey key) =>
+        Encoding.UTF8.GetString((await cluster.Node.GetAsync(key)).Value.Siblings.ShouldHaveSingleItem().Value.Span);
+
+    private static async Task<KvResult<ILogin>> LoginAsync(LocalCluster cluster, string? user, string secret) =>
+        await cluster.Access.LoginAsync(user, secret, TestAccess.Source, default);
+
+    private static async Task<AccessChanged> ChangeAsync(LocalCluster cluster, AccessChange change) =>
+        (await cluster.Access.Admin.ChangeAsync((await LoginAsync(cluster, "admin", TestAccess.Password)).Value, change, TestAccess.Source)).Value;
+}
