@@ -113,7 +113,7 @@ internal sealed class LocalCluster : IAsyncDisposable
                 node.SetPeerEndpoint(peer.Self, "127.0.0.1", peer.Bind().Port);
             node.Start();
             server.Facade.Open(node);
-            server.Redis.Open(node, node.Relay, server.App.Services, TimeProvider.System);
+            server.Redis.Open(node, node.Peers, server.App.Services, TimeProvider.System);
         }
 
         EntryKey[] probes = [.. Enumerable.Range(0, 32).Select(number => EntryKey.FromText("strong:probe", $"{number}"))];
