@@ -265,7 +265,8 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private void Accept(IActorContext context, GatewayOfferRequest offer)
     {
         if (NotReady() is null && _adoption.UnderWay < options.RequestsMax)
-            context.Send(offer.ReplyTo, new GatewayOfferResponse(offer.Ticket));
+            context.Send(
+                offer.ReplyTo, new GatewayOfferResponse(offer.Ticket, Ring.Formats > FormatLevel.Baseline ? context.Now : default));
     }
 
     private void OnDrain(IActorContext context, GatewayDrainRequest drain)

@@ -47,7 +47,8 @@ public sealed record GatewayScanRequest(string? Bucket, ulong Cursor, Address Re
 /// <param name="Ticket">The owner's rank, echoed in the response.</param>
 public sealed record GatewayOfferRequest(ulong Ticket, Address ReplyTo) : Message;
 
-public sealed record GatewayOfferResponse(ulong Ticket) : Message;
+/// <param name="Now">The owner's monotonic clock; zero below format level 2.</param>
+public sealed record GatewayOfferResponse(ulong Ticket, TimeSpan Now = default) : Message;
 
 /// <summary>
 /// A write that a node forwards to an owner of its key, at most once. The sender has checked it. Answered by

@@ -83,7 +83,9 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
         {
             case ProposerResponse found when _stage == Stage.Locating: OnLocated(context, found.Primary); break;
             case ProposerResponse found when _stage == Stage.AtPrimary: OnWatched(context, found.Reachable); break;
-            case GatewayOfferResponse offer when offer.Ticket < (ulong)plan.Owners.Count: Send(context, (int)offer.Ticket); break;
+            case GatewayOfferResponse offer when offer.Ticket < (ulong)plan.Owners.Count:
+                Send(context, (int)offer.Ticket, offer.Now);
+                break;
             case RegisterResponse done when _sentTo is { } rank && done.Ticket == _ticket: OnDone(context, rank, done.Result); break;
             case CoordinatorTimeout { Phase: CoordinationPhase.Speculating }: OnLate(context); break;
             case CoordinatorTimeout: End(context, LastError()); break;
@@ -184,7 +186,8 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
 
     private void OfferLater(IActorContext context) => WakeAfter(context, late * (1 + (_offers / plan.Owners.Count)));
 
-    private void Send(IActorContext context, int rank)
+    /// <param name="ownerNow">The owner's monotonic clock a moment ago; zero when it is unknown.</param>
+    private void Send(IActorContext context, int rank, TimeSpan ownerNow = default)
     {
         if (_sentTo is not null || context.Now >= _deadline)
             return;
@@ -199,6 +202,7 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
         context.Send(plan.ReplicaOf(rank), new RegisterRequest(plan.Key, timed, now, isClockAhead && !isCorrected, ++_ticket, context.Self)
         {
             Operation = Operation,
+            StartBy = ownerNow == default ? default : ownerNow + (_deadline - context.Now),
             Yields = _stage == Stage.ReadingHere,
         });
         if (_stage == Stage.AtPrimary)

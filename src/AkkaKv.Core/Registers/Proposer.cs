@@ -104,6 +104,8 @@ internal sealed class Proposer(int requestsMax, int valueBytesMax, int partition
     {
         if (!MayVote)
             context.Send(call.ReplyTo, new RegisterResponse(StrongErrors.Recovering(context.Self.Node.Name), call.Ticket));
+        else if (call.StartBy != default && context.Now > call.StartBy)
+            context.Send(call.ReplyTo, new RegisterResponse(OrderErrors.NotBegun(), call.Ticket));
         else if (!Waits.TryAdd(context, call))
             Holds.Add(context, call);
     }

@@ -20,6 +20,10 @@ public sealed record RegisterRequest(StoreKey Key, StrongRequest Request, long N
     /// </remarks>
     public OrderedOperation? Operation { get; init; }
 
+    /// <summary>On the proposer's monotonic clock; zero for any time.</summary>
+    /// <remarks>A node that wakes from a pause must not run a write that another has run, and whose id is forgotten by then.</remarks>
+    public TimeSpan StartBy { get; init; }
+
     /// <summary>For a read of this node: it is refused where it would disturb another proposer.</summary>
     internal bool Yields { get; init; }
 }

@@ -118,9 +118,11 @@ internal static class GatewayMessages
     public static GatewayOfferRequest FromProto(V1.GatewayOfferRequest offer, NodeId sender) =>
         new(offer.Ticket, Fields.FromProto(offer.ReplyTo, sender));
 
-    public static V1.GatewayOfferResponse ToProto(GatewayOfferResponse accepted) => new() { Ticket = accepted.Ticket };
+    public static V1.GatewayOfferResponse ToProto(GatewayOfferResponse accepted) =>
+        new() { Ticket = accepted.Ticket, NowTicks = accepted.Now.Ticks };
 
-    public static GatewayOfferResponse FromProto(V1.GatewayOfferResponse accepted) => new(accepted.Ticket);
+    public static GatewayOfferResponse FromProto(V1.GatewayOfferResponse accepted) =>
+        new(accepted.Ticket, ElectionMessages.TimeOf(accepted.NowTicks));
 
     public static V1.PutResponse ToProto(PutResponse done)
     {

@@ -72,6 +72,7 @@ internal static class RegisterMessages
         ObjectBytesMax = call.Request.ObjectBytesMax,
         NowMillis = call.NowMillis,
         IsClockAhead = call.IsClockAhead,
+        StartByTicks = call.StartBy.Ticks,
         Ticket = call.Ticket,
         ReplyTo = Fields.ToProto(call.ReplyTo, sender),
     };
@@ -90,6 +91,7 @@ internal static class RegisterMessages
         return new(key, request, MillisOf(call.NowMillis), call.IsClockAhead, call.Ticket, Fields.FromProto(call.ReplyTo, sender))
         {
             Operation = OperationOf(call, request),
+            StartBy = ElectionMessages.TimeOf(call.StartByTicks),
         };
     }
 

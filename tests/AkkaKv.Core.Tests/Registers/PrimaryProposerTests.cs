@@ -121,6 +121,25 @@ public sealed class PrimaryProposerTests
     }
 
     [Fact]
+    public void A_primary_that_wakes_from_a_pause_does_not_run_the_write_that_has_waited_for_it()
+    {
+        List<(Address To, Message Message)> delayed = [];
+        _world.Loses = (_, to, message) =>
+        {
+            delayed.AddRange(message is RegisterRequest ? [(to, message)] : []);
+            return message is RegisterRequest;
+        };
+        _world.Execute(_nodes[1], Put("old")).IsSuccess.ShouldBeFalse();
+        _world.Loses = (_, _, _) => false;
+        _world.Execute(_nodes[2], Put("new"));
+
+        _world.Post(delayed.Single().To, delayed[0].Message);
+        _world.Advance(TimeSpan.FromSeconds(1));
+
+        _world.Read(_nodes[2]).ShouldBe("new");
+    }
+
+    [Fact]
     public void Commands_of_all_nodes_wait_for_a_transaction_and_then_share_one_round()
     {
         long version = _world.Await(Hold(1)).Value.Steps[0].Version;
