@@ -4,6 +4,7 @@ using AkkaKv.Api;
 using AkkaKv.Api.Overview;
 using AkkaKv.Api.Security;
 using AkkaKv.Security.Access;
+using AkkaKv.Serving.Overview;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace AkkaKv.AspNetCore;
@@ -125,7 +126,7 @@ internal sealed class OverviewRoutes(RouteServices shared)
         }
 
         var replicas = Observer.TryGetValue(out var observer, out var error) ? await observer.ReplicasAsync(key, query.Options) : error;
-        await ReplyAsync(context, replicas, OverviewJson.Default.KeyReplicas);
+        await ReplyAsync(context, replicas, MemberJson.Default.KeyReplicas);
     }
 
     private async Task ActAsync(HttpContext context, MemberAction action)

@@ -4,18 +4,16 @@ using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.Api.Overview;
 
-/// <summary>The JSON of overviews, for clients and between nodes. Readers ignore the names of later releases.</summary>
+/// <summary>The JSON of overviews for clients. Readers ignore the names of later releases.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     GenerationMode = JsonSourceGenerationMode.Metadata,
     Converters = [typeof(SignedDurationJson)])]
 [JsonSerializable(typeof(ClusterOverview))]
-[JsonSerializable(typeof(KeyReplicas))]
+[JsonSerializable(typeof(ActionReceipt))]
 [JsonSerializable(typeof(RefoundOrder))]
 [JsonSerializable(typeof(RefoundState))]
-[JsonSerializable(typeof(MemberRequest))]
-[JsonSerializable(typeof(MemberResponse))]
 internal sealed partial class OverviewJson : JsonSerializerContext;
 
 /// <summary>Unlike the durations of requests, a clock's skew may be negative.</summary>

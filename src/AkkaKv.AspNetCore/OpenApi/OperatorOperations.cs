@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Overview;
+using AkkaKv.Serving.Overview;
 using static AkkaKv.AspNetCore.OpenApi.Schemas;
 
 namespace AkkaKv.AspNetCore.OpenApi;
@@ -78,7 +79,7 @@ internal static class OperatorOperations
         api.Add("GET /cluster/overview", "getOverview", "Show the whole cluster")
             .Returns(200, "An overview, or by `Accept` one every 2 s.").As(bodies.ClusterOverview).As("text/event-stream", Text());
         api.Add("GET /cluster/replicas/{bucket}", "getReplicas", "Show the versions of a key on each owner").Note("`key` is required.")
-            .Query(KvQueryScope.Placement).Returns(bodies.KeyReplicas);
+            .Query(KvQueryScope.Placement).Returns(MemberJson.Default.KeyReplicas);
         Act("POST /cluster/members/{member}/repair", "repairMember", "Start the repair of a member");
         Act("POST /cluster/members/{member}/drain", "drainMember", "Make a member report that it is not ready");
         Act("DELETE /cluster/members/{member}/drain", "endDrain", "End the drain of a member");

@@ -3,6 +3,7 @@ using AkkaKv.Api.Overview;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 using AkkaKv.Node.Metrics;
+using AkkaKv.Serving.Overview;
 
 namespace AkkaKv.Node.Overview;
 

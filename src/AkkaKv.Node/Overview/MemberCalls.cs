@@ -1,7 +1,7 @@
 using System.Text.Json;
-using AkkaKv.Api.Overview;
 using AkkaKv.Node.Legacy;
 using AkkaKv.Node.PeerCalls;
+using AkkaKv.Serving.Overview;
 
 namespace AkkaKv.Node.Overview;
 
@@ -18,7 +18,7 @@ internal sealed class MemberCalls(NodePeers peers, NodeRelay relay, MemberServic
     {
         if (member == peers.Self)
             return await local.ServeAsync(request);
-        byte[] call = JsonSerializer.SerializeToUtf8Bytes(request, OverviewJson.Default.MemberRequest);
+        byte[] call = JsonSerializer.SerializeToUtf8Bytes(request, MemberJson.Default.MemberRequest);
         ReadOnlyMemory<byte>? response =
             await (peers.IsUpgraded ? peers.OverviewOfAsync(member, call, timeout) : relay.OverviewOfAsync(member, call, timeout));
 
@@ -41,7 +41,7 @@ internal sealed class MemberCalls(NodePeers peers, NodeRelay relay, MemberServic
             if (Interlocked.Increment(ref _served) > ServedMax)
                 return default;
             await Task.Yield();
-            MemberRequest? request = JsonSerializer.Deserialize(call.Span, OverviewJson.Default.MemberRequest);
+            MemberRequest? request = JsonSerializer.Deserialize(call.Span, MemberJson.Default.MemberRequest);
             return request is null ? default : Encode(await local.ServeAsync(request));
         }
 #pragma warning disable CA1031 // An exception would stop the node, which a report must never do. The operator sees the text.
@@ -57,13 +57,13 @@ internal sealed class MemberCalls(NodePeers peers, NodeRelay relay, MemberServic
     }
 
     private static byte[] Encode(MemberResponse response) =>
-        JsonSerializer.SerializeToUtf8Bytes(response, OverviewJson.Default.MemberResponse);
+        JsonSerializer.SerializeToUtf8Bytes(response, MemberJson.Default.MemberResponse);
 
     private static MemberResponse? Decode(ReadOnlySpan<byte> response)
     {
         try
         {
-            return JsonSerializer.Deserialize(response, OverviewJson.Default.MemberResponse);
+            return JsonSerializer.Deserialize(response, MemberJson.Default.MemberResponse);
         }
         catch (JsonException)
         {

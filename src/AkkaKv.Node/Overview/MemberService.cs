@@ -10,6 +10,7 @@ using AkkaKv.Node.Services;
 using AkkaKv.Node.Stores;
 using AkkaKv.Node.Traffic;
 using AkkaKv.Serving.Budget;
+using AkkaKv.Serving.Overview;
 using AkkaKv.Storage;
 
 namespace AkkaKv.Node.Overview;

@@ -9,6 +9,7 @@ using AkkaKv.Node.Services;
 using AkkaKv.Node.Stores;
 using AkkaKv.Node.Traffic;
 using AkkaKv.Serving.Metrics;
+using AkkaKv.Serving.Overview;
 
 namespace AkkaKv.Node.Overview;
 

@@ -1,6 +1,5 @@
 using System.Net;
 using AkkaKv.Api;
-using AkkaKv.Api.Overview;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Node;
@@ -19,6 +18,7 @@ using AkkaKv.Node.Stores;
 using AkkaKv.Node.Watching;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
+using AkkaKv.Serving.Overview;
 using AkkaKv.Storage;
 using AkkaKv.Wire.Codec;
 

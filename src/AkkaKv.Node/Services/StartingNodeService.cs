@@ -1,6 +1,6 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Overview;
 using AkkaKv.Serving.Budget;
+using AkkaKv.Serving.Overview;
 
 namespace AkkaKv.Node.Services;
 

@@ -1,5 +1,6 @@
 using AkkaKv.Api.Overview;
 using AkkaKv.Serving.Metrics;
+using AkkaKv.Serving.Overview;
 
 namespace AkkaKv.Node.Traffic;
 

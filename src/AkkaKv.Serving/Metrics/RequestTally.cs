@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Numerics;
 using AkkaKv.Api.Overview;
+using AkkaKv.Serving.Overview;
 
 namespace AkkaKv.Serving.Metrics;
 

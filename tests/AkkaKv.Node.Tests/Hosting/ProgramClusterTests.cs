@@ -11,6 +11,7 @@ using AkkaKv.ClusterClient.Messages;
 using AkkaKv.Node.Gateway;
 using AkkaKv.Node.Hosting;
 using AkkaKv.Node.Sharding;
+using AkkaKv.Serving.Overview;
 using AkkaKv.Storage.Disk;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

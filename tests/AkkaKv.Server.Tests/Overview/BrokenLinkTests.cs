@@ -1,7 +1,7 @@
-using AkkaKv.Api.Overview;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Server.Tests.Metrics;
+using AkkaKv.Serving.Overview;
 
 namespace AkkaKv.Server.Tests.Overview;
 

@@ -8,6 +8,7 @@ using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Node.Metrics;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Server.Tests.Metrics;
+using AkkaKv.Serving.Overview;
 
 namespace AkkaKv.Server.Tests.Overview;
 
@@ -150,7 +151,7 @@ public sealed class ClusterOverviewTests : IAsyncLifetime
     }
 
     private async Task<IReadOnlyList<KeyReplica>> ReplicasAsync(string query = "") =>
-        (await _cluster.Http.GetFromJsonAsync($"/cluster/replicas/carts?key=..{query}", OverviewJson.Default.KeyReplicas))!.Replicas;
+        (await _cluster.Http.GetFromJsonAsync($"/cluster/replicas/carts?key=..{query}", MemberJson.Default.KeyReplicas))!.Replicas;
 
     private async Task<ClusterOverview> UntilAsync(Func<ClusterOverview, bool> holds, Func<Task>? beforeEach = null)
     {

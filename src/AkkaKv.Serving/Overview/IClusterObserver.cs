@@ -1,4 +1,7 @@
-namespace AkkaKv.Api.Overview;
+using AkkaKv.Api;
+using AkkaKv.Api.Overview;
+
+namespace AkkaKv.Serving.Overview;
 
 /// <summary>A node that can report on all members.</summary>
 internal interface IObservedNode
@@ -28,6 +31,3 @@ internal enum MemberAction
     Drain = 2,
     EndDrain = 3,
 }
-
-/// <summary>The effect of an action, as a sentence.</summary>
-internal sealed record ActionReceipt(string Detail);

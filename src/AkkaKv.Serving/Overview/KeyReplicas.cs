@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
+using AkkaKv.Api;
 
-namespace AkkaKv.Api.Overview;
+namespace AkkaKv.Serving.Overview;
 
 /// <summary>The versions of one key on each of its owners.</summary>
 internal sealed record KeyReplicas(int Partition, IReadOnlyList<KeyReplica> Replicas);

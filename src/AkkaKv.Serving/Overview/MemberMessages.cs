@@ -1,4 +1,7 @@
-namespace AkkaKv.Api.Overview;
+using AkkaKv.Api;
+using AkkaKv.Api.Overview;
+
+namespace AkkaKv.Serving.Overview;
 
 /// <summary>A request between nodes: for the versions of a key, for an action, or without either for a sample.</summary>
 internal sealed record MemberRequest(EntryKey? Key = null, MemberAction? Action = null);
