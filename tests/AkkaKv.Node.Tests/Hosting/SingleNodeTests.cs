@@ -89,6 +89,9 @@ public sealed class SingleNodeTests : IDisposable
             await CommitAsync(first.Api, changes: 1);
             await using ProgramNode second = await StartMemberAsync("node-2", endpoints[1], first);
             await CommitAsync(first.Api, changes: 1);
+            (await first.Api.StageAsync(ClusterChange.OfReplicas(2))).Error.ShouldBeNull();
+            await CommitAsync(first.Api, changes: 1);
+            (await first.Api.GetAsync(EntryKey.FromText("b", "1"))).Value.Quorum.ShouldNotBeNull().N.ShouldBe(2);
 
             (await AkkaKvExtension.Of(second.System).Client.Bucket<int>("b").ScanAsync().CountAsync()).ShouldBe(50);
         }
