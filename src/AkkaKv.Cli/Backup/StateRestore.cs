@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Reasons;
 using AkkaKv.Api.Security;
 using AkkaKv.Cli.Export;
 using AkkaKv.Client;
@@ -48,13 +49,17 @@ internal sealed class StateRestore(AkkaKvClient client, ClusterCopy copy, Progre
         return true;
     }
 
-    // A user who may only write keys, and a release without these routes, still get the keys.
+    // A user who may only write keys, and a cluster that cannot store floors yet, still get the keys.
     private bool WarnOrFail(string lack, string part, KvError error) => error.Code switch
     {
         KvErrorCode.Forbidden => Warn(lack, error.Detail),
+        KvErrorCode.ChangeRefused when Says(error, FloorReasons.OlderFormats()) || Says(error, FormatReasons.MembersChange()) =>
+            Warn(lack, error.Detail),
         KvErrorCode.InvalidMetadata => Warn(lack, $"The cluster may run an older release: {error.Detail}"),
         _ => throw new AkkaKvException(error with { Detail = $"{error.Detail} No key was written. --skip {part} leaves this step out." }),
     };
+
+    private static bool Says(KvError error, Reason reason) => error.Detail.Contains(reason.Text, StringComparison.Ordinal);
 
     private bool Warn(string lack, string cause)
     {

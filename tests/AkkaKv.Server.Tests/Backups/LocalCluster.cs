@@ -31,7 +31,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace AkkaKv.Server.Tests.Backups;
 
 /// <summary>Real nodes on disks in this process, each with all client protocols.</summary>
-internal sealed class LocalCluster : IAsyncDisposable
+internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
 {
     private const int Partitions = 4;
 
@@ -52,10 +52,10 @@ internal sealed class LocalCluster : IAsyncDisposable
     public ConcurrentQueue<string> Requests { get; } = new();
 
     /// <param name="authority">The directory of the certificates, for a cluster with logins.</param>
-    public static async Task<LocalCluster> StartAsync(int nodes = 1, KvLimits? limits = null, string? authority = null)
+    public static async Task<LocalCluster> StartAsync(int nodes = 1, string? authority = null, FormatLevel formats = FormatLevels.Newest)
     {
-        var cluster = new LocalCluster();
-        await cluster.OpenAsync(nodes, limits ?? new KvLimits(), authority);
+        var cluster = new LocalCluster(formats);
+        await cluster.OpenAsync(nodes, new KvLimits(), authority);
         return cluster;
     }
 
@@ -120,8 +120,8 @@ internal sealed class LocalCluster : IAsyncDisposable
         foreach (IAkkaKvNode node in Nodes)
         {
             await Wait.UntilAsync(
-                "the node votes at the newest level",
-                async () => (await node.StatusAsync()).ValueOrDefault?.Formats?.Level == (int)FormatLevels.Newest
+                "the node votes at its format level",
+                async () => (await node.StatusAsync()).ValueOrDefault?.Formats?.Level == (int)formats
                     && (await node.HealthAsync()).Value.Ready && (await node.GetManyAsync(probes)).All(read => read.IsSuccess),
                 Patience);
         }
@@ -168,6 +168,7 @@ internal sealed class LocalCluster : IAsyncDisposable
         var actors = new NodeOptions(self, new RingTopology(1, Partitions, members.Length, members), gateway, new ReplicaOptions())
         {
             Votes = true,
+            TopologyOptions = new() { FormatsMax = formats },
             Ids = new IdOptions { TicketNodes = [members[^1].Node], IncrementNodes = members.Length, IncrementIndex = index },
         };
         var store = new StoreOptions

@@ -4,6 +4,7 @@ using AkkaKv.Api;
 using AkkaKv.Api.Security;
 using AkkaKv.Cli.Tests.Shell;
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Core.Ring;
 using AkkaKv.Tests.Shared;
 using Xunit.Abstractions;
 
@@ -61,6 +62,16 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
         await old.RunAsync("backup", "create", "--to", Backups);
 
         (await fresh.RunAsync("restore", Backups)).ShouldMatch("(?s)warning: the backup has no users.*restored 1 keys");
+    }
+
+    [Fact]
+    public async Task A_cluster_that_may_roll_back_takes_the_keys_with_a_warning()
+    {
+        await using LocalCluster old = await LocalCluster.StartAsync(), held = await LocalCluster.StartAsync(formats: FormatLevel.Baseline);
+        await old.RunAsync("put", "k", "v");
+        await old.RunAsync("backup", "create", "--to", Backups);
+
+        (await held.RunAsync("restore", Backups)).ShouldMatch("(?s)warning: versions.*may repeat.*older release.*restored 1 keys");
     }
 
     [Fact]
