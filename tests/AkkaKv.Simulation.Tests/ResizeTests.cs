@@ -11,6 +11,14 @@ namespace AkkaKv.Simulation.Tests;
 public sealed class ResizeTests(ITestOutputHelper output)
 {
     [Fact]
+    public void The_worlds_of_the_mutants_hold_without_their_faults()
+    {
+        var seams = new WorldSeams { Shape = ResizeMutants.All.First().Seams.Shape };
+        for (ulong seed = 1; seed <= 4; seed++)
+            SimulationRun.Of(new SimulationOptions(seed) { Changes = Occurrence.Always }, seams).Violation.ShouldBeNull($"seed {seed}");
+    }
+
+    [Fact]
     public void Every_promise_holds_while_N_rises_and_falls()
     {
         var changes = new SortedSet<(int From, int To)>();

@@ -22,6 +22,10 @@ internal static class ReplicaCountReasons
     public static Reason FewMembers(long n, long members) =>
         new($"N = {n} needs {n} members, but there would be {members}. Stage more joins, or a smaller N.");
 
+    public static Reason BucketStays(string bucket, long own, long n) => new(
+        $"Bucket {bucket} has its own N = {own}, so with N = {n} it would lose copies or the order of its writes. Remove "
+        + $"Buckets:{bucket}:N from the settings of all nodes, and restart them in turn first.");
+
     public static Reason Rises(long before, long after) => new(
         $"N rises from {before} to {after}. The default R and W follow. Check that those of buckets and requests still overlap.");
 

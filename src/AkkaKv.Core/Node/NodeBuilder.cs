@@ -82,7 +82,7 @@ public static class NodeBuilder
         bool isOfSettings = options.Configuration is null;
         NodeId[] members = [.. new SortedSet<NodeId>(first.Everyone.Select(member => member.Node)) { options.Self }];
         options = options with { Topology = first.Ring, Gateway = options.Gateway with { Votes = options.Votes } };
-        options = options with { TopologyOptions = options.TopologyOptions with { ChecksDirectory = options.Votes } };
+        options = options with { TopologyOptions = TopologyOf(options) };
         var plans = new List<ActorPlan>
         {
             new(ActorRole.RingManager, 0, () =>
@@ -129,13 +129,19 @@ public static class NodeBuilder
         return plans;
     }
 
+    private static TopologyOptions TopologyOf(NodeOptions options) => options.TopologyOptions with
+    {
+        ChecksDirectory = options.Votes,
+        Buckets = [.. options.Gateway.Buckets.Where(static one => one.Value.N is not null)
+            .OrderBy(static one => one.Key, StringComparer.Ordinal).Select(static one => (one.Key, one.Value.N!.Value))],
+    };
+
     private static ReplicaActor ReplicaOf(NodeOptions options, TreeShape trees) =>
         new(options.Replica, trees) { Completeness = options.Votes ? Completeness.Refilling : Completeness.Complete };
 
     private static Refill? RefillOf(NodeOptions options, ClusterConfiguration first)
     {
-        ulong[] buckets = [.. options.Gateway.Buckets.Where(static one => one.Value.N is not null)
-            .Select(static one => RefillRecord.HashOf(one.Key, one.Value.N!.Value)).Order()];
+        ulong[] buckets = [.. options.TopologyOptions.Buckets.Select(static one => RefillRecord.HashOf(one.Name, one.N)).Order()];
 
         // A node without a directory id never founds a cluster.
         DirectoryChecked? directory = first.ClusterId == 0 && options.StoreId != 0

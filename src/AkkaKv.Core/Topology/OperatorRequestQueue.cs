@@ -109,9 +109,13 @@ internal sealed class OperatorRequestQueue(TopologyOptions options)
     {
         if (refusal is not null)
             return ConfigurationStep.Refused(refusal);
-        return request.Tries == options.TriesMax
+        ConfigurationStep step = request.Tries == options.TriesMax
             ? ConfigurationStep.Refused(ChangeReasons.Overtaken(request.Tries), request.LastFailure)
             : request.StepFrom(current);
+        return request.Request is TopologyCommitRequest or TopologyStageRequest { Change.ReplicaCount: not null }
+            && step.Configuration is { } next && ReplicaCountRules.HarmOf(next, options.Buckets) is { } harm
+                ? ConfigurationStep.Refused(harm)
+                : step;
     }
 
     private void Close(IActorContext context, TopologyChangeResponse answer)

@@ -29,5 +29,19 @@ internal static class ReplicaCountRules
         };
     }
 
+    /// <summary>Writes are ordered only at the ring's N, and a change clears the copies beyond it.</summary>
+    /// <returns>Null when no bucket with its own N loses either by the wanted N.</returns>
+    public static Reason? HarmOf(ClusterConfiguration configuration, IReadOnlyList<(string Name, int N)> buckets)
+    {
+        int before = configuration.ReplicaCount;
+        foreach ((string name, int own) in buckets)
+        {
+            if (WantedIn(configuration) is { } wanted && (own == before || wanted < Math.Min(own, before)))
+                return ReplicaCountReasons.BucketStays(name, own, wanted);
+        }
+
+        return null;
+    }
+
     private static bool IsOfReplicas(StagedChange change) => change.Kind == ChangeKind.Replicas;
 }

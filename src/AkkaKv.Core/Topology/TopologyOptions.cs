@@ -80,6 +80,9 @@ public sealed record TopologyOptions
     /// <summary>The node's anti-entropy takes <see cref="DirectoryChecked"/>.</summary>
     internal bool ChecksDirectory { get; init; }
 
+    /// <summary>The buckets to which this node's settings give an N of their own, ordered by name.</summary>
+    internal IReadOnlyList<(string Name, int N)> Buckets { get; init; } = [];
+
     /// <summary>The terms of the leases that are proposed now.</summary>
     internal LeaseTerms TermsAt(TimeSpan now) => new(WorkerLease, now);
 

@@ -86,13 +86,31 @@ public sealed class ProgramClusterTests : IAsyncLifetime
         }
     }
 
+    [Theory]
+    [InlineData(3, 5, true)]
+    [InlineData(2, 1, true)]
+    [InlineData(2, 5, false)]
+    public async Task An_N_that_would_harm_a_bucket_is_refused(int own, int wanted, bool isRefused)
+    {
+        ProgramNode program = await StartAsync(builder => builder.WithAkkaKv(node =>
+        {
+            (node.NodeName, node.Endpoint, node.DataDirectory) = ("node-1", MembersOf(1)[0].Endpoint, _directory);
+            (node.Bootstrap, node.Partitions, node.Settings["Buckets:carts:N"]) = (true, Partitions, $"{own}");
+        }).WithRemoting(ProgramNode.AnyPort).WithClustering());
+        await AkkaKvExtension.Of(program.System).Started.WaitAsync(Patience);
+        await UntilAsync(program, status => status.Formats!.Level == 2);
+
+        KvResult<ChangeReceipt> staged = await program.Api.StageAsync(ClusterChange.OfReplicas(wanted));
+        (staged.Error?.Detail ?? staged.Value.Detail).ShouldContain(isRefused ? "Remove Buckets:carts:N" : "is staged");
+    }
+
     [Fact]
     public async Task A_single_embedded_node_grows_to_three_replicas()
     {
         ProgramNode first = await StartAsync(builder => builder.WithAkkaKvSingleNode(Path.Combine(_directory, "node-1")));
         await AkkaKvExtension.Of(first.System).Started.WaitAsync(Patience);
         var key = EntryKey.FromText("b", "k");
-        await UntilAsync(status => status.Formats!.Level == 2);
+        await UntilAsync(first, status => status.Formats!.Level == 2);
         (await first.Api.PutAsync(key, new PutRequest("v"u8.ToArray()))).Error.ShouldBeNull();
         _programs.Remove(first);
         await first.DisposeAsync();
@@ -102,7 +120,7 @@ public sealed class ProgramClusterTests : IAsyncLifetime
         await AkkaCluster.Get(first.System).JoinAsync(first.Address);
         await AkkaKvExtension.Of(first.System).Started.WaitAsync(Patience);
         await CommitAsync(new ClusterChange(ChangeKind.Move, "node-1", new ClusterMember("node-1", members[0].Endpoint)));
-        await UntilAsync(status => status.Next is null);
+        await UntilAsync(first, status => status.Next is null);
         foreach (AkkaKvMember member in members.Skip(1))
         {
             await StartAsync(builder => builder
@@ -115,8 +133,8 @@ public sealed class ProgramClusterTests : IAsyncLifetime
         }
 
         await CommitAsync(ClusterChange.OfReplicas(3));
-        await UntilAsync(status => status.NextN == 3);
-        await UntilAsync(status => status.N == 3);
+        await UntilAsync(first, status => status.NextN == 3);
+        await UntilAsync(first, status => status.N == 3);
 
         foreach (ProgramNode node in _programs)
         {
@@ -129,14 +147,6 @@ public sealed class ProgramClusterTests : IAsyncLifetime
         {
             (await first.Api.StageAsync(change)).Error.ShouldBeNull();
             (await first.Api.CommitAsync((await first.Api.PlanAsync()).Value.Epoch)).Error.ShouldBeNull();
-        }
-
-        async Task UntilAsync(Func<ClusterStatus, bool> holds)
-        {
-            using var over = new CancellationTokenSource(Patience);
-            using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
-            while (!holds((await first.Api.StatusAsync()).Value))
-                await ticks.WaitForNextTickAsync(over.Token);
         }
     }
 
@@ -269,6 +279,14 @@ public sealed class ProgramClusterTests : IAsyncLifetime
         _programs.Add(program);
         Exception refused = await Should.ThrowAsync<Exception>(program.StartAsync);
         refused.ToString().ShouldContain("NodeName must be the name of this node");
+    }
+
+    private static async Task UntilAsync(ProgramNode node, Func<ClusterStatus, bool> holds)
+    {
+        using var over = new CancellationTokenSource(Patience);
+        using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+        while (!holds((await node.Api.StatusAsync()).Value))
+            await ticks.WaitForNextTickAsync(over.Token);
     }
 
     private static async Task UntilItHasItsShardsAsync(ProgramNode node)
