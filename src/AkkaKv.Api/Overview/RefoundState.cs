@@ -17,7 +17,11 @@ internal sealed record RefoundPlan(
     IReadOnlyList<string> Survivors,
     IReadOnlyList<string> Lost,
     IReadOnlyList<string> Risks,
-    ReadOnlyMemory<byte> Configuration);
+    ReadOnlyMemory<byte> Configuration)
+{
+    /// <summary>The node's clock, from which the floors of versions and ids follow permanently. The caller must check it.</summary>
+    public DateTimeOffset MadeAt { get; init; }
+}
 
 /// <summary>The configuration of a plan, or that of a survivor which has taken the plan.</summary>
 internal sealed record RefoundOrder(ReadOnlyMemory<byte> Configuration);

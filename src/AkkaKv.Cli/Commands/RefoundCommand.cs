@@ -11,6 +11,9 @@ namespace AkkaKv.Cli.Commands;
 /// <summary><c>akkakv cluster refound</c>: gives all survivors the same new configuration. See ADR 90.</summary>
 internal sealed class RefoundCommand(Terminal terminal, ConnectionFlags connection)
 {
+    // Includes the wait for silent members.
+    private static readonly TimeSpan SkewMax = TimeSpan.FromMinutes(1);
+
     private readonly Option<string?> _confirm = new("--confirm")
     {
         Description = "Carries out the plan with this id. Without it, the command only shows the plan.",
@@ -29,7 +32,7 @@ internal sealed class RefoundCommand(Terminal terminal, ConnectionFlags connecti
         AkkaKvClientOptions options = connection.Read(parse);
         using AkkaKvClient client = connection.Connect(options);
         Contact[] nodes = await ContactAsync(client, options.Endpoints, cancellation);
-        RefoundPlan plan = Unfinished(nodes) ?? NewPlan(nodes);
+        RefoundPlan plan = Unfinished(nodes) ?? NewPlan(nodes, terminal.Time.GetUtcNow());
         string? confirmed = parse.GetValue(_confirm);
         if (confirmed is not null && !confirmed.Equals(plan.ClusterId, StringComparison.OrdinalIgnoreCase))
             throw Refused($"The present plan does not have the id '{confirmed}'. Run the command without --confirm, and review it.");
@@ -72,7 +75,7 @@ internal sealed class RefoundCommand(Terminal terminal, ConnectionFlags connecti
             : null;
     }
 
-    private static RefoundPlan NewPlan(Contact[] nodes)
+    private static RefoundPlan NewPlan(Contact[] nodes, DateTimeOffset now)
     {
         RefoundState first = nodes[0].State;
         if (Array.Find(nodes, node => node.State.ClusterId != first.ClusterId && node.State.Epoch > first.Epoch) is { } founder)
@@ -85,6 +88,8 @@ internal sealed class RefoundCommand(Terminal terminal, ConnectionFlags connecti
             throw Refused($"The survivor {silent} does not respond to this command. Add its URL with --endpoint, or upgrade it.");
         if (Array.Find(nodes, node => plan.Survivors.Contains(node.State.Node) && node.State.Plan?.ClusterId != plan.ClusterId) is { } odd)
             throw Refused($"{first.Node} and {odd.State.Node} see different survivors. Check their links with 'akkakv status', and retry.");
+        if ((plan.MadeAt - now).Duration() > SkewMax)
+            throw Refused($"The clock of {first.Node} shows {plan.MadeAt:u}, and this machine's {now:u}. Ids depend on it: correct it.");
         return plan;
     }
 

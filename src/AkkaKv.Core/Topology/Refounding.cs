@@ -42,7 +42,7 @@ public static class Refounding
         var settled = new ClusterConfiguration(epoch, ClusterLineage.Next(old.ClusterId, hash), ring.Partitions, ring.ReplicaCount, members)
         {
             RingEpoch = epoch,
-            Formats = old.Formats,
+            Formats = FormatRules.Requiring(old, FormatLevel.OrderedWrites).Formats, // Older releases cannot read floors.
             Workers = old.Workers,
             Floors = old.Floors.After(nowMillis),
             Staged =

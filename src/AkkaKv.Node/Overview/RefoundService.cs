@@ -26,7 +26,8 @@ internal sealed class RefoundService(GatewayCalls calls, NodePlan node, TimeProv
         // The view arrives on an event loop.
         await Task.Yield();
         ClusterStatus status = node.Reported(TopologyText.Of(view)).Value;
-        ConfigurationStep step = Refounding.Plan(view, clock.GetUtcNow().ToUnixTimeMilliseconds());
+        DateTimeOffset now = clock.GetUtcNow();
+        ConfigurationStep step = Refounding.Plan(view, now.ToUnixTimeMilliseconds());
         return new RefoundState(
             node.Actors.Self.Name,
             TopologyText.IdText(node.Actors.StoreId),
@@ -34,7 +35,7 @@ internal sealed class RefoundService(GatewayCalls calls, NodePlan node, TimeProv
             status.Epoch,
             [.. status.Everyone()],
             status.Encoded,
-            step.Configuration is { } next ? PlanOf(view.Configuration, next) : null,
+            step.Configuration is { } next ? PlanOf(view.Configuration, next) with { MadeAt = now } : null,
             step.Problem.IsNone ? null : step.Problem.Text);
     }
 
@@ -85,6 +86,8 @@ internal sealed class RefoundService(GatewayCalls calls, NodePlan node, TimeProv
         if (copies.Count(left => left > 0 && left < ring.OwnersPerPartition) is > 0 and var reduced)
             yield return $"{reduced} of {copies.Length} partitions lose the acknowledged writes and deletes that only the lost disks had.";
         yield return "Strong keys, users and revocations may return to an earlier state. A lock may have two holders for one lease.";
+        if (next.Formats.Required > old.Formats.Required)
+            yield return $"The format level rises to {(int)next.Formats.Required}, so a rollback is no longer possible.";
         if (old.Next is not null || old.Staged.Count > 0)
             yield return "The staged or running change of the members is dropped.";
         if (next.Everyone.Count < next.ReplicaCount)

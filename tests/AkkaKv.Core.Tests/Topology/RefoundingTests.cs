@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 using static AkkaKv.Core.Tests.Topology.TopologyWorld;
 
@@ -105,6 +106,7 @@ public sealed class RefoundingTests
     {
         ConfigurationStep step = Plan(survivors[0]);
         ClusterConfiguration plan = step.Configuration.ShouldNotBeNull(step.Problem.Text);
+        plan.Formats.Required.ShouldBe(FormatLevel.OrderedWrites);
         foreach (int node in survivors)
         {
             Give(plan, node).ShouldBeEmpty();
