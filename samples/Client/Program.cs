@@ -7,7 +7,7 @@ using AkkaKv.Client;
 // it is run as
 //   dotnet run -c Release --project samples/Client
 using var client = AkkaKvClient.Connect(new Uri("http://127.0.0.1:7001"), new Uri("http://127.0.0.1:7002"));
-var key = EntryKey.FromText("carts", "alice");
+var key = EntryKey.FromText("baskets", "alice");
 
 var result = await client.GetAsync(key);
 if (!result.TryGetValue(out EntrySnapshot? read, out KvError? error))

@@ -146,7 +146,7 @@ public sealed class ActorTests(ClusterFixture cluster) : IDisposable
             _cursors.Writer.TryWrite(query.Cursor);
             if (Polls < pages.Length)
                 return pages[Polls++];
-            await Task.Delay(Timeout.Infinite, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Cancelled.Task.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             Cancelled.TrySetResult();
             throw new OperationCanceledException(cancellationToken);
         }
