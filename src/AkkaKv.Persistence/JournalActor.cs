@@ -71,7 +71,7 @@ internal sealed class JournalActor(Config config) : AsyncWriteJournal
             StoredEvent[] events = [.. ((IEnumerable<IPersistentRepresentation>)write.Payload).Select(EncodeEvent)];
             long bytes = events.Sum(static stored => 1L + CodedOutputStream.ComputeMessageSize(stored));
             return bytes <= max ? new EncodedWrite(write, events, bytes, Rejection: null) : throw new ArgumentException(
-                $"The events of one Persist or PersistAll must have at most {max} bytes, half of Limits:ValueBytesMax; found {bytes}.");
+                $"The events of one Persist or PersistAll must have at most {max} bytes; found {bytes}.");
         }
         catch (Exception rejection) when (rejection is not OutOfMemoryException)
         {

@@ -22,9 +22,10 @@ internal sealed class CommitLog(JournalBucket bucket, StreamStore streams, int s
     private const int BytesMax = 16 << 20;
     private const int ChangesMax = 16_384;
 
-    private readonly (long Number, long Version)[] _slots = new (long, long)[slots];
+    private readonly (long Number, long Version, bool IsSeen)[] _slots = new (long, long, bool)[slots];
     private readonly Dictionary<string, StreamEnd> _ends = [];
     private Task<long>? _checkpointing;
+    private bool _isRewound;
 
     public LogView View { get; private set; } = new(0, []);
 
@@ -34,6 +35,7 @@ internal sealed class CommitLog(JournalBucket bucket, StreamStore streams, int s
     /// <summary>Reads all entries that were committed before the call.</summary>
     public async Task CatchUpAsync()
     {
+        ThrowIfRewound();
         for (int window = 1; ; window = Math.Min(4 * window, Math.Min(slots, ReadAheadMax)))
         {
             long next = View.Last + 1;
@@ -50,6 +52,7 @@ internal sealed class CommitLog(JournalBucket bucket, StreamStore streams, int s
     /// <summary>Makes room for the next entry, and finds the ends of these streams.</summary>
     public async Task PrepareAsync(IReadOnlyList<string> names)
     {
+        ThrowIfRewound();
         if (_ends.Count > CachedEndsMax)
             _ends.Clear();
         while (true)
@@ -99,8 +102,16 @@ internal sealed class CommitLog(JournalBucket bucket, StreamStore streams, int s
     private async Task<bool> LearnAsync(Versioned<LogEntry> slot)
     {
         long next = View.Last + 1, found = slot.Value.Number;
-        _slots[next % slots] = (found, slot.Version);
-        if (found == Math.Max(0, next - slots))
+        bool isEnd = found == Math.Max(0, next - slots);
+        if (isEnd && View.Last > 0 && _slots[next % slots] != (found, slot.Version, true))
+        {
+            // A restore may have taken back the view's last entries. An entry after that gap would be lost at the next start.
+            _isRewound = (await bucket.GetAsync<LogEntry>(KeyOf(View.Last), stopping)).Value.Number < View.Last;
+            ThrowIfRewound();
+        }
+
+        _slots[next % slots] = (found, slot.Version, true);
+        if (isEnd)
             return false;
         if (found == next)
         {
@@ -119,6 +130,13 @@ internal sealed class CommitLog(JournalBucket bucket, StreamStore streams, int s
             throw bucket.Inconsistent(KeyOf(next));
         Adopt(checkpoint);
         return true;
+    }
+
+    // The view stays wrong even when other processes have filled the gap.
+    private void ThrowIfRewound()
+    {
+        if (_isRewound)
+            throw bucket.Inconsistent(KeyOf(View.Last));
     }
 
     private void Adopt(long checkpoint)
@@ -147,7 +165,8 @@ internal sealed class CommitLog(JournalBucket bucket, StreamStore streams, int s
     // When the log is full, the process that began the checkpoint may be dead. So every writer makes it.
     private async Task FinishCheckpointAsync()
     {
-        Task<long> running = _checkpointing ?? CheckpointAsync(View);
+        // The cause of an earlier failure, such as a full disk, may be gone.
+        Task<long> running = _checkpointing is { Exception: null } begun ? begun : CheckpointAsync(View);
         _checkpointing = null;
         Adopt(await running);
     }

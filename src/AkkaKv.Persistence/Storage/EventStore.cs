@@ -54,7 +54,7 @@ internal sealed class EventStore
     }
 
     public async Task<StreamHead> HeadAsync(string stream, CancellationToken cancellation) =>
-        await _streams.HeadAsync(stream, await _commits.ViewAsync().WaitAsync(cancellation), cancellation);
+        await CheckedHeadAsync(stream, await _commits.ViewAsync().WaitAsync(cancellation), cancellation);
 
     /// <summary>Fails if a deletion overtakes it, because an actor must not recover from events with a gap.</summary>
     public async Task ReplayAsync(string stream, long from, long to, long max, Action<StoredEvent> replay)
@@ -74,7 +74,7 @@ internal sealed class EventStore
         for (from = Math.Max(from, 1); from <= to;)
         {
             LogView view = await _commits.ViewAsync().WaitAsync(cancellation);
-            StreamHead head = await _streams.HeadAsync(stream, view, cancellation);
+            StreamHead head = await CheckedHeadAsync(stream, view, cancellation);
             to = refresh is null ? Math.Min(to, head.Highest) : to;
             await using var events = _streams.ReadAsync(stream, head, from, to, cancellation).GetAsyncEnumerator(cancellation);
             bool? hasNext;
@@ -103,6 +103,15 @@ internal sealed class EventStore
         {
             return null;
         }
+    }
+
+    // A stream may be ahead of a view. One that is ahead of the log is left from before a restore.
+    private async Task<StreamHead> CheckedHeadAsync(string stream, LogView view, CancellationToken cancellation)
+    {
+        StreamHead head = await _streams.HeadAsync(stream, view, cancellation);
+        if (head.Applied > view.Last && head.Applied > (await _commits.ViewAsync().WaitAsync(cancellation)).Last)
+            throw _bucket.Inconsistent(stream);
+        return head;
     }
 
     private async Task WaitForChangeAsync(string stream, LogView view, TimeSpan interval, CancellationToken cancellation)

@@ -71,9 +71,19 @@ internal sealed class GroupCommit(JournalBucket bucket, CommitLog log, WriterTur
     {
         while (TakeWork(out TaskCompletionSource<LogView>? readers))
         {
+            bool isAtEnd = false;
             try
             {
-                bool isAtEnd = _batch.Count > 0 && await TryCommitAsync();
+                isAtEnd = _batch.Count > 0 && await TryCommitAsync();
+            }
+            catch (Exception cause)
+            {
+                // A store that refuses writes may still serve the readers.
+                FailBatch(cause);
+            }
+
+            try
+            {
                 if (!isAtEnd && (readers is not null || turns.Losses % LossesPerCatchUp == 0))
                     await log.CatchUpAsync();
                 readers?.SetResult(log.View);
@@ -81,17 +91,22 @@ internal sealed class GroupCommit(JournalBucket bucket, CommitLog log, WriterTur
             catch (Exception cause)
             {
                 readers?.SetException(cause);
-                foreach (Pending pending in _batch)
-                    pending.TrySetException(pending.WasSent ? EventStore.UnknownOutcome(pending.Change, cause) : cause);
+                FailBatch(cause);
             }
 
             _batch.RemoveAll(static pending => pending.Task.IsCompleted);
         }
     }
 
+    private void FailBatch(Exception cause)
+    {
+        foreach (Pending pending in _batch)
+            pending.TrySetException(pending.WasSent ? EventStore.UnknownOutcome(pending.Change, cause) : cause);
+    }
+
     private async Task<bool> TryCommitAsync()
     {
-        await log.PrepareAsync([.. _batch.Select(static pending => pending.Change.Stream)]);
+        await log.PrepareAsync([.. _batch.SelectMany(static pending => StreamNames.AffectedBy(pending.Change))]);
 
         // A second change of a stream waits for the next entry, because its outcome depends on that of the first.
         List<Pending> admitted = [.. _batch.DistinctBy(static pending => pending.Change.Stream).Where(Admit)];

@@ -15,6 +15,7 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
 
     private const byte Format = 1;
     private const int ValueBytesMin = 256 << 10;
+    private const int WriteBytesCap = 512 << 10;
     private const int KeyOverheadBytes = 64;
     private const int PauseMillisMax = 500;
     private const int QuietAttempts = 3;
@@ -29,13 +30,17 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
     /// <summary>The error of the latest request; null if it has succeeded.</summary>
     public KvError? LastError { get; private set; }
 
-    /// <summary>Half of a value. The rest is for the page before an event, and for Base64 over HTTP.</summary>
-    public int WriteBytesMax => Limits.ValueBytesMax >= ValueBytesMin
-        ? Limits.ValueBytesMax / 2
-        : throw new InvalidOperationException(
-            $"Limits:ValueBytesMax must be at least {ValueBytesMin} for a journal; found {Limits.ValueBytesMax}.");
+    public int WriteBytesMax => WriteBytesOf(Limits);
 
     private KvLimits Limits => (store as IKeyValueStore)?.Limits ?? DefaultLimits;
+
+    /// <summary>Half of a value. The rest is for the page before an event, and for Base64 over HTTP.</summary>
+    /// <remarks>It is capped because a client's limit may exceed that of the nodes, which would then refuse the event's page.</remarks>
+    public static int WriteBytesOf(KvLimits limits) => limits.ValueBytesMax >= ValueBytesMin
+        ? Math.Min(limits.ValueBytesMax / 2, WriteBytesCap)
+        : throw new InvalidOperationException(
+            $"A journal needs values of at least {ValueBytesMin} bytes; found {limits.ValueBytesMax}. Raise Limits:ValueBytesMax, "
+                + "or akka.remote.dot-netty.tcp.maximum-frame-size where Akka.Remote carries the requests.");
 
     public static ulong NewId() => (ulong)Random.Shared.NextInt64(1, long.MaxValue);
 
@@ -55,7 +60,8 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
     }
 
     public InvalidDataException Inconsistent(string key) => new(
-        $"{bucket}/{key} is missing or does not fit the journal's other keys. Restore a backup that was made while no actor persisted.");
+        $"{bucket}/{key} is missing or does not fit the journal's other keys. Restore a backup that was made while no actor persisted, "
+            + "with --delete-others, and restart all processes that use the journal.");
 
     public async Task<Versioned<T>> GetAsync<T>(string key, CancellationToken cancellation)
         where T : IMessage, new() => Decode<T>(key, (await RunAsync(StepOf(StepKind.Get, key), cancellation)).Steps[0]);
@@ -118,6 +124,14 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
                 return result.Value;
 
             mayAppear |= error.Outcome == KvOutcome.Indeterminate;
+            if (!mayAppear && error.Code == KvErrorCode.InsufficientStorage)
+            {
+                throw new AkkaKvUnavailableException(error with
+                {
+                    Detail = $"{error.Detail} Deleting events needs space too, so free it outside {bucket}, then restart the actors.",
+                });
+            }
+
             if (!mayAppear && AkkaKvException.From(error) is not AkkaKvUnavailableException and var refusal)
                 throw refusal;
             if (attempt >= QuietAttempts && clock.GetElapsedTime(_warnedAt) > WarningInterval)
