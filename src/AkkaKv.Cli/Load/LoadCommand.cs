@@ -63,18 +63,14 @@ internal sealed class LoadCommand(Terminal terminal, ConnectionFlags connection)
         Description = "Writes the key of each acknowledged record to this file.",
         HelpName = "FILE",
     };
-    private readonly Option<bool> _blind = new("--blind")
-    {
-        Description = "Writes without reading first: faster, but existing keys get a sibling.",
-    };
-
+    private readonly Option<bool> _blind =
+        new("--blind") { Description = "Writes without reading first: faster, but existing keys get a sibling." };
     private readonly Option<bool> _retryIndeterminate = new("--retry-indeterminate")
     {
         Description = "Repeats records whose outcome is unknown.",
         HelpName = "true|false",
         DefaultValueFactory = _ => true,
     };
-
     private readonly Option<TimeSpan?> _deadline = new("--deadline")
     {
         Description = "The time for one record with all retries. Default: 30s",

@@ -86,7 +86,7 @@ public sealed class RoundTripTests(ITestOutputHelper output)
         {
             string name = NameOf(random.Next(Keys));
             var key = EntryKey.FromText(Pick(Buckets), name);
-            IKeyValueStore node = cluster.Nodes[random.Next(cluster.Nodes.Count)];
+            IKeyValueStore node = Pick<IKeyValueStore>([.. cluster.Nodes]);
             switch (random.Next(12))
             {
                 case < 4: await cluster.RedisAsync(Fill(Pick(Commands))); break;
