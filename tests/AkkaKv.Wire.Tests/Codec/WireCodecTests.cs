@@ -59,7 +59,9 @@ public sealed class WireCodecTests(ITestOutputHelper output)
         typeof(ClearStepRequest), typeof(ClearStepResponse), typeof(TreeDiscard), typeof(ReplicaHealResponse),
         typeof(ForegroundLatency), typeof(RepairStartRequest), typeof(RepairStatusRequest), typeof(RepairStatusResponse), typeof(AntiEntropyStatusRequest), typeof(AntiEntropyStatusResponse),
         typeof(ExchangeDelayed), typeof(StoreRecordDamaged), typeof(GatewayScanRequest), typeof(ScanResponse),
-        typeof(GatewayStrongRequest), typeof(VotingAllowed),
+        typeof(GatewayStrongRequest), typeof(VotingAllowed), typeof(RaiseFloorsRequest), typeof(FloorsRaised),
+        typeof(StoreDueRequest), typeof(StoreDueResponse), typeof(StoreRecordExamined), typeof(StoreEvictionDue), typeof(SpaceChanged),
+        typeof(ReplicaExpireRequest), typeof(ReplicaExpireResponse),
         typeof(OrderedCall), typeof(GatewayOperationRequest), typeof(GatewayOperationResponse), typeof(OwnVoteLost), typeof(RecoveryStatusRequest), typeof(RecoveryStatusResponse),
     ];
 
