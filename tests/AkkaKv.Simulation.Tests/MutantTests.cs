@@ -18,16 +18,15 @@ public sealed class MutantTests(ITestOutputHelper output)
     {
         ["does not fence"] = 582,
         ["never accepts writes again after its disk was full"] = 430,
-        ["strong: votes after losing its disk"] = 290,
         ["takes a full disk for a broken one"] = 174,
         ["hides what else a replica held"] = 173,
-        ["ordered: a new primary sets on its own copy"] = 105,
-        ["ordered: a new primary pops from its own copy"] = 20,
-        ["ordered: a new primary skips its read"] = 17,
-        ["ordered: takes no detour"] = 16,
-        ["ordered: accepts an old term"] = 7,
+        ["ordered: a new primary sets on its own copy"] = 119,
+        ["ordered: a new primary pops from its own copy"] = 41,
+        ["ordered: accepts an old term"] = 21,
         ["never scrubs"] = 81,
-        ["watch: hides the overflow of a log"] = 11,
+        ["watch: hides the overflow of a log"] = 12,
+        ["watch: hides the end of a log"] = 23,
+        ["strong: ignores ids"] = 12,
         ["empties a replaced file that a backup still reads"] = 79,
         ["keeps the writer id of a restored directory"] = 74,
         ["proposes another value than the accepted one"] = 55,
@@ -100,7 +99,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         int first = 0;
         foreach (int seed in Enumerable.Range(1, SeedsMax).OrderBy(seed => seed != KnownSeeds.GetValueOrDefault(mutant.Name)))
         {
-            var options = new SimulationOptions((ulong)seed) { Changes = mutant.Changes, Structures = mutant.Structures };
+            SimulationOptions options = mutant.Scenario(new((ulong)seed) { Changes = mutant.Changes, Structures = mutant.Structures });
             options = mutant.Ordered ? options with { Ordered = true, NoWatches = !mutant.Watches, Operations = 20, Ids = Occurrence.Never } : options;
             RunResult result = SimulationRun.Of(mutant.Strong ? options with { Strong = true, Operations = 20 } : options, mutant.Seams);
             if (result.Violation is not { } violation)

@@ -1,5 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Simulation.Checkers;
+using AkkaKv.Simulation.Faults;
 using AkkaKv.Simulation.Running;
 using AkkaKv.Simulation.World;
 
@@ -8,6 +9,26 @@ namespace AkkaKv.Simulation.Tests;
 public sealed class StrongTests
 {
     private const int Seeds = 100;
+
+    /// <summary>One owner misses writes. As it returns, the second loses its disk and the third is killed.</summary>
+    internal static SimulationOptions WithLostVoter(SimulationOptions options) => options with
+    {
+        Nodes = 3,
+        Changes = Occurrence.Never,
+        Schedule = length =>
+        [
+            new(0, FaultKind.Kill, At: length / 4, Node: 0, Peer: 1, Duration: length / 4, Number: 0),
+            new(1, FaultKind.Wipe, At: length / 2, Node: 1, Peer: 0, Duration: 1, Number: 0),
+            new(2, FaultKind.Kill, At: length / 2, Node: 2, Peer: 0, Duration: length / 4, Number: 0),
+        ],
+    };
+
+    [Fact]
+    public void An_owner_that_has_lost_its_disk_makes_no_majority_with_one_that_is_behind()
+    {
+        for (ulong seed = 1; seed <= 10; seed++)
+            SimulationRun.Of(WithLostVoter(new(seed, Operations: 20) { Strong = true })).Violation.ShouldBeNull($"seed {seed}");
+    }
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]

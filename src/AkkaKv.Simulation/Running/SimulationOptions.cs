@@ -14,6 +14,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>The kinds of faults that may be injected.</summary>
     public IReadOnlyCollection<FaultKind> Faults { get; init; } = Enum.GetValues<FaultKind>();
 
+    /// <summary>Replaces the drawn faults, for a coincidence that few seeds have. It gets the length of the run in ticks.</summary>
+    internal Func<long, IReadOnlyList<PlannedFault>>? Schedule { get; init; }
+
     /// <summary>Whether the members change during the run; "sometimes" is about half of the seeds.</summary>
     public Occurrence Changes { get; init; }
 

@@ -56,7 +56,8 @@ public sealed class SimulationRun
         }
 
         _faults = new FaultInjector(_world, _network, _checkers.Reachability.Believes);
-        _schedule = [.. FaultSchedule.Draw(streams.Of("faults"), shape, _plan.FaultTicks, options.Faults)];
+        _schedule = [.. options.Schedule?.Invoke(_plan.FaultTicks)
+            ?? FaultSchedule.Draw(streams.Of("faults"), shape, _plan.FaultTicks, options.Faults)];
         _schedule.RemoveAll(fault => options.Without.Contains(fault.Index));
         _operators = shape.Changes ? [new OperatorSession(_world, _network, 0), new OperatorSession(_world, _network, 1)] : [];
         _healed = new HealedCluster(_world, _network, _checkers.Reachability, _plan, _clients, _history);

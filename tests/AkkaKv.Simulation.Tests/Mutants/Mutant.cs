@@ -160,7 +160,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         .. WatchMutants.All,
         .. OrderMutants.All,
         OfStrong("forgets a promise", StrongChecker.Linearizable, () => new ForgetsPromises()),
-        OfStrong("votes after losing its disk", StrongChecker.Linearizable, ChangesInput.VotesAtOnce),
+        OfStrong("votes after losing its disk", StrongChecker.Linearizable, ChangesInput.VotesAtOnce) with { Scenario = StrongTests.WithLostVoter },
         OfStrong("commits with a majority of one ring only", StrongChecker.Linearizable, ChangesInput.UsesOneRing) with { Changes = Occurrence.Always },
         OfStrong("reuses a ballot", StrongChecker.Linearizable, () => new ReusesBallots()),
         OfStrong("runs a command twice", StrongChecker.Linearizable, ChangesInput.RunsCommandsTwice) with { Ordered = true },
@@ -236,6 +236,9 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
 
     private static Mutant OfStructure(string name, string promise, Func<Mutation> make) =>
         OfActor(name, promise, ActorRole.Replica, make) with { Structures = true };
+
+    /// <summary>Narrows the runs to those in which the fault can show.</summary>
+    public Func<SimulationOptions, SimulationOptions> Scenario { get; init; } = options => options;
 
     private static Mutant OfStrong(string name, string promise, Func<Mutation> make) =>
         OfActor($"strong: {name}", promise, ActorRole.Replica, make) with { Strong = true };
