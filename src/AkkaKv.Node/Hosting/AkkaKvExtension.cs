@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Api;
@@ -82,8 +83,14 @@ public sealed class AkkaKvExtension : IExtension
     internal static IAkkaKvClient ClientOf(IAkkaKvNode node) =>
         new InProcessClient(node, new WaitingClient(() => node, () => node is StartingNodeService { HasEnded: true }));
 
-    /// <summary>Fails if the settings do not fit the data directory or the machine, which only the opening shows.</summary>
-    internal async Task CheckOpeningAsync() => await await Task.WhenAny(_opening!, Task.Delay(OpeningWaitMax, CancellationToken.None));
+    /// <summary>Fails if the settings do not fit the data directory, which only the opening shows.</summary>
+    internal async Task CheckOpeningAsync()
+    {
+        // A taken port is no invalid setting. The program runs, and its health checks report the failure.
+        Task first = await Task.WhenAny(_opening!, Task.Delay(OpeningWaitMax, CancellationToken.None));
+        if (first.Exception?.InnerException is not SocketException)
+            await first;
+    }
 
     /// <summary>Reports "not ready" from now on, so that clients turn to other nodes. Requests are still served.</summary>
     internal void AnnounceStop() => _api.AnnounceStop();
