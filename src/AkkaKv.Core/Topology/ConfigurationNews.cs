@@ -74,7 +74,7 @@ internal sealed class ConfigurationNews(TopologyOptions options)
                 || (statuses.UnreachableSince(member.Node) is { } since && now - since >= options.MemoryPatience);
             if (status?.Epoch >= news.Epoch - options.UnconfirmedEpochsMax)
                 near++;
-            else if (!isDown && !HasForgotten(current, member.Node, status))
+            else if (!isDown && !HasForgotten(current, member.Node, member.Node == own.From ? own : statuses.CurrentOf(member.Node)))
                 behind++;
         }
 

@@ -41,7 +41,10 @@ internal sealed class MemberStatuses
     }
 
     /// <summary>The format level that the node's running process allows; null while it is unknown.</summary>
-    public FormatLevel? FormatsOf(NodeId node) => _mayHaveRestarted.Contains(node) ? null : Of(node)?.Formats;
+    public FormatLevel? FormatsOf(NodeId node) => CurrentOf(node)?.Formats;
+
+    /// <summary>The status of the node's running process; null while it is unknown. An earlier one may name a lost directory.</summary>
+    public TopologyPollResponse? CurrentOf(NodeId node) => _mayHaveRestarted.Contains(node) ? null : Of(node);
 
     public bool IsReachable(NodeId node) => _reachable?.IsReachable(node) ?? false;
 

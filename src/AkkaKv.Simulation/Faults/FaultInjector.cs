@@ -11,6 +11,7 @@ namespace AkkaKv.Simulation.Faults;
 internal sealed class FaultInjector(SimWorld world, SimNetwork network, Func<SimNode, SimNode, bool> sees)
 {
     private readonly int[] _injected = new int[Enum.GetValues<FaultKind>().Length];
+    private readonly List<SimNode>[] _liars = [.. world.Nodes.Select(static _ => new List<SimNode>())];
     private bool _healed;
 
     /// <summary>How many faults of each kind took effect.</summary>
@@ -90,7 +91,7 @@ internal sealed class FaultInjector(SimWorld world, SimNetwork network, Func<Sim
             FaultKind.Wipe or FaultKind.LongWipe => Wipe(node, fault.Duration),
             FaultKind.Restore => Restore(node, fault.Duration),
             FaultKind.BitRot => RotIndex(node, fault.Number) | Rot(node, fault),
-            FaultKind.ForgedMessage => ForgedMessages.Send(world, network, sees, fault),
+            FaultKind.ForgedMessage => ForgedMessages.Send(world, network, sees, fault, _liars[fault.Node]),
             _ => Weaken(node, fault),
         };
     }

@@ -16,8 +16,9 @@ namespace AkkaKv.Simulation.Faults;
 internal static class ForgedMessages
 {
     /// <param name="sees">Whether a node sees another one as reachable.</param>
+    /// <param name="liars">The peers that have confirmed a forged configuration to the node. They must stay a minority.</param>
     /// <returns>False when the peer has no connection to the node.</returns>
-    public static bool Send(SimWorld world, SimNetwork network, Func<SimNode, SimNode, bool> sees, PlannedFault fault)
+    public static bool Send(SimWorld world, SimNetwork network, Func<SimNode, SimNode, bool> sees, PlannedFault fault, List<SimNode> liars)
     {
         SimNode node = world.Nodes[fault.Node];
         SimNode peer = world.Nodes[fault.Peer];
@@ -25,9 +26,14 @@ internal static class ForgedMessages
             return false;
         (ActorRole role, Message message) = Draw(world, peer, fault.Number);
         if (message is TopologyNews { Configuration: { } forged }
+            && (liars.TrueForAll(liar => liar == peer) || liars.Count < (world.Members.Count - 1) / 2)
             && MayBeContradicted(world, other => other == node || sees(node, other))
             && IsOutvoted(peer.Id, node.Id, world.Line.Newest) && IsOutvoted(peer.Id, node.Id, world.Line.EnteredBy(node)))
+        {
+            liars.Add(peer);
             network.Send(life, new Address(node.Id, role, 0), StatusOf(peer.Id, forged), 0);
+        }
+
         network.Send(life, new Address(node.Id, role, 0), message, 0);
         return true;
     }
