@@ -2,7 +2,8 @@
 set -u -o pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 work=$(mktemp -d)
-stop_jobs() { jobs -p | xargs -r kill 2>/dev/null; wait; }
+# A job may have ended already.
+stop_jobs() { jobs -p | xargs -r kill 2>/dev/null || true; wait; }
 trap 'stop_jobs; rm -rf "$work"' EXIT
 cd "$work" || exit 1
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_CLI_UI_LANGUAGE=en
