@@ -63,6 +63,12 @@ public sealed record RequestOptions(int? N = null, int? R = null, int? W = null,
     /// <summary>Whether a put or a delete is ordered. Reads and strong buckets ignore this.</summary>
     public WriteOrder Order { get; init; }
 
+    /// <summary>
+    /// A read returns this part of the key's structured value in <see cref="EntrySnapshot.Part"/>, and otherwise what it returns with
+    /// <see cref="WithoutValues"/>. <see cref="ObjectBytesMax"/> does not apply to the structured value. Writes ignore this.
+    /// </summary>
+    public PartQuery? Part { get; init; }
+
     /// <summary>For a write to a key that a transaction has reserved: the id of the hold; else 0.</summary>
     internal ulong Hold { get; init; }
 

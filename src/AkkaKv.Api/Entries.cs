@@ -37,6 +37,9 @@ public sealed record EntrySnapshot(IReadOnlyList<Sibling> Siblings, CausalContex
 {
     /// <summary>True when there is a live value.</summary>
     public bool Found => Siblings.Count > 0;
+
+    /// <summary>The result of <see cref="RequestOptions.Part"/>; null for other reads.</summary>
+    public ValuePart? Part { get; init; }
 }
 
 /// <summary>The state of a key without its values: enough for the next write.</summary>

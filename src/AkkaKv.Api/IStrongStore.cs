@@ -118,6 +118,9 @@ public sealed record StrongStep(StepKind Kind, ReadOnlyMemory<byte> Key)
     /// <summary>For put: when a copied value was first written; null for now. A later time counts as now.</summary>
     internal DateTimeOffset? WrittenAt { get; init; }
 
+    /// <summary>For get: reads this part instead of the value.</summary>
+    internal PartQuery? Part { get; init; }
+
     /// <summary>For inspect, as the only step: it first waits up to this time until the lock is free for the owner.</summary>
     /// <remarks>At most <see cref="WaiterLeaseMax"/>, beside the timeout. The wait may end early. It keeps no place in the queue.</remarks>
     public TimeSpan WaitTime { get; init; }
@@ -154,4 +157,7 @@ public sealed record StepResult(long Version)
 
     /// <summary>The result of <see cref="StepKind.Keys"/>.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Keys { get; init; } = [];
+
+    /// <summary>The result of <see cref="StrongStep.Part"/>.</summary>
+    internal ValuePart? Part { get; init; }
 }

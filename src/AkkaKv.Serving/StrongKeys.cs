@@ -16,10 +16,12 @@ internal static class StrongKeys
     public static async ValueTask<KvResult<EntrySnapshot>> GetAsync(
         IStrongStore store, EntryKey key, RequestOptions options, CancellationToken cancellation)
     {
-        if (!RequestOf(key, new StrongStep(StepKind.Get, key.Name), null, options).TryGetValue(out var request, out KvError? error)
+        var step = new StrongStep(StepKind.Get, key.Name) { Part = options.Part };
+        if (!RequestOf(key, step, null, options).TryGetValue(out var request, out KvError? error)
             || !(await store.ExecuteAsync(request, cancellation).ConfigureAwait(false)).TryGetValue(out StrongResult? result, out error))
             return error;
-        return new EntrySnapshot(ValuesOf(result.Steps[0], options.WithoutValues), ContextOf(key, result.Steps[0].Version), Quorum: null);
+        StepResult found = result.Steps[0];
+        return new EntrySnapshot(ValuesOf(found, options.WithoutValues), ContextOf(key, found.Version), Quorum: null) { Part = found.Part };
     }
 
     /// <summary>Writes the key, or deletes it when there is no put.</summary>

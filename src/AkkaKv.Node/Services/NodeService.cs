@@ -98,6 +98,8 @@ public abstract class NodeService : IAkkaKvNode, IFloorAdmin
     {
         Require(key);
         options ??= RequestOptions.Default;
+        if (options.Part is { } part && PartErrors.RefusalOf(part) is { } refusal)
+            return new(refusal);
         if (StrongNames.IsStrong(key.Bucket))
             return StrongKeys.GetAsync(_strong, key, options, cancellationToken);
         return RequestSpan.IsWanted ? TracedReadAsync(key, options, cancellationToken) : ReadAsync(key, options, cancellationToken);
