@@ -6,7 +6,7 @@ using AkkaKv.Cluster.Tests.Redis;
 
 namespace AkkaKv.Cluster.Tests.Terminals;
 
-/// <summary>Types into terminals of 80 × 24, and follows the advice on their screens. It records docs/start/terminal.md.</summary>
+/// <summary>Types into terminals of 80 × 24, and follows the advice on their screens. It records journey.md.</summary>
 [Trait(Tier.Name, Tier.Full)]
 public sealed class NewcomerJourneyTests : IDisposable
 {
@@ -152,11 +152,11 @@ public sealed class NewcomerJourneyTests : IDisposable
 
     private void CompareWithThePage()
     {
-        string page = Path.Combine(SourceTree.Root, "docs", "start", "terminal.md");
+        string page = Path.Combine(SourceTree.Root, "tests", "AkkaKv.Cluster.Tests", "Terminals", "journey.md");
         if (Environment.GetEnvironmentVariable(RewriteVariable) == "1")
         {
             File.WriteAllText(page, File.ReadAllText(page).Split("\n## ")[0] + _recording.Markdown());
-            File.WriteAllText(Path.ChangeExtension(page, "svg"), _recording.Svg());
+            File.WriteAllText(Path.Combine(SourceTree.Root, "docs", "images", "terminal.svg"), _recording.Svg());
         }
 
         StepsOf(File.ReadAllText(page)).ShouldBe(StepsOf(_recording.Markdown()), $"Run this test with {RewriteVariable}=1.");
