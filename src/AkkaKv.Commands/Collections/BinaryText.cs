@@ -24,6 +24,13 @@ internal static class BinaryText
 
     public static byte[] EncodeToUtf8(byte[] bytes) => IsText(bytes) ? bytes : Encoding.ASCII.GetBytes(Encode(bytes));
 
+    /// <summary>True when <see cref="EncodeToUtf8"/> gives this text for some bytes.</summary>
+    public static bool IsEncoded(ReadOnlySpan<byte> utf8) => IsPrintable(utf8) || utf8.SequenceEqual(EncodeToUtf8(Decode(utf8.ToArray())));
+
+    /// <summary>True for printable ASCII that is its own encoding, as most names and values are.</summary>
+    public static bool IsPrintable(ReadOnlySpan<byte> bytes) =>
+        !bytes.ContainsAnyExceptInRange((byte)' ', (byte)'~') && !bytes.StartsWith(Prefix);
+
     private static bool IsText(byte[] bytes) => Utf8.IsValid(bytes) && !bytes.AsSpan().ContainsAny(Controls) && Unescaped(bytes) is null;
 
     private static byte[]? Unescaped(ReadOnlySpan<byte> text)

@@ -11,6 +11,8 @@ internal static class CollectionReader
     /// <summary>A sorted set is a map with only this field, which maps the members to their scores.</summary>
     public const string SortedField = "$sorted";
 
+    public static ReadOnlySpan<byte> SortedName => "$sorted"u8;
+
     /// <exception cref="RedisException">The JSON is malformed.</exception>
     public static T Parse<T>(ReadOnlyMemory<byte> json, Func<JsonElement, T> read)
     {

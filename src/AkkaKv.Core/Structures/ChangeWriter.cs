@@ -2,6 +2,7 @@ using System.Text.Json;
 using AkkaKv.Api.Structures;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Structures;
 

@@ -4,6 +4,7 @@ using AkkaKv.Api;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Structures;
 

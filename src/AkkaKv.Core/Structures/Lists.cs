@@ -1,4 +1,5 @@
 using System.Text.Json;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Structures;
 

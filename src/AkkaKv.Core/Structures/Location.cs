@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using AkkaKv.Api.Structures;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Structures;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using AkkaKv.Api.Structures;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Structures;
 

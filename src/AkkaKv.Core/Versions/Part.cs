@@ -1,4 +1,4 @@
-namespace AkkaKv.Core.Structures;
+namespace AkkaKv.Core.Versions;
 
 /// <summary>
 /// The names below a slot, which is the root, a field of a map or an element of a list. The numbers are stored: never reuse one.
@@ -15,7 +15,7 @@ internal enum Part : byte
     /// <summary>Enabled while it has the name <see cref="Enabled"/>.</summary>
     Flag = (byte)'f',
 
-    /// <summary>See <see cref="Counters"/>.</summary>
+    /// <summary>Has <see cref="Totals"/> and <see cref="Resets"/>.</summary>
     Counter = (byte)'c',
 
     /// <summary>Has a name for each member.</summary>
