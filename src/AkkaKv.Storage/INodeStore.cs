@@ -41,6 +41,9 @@ public interface INodeStore : IDisposable
 /// <summary>A loop's access to the store. Called only on the loop's thread; reads take no lock.</summary>
 public interface IStorePort
 {
+    /// <summary>Reads objects and pages without a message.</summary>
+    IStoreReader Reader { get; }
+
     /// <summary>
     /// Handles a store message. Reads, scans of this loop's keys, and refusals are answered immediately through
     /// <paramref name="send"/>. Writes, removals and reservations are staged until <see cref="EndTurn"/>.

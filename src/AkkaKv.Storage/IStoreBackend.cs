@@ -27,7 +27,11 @@ internal interface IStoreBackend
     /// <summary>The bytes that an operation counts against the limit of pending bytes.</summary>
     long SizeOf(StoreKey key, ReadOnlyMemory<byte> stored);
 
-    StoreReadResponse Read(StoreReadRequest read);
+    /// <summary>About the size of an object that is in the index.</summary>
+    long ObjectBytesOf(StoreSpace space, int number, StoreKey key);
+
+    /// <returns>Null when the read would have to wait for the disk, and may not.</returns>
+    StoreOutcome? Read(in EntryRead read, out ReadOnlyMemory<byte> stored);
 
     /// <summary>
     /// Commits a turn's batch; calls its <see cref="StoreCompletion.Completed"/> once the outcome is set.
@@ -40,3 +44,8 @@ internal interface IStoreBackend
     /// <summary>Creates the response to a dot reservation.</summary>
     StoreReserveDotsResponse Dots(StoreOutcome outcome, ulong first);
 }
+
+/// <summary>The read of a key that is in the index.</summary>
+/// <param name="Number">The key's entry.</param>
+/// <param name="IsUse">As <see cref="StoreReadRequest.IsUse"/>.</param>
+internal readonly record struct EntryRead(StoreKey Key, StoreSpace Space, int Number, bool IsUse, bool MayWait);

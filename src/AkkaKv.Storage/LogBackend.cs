@@ -20,27 +20,26 @@ internal sealed class LogBackend(
     public long SizeOf(StoreKey key, ReadOnlyMemory<byte> stored) =>
         RecordFormat.SizeOf(key.Bytes.Length, stored.Length + (_decryptor is null || stored.IsEmpty ? 0 : EnvelopeFormat.HeaderBytes));
 
-    public StoreReadResponse Read(StoreReadRequest read)
+    public long ObjectBytesOf(StoreSpace space, int number, StoreKey key) =>
+        index.Of(space).RecordOf(number).Bytes - RecordFormat.HeaderBytes - key.Bytes.Length;
+
+    public StoreOutcome? Read(in EntryRead read, out ReadOnlyMemory<byte> stored)
     {
-        ReadOnlySpan<byte> key = read.Key.Bytes.Span;
-        if (!index.Of(read.Space).TryFind(key, read.Key.Hash, out LogPosition at, out int recordBytes))
-            return new StoreReadResponse(read.Ticket, StoreOutcome.Done, default);
-        long objectBytes = recordBytes - RecordFormat.HeaderBytes - key.Length;
-        if (read.Refuses(objectBytes))
-            return StoreReadResponse.TooLarge(read.Ticket, objectBytes);
-        if (!TryAllocate(read, recordBytes, out byte[] bytes))
-            return new StoreReadResponse(read.Ticket, StoreOutcome.Busy, default);
+        stored = default;
+        (LogPosition at, int recordBytes) = index.Of(read.Space).RecordOf(read.Number);
+        byte[] bytes = GC.AllocateUninitializedArray<byte>(recordBytes);
         if (!TryReadRecord(at, bytes)
             || !RecordFormat.TryRead(bytes, _seed, at, out RecordView record)
             || RecordTypes.PlainOf(record.Type) != RecordTypes.PutIn(read.Space)
-            || !record.Key.SequenceEqual(key)
+            || !record.Key.SequenceEqual(read.Key.Bytes.Span)
             || !RecordDecryptor.TryTakeObject(_decryptor, record, bytes, out Memory<byte> value))
         {
             damaged.Add(at, read.Key);
-            return new StoreReadResponse(read.Ticket, StoreOutcome.Corrupt, default);
+            return StoreOutcome.Corrupt;
         }
 
-        return new StoreReadResponse(read.Ticket, StoreOutcome.Done, value);
+        stored = value;
+        return StoreOutcome.Done;
     }
 
     public void Commit(StoreCompletion batch) => queue.Enqueue(batch);
@@ -58,22 +57,6 @@ internal sealed class LogBackend(
     public StoreReserveDotsResponse Dots(StoreOutcome outcome, ulong first) => outcome == StoreOutcome.Done
         ? new StoreReserveDotsResponse(outcome, log.Identity.WriterId, first, committer.DotsPerBlock)
         : new StoreReserveDotsResponse(outcome, log.Identity.WriterId, 0, 0);
-
-    // A client's read may find the memory used up by others, and another replica may answer it. Everything else must not go on without
-    // the object.
-    private static bool TryAllocate(StoreReadRequest read, int count, out byte[] bytes)
-    {
-        try
-        {
-            bytes = GC.AllocateUninitializedArray<byte>(count);
-            return true;
-        }
-        catch (OutOfMemoryException) when (read.ObjectBytesMax > 0)
-        {
-            bytes = [];
-            return false;
-        }
-    }
 
     // A record that cannot be read and one that does not match have the same outcome.
     private bool TryReadRecord(LogPosition at, byte[] bytes)

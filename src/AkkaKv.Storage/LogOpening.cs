@@ -5,6 +5,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Recovery;
 using AkkaKv.Core.Replica;
 using AkkaKv.Storage.Backup;
+using AkkaKv.Storage.Compaction;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Identity;
@@ -231,17 +232,11 @@ internal sealed class LogOpening : IDisposable
             throw StoreErrors.KeysUnlisted(_disk.Directory);
         switch (RecordTypes.PlainOf(record.Type))
         {
-            case RecordType.Put:
-                Put(StoreSpace.Objects, at, record);
+            case var type when RecordTypes.IsPut(type):
+                Put(NeededRecords.SpaceOf(type)!.Value, at, record);
                 break;
-            case RecordType.HintPut:
-                Put(StoreSpace.Hints, at, record);
-                break;
-            case RecordType.Removed:
-                Remove(StoreSpace.Objects, record);
-                break;
-            case RecordType.HintRemoved:
-                Remove(StoreSpace.Hints, record);
+            case var type when RecordTypes.IsRemoval(type):
+                Remove(NeededRecords.SpaceOf(type)!.Value, record);
                 break;
             case RecordType.Fact:
                 _facts.Apply(Encoding.ASCII.GetString(record.Key), record.Object.ToArray(), at, record.Bytes);
@@ -263,13 +258,13 @@ internal sealed class LogOpening : IDisposable
 
     private void Put(StoreSpace space, LogPosition at, in RecordView record)
     {
-        ulong hash = StableHash.Of(record.Key);
+        ulong hash = StoreKey.HashOf(record.Key);
         _loader.Put(_loopOfHash(hash), space, record.Key, hash, at, record.Bytes);
     }
 
     private void Remove(StoreSpace space, in RecordView record)
     {
-        ulong hash = StableHash.Of(record.Key);
+        ulong hash = StoreKey.HashOf(record.Key);
         _loader.Remove(_loopOfHash(hash), space, record.Key, hash);
     }
 

@@ -56,7 +56,7 @@ public sealed class LogStore : INodeStore
         ReadOnlyBecause: _committer.Fault,
         Durability: _options.Durability,
         Keys: _log.Indexes.Sum(index => index.Of(StoreSpace.Objects).Count),
-        LiveBytes: _log.Indexes.Sum(index => index.Of(StoreSpace.Objects).LiveBytes),
+        LiveBytes: _log.Indexes.Sum(index => index.LiveBytes),
         HintKeys: _log.Indexes.Sum(index => index.Of(StoreSpace.Hints).Count),
         HintLiveBytes: _log.Indexes.Sum(index => index.Of(StoreSpace.Hints).LiveBytes),
         IndexBytes: _log.Indexes.Sum(index => index.Bytes),

@@ -12,6 +12,7 @@ internal sealed class MemoryBackend(
 
     private readonly MemoryObjects _objects = new();
     private readonly MemoryObjects _hints = new();
+    private readonly MemoryObjects _pages = new();
     private long _batches;
 
     // What the writes and evictions of this turn will add to the memory.
@@ -20,7 +21,8 @@ internal sealed class MemoryBackend(
     /// <summary>The replica that evicts the key with a hash; null when nothing is evicted.</summary>
     public Func<ulong, Address>? EvictorOfHash { get; init; }
 
-    public (long Bytes, long IdleBytes) ObjectMemory => (_objects.Bytes + _hints.Bytes, _objects.IdleBytes + _hints.IdleBytes);
+    public (long Bytes, long IdleBytes) ObjectMemory =>
+        (_objects.Bytes + _hints.Bytes + _pages.Bytes, _objects.IdleBytes + _hints.IdleBytes + _pages.IdleBytes);
 
     public bool IsReadOnly => false;
 
@@ -31,15 +33,14 @@ internal sealed class MemoryBackend(
 
     public long SizeOf(StoreKey key, ReadOnlyMemory<byte> stored) => key.Bytes.Length + (long)stored.Length;
 
-    public StoreReadResponse Read(StoreReadRequest read)
+    public long ObjectBytesOf(StoreSpace space, int number, StoreKey key) => ObjectsOf(space)[number]!.Length;
+
+    public StoreOutcome? Read(in EntryRead read, out ReadOnlyMemory<byte> stored)
     {
-        int number = NumberOf(read.Space, read.Key);
-        if (number >= 0 && read.IsUse && MayEvict(read.Space, read.Key))
-            _objects.Link(number);
-        ReadOnlyMemory<byte> found = ObjectsOf(read.Space)[number];
-        return read.Refuses(found.Length)
-            ? StoreReadResponse.TooLarge(read.Ticket, found.Length)
-            : new StoreReadResponse(read.Ticket, StoreOutcome.Done, found);
+        if (read.IsUse && MayEvict(read.Space, read.Key))
+            _objects.Link(read.Number);
+        stored = ObjectsOf(read.Space)[read.Number];
+        return StoreOutcome.Done;
     }
 
     public bool Enlarges(StoreWriteRequest write, int number) => write.Object.Length > ObjectsOf(write.Space)[number]!.Length;
@@ -108,5 +109,5 @@ internal sealed class MemoryBackend(
 
     private int NumberOf(StoreSpace space, StoreKey key) => index.Of(space).NumberOf(key.Bytes.Span, key.Hash);
 
-    private MemoryObjects ObjectsOf(StoreSpace space) => space == StoreSpace.Hints ? _hints : _objects;
+    private MemoryObjects ObjectsOf(StoreSpace space) => space == StoreSpace.Objects ? _objects : space == StoreSpace.Hints ? _hints : _pages;
 }

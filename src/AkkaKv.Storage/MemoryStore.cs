@@ -41,7 +41,7 @@ public sealed class MemoryStore : INodeStore
         ReadOnlyBecause: null,
         Durability: null,
         Keys: _indexes.Sum(index => index.Of(StoreSpace.Objects).Count),
-        LiveBytes: _indexes.Sum(index => index.Of(StoreSpace.Objects).LiveBytes),
+        LiveBytes: _indexes.Sum(index => index.LiveBytes),
         HintKeys: _indexes.Sum(index => index.Of(StoreSpace.Hints).Count),
         HintLiveBytes: _indexes.Sum(index => index.Of(StoreSpace.Hints).LiveBytes),
         IndexBytes: _indexes.Sum(index => index.Bytes),

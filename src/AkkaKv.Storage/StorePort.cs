@@ -25,13 +25,17 @@ internal sealed class StorePort(
     private int _underWay;
 
     /// <inheritdoc/>
+    public IStoreReader Reader => Reads;
+
+    private StoreReader Reads => field ??= new StoreReader(index, backend, RequireOwned);
+
+    /// <inheritdoc/>
     public void Submit(Message storeMessage, Action<Address, Message> send)
     {
         switch (storeMessage)
         {
             case StoreReadRequest read:
-                RequireOwned(read.Key);
-                send(read.ReplyTo, backend.Read(read));
+                Reads.Answer(read, send);
                 break;
             case StoreWriteRequest write:
                 var put = new StagedOperation(StagedKind.Put, write.Space, write.Key, write.Object, write.Ticket, write.ReplyTo);

@@ -15,6 +15,9 @@ public interface IActorHost
         set { }
     }
 
+    /// <summary>The store of the running loop; null without one.</summary>
+    IStoreReader? Store => null;
+
     /// <summary>Randomness for the actors; see <see cref="IActorContext.Random"/>.</summary>
     RandomSource Random { get; }
 

@@ -36,6 +36,9 @@ public interface IActorContext
     /// <summary>The members' clocks, as the node last read them.</summary>
     ClusterClock Clock => ClusterClock.Own;
 
+    /// <summary>The store of the actor's event loop. Unlike the context, it stays valid after the call.</summary>
+    IStoreReader Store => throw new InvariantException("this host has no store");
+
     /// <summary>The time at which values are written and by which they expire. It may jump too.</summary>
     DateTimeOffset ClusterNow => Clock.At(WallNow, Now);
 

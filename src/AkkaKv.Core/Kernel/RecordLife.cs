@@ -6,7 +6,11 @@ namespace AkkaKv.Core.Kernel;
 /// <param name="DueMillis">When the object should be examined for expired values, Unix milliseconds; 0 for never.</param>
 /// <param name="IsDead">It has no value, and waits for reaping.</param>
 [StructLayout(LayoutKind.Auto)]
-public readonly record struct RecordLife(long DueMillis, bool IsDead);
+public readonly record struct RecordLife(long DueMillis, bool IsDead)
+{
+    /// <summary>The default leaves it to the next listing to examine the object.</summary>
+    public IndexState State { get; init; }
+}
 
 /// <summary>
 /// Takes some due keys of a partition. They are not due again until a write or a <see cref="StoreRecordExamined"/> says so. Answered by

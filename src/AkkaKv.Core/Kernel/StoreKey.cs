@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Hashing;
@@ -14,6 +15,12 @@ public sealed class StoreKey : IEquatable<StoreKey>
 {
     /// <summary>The maximum length in bytes: the length byte, a 64-byte bucket, a 1,024-byte key.</summary>
     public const int BytesMax = KeyHash.BytesMax;
+
+    // An empty bucket, which no other key has, and the hash of the value's key.
+    private const int PageHeaderBytes = 1 + sizeof(ulong);
+
+    // The bits that choose the partition in the largest ring.
+    private const ulong PartitionMask = 0xFFFFUL << 48;
 
     private StoreKey(ReadOnlyMemory<byte> bytes, ulong hash)
     {
@@ -37,7 +44,7 @@ public sealed class StoreKey : IEquatable<StoreKey>
     public bool IsStrong => Bytes.Span.Slice(1, Bytes.Span[0]).StartsWith("strong:"u8);
 
     /// <summary>True for the cluster's own records: terms, floors, users and leases.</summary>
-    public bool IsSystem => IsStrong && Bucket is StrongNames.Prefix or Principal.ReservedBucket;
+    public bool IsSystem => IsStrong && (Bytes.Span[0] == StrongNames.Prefix.Length || IsIn(Principal.ReservedBucket));
 
     /// <summary>The key of the object that holds a client's key. Strong keys with the same tag share one.</summary>
     public static StoreKey Holding(string bucket, ReadOnlySpan<byte> name) =>
@@ -57,6 +64,23 @@ public sealed class StoreKey : IEquatable<StoreKey>
         return new StoreKey(bytes, KeyHash.Write(bucket, name, bytes));
     }
 
+    /// <summary>The key of a page of a value. It is in the value's partition, and its <see cref="Name"/> begins with that hash.</summary>
+    public static StoreKey OfPage(ulong valueHash, ReadOnlySpan<byte> name)
+    {
+        var bytes = new byte[PageHeaderBytes + name.Length];
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(1), valueHash);
+        name.CopyTo(bytes.AsSpan(PageHeaderBytes));
+        return OfStored(bytes);
+    }
+
+    /// <summary>A key or a page's key that this node has stored. The memory must not change afterwards.</summary>
+    public static StoreKey OfStored(ReadOnlyMemory<byte> bytes) => new(bytes, HashOf(bytes.Span));
+
+    /// <summary>The <see cref="Hash"/> of a key or a page's key.</summary>
+    public static ulong HashOf(ReadOnlySpan<byte> bytes) => bytes.Length >= PageHeaderBytes && bytes[0] == 0
+        ? (BinaryPrimitives.ReadUInt64LittleEndian(bytes[1..]) & PartitionMask) | (StableHash.Of(bytes) & ~PartitionMask)
+        : StableHash.Of(bytes);
+
     /// <summary>Parses canonical bytes from a disk or a peer. The memory must not change afterwards.</summary>
     /// <returns>False when the bytes are not a key.</returns>
     public static bool TryRead(ReadOnlyMemory<byte> bytes, out StoreKey? key)
@@ -74,6 +98,8 @@ public sealed class StoreKey : IEquatable<StoreKey>
     /// <summary>Orders keys by hash, then by their bytes: the same order on every node.</summary>
     public static int CompareByHash(StoreKey left, StoreKey right) =>
         left.Hash != right.Hash ? left.Hash.CompareTo(right.Hash) : left.Bytes.Span.SequenceCompareTo(right.Bytes.Span);
+
+    public bool IsIn(string bucket) => Ascii.Equals(Bytes.Span.Slice(1, Bytes.Span[0]), bucket);
 
     public bool Equals(StoreKey? other) =>
         other is not null && Hash == other.Hash && Bytes.Span.SequenceEqual(other.Bytes.Span);

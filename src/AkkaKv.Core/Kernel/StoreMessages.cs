@@ -33,6 +33,9 @@ public enum StoreSpace : byte
 
     /// <summary>Hints for nodes that are down.</summary>
     Hints = 1,
+
+    /// <summary>The pages of large values, under keys from <see cref="StoreKey.OfPage"/>.</summary>
+    Pages = 2,
 }
 
 /// <summary>Reads the newest durable object of a key. Answered by <see cref="StoreReadResponse"/>.</summary>

@@ -68,6 +68,8 @@ internal sealed class EventLoop : IActorHost
 
     public DateTimeOffset WallNow => _world.Clock.GetUtcNow();
 
+    IStoreReader? IActorHost.Store => (_store as StoreService)?.Reader;
+
     ClusterClock IActorHost.Clock { get => _world.ClusterClock; set => _world.ClusterClock = value; }
 
     /// <summary>The cluster's time minus this machine's. Safe to read from any thread.</summary>

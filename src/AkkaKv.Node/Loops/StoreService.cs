@@ -19,6 +19,8 @@ internal sealed class StoreService : ILoopService
     /// <summary>Sees each fact before it is written.</summary>
     public Action<FactWriteRequest>? WritingFact { get; init; }
 
+    public IStoreReader Reader => _port.Reader;
+
     public void Deliver(Message message)
     {
         if (message is FactWriteRequest fact)

@@ -24,6 +24,8 @@ internal sealed class NodeStoreWithSqlHints(INodeStore store, SqlHintStore hints
 
     private sealed class Port(IStorePort port, SqlHintStore hints) : IStorePort
     {
+        public IStoreReader Reader => port.Reader;
+
         public void Submit(Message storeMessage, Action<Address, Message> send)
         {
             ulong? hash = storeMessage switch

@@ -28,6 +28,7 @@ internal sealed class MeasuredNode
         var store = new Address(process.Node, ActorRole.Store, 0);
         _reply = (to, message) => send(store, to, message);
         _port = new MemoryStore(OptionsOf(process.Node), 1, static _ => 0).OpenPort(0, _completions.Enqueue);
+        process.Store = _port.Reader;
     }
 
     public NodeId Id => _process.Node;

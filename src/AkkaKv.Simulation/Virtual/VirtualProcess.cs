@@ -23,6 +23,8 @@ internal sealed class VirtualProcess : IActorHost
     public bool IsOver { get; private set; }
 
 
+    public IStoreReader? Store { get; set; }
+
     DateTimeOffset IActorHost.WallNow => _runtime.World.WallOf(Node);
 
     public ClusterClock Clock { get; set; } = ClusterClock.Own;

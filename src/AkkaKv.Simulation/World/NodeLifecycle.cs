@@ -68,6 +68,8 @@ internal sealed class NodeLifecycle : IActorHost
     /// <summary>The number of pending requests.</summary>
     public int Requests => _actors.Sum(static table => table.CountOf(ActorRole.Request));
 
+    IStoreReader IActorHost.Store => Store.ReaderOf(_loop);
+
     DateTimeOffset IActorHost.WallNow => Node.Clock.GetUtcNow();
 
     public ClusterClock Clock { get; set; } = ClusterClock.Own;

@@ -52,6 +52,8 @@ internal sealed class NodeStore
         Compact(TimeSpan.Zero);
     }
 
+    public IStoreReader ReaderOf(int loop) => _ports[loop].Reader;
+
     /// <summary>Handles a store message of an actor on a loop.</summary>
     public void Submit(int loop, Message message)
     {

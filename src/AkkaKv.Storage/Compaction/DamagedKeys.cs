@@ -32,6 +32,7 @@ internal sealed class DamagedKeys(FileCheck check, int loops)
             {
                 Search(loop, index, StoreSpace.Objects, first);
                 Search(loop, index, StoreSpace.Hints, first);
+                Search(loop, index, StoreSpace.Pages, first);
             });
         }
     }
@@ -40,8 +41,8 @@ internal sealed class DamagedKeys(FileCheck check, int loops)
     {
         bool hasMore = index.Of(space).Visit(first, EntriesPerStep, (key, at) =>
         {
-            if (check.IsDamaged(at) && ++_counts[loop] <= KeysPerLoopMax && StoreKey.TryRead(key.ToArray(), out StoreKey? read))
-                _found[loop].Add(new DamagedKey(read!, space, at));
+            if (check.IsDamaged(at) && ++_counts[loop] <= KeysPerLoopMax)
+                _found[loop].Add(new DamagedKey(StoreKey.OfStored(key.ToArray()), space, at));
         });
         if (hasMore)
             _hasMore = true;

@@ -135,7 +135,7 @@ internal sealed class RecordReader(CompactionScope scope, LogFile file)
         if (!isValid)
             return false;
         _isAtEnd = record.Type == RecordType.Sealed;
-        _records.Add(new FoundRecord(record.Type, at, start, record.Key.Length, record.Object.Length, StableHash.Of(record.Key)));
+        _records.Add(new FoundRecord(record.Type, at, start, record.Key.Length, record.Object.Length, StoreKey.HashOf(record.Key)));
         return true;
     }
 

@@ -72,12 +72,9 @@ internal sealed class KeyIndex
 
     public bool IsDead(int number) => _entries[number].IsDead;
 
-    public StoreKey KeyOf(int number)
-    {
-        bool valid = StoreKey.TryRead(_entries.KeyOf(_entries[number]).ToArray(), out StoreKey? key);
-        Invariant.Require(valid, "a key in the index is a store key");
-        return key!;
-    }
+    public StoreKey KeyOf(int number) => StoreKey.OfStored(_entries.KeyOf(_entries[number]).ToArray());
+
+    public (LogPosition At, int Bytes) RecordOf(int number) => (LogPosition.Unpack(_entries[number].Place), _entries[number].RecordBytes);
 
     public bool TryFind(ReadOnlySpan<byte> key, ulong hash, out LogPosition at, out int recordBytes)
     {
@@ -174,7 +171,7 @@ internal sealed class KeyIndex
         CountBytes(_entries[number], default, 0);
         SetLife(number, default);
         ReadOnlySpan<byte> lastKey = _entries.LastKey(key.Length);
-        int last = NumberOf(lastKey, StableHash.Of(lastKey) & _hashMask);
+        int last = NumberOf(lastKey, StoreKey.HashOf(lastKey) & _hashMask);
         int before = bucket.Bytes;
         bucket.Remove(_entries, number);
         _entries.Remove(number, last);

@@ -37,7 +37,7 @@ internal sealed class FileScan(
             if (TryRead(at, out RecordView record))
             {
                 Records.Add(new FoundRecord(
-                    record.Type, PositionOf(at), at, record.Key.Length, record.Object.Length, StableHash.Of(record.Key)));
+                    record.Type, PositionOf(at), at, record.Key.Length, record.Object.Length, StoreKey.HashOf(record.Key)));
                 at += record.Bytes;
                 if (record.Type == RecordType.Sealed)
                     return;

@@ -157,7 +157,7 @@ public sealed class StoppedStore : IDisposable
         foreach ((LogFileName name, FoundRecord record, byte[] key) in altered)
         {
             KeyIndex index = live.Index.Of(NeededRecords.SpaceOf(record.Type)!.Value);
-            if (index.TryFind(key, StableHash.Of(key), out LogPosition newest, out _) && newest == record.At)
+            if (index.TryFind(key, StoreKey.HashOf(key), out LogPosition newest, out _) && newest == record.At)
                 Refuse(Alteration(name, record));
         }
 
@@ -210,6 +210,9 @@ public sealed class StoppedStore : IDisposable
         RecordType.Fact => "fact",
         RecordType.EncryptedPut => "encrypted-put",
         RecordType.EncryptedHintPut => "encrypted-hint-put",
+        RecordType.PagePut => "page-put",
+        RecordType.PageRemoved => "page-removed",
+        RecordType.EncryptedPagePut => "encrypted-page-put",
         _ => $"type-{(byte)type}",
     };
 

@@ -51,35 +51,50 @@ internal enum RecordType : byte
 
     /// <summary>A <see cref="HintPut"/> whose object is encrypted.</summary>
     EncryptedHintPut = 12,
+
+    /// <summary>A page of a large value.</summary>
+    PagePut = 13,
+
+    /// <summary>The page no longer exists.</summary>
+    PageRemoved = 14,
+
+    /// <summary>A <see cref="PagePut"/> whose object is encrypted.</summary>
+    EncryptedPagePut = 15,
 }
 
 /// <summary>Maps record types to spaces.</summary>
 internal static class RecordTypes
 {
     /// <summary>The newest type that this program knows.</summary>
-    public const RecordType Newest = RecordType.EncryptedHintPut;
+    public const RecordType Newest = RecordType.EncryptedPagePut;
 
-    public static bool IsRemoval(RecordType type) => type is RecordType.Removed or RecordType.HintRemoved;
+    public static bool IsRemoval(RecordType type) => type is RecordType.Removed or RecordType.HintRemoved or RecordType.PageRemoved;
 
-    /// <summary>Whether the record has an object or a hint, plain or encrypted.</summary>
-    public static bool IsPut(RecordType type) => PlainOf(type) is RecordType.Put or RecordType.HintPut;
+    /// <summary>Whether the record has an object, a hint or a page, plain or encrypted.</summary>
+    public static bool IsPut(RecordType type) => PlainOf(type) is RecordType.Put or RecordType.HintPut or RecordType.PagePut;
 
-    public static bool IsEncrypted(RecordType type) => type is RecordType.EncryptedPut or RecordType.EncryptedHintPut;
+    public static bool IsEncrypted(RecordType type) => PlainOf(type) != type;
 
     public static RecordType PlainOf(RecordType type) => type switch
     {
         RecordType.EncryptedPut => RecordType.Put,
         RecordType.EncryptedHintPut => RecordType.HintPut,
+        RecordType.EncryptedPagePut => RecordType.PagePut,
         _ => type,
     };
 
-    public static RecordType EncryptedOf(RecordType put) =>
-        PlainOf(put) == RecordType.Put ? RecordType.EncryptedPut : RecordType.EncryptedHintPut;
+    public static RecordType EncryptedOf(RecordType put) => PlainOf(put) switch
+    {
+        RecordType.Put => RecordType.EncryptedPut,
+        RecordType.HintPut => RecordType.EncryptedHintPut,
+        _ => RecordType.EncryptedPagePut,
+    };
 
     public static RecordType PutIn(StoreSpace space) => space switch
     {
         StoreSpace.Objects => RecordType.Put,
         StoreSpace.Hints => RecordType.HintPut,
+        StoreSpace.Pages => RecordType.PagePut,
         _ => throw new InvariantException($"the space must have record types; found {(byte)space}"),
     };
 
@@ -87,6 +102,7 @@ internal static class RecordTypes
     {
         StoreSpace.Objects => RecordType.Removed,
         StoreSpace.Hints => RecordType.HintRemoved,
+        StoreSpace.Pages => RecordType.PageRemoved,
         _ => throw new InvariantException($"the space must have record types; found {(byte)space}"),
     };
 }

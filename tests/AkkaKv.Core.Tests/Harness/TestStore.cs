@@ -1,12 +1,14 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Trees;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Tests.Harness;
 
 /// <summary>A node's store in memory. Completes writes and removals at once or when released, with a configurable outcome.</summary>
-internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId)
+internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : IStoreReader
 {
     private readonly Dictionary<StoreSpace, Dictionary<StoreKey, ReadOnlyMemory<byte>>> _spaces =
-        new() { [StoreSpace.Objects] = [], [StoreSpace.Hints] = [] };
+        new() { [StoreSpace.Objects] = [], [StoreSpace.Hints] = [], [StoreSpace.Pages] = [] };
 
     private readonly Queue<Message> _held = new();
     private readonly HashSet<(StoreSpace, StoreKey)> _damaged = [];
@@ -56,6 +58,7 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId)
     public void Wipe()
     {
         _spaces[StoreSpace.Objects].Clear();
+        _spaces[StoreSpace.Pages].Clear();
         _facts.Clear();
     }
 
@@ -67,6 +70,16 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId)
 
     /// <summary>Loses all writes that are not durable, like a crash of the process.</summary>
     public void Crash() => _held.Clear();
+
+    public StoreOutcome Read(StoreKey key, StoreSpace space, out ReadOnlyMemory<byte> stored)
+    {
+        stored = IsDamaged(key, space) ? default : Object(key, space);
+        return IsDamaged(key, space) ? StoreOutcome.Corrupt : StoreOutcome.Done;
+    }
+
+    public bool TryRead(StoreKey key, bool isUse, out ReadOnlyMemory<byte> stored) => Read(key, StoreSpace.Objects, out stored) == StoreOutcome.Done;
+
+    public ulong? VersionOf(StoreKey key) => !IsDamaged(key) && SiblingSetCodec.TryDecode(Object(key), out SiblingSet set) ? VersionHash.Of(set) : null;
 
     public void Receive(Message message)
     {

@@ -36,6 +36,8 @@ internal sealed class MutantActor(Actor inner, Mutation mutation, Func<Actor, Mu
 
         public ClusterClock Clock => host.Clock;
 
+        public IStoreReader Store => host.Store;
+
         public RandomSource Random => host.Random;
 
         public void Send(Address to, Message message)

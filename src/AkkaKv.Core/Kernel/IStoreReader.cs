@@ -1,0 +1,18 @@
+namespace AkkaKv.Core.Kernel;
+
+/// <summary>Reads the durable records of one event loop without a message. Only that loop's thread may use it.</summary>
+public interface IStoreReader
+{
+    /// <summary>Reads an object, and waits for the disk if it must.</summary>
+    /// <param name="stored">Empty when there is none, or when the outcome is not <see cref="StoreOutcome.Done"/>.</param>
+    StoreOutcome Read(StoreKey key, StoreSpace space, out ReadOnlyMemory<byte> stored);
+
+    /// <summary>Reads a small object of a replica if that needs no wait.</summary>
+    /// <param name="isUse">As <see cref="StoreReadRequest.IsUse"/>.</param>
+    /// <param name="stored">Empty when there is none.</param>
+    /// <returns>False when it takes a <see cref="StoreReadRequest"/>: the record is large, damaged, or only on the disk.</returns>
+    bool TryRead(StoreKey key, bool isUse, out ReadOnlyMemory<byte> stored);
+
+    /// <summary>The <see cref="IndexState.Version"/> of an object; 0 when there is none, and null when the index does not know it.</summary>
+    ulong? VersionOf(StoreKey key);
+}
