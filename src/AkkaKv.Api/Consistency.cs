@@ -64,8 +64,8 @@ public sealed record RequestOptions(int? N = null, int? R = null, int? W = null,
     public WriteOrder Order { get; init; }
 
     /// <summary>
-    /// A read returns this part of the key's structured value in <see cref="EntrySnapshot.Part"/>, and otherwise what it returns with
-    /// <see cref="WithoutValues"/>. <see cref="ObjectBytesMax"/> does not apply to the structured value. Writes ignore this.
+    /// A read returns this part of the key's structured value in <see cref="EntrySnapshot.Part"/>. That value's sibling has no
+    /// bytes then, and <see cref="ObjectBytesMax"/> does not count them. Plain values are read as usual. Writes ignore this.
     /// </summary>
     public PartQuery? Part { get; init; }
 

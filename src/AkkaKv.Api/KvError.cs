@@ -86,6 +86,9 @@ public enum KvErrorCode
 
     /// <summary>The user lacks a permission.</summary>
     Forbidden,
+
+    /// <summary>The structured value is too large for one response. Read a part of it, or stream it.</summary>
+    CollectionTooLarge,
 }
 
 /// <summary>Whether a failed request may have had an effect.</summary>

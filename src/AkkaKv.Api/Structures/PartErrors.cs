@@ -24,6 +24,14 @@ internal static class PartErrors
         _ => null,
     };
 
+    /// <summary>The protocols that can stream a value do so after this error.</summary>
+    public static KvError TooLarge(long bytes) => new(
+        KvErrorCode.CollectionTooLarge,
+        $"The structured value has about {bytes} bytes, which is too much for one response. Read a part of it, or stream it.")
+    {
+        ObjectBytes = bytes,
+    };
+
     public static KvError Cursor() => Invalid("The cursor must be that of the previous page of this collection. Begin without a cursor.");
 
     /// <summary>The query has a member or bounds that a value of this kind lacks.</summary>
