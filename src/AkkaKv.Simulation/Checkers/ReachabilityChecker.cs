@@ -25,7 +25,9 @@ internal sealed class ReachabilityChecker(SimWorld world) : IWorldObserver
     {
         if (message is not ReachabilityChanged changed)
             return;
-        if (_opinions[life.Node.Index] is { } before && before.Life == life && world.Members.Contains(life.Node))
+        // Each subscriber gets the same snapshot.
+        if (_opinions[life.Node.Index] is { } before && before.Life == life && !ReferenceEquals(before.Snapshot, changed.Snapshot)
+            && world.Members.Contains(life.Node))
         {
             SimNode? doubted = world.Members.FirstOrDefault(
                 member => before.Snapshot.IsReachable(member.Id) && !changed.Snapshot.IsReachable(member.Id));
