@@ -37,6 +37,9 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
 
     public Transaction Transaction { get; } = new(node);
 
+    /// <summary>The transaction in which its present command runs; null for none.</summary>
+    public KeyTransaction? Running { get; set; }
+
     public HashSet<Topic> Channels { get; } = [];
 
     /// <summary>The number of patterns among <see cref="Channels"/>. Other connections read it, and must not enumerate that set.</summary>

@@ -20,9 +20,16 @@ internal static class BlockingCommands
         _ = client.OperationOnAllOf(request);
         KeyOperation[] attempts = [.. command.Attempts!(request).Select(client.OperationOnAllOf)];
         Reply first = await FirstOfAsync(client, attempts);
-        if (!first.IsNull || command.TimeoutIndex == 0)
-            return first;
+        return first.IsNull && command.TimeoutIndex != 0 ? await WaitAsync(client, request, command.Attempts(request), timeout) : first;
+    }
 
+    /// <summary>Waits until one of some commands has a reply that is not null. A transaction never waits.</summary>
+    /// <param name="requests">One <see cref="KeyCommand"/> for each key.</param>
+    public static async ValueTask<Reply> WaitAsync(RedisClient client, Request request, IEnumerable<Request> requests, TimeSpan timeout)
+    {
+        if (client.Running is not null)
+            return client.Resp.NullArray;
+        KeyOperation[] attempts = [.. requests.Select(client.OperationOnAllOf)];
         using var memory = new RequestMemory(client.Node.Gate, client.Node.LastingBytes);
         memory.Resize((attempts.Length * KeyOverheadBytes) + client.BatchBytes);
         using ITimer check = client.Node.Clock.CreateTimer(_ => client.AbortIfInputIsPaused(), null, InputCheck, InputCheck);

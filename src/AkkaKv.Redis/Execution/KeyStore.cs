@@ -73,11 +73,11 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
         if ((newest?.Decode is null ? newest?.Value.Length : newest.ValueBytes) > InlineBytesMax || entry.Siblings.Count > 1)
             await Task.Yield();
         StoredValue? value = StoredValue.Of(entry.Siblings);
-        return new KeyReading(StateOf(value, hasRemains: value is null && newest is not null), entry);
+        return new KeyReading(StateOf(value, Now, hasRemains: value is null && newest is not null), entry);
     }
 
     /// <summary>A key that was not read, for a command that overwrites it.</summary>
-    public KeyReading Unread() => new(StateOf(null, hasRemains: false), NoEntry);
+    public KeyReading Unread() => new(StateOf(null, Now), NoEntry);
 
     /// <summary>Writes a key that was not read.</summary>
     /// <returns>Null when nothing was written, because that needs the key's context.</returns>
@@ -155,7 +155,7 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
         }
     }
 
-    private KeyState StateOf(StoredValue? value, bool hasRemains) => new(value, Now, store.Limits.ValueBytesMax)
+    public KeyState StateOf(StoredValue? value, long now, bool hasRemains = false) => new(value, now, store.Limits.ValueBytesMax)
     {
         HasRemains = hasRemains,
         HasOlderPeer = relay.HasPeerWithoutStructures,

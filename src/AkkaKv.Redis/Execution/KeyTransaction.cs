@@ -1,0 +1,48 @@
+using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
+
+namespace AkkaKv.Redis.Execution;
+
+/// <summary>A <see cref="KeyCommand"/> with one key, as a part of a transaction.</summary>
+internal readonly record struct KeyStep(EntryKey Key, Request Request, RespVersion Resp = default);
+
+/// <summary>One attempt of a transaction. Its commands see each other's changes; other clients see them after the commit.</summary>
+/// <remarks>
+/// The error of a command is its reply. A <see cref="RedisException"/> ends the attempt; with the refusal
+/// <see cref="KvErrorCode.PreconditionFailed"/> another attempt may succeed.
+/// </remarks>
+internal abstract class KeyTransaction : IDisposable
+{
+    /// <summary>The time of all its commands, in Unix milliseconds.</summary>
+    public required long Now { get; init; }
+
+    /// <summary>They run after the commit, in their order.</summary>
+    public List<Func<ValueTask<Reply>>> Effects { get; } = [];
+
+    /// <summary>The error that has ended the attempt, also if its caller has caught it.</summary>
+    public RedisException? Failure { get; private set; }
+
+    /// <summary>Runs commands: those of one key in their order, and those of different keys concurrently.</summary>
+    public abstract ValueTask<Reply[]> RunAsync(IReadOnlyList<KeyStep> steps);
+
+    /// <summary>Brings whole values to this node. A change of these states has no effect.</summary>
+    public abstract ValueTask<KeyState[]> ReadAsync(IReadOnlyList<EntryKey> keys);
+
+    public abstract ValueTask CommitAsync();
+
+    /// <summary>Aborts it, unless it has committed.</summary>
+    public abstract void Dispose();
+
+    public async ValueTask<Reply> RunAsync(EntryKey key, Request request, RespVersion resp = default) =>
+        (await RunAsync([new KeyStep(key, request, resp)]))[0];
+
+    public async ValueTask<KeyState> ReadAsync(EntryKey key) => (await ReadAsync([key]))[0];
+
+    /// <summary>Ends the attempt, and returns the error to throw.</summary>
+    public RedisException Fail(RedisException error) => Failure ??= error;
+
+    /// <summary>The command that gives a key this value, or deletes it.</summary>
+    public static Request WriteOf(EntryKey key, StoredValue? value) =>
+        value is null ? Request.Of("del", key.Name.ToArray()) : GenericCommands.StoreRequest(key.Name.ToArray(), value, replaces: true);
+}
