@@ -3,7 +3,7 @@ namespace AkkaKv.Commands.Collections;
 /// <summary>Removes elements of a list from an index on, and inserts others in their place.</summary>
 internal readonly record struct ListRange(int At, int Removed, List<Item> Added);
 
-/// <summary>One step of a <see cref="Difference"/>.</summary>
+/// <summary>One step from a value as it was read to the value after some commands.</summary>
 internal abstract record Change
 {
     /// <summary>Removes all that the read has covered.</summary>
@@ -19,7 +19,7 @@ internal abstract record Change
     /// <summary>Adds or removes members of a set.</summary>
     public sealed record Members(bool Adds, byte[][] Names) : Change;
 
-    /// <summary>Replaces fields of a hash, or scores of a sorted set. A null removes one.</summary>
+    /// <summary>Replaces fields of a hash or a stream, or scores of a sorted set. A null removes one.</summary>
     public sealed record Fields(CollectionType Type, List<(byte[] Name, Item? Item)> Items) : Change;
 
     public sealed record Push(bool IsAtFront, List<Item> Added) : Change;

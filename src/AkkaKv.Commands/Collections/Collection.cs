@@ -9,83 +9,138 @@ internal enum CollectionType
     List,
     Set,
     SortedSet,
+
+    /// <summary>Has fields as a hash has. The commands of streams give them their meaning.</summary>
+    Stream,
 }
 
-/// <summary>A field's value, a member, an element, or a counter. Each new instance is a change, also when its value is the same.</summary>
-internal sealed record Item(byte[] Value)
+/// <summary>A collection as commands see it: the one that was read, and their changes. It reads only the members that they use.</summary>
+/// <remarks>It is immutable, so a command that fails leaves no trace.</remarks>
+internal sealed class Collection(CollectionType type, ICollectionSource source)
 {
-    public double Score { get; init; }
+    /// <summary>Up to this size, Redis returns a scan in one page.</summary>
+    public const int SmallCountMax = 128;
 
-    /// <summary>Unix milliseconds; null for never.</summary>
-    public long? ExpiresAt { get; init; }
+    private static readonly ImmutableSortedDictionary<byte[], MemberEdit> NoEdits =
+        ImmutableSortedDictionary.Create<byte[], MemberEdit>(BytesComparer.Instance);
 
-    /// <summary>The value is a whole number whose concurrent increments are added.</summary>
-    public bool IsCounter { get; init; }
+    public Collection(CollectionType type)
+        : this(type, ArraySource.Empty)
+    {
+    }
 
-    /// <summary>The stored JSON of a value that is neither a string nor a counter. It keeps its type when it is copied.</summary>
-    public byte[]? Json { get; init; }
-
-    /// <summary>The item that this one was before its increments and changes of expiry; null when it had none.</summary>
-    public Item? Origin { get; private init; }
-
-    public static Item CounterOf(long number) => new(Request.Digits(number)) { IsCounter = true };
-
-    /// <summary>Only for a counter.</summary>
-    public Item CountedTo(long number) => this with { Value = Request.Digits(number), Origin = Origin ?? this };
-
-    /// <summary>Keeps the expiry. A number of a document stays a number.</summary>
-    public Item ReplacedBy(byte[] number) =>
-        new(number) { ExpiresAt = ExpiresAt, Json = Json is [(byte)'-' or (>= (byte)'0' and <= (byte)'9'), ..] ? number : null };
-
-    public Item ExpiringAt(long? millis) => this with { ExpiresAt = millis, Origin = Origin ?? this };
-}
-
-/// <summary>A hash, a list, a set or a sorted set in memory. It is immutable, so a write can compare it with the one read.</summary>
-internal sealed record Collection(CollectionType Type)
-{
-    // The least that the store adds to each item.
-    private const int ItemOverheadBytes = 16;
-
-    private static readonly ImmutableSortedDictionary<byte[], Item> NoMembers =
-        ImmutableSortedDictionary.Create<byte[], Item>(BytesComparer.Instance, ReferenceEqualityComparer.Instance);
-
-    /// <summary>The fields or members, ordered by their bytes. A list has none.</summary>
-    public ImmutableSortedDictionary<byte[], Item> Members { get; private init; } = NoMembers;
-
-    /// <summary>Only a list has elements. None of them appears twice.</summary>
-    public ImmutableList<Item> Elements { get; private init; } = [];
+    public CollectionType Type => type;
 
     /// <summary>It is stored as one plain value, as earlier releases did, and does not merge.</summary>
     public bool IsWhole { get; init; }
 
-    /// <summary>A lower bound of its stored size.</summary>
-    public long Bytes { get; private init; }
+    /// <summary>An estimate of its stored size.</summary>
+    public long Bytes { get; private init; } = source.Bytes;
 
-    public int Count => Members.Count + Elements.Count;
+    public int Count => source.Count + Growth;
 
-    public Item? this[byte[] name] => Members.GetValueOrDefault(name);
+    /// <summary>A list by position, and other collections by name.</summary>
+    public IEnumerable<Member> All => Range(0, Count);
+
+    public IEnumerable<byte[]> Names => All.Select(static member => member.Name);
+
+    public Sequence ByScore => field ??= In(MemberOrder.Score);
+
+    public Sequence AsStored => field ??= In(MemberOrder.Stored);
+
+    private Sequence ByName => field ??= Spliced ?? In(MemberOrder.Name);
+
+    private ICollectionSource Source => source;
+
+    private ImmutableSortedDictionary<byte[], MemberEdit> Edits { get; init; } = NoEdits;
+
+    private Sequence? Spliced { get; init; }
+
+    private int Growth { get; init; }
+
+    public Item? this[byte[] name] => Edits.TryGetValue(name, out MemberEdit? edit) ? edit.Item : source.Find(name);
+
+    /// <summary>The number of members before this name.</summary>
+    public int RankOf(byte[] name) => ByName.RankOf(BinaryText.EncodeToUtf8(name));
+
+    /// <inheritdoc cref="Sequence.Range"/>
+    public IEnumerable<Member> Range(int start, int count, bool isReversed = false) => ByName.Range(start, count, isReversed);
 
     /// <summary>Adds or replaces members. A null removes one.</summary>
     public Collection With(params IEnumerable<(byte[] Name, Item? Item)> changes)
     {
-        (ImmutableSortedDictionary<byte[], Item>.Builder members, long bytes) = (Members.ToBuilder(), Bytes);
+        (ImmutableSortedDictionary<byte[], MemberEdit>.Builder edits, long bytes, int growth) = (Edits.ToBuilder(), Bytes, Growth);
         foreach ((byte[] name, Item? item) in changes)
         {
-            bytes += BytesOf(name, item) - BytesOf(name, members.GetValueOrDefault(name));
-            if (item is null)
-                members.Remove(name);
+            Item? read = edits.TryGetValue(name, out MemberEdit? earlier) ? earlier.Read : source.Find(name);
+            Item? before = earlier is null ? read : earlier.Item;
+            bytes += Member.BytesOf(name, item) - Member.BytesOf(name, before);
+            growth += (item is null ? 0 : 1) - (before is null ? 0 : 1);
+            if (ReferenceEquals(item, read))
+                edits.Remove(name);
             else
-                members[name] = item;
+                edits[name] = new MemberEdit(name, read, item);
         }
 
-        return this with { Members = members.ToImmutable(), Bytes = bytes };
+        return new Collection(type, source) { Edits = edits.ToImmutable(), Bytes = bytes, Growth = growth, IsWhole = IsWhole };
     }
 
     public Collection Without(IEnumerable<byte[]> names) => With(names.Select(static name => (name, (Item?)null)));
 
-    /// <param name="elements">Those that were read must keep their order.</param>
-    public Collection WithElements(ImmutableList<Item> elements) =>
-        this with { Elements = elements, Bytes = elements.Sum(static element => BytesOf([], element)) };
+    /// <summary>Removes elements of a list from an index on, and inserts others in their place.</summary>
+    public Collection Splice(int at, int removed, params IEnumerable<Item> added) => Splice([new ListRange(at, removed, [.. added])]);
 
-    private static long BytesOf(byte[] name, Item? item) => item is null ? 0 : ItemOverheadBytes + name.Length + item.Value.Length;
+    /// <param name="ranges">Ascending.</param>
+    public Collection Splice(ReadOnlySpan<ListRange> ranges)
+    {
+        // Removed elements are not read, so each counts as an average one.
+        (Sequence spliced, long bytes) = (ByName.Splice(ranges), Bytes);
+        foreach ((_, int removed, List<Item> added) in ranges)
+            bytes += added.Sum(static item => Member.BytesOf([], item)) - (Bytes * removed / Math.Max(1, Count));
+        return new Collection(type, source) { Spliced = spliced, Bytes = bytes, Growth = spliced.Count - source.Count, IsWhole = IsWhole };
+    }
+
+    /// <summary>The same members, to be stored as a structured value.</summary>
+    public Collection AsStructured() => IsWhole ? Copy() : this;
+
+    /// <summary>True when its changes lead from that collection to this one.</summary>
+    public bool Follows(Collection? read) => read is { Edits.IsEmpty: true, Spliced: null } && read.Source == source && read.Type == type;
+
+    /// <summary>The same members, all as changes of an empty collection.</summary>
+    public Collection Copy() => source == ArraySource.Empty && !IsWhole ? this
+        : type == CollectionType.List ? new Collection(type).Splice(0, 0, All.Select(static one => one.Item))
+        : new Collection(type).With(All.Select(static one => (one.Name, (Item?)one.Item)));
+
+    /// <summary>Adds its changes since it was read. They leave all other members to concurrent writers.</summary>
+    public void AddChangesTo(List<Change> changes)
+    {
+        if (Spliced?.Splices() is { } ranges)
+        {
+            // Unlike a splice, a push is never refused because of a concurrent removal.
+            if (ranges.TrueForAll(range => range.Removed == 0 && (range.At == 0 || range.At == source.Count)))
+                changes.AddRange(ranges.Select(range => new Change.Push(IsAtFront: range.At < source.Count, range.Added)));
+            else
+                changes.Add(new Change.Splice(source.Count, ranges));
+            return;
+        }
+
+        var written = new List<(byte[] Name, Item? Item)>(Edits.Count);
+        foreach ((byte[] name, MemberEdit edit) in Edits)
+        {
+            if (type != CollectionType.Hash || !MemberEdit.TryAddSteps(changes, name, edit.Read, edit.Item))
+                written.Add((name, edit.Item));
+        }
+
+        if (type == CollectionType.Set)
+        {
+            changes.AddRange(written.GroupBy(static one => one.Item is not null, static one => one.Name)
+                .Select(static names => new Change.Members(names.Key, [.. names])));
+        }
+        else if (written.Count > 0)
+        {
+            changes.Add(new Change.Fields(type, written));
+        }
+    }
+
+    private Sequence In(MemberOrder order) => new(source, order, Edits.IsEmpty ? [] : Edits.Values);
 }

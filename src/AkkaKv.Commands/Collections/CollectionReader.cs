@@ -11,7 +11,12 @@ internal static class CollectionReader
     /// <summary>A sorted set is a map with only this field, which maps the members to their scores.</summary>
     public const string SortedField = "$sorted";
 
+    /// <summary>A stream is a map with only this field, which holds its own fields.</summary>
+    public const string StreamField = "$stream";
+
     public static ReadOnlySpan<byte> SortedName => "$sorted"u8;
+
+    public static ReadOnlySpan<byte> StreamName => "$stream"u8;
 
     /// <exception cref="RedisException">The JSON is malformed.</exception>
     public static T Parse<T>(ReadOnlyMemory<byte> json, Func<JsonElement, T> read)
@@ -31,11 +36,13 @@ internal static class CollectionReader
     public static Collection? Read(JsonElement value)
     {
         if (value.ValueKind == JsonValueKind.Array)
-            return new Collection(CollectionType.List).WithElements([.. value.EnumerateArray().Select(ItemOf)]);
+            return Of(CollectionType.List, value.EnumerateArray().Select(static element => ("", (Item?)ItemOf(element))));
         if (Only(value, Notation.Set) is { } members)
             return Of(CollectionType.Set, members.EnumerateArray().Select(static member => (member.GetString()!, (Item?)new Item([]))));
         if (Only(value, SortedField) is { } scores && IsMap(scores))
             return Of(CollectionType.SortedSet, FieldsOf(scores, ScoredItemOf));
+        if (Only(value, StreamField) is { } fields && IsMap(fields))
+            return Of(CollectionType.Stream, FieldsOf(fields, ItemOf));
         return IsMap(value) ? Of(CollectionType.Hash, FieldsOf(value, ItemOf)) : null;
     }
 
@@ -49,7 +56,7 @@ internal static class CollectionReader
         (string Name, byte[] Bytes, Item? Item)[] members =
             [.. found.Select(static one => (one.Name, BinaryText.Decode(one.Name), one.Item))];
         return members.All(static one => one.Item is not null && BinaryText.Encode(one.Bytes) == one.Name)
-            ? new Collection(type).With(members.Select(static one => (one.Bytes, one.Item)))
+            ? new Collection(type, new ArraySource([.. members.Select(static one => new Member(one.Bytes, one.Item!))]))
             : null;
     }
 
@@ -71,6 +78,8 @@ internal static class CollectionReader
     // Of concurrent scores the highest counts, which is right for ZADD GT.
     public static Item? ScoredItemOf(JsonElement value)
     {
+        if (value.ValueKind == JsonValueKind.Object && value.TryGetProperty(Notation.Value, out JsonElement expiring))
+            return ScoredItemOf(expiring);
         if (Only(value, Notation.Conflict) is { } scores)
             return scores.EnumerateArray().Select(ScoredItemOf).MaxBy(static item => item?.Score);
         return Score.TryParse(ItemOf(value).Value, out double score) ? new Item([]) { Score = score } : null;

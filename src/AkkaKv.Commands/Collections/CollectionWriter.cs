@@ -12,38 +12,38 @@ internal static class CollectionWriter
         switch (collection.Type)
         {
             case CollectionType.List:
-                WriteElements(json, collection.Elements);
+                WriteElements(json, collection.All.Select(static element => element.Item));
                 break;
             case CollectionType.Set:
                 json.WriteStartObject();
                 json.WritePropertyName(Notation.Set);
-                WriteNames(json, collection.Members.Keys);
+                WriteNames(json, collection.Names);
                 json.WriteEndObject();
                 break;
             default:
-                WriteMap(json, collection.Type, collection.Members.Select(static member => (member.Key, (Item?)member.Value)));
+                WriteMap(json, collection.Type, collection.All.Select(static member => (member.Name, (Item?)member.Item)));
                 break;
         }
     }
 
-    /// <summary>A hash or a sorted set. With nulls for removed members, it is a merge patch.</summary>
+    /// <summary>A hash, a stream or a sorted set. With nulls for removed members, it is a merge patch.</summary>
     public static void WriteMap(Utf8JsonWriter json, CollectionType type, IEnumerable<(byte[] Name, Item? Item)> members)
     {
         json.WriteStartObject();
-        if (type == CollectionType.SortedSet)
-            json.WriteStartObject(CollectionReader.SortedField);
+        if (type != CollectionType.Hash)
+            json.WriteStartObject(type == CollectionType.Stream ? CollectionReader.StreamField : CollectionReader.SortedField);
         foreach ((byte[] name, Item? item) in members)
         {
             json.WritePropertyName(Notation.Escape(BinaryText.Encode(name)));
             if (item is null)
                 json.WriteNullValue();
-            else if (type == CollectionType.Hash)
+            else if (type != CollectionType.SortedSet)
                 WriteItem(json, item);
             else
                 WriteScore(json, item.Score);
         }
 
-        if (type == CollectionType.SortedSet)
+        if (type != CollectionType.Hash)
             json.WriteEndObject();
         json.WriteEndObject();
     }

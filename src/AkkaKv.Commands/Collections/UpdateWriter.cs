@@ -19,6 +19,10 @@ internal static class UpdateWriter
         json.WriteEndArray();
     });
 
+    /// <summary>A merge would drop the nulls of a copied document, and keep the old fields of its maps.</summary>
+    public static bool CanWrite(Change change) =>
+        change is not Change.Fields fields || !fields.Items.Exists(static one => one.Item?.Json is [(byte)'n' or (byte)'{', ..]);
+
     public static string PathOf(byte[]? field) => field is null ? "" : "/" + BinaryText.Encode(field).Replace("~", "~0").Replace("/", "~1");
 
     private static void Write(Utf8JsonWriter json, Change change)

@@ -34,7 +34,8 @@ internal static class CombiningCommands
     {
         Collection[] sets = SetsOf(keys, request, request.Counted(1));
         var options = Options.Parse(request, first: 2 + sets.Length, sets.Length);
-        IEnumerable<Scored> members = Combine(request, sets, options).OrderBy(static one => one.Score);
+        IEnumerable<Scored> members = Combine(request, sets, options)
+            .OrderBy(static one => one.Score).ThenBy(static one => one.Name, BytesComparer.Instance);
         return SortedSetCommands.Show(keys(request[2]), members, options.HasScores);
     }
 
@@ -52,7 +53,7 @@ internal static class CombiningCommands
         if (request.Count != at && (request.Count != at + 2 || request.Keyword(at) != "limit"))
             throw RedisException.Syntax;
         long limit = request.Count == at ? 0 : request.Natural(at + 1, "ERR LIMIT can't be negative");
-        return Math.Min(Combine(request, SetsOf(keys, request, names)).Count(), limit == 0 ? long.MaxValue : limit);
+        return Combine(request, SetsOf(keys, request, names)).Take(limit == 0 ? int.MaxValue : int.CreateSaturating(limit)).Count();
     }
 
     private static Collection[] SetsOf(KeyLookup keys, Request request, byte[][] names) =>
@@ -67,9 +68,9 @@ internal static class CombiningCommands
     {
         IEnumerable<byte[]> names = request.Name[1] switch
         {
-            'u' => sets.SelectMany(static set => set.Members.Keys).Distinct(BytesComparer.Instance).Order(BytesComparer.Instance),
-            'i' => sets[0].Members.Keys.Where(name => Array.TrueForAll(sets, set => set[name] is not null)),
-            _ => sets[0].Members.Keys.Where(name => sets.Skip(1).All(set => set[name] is null)),
+            'u' => sets.SelectMany(static set => set.Names).Distinct(BytesComparer.Instance).Order(BytesComparer.Instance),
+            'i' => sets.MinBy(static set => set.Count)!.Names.Where(name => Array.TrueForAll(sets, set => set[name] is not null)),
+            _ => sets[0].Names.Where(name => sets.Skip(1).All(set => set[name] is null)),
         };
         return names.Select(name => new Scored(name, options?.ScoreOf(name, sets) ?? 0));
     }

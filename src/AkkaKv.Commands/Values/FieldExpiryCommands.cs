@@ -54,7 +54,7 @@ internal static class FieldExpiryCommands
 
         // A whole value has no place for an expiry.
         if (!ReferenceEquals(hash, read))
-            key.Store(hash with { IsWhole = false });
+            key.Store(hash.AsStructured());
         return Reply.Array(replies);
     }
 

@@ -11,13 +11,12 @@ internal static class HashCommands
     [
         KeyCommand.Read("hget", 3, static (key, request) => key.Resp.BulkOrNull(HashOf(key)[request[2]]?.Value)),
         KeyCommand.Read("hmget", -3, GetSeveral),
-        KeyCommand.Read("hgetall", 2, static (key, _) =>
-            key.Resp.Map([.. HashOf(key).Members.SelectMany(static one => new[] { Reply.Bulk(one.Key), Reply.Bulk(one.Value.Value) })])),
+        KeyCommand.Read("hgetall", 2, GetAll),
         KeyCommand.Read("hlen", 2, static (key, _) => HashOf(key).Count),
         KeyCommand.Read("hstrlen", 3, static (key, request) => HashOf(key)[request[2]]?.Value.Length ?? 0),
         KeyCommand.Read("hexists", 3, static (key, request) => HashOf(key)[request[2]] is null ? 0 : 1),
-        KeyCommand.Read("hkeys", 2, static (key, _) => Reply.Bulks(HashOf(key).Members.Keys)),
-        KeyCommand.Read("hvals", 2, static (key, _) => Reply.Bulks(HashOf(key).Members.Values.Select(static item => item.Value))),
+        KeyCommand.Read("hkeys", 2, static (key, _) => key.Bulks(HashOf(key).Count, HashOf(key).Names)),
+        KeyCommand.Read("hvals", 2, static (key, _) => key.Bulks(HashOf(key).Count, HashOf(key).All.Select(static one => one.Item.Value))),
         KeyCommand.Write("hset", -4, Set),
         KeyCommand.Write("hmset", -4, Set),
         KeyCommand.Write("hsetnx", 4, static (key, request) => HashOf(key)[request[2]] is null ? Set(key, request) : 0),
@@ -27,6 +26,13 @@ internal static class HashCommands
     ];
 
     private static Collection HashOf(KeyState key) => key.As(CollectionType.Hash);
+
+    private static Reply GetAll(KeyState key, Request request)
+    {
+        Collection hash = HashOf(key);
+        IEnumerable<byte[]> texts = hash.All.SelectMany(static one => new[] { one.Name, one.Item.Value });
+        return key.Resp.IsThree ? key.Bulks(hash.Count, texts, type: '%') : key.Bulks(2 * hash.Count, texts);
+    }
 
     private static Reply GetSeveral(KeyState key, Request request)
     {

@@ -7,6 +7,8 @@ namespace AkkaKv.Commands.Values;
 /// <param name="now">Unix milliseconds.</param>
 internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
 {
+    private const int BulkBytesMin = 6;
+
     /// <summary>The value before all commands.</summary>
     public StoredValue? Read { get; } = read;
 
@@ -21,6 +23,9 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     /// <summary>A node runs a release without structured values, so new hashes, lists and numbers are plain ones.</summary>
     public bool HasOlderPeer { get; init; }
 
+    /// <summary>The key's primary runs the commands, so a member that is added again needs no write to survive a removal.</summary>
+    public bool IsOrdered { get; init; }
+
     /// <summary>Draws a number below its argument.</summary>
     public required Func<int, int> Draw { get; init; }
 
@@ -30,6 +35,9 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
 
     /// <summary>The limit of replies that may repeat a value.</summary>
     public long ReplyBytesMax => (2L * valueBytesMax) + (1 << 20);
+
+    /// <summary>The write of a structured value checks its size, whose limit is above that of a plain one.</summary>
+    public bool HasLargeStructures { get; init; }
 
     /// <summary>The protocol of the client whose command runs.</summary>
     public RespVersion Resp { get; set; }
@@ -43,7 +51,7 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     public void Set(StoredValue? value)
     {
         // A merge may have made a value too large, and removals must still work.
-        if (value?.Size > (Value?.Size ?? 0))
+        if (value?.Size > (Value?.Size ?? 0) && !(HasLargeStructures && value.IsStructured))
             RequireSize(value.Size);
         IsChanged |= value is not null || Value is not null || HasRemains;
         Value = value?.ExpiresAt <= now ? null : value;
@@ -85,17 +93,45 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
         return after.Count == before.Count ? 0 : before.Count - Store(after);
     }
 
-    /// <summary>Draws up to this many different names, by a partial Fisher-Yates shuffle of the array.</summary>
-    public byte[][] Sample(byte[][] names, int count)
+    /// <summary>Draws up to this many different members, by a Fisher-Yates shuffle that stores only the ranks that it has moved.</summary>
+    public IEnumerable<Member> Sample(Collection collection, int count)
     {
-        count = Math.Min(count, names.Length);
-        for (int at = 0; at < count; at++)
+        var moved = new Dictionary<int, int>();
+        for (int at = 0; at < Math.Min(count, collection.Count); at++)
         {
-            int other = at + Draw(names.Length - at);
-            (names[at], names[other]) = (names[other], names[at]);
+            int other = at + Draw(collection.Count - at), rank = moved.GetValueOrDefault(other, other);
+            moved[other] = moved.GetValueOrDefault(at, at);
+            yield return collection.AsStored.Range(rank, 1).First();
+        }
+    }
+
+    /// <summary>Reads members for a reply, before a command removes them.</summary>
+    /// <exception cref="RedisException">The reply would be too large.</exception>
+    public List<Member> Collect(IEnumerable<Member> members)
+    {
+        (List<Member> all, long bytes) = ([], 0);
+        foreach (Member member in members)
+        {
+            RequireReplySize(bytes += Member.BytesOf(member.Name, member.Item));
+            all.Add(member);
         }
 
-        return names[..count];
+        return all;
+    }
+
+    /// <summary>An array, or an aggregate of another type, within <see cref="ReplyBytesMax"/>.</summary>
+    public Reply Bulks(int count, IEnumerable<byte[]> values, char type = '*')
+    {
+        RequireReplySize((long)count * BulkBytesMin);
+        var output = new RespWriter(2 * BulkBytesMin * count);
+        output.Header(type, count);
+        foreach (byte[] value in values)
+        {
+            RequireReplySize((long)output.Written.Length + value.Length);
+            output.Bulk(value);
+        }
+
+        return new Reply(output.Written);
     }
 
     /// <summary>Returns to an earlier value.</summary>

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
 
@@ -9,10 +8,10 @@ internal static class ListCommands
 {
     public static KeyCommand[] All =>
     [
-        KeyCommand.Read("llen", 2, static (key, _) => ItemsOf(key).Count),
-        KeyCommand.Read("lrange", 4, static (key, request) => Reply.Bulks(RangeOf(key, request).Select(static item => item.Value))),
-        KeyCommand.Read("lindex", 3, static (key, request) =>
-            key.Resp.BulkOrNull(key.Value is not null && IndexOf(ItemsOf(key), request) is { } index ? ItemsOf(key)[index].Value : null)),
+        KeyCommand.Read("llen", 2, static (key, _) => ListOf(key).Count),
+        KeyCommand.Read("lrange", 4, ShowRange),
+        KeyCommand.Read("lindex", 3, static (key, request) => key.Resp.BulkOrNull(
+            key.Value is not null && IndexOf(ListOf(key), request) is { } index ? ListOf(key).Range(index, 1).First().Item.Value : null)),
         KeyCommand.Read("lpos", -3, Find),
         KeyCommand.Write("rpush", -3, Push),
         KeyCommand.Write("lpush", -3, Push),
@@ -23,26 +22,19 @@ internal static class ListCommands
         KeyCommand.Write("lset", 4, Set),
         KeyCommand.Write("linsert", 5, Insert),
         KeyCommand.Write("lrem", 4, Remove),
-        KeyCommand.Write("ltrim", 4, static (key, request) =>
-        {
-            Keep(key, RangeOf(key, request));
-            return Reply.Ok;
-        }),
+        KeyCommand.Write("ltrim", 4, Trim),
     ];
 
-    public static ImmutableList<Item> ItemsOf(KeyState key) => key.As(CollectionType.List).Elements;
-
-    /// <returns>The new length.</returns>
-    public static int Store(KeyState key, ImmutableList<Item> items) => key.Store(key.As(CollectionType.List).WithElements(items));
+    public static Collection ListOf(KeyState key) => key.As(CollectionType.List);
 
     /// <summary>Removes elements at an end, and returns them from that end on.</summary>
     public static byte[][] Take(KeyState key, long wanted, bool isLeft)
     {
-        ImmutableList<Item> items = ItemsOf(key);
-        int count = (int)Math.Min(wanted, items.Count), start = isLeft ? 0 : items.Count - count;
-        Keep(key, items.RemoveRange(start, count));
-        ImmutableList<Item> taken = items.GetRange(start, count);
-        return [.. (isLeft ? taken : taken.Reverse()).Select(static item => item.Value)];
+        Collection list = ListOf(key);
+        int count = (int)Math.Min(wanted, list.Count), start = isLeft ? 0 : list.Count - count;
+        List<Member> taken = key.Collect(list.Range(start, count, isReversed: !isLeft));
+        Keep(key, list.Splice(start, count));
+        return [.. taken.Select(static element => element.Item.Value)];
     }
 
     /// <summary>The part between two ranks, both included. Negative ranks count from the end.</summary>
@@ -50,24 +42,30 @@ internal static class ListCommands
         last < -length ? (0, 0) : StringCommands.RangeOf(first, last, length);
 
     // Returns the number of removed elements.
-    private static int Keep(KeyState key, ImmutableList<Item> kept) =>
-        ItemsOf(key).Count is var count && kept.Count < count ? count - Store(key, kept) : 0;
+    private static int Keep(KeyState key, Collection kept) =>
+        ListOf(key).Count is var count && kept.Count < count ? count - key.Store(kept) : 0;
 
-    private static ImmutableList<Item> RangeOf(KeyState key, Request request)
+    private static Reply ShowRange(KeyState key, Request request)
     {
-        (long first, long last) = (request.Integer(2), request.Integer(3));
-        ImmutableList<Item> items = ItemsOf(key);
-        (int start, int count) = RanksOf(first, last, items.Count);
-        return items.GetRange(start, count);
+        (int start, int count) = RanksOf(request.Integer(2), request.Integer(3), ListOf(key).Count);
+        return key.Bulks(count, ListOf(key).Range(start, count).Select(static element => element.Item.Value));
     }
 
-    private static int? IndexOf(ImmutableList<Item> items, Request request) =>
+    private static Reply Trim(KeyState key, Request request)
+    {
+        (int start, int count) = RanksOf(request.Integer(2), request.Integer(3), ListOf(key).Count);
+        Keep(key, ListOf(key).Splice([new(0, start, []), new(start + count, ListOf(key).Count - start - count, [])]));
+        return Reply.Ok;
+    }
+
+    private static int? IndexOf(Collection items, Request request) =>
         request.Integer(2) is var index && index >= -items.Count && index < items.Count ? (int)(index + items.Count) % items.Count : null;
 
     private static Reply Push(KeyState key, Request request)
     {
         IEnumerable<Item> added = request.Parts.Skip(2).Select(static value => new Item(value));
-        return Store(key, request.Name[0] == 'l' ? ItemsOf(key).InsertRange(0, added.Reverse()) : ItemsOf(key).AddRange(added));
+        Collection list = ListOf(key);
+        return key.Store(request.Name[0] == 'l' ? list.Splice(0, 0, added.Reverse()) : list.Splice(list.Count, 0, added));
     }
 
     private static Reply Pop(KeyState key, Request request)
@@ -83,25 +81,25 @@ internal static class ListCommands
 
     private static Reply Set(KeyState key, Request request)
     {
-        ImmutableList<Item> items = key.Value is null ? throw new RedisException("ERR no such key") : ItemsOf(key);
-        Store(key, items.SetItem(IndexOf(items, request) ?? throw new RedisException("ERR index out of range"), new Item(request[3])));
+        Collection items = key.Value is null ? throw new RedisException("ERR no such key") : ListOf(key);
+        key.Store(items.Splice(IndexOf(items, request) ?? throw new RedisException("ERR index out of range"), 1, new Item(request[3])));
         return Reply.Ok;
     }
 
     private static Reply Insert(KeyState key, Request request)
     {
         int offset = request.Keyword(2) switch { "before" => 0, "after" => 1, _ => throw RedisException.Syntax };
-        ImmutableList<Item> items = ItemsOf(key);
-        int pivot = items.FindIndex(item => item.Value.SequenceEqual(request[3]));
-        return pivot >= 0 ? Store(key, items.Insert(pivot + offset, new Item(request[4]))) : items.IsEmpty ? 0 : -1;
+        Collection items = ListOf(key);
+        int pivot = Matches(items, request[3], isReversed: false, lengthMax: 0).FirstOrDefault(-1);
+        return pivot >= 0 ? key.Store(items.Splice(pivot + offset, 0, new Item(request[4]))) : items.Count == 0 ? 0 : -1;
     }
 
     private static Reply Remove(KeyState key, Request request)
     {
         long count = request.Integer(2);
-        ImmutableList<Item> items = ItemsOf(key);
-        HashSet<int> removed = [.. Matches(items, request[3], isReversed: count < 0, lengthMax: 0).Take(LimitOf(count))];
-        return Keep(key, [.. items.Where((_, index) => !removed.Contains(index))]);
+        Collection items = ListOf(key);
+        IEnumerable<int> removed = Matches(items, request[3], isReversed: count < 0, lengthMax: 0).Take(LimitOf(count));
+        return Keep(key, items.Splice([.. removed.Order().Select(static index => new ListRange(index, 1, []))]));
     }
 
     private static Reply Find(KeyState key, Request request)
@@ -121,13 +119,13 @@ internal static class ListCommands
             }
         }
 
-        Reply[] found = [.. Matches(ItemsOf(key), request[2], rank < 0, lengthMax).Skip(LimitOf(rank) - 1).Take(LimitOf(count ?? 1))];
-        return count is null ? found.FirstOrDefault(key.Resp.Null) : Reply.Array(found);
+        Reply[] found = [.. Matches(ListOf(key), request[2], rank < 0, lengthMax).Skip(LimitOf(rank) - 1).Take(LimitOf(count ?? 1))];
+        return count is null ? found.FirstOrDefault(key.Resp.Null) : key.BoundedArray(found);
     }
 
-    private static IEnumerable<int> Matches(ImmutableList<Item> items, byte[] value, bool isReversed, long lengthMax) =>
-        (isReversed ? items.Index().Reverse() : items.Index()).Take(LimitOf(lengthMax))
-            .Where(one => one.Item.Value.SequenceEqual(value)).Select(static one => one.Index);
+    private static IEnumerable<int> Matches(Collection items, byte[] value, bool isReversed, long lengthMax) =>
+        items.Range(0, items.Count, isReversed).Select(static element => element.Item).Take(LimitOf(lengthMax)).Index()
+            .Where(one => one.Item.Value.SequenceEqual(value)).Select(one => isReversed ? items.Count - 1 - one.Index : one.Index);
 
     // The magnitude of a count, of which 0 means all.
     private static int LimitOf(long count) => count == 0 ? int.MaxValue : int.CreateSaturating(Int128.Abs(count));

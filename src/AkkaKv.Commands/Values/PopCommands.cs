@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
 
@@ -28,19 +27,20 @@ internal static class PopCommands
     {
         (bool takesLeft, bool putsLeft) = request.Count > 4 ? (IsLeft(3), IsLeft(4)) : (false, true);
         (KeyState source, KeyState target) = (keys(request[1]), keys(request[2]));
-        ImmutableList<Item> items = ListCommands.ItemsOf(source);
-        if (items.IsEmpty)
+        Collection items = ListCommands.ListOf(source);
+        if (items.Count == 0)
             return source.Resp.Null;
 
         // This node does not order the commands of another slot. Only a list that merges can take an element from here.
         if (target.As(CollectionType.List).IsWhole && HashSlot.Of(request[1]) != HashSlot.Of(request[2]))
             throw new RedisException("CROSSSLOT The second list has the format of an earlier release. Give both keys the same {tag}.");
         int index = takesLeft ? 0 : items.Count - 1;
-        ImmutableList<Item> rest = items.RemoveAt(index), others = target == source ? rest : ListCommands.ItemsOf(target);
-        ListCommands.Store(target, others.Insert(putsLeft ? 0 : others.Count, items[index] with { }));
+        Item moved = items.Range(index, 1).First().Item;
+        Collection rest = items.Splice(index, 1), others = target == source ? rest : ListCommands.ListOf(target);
+        target.Store(others.Splice(putsLeft ? 0 : others.Count, 0, moved));
         if (target != source)
-            ListCommands.Store(source, rest);
-        return Reply.Bulk(items[index].Value);
+            source.Store(rest);
+        return Reply.Bulk(moved.Value);
 
         bool IsLeft(int at) => request.Keyword(at) switch { "left" => true, "right" => false, _ => throw RedisException.Syntax };
     }

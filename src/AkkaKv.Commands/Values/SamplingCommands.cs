@@ -7,6 +7,8 @@ namespace AkkaKv.Commands.Values;
 /// <summary>The commands that hashes, sets and sorted sets have alike: a scan, and random members.</summary>
 internal static class SamplingCommands
 {
+    private const int ScanCountDefault = 10;
+
     public static KeyCommand[] All =>
     [
         KeyCommand.Read("hscan", -3, static (key, request) => Scan(key, request, CollectionType.Hash)),
@@ -17,29 +19,29 @@ internal static class SamplingCommands
         KeyCommand.Read("zrandmember", -2, static (key, request) => Sample(key, request, CollectionType.SortedSet, "withscores")),
     ];
 
-    // The whole value was read, so one page has all of it, as in Redis for a small collection.
     private static Reply Scan(KeyState key, Request request, CollectionType type)
     {
-        if (!ulong.TryParse(request[2], NumberStyles.None, null, out _))
+        if (!ulong.TryParse(request[2], NumberStyles.None, null, out ulong cursor))
             throw new RedisException("ERR invalid cursor");
         Collection collection = key.As(type);
-        (byte[]? pattern, bool hasValues) = (null, type != CollectionType.Set);
+        (byte[]? pattern, bool hasValues, int count) = (null, type != CollectionType.Set, ScanCountDefault);
         for (int at = 3; at < request.Count; at++)
         {
             switch (request.Keyword(at))
             {
                 case "match" when at + 1 < request.Count: pattern = request[++at]; break;
-                case "count" when request.Integer(++at) > 0: break;
+                case "count" when request.Integer(++at) > 0: count = int.CreateSaturating(request.Integer(at)); break;
                 case "novalues" when type == CollectionType.Hash: hasValues = false; break;
                 default: throw RedisException.Syntax;
             }
         }
 
-        IEnumerable<byte[]> names = type == CollectionType.SortedSet
-            ? SortedRange.Ordered(collection).Select(static member => member.Name)
-            : collection.Members.Keys;
-        return Reply.Array("0", key.BoundedArray(Glob.Filter(pattern, names)
-            .SelectMany(name => hasValues ? new[] { Reply.Bulk(name), ValueOf(collection, name, default) } : [Reply.Bulk(name)])));
+        (List<Member> page, ulong next) = collection.Count <= Collection.SmallCountMax && collection.Bytes <= key.ValueBytesMax
+            ? ([.. type == CollectionType.SortedSet ? collection.ByScore.Range(0, collection.Count) : collection.All], 0)
+            : ScanCursor.Read(collection.AsStored, cursor, count);
+        HashSet<byte[]> matching = [.. Glob.Filter(pattern, page.Select(static member => member.Name))];
+        return Reply.Array(next.ToString(CultureInfo.InvariantCulture), key.BoundedArray(page.Where(one => matching.Contains(one.Name))
+            .SelectMany(one => hasValues ? new[] { Reply.Bulk(one.Name), ValueOf(type, one.Item, default) } : [Reply.Bulk(one.Name)])));
     }
 
     private static Reply Sample(KeyState key, Request request, CollectionType type, string? option)
@@ -48,21 +50,20 @@ internal static class SamplingCommands
         if (request.Count > 4 || (request.Count == 4 && request.Keyword(3) != option))
             throw RedisException.Syntax;
         Collection collection = key.As(type);
-        byte[][] names = [.. collection.Members.Keys];
         int wanted = int.CreateSaturating(Int128.Abs(count));
-        if (count < 0 && names.Length > 0)
-            key.RequireReplySize((long)wanted * Reply.Bulk(names.MinBy(static name => name.Length)).Bytes.Length);
-        IEnumerable<byte[]> drawn = count >= 0 || names.Length == 0
-            ? key.Sample(names, wanted)
-            : Enumerable.Range(0, wanted).Select(_ => names[key.Draw(names.Length)]);
+        bool repeats = count < 0 && collection.Count > 0;
+        key.RequireReplySize((long)(repeats ? wanted : Math.Min(wanted, collection.Count)) * Reply.Bulk(default).Bytes.Length);
+        IEnumerable<Member> drawn = repeats
+            ? Enumerable.Range(0, wanted).SelectMany(_ => collection.AsStored.Range(key.Draw(collection.Count), 1))
+            : key.Sample(collection, wanted);
         return request.Count switch
         {
-            2 => key.Resp.BulkOrNull(drawn.FirstOrDefault()),
-            3 => key.BoundedArray(drawn.Select(static name => Reply.Bulk(name))),
-            _ => key.Pairs(drawn.Select(name => (Reply.Bulk(name), ValueOf(collection, name, key.Resp)))),
+            2 => key.Resp.BulkOrNull(drawn.FirstOrDefault().Name),
+            3 => key.BoundedArray(drawn.Select(static member => Reply.Bulk(member.Name))),
+            _ => key.Pairs(drawn.Select(member => (Reply.Bulk(member.Name), ValueOf(type, member.Item, key.Resp)))),
         };
     }
 
-    private static Reply ValueOf(Collection collection, byte[] name, RespVersion resp) =>
-        collection.Type == CollectionType.Hash ? Reply.Bulk(collection[name]!.Value) : resp.Double(collection[name]!.Score);
+    private static Reply ValueOf(CollectionType type, Item item, RespVersion resp) =>
+        type == CollectionType.Hash ? Reply.Bulk(item.Value) : resp.Double(item.Score);
 }

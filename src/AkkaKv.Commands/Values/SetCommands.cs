@@ -9,7 +9,7 @@ internal static class SetCommands
     public static KeyCommand[] All =>
     [
         KeyCommand.Read("scard", 2, static (key, _) => SetOf(key).Count),
-        KeyCommand.Read("smembers", 2, static (key, _) => key.Resp.Set(key.BoundedArray(SetOf(key).Members.Keys.Select(Bulk)))),
+        KeyCommand.Read("smembers", 2, static (key, _) => key.Resp.Set(key.Bulks(SetOf(key).Count, SetOf(key).Names))),
         KeyCommand.Read("sismember", 3, static (key, request) => Has(key, request[2])),
         KeyCommand.Read("smismember", -3, static (key, request) => Reply.Array([.. request.Parts.Skip(2).Select(name => Has(key, name))])),
         KeyCommand.Write("sadd", -3, static (key, request) => Add(key, request.Parts.Skip(2))),
@@ -20,15 +20,14 @@ internal static class SetCommands
 
     private static Collection SetOf(KeyState key) => key.As(CollectionType.Set);
 
-    private static Reply Bulk(byte[] name) => Reply.Bulk(name);
-
     private static Reply Has(KeyState key, byte[] name) => SetOf(key)[name] is null ? 0 : 1;
 
-    // A member that exists is written again, so that it survives a concurrent removal.
+    // Without a primary, a member that exists is written again, so that it survives a concurrent removal.
     private static int Add(KeyState key, params IEnumerable<byte[]> names)
     {
         Collection set = SetOf(key);
-        return key.Store(set.With(names.Select(static name => (name, (Item?)new Item([]))))) - set.Count;
+        Collection changed = set.With(names.Select(name => (name, (Item?)((key.IsOrdered ? set[name] : null) ?? new Item([])))));
+        return key.IsOrdered && changed.Count == set.Count ? 0 : key.Store(changed) - set.Count;
     }
 
     private static Reply Pop(KeyState key, Request request)
@@ -36,7 +35,7 @@ internal static class SetCommands
         if (request.Count > 3)
             throw RedisException.Syntax;
         int count = request.Count == 3 ? int.CreateSaturating(request.Natural(2)) : 1;
-        byte[][] taken = key.Sample([.. SetOf(key).Members.Keys], count);
+        byte[][] taken = [.. key.Collect(key.Sample(SetOf(key), count)).Select(static member => member.Name)];
         key.Remove(CollectionType.Set, taken);
         return request.Count == 3 ? key.Resp.Set(Reply.Bulks(taken)) : key.Resp.BulkOrNull(taken.FirstOrDefault());
     }

@@ -22,10 +22,6 @@ internal sealed record SortedRange(RangeKind? Kind, bool? IsReversed)
 
     private (long Offset, long Count) Limit { get; init; } = (0, -1);
 
-    /// <summary>By score; the order of the names is kept among equal scores.</summary>
-    public static IEnumerable<Scored> Ordered(Collection set) =>
-        set.Members.Select(static one => new Scored(one.Key, one.Value.Score)).OrderBy(static member => member.Score);
-
     /// <param name="first">The position of the first option.</param>
     public SortedRange WithOptions(Request request, int first)
     {
@@ -51,38 +47,62 @@ internal sealed record SortedRange(RangeKind? Kind, bool? IsReversed)
     }
 
     /// <param name="at">The position of the first of the two bounds.</param>
-    public Scored[] Select(KeyState key, Request request, int at)
+    public IEnumerable<Scored> Select(KeyState key, Request request, int at)
     {
-        if (Kind is null or RangeKind.Rank)
-        {
-            (long first, long last) = (request.Integer(at), request.Integer(at + 1));
-            Scored[] all = [.. InOrder(key)];
-            (int start, int count) = ListCommands.RanksOf(first, last, all.Length);
-            return all[start..(start + count)];
-        }
-
-        (byte[] min, byte[] max) = IsReversed is true ? (request[at + 1], request[at]) : (request[at], request[at + 1]);
-        (Func<Scored, bool> isAbove, Func<Scored, bool> isBelow) = (BoundOf(min, side: 1), BoundOf(max, side: -1));
-        return [.. InOrder(key).Where(member => Limit.Offset >= 0 && isAbove(member) && isBelow(member))
-            .Skip(int.CreateSaturating(Limit.Offset)).Take(Limit.Count < 0 ? int.MaxValue : int.CreateSaturating(Limit.Count))];
+        (int start, int count) = RanksOf(key, request, at);
+        return MembersOf(key).Range(start, count, IsReversed is true).Select(static one => new Scored(one.Name, one.Item.Score));
     }
 
-    private IEnumerable<Scored> InOrder(KeyState key) =>
-        Ordered(key.As(CollectionType.SortedSet)) is var members && IsReversed is true ? members.Reverse() : members;
-
-    /// <param name="side">1 for a lower bound, -1 for an upper one.</param>
-    private Func<Scored, bool> BoundOf(byte[] text, int side)
+    /// <inheritdoc cref="Select"/>
+    public (int Start, int Count) RanksOf(KeyState key, Request request, int at)
     {
-        bool isOpen = text is [(byte)'(', ..];
-        Func<Scored, int> compare = (Kind, text) switch
+        bool isReversed = IsReversed is true;
+        if (Kind is null or RangeKind.Rank)
         {
-            (RangeKind.Score, _) when Score.Parse(text.AsSpan(isOpen ? 1 : 0), "ERR min or max is not a float") is var bound =>
-                member => member.Score.CompareTo(bound),
-            (_, [(byte)'-']) => static _ => 1,
-            (_, [(byte)'+']) => static _ => -1,
-            (_, [(byte)'(' or (byte)'[', .. var bound]) => member => BytesComparer.Instance.Compare(member.Name, bound),
+            (int first, int length) = ListCommands.RanksOf(request.Integer(at), request.Integer(at + 1), MembersOf(key).Count);
+            return (isReversed ? MembersOf(key).Count - first - length : first, length);
+        }
+
+        // Redis reports a malformed bound before a wrong type.
+        Func<Sequence, int> lower = BoundOf(request[isReversed ? at + 1 : at], isUpper: false);
+        Func<Sequence, int> upper = BoundOf(request[isReversed ? at : at + 1], isUpper: true);
+        (int start, int end) = (lower(MembersOf(key)), upper(MembersOf(key)));
+        if (Limit.Offset < 0 || Limit.Offset >= end - start)
+            return (0, 0);
+        int offset = (int)Limit.Offset, count = (int)Math.Min(end - start - offset, Limit.Count < 0 ? int.MaxValue : Limit.Count);
+        return (isReversed ? end - offset - count : start + offset, count);
+    }
+
+    private static Sequence MembersOf(KeyState key) => key.As(CollectionType.SortedSet).ByScore;
+
+    // As in Redis, a range of names is defined only where the names ascend with the ranks, as they do among equal scores.
+    private static int RankOfName(Sequence members, byte[] name)
+    {
+        (int low, int high) = (0, members.Count);
+        if (high > 0 && members.Range(0, 1).First().Item.Score is var score && members.RankOf(SortKey.Above(score)) == high)
+            return members.RankOf(SortKey.Of(score, name));
+        while (low < high)
+        {
+            int middle = (low + high) / 2;
+            bool isBelow = BytesComparer.Instance.Compare(members.Range(middle, 1).First().Name, name) < 0;
+            (low, high) = isBelow ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+
+    /// <returns>Finds the rank at which the range begins, or ends.</returns>
+    private Func<Sequence, int> BoundOf(byte[] text, bool isUpper)
+    {
+        bool isOpen = text is [(byte)'(', ..], isPastEqual = isOpen != isUpper;
+        return (Kind, text) switch
+        {
+            (RangeKind.Score, _) when Score.Parse(text.AsSpan(isOpen ? 1 : 0), "ERR min or max is not a float") is var score =>
+                members => members.RankOf(isPastEqual ? SortKey.Above(score) : SortKey.Of(score, [])),
+            (_, [(byte)'-']) => static _ => 0,
+            (_, [(byte)'+']) => static members => members.Count,
+            (_, [(byte)'(' or (byte)'[', .. var name]) => members => RankOfName(members, isPastEqual ? [.. name, 0] : name),
             _ => throw new RedisException("ERR min or max not valid string range item"),
         };
-        return member => side * Math.Sign(compare(member)) >= (isOpen ? 1 : 0);
     }
 }

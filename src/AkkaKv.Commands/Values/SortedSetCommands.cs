@@ -3,7 +3,7 @@ using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Commands.Values;
 
-/// <summary>A sorted set is a map whose registers are the scores. A command that needs the order sorts it.</summary>
+/// <summary>A sorted set is a map whose registers are the scores.</summary>
 internal static class SortedSetCommands
 {
     public static KeyCommand[] All =>
@@ -46,10 +46,11 @@ internal static class SortedSetCommands
     /// <summary>Removes members at an end, and returns each with its score.</summary>
     public static Reply[][] Take(KeyState key, long count, bool isLowest)
     {
-        IEnumerable<Scored> all = SortedRange.Ordered(SetOf(key));
-        Scored[] taken = [.. (isLowest ? all : all.Reverse()).Take(int.CreateSaturating(count))];
+        Sequence all = SetOf(key).ByScore;
+        int length = (int)Math.Min(count, all.Count);
+        List<Member> taken = key.Collect(all.Range(isLowest ? 0 : all.Count - length, length, isReversed: !isLowest));
         key.Remove(CollectionType.SortedSet, taken.Select(static member => member.Name));
-        return [.. taken.Select(member => new[] { Reply.Bulk(member.Name), key.Resp.Double(member.Score) })];
+        return [.. taken.Select(member => new[] { Reply.Bulk(member.Name), key.Resp.Double(member.Item.Score) })];
     }
 
     private static Collection SetOf(KeyState key) => key.As(CollectionType.SortedSet);
@@ -57,7 +58,7 @@ internal static class SortedSetCommands
     private static Reply ScoreOf(KeyState key, byte[] name) => SetOf(key)[name] is { } found ? key.Resp.Double(found.Score) : key.Resp.Null;
 
     private static KeyCommand Count(string name, RangeKind kind) =>
-        KeyCommand.Read(name, 4, (key, request) => new SortedRange(kind, false).Select(key, request, 2).Length);
+        KeyCommand.Read(name, 4, (key, request) => new SortedRange(kind, false).RanksOf(key, request, 2).Count);
 
     private static KeyCommand Range(string name, SortedRange form) => KeyCommand.Read(name, -4, (key, request) =>
     {
@@ -77,9 +78,9 @@ internal static class SortedSetCommands
     private static Reply Rank(KeyState key, Request request)
     {
         Collection set = SetOf(key);
-        if (set[request[2]] is null)
+        if (set[request[2]] is not { } member)
             return key.Resp.Null;
-        int rank = SortedRange.Ordered(set).TakeWhile(member => !member.Name.SequenceEqual(request[2])).Count();
+        int rank = set.ByScore.RankOf(SortKey.Of(member.Score, request[2]));
         return request.Name == "zrank" ? rank : set.Count - 1 - rank;
     }
 
@@ -96,7 +97,8 @@ internal static class SortedSetCommands
     private static Reply Add(KeyState key, Request request)
     {
         HashSet<string> options = OptionsOf(request, out Scored[] given);
-        (Collection set, long counted, double? last) = (SetOf(key), 0, null);
+        Collection read = SetOf(key);
+        (Collection set, long counted, double? last) = (read, 0, null);
         foreach ((byte[] name, double amount) in given)
         {
             double? old = set[name]?.Score;
@@ -108,10 +110,10 @@ internal static class SortedSetCommands
             if ((options.Contains("gt") && score <= old) || (options.Contains("lt") && score >= old))
                 continue;
             counted += old is null || (options.Contains("ch") && score != old) ? 1 : 0;
-            (set, last) = (set.With((name, new Item([]) { Score = score })), score);
+            (set, last) = (key.IsOrdered && score == old ? set : set.With((name, new Item([]) { Score = score })), score);
         }
 
-        if (last is not null)
+        if (set != read)
             key.Store(set);
         return !options.Contains("incr") ? counted : last is { } result ? key.Resp.Double(result) : key.Resp.Null;
     }

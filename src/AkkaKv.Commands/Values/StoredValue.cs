@@ -22,15 +22,18 @@ internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentTy
     /// <summary>Set for a string that is stored as a counter.</summary>
     public Item? Counter { get; private init; }
 
-    /// <summary>Renders a collection that was read from the store's entries. A copy needs all that its items leave out.</summary>
+    /// <summary>Renders a value that was read from the store's entries. A copy needs all that its items leave out.</summary>
     public Func<ReadOnlyMemory<byte>>? Render { get; init; }
 
     public bool IsString => ContentType is not (Hash or List or ContentTypes.Structured);
 
     public bool IsStructured => Counter is not null || ContentType == ContentTypes.Structured;
 
-    /// <summary>A measure of its memory, and of the time of a command.</summary>
-    public long Size => Collection?.Bytes ?? Bytes.Length;
+    /// <summary>The stored size of a value that has only <see cref="Render"/>.</summary>
+    public long UnreadBytes { get; init; }
+
+    /// <summary>About its stored size.</summary>
+    public long Size => Collection?.Bytes ?? (Bytes.Length + UnreadBytes);
 
     public string TypeName => (ContentType, Collection?.Type) switch
     {
@@ -38,6 +41,7 @@ internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentTy
         (List, _) or (_, CollectionType.List) => "list",
         (_, CollectionType.Set) => "set",
         (_, CollectionType.SortedSet) => "zset",
+        (_, CollectionType.Stream) => "stream",
         (ContentTypes.Structured, _) => "structure",
         _ => "string",
     };
@@ -82,8 +86,8 @@ internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentTy
     {
         { Count: 0 } => null,
         { IsWhole: false } => new(default, ContentTypes.Structured, expiresAt) { Collection = collection },
-        { Type: CollectionType.List } => new(Reply.Bulks(collection.Elements.Select(static one => one.Value)).Bytes, List, expiresAt),
-        _ => new(Reply.Bulks(collection.Members.SelectMany(static one => new[] { one.Key, one.Value.Value })).Bytes, Hash, expiresAt),
+        { Type: CollectionType.List } => new(Reply.Bulks(collection.All.Select(static one => one.Item.Value)).Bytes, List, expiresAt),
+        _ => new(Reply.Bulks(collection.All.SelectMany(static one => new[] { one.Name, one.Item.Value })).Bytes, Hash, expiresAt),
     };
 
     /// <returns>Null when the value is no collection.</returns>
@@ -93,7 +97,7 @@ internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentTy
         if (ContentType is not (Hash or List) || RequestParser.ReadAll(Bytes) is not [{ Parts: var parts }])
             return Collection;
         if (ContentType == List)
-            return new Collection(CollectionType.List) { IsWhole = true }.WithElements([.. parts.Select(static part => new Item(part))]);
+            return new Collection(CollectionType.List) { IsWhole = true }.Splice(0, 0, parts.Select(static part => new Item(part)));
         var hash = new Collection(CollectionType.Hash) { IsWhole = true };
         return parts.Length % 2 == 0 ? hash.With(parts.Chunk(2).Select(static pair => (pair[0], (Item?)new Item(pair[1])))) : null;
     }
@@ -119,25 +123,36 @@ internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentTy
     /// <summary>The changes that make this value of the one that was read. Unlike a whole value, they merge with concurrent ones.</summary>
     /// <param name="read">Null when the key was absent.</param>
     /// <param name="hasContext">The key was written before.</param>
-    /// <returns>Null for a plain value, after a change of the type, and past the limits of an update.</returns>
+    /// <returns>Null for a plain value, after a change of the type, and past the limits of an update in JSON.</returns>
     public IReadOnlyList<Change>? ChangesFrom(StoredValue? read, bool hasContext, int valueBytesMax)
+    {
+        // An owner of an earlier release runs 16 operations on its largest value. With its metadata, a value may be eight times its size.
+        long operationsMax = Size > valueBytesMax
+            ? Update.OperationsMax
+            : Math.Clamp(2L * valueBytesMax / Math.Max(1, Size), 16, Update.OperationsMax);
+        return (read is null || read.Collection?.Type == Collection?.Type) && ChangesFrom(read, hasContext) is { } changes
+            && changes.Count <= operationsMax && changes.TrueForAll(UpdateWriter.CanWrite)
+                ? changes
+                : null;
+    }
+
+    /// <summary>The same without limits, for a write at the data. A collection always has changes.</summary>
+    public List<Change>? ChangesFrom(StoredValue? read, bool hasContext)
     {
         // The owner's clock may disagree about an expiry. A value that has expired here must go there too. One that has expired there
         // refuses a new expiry, which would otherwise keep only this update's changes.
-        var difference = new Difference();
-        if (read is null && hasContext)
-            difference.Changes.Add(new Change.Removal());
-        if (read?.ExpiresAt is { } end && end != ExpiresAt)
-            difference.Changes.Add(new Change.Expiry(Field: null, ExpiresAt));
-        if (Counter is not null && read is null or { Counter: not null })
-            difference.Add(read?.Counter, Counter);
-        else if (Collection is not null && (read is null || read.Collection?.Type == Collection.Type))
-            difference.Add(read?.Collection ?? new Collection(Collection.Type), Collection);
-        else if (!IsStructured || read is not { IsStructured: true, Collection: null } || !Bytes.Equals(read.Bytes))
+        bool isNew = read is null || Collection?.Follows(read.Collection) is false;
+        List<Change> changes = isNew && hasContext ? [new Change.Removal()] : [];
+        if (!isNew && read!.ExpiresAt is { } end && end != ExpiresAt)
+            changes.Add(new Change.Expiry(Field: null, ExpiresAt));
+        if (Collection is not null)
+            (isNew ? Collection.Copy() : Collection).AddChangesTo(changes);
+        else if (Counter is null)
+            return IsStructured && read is not null && this == read with { ExpiresAt = ExpiresAt } ? changes : null;
+        else if (isNew && Request.TryParseInteger(Counter.Value, out long start))
+            changes.Add(new Change.Increment(Field: null, start));
+        else if (!ReferenceEquals(read?.Counter, Counter) && !MemberEdit.TryAddSteps(changes, field: null, read?.Counter, Counter))
             return null;
-
-        // The owner runs 16 operations on the largest value. With its metadata, a value may be eight times its size.
-        long operationsMax = Math.Clamp(2L * valueBytesMax / Math.Max(1, Size), 16, Update.OperationsMax);
-        return difference.IsComplete && difference.Changes.Count <= operationsMax ? difference.Changes : null;
+        return changes;
     }
 }

@@ -59,7 +59,7 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
         }
 
         long now = context.ClusterNow.ToUnixTimeMilliseconds();
-        _run = new CommandRun(command.Overwrites ? null : entry.Siblings, now, valueBytesMax, context.Random);
+        _run = new CommandRun(command.Overwrites ? null : entry.Siblings, now, valueBytesMax, context.Random) { IsUnordered = true };
         _run.Run(command);
         if (!_run.Merges)
             Fail(context, OrderErrors.NoMajority());

@@ -16,8 +16,14 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     // A command may add two operations to the update. A longer one would be written as a whole value, which does not merge.
     private const int StructuredCommandsMax = 63;
 
+    // A larger collection is written as its changes also where an update in JSON could not express them.
+    private const int WholeBytesMax = 16 << 10;
+
     private readonly List<(Reply Reply, bool HasChanged)> _replies = [];
     private KeyState? _state;
+
+    /// <summary>No primary runs the commands, so their write may be concurrent with others.</summary>
+    public bool IsUnordered { get; init; }
 
     public int Count => _replies.Count;
 
@@ -39,11 +45,11 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
             KeyCommand command = operation.Command ?? throw RedisException.OtherRelease;
             KeyState state = _state ??= Read();
             (StoredValue? before, bool wasChanged) = (state.Value, state.IsChanged);
-            Merges &= Merging.Allows(operation.Request, before);
+            Merges &= !IsUnordered || Merging.Allows(operation.Request, before);
             state.Resp = new RespVersion(operation.IsResp3);
             Reply reply = command.Apply(state, operation.Request);
             _replies.Add((reply, state.IsChanged != wasChanged || !ReferenceEquals(before, state.Value)));
-            WorkBytes += reply.Bytes.Length + (state.Value?.Size ?? 0);
+            WorkBytes += reply.Bytes.Length + (state.Value is { Collection: null } plain ? plain.Bytes.Length : operation.Bytes);
         }
         catch (RedisException error)
         {
@@ -53,19 +59,22 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
 
     /// <summary>The write of all changes; null for a delete.</summary>
     /// <param name="wasWritten">The key has a version.</param>
-    public PutRequest? ToPut(bool wasWritten) => ToWrite(wasWritten) switch
+    public PutRequest? ToPut(bool wasWritten) => ToWrite(wasWritten, isTyped: false) switch
     {
         ({ } update, { } changes) => update with { Value = UpdateWriter.JsonOf(changes) },
         var (whole, _) => whole,
     };
 
     /// <summary>As <see cref="ToPut"/>, for a write at the data: an update has its changes instead of JSON.</summary>
-    public (PutRequest? Put, IReadOnlyList<Change>? Changes) ToWrite(bool wasWritten)
+    public (PutRequest? Put, IReadOnlyList<Change>? Changes) ToWrite(bool wasWritten, bool isTyped = true)
     {
         if (_state!.Value is not { } value)
             return default;
         bool mayUpdate = value.IsStructured && found?.Count == (_state.Read is null ? 0 : 1);
-        return mayUpdate && value.ChangesFrom(_state.Read, wasWritten, valueBytesMax) is { } changes
+        IReadOnlyList<Change>? changes = isTyped && value is { IsStructured: true, Size: > WholeBytesMax }
+            ? value.ChangesFrom(_state.Read, wasWritten)
+            : mayUpdate ? value.ChangesFrom(_state.Read, wasWritten, valueBytesMax) : null;
+        return changes is not null
             ? (new PutRequest(ReadOnlyMemory<byte>.Empty, ContentTypes.Update, Context: null, value.ExpiryTime()), changes)
             : (value.ToPut(context: null), null);
     }
@@ -87,6 +96,12 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     private KeyState Read()
     {
         StoredValue? value = found is null ? null : StoredValue.Of(found);
-        return new KeyState(value, nowMillis, valueBytesMax) { HasRemains = value is null && found is { Count: > 0 }, Draw = random.Next };
+        return new KeyState(value, nowMillis, valueBytesMax)
+        {
+            HasRemains = value is null && found is { Count: > 0 },
+            IsOrdered = !IsUnordered,
+            HasLargeStructures = true,
+            Draw = random.Next,
+        };
     }
 }

@@ -60,7 +60,9 @@ internal sealed class ChangeWriter(Draft draft)
     private void WriteFields(Change.Fields fields)
     {
         bool isSorted = fields.Type == CollectionType.SortedSet;
-        DotView map = isSorted ? MapOf(MapOf(draft.Root)[CommandView.SortedField]) : MapOf(draft.Root);
+        DotView map = MapOf(draft.Root);
+        if (fields.Type != CollectionType.Hash)
+            map = MapOf(map[isSorted ? CollectionReader.SortedName : CollectionReader.StreamName]);
         foreach ((byte[] name, Item? item) in fields.Items)
         {
             DotView slot = map[BinaryText.EncodeToUtf8(name)];

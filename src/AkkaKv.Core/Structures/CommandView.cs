@@ -12,8 +12,6 @@ namespace AkkaKv.Core.Structures;
 /// <remarks>A document or a conflict has no type of Redis, so commands see its JSON.</remarks>
 internal static class CommandView
 {
-    public static byte[] SortedField { get; } = Encoding.ASCII.GetBytes(CollectionReader.SortedField);
-
     /// <returns>Null for a collection without items.</returns>
     /// <exception cref="RedisException">A scalar is malformed.</exception>
     public static StoredValue? Of(DotView root)
@@ -29,9 +27,11 @@ internal static class CommandView
 
     private static Collection? CollectionOf(Part type, DotView content) => type switch
     {
-        Part.List => new Collection(CollectionType.List).WithElements([.. Lists.ElementsOf(content).Select(one => ItemOf(one.Slot))]),
+        Part.List => new(CollectionType.List, new ArraySource([.. Lists.ElementsOf(content).Select(one => new Member([], ItemOf(one.Slot)))])),
         Part.Set => MembersOf(CollectionType.Set, content, static _ => new Item([])),
-        Part.Map when ScoresOf(content) is { } scores => MembersOf(CollectionType.SortedSet, scores, ScoredItemOf),
+        Part.Map when InnerOf(content, CollectionReader.StreamName) is { } fields => MembersOf(CollectionType.Stream, fields, ItemOf),
+        Part.Map when InnerOf(content, CollectionReader.SortedName) is { } scores =>
+            MembersOf(CollectionType.SortedSet, scores, ScoredItemOf),
         Part.Map => MembersOf(CollectionType.Hash, content, ItemOf),
         _ => null,
     };
@@ -40,8 +40,8 @@ internal static class CommandView
     private static (Part Type, DotView Content) TypeOf(DotView slot) =>
         slot.Parts().Where(static one => one.View.Exists).ToArray() is [var only] ? only : default;
 
-    private static DotView? ScoresOf(DotView map) =>
-        map[SortedField] is { Exists: true } slot && Slots.ExpiryOf(slot) == 0 && TypeOf(slot) is (Part.Map, var scores)
+    private static DotView? InnerOf(DotView map, ReadOnlySpan<byte> name) =>
+        map[name] is { Exists: true } slot && Slots.ExpiryOf(slot) == 0 && TypeOf(slot) is (Part.Map, var scores)
         && !map.Children().Where(static one => one.View.Exists).Skip(1).Any()
             ? scores
             : null;
@@ -49,16 +49,16 @@ internal static class CommandView
     // A name that a command cannot spell could never be removed, so such a value is no collection.
     private static Collection? MembersOf(CollectionType type, DotView container, Func<DotView, Item?> itemOf)
     {
-        var members = new List<(byte[], Item?)>();
+        var members = new List<Member>();
         foreach ((ReadOnlyMemory<byte> stored, DotView slot) in container.Children().Where(static one => one.View.Exists))
         {
             byte[] name = BinaryText.Decode(stored.ToArray());
             if (!stored.Span.SequenceEqual(BinaryText.EncodeToUtf8(name)) || itemOf(slot) is not { } item)
                 return null;
-            members.Add((name, item));
+            members.Add(new(name, item));
         }
 
-        return new Collection(type).With(members);
+        return new Collection(type, new ArraySource([.. members]));
     }
 
     private static Item ItemOf(DotView slot)

@@ -126,7 +126,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         new ChangeWriter(draft).Apply(changes);
         Finish(draft);
         RequireSize(draft, valueBytes, allBytes);
-        return EffectOf(held.Seen.With(Dot), [.. VisiblePlainOf(held).Values], draft);
+        return EffectOf(held.Seen.With(Dot), [], draft);
     }
 
     // A merge may have made a value too large, and an update that does not enlarge it must still work.

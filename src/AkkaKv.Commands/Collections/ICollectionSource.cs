@@ -1,0 +1,18 @@
+namespace AkkaKv.Commands.Collections;
+
+/// <summary>A collection as it was read. Each call costs a search, and the items that it returns.</summary>
+internal interface ICollectionSource
+{
+    int Count { get; }
+
+    /// <summary>At most its stored size.</summary>
+    long Bytes { get; }
+
+    /// <returns>The same instance for the same name; null for an absent one.</returns>
+    Item? Find(byte[] name);
+
+    /// <summary>The number of members whose <see cref="SortKey"/> is below this one.</summary>
+    int RankOf(MemberOrder order, byte[] key);
+
+    IEnumerable<Member> From(MemberOrder order, int rank);
+}
