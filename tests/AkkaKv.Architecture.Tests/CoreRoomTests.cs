@@ -30,13 +30,14 @@ public sealed class CoreRoomTests
         ["Legacy"] = [],
         ["Watching"] = ["Legacy", "Topology", "Membership", "Ring"],
         ["Ids"] = [],
+        ["Buckets"] = ["Gateway", "Coordination", "Replica", "Topology", "Membership", "Ring"],
         ["Expiry"] = ["Gateway", "Coordination", "Reaping", "Replica", "Registers", "Ring"],
         ["Coordination"] = ["Replica", "Ring", "Structures", "Versions", "Hints"],
         ["Operations"] = ["Versions"],
         ["Ordering"] =
             ["Gateway", "Operations", "Coordination", "Hints", "Replica", "Registers", "Trees", "Structures", "Versions", "Membership", "Ring"],
         ["Gateway"] = ["Operations", "Registers", "Coordination", "Ring", "Membership", "Versions", "Hints", "AntiEntropy", "Reaping", "Topology"],
-        ["Node"] = ["Expiry", "Registers", "Watching", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
+        ["Node"] = ["Buckets", "Expiry", "Registers", "Watching", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
     };
 
     private static readonly string[] BannedTypes =

@@ -17,16 +17,16 @@ internal sealed class NewerRingWait
     /// <param name="seenAt">The node that has the newer ring.</param>
     public void Ask(IActorContext context, RequestPlan plan, NodeId seenAt)
     {
-        if (_epoch == plan.Epoch)
+        if (_epoch == plan.Revision)
             return;
-        _epoch = plan.Epoch;
-        context.Send(plan.Gateway, new RingNewer(plan.Epoch, seenAt, context.Self));
+        _epoch = plan.Revision;
+        context.Send(plan.Gateway, new RingNewer(plan.Revision, seenAt, context.Self));
     }
 
     /// <returns>True when the ring was waited for and is newer than the plan's; then the wait is over.</returns>
     public bool TryEnd(RequestPlan plan, RingSnapshot ring)
     {
-        if (_epoch is null || ring.Epoch <= plan.Epoch)
+        if (_epoch is null || ring.Revision <= plan.Revision)
             return false;
         _epoch = null;
         return true;

@@ -16,7 +16,7 @@ public sealed class RequestPlan
     /// <param name="reachable">The members believed reachable; others receive no request.</param>
     public RequestPlan(StoreKey key, Quorum quorum, RingSnapshot ring, IReadOnlySet<NodeId> reachable)
     {
-        Key = key;
+        Key = ring.Buckets.Current(key);
         Quorum = quorum.For(ring.ReplicaCount);
         _ring = ring;
         _reachable = reachable;
@@ -32,6 +32,9 @@ public sealed class RequestPlan
 
     /// <summary>The epoch of the ring by which the request is planned.</summary>
     public long Epoch => _ring.Epoch;
+
+    /// <inheritdoc cref="RingTopology.Revision"/>
+    public long Revision => _ring.Revision;
 
     /// <summary>The nodes that a write goes to. Beyond <see cref="Owners"/>, some only while the cluster's members change.</summary>
     public JointOwners Targets { get; }

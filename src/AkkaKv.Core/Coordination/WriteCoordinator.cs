@@ -331,13 +331,15 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
     {
         if (!_newerRing.TryEnd(_plan, ring))
             return;
-        if (_put is not null)
+        if (_put is not null && !ring.Buckets.IsRetired(_plan.Key))
         {
             Replan(context, ring);
             return;
         }
 
-        context.Send(_plan.Gateway, new WriteHandBack(_plan, write, context.Now - _startedAt, IsElsewhere: false));
+        // The object of an emptied bucket holds values that are gone, so only the write itself is made again.
+        if (!_answered)
+            context.Send(_plan.Gateway, new WriteHandBack(_plan, write, context.Now - _startedAt, IsElsewhere: false));
         Finish(context);
     }
 

@@ -156,7 +156,7 @@ public sealed class ForwardCoordinator(RequestPlan plan, WriteContent write, Tim
     {
         _refusal = refusal;
         _awaitsRing = true;
-        context.Send(plan.Gateway, new RingNewer(plan.Epoch, plan.Owners[_sentTo], context.Self));
+        context.Send(plan.Gateway, new RingNewer(plan.Revision, plan.Owners[_sentTo], context.Self));
     }
 
     private void HandBack(IActorContext context)

@@ -61,7 +61,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             case ForegroundDue: _foreground.OnDue(context); break;
             case GatewayMembersRequest or GatewayRingRequest or GatewayReportRequest: OnInquiry(context, message); break;
             case GatewayPlacementRequest placement: OnPlacement(context, placement); break;
-            case RingChanged changed: _adoption.Adopt(context, changed.Ring); break;
+            case RingChanged changed: _adoption.Adopt(context, changed.Ring); options = options.With(Ring.Buckets); break;
             case RingNewer newer: _adoption.OnNewer(context, newer); break;
             case CatchUpDue: _adoption.OnCatchUpDue(context); break;
             case ReachabilityChanged changed: _reachability = changed.Snapshot; break;
@@ -83,6 +83,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private void OnStrong(IActorContext context, GatewayStrongRequest strong)
     {
         StrongRequest request = _isDraining ? strong.Request.WaitingAtMost(TimeSpan.Zero) : strong.Request;
+        request = DefaultExpiry.AddTo(request, options.Agreed, context);
         KvError? error = StrongChecks.Check(request, options.Limits) ?? NotReady() ?? NotMember() ?? Shed(context)
             ?? CheckClock(context, request.Steps.Max(static step => step.ExpiresAt));
         if (error is not null)
@@ -116,6 +117,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
 
     private void OnPut(IActorContext context, GatewayPutRequest put)
     {
+        put = DefaultExpiry.AddTo(put, options.Agreed, context);
         if ((RequestChecks.CheckPut(put.Put, options.Limits, context.ClusterNow) ?? CheckClock(context, put.Put.ExpiresAt)) is { } fault)
         {
             context.Send(put.ReplyTo, new PutResponse(fault));
@@ -293,7 +295,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
 
         Quorum quorum = options.QuorumOf(forwarded);
         RequestPlan plan = PlanOf(context, forwarded.Key, quorum, forwarded.ReplyTo, forwarded.Ticket, forwarded.Content);
-        if (forwarded.Epoch > plan.Epoch && !plan.Owners.Contains(context.Self.Node))
+        if ((forwarded.Epoch > plan.Epoch && !plan.Owners.Contains(context.Self.Node)) || plan.Key.Generation > plan.Revision)
             Begin(context, new LateRingCoordinator(forwarded, context.Self, plan.Epoch));
         else
             Route(context, plan, new WriteContent(

@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Gateway;
 
@@ -68,6 +69,12 @@ public sealed record GatewayOptions
     /// <summary>The node has the actors that order writes.</summary>
     internal bool Votes { get; init; }
 
+    /// <summary>The settings on which the members have agreed. They override <see cref="Buckets"/>.</summary>
+    internal BucketCatalog Agreed { get; init; } = BucketCatalog.Empty;
+
+    /// <summary>The same options with the agreed settings of buckets.</summary>
+    public GatewayOptions With(BucketCatalog agreed) => ReferenceEquals(agreed, Agreed) ? this : this with { Agreed = agreed };
+
     /// <summary>The quorum of a request, unchecked.</summary>
     /// <param name="replicas">The N of the ring.</param>
     public Quorum QuorumOf(string bucket, RequestOptions request, int replicas) =>
@@ -80,12 +87,21 @@ public sealed record GatewayOptions
             Named = put.Named ?? default,
         };
 
-    internal BucketDefaults DefaultsOf(string bucket) => Buckets.GetValueOrDefault(bucket) ?? NoBucket;
+    /// <summary>The settings of a bucket for requests that name none.</summary>
+    public BucketDefaults DefaultsOf(string bucket)
+    {
+        BucketDefaults own = Buckets.GetValueOrDefault(bucket) ?? NoBucket;
+        return Agreed.Find(bucket)?.Settings is { } agreed
+            ? new BucketDefaults(own.N, agreed.R ?? own.R, agreed.W ?? own.W, agreed.LastWriteWins ?? own.LastWriteWins)
+            : own;
+    }
+
+    private IEnumerable<string> NamedBuckets => Buckets.Select(static one => one.Key).Concat(Agreed.Entries.Select(static one => one.Name));
 
     /// <summary>The quorums that a page of a scan must satisfy, in no order.</summary>
     /// <param name="bucket">Null for all buckets.</param>
     internal Quorum[] QuorumsOf(string? bucket, int replicas) =>
-        [.. (bucket is null ? Buckets.Select(static one => one.Value).Append(NoBucket) : [DefaultsOf(bucket)])
+        [.. (bucket is null ? NamedBuckets.Select(DefaultsOf).Append(NoBucket) : [DefaultsOf(bucket)])
             .Select(defaults => QuorumRules.Of(RequestOptions.Default, defaults, Quorum, Timeout, replicas))];
 
     internal ReadPolicy PolicyOf(RequestOptions read, TimeSpan late) => new(

@@ -24,7 +24,7 @@ public sealed class LateRingCoordinator(GatewayForwardedPutRequest put, Address 
         _startedAt = context.Now;
         int patience = Math.Max(0, put.TimeLeftMillis - MarginMillis);
         _deadline = context.StartTimer(TimeSpan.FromMilliseconds(patience), new CoordinatorTimeout(CoordinationPhase.Gathering));
-        context.Send(gateway, new RingNewer(epoch, put.ReplyTo.Node, context.Self));
+        context.Send(gateway, new RingNewer(Math.Max(put.Epoch, put.Key.Generation) - 1, put.ReplyTo.Node, context.Self));
     }
 
     public override void Receive(IActorContext context, Message message)

@@ -34,7 +34,7 @@ internal sealed class RingAdoption(int waitersMax)
 
     public void Adopt(IActorContext context, RingSnapshot ring)
     {
-        if (Ring is { } known && ring.Epoch < known.Epoch)
+        if (Ring is { } known && ring.Revision < known.Revision)
             return;
         if (Ring is { } older && ring.Epoch > older.Epoch)
         {
@@ -49,7 +49,7 @@ internal sealed class RingAdoption(int waitersMax)
         for (int left = _waiters.Count; left > 0; left--)
         {
             Waiter waiter = _waiters.Dequeue();
-            if (waiter.OlderEpoch < ring.Epoch)
+            if (waiter.OlderEpoch < ring.Revision)
                 context.Send(waiter.ReplyTo, new RingChanged(ring));
             else
                 _waiters.Enqueue(waiter);
@@ -73,7 +73,7 @@ internal sealed class RingAdoption(int waitersMax)
     /// <summary>Sends the newer ring at once or when it arrives. Until then the topology actor is asked to fetch it.</summary>
     public void OnNewer(IActorContext context, RingNewer newer)
     {
-        if (Ring is { } ring && ring.Epoch > newer.OlderEpoch)
+        if (Ring is { } ring && ring.Revision > newer.OlderEpoch)
         {
             context.Send(newer.ReplyTo, new RingChanged(ring));
             return;
@@ -106,7 +106,7 @@ internal sealed class RingAdoption(int waitersMax)
     private void ConfirmWhenAlone(IActorContext context)
     {
         if (_ofOlderRings == 0)
-            context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), new RingConfirmed(Ring!.Epoch, context.Self));
+            context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), new RingConfirmed(Ring!.Revision, context.Self));
     }
 
     // No request outlives the maximum timeout.

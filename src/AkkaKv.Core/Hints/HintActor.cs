@@ -24,6 +24,7 @@ public sealed class HintActor : Actor
     private readonly HintReplay _replay;
     private readonly HintExpiry _expiry;
     private readonly HintRebuild _rebuild;
+    private BucketCatalog _buckets = BucketCatalog.Empty;
 
     public HintActor(HintOptions options, HintPartition partition)
     {
@@ -72,6 +73,7 @@ public sealed class HintActor : Actor
 
     private void OnRing(IActorContext context, RingSnapshot ring)
     {
+        _buckets = ring.Buckets;
         _table.Adopt(ring);
         _replay.OnRing(context, ring);
     }
@@ -81,6 +83,8 @@ public sealed class HintActor : Actor
         bool isReadable = SiblingSetCodec.TryDecode(store.Object, out SiblingSet set);
         if (!IsHere(store.Key) || !isReadable || set.Seen.IsEmpty || !IsTarget(context, store.Target))
             context.Send(store.ReplyTo, new ReplicaMergeResponse(store.Ticket, ReplicaOutcome.Corrupt));
+        else if (_buckets.IsRetired(store.Key))
+            context.Send(store.ReplyTo, new ReplicaMergeResponse(store.Ticket, ReplicaOutcome.OlderRing));
         else if (_bound.TryEnter())
             _table.Change(context, new HintAddition(store, set, context.WallNow.ToUnixTimeMilliseconds(), OnStored));
         else
@@ -111,6 +115,8 @@ public sealed class HintActor : Actor
     {
         if (!IsHere(read.Key))
             context.Send(read.ReplyTo, new ReplicaReadResponse(read.Ticket, ReplicaOutcome.Corrupt, default));
+        else if (_buckets.IsRetired(read.Key))
+            context.Send(read.ReplyTo, new ReplicaReadResponse(read.Ticket, ReplicaOutcome.OlderRing, default));
         else if (_bound.TryEnter())
             _table.Read(context, read.Key, read.ObjectBytesMax, (then, done) => OnRead(then, read, done));
         else

@@ -71,6 +71,9 @@ public enum ActorRole : byte
 
     /// <summary>Carries calls between the facades of nodes. Its number is always 0.</summary>
     PeerCalls = 32,
+
+    /// <summary>Empties buckets and changes their settings. Its number is always 0.</summary>
+    Buckets = 37,
 }
 
 /// <summary>The destination of a message: a node and a path within it. Written <c>node-2/replica/17</c>.</summary>
@@ -95,6 +98,7 @@ public readonly record struct Address(NodeId Node, ActorRole Role, ulong Number)
         ActorRole.Caller => "caller",
         ActorRole.Hints => "hints",
         ActorRole.AntiEntropy => "anti-entropy",
+        ActorRole.Buckets => "buckets",
         ActorRole.Reaper => "reaper",
         ActorRole.Expiry => "expiry",
         ActorRole.Agreement => "agreement",

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Hashing;
@@ -11,10 +12,19 @@ namespace AkkaKv.Core.Kernel;
 /// A key as it is hashed, stored and sent: one byte with the length of the bucket's name, the bucket's name, the key's
 /// name. Caches its hash, so that it is computed once per request.
 /// </summary>
+/// <remarks>
+/// Once a bucket was emptied, its name is followed by '~' and its generation in hexadecimal digits. The hash leaves these out, so a key
+/// stays in its partition, and clients need not know generations. See ADR 96.
+/// </remarks>
 public sealed class StoreKey : IEquatable<StoreKey>
 {
-    /// <summary>The maximum length in bytes: the length byte, a 64-byte bucket, a 1,024-byte key.</summary>
-    public const int BytesMax = KeyHash.BytesMax;
+    /// <summary>The maximum length in bytes: the length byte, a 64-byte bucket, its generation, a 1,024-byte key.</summary>
+    public const int BytesMax = KeyHash.BytesMax + 1 + GenerationDigitsMax;
+
+    private const char GenerationMark = '~';
+
+    // Enough for every epoch.
+    private const int GenerationDigitsMax = 13;
 
     // An empty bucket, which no other key has, and the hash of the value's key.
     private const int PageHeaderBytes = 1 + sizeof(ulong);
@@ -31,11 +41,19 @@ public sealed class StoreKey : IEquatable<StoreKey>
     /// <summary>The canonical bytes.</summary>
     public ReadOnlyMemory<byte> Bytes { get; }
 
-    /// <summary>XXH64 of the bytes, seed 0. Its top bits are the partition.</summary>
+    /// <summary>XXH64 of the bytes without the generation, seed 0. Its top bits are the partition.</summary>
     public ulong Hash { get; }
 
     /// <summary>The bucket's name.</summary>
-    public string Bucket => Encoding.ASCII.GetString(Bytes.Span.Slice(1, Bytes.Span[0]));
+    public string Bucket => Encoding.ASCII.GetString(BucketBytes);
+
+    /// <summary>The bucket's name with its generation.</summary>
+    public string StoredBucket => Encoding.ASCII.GetString(StoredBucketOf(Bytes.Span));
+
+    /// <summary>The generation of the bucket; 0 for its first.</summary>
+    public long Generation => GenerationOf(StoredBucketOf(Bytes.Span));
+
+    internal ReadOnlySpan<byte> BucketBytes => BucketOf(StoredBucketOf(Bytes.Span));
 
     /// <summary>The key's name within the bucket.</summary>
     public ReadOnlyMemory<byte> Name => Bytes[(1 + Bytes.Span[0])..];
@@ -52,7 +70,8 @@ public sealed class StoreKey : IEquatable<StoreKey>
 
     /// <summary>True for what <see cref="Of"/> takes: a bucket of 1 to 64 ASCII characters and a name of 1 to 1,024 bytes.</summary>
     public static bool CanBe(string? bucket, ReadOnlySpan<byte> name) =>
-        bucket is { Length: >= 1 and <= 64 } && name.Length is >= 1 and <= 1024 && Ascii.IsValid(bucket);
+        bucket is { Length: >= 1 and <= 64 } && name.Length is >= 1 and <= 1024 && Ascii.IsValid(bucket)
+        && !bucket.Contains(GenerationMark);
 
     /// <summary>Makes a key from a bucket of 1 to 64 ASCII characters and a name of 1 to 1,024 bytes.</summary>
     public static StoreKey Of(string bucket, ReadOnlySpan<byte> name)
@@ -79,7 +98,7 @@ public sealed class StoreKey : IEquatable<StoreKey>
     /// <summary>The <see cref="Hash"/> of a key or a page's key.</summary>
     public static ulong HashOf(ReadOnlySpan<byte> bytes) => bytes.Length >= PageHeaderBytes && bytes[0] == 0
         ? (BinaryPrimitives.ReadUInt64LittleEndian(bytes[1..]) & PartitionMask) | (StableHash.Of(bytes) & ~PartitionMask)
-        : StableHash.Of(bytes);
+        : HashWithoutGeneration(bytes);
 
     /// <summary>Parses canonical bytes from a disk or a peer. The memory must not change afterwards.</summary>
     /// <returns>False when the bytes are not a key.</returns>
@@ -89,10 +108,35 @@ public sealed class StoreKey : IEquatable<StoreKey>
         if (bytes.Length < 3 || bytes.Length > BytesMax)
             return false;
         int bucketLength = bytes.Span[0];
-        if (bucketLength is < 1 or > 64 || bytes.Length < 1 + bucketLength + 1 || bytes.Length > 1 + bucketLength + 1024)
+        if (bucketLength < 1 || bytes.Length < 1 + bucketLength + 1 || bytes.Length > 1 + bucketLength + 1024)
             return false;
-        key = new StoreKey(bytes, StableHash.Of(bytes.Span));
+        ReadOnlySpan<byte> stored = StoredBucketOf(bytes.Span);
+        int nameLength = BucketOf(stored).Length;
+        if (nameLength is < 1 or > 64 || (nameLength < bucketLength && GenerationOf(stored) == 0))
+            return false;
+        key = new StoreKey(bytes, HashOf(bytes.Span));
         return true;
+    }
+
+    /// <summary>The name within a <see cref="StoredBucket"/>.</summary>
+    public static string BucketOf(string storedBucket) =>
+        storedBucket.IndexOf(GenerationMark) is >= 0 and var mark ? storedBucket[..mark] : storedBucket;
+
+    /// <summary>The <see cref="StoredBucket"/> of a bucket's keys in one generation.</summary>
+    public static string StoredBucketOf(string bucket, long generation) =>
+        generation == 0 ? bucket : string.Create(CultureInfo.InvariantCulture, $"{bucket}{GenerationMark}{generation:x}");
+
+    /// <summary>The same key in another generation of its bucket.</summary>
+    public StoreKey In(long generation)
+    {
+        Span<byte> suffix = stackalloc byte[1 + GenerationDigitsMax];
+        suffix[0] = (byte)GenerationMark;
+        bool fits = generation.TryFormat(suffix[1..], out int digits, "x", CultureInfo.InvariantCulture);
+        Invariant.Require(fits, "a generation is an epoch", generation);
+        suffix = suffix[..(generation == 0 ? 0 : 1 + digits)];
+        ReadOnlySpan<byte> bucket = BucketBytes;
+        byte[] bytes = [(byte)(bucket.Length + suffix.Length), .. bucket, .. suffix, .. Name.Span];
+        return new StoreKey(bytes, Hash);
     }
 
     /// <summary>Orders keys by hash, then by their bytes: the same order on every node.</summary>
@@ -108,5 +152,29 @@ public sealed class StoreKey : IEquatable<StoreKey>
 
     public override int GetHashCode() => (int)Hash;
 
-    public override string ToString() => $"{Bucket}/{VisibleText.Of(Name.Span)}";
+    public override string ToString() => $"{StoredBucket}/{VisibleText.Of(Name.Span)}";
+
+    /// <returns>0 also for a malformed generation.</returns>
+    internal static long GenerationOf(ReadOnlySpan<byte> storedBucket) =>
+        storedBucket[BucketOf(storedBucket).Length..] is [_, .. { Length: <= GenerationDigitsMax } digits]
+        && long.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out long generation) ? generation : 0;
+
+    private static ulong HashWithoutGeneration(ReadOnlySpan<byte> bytes)
+    {
+        int mark = bytes.Length is > 0 and <= BytesMax && bytes.Length > bytes[0]
+            ? StoredBucketOf(bytes).IndexOf((byte)GenerationMark)
+            : -1;
+        if (mark < 0)
+            return StableHash.Of(bytes);
+        Span<byte> plain = stackalloc byte[bytes.Length - bytes[0] + mark];
+        plain[0] = (byte)mark;
+        bytes.Slice(1, mark).CopyTo(plain[1..]);
+        bytes[(1 + bytes[0])..].CopyTo(plain[(1 + mark)..]);
+        return StableHash.Of(plain);
+    }
+
+    private static ReadOnlySpan<byte> StoredBucketOf(ReadOnlySpan<byte> bytes) => bytes.Slice(1, bytes[0]);
+
+    private static ReadOnlySpan<byte> BucketOf(ReadOnlySpan<byte> stored) =>
+        stored.IndexOf((byte)GenerationMark) is >= 0 and var mark ? stored[..mark] : stored;
 }

@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Agreement;
 using AkkaKv.Core.AntiEntropy;
+using AkkaKv.Core.Buckets;
 using AkkaKv.Core.Expiry;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
@@ -112,6 +113,7 @@ public static class NodeBuilder
                 ActorRole.TransferSource, (ulong)partition, () => new TransferSourceActor(options.Transfer, options.Topology.Partitions)));
         for (int gateway = 0; gateway < options.Gateway.Gateways; gateway++)
             plans.Add(new ActorPlan(ActorRole.Gateway, (ulong)gateway, () => new GatewayActor(options.Gateway)));
+        plans.Add(new ActorPlan(ActorRole.Buckets, 0, () => new BucketActor(options.Gateway)));
         if (options.Watches is { } watches)
         {
             plans.Add(new ActorPlan(ActorRole.EventLog, 0, () => new EventLogActor(watches)));

@@ -38,7 +38,10 @@ internal sealed class OrderedWrite(
 
     private JointQuorum Quorum => view.QuorumOf(requests[0].W);
 
-    private bool MayAppear => _accepts > 0 && _hasChanged;
+    private bool MayAppear => _accepts > 0 && _hasChanged && !IsRetired;
+
+    // The bucket was emptied. The operations come again, and then run in its new generation.
+    private bool IsRetired => view.Ring.Buckets.IsRetired(queue.Key);
 
     public void Begin(IActorContext context)
     {
@@ -70,7 +73,7 @@ internal sealed class OrderedWrite(
 
     public void OnView(IActorContext context, bool isNewRing)
     {
-        if (view.OwnRank < 0)
+        if (view.OwnRank < 0 || IsRetired)
             Fail(context, error: null);
         else if (!isNewRing)
             Continue(context);
@@ -274,7 +277,7 @@ internal sealed class OrderedWrite(
     private void OnOwnRefusal(IActorContext context, RegisterOutcome outcome)
     {
         bool isAccept = Round.Request.Kind == VoteKind.Accept;
-        if (outcome == RegisterOutcome.Unsure)
+        if (outcome == RegisterOutcome.Unsure && !IsRetired)
         {
             _accepts += isAccept ? 1 : 0; // The round repeats it.
             return;
@@ -285,7 +288,7 @@ internal sealed class OrderedWrite(
         string self = context.Self.Node.Name;
         Fail(context, outcome switch
         {
-            RegisterOutcome.Outbid => null,
+            RegisterOutcome.Outbid or RegisterOutcome.Unsure => null,
             RegisterOutcome.Busy => ReplicaErrors.Busy(self),
             _ when election.TryStepAside(context, context.Now + BadDiskPause) => null,
             RegisterOutcome.DiskFull => ReplicaErrors.DiskNearlyFull(self),

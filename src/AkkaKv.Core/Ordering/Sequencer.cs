@@ -26,6 +26,8 @@ internal sealed class Sequencer(PartitionView view, Election election)
     public void Add(IActorContext context, OrderRequest request)
     {
         UnderWay++;
+        if (view.Ring.Buckets.IsRetired(request.Key))
+            request = request with { Key = view.Ring.Buckets.Current(request.Key) };
         KeyQueue? queue = _queues.GetValueOrDefault(request.Key);
         if (request.Operation is ReleaseOperation)
         {

@@ -112,7 +112,7 @@ internal sealed class OrderAcceptor(
     {
         // An idle primary may have resumed since the candidate's pre-vote. Its next write would have an unknown outcome.
         RegisterOutcome? refusal = _allowed is null ? RegisterOutcome.Unable
-            : !fence.Takes(vote.Epoch) ? RegisterOutcome.Unsure
+            : !fence.Takes(vote.Epoch) || !fence.Buckets.IsCurrent(vote.Key) ? RegisterOutcome.Unsure
             : vote.Kind == VoteKind.Prepare && FollowsOtherThan(context, vote.ReplyTo.Node) ? RegisterOutcome.Busy
             : !bound.TryEnter() ? RegisterOutcome.Busy
             : null;

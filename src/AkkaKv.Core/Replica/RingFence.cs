@@ -12,24 +12,29 @@ internal sealed class RingFence
     private long _epoch;
     private bool _hasRing;
 
+    /// <summary>A request for a retired key was planned by an older ring too, whatever its epoch is.</summary>
+    public BucketCatalog Buckets { get; private set; } = BucketCatalog.Empty;
+
     public void Adopt(IActorContext context, RingSnapshot ring)
     {
         _hasRing = true;
         _epoch = Math.Max(_epoch, ring.Epoch);
-        context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), new RingConfirmed(_epoch, context.Self));
+        Buckets = ring.Buckets;
+        var confirmed = new RingConfirmed(Math.Max(_epoch, Buckets.Epoch), context.Self);
+        context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), confirmed);
     }
 
     public bool Refuses(IActorContext context, ReplicaReadRequest read)
     {
-        if (Takes(read.Epoch))
+        if (Takes(read.Epoch) && !Buckets.IsRetired(read.Key))
             return false;
-        context.Send(read.ReplyTo, new ReplicaReadResponse(read.Ticket, Refusal, default));
+        context.Send(read.ReplyTo, new ReplicaReadResponse(read.Ticket, OutcomeFor(read.Epoch, read.ReplyTo), default));
         return true;
     }
 
     public bool Refuses(IActorContext context, ReplicaPutRequest put)
     {
-        if (Takes(put.Epoch))
+        if (Takes(put.Epoch) && !Buckets.IsRetired(put.Key))
             return false;
         context.Send(put.ReplyTo, ReplicaPutResponse.Refused(put.Ticket, Refusal));
         return true;
@@ -37,19 +42,23 @@ internal sealed class RingFence
 
     public bool Refuses(IActorContext context, ReplicaMergeRequest merge)
     {
-        if (Takes(merge.Epoch))
+        if (Takes(merge.Epoch) && !Buckets.IsRetired(merge.Key))
             return false;
-        context.Send(merge.ReplyTo, new ReplicaMergeResponse(merge.Ticket, Refusal));
+        context.Send(merge.ReplyTo, new ReplicaMergeResponse(merge.Ticket, OutcomeFor(merge.Epoch, merge.ReplyTo)));
         return true;
     }
 
     public bool Refuses(IActorContext context, ReplicaScanRequest scan)
     {
-        if (Takes(scan.Epoch))
+        if (Takes(scan.Epoch) && !Buckets.IsRetired(scan.Bucket))
             return false;
         context.Send(scan.ReplyTo, ReplicaScanResponse.Refused(scan.Ticket, Refusal));
         return true;
     }
+
+    // A client's request is planned again. For hints, comparisons and transfers a retired key is simply gone.
+    private ReplicaOutcome OutcomeFor(long epoch, Address sender) =>
+        Takes(epoch) && sender.Role != ActorRole.Request ? ReplicaOutcome.Done : Refusal;
 
     // Without a ring it is unknown whether the request's ring is older.
     private ReplicaOutcome Refusal => _hasRing ? ReplicaOutcome.OlderRing : ReplicaOutcome.Busy;

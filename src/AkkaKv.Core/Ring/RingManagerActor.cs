@@ -59,35 +59,36 @@ public sealed class RingManagerActor : Actor
 
     private void OnAdopted(IActorContext context, RingTopology topology)
     {
-        if (_isHeldBack && topology.Epoch == _ring.Epoch)
+        if (_isHeldBack && topology.Revision == _ring.Revision)
         {
             _isHeldBack = false;
             Push(context);
             return;
         }
 
-        if (topology.Epoch == _ring.Epoch)
+        if (topology.Revision == _ring.Revision)
             TellIfAllConfirmed(context);
-        if (topology.Epoch <= _ring.Epoch)
+        if (topology.Revision <= _ring.Revision)
             return;
         Invariant.Require(topology.Partitions == _ring.Partitions, "the number of partitions never changes", topology.Partitions);
+        bool isSameRing = !_isHeldBack && topology.Epoch == _ring.Epoch;
         _ring = RingSnapshot.Of(topology, _ring);
         _isHeldBack = false;
         _confirmed.Clear();
-        Push(context);
+        Push(context, isSameRing);
     }
 
     // A confirmation of an older ring may arrive after the newer one was pushed; ignore it.
     private void OnConfirmed(IActorContext context, RingConfirmed confirmed)
     {
-        if (confirmed.Epoch == _ring.Epoch && _confirmers.Contains(confirmed.Sender) && _confirmed.Add(confirmed.Sender))
+        if (confirmed.Epoch == _ring.Revision && _confirmers.Contains(confirmed.Sender) && _confirmed.Add(confirmed.Sender))
             TellIfAllConfirmed(context);
     }
 
     private void TellIfAllConfirmed(IActorContext context)
     {
         if (_confirmed.Count == _confirmers.Count)
-            context.Send(new Address(context.Self.Node, ActorRole.Topology, 0), new RingAdoptedByAll(_ring.Epoch));
+            context.Send(new Address(context.Self.Node, ActorRole.Topology, 0), new RingAdoptedByAll(_ring.Revision));
     }
 
     private void Add(Address subscriber)
@@ -98,11 +99,16 @@ public sealed class RingManagerActor : Actor
         Invariant.Require(_subscribers.Count <= SubscribersMax, "the subscribers of the ring are bounded", _subscribers.Count);
     }
 
-    private void Push(IActorContext context)
+    // Anti-entropy and recovery begin again with each ring, so a bucket that is emptied often would starve them.
+    private void Push(IActorContext context, bool isSameRing = false)
     {
         var changed = new RingChanged(_ring);
         foreach (Address subscriber in _subscribers)
-            context.Send(subscriber, changed);
+        {
+            if (!isSameRing || subscriber.Role is not (ActorRole.AntiEntropy or ActorRole.Recovery))
+                context.Send(subscriber, changed);
+        }
+
         if (_confirmers.Count == 0)
             TellIfAllConfirmed(context);
     }

@@ -20,9 +20,11 @@ public sealed record RingChanged(RingSnapshot Ring) : Message;
 /// The sender, one of the ring manager's confirmers, has adopted the ring: none of its requests under an older ring is in
 /// flight, and it refuses requests of other nodes under an older ring.
 /// </summary>
+/// <param name="Epoch">Its <see cref="RingTopology.Revision"/>.</param>
 public sealed record RingConfirmed(long Epoch, Address Sender) : Message;
 
 /// <summary>All confirmers of this node have adopted the ring of this epoch. Sent by the ring manager to the topology actor.</summary>
+/// <param name="Epoch">Its <see cref="RingTopology.Revision"/>.</param>
 public sealed record RingAdoptedByAll(long Epoch) : Message;
 
 /// <summary>What a stored configuration of a founded cluster says about this node's data directory. Sent to anti-entropy.</summary>

@@ -59,6 +59,12 @@ public sealed class RingSnapshot
     /// <summary>The topology's epoch; larger is newer.</summary>
     public long Epoch => Topology.Epoch;
 
+    /// <inheritdoc cref="RingTopology.Revision"/>
+    public long Revision => Topology.Revision;
+
+    /// <inheritdoc cref="RingTopology.Buckets"/>
+    public BucketCatalog Buckets => Topology.Buckets;
+
     /// <inheritdoc cref="RingTopology.OwnersEpoch"/>
     public long OwnersEpoch => Topology.OwnersEpoch;
 

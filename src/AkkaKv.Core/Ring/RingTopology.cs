@@ -61,6 +61,12 @@ public sealed record RingTopology(long Epoch, int Partitions, int ReplicaCount, 
     /// <summary>New rounds and terms lie above these. Higher floors begin a new epoch, which ends the running ones.</summary>
     public NumberFloors Floors { get; init; } = NumberFloors.None;
 
+    /// <summary>The generations and settings of buckets. They change within an epoch of the ring.</summary>
+    public BucketCatalog Buckets { get; init; } = BucketCatalog.Empty;
+
+    /// <summary>The epoch of the last change of the ring or of its buckets; larger is newer.</summary>
+    public long Revision => Math.Max(Epoch, Buckets.Epoch);
+
     /// <summary>The epoch of the last change of the owners: before <see cref="Epoch"/> if only formats or floors rose since.</summary>
     public long OwnersEpoch { get => field == 0 ? Epoch : field; init => field = value == Epoch ? 0 : value; }
 

@@ -51,14 +51,20 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
     /// <summary>The bounds on the numbers of an earlier cluster, which this one continues.</summary>
     public NumberFloors Floors { get; init; } = NumberFloors.None;
 
+    /// <inheritdoc cref="RingTopology.Buckets"/>
+    public BucketCatalog Buckets { get; init; } = BucketCatalog.Empty;
+
+    /// <inheritdoc cref="RingTopology.Revision"/>
+    internal long RingRevision => Math.Max(RingEpoch, Buckets.Epoch);
+
     /// <summary>The leases of worker numbers for ids; null until the members have agreed on an id layout.</summary>
     public WorkerLeases? Workers { get; init; }
 
-    /// <summary>The number of latest epochs that changed only <see cref="Workers"/>.</summary>
+    /// <summary>The number of latest epochs that changed only <see cref="Workers"/> or <see cref="Buckets"/>.</summary>
     public long LeaseEpochs { get; init; }
 
     /// <summary>
-    /// The latest epoch that changed anything but <see cref="Workers"/>. It identifies the nodes' work, and a node that has
+    /// The latest epoch that changed anything but leases and buckets. It identifies the nodes' work, and a node that has
     /// entered it has also entered this epoch. So renewing a lease does not disturb a change in progress.
     /// </summary>
     public long WorkEpoch => Epoch - LeaseEpochs;
@@ -123,5 +129,8 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
     }
 
     private RingTopology RingOf(IReadOnlyList<RingMember> members, int replicaCount) =>
-        new(RingEpoch, Partitions, replicaCount, members) { Formats = Formats.Active, OwnersEpoch = OwnersEpoch, Floors = Floors };
+        new(RingEpoch, Partitions, replicaCount, members)
+        {
+            Formats = Formats.Active, OwnersEpoch = OwnersEpoch, Floors = Floors, Buckets = Buckets,
+        };
 }

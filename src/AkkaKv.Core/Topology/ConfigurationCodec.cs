@@ -19,6 +19,7 @@ namespace AkkaKv.Core.Topology;
 /// soon as a configuration has any of these. Version 4 appends the required and the active format level (one byte each) and the two
 /// epochs of <see cref="ClusterFormats"/> (varints). It is used once a level above 1 is required, so that older releases refuse it.
 /// Version 5 appends the next N, or 0, and a staged change of N ends with its N (varints). It is used only while N is to change.
+/// Version 6 appends the number of lease epochs (varint) and the buckets (<see cref="BucketCodec"/>), once these have changed.
 /// If the highest bit of the version byte is set, the three <see cref="NumberFloors"/> (varints) follow that byte.
 /// </remarks>
 public static class ConfigurationCodec
@@ -38,6 +39,7 @@ public static class ConfigurationCodec
     private const byte WithMoves = 3;
     private const byte WithFormats = 4;
     private const byte WithNextReplicas = 5;
+    private const byte WithBuckets = 6;
 
     public static ReadOnlyMemory<byte> Encode(ClusterConfiguration configuration)
     {
@@ -75,6 +77,12 @@ public static class ConfigurationCodec
             WriteFormats(ref writer, configuration.Formats);
         if (version >= WithNextReplicas)
             writer.VarInt((ulong)(configuration.NextReplicaCount ?? 0));
+        if (version >= WithBuckets)
+        {
+            writer.VarInt((ulong)configuration.LeaseEpochs);
+            BucketCodec.Write(ref writer, configuration.Buckets);
+        }
+
         return writer.Written;
     }
 
@@ -86,7 +94,7 @@ public static class ConfigurationCodec
             return false;
         var reader = new ByteReader(bytes);
         (byte version, NumberFloors floors) = ReadHead(ref reader);
-        if (version is < WithoutLeases or > WithNextReplicas)
+        if (version is < WithoutLeases or > WithBuckets)
             return false;
         ClusterConfiguration read = Read(ref reader) with { Floors = floors };
         if (version == WithLeases || (version >= WithMoves && reader.Byte() != 0))
@@ -97,6 +105,8 @@ public static class ConfigurationCodec
             read = read with { Formats = ReadFormats(ref reader) };
         if (version >= WithNextReplicas && reader.Count(RingTopology.ReplicaCountMax) is > 0 and var replicas)
             read = read with { NextReplicaCount = replicas };
+        if (version >= WithBuckets)
+            read = read with { LeaseEpochs = (long)reader.VarInt(), Buckets = BucketCodec.Read(ref reader) };
         if (!reader.IsComplete || ConfigurationRules.Problems(read).Count > 0)
             return false;
 
@@ -157,6 +167,8 @@ public static class ConfigurationCodec
 
     private static byte VersionOf(ClusterConfiguration configuration)
     {
+        if (configuration.Buckets.Epoch != 0)
+            return WithBuckets;
         if (ReplicaCountRules.WantedIn(configuration) is not null)
             return WithNextReplicas;
         if (configuration.Formats != ClusterFormats.Baseline)

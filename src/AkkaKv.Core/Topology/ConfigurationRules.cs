@@ -48,6 +48,8 @@ public static class ConfigurationRules
             problems.Add(FloorReasons.OutOfRange());
         if (ReplicaCountRules.ProblemOf(configuration) is { } replicas)
             problems.Add(replicas);
+        if (BucketRules.ProblemOf(configuration) is { } buckets)
+            problems.Add(buckets);
         LeaseRules.AddProblems(configuration, problems);
         return problems;
     }
@@ -69,6 +71,8 @@ public static class ConfigurationRules
             return IsFounding(before, after) ? null : ConfigurationReasons.NotFounded();
         if (after.ClusterId != before.ClusterId)
             return ConfigurationReasons.ClusterIdChanged();
+        if (!after.Buckets.Equals(before.Buckets))
+            return BucketRules.WhyNot(before, after);
         if (after.Floors != before.Floors)
             return FloorRules.WhyNot(before, after);
         if (after.Formats != before.Formats)
@@ -94,6 +98,8 @@ public static class ConfigurationRules
             return ConfigurationReasons.OtherRing();
         if (!news.Floors.Covers(current.Floors))
             return FloorReasons.WrongStep();
+        if (!BucketRules.Continues(current.Buckets, news.Buckets))
+            return BucketReasons.WrongStep();
         bool isLower = news.Formats.Required < current.Formats.Required || news.Formats.Active < current.Formats.Active;
         return isLower ? ConfigurationReasons.FormatStep() : null;
     }

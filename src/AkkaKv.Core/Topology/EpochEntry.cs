@@ -28,7 +28,7 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
     public EpochWork Work { get; set; } = new(0, false, 0, 0, 0, 0, 0, Reason.None);
 
     /// <summary>Whether the ring is held back because the configuration may be outdated.</summary>
-    public bool IsHeldBack => _ringPushed < Current.RingEpoch;
+    public bool IsHeldBack => _ringPushed < Current.RingRevision;
 
     public bool HasEntered => Epoch == Current.Epoch;
 
@@ -37,7 +37,7 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
     public void Start(IActorContext context)
     {
         _startedAt = context.Now;
-        _ringPushed = Current.KnowsOther(context.Self.Node, storeId) ? 0 : Current.RingEpoch;
+        _ringPushed = Current.KnowsOther(context.Self.Node, storeId) ? 0 : Current.RingRevision;
     }
 
     public void Take(RingSnapshot ring) => _ring = ring;
@@ -64,20 +64,20 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
     /// </remarks>
     public void PushRing(IActorContext context)
     {
-        if (_ringPushed == Current.RingEpoch || !store.IsDurable)
+        if (_ringPushed == Current.RingRevision || !store.IsDurable)
             return;
         bool isOther = _ringPushed < Current.OwnersEpoch && Current.KnowsOther(context.Self.Node, storeId);
         bool isEarly = context.Now - _startedAt < options.MemoryPatience;
         if (isOther && (isEarly || !DriverRules.IsMemoryLost(Current, context.Self.Node, storeId, statuses)))
             return;
-        _ringPushed = Current.RingEpoch;
+        _ringPushed = Current.RingRevision;
         context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), new RingTopologyAdopted(Current.Ring));
     }
 
     /// <returns>True when the node has entered the epoch just now.</returns>
     public bool TryEnter(IActorContext context)
     {
-        bool isAdopted = _ring is { } ring && ring.Epoch == Current.RingEpoch && _ringAdopted >= Current.RingEpoch;
+        bool isAdopted = _ring is { } ring && ring.Revision == Current.RingRevision && _ringAdopted >= Current.RingRevision;
         if (!store.IsDurable || !isAdopted || IsHeldBack || HasEntered)
             return false;
         Epoch = Current.Epoch;
@@ -102,7 +102,7 @@ internal sealed class EpochEntry(TopologyOptions options, ulong storeId, Configu
 
     private void NotifyTransfer(IActorContext context)
     {
-        if (!HasEntered || _ring is not { } ring || ring.Epoch != Current.RingEpoch)
+        if (!HasEntered || _ring is not { } ring || ring.Revision != Current.RingRevision)
             return;
         if (_sentToTransfer is { } sent && sent.Configuration.Epoch == Current.Epoch && sent.AllEntered == HaveAllEntered)
             return;

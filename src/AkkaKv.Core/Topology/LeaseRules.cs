@@ -19,7 +19,7 @@ internal static class LeaseRules
 
         if (configuration.Workers is { } workers)
             AddProblems(workers, problems);
-        else if (configuration.LeaseEpochs != 0)
+        else if (configuration.LeaseEpochs != 0 && configuration.Buckets.Epoch != configuration.Epoch)
             problems.Add(LeaseReasons.EpochsWithoutLeases());
     }
 

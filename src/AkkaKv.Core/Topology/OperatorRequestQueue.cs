@@ -47,7 +47,7 @@ internal sealed class OperatorRequestQueue(TopologyOptions options)
                 return step.Configuration;
             }
 
-            Close(context, new TopologyChangeResponse(false, step.Problem, current.Epoch));
+            Close(context, new TopologyChangeResponse(false, step.Problem, current.Epoch) { MayBeDecided = request.Tries > 0 });
         }
 
         return null;
@@ -65,7 +65,7 @@ internal sealed class OperatorRequestQueue(TopologyOptions options)
             request.Tries == 0 ? ChangeReasons.NotProposed() : ChangeReasons.PerhapsDecided(),
             request.LastFailure,
             waiting);
-        context.Send(request.ReplyTo, new TopologyChangeResponse(false, reason, current.Epoch));
+        context.Send(request.ReplyTo, new TopologyChangeResponse(false, reason, current.Epoch) { MayBeDecided = request.Tries > 0 });
     }
 
     /// <summary>Answers the caller once all reachable members have reported their status, or after the gather timeout.</summary>
@@ -109,7 +109,9 @@ internal sealed class OperatorRequestQueue(TopologyOptions options)
     {
         if (refusal is not null)
             return ConfigurationStep.Refused(refusal);
-        ConfigurationStep step = request.Tries == options.TriesMax
+
+        // Programs empty buckets through several nodes at once, so only the time limits their attempts.
+        ConfigurationStep step = request.Tries == options.TriesMax && request.Request is not BucketDecisionRequest
             ? ConfigurationStep.Refused(ChangeReasons.Overtaken(request.Tries), request.LastFailure)
             : request.StepFrom(current);
         return request.Request is TopologyCommitRequest or TopologyStageRequest { Change.ReplicaCount: not null }

@@ -6,7 +6,7 @@ namespace AkkaKv.Core.Topology;
 
 /// <summary>An operator's request that is not answered yet.</summary>
 /// <param name="Number">Its number among this node's requests.</param>
-/// <param name="Request">The message: to stage, to commit, to abort, to raise the floors, or to reserve worker numbers.</param>
+/// <param name="Request">The message: to stage, to commit, to abort, to change floors or buckets, or to reserve worker numbers.</param>
 internal sealed record QueuedOperatorRequest(ulong Number, Message Request, Address ReplyTo)
 {
     /// <summary>The number of proposals made for it.</summary>
@@ -31,6 +31,7 @@ internal sealed record QueuedOperatorRequest(ulong Number, Message Request, Addr
         TopologyCommitRequest => ConfigurationSteps.Commit(configuration),
         TopologyAbortRequest abort => ConfigurationSteps.Abort(configuration, abort.Dead),
         RaiseFloorsRequest raise => FloorRules.Raise(configuration, raise.Floors),
+        BucketDecisionRequest change => BucketRules.Change(configuration, change.Edit, change.ChangeId, change.EnteredByAll),
         ReserveWorkersRequest reserve => ClientWorkers.Reserve(configuration, reserve.Total),
         _ => throw new InvariantException($"an operator requests to stage, to commit or to abort; found {Request.GetType().Name}"),
     };
@@ -41,6 +42,8 @@ internal sealed record QueuedOperatorRequest(ulong Number, Message Request, Addr
         if (Proposed is { } proposed
             && (IsDecided ? configuration.Epoch >= proposed.Epoch : ConfigurationRules.AreEqual(proposed, configuration)))
             return true;
+        if (Request is BucketDecisionRequest change)
+            return configuration.Buckets.ChangeId == change.ChangeId;
         if (Request is RaiseFloorsRequest raise)
             return configuration.Floors.Covers(raise.Floors);
         if (Request is ReserveWorkersRequest reserve && configuration.Workers is { } workers)
@@ -58,7 +61,7 @@ internal sealed record QueuedOperatorRequest(ulong Number, Message Request, Addr
         TopologyStageRequest stage => ChangeReasons.Staged(stage.Change.Node.Name),
         TopologyCommitRequest => ChangeReasons.Started(),
         TopologyAbortRequest when Proposed is { IsTakenBack: true } => ChangeReasons.Aborting(),
-        ReserveWorkersRequest or RaiseFloorsRequest => Reason.None,
+        ReserveWorkersRequest or RaiseFloorsRequest or BucketDecisionRequest => Reason.None,
         _ => ChangeReasons.Aborted(),
     };
 }

@@ -44,6 +44,7 @@ public static class Refounding
             RingEpoch = epoch,
             Formats = FormatRules.Requiring(old, FormatLevel.OrderedWrites).Formats, // Older releases cannot read floors.
             Workers = old.Workers,
+            Buckets = old.Buckets,
             Floors = old.Floors.After(nowMillis),
             Staged =
             [

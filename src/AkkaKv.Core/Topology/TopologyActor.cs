@@ -22,6 +22,7 @@ public sealed class TopologyActor : Actor
     private readonly WorkerLeaseResponder _workers;
     private readonly ConfigurationNews _news;
     private readonly EpochEntry _entry;
+    private readonly AbandonedDecision _abandoned;
 
     /// <param name="first">The configuration at the start.</param>
     /// <param name="isDurable">True when it need not be written, because it is on disk or comes from the settings at every start.</param>
@@ -42,6 +43,7 @@ public sealed class TopologyActor : Actor
         _requests = new OperatorRequestQueue(options);
         _workers = new WorkerLeaseResponder(options.Workers, storeId);
         _entry = new EpochEntry(options, storeId, _store, _statuses);
+        _abandoned = new AbandonedDecision(options.ProposalTimeout);
     }
 
     private ClusterConfiguration Current => _store.Current;
@@ -83,6 +85,8 @@ public sealed class TopologyActor : Actor
             case WorkerLeaseRequest request: _workers.Answer(context, request, Current, _statuses); break;
             case ReserveWorkersRequest request: OnChangeRequest(context, request, request.ReplyTo); break;
             case RaiseFloorsRequest request: OnChangeRequest(context, request, request.ReplyTo); break;
+            case BucketDecisionRequest request: OnChangeRequest(context, request, request.ReplyTo); break;
+            case FactReadResponse vote: OnOwnVote(context, vote); break;
             case ConfigurationRequest request: context.Send(request.ReplyTo, new ConfigurationResponse(Current)); break;
             case TopologyViewRequest request: OnViewRequest(context, request.ReplyTo); break;
             case RefoundRequest request: Refounding.Adopt(context, request, _store, _storeId, MissingVotes(context)); break;
@@ -117,6 +121,11 @@ public sealed class TopologyActor : Actor
     // A new cluster should reach its format level before it is ready, so the driver does not wait for its next poll.
     private void OnReachability(IActorContext context, ReachabilitySnapshot reachable)
     {
+        // A node that was away must learn at once whether a bucket was emptied.
+        RingMember? back = Everyone.FirstOrDefault(
+            member => member.Node != context.Self.Node && reachable.IsReachable(member.Node) && !_statuses.IsReachable(member.Node));
+        if (back is not null && Current.Formats.Active >= FormatLevel.OrderedWrites)
+            SendDigest(context, At(back.Node));
         _statuses.Take(reachable, Everyone, context.Now);
         if (Current.Formats.Active < _options.FormatsMax && IsDriver(context) && Everyone.All(member => reachable.IsReachable(member.Node)))
             PollEveryone(context);
@@ -200,6 +209,7 @@ public sealed class TopologyActor : Actor
     {
         _store.Write(context);
         _entry.AskForWork(context);
+        AbandonedDecision.Look(context, Current);
         if (_news.MustAsk() || IsDriver(context) || _entry.IsHeldBack)
             PollEveryone(context);
         _entry.PushRing(context);
@@ -243,6 +253,12 @@ public sealed class TopologyActor : Actor
         if (IsDriver(context) && !IsBusy
             && DriverRules.NextOf(Current, Everyone, _statuses, _options.TermsAt(context.Now), context.Random) is { } next)
             _proposing.Begin(context, Current, next, null);
+    }
+
+    private void OnOwnVote(IActorContext context, FactReadResponse vote)
+    {
+        if (_abandoned.CloserOf(vote, Current, context.Now) is { } closer && !IsBusy && MissingVotes(context).IsNone)
+            _proposing.Begin(context, Current, closer, null);
     }
 
     private bool IsBusy => _proposing.IsUnderWay || _store.IsWriting;

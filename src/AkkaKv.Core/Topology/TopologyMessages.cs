@@ -130,7 +130,11 @@ public sealed record TopologyAbortRequest(IReadOnlyList<NodeId> Dead, Address Re
 /// <param name="IsDone">False when it was refused or not decided in time.</param>
 /// <param name="Detail">What was done; or what was refused, why, and what to do.</param>
 /// <param name="Epoch">The newest epoch known.</param>
-public sealed record TopologyChangeResponse(bool IsDone, Reason Detail, long Epoch) : Message;
+public sealed record TopologyChangeResponse(bool IsDone, Reason Detail, long Epoch) : Message
+{
+    /// <summary>The change was proposed before the request failed.</summary>
+    internal bool MayBeDecided { get; init; }
+}
 
 /// <summary>The plan of a commit.</summary>
 /// <param name="Epoch">The epoch to pass to the commit.</param>

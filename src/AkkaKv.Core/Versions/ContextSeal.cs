@@ -73,7 +73,9 @@ public sealed class ContextSeal(ReadOnlySpan<byte> secret)
     private void Sign(StoreKey key, ReadOnlySpan<byte> body, Span<byte> mac)
     {
         _hmac.AppendData(body);
-        _hmac.AppendData(key.Bytes.Span);
+
+        // After its bucket was emptied a context stays valid, as it does after its key was deleted and reaped.
+        _hmac.AppendData((key.Generation == 0 ? key : key.In(0)).Bytes.Span);
         _hmac.GetHashAndReset(mac);
     }
 }

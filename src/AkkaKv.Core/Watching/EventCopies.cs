@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Watching;
 
@@ -32,22 +33,24 @@ internal sealed class EventCopies(WatchOptions options)
 
     public ulong Epoch { get; set; }
 
+    public BucketCatalog Buckets { get; set; } = BucketCatalog.Empty;
+
     /// <summary>The first pull of each source has ended. A cursor without the position of one would cause a further loss.</summary>
     public bool AreKnown => Sources.TrueForAll(static one => one.IsMissing || one.Buffer is not null);
 
     public string[] MissingNodes => [.. Sources.Where(static one => one.IsMissing).Select(static one => one.Node.Name)];
 
     /// <summary>The cursor of a watch that begins now.</summary>
-    public WatchCursor Now() => new(Epoch, Sources.ConvertAll(static one => (one.Node, one.Head)));
+    public WatchCursor Now(WatchQuery query) => new(EpochOf(query), Sources.ConvertAll(static one => (one.Node, one.Head)));
 
     /// <summary>Reads the next events, and advances the cursor.</summary>
     /// <param name="examined">Grows by the number of events that were compared with the query.</param>
     /// <returns>Null when the cursor is at the end of all copies, and the query has no event before it.</returns>
     public List<KeyEvent>? Read(WatchQuery query, ref WatchCursor cursor, ref int examined)
     {
-        if (!Continues(cursor))
+        if (!Continues(cursor, query))
         {
-            cursor = Now();
+            cursor = Now(query);
             return [new KeyEvent(KeyEventKind.Lost)];
         }
 
@@ -97,10 +100,14 @@ internal sealed class EventCopies(WatchOptions options)
         return count;
     }
 
+    // Emptying a bucket deletes keys without events, so it ends the cursors of that bucket's watchers.
+    private ulong EpochOf(WatchQuery query) =>
+        Math.Max(Epoch, (ulong)(query.Bucket is { } bucket ? Buckets.GenerationOf(bucket) : Buckets.LastGeneration));
+
     // In a later epoch, a node may have joined, taken writes and left.
-    private bool Continues(WatchCursor cursor)
+    private bool Continues(WatchCursor cursor, WatchQuery query)
     {
-        bool continues = cursor.Epoch == Epoch && cursor.Positions.Count == Sources.Count;
+        bool continues = cursor.Epoch == EpochOf(query) && cursor.Positions.Count == Sources.Count;
         for (int at = 0; continues && at < Sources.Count; at++)
         {
             (NodeId node, LogPosition position) = cursor.Positions[at];

@@ -83,6 +83,12 @@ public sealed class EventFeedActor : Actor
     private void OnMembers(IActorContext context, RingSnapshot? ring, PeersWanted? peers)
     {
         (_ring, _peers) = (ring, peers);
+        if (ring?.Buckets.LastGeneration > _copies.Buckets.LastGeneration)
+        {
+            _polls.WakeAll(context);
+            _copies.Buckets = ring.Buckets;
+        }
+
         if (_copies.Sources.Count > 0)
             Follow(context, MembersOf(context.Self.Node));
     }

@@ -73,7 +73,7 @@ internal sealed class PollQueue(EventCopies copies, WatchOptions options)
             return;
         }
 
-        WatchCursor cursor = poll.Cursor ?? copies.Now();
+        WatchCursor cursor = poll.Cursor ?? copies.Now(poll.Query);
         List<KeyEvent>? events = poll.Cursor is null ? [] : copies.Read(poll.Query, ref cursor, ref _examined);
         if (events is not null || !mayWait)
         {

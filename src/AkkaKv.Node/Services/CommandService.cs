@@ -22,7 +22,10 @@ internal sealed class CommandService(
 
     public bool Orders(string bucket, RequestOptions options) => StrongNames.IsStrong(bucket)
         ? ring()?.Formats >= FormatLevel.OrderedWrites
-        : ring() is { } known && OrderedCall.IsPossible(known, settings.QuorumOf(bucket, options, known.ReplicaCount));
+        : ring() is { } known && OrderedCall.IsPossible(known, SettingsOf(known).QuorumOf(bucket, options, known.ReplicaCount));
+
+    // Kept, so that the options are copied only after a change of buckets.
+    private GatewayOptions SettingsOf(RingSnapshot known) => settings = settings.With(known.Buckets);
 
     public async ValueTask<KvResult<CommandReply>> RunAsync(EntryKey key, byte[][] command, bool isResp3, RequestOptions options)
     {

@@ -30,7 +30,7 @@ internal static class HistoryRules
         if (after.RingEpoch != (movesRing ? after.Epoch : before.RingEpoch))
             return "the ring's epoch changes exactly when the ring does";
         if (after.WorkEpoch != (IsOnlyOfLeases(before, after) ? before.WorkEpoch : after.Epoch))
-            return "the epoch of the work stays exactly when nothing but leases changes";
+            return "the epoch of the work stays exactly when nothing but leases or buckets change";
         return IsStep(before, after) ? null : $"{after.Phase} does not follow {before.Phase} like this";
     }
 
@@ -77,7 +77,7 @@ internal static class HistoryRules
         && ConfigurationText.Of(Bare(before)) == ConfigurationText.Of(Bare(after));
 
     private static ClusterConfiguration Bare(ClusterConfiguration configuration) =>
-        configuration with { Epoch = 1, LeaseEpochs = 0, Workers = null };
+        configuration with { Epoch = 1, LeaseEpochs = 0, Workers = null, Buckets = BucketCatalog.Empty };
 
     private static bool IsSameRing(ClusterConfiguration before, ClusterConfiguration after)
     {

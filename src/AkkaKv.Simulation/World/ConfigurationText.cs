@@ -17,8 +17,12 @@ internal static class ConfigurationText
         string workers = configuration.Workers is null ? "" : $" leases since {configuration.WorkEpoch} ({Of(configuration.Workers)})";
         string formats = configuration.Formats == ClusterFormats.Baseline ? "" : $" {configuration.Formats}";
         return $"{configuration.Epoch} of {configuration.ClusterId:x} {configuration.Phase}{back} ring {configuration.RingEpoch}{formats} "
-            + $"Q {configuration.Partitions} N {configuration.ReplicaCount} [{Of(configuration.Members)}]{next}{gone}{staged}{workers}";
+            + $"Q {configuration.Partitions} N {configuration.ReplicaCount} [{Of(configuration.Members)}]{next}{gone}{staged}{workers}"
+            + Of(configuration.Buckets);
     }
+
+    private static string Of(BucketCatalog buckets) =>
+        buckets.Epoch == 0 ? "" : $" buckets {buckets.ChangeId:x} of {buckets.Epoch} ({string.Join("; ", buckets.Entries)})";
 
     private static string Of(WorkerLeases workers) => $"{workers.Count} of {workers.Layout}, floor {workers.FloorMillis}: "
         + string.Join(", ", workers.Leases.Select(Of));

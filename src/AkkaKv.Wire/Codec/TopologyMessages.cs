@@ -47,7 +47,7 @@ internal static class TopologyMessages
         {
             Case = BodyCase.TopologyPollResponse,
             Version = 2,
-            TakenBy = [ActorRole.Topology],
+            TakenBy = [ActorRole.Topology, ActorRole.Request],
             Class = ClassRules.Data,
             Response = null,
             PartitionKey = null,

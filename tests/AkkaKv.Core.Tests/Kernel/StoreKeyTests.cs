@@ -28,7 +28,7 @@ public class StoreKeyTests
     public void A_key_read_back_from_its_bytes_is_the_same_key()
     {
         StoreKey key = StoreKey.Of(new string('b', 64), new byte[1024]);
-        key.Bytes.Length.ShouldBe(StoreKey.BytesMax);
+        key.In(1L << 48).Bytes.Length.ShouldBe(StoreKey.BytesMax);
         StoreKey.TryRead(key.Bytes, out StoreKey? read).ShouldBeTrue();
         read.ShouldBe(key);
         read!.Hash.ShouldBe(key.Hash);

@@ -75,7 +75,7 @@ internal sealed class Storyteller
 
     // The actors of all partitions receive the same messages; show only the gateway's.
     private static bool IsTwin(Address to) =>
-        to.Role is ActorRole.Hints or ActorRole.Reaper or ActorRole.AntiEntropy or ActorRole.Transfer or ActorRole.Topology;
+        to.Role is ActorRole.Hints or ActorRole.Reaper or ActorRole.AntiEntropy or ActorRole.Transfer or ActorRole.Topology or ActorRole.Buckets;
 
     private void Carry(string[] words)
     {

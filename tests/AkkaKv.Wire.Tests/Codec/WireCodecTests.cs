@@ -4,6 +4,7 @@ using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Core.Agreement;
 using AkkaKv.Core.AntiEntropy;
+using AkkaKv.Core.Buckets;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
@@ -60,6 +61,7 @@ public sealed class WireCodecTests(ITestOutputHelper output)
         typeof(ForegroundLatency), typeof(RepairStartRequest), typeof(RepairStatusRequest), typeof(RepairStatusResponse), typeof(AntiEntropyStatusRequest), typeof(AntiEntropyStatusResponse),
         typeof(ExchangeDelayed), typeof(StoreRecordDamaged), typeof(GatewayScanRequest), typeof(ScanResponse),
         typeof(GatewayStrongRequest), typeof(VotingAllowed), typeof(RaiseFloorsRequest), typeof(FloorsRaised),
+        typeof(BucketEditRequest), typeof(BucketEditResponse),
         typeof(StoreDueRequest), typeof(StoreDueResponse), typeof(StoreRecordExamined), typeof(StoreEvictionDue), typeof(SpaceChanged),
         typeof(ReplicaExpireRequest), typeof(ReplicaExpireResponse),
         typeof(OrderedCall), typeof(GatewayOperationRequest), typeof(GatewayOperationResponse), typeof(OwnVoteLost), typeof(RecoveryStatusRequest), typeof(RecoveryStatusResponse),

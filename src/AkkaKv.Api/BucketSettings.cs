@@ -1,0 +1,21 @@
+namespace AkkaKv.Api;
+
+/// <summary>The settings of a bucket on which the members agree. Null leaves a value to the nodes' own settings.</summary>
+/// <remarks>A request overrides each of them. A strong bucket always uses majorities, so it takes only an expiry.</remarks>
+public sealed record BucketSettings
+{
+    /// <summary>The longest <see cref="DefaultTtl"/>: 100 years.</summary>
+    public static TimeSpan TtlMax { get; } = TimeSpan.FromDays(36_500);
+
+    /// <summary>The replies that a read needs, 1 to N.</summary>
+    public int? R { get; init; }
+
+    /// <summary>The acknowledgements that a write needs, 1 to N.</summary>
+    public int? W { get; init; }
+
+    /// <summary>Whether each write replaces all values that its coordinating replica holds.</summary>
+    public bool? LastWriteWins { get; init; }
+
+    /// <summary>The lifetime of a key after a write that leaves it without an expiry, in whole milliseconds.</summary>
+    public TimeSpan? DefaultTtl { get; init; }
+}

@@ -1,0 +1,24 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Gateway;
+
+/// <summary>Gives the default lifetime of their bucket to puts that name no expiry.</summary>
+internal static class DefaultExpiry
+{
+    // A copy from a backup or an export names the time of its first write, and stays as it was.
+    public static GatewayPutRequest AddTo(GatewayPutRequest put, BucketCatalog buckets, IActorContext context) =>
+        put.Put is { ExpiresAt: null, WrittenAt: null } && buckets.Find(put.Key.Bucket)?.Settings?.DefaultTtl is { } ttl
+            ? put with { Put = put.Put with { ExpiresAt = context.ClusterNow + ttl } }
+            : put;
+
+    public static StrongRequest AddTo(StrongRequest request, BucketCatalog buckets, IActorContext context) =>
+        buckets.Find(request.Bucket)?.Settings?.DefaultTtl is { } ttl ? EndingAt(request, context.ClusterNow + ttl) : request;
+
+    private static StrongRequest EndingAt(StrongRequest request, DateTimeOffset end) => request with
+    {
+        Steps = [.. request.Steps.Select(
+            step => step is { Kind: StepKind.Put, ExpiresAt: null, WrittenAt: null } ? step with { ExpiresAt = end } : step)],
+    };
+}

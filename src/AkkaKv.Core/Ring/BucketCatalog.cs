@@ -1,0 +1,83 @@
+using System.Collections.Immutable;
+using System.Text;
+using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
+
+namespace AkkaKv.Core.Ring;
+
+/// <summary>What the members have agreed about one bucket.</summary>
+/// <param name="Generation">The epoch in which it was last emptied; 0 for never.</param>
+/// <param name="Settings">Null for none.</param>
+/// <param name="FormerQuorum">The lowest R or W of earlier settings that a member may still use; 0 for none.</param>
+public sealed record BucketEntry(string Name, long Generation = 0, BucketSettings? Settings = null, int FormerQuorum = 0);
+
+/// <summary>The buckets that have agreed settings or were emptied. Immutable, and safe to share between loops. See ADR 96.</summary>
+/// <remarks>A key of an earlier generation than its bucket's is <em>retired</em>: no request reads it, and its replicas drop it.</remarks>
+public sealed class BucketCatalog : IEquatable<BucketCatalog>
+{
+    private readonly Dictionary<string, BucketEntry> _byName = new(StringComparer.Ordinal);
+
+    /// <param name="entries">Ordered by name.</param>
+    public BucketCatalog(long epoch, ulong changeId, ImmutableArray<BucketEntry> entries)
+    {
+        (Epoch, ChangeId, Entries) = (epoch, changeId, entries);
+        foreach (BucketEntry entry in entries)
+        {
+            _byName[entry.Name] = entry;
+            LastGeneration = Math.Max(LastGeneration, entry.Generation);
+        }
+    }
+
+    public static BucketCatalog Empty { get; } = new(0, 0, []);
+
+    /// <summary>The epoch of the last change; 0 for none.</summary>
+    public long Epoch { get; }
+
+    /// <summary>Random for each request, so that a proposer that is behind does not take an earlier emptying for its own.</summary>
+    public ulong ChangeId { get; }
+
+    public ImmutableArray<BucketEntry> Entries { get; }
+
+    /// <summary>The highest generation of any bucket.</summary>
+    public long LastGeneration { get; }
+
+    public BucketEntry? Find(string bucket) => _byName.GetValueOrDefault(bucket);
+
+    public long GenerationOf(string bucket) => Find(bucket)?.Generation ?? 0;
+
+    /// <summary>The <see cref="StoreKey.StoredBucket"/> of the bucket's present keys.</summary>
+    public string StoredNameOf(string bucket) => StoreKey.StoredBucketOf(bucket, GenerationOf(bucket));
+
+    /// <summary>The key in the present generation. One of a later generation stays as it is.</summary>
+    public StoreKey Current(StoreKey key) => GenerationOf(key) is > 0 and var present && key.Generation < present ? key.In(present) : key;
+
+    public bool IsRetired(StoreKey key) => GenerationOf(key) is > 0 and var present && key.Generation < present;
+
+    public bool IsRetired(string storedBucket) =>
+        StoreKey.GenerationOf(Encoding.ASCII.GetBytes(storedBucket)) < GenerationOf(StoreKey.BucketOf(storedBucket));
+
+    /// <summary>False for a retired key, and for one of a generation that this node does not know yet.</summary>
+    public bool IsCurrent(StoreKey key) => key.Generation == GenerationOf(key);
+
+    /// <summary>The expiry of a write that has none, in Unix milliseconds; 0 for never.</summary>
+    public long DefaultExpiryOf(StoreKey key, long nowMillis) =>
+        Find(key)?.Settings?.DefaultTtl is { } ttl ? nowMillis + (long)ttl.TotalMilliseconds : 0;
+
+    public bool Equals(BucketCatalog? other) =>
+        other is not null && Epoch == other.Epoch && ChangeId == other.ChangeId && Entries.SequenceEqual(other.Entries);
+
+    public override bool Equals(object? obj) => Equals(obj as BucketCatalog);
+
+    public override int GetHashCode() => Epoch.GetHashCode();
+
+    private long GenerationOf(StoreKey key) => LastGeneration == 0 ? 0 : Find(key)?.Generation ?? 0;
+
+    private BucketEntry? Find(StoreKey key)
+    {
+        if (Entries.IsEmpty)
+            return null;
+        Span<char> name = stackalloc char[EntryKey.BucketCharsMax];
+        name = name[..Encoding.ASCII.GetChars(key.BucketBytes, name)];
+        return _byName.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name, out BucketEntry? entry) ? entry : null;
+    }
+}

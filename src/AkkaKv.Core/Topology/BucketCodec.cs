@@ -1,0 +1,57 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Topology;
+
+/// <summary>The buckets within the encoding of a configuration.</summary>
+/// <remarks>
+/// Layout: epoch (varint), change id (8 bytes), count. Each entry has its name, generation (varint), former quorum, and 0, or 1 and its
+/// settings: R, W, last-write-wins (1 no, 2 yes; one byte each) and the lifetime in milliseconds (varint), each 0 when it is not set.
+/// </remarks>
+internal static class BucketCodec
+{
+    public static void Write(ref ByteWriter writer, BucketCatalog catalog)
+    {
+        writer.VarInt((ulong)catalog.Epoch);
+        writer.UInt64(catalog.ChangeId);
+        writer.VarInt((ulong)catalog.Entries.Length);
+        foreach (BucketEntry entry in catalog.Entries)
+        {
+            writer.Text(entry.Name);
+            writer.VarInt((ulong)entry.Generation);
+            writer.Byte((byte)entry.FormerQuorum);
+            writer.Byte(entry.Settings is null ? (byte)0 : (byte)1);
+            if (entry.Settings is not { } settings)
+                continue;
+            writer.Byte((byte)(settings.R ?? 0));
+            writer.Byte((byte)(settings.W ?? 0));
+            writer.Byte(settings.LastWriteWins switch { null => 0, false => 1, true => 2 });
+            writer.VarInt((ulong)(settings.DefaultTtl?.TotalMilliseconds ?? 0));
+        }
+    }
+
+    public static BucketCatalog Read(ref ByteReader reader)
+    {
+        (long epoch, ulong changeId) = ((long)reader.VarInt(), reader.UInt64());
+        var entries = new List<BucketEntry>();
+        for (int left = reader.Count(2 * BucketRules.BucketsMax); left > 0 && !reader.Failed; left--)
+        {
+            (string name, long generation, int former) = (reader.Text(EntryKey.BucketCharsMax), (long)reader.VarInt(), reader.Byte());
+            entries.Add(new BucketEntry(name, generation, reader.Byte() == 0 ? null : ReadSettings(ref reader), former));
+        }
+
+        return new BucketCatalog(epoch, changeId, [.. entries]);
+    }
+
+    // A lifetime past the limit is read as none, so the configuration is refused as not canonical.
+    private static BucketSettings ReadSettings(ref ByteReader reader) => new()
+    {
+        R = reader.Byte() is > 0 and var r ? r : null,
+        W = reader.Byte() is > 0 and var w ? w : null,
+        LastWriteWins = reader.Byte() is > 0 and var wins ? wins == 2 : null,
+        DefaultTtl = reader.VarInt() is > 0 and var millis && millis <= BucketSettings.TtlMax.TotalMilliseconds
+            ? TimeSpan.FromMilliseconds((long)millis)
+            : null,
+    };
+}
