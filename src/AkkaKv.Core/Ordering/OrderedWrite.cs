@@ -108,7 +108,7 @@ internal sealed class OrderedWrite(
         if (Round.Request.Kind == VoteKind.Read)
             (_start, _batch) = (isOwn ? held : _start.Merge(held), null);
         else if (!_hasRead)
-            (_start, _hasMissedWrites) = (_start.Merge(Layers.UnorderedOf(held)), _hasMissedWrites || !isOwn);
+            (_start, _hasMissedWrites) = (Layers.WithUnorderedOf(_start, held), _hasMissedWrites || !isOwn);
     }
 
     // A write with a condition reads first: it could be refused in step 3, after readers have seen it.

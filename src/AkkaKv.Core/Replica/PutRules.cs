@@ -62,12 +62,12 @@ internal static class PutRules
     {
         if (put.LastWriteWins || !put.ReplacesOlder)
             return put.LastWriteWins;
-        foreach (VersionedValue value in visible.Values)
+        foreach (VersionedValue value in visible.Plain)
         {
             if (value.Content.WrittenAtMillis > put.Content.WrittenAtMillis)
                 return false;
         }
 
-        return true;
+        return !visible.HasPaths || visible.Entries.Summary.WrittenAtMillis <= put.Content.WrittenAtMillis;
     }
 }

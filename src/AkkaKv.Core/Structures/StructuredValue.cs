@@ -29,7 +29,7 @@ public static class StructuredValue
 
     internal static DotView VisibleOf(SiblingSet set, long nowMillis)
     {
-        var draft = new Draft(set.Entries, dot: default, nowMillis, addedBytesMax: long.MaxValue);
+        var draft = new Draft(set.Entries.ToArray([set.Entries.All]), dot: default, nowMillis, addedBytesMax: long.MaxValue);
         Slots.Sweep(draft);
         return draft.Root;
     }

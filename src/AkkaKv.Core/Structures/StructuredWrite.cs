@@ -50,7 +50,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     {
         try
         {
-            var draft = new Draft(held.Entries, Dot, NowMillis, WrittenBytesMax) { IsClockAhead = IsClockAhead };
+            var draft = new Draft(held.Entries.ToArray([held.Entries.All]), Dot, NowMillis, WrittenBytesMax) { IsClockAhead = IsClockAhead };
             draft.ForgetsIds = !draft.Root.Exists || draft.Root.BytesOf(isTombstone: true) > UpdatedBytesMax / ShareOfOldIds;
             Slots.Sweep(draft);
             draft.Read = ReplacesAll ? null : Context;

@@ -15,10 +15,27 @@ public static class Layers
     /// <param name="changed">The result of the write on the values that readers see.</param>
     public static SiblingSet AfterOrdered(SiblingSet held, SiblingSet changed, Dot write)
     {
-        List<VersionedValue> unordered = MissingFrom(held, changed);
-        unordered.RemoveAll(static value => value.IsOrdered);
-        List<VersionedValue> masked = unordered.FindAll(static value => !Masks.IsMask(value));
-        return new SiblingSet(held.Seen.With(write), Joined(changed, unordered, masked, write));
+        if (held.Seen.Newest is [] or [{ Writer: OrderBallot.Writer }])
+            return new SiblingSet(held.Seen.With(write), changed.StoredPlain, changed.StoredEntries, held.Intent);
+        (EntryTree stored, var mask) = (held.StoredEntries, new Masks());
+        VersionedValue[] hidden = Array.FindAll(MissingFrom(held, changed), static value => !value.IsOrdered);
+        mask.Add(hidden);
+        (var diff, List<RankRange> masks) = (TreeDiff.Of(stored, changed.StoredEntries), [Masks.RangeIn(stored)]);
+        List<RankRange> kept = stored.Select(masks, DotFilter.Unordered);
+        foreach (RankRange run in RankRange.Except(diff.Removed, masks).Where(run => stored.Any(run, DotFilter.Unordered)))
+        {
+            // A long run keeps its ordered entries too, because removing them alone would rewrite all its pages.
+            List<RankRange> masked = run.Count > Masks.NamedMax ? [run] : stored.Select([run], DotFilter.Unordered);
+            kept.AddRange(masked);
+            if (run.Count > Masks.NamedMax)
+                mask.Add(stored, run, held.Seen);
+            else
+                mask.Add(stored.ToArray(masked));
+        }
+
+        EntryTree entries = kept.Count == 0 && mask.IsEmpty ? changed.StoredEntries : stored.Splice(
+            RankRange.Except(diff.Removed, RankRange.Union(kept)), mask.AddedTo(changed.StoredEntries.ToArray(diff.Added), write));
+        return new SiblingSet(held.Seen.With(write), Joined(changed, hidden), entries, held.Intent);
     }
 
     /// <summary>The set to store after an unordered write.</summary>
@@ -31,102 +48,100 @@ public static class Layers
         VersionVector seen = changed.Seen.Without(OrderBallot.Writer)
             .With(new Dot(OrderBallot.Writer, held.Ballot))
             .With(new Dot(OrderBallot.ReplacedWriter, replaces.CounterOf(OrderBallot.Writer)));
-        var masks = new Masks(held.Stored);
-        List<VersionedValue> missing = MissingFrom(held, changed);
-        List<VersionedValue> masked = missing.FindAll(value => value.IsOrdered && !Masks.IsMask(value) && !IsReplaced(value, seen));
-        return new SiblingSet(seen, WithoutRemoved(seen, Joined(changed, missing.FindAll(Stays), masked, write)));
+        (EntryTree stored, DotFilter replaced, var mask) = (held.StoredEntries, ReplacedBy(seen), new Masks());
+        (VersionedValue[] missing, var ofPrimary) = (MissingFrom(held, changed), Masks.In(stored, DotFilter.Ordered));
+        mask.Add(missing.Where(value => value.IsOrdered && !replaced.Vector.Covers(value.Dot)));
+        (var diff, List<RankRange> hidden) = (TreeDiff.Of(stored, changed.StoredEntries), HiddenIn(stored, ofPrimary));
+        List<RankRange> removed = RankRange.Except(diff.Removed, hidden);
+        foreach (RankRange run in removed.Where(run => stored.Any(run, DotFilter.Ordered)))
+        {
+            if (run.Count > Masks.NamedMax)
+                mask.Add(stored, run, DotFilter.OrderedUpTo(held.Ballot).Vector);
+            else
+                mask.Add(stored.In(run).Where(entry => entry.IsOrdered && !replaced.Takes(entry)));
+        }
 
         // The write has not seen a masked value, which returns if the mask's primary was deposed.
-        bool Stays(VersionedValue value) => value.IsOrdered ? Masks.IsMask(value)
-            : !replaces.Covers(value.Dot) && (Masks.IsMask(value) || masks.Cover(value));
+        VersionedValue[] plain = Joined(changed, Array.FindAll(missing, value => !replaces.Covers(value.Dot) && ofPrimary.Cover(value)));
+        removed.AddRange(stored.Select(hidden, new DotFilter(replaces.Without(OrderBallot.Writer), IsCovered: true)));
+        EntryTree entries = stored.Splice(RankRange.Union(removed), mask.AddedTo(changed.StoredEntries.ToArray(diff.Added), write));
+        return WithoutRemoved(seen, plain, entries, mask).WithIntent(held.Intent);
     }
 
     /// <summary>The same values under a later ballot, which shuts out every earlier write that the set lacks.</summary>
     /// <param name="tombstone">Is added to a set without values, so that the key can be reaped.</param>
     public static SiblingSet WrittenBack(SiblingSet held, Dot write, ValueContent tombstone) =>
-        AfterOrdered(held, new SiblingSet(held.Seen, held.Count > 0 ? [.. held.Values] : [new VersionedValue(write, tombstone)]), write);
+        AfterOrdered(held, held.Count > 0 ? Committed(held) : new SiblingSet(held.Seen, [new VersionedValue(write, tombstone)]), write);
 
     /// <summary>A set whose ballot a majority has accepted needs no masks: every later ordered layer follows from it.</summary>
     public static SiblingSet Committed(SiblingSet set) =>
-        set.Stored.Length == set.Count ? set : new SiblingSet(set.Seen, [.. set.Values]);
+        set.StoredPlain.Length + set.StoredEntries.Count == set.Count ? set : new SiblingSet(set.Seen, [.. set.Plain], set.Entries, set.Intent);
 
-    /// <summary>The unordered layer alone. Merging it leaves the ballot as it is.</summary>
-    public static SiblingSet UnorderedOf(SiblingSet set) =>
-        new(set.Seen.Without(OrderBallot.Writer), Array.FindAll([.. set.Stored], static value => !value.IsOrdered));
+    /// <summary>Merges the unordered layer of another set, which leaves the ballot as it is.</summary>
+    public static SiblingSet WithUnorderedOf(SiblingSet set, SiblingSet other) =>
+        new SetMerge(set, new SiblingSet(other.Seen.Without(OrderBallot.Writer), other.StoredPlain, other.StoredEntries)).Finish();
 
     /// <summary>A value of the set for readers, who choose by time. One that yields appears before the ordered ones beside it.</summary>
     /// <remarks>A structured value yields to an ordered plain one, which would have replaced it if they were not concurrent.</remarks>
     public static ValueContent Ranked(SiblingSet set, ValueContent content)
     {
-        SiblingSet rivals = content.Yields ? set : content.ContentType == ContentTypes.Structured ? set.WithoutEntries() : SiblingSet.Empty;
-        foreach (VersionedValue rival in rivals.Values)
-        {
-            if (rival is { IsOrdered: true, Content: { IsTombstone: false, WrittenAtMillis: > 0 and var at } }
-                && at <= content.WrittenAtMillis)
-                content = content with { WrittenAtMillis = at - 1 };
-        }
+        if (!content.Yields && content.ContentType != ContentTypes.Structured)
+            return content;
+        foreach (VersionedValue rival in content.Yields && !set.IsPaged ? set.Values : set.Plain)
+            content = rival is { IsOrdered: true, Content.IsTombstone: false } ? Before(rival.Content.WrittenAtMillis) : content;
+        return content.Yields && set.IsPaged && set.Entries.Any(set.Entries.All, DotFilter.Ordered with { SkipsTombstones = true })
+            ? Before(set.Entries.Summary.WrittenAtMillis)
+            : content;
 
-        return content;
+        ValueContent Before(long at) => at > 0 && at <= content.WrittenAtMillis ? content with { WrittenAtMillis = at - 1 } : content;
     }
 
     /// <summary>True when an unordered write of the other set has removed a value with a later ballot than this.</summary>
     public static bool HasRemovedAfter(ulong ballot, SiblingSet written, SiblingSet other)
     {
-        var masks = new Masks(other.Stored);
-        return Array.Exists(
-            [.. written.Values],
-            value => value.IsOrdered && value.Dot.Counter > ballot && (IsReplaced(value, other.Seen) || masks.Cover(value)));
+        (var masks, DotFilter replaced, EntryTree entries) =
+            (Masks.In(other.StoredEntries, DotFilter.Unordered), ReplacedBy(other.Seen), written.Entries);
+        var later = new DotFilter(written.Seen.Without(OrderBallot.Writer).With(new Dot(OrderBallot.Writer, ballot)), IsCovered: false);
+        return Array.Exists([.. written.Plain], value => later.Takes(value) && (replaced.Vector.Covers(value.Dot) || masks.Cover(value)))
+            || entries.Select([entries.All], later).Exists(run => entries.Any(run, replaced))
+            || masks.CoveredIn(entries).Exists(run => entries.Any(run, later));
     }
 
-    /// <summary>The values that readers and writes see.</summary>
-    internal static VersionedValue[] Unmasked(VersionedValue[] stored)
+    /// <summary>The values that readers and writes see. The masks of unordered writes hide nothing: their values are gone.</summary>
+    internal static (VersionedValue[] Plain, EntryTree Entries) Unmasked(VersionedValue[] plain, EntryTree entries)
     {
-        if (stored is [] or [{ Path.IsEmpty: true }])
-            return stored;
-        var masks = new Masks(stored);
-
         // The marker of an expired value is no delete.
-        bool isDeleted = Array.Exists(stored, static value =>
-            value is { IsOrdered: true, Path.IsEmpty: true, Content: { IsTombstone: true, Yields: false, ExpiresAtMillis: 0 } });
-        return masks.IsEmpty && !isDeleted ? stored
-            : Array.FindAll(stored, value => !Masks.IsMask(value) && !masks.Cover(value) && !(isDeleted && value.Content.Yields));
+        if (plain.Length > 1
+            && Array.Exists(plain, static one => one is { IsOrdered: true, Content: { IsTombstone: true, Yields: false, ExpiresAtMillis: 0 } }))
+            plain = Array.FindAll(plain, static value => !value.Content.Yields);
+        return entries.Count == 0 || Masks.RangeIn(entries).Count == 0 ? (plain, entries)
+            : Without(Masks.In(entries, DotFilter.Ordered), plain, entries);
+
+        static (VersionedValue[], EntryTree) Without(Masks masks, VersionedValue[] plain, EntryTree entries) =>
+            (Array.FindAll(plain, value => !masks.Cover(value)), entries.Splice(HiddenIn(entries, masks), []));
     }
 
     /// <summary>Drops the ordered values that unordered writes have removed. Those writes are never undone.</summary>
-    internal static VersionedValue[] WithoutRemoved(VersionVector seen, VersionedValue[] stored)
+    /// <param name="masks">Those masks of unordered writes that may still cover a value.</param>
+    internal static SiblingSet WithoutRemoved(VersionVector seen, VersionedValue[] plain, EntryTree entries, Masks masks)
     {
-        var masks = new Masks(stored);
-        return masks.IsEmpty && seen.CounterOf(OrderBallot.ReplacedWriter) == 0 ? stored
-            : Array.FindAll(stored, value => !value.IsOrdered || !(IsReplaced(value, seen) || masks.Cover(value)));
+        DotFilter replaced = ReplacedBy(seen);
+        return masks.IsEmpty && replaced.Vector.IsEmpty ? new SiblingSet(seen, plain, entries) : new SiblingSet(
+            seen,
+            Array.FindAll(plain, value => !replaced.Vector.Covers(value.Dot) && !masks.Cover(value)),
+            entries.Splice(RankRange.Union([.. masks.CoveredIn(entries), .. entries.Select([entries.All], replaced)]), []));
     }
 
     // The bookkeeping of a structured value outlives the value.
-    private static bool IsReplaced(VersionedValue ordered, VersionVector seen) =>
-        ordered.Dot.Counter <= seen.CounterOf(OrderBallot.ReplacedWriter) && (ordered.Path.IsEmpty || !ordered.Content.IsTombstone);
+    private static DotFilter ReplacedBy(VersionVector seen) =>
+        DotFilter.OrderedUpTo(seen.CounterOf(OrderBallot.ReplacedWriter)) with { SkipsTombstones = true };
 
-    private static List<VersionedValue> MissingFrom(SiblingSet held, SiblingSet changed)
-    {
-        List<VersionedValue> missing = [];
-        ReadOnlySpan<VersionedValue> rest = changed.Stored;
-        foreach (VersionedValue value in held.Stored)
-        {
-            int order = 1;
-            while (!rest.IsEmpty && (order = VersionedValue.Compare(rest[0], value)) < 0)
-                rest = rest[1..];
-            if (order != 0)
-                missing.Add(value);
-        }
+    private static List<RankRange> HiddenIn(EntryTree stored, Masks ofPrimary) =>
+        RankRange.Union([.. ofPrimary.CoveredIn(stored), Masks.RangeIn(stored)]);
 
-        return missing;
-    }
+    private static VersionedValue[] MissingFrom(SiblingSet held, SiblingSet changed) =>
+        Array.FindAll(held.StoredPlain, value => changed.PlainWith(value.Dot) is null);
 
-    private static VersionedValue[] Joined(SiblingSet changed, List<VersionedValue> hidden, List<VersionedValue> masked, Dot write)
-    {
-        if (masked.Count > 0)
-            hidden.Add(Masks.Of(write, masked));
-        VersionedValue[] all = [.. changed.Stored, .. hidden];
-        if (hidden.Count > 0)
-            Array.Sort(all, VersionedValue.Order);
-        return all;
-    }
+    private static VersionedValue[] Joined(SiblingSet changed, VersionedValue[] hidden) =>
+        hidden.Length == 0 ? changed.StoredPlain : [.. changed.StoredPlain.Concat(hidden).Order(VersionedValue.Order)];
 }

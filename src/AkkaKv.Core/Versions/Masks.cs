@@ -3,56 +3,78 @@ using AkkaKv.Core.Kernel;
 namespace AkkaKv.Core.Versions;
 
 /// <summary>The values that the writes of one layer have removed from the other. See <see cref="Layers"/>.</summary>
-/// <remarks>A mask is a tombstone under a reserved path, which sorts last. Its payload has the dot and the path of each value.</remarks>
-internal readonly struct Masks
+/// <remarks>
+/// A mask is a tombstone under a reserved path. Its payload has the name of each value. An empty name introduces a long run instead: its
+/// first name, its last name, and the vector that covers the masked values between them.
+/// </remarks>
+internal sealed class Masks
 {
-    private const byte PathByte = 0xFF;
+    /// <summary>The longest run whose values a mask names one by one.</summary>
+    public const int NamedMax = 64;
 
-    private static readonly byte[] MaskPath = [PathByte];
+    private static readonly byte[] MaskPath = [0xFF];
 
-    // The removed entry may be that of a deposed primary. The earlier one that it had replaced must not return then.
-    private static readonly Comparer<VersionedValue> ByPlace = Comparer<VersionedValue>.Create(static (left, right) =>
-        left is { IsOrdered: true, Path.IsEmpty: false } && right.IsOrdered
-            ? left.Path.Span.SequenceCompareTo(right.Path.Span)
-            : VersionedValue.Compare(left, right));
+    private readonly List<(EntryName First, EntryName Last, VersionVector? Covered)> _runs = [];
 
-    private readonly SortedSet<VersionedValue>? _masked;
-
-    /// <summary>Reads the masks among sorted values.</summary>
-    public Masks(ReadOnlySpan<VersionedValue> values)
+    /// <summary>Reads the masks among some entries.</summary>
+    public Masks(params IEnumerable<VersionedValue> entries)
     {
-        for (int at = values.Length - 1; at >= 0 && IsMask(values[at]); at--)
+        foreach (VersionedValue mask in entries.Where(IsMask))
         {
-            _masked ??= new SortedSet<VersionedValue>(ByPlace);
-            var input = new ByteReader(values[at].Content.Payload);
-            while (input is { Left: > 0, Failed: false })
+            for (var input = new ByteReader(mask.Content.Payload); input is { Left: > 0, Failed: false };)
             {
-                var value = values[at] with { Dot = new Dot(input.UInt64(), input.VarInt()), Path = input.Block(int.MaxValue) };
-                if (!Cover(value))
-                    _masked.Remove(value);
-                _masked.Add(value);
+                if (EntryName.Read(ref input) is { Dot.Counter: > 0 } name)
+                    Add(name);
+                else if ((EntryName.Read(ref input), EntryName.Read(ref input)) is var run && SiblingSetCodec.TryReadVector(ref input, out var seen))
+                    _runs.Add((run.Item1, run.Item2, seen));
             }
         }
     }
 
-    public bool IsEmpty => _masked is null;
+    public bool IsEmpty => _runs.Count == 0;
 
-    public static bool IsMask(VersionedValue value) => value.Path.Span is [PathByte];
+    public static bool IsMask(VersionedValue value) => value.Path.Span.SequenceEqual(MaskPath);
 
-    /// <summary>The mask by which a write removes these values.</summary>
-    public static VersionedValue Of(Dot write, List<VersionedValue> removed)
+    public static RankRange RangeIn(EntryTree tree) =>
+        tree.RangeOf(new EntryName(MaskPath, default), new EntryName(MaskPath, new Dot(ulong.MaxValue, ulong.MaxValue)));
+
+    /// <summary>The masks of one layer of a tree.</summary>
+    public static Masks In(EntryTree tree, DotFilter layer) => new(tree.ToArray(tree.Select([RangeIn(tree)], layer)));
+
+    // The removed entry may be that of a deposed primary. The earlier one that it had replaced must not return then.
+    public void Add(EntryName name) => _runs.Add(
+        (name is { Dot.Writer: OrderBallot.Writer, Path.IsEmpty: false } ? new(name.Path, name.Dot with { Counter = 0 }) : name, name, null));
+
+    public void Add(IEnumerable<VersionedValue> values)
     {
-        var output = new ByteWriter(removed.Count * 32);
-        foreach (VersionedValue value in removed)
-        {
-            output.UInt64(value.Dot.Writer);
-            output.VarInt(value.Dot.Counter);
-            output.Block(value.Path.Span);
-        }
-
-        return new VersionedValue(write, new ValueContent(output.Written, null, 0, IsTombstone: true)) { Path = MaskPath };
+        foreach (VersionedValue value in values)
+            Add(EntryName.Of(value));
     }
 
-    public bool Cover(VersionedValue value) =>
-        _masked is not null && _masked.TryGetValue(value, out VersionedValue? masked) && value.Dot <= masked.Dot;
+    public void Add(EntryTree tree, RankRange run, VersionVector covered) =>
+        _runs.Add((EntryName.Of(tree[run.Start]), EntryName.Of(tree[run.End - 1]), covered));
+
+    /// <summary>Sorted entries, with the mask by which a write removes these values.</summary>
+    public VersionedValue[] AddedTo(VersionedValue[] entries, Dot write)
+    {
+        if (IsEmpty)
+            return entries;
+        var output = new ByteWriter(_runs.Count * 32);
+        foreach ((EntryName first, EntryName last, VersionVector? covered) in _runs)
+        {
+            foreach (EntryName name in covered is null ? [last] : (EntryName[])[default, first, last])
+                name.Write(ref output);
+            if (covered is not null)
+                SiblingSetCodec.WriteVector(ref output, covered);
+        }
+
+        var mask = new VersionedValue(write, new ValueContent(output.Written, null, 0, IsTombstone: true)) { Path = MaskPath };
+        return [.. entries.Append(mask).Order(VersionedValue.Order)];
+    }
+
+    public bool Cover(VersionedValue plain) => _runs.Exists(run => run.Last.CompareTo(plain) == 0);
+
+    public List<RankRange> CoveredIn(EntryTree tree) => RankRange.Union(_runs.SelectMany(run => run.Covered is null
+        ? [tree.RangeOf(run.First, run.Last)]
+        : tree.Select([tree.RangeOf(run.First, run.Last)], new DotFilter(run.Covered, IsCovered: true))));
 }

@@ -16,15 +16,23 @@ namespace AkkaKv.Core.Versions;
 /// </remarks>
 public sealed class SiblingSet
 {
-    private readonly VersionedValue[] _stored;
-    private readonly VersionedValue[] _values;
+    private readonly VersionedValue[] _plain;
 
     internal SiblingSet(VersionVector seen, VersionedValue[] values)
+        : this(seen, values, values is [.., { Path.IsEmpty: false }] ? Array.FindIndex(values, static one => !one.Path.IsEmpty) : -1)
     {
-        Seen = seen;
-        Ballot = seen.CounterOf(OrderBallot.Writer);
-        _stored = values;
-        _values = Ballot == 0 ? values : Layers.Unmasked(values);
+    }
+
+    internal SiblingSet(VersionVector seen, VersionedValue[] plain, EntryTree entries, ReadOnlyMemory<byte> intent = default)
+    {
+        (Seen, Ballot, StoredPlain, Intent) = (seen, seen.CounterOf(OrderBallot.Writer), plain, intent);
+        StoredEntries = entries.Bytes <= entries.Source?.Shape.InlineBytesMax ? entries.CopyTo(null) : entries;
+        (_plain, Entries) = Ballot == 0 ? (plain, StoredEntries) : Layers.Unmasked(plain, StoredEntries);
+    }
+
+    private SiblingSet(VersionVector seen, VersionedValue[] values, int firstEntry)
+        : this(seen, firstEntry < 0 ? values : values[..firstEntry], firstEntry < 0 ? EntryTree.Empty : EntryTree.Of(values.AsSpan(firstEntry)))
+    {
     }
 
     /// <summary>A key that was never written.</summary>
@@ -34,26 +42,38 @@ public sealed class SiblingSet
     public VersionVector Seen { get; }
 
     /// <summary>The concurrent values, including tombstones, and then the entries with paths.</summary>
-    public ReadOnlySpan<VersionedValue> Values => _values;
+    /// <remarks>It copies all entries, so it is only for sets that are not paged.</remarks>
+    public ReadOnlySpan<VersionedValue> Values => Concat(_plain, Entries);
 
-    public int Count => _values.Length;
+    /// <summary>The concurrent values without paths, including tombstones.</summary>
+    public ReadOnlySpan<VersionedValue> Plain => _plain;
+
+    public int Count => _plain.Length + Entries.Count;
+
+    /// <summary>True when the entries are stored in pages, and travel as changes.</summary>
+    public bool IsPaged => StoredEntries.IsPaged;
 
     /// <summary>The <see cref="OrderBallot"/> of the latest ordered write; 0 for none.</summary>
     public ulong Ballot { get; }
 
+    /// <summary>The claim of a transaction on the key; empty for none. It belongs to the ordered layer, so it needs a new ballot.</summary>
+    public ReadOnlyMemory<byte> Intent { get; }
+
     /// <summary>The values with the masks of <see cref="Layers"/>, and with those that they hide.</summary>
-    internal ReadOnlySpan<VersionedValue> Stored => _stored;
+    internal ReadOnlySpan<VersionedValue> Stored => Concat(StoredPlain, StoredEntries);
+
+    internal VersionedValue[] StoredPlain { get; }
+
+    internal EntryTree StoredEntries { get; }
 
     /// <summary>True when there are entries of a structured value, or of its bookkeeping.</summary>
-    public bool HasPaths => _values is [.., { Path.IsEmpty: false }];
+    public bool HasPaths => Entries.Count > 0;
 
     /// <summary>The values with paths.</summary>
-    internal ArraySegment<VersionedValue> Entries => new ArraySegment<VersionedValue>(_values)[PlainCount..];
-
-    private int PlainCount => HasPaths ? Array.FindIndex(_values, static value => !value.Path.IsEmpty) : _values.Length;
+    internal EntryTree Entries { get; }
 
     /// <summary>The plain values alone, for readers. Stored, it would remove the entries.</summary>
-    public SiblingSet WithoutEntries() => HasPaths ? new SiblingSet(Seen, _values[..PlainCount]) : this;
+    public SiblingSet WithoutEntries() => HasPaths ? new SiblingSet(Seen, _plain) : this;
 
     /// <summary>
     /// Drops the values that the context covers and adds one with a new dot. The context is joined into <see cref="Seen"/>, so
@@ -65,8 +85,8 @@ public sealed class SiblingSet
         Invariant.Require(!Seen.Covers(dot), "a new dot is one that the set has not seen", dot);
         Invariant.Require(!context.Covers(dot), "a new dot is one that the context does not cover", dot);
         Invariant.Require(!HasPaths, "a set with paths is changed by a structured write", dot);
-        var kept = new List<VersionedValue>(_values.Length + 1);
-        foreach (VersionedValue value in _values)
+        var kept = new List<VersionedValue>(_plain.Length + 1);
+        foreach (VersionedValue value in _plain)
         {
             if (!context.Covers(value.Dot))
                 kept.Add(value);
@@ -81,102 +101,74 @@ public sealed class SiblingSet
     /// This set after the tombstones and the values expired at this wall-clock time were overwritten. They stay covered by
     /// <see cref="Seen"/>, and so does everything that they replaced: none of it returns by a merge.
     /// </summary>
-    public SiblingSet WithoutHidden(long nowMillis) => VisibleAt(nowMillis) == Count
-        ? this
-        : new SiblingSet(Seen, Array.FindAll(_values, value => value.Content.IsVisibleAt(nowMillis)));
+    /// <remarks>A structured value keeps its bookkeeping.</remarks>
+    public SiblingSet WithoutHidden(long nowMillis) => VisibleAt(nowMillis) == Count ? this : new SiblingSet(
+        Seen, Array.FindAll(_plain, value => value.Content.IsVisibleAt(nowMillis)), Entries.Summary.Live > 0 ? Entries : EntryTree.Empty);
 
     /// <summary>This set with a marker in the place of each plain value that has expired; the same instance if there is none.</summary>
     /// <remarks>A marker is a tombstone with the value's dot and times. It is the same version, so no replica needs to be told.</remarks>
     public SiblingSet WithExpiryMarkers(long nowMillis)
     {
-        return !Array.Exists(_stored, HasExpired) ? this : new SiblingSet(Seen, Array.ConvertAll(_stored, value => HasExpired(value)
-            ? value with { Content = value.Content with { Payload = default, ContentType = null, IsTombstone = true } }
-            : value));
+        return Array.Exists(StoredPlain, HasExpired) ? new SiblingSet(Seen, Array.ConvertAll(StoredPlain, Marked), StoredEntries, Intent) : this;
 
-        bool HasExpired(VersionedValue one) =>
-            one is { Path.IsEmpty: true, Content.IsTombstone: false } && !one.Content.IsVisibleAt(nowMillis);
+        bool HasExpired(VersionedValue one) => !one.Content.IsTombstone && !one.Content.IsVisibleAt(nowMillis);
+
+        VersionedValue Marked(VersionedValue one) =>
+            HasExpired(one) ? one with { Content = one.Content with { Payload = default, ContentType = null, IsTombstone = true } } : one;
     }
 
     /// <summary>True when a write that the vector does not cover has added more than tombstones.</summary>
     public bool AddsValueTo(VersionVector seen)
     {
-        foreach (VersionedValue value in _values)
+        foreach (VersionedValue value in _plain)
         {
             if (!value.Content.IsTombstone && !seen.Covers(value.Dot))
                 return true;
         }
 
-        return false;
+        return Entries.Any(Entries.All, new DotFilter(seen, IsCovered: false) { SkipsTombstones = true });
     }
 
     /// <summary>This set with the sizes of the plain values in their place. The size of a structured one depends on its entries.</summary>
-    public SiblingSet WithoutPayloads() => new(Seen, Array.ConvertAll(_stored, static value => !value.Path.IsEmpty ? value : value with
+    public SiblingSet WithoutPayloads() => new(Seen, Array.ConvertAll(StoredPlain, static value => value with
     {
         Content = value.Content with { Payload = default, OmittedBytes = value.Content.Payload.Length + value.Content.OmittedBytes },
-    }));
+    }), StoredEntries, Intent[..Math.Min(1, Intent.Length)]);
 
     /// <summary>Keeps each value that both sides hold, and each value that one side holds and the other has not seen.</summary>
-    public SiblingSet Merge(SiblingSet other)
-    {
-        var kept = new List<VersionedValue>(_stored.Length + other._stored.Length);
-        int left = 0, right = 0;
-        while (left < _stored.Length || right < other._stored.Length)
-        {
-            int order = Order(left, other, right);
-            if (order == 0)
-            {
-                // One side may have the marker of an expired value.
-                kept.Add(other._stored[right].Content.IsTombstone ? other._stored[right] : _stored[left]);
-                (left, right) = (left + 1, right + 1);
-            }
-            else if (order < 0)
-            {
-                KeepUnseen(_stored[left++], other, kept);
-            }
-            else
-            {
-                other.KeepUnseen(other._stored[right++], this, kept);
-            }
-        }
-
-        VersionVector seen = Seen.Join(other.Seen);
-        return new SiblingSet(seen, Ballot == 0 && other.Ballot == 0 ? kept.ToArray() : Layers.WithoutRemoved(seen, kept.ToArray()));
-    }
+    public SiblingSet Merge(SiblingSet other) =>
+        (StoredEntries.Count >= other.StoredEntries.Count ? new SetMerge(this, other) : new SetMerge(other, this)).Finish();
 
     /// <summary>True when merging the other set would not change this one, except by markers of expired values.</summary>
     public bool Includes(SiblingSet other)
     {
-        if (!Seen.Covers(other.Seen))
+        if (!Seen.Covers(other.Seen) || BecomesPagedBy(other))
             return false;
 
         // The merge would drop a value that the other set has seen overwritten.
-        int right = 0;
-        for (int left = 0; left < _stored.Length; left++)
+        foreach (VersionedValue value in StoredPlain)
         {
-            int order;
-            while ((order = Order(left, other, right)) > 0)
-                right++;
-            if (order < 0 && !Survives(_stored[left], other))
+            if (!Survives(value, other) && other.PlainWith(value.Dot) is null)
                 return false;
         }
 
-        return true;
+        return StoredEntries.Count == 0 || StoredEntries == other.StoredEntries || !SetMerge.RemovesEntries(this, other);
     }
 
-    /// <summary>The number of values that the context does not cover.</summary>
+    /// <summary>The number of plain values that the context does not cover.</summary>
     public int CountUnseenBy(VersionVector context)
     {
         int unseen = 0;
-        foreach (VersionedValue value in _values)
+        foreach (VersionedValue value in _plain)
             unseen += context.Covers(value.Dot) ? 0 : 1;
         return unseen;
     }
 
-    /// <summary>The bytes of the values that a writer made.</summary>
+    /// <summary>The bytes of the values that a writer made, without those in pages.</summary>
     public long BytesOf(ulong writer)
     {
         long bytes = 0;
-        foreach (VersionedValue value in _values)
+        foreach (VersionedValue value in IsPaged ? Plain : Values)
             bytes += value.Dot.Writer == writer ? value.Content.Payload.Length : 0;
         return bytes;
     }
@@ -184,28 +176,33 @@ public sealed class SiblingSet
     /// <summary>The number of values that are visible to clients at this wall-clock time.</summary>
     public int VisibleAt(long nowMillis)
     {
-        int visible = 0;
-        foreach (VersionedValue value in _values)
+        int visible = Entries.Summary.Live;
+        foreach (VersionedValue value in _plain)
             visible += value.Content.IsVisibleAt(nowMillis) ? 1 : 0;
         return visible;
     }
 
-    public override string ToString() => $"{Seen} [{string.Join(", ", _values.Select(value => value.Dot))}]";
+    public SiblingSet WithIntent(ReadOnlyMemory<byte> intent) =>
+        intent.IsEmpty && Intent.IsEmpty ? this : new SiblingSet(Seen, StoredPlain, StoredEntries, intent);
 
-    private int Order(int left, SiblingSet other, int right)
-    {
-        if (left == _stored.Length)
-            return 1;
-        return right == other._stored.Length ? -1 : VersionedValue.Compare(_stored[left], other._stored[right]);
-    }
+    public override string ToString() => $"{Seen} [{string.Join(", ", (IsPaged ? Plain : Values).ToArray().Select(value => value.Dot))}]";
 
-    // For a value of this set that the other one lacks.
-    private bool Survives(VersionedValue value, SiblingSet other) =>
+    internal SiblingSet With(EntryTree stored) => stored == StoredEntries ? this : new SiblingSet(Seen, StoredPlain, stored, Intent);
+
+    // Of two forms of the same entries the paged one wins, so that the replicas end with the same version.
+    internal bool BecomesPagedBy(SiblingSet other) => !IsPaged && StoredEntries.Bytes > other.StoredEntries.Source?.Shape.InlineBytesMax;
+
+    internal VersionedValue? PlainWith(Dot dot) => StoredPlain.AsSpan().BinarySearch(new DotSearch(dot)) is >= 0 and var at ? StoredPlain[at] : null;
+
+    /// <summary>For a value of this set that the other one lacks.</summary>
+    internal bool Survives(VersionedValue value, SiblingSet other) =>
         value.IsOrdered ? Ballot > other.Ballot : !other.Seen.Covers(value.Dot);
 
-    private void KeepUnseen(VersionedValue value, SiblingSet other, List<VersionedValue> kept)
+    private static VersionedValue[] Concat(VersionedValue[] plain, EntryTree entries) => entries.Count == 0 ? plain
+        : plain.Length == 0 && entries.Root.Height == 0 ? entries.Root.Entries : [.. plain, .. entries.In(entries.All)];
+
+    private readonly struct DotSearch(Dot dot) : IComparable<VersionedValue>
     {
-        if (Survives(value, other))
-            kept.Add(value);
+        public int CompareTo(VersionedValue? other) => dot.CompareTo(other!.Dot);
     }
 }

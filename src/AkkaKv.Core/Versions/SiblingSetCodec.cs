@@ -12,7 +12,7 @@ namespace AkkaKv.Core.Versions;
 /// 2 expiry, 4 content type), written-at, [expires-at], [content type as length and UTF-8], length and payload.
 /// Times are Unix milliseconds as 8 bytes. A set with paths has format byte 2, and flag 16 adds a length and a path after the flags.
 /// A summary is a set without payloads, for readers that need none: flag 8 marks a payload of which only the length is there. It is
-/// refused wherever a set is stored or merged.
+/// refused wherever a set is stored or merged. An intent follows the values, as a length and its bytes.
 /// </remarks>
 public static class SiblingSetCodec
 {
@@ -45,15 +45,22 @@ public static class SiblingSetCodec
     /// <summary>The canonical bytes of a set.</summary>
     public static ReadOnlyMemory<byte> Encode(SiblingSet set)
     {
+        ReadOnlySpan<VersionedValue> values = set.Stored;
         int payload = 0;
-        foreach (VersionedValue value in set.Stored)
+        foreach (VersionedValue value in values)
             payload += value.Content.Payload.Length + (value.Path.IsEmpty ? 64 : value.Path.Length + 20);
         var writer = new ByteWriter(16 + (set.Seen.Newest.Length * 18) + payload);
-        writer.Byte(FormatOf(set.Seen, set.Stored));
+        writer.Byte(FormatOf(set.Seen, values));
         WriteVector(ref writer, set.Seen);
-        writer.VarInt((ulong)set.Stored.Length);
-        foreach (VersionedValue value in set.Stored)
-            WriteValue(ref writer, set.Seen, value);
+        writer.VarInt((ulong)values.Length);
+        foreach (VersionedValue value in values)
+        {
+            writer.VarInt((ulong)WriterIndex(set.Seen, value.Dot.Writer));
+            WriteValue(ref writer, value);
+        }
+
+        if (!set.Intent.IsEmpty)
+            writer.Block(set.Intent.Span);
         return writer.Written;
     }
 
@@ -90,9 +97,11 @@ public static class SiblingSetCodec
                 return false;
         }
 
+        bool hasIntent = reader.Left > 1 && seen.CounterOf(OrderBallot.Writer) > 0;
+        ReadOnlyMemory<byte> intent = hasIntent ? reader.Block(int.MaxValue) : default;
         if (!reader.IsComplete || format != FormatOf(seen, values))
             return false;
-        set = new SiblingSet(seen, values);
+        set = new SiblingSet(seen, values).WithIntent(intent);
         return true;
     }
 
@@ -135,10 +144,10 @@ public static class SiblingSetCodec
         return hasOrder ? FormatWithOrder : values is [.., { Path.IsEmpty: false }] ? FormatWithPaths : Format;
     }
 
-    private static void WriteValue(ref ByteWriter writer, VersionVector seen, VersionedValue value)
+    /// <summary>Writes all of a value but its writer.</summary>
+    internal static void WriteValue(ref ByteWriter writer, VersionedValue value)
     {
         ValueContent content = value.Content;
-        writer.VarInt((ulong)WriterIndex(seen, value.Dot.Writer));
         writer.VarInt(value.Dot.Counter);
         writer.Byte((byte)((content.IsTombstone ? TombstoneFlag : 0)
             | (content.ExpiresAtMillis != 0 ? ExpiryFlag : 0)
@@ -159,16 +168,29 @@ public static class SiblingSetCodec
             writer.Block(content.Payload.Span);
     }
 
+    internal static bool TryReadEntry(ref ByteReader reader, ulong writer, out VersionedValue entry) =>
+        TryReadValue(ref reader, writer, StoredFlags, out entry) && !entry.Path.IsEmpty;
+
     private static bool TryReadValue(ref ByteReader reader, VersionVector seen, byte knownFlags, out VersionedValue value)
     {
         value = null!;
         int writerIndex = reader.Count(VersionVector.WritersMax);
-        ulong counter = reader.VarInt();
+        return writerIndex < seen.Newest.Length && TryReadValue(ref reader, seen.Newest[writerIndex].Writer, knownFlags, out value)
+            && Fits(value, seen);
+    }
+
+    /// <summary>True when a set with this vector may hold the value.</summary>
+    internal static bool Fits(VersionedValue value, VersionVector seen) =>
+        value.Dot.Counter > 0 && seen.Covers(value.Dot) && value.Path.Length <= PathBytesMax;
+
+    private static bool TryReadValue(ref ByteReader reader, ulong writer, byte knownFlags, out VersionedValue value)
+    {
+        value = null!;
+        var dot = new Dot(writer, reader.VarInt());
         byte flags = reader.Byte();
-        if (reader.Failed || writerIndex >= seen.Newest.Length || (flags & ~knownFlags) != 0)
+        if (reader.Failed || (flags & ~knownFlags) != 0)
             return false;
-        var dot = new Dot(seen.Newest[writerIndex].Writer, counter);
-        ReadOnlyMemory<byte> path = (flags & PathFlag) != 0 ? reader.Block(PathBytesMax) : default;
+        ReadOnlyMemory<byte> path = (flags & PathFlag) != 0 ? reader.Block(int.MaxValue) : default;
         long writtenAt = (long)reader.UInt64();
         long expiresAt = (flags & ExpiryFlag) != 0 ? (long)reader.UInt64() : 0;
         string? contentType = (flags & ContentTypeFlag) != 0 ? reader.Text(ContentTypeBytesMax) : null;
@@ -177,7 +199,7 @@ public static class SiblingSetCodec
         ReadOnlyMemory<byte> payload = isOmitted ? default : reader.Block(int.MaxValue);
         bool canonical = (expiresAt != 0 || (flags & ExpiryFlag) == 0) && (omittedBytes != 0 || !isOmitted)
             && path.IsEmpty == ((flags & PathFlag) == 0);
-        if (reader.Failed || !canonical || counter == 0 || !seen.Covers(dot))
+        if (reader.Failed || !canonical)
             return false;
         bool isTombstone = (flags & TombstoneFlag) != 0;
         var content = new ValueContent(payload, contentType, writtenAt, expiresAt, isTombstone)

@@ -118,7 +118,7 @@ internal sealed class DropsUnordered : Mutation
             || !SiblingSetCodec.TryDecode(accept.Object, out SiblingSet set))
             return message;
         var tombstone = new ValueContent(default, null, 0, IsTombstone: true);
-        SiblingSet removal = SiblingSet.Empty.Put(Layers.UnorderedOf(set).Seen.Without(1), new Dot(1, 1), tombstone);
+        SiblingSet removal = SiblingSet.Empty.Put(set.Seen.Without(OrderBallot.Writer).Without(1), new Dot(1, 1), tombstone);
         return accept with { Object = SiblingSetCodec.Encode(set.Merge(removal)) };
     }
 }

@@ -1,0 +1,191 @@
+using AkkaKv.Core.Kernel;
+
+namespace AkkaKv.Core.Versions;
+
+/// <summary>A node of an <see cref="EntryTree"/>: facts about its entries, and its content, which may be on the disk.</summary>
+/// <remarks>Its entries never change. Invariant: the content is unloaded only when all facts are known.</remarks>
+internal sealed class EntryNode
+{
+    private const int HeightMax = 64;
+
+    private VersionedValue[]? _entries;
+    private EntryNode[]? _children;
+    private IPageSource? _source;
+    private EntrySummary _summary;
+    private DotBounds[]? _dots;
+    private ulong? _digest;
+
+    public EntryNode(VersionedValue[] entries)
+    {
+        (_entries, Count, Last) = (entries, entries.Length, entries is [.., var last] ? EntryName.Of(last) : default);
+        foreach (VersionedValue entry in entries)
+            Bytes += BytesOf(entry);
+    }
+
+    public EntryNode(EntryNode[] children)
+    {
+        (_children, Height, Last) = (children, children[0].Height + 1, children[^1].Last);
+        foreach (EntryNode child in children)
+            (Count, Bytes) = (Count + child.Count, Bytes + child.Bytes);
+    }
+
+    /// <summary>Reads the bytes of <see cref="WriteReference"/>.</summary>
+    public EntryNode(ref ByteReader input, IPageSource source)
+    {
+        (_source, _digest, Page, IsSaved) = (source, input.UInt64(), input.UInt64(), true);
+        (Height, Bytes) = (input.Count(HeightMax), (long)input.VarInt());
+        _dots = new DotBounds[input.Count(VersionVector.WritersMax)];
+        foreach (ref DotBounds dots in _dots.AsSpan())
+            dots = new DotBounds(input.UInt64(), input.VarInt(), input.VarInt());
+        _summary = EntrySummary.Read(ref input);
+        (Count, Last) = (_summary.Count, EntryName.Read(ref input));
+    }
+
+    /// <summary>0 for a leaf.</summary>
+    public int Height { get; }
+
+    public int Count { get; }
+
+    /// <summary>About the encoded size of its entries.</summary>
+    public long Bytes { get; }
+
+    public EntryName Last { get; private set; }
+
+    /// <summary>The number of its page; 0 until the page is written.</summary>
+    public ulong Page { get; set; }
+
+    /// <summary>Its page and all pages below it are durable.</summary>
+    public bool IsSaved { get; private set; }
+
+    /// <summary>The page of an unloaded node that is not saved yet; else empty.</summary>
+    public ReadOnlyMemory<byte> Packed { get; private set; }
+
+    /// <summary>Set by each use of the content, and cleared by the cache.</summary>
+    public bool WasUsed { get; set; }
+
+    public VersionedValue[] Entries => Loaded()._entries!;
+
+    public EntryNode[] Children => Loaded()._children!;
+
+    /// <summary>The sum of the hashes of its entries, which does not depend on the shape of the tree.</summary>
+    public ulong Digest => _digest ??= SumOfHashes();
+
+    public ReadOnlySpan<DotBounds> Dots => _dots ??= BoundsOfDots();
+
+    public ref readonly EntrySummary Summary
+    {
+        get
+        {
+            if (_summary.Count != Count)
+                _summary = Summarize();
+            return ref _summary;
+        }
+    }
+
+    public static int BytesOf(VersionedValue entry) => EntrySummary.EntryOverheadBytes + entry.Path.Length + entry.Content.Payload.Length;
+
+    public static ulong HashOf(VersionedValue entry)
+    {
+        ulong name = StableHash.Of(entry.Path.Span, entry.Dot.Writer) + entry.Dot.Counter;
+        return StableHash.Of(entry.Content.Payload.Span, name ^ ulong.RotateLeft((ulong)entry.Content.ExpiresAtMillis, 20));
+    }
+
+    /// <summary>True when both are known to have the same entries.</summary>
+    public bool IsSameAs(EntryNode other) => this == other || (_digest is not null && _digest == other._digest && Count == other.Count);
+
+    public void WriteReference(ref ByteWriter output)
+    {
+        output.UInt64(Digest);
+        output.UInt64(Page);
+        output.VarInt((ulong)Height);
+        output.VarInt((ulong)Bytes);
+        output.VarInt((ulong)Dots.Length);
+        foreach (DotBounds dots in Dots)
+        {
+            output.UInt64(dots.Writer);
+            output.VarInt(dots.Min);
+            output.VarInt(dots.Max);
+        }
+
+        Summary.Write(ref output);
+        Last.Write(ref output);
+    }
+
+    /// <summary>Its page. The children must have their numbers.</summary>
+    public ReadOnlyMemory<byte> Encode() => !Packed.IsEmpty ? Packed : Height == 0 ? PageCodec.Encode(Entries) : PageCodec.Encode(Children);
+
+    /// <returns>False when the bytes are not its page.</returns>
+    public bool Decode(ReadOnlyMemory<byte> page)
+    {
+        if (Height == 0 && PageCodec.DecodeEntries(page) is { } entries && entries.Length == Count)
+            _entries = entries;
+        else if (Height > 0 && PageCodec.DecodeChildren(page, _source!) is { } children && children.Sum(static one => one.Count) == Count)
+            _children = children;
+        return _entries is not null || _children is not null;
+    }
+
+    /// <summary>Keeps a leaf as its page, which takes a tenth of the memory.</summary>
+    public void Pack(IPageSource source)
+    {
+        Packed = Encode().ToArray();
+        Detach(source);
+    }
+
+    public void BecomeSaved(IPageSource source)
+    {
+        Detach(source);
+        (IsSaved, Packed) = (true, default);
+    }
+
+    public void Unload() => (_entries, _children) = (null, null);
+
+    // The paths are views of pages and messages, which they would keep in memory.
+    private void Detach(IPageSource source)
+    {
+        (_source, _digest, _summary, Last) = (source, Digest, Summary.Detached(), new EntryName(Last.Path.ToArray(), Last.Dot));
+        _dots ??= BoundsOfDots();
+        Unload();
+    }
+
+    private EntryNode Loaded()
+    {
+        WasUsed = _entries is not null || _children is not null;
+        if (_entries is null && _children is null)
+            _source!.Load(this);
+        return this;
+    }
+
+    private ulong SumOfHashes()
+    {
+        ulong sum = 0;
+        foreach (VersionedValue entry in _entries ?? [])
+            sum += HashOf(entry);
+        foreach (EntryNode child in _children ?? [])
+            sum += child.Digest;
+        return sum;
+    }
+
+    private DotBounds[] BoundsOfDots()
+    {
+        DotBounds[] all = [];
+        foreach (VersionedValue entry in _entries ?? [])
+            new DotBounds(entry.Dot.Writer, entry.Dot.Counter, entry.Dot.Counter).AddTo(ref all);
+        foreach (EntryNode child in _children ?? [])
+        {
+            foreach (DotBounds dots in child.Dots)
+                dots.AddTo(ref all);
+        }
+
+        return all;
+    }
+
+    private EntrySummary Summarize()
+    {
+        EntrySummary summary = default;
+        foreach (VersionedValue entry in _entries ?? [])
+            summary.Add(entry);
+        foreach (EntryNode child in _children ?? [])
+            summary.Add(in child.Summary);
+        return summary;
+    }
+}
