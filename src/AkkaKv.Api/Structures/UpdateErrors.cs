@@ -11,7 +11,7 @@ internal static class UpdateErrors
     private static readonly string[] Names =
     [
         "add", "remove", "replace", "move", "copy", "test", "set", "unset", "merge", "increment", "reset", "include", "exclude", "enable",
-        "disable", "push", "pop", "splice", "expire",
+        "disable", "push", "pop", "splice", "expire", "assign",
     ];
 
     public static KvError Json(Exception malformed) =>
@@ -38,6 +38,7 @@ internal static class UpdateErrors
             "at" => "a time such as \"2030-01-01T00:00:00Z\"",
             "front" => "true or false",
             "ttl" => $"null or {DurationText.Required}",
+            "value" when found is not null => "an object with the fields of a map",
             _ => "given",
         };
         return Invalid($"Operation {index}: \"{member}\" must be {required}; found {(found is null ? "nothing" : Shown(found))}.");
@@ -122,11 +123,19 @@ internal static class UpdateErrors
         $"The structured value would take {bytes} bytes with its metadata; the limit is {max} (Limits:ValueBytesMax). {Unchanged} Remove "
             + "elements, or spread them over several keys.");
 
+    public static KvError Full(long bytes, int entries) => Large(
+        $"The structured value would have {entries} entries of {bytes} bytes with their metadata; the limits are "
+            + $"{StructureLimits.EntriesMax} and {StructureLimits.BytesMax}. {Unchanged} Remove elements, or use several keys.");
+
+    public static KvError WalksTooMuch(long bytes) => Large(
+        $"The request would go through {bytes} bytes of the value at once; the limit is {StructureLimits.WalkedBytesMax}. {Unchanged} "
+            + "Send several requests for smaller parts, with the context of a recent read or none.");
+
     public static KvError AddsTooMuch(long max) =>
         Large($"The write would add more than {max} bytes with its metadata. {Unchanged} Spread the value over several keys.");
 
     public static KvError TooMuchWork(int operations) =>
-        Large($"An update of a value of this size may have {operations} operations. {Unchanged} Send several updates.");
+        Large($"An update of parts of this size may have {operations} operations. {Unchanged} Send several updates.");
 
     public static KvError PathTooLong(int max) => Large(
         $"The names and list positions that lead to an element would exceed {max} bytes. {Unchanged} Use shorter names. After hundreds of "

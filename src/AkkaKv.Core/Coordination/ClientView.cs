@@ -43,7 +43,7 @@ internal static class ClientView
     private static Sibling ForCommands(SiblingSet set, DotView root) =>
         Show(tag: "", Layers.Ranked(set, StructuredValue.ContentOf(root, payload: default))) with
         {
-            OmittedBytes = (int)root.BytesOf(isTombstone: false),
+            OmittedBytes = (int)root.Summary.LiveBytes,
             Decode = () => CommandView.Of(root),
         };
 

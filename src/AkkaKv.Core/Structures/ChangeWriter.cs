@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using System.Text.Json;
 using AkkaKv.Api.Structures;
 using AkkaKv.Commands.Collections;
@@ -32,7 +34,7 @@ internal sealed class ChangeWriter(Draft draft)
 
     private DotView SlotOf(byte[]? field) => field is null ? draft.Root : draft.Root[Part.Map][BinaryText.EncodeToUtf8(field)];
 
-    private void Clear(DotView slot) => Slots.Clear(draft, slot, static _ => true);
+    private void Clear(DotView slot) => Slots.Clear(draft, slot, Slots.Everything);
 
     private void Expire(DotView slot, long? atMillis) =>
         Slots.Expire(draft, slot, atMillis is { } end ? Math.Max(end, draft.TrustedNowMillis) : 0);
@@ -67,7 +69,9 @@ internal sealed class ChangeWriter(Draft draft)
         {
             DotView slot = map[BinaryText.EncodeToUtf8(name)];
             Clear(slot);
-            if (item is not null && isSorted)
+            if (item is not null && isSorted && double.IsFinite(item.Score))
+                draft.Add(slot[Part.Register], Encoding.ASCII.GetBytes(item.Score.ToString(CultureInfo.InvariantCulture)));
+            else if (item is not null && isSorted)
                 WriteScalar(slot, json => CollectionWriter.WriteScore(json, item.Score));
             else if (item is not null)
                 Write(slot, item);
@@ -86,11 +90,11 @@ internal sealed class ChangeWriter(Draft draft)
     private void Splice(Func<int, List<ListRange>> rangesByLength)
     {
         DotView list = draft.Root[Part.List];
-        List<Element> elements = Lists.ElementsOf(list);
+        var elements = new NameOrder(list);
         draft.Create(list);
         foreach ((int at, int removed, List<Item> added) in rangesByLength(elements.Count))
         {
-            elements.GetRange(at, removed).ForEach(element => Clear(element.Slot));
+            Lists.Remove(draft, list, elements, at, removed);
             Lists.Insert(draft, list, elements, at + removed, added, Write);
         }
     }
@@ -99,7 +103,10 @@ internal sealed class ChangeWriter(Draft draft)
     {
         if (item is { IsCounter: false, Json: null, ExpiresAt: null })
         {
-            WriteScalar(slot, json => CollectionWriter.WriteItem(json, item));
+            if (BinaryText.IsPrintable(item.Value) && !item.Value.AsSpan().ContainsAny("\"\\"u8))
+                draft.Add(slot[Part.Register], (byte[])[(byte)'"', .. item.Value, (byte)'"']);
+            else
+                WriteScalar(slot, json => CollectionWriter.WriteItem(json, item));
         }
         else if (item is { IsCounter: true, ExpiresAt: null } && Request.TryParseInteger(item.Value, out long start))
         {

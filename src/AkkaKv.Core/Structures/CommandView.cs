@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
@@ -8,10 +9,13 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Structures;
 
-/// <summary>Turns entries into the value that commands see. <see cref="ChangeWriter"/> writes their changes back.</summary>
+/// <summary>Shows entries as the value that commands see. <see cref="ChangeWriter"/> writes their changes back.</summary>
 /// <remarks>A document or a conflict has no type of Redis, so commands see its JSON.</remarks>
 internal static class CommandView
 {
+    // Commands can only copy, expire or delete a larger value without a type, so it is not rendered in advance.
+    private const int RenderedEntriesMax = 1024;
+
     /// <returns>Null for a collection without items.</returns>
     /// <exception cref="RedisException">A scalar is malformed.</exception>
     public static StoredValue? Of(DotView root)
@@ -20,62 +24,70 @@ internal static class CommandView
         (Part type, DotView content) = TypeOf(root);
         if (type == Part.Counter)
             return StoredValue.Of(CounterOf(content), expiresAt);
-        if (CollectionOf(type, content) is not { } collection)
-            return StoredValue.Of(ValueReader.Read(root), ContentTypes.Structured, expiresAt);
-        return StoredValue.Of(collection, expiresAt) is { } value ? value with { Render = () => ValueReader.Read(root) } : null;
+        RangeSummary summary = root.Summary;
+        StoredValue? value;
+        if (SourceOf(type, content, summary) is { } source)
+            value = StoredValue.Of(new Collection(source.Type, source), expiresAt);
+        else if (summary.Live > RenderedEntriesMax)
+            value = new StoredValue(default, ContentTypes.Structured, expiresAt) { UnreadBytes = summary.LiveBytes };
+        else
+            return StoredValue.Of(Render(root), ContentTypes.Structured, expiresAt);
+        return value is null ? null : value with { Render = () => Render(root) };
     }
 
-    private static Collection? CollectionOf(Part type, DotView content) => type switch
+    /// <param name="summary">That of the content, or of its slot.</param>
+    /// <returns>Null when the content is no collection of Redis.</returns>
+    public static EntrySource? SourceOf(Part type, DotView content, in RangeSummary summary)
     {
-        Part.List => new(CollectionType.List, new ArraySource([.. Lists.ElementsOf(content).Select(one => new Member([], ItemOf(one.Slot)))])),
-        Part.Set => MembersOf(CollectionType.Set, content, static _ => new Item([])),
-        Part.Map when InnerOf(content, CollectionReader.StreamName) is { } fields => MembersOf(CollectionType.Stream, fields, ItemOf),
-        Part.Map when InnerOf(content, CollectionReader.SortedName) is { } scores =>
-            MembersOf(CollectionType.SortedSet, scores, ScoredItemOf),
-        Part.Map => MembersOf(CollectionType.Hash, content, ItemOf),
-        _ => null,
-    };
-
-    /// <returns>The default for a slot with values of several types.</returns>
-    private static (Part Type, DotView Content) TypeOf(DotView slot) =>
-        slot.Parts().Where(static one => one.View.Exists).ToArray() is [var only] ? only : default;
-
-    private static DotView? InnerOf(DotView map, ReadOnlySpan<byte> name) =>
-        map[name] is { Exists: true } slot && Slots.ExpiryOf(slot) == 0 && TypeOf(slot) is (Part.Map, var scores)
-        && !map.Children().Where(static one => one.View.Exists).Skip(1).Any()
-            ? scores
-            : null;
-
-    // A name that a command cannot spell could never be removed, so such a value is no collection.
-    private static Collection? MembersOf(CollectionType type, DotView container, Func<DotView, Item?> itemOf)
-    {
-        var members = new List<Member>();
-        foreach ((ReadOnlyMemory<byte> stored, DotView slot) in container.Children().Where(static one => one.View.Exists))
+        EntrySource? source = type switch
         {
-            byte[] name = BinaryText.Decode(stored.ToArray());
-            if (!stored.Span.SequenceEqual(BinaryText.EncodeToUtf8(name)) || itemOf(slot) is not { } item)
-                return null;
-            members.Add(new(name, item));
+            Part.List => new(CollectionType.List, content, summary.LiveBytes),
+            Part.Set => new(CollectionType.Set, content, summary.LiveBytes),
+            Part.Map => new(CollectionType.Hash, content, summary.LiveBytes),
+            _ => null,
+        };
+        if (source is { Type: CollectionType.Hash, Count: 1 })
+        {
+            if (MapOf(content[CollectionReader.SortedName]) is { } scores)
+                source = new(CollectionType.SortedSet, scores, summary.LiveBytes);
+            else if (MapOf(content[CollectionReader.StreamName]) is { } fields)
+                source = new(CollectionType.Stream, fields, summary.LiveBytes);
         }
 
-        return new Collection(type, new ArraySource([.. members]));
+        // A name that a command cannot spell could never be removed, so such a value is no collection.
+        return source is null || summary.ForeignNameAt == source.Container.Path.Length
+            || (source.Type == CollectionType.SortedSet && source.ByScore.Count != source.Count)
+                ? null
+                : source;
     }
 
-    private static Item ItemOf(DotView slot)
+    public static Item ItemOf(DotView slot)
     {
         if (Scalars.OnlyOf(slot).Span is [(byte)'"', .. var text, (byte)'"'] && !text.Contains((byte)'\\'))
             return new Item(BinaryText.Decode(text.ToArray()));
         Item item = TypeOf(slot) is (Part.Counter, var counter)
             ? CounterOf(counter)
-            : CollectionReader.Parse(ValueReader.Read(slot), CollectionReader.ItemOf);
+            : CollectionReader.Parse(Render(slot), CollectionReader.ItemOf);
         return Slots.ExpiryOf(slot) is not 0 and var end ? item with { ExpiresAt = end } : item;
     }
 
-    private static Item? ScoredItemOf(DotView slot) =>
-        Scalars.OnlyOf(slot) is var only && Scalars.IsNumber(only) && Score.TryParse(only.ToArray(), out double score)
-            ? new Item([]) { Score = score }
-            : CollectionReader.Parse(ValueReader.ReadWithExpiry(slot), CollectionReader.ScoredItemOf);
+    /// <returns>The default for a slot with values of several types.</returns>
+    private static (Part Type, DotView Content) TypeOf(DotView slot)
+    {
+        ((Part, DotView) only, int count) = (default, 0);
+        foreach ((Part part, DotView view) in slot.Parts())
+            (only, count) = part != Part.UpdateIds && view.Exists ? ((part, view), count + 1) : (only, count);
+        return count == 1 ? only : default;
+    }
+
+    private static DotView? MapOf(DotView slot) =>
+        slot.Count > 0 && Slots.ExpiryOf(slot) == 0 && TypeOf(slot) is (Part.Map, var map) ? map : null;
+
+    private static ReadOnlyMemory<byte> Render(DotView slot) =>
+        slot.Summary is { Live: > 1, LiveBytes: > StructureLimits.WalkedBytesMax and var bytes }
+            ? throw RedisException.Of(UpdateErrors.WalksTooMuch(bytes))
+            : ValueReader.Read(slot);
 
     private static Item CounterOf(DotView counter) =>
-        new(Encoding.ASCII.GetBytes(Counters.ValueOf(counter).ToString(CultureInfo.InvariantCulture))) { IsCounter = true };
+        new(Encoding.ASCII.GetBytes(CounterRuns.ValueOf(counter).ToString(CultureInfo.InvariantCulture))) { IsCounter = true };
 }

@@ -1,45 +1,16 @@
-using System.Buffers.Binary;
 using AkkaKv.Api.Structures;
-using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Versions;
+using static AkkaKv.Core.Versions.CounterRuns;
 
 namespace AkkaKv.Core.Structures;
 
 /// <summary>A counter whose reset removes exactly the increments that it has seen. Its size does not grow with its increments.</summary>
-/// <remarks>
-/// A run is the increments of one writer since it last had no total. It is named by the dot of its first increment. Only its writer changes
-/// its entry in <see cref="Part.Totals"/>. Another writer that removes the total leaves a copy in <see cref="Part.Resets"/>, because a
-/// concurrent increment brings the whole total back. An increment with an id also leaves its amount in <see cref="Part.UpdateIds"/>: when
-/// two writers have run the same update, it counts once.
-/// </remarks>
+/// <remarks>See <see cref="CounterRuns"/> for its entries.</remarks>
 internal static class Counters
 {
-    private const int RunNameBytes = 2 * sizeof(ulong);
-
     // An increment that is still on its way when the reset is forgotten brings back its whole run.
     private const long ResetLifetimeMillis = 7 * TimeSpan.MillisecondsPerDay;
     private const int IdleResetsMax = 256;
-
-    public static Int128 ValueOf(DotView counter)
-    {
-        Int128 sum = 0;
-        foreach ((ReadOnlyMemory<byte> run, DotView total) in counter[Part.Totals].Children())
-        {
-            (long amount, ulong seen) = ResetOf(counter, run.Span);
-            if (total.Own is [.., var entry])
-                sum += (Int128)Read(entry).Amount - (IsOfTerm(entry, seen) ? amount : 0);
-        }
-
-        foreach ((_, DotView copies) in counter[Part.UpdateIds].Children())
-        {
-            // If one copy was reset, the update was.
-            VersionedValue[] counted = copies.Own.Count > 1 ? [.. copies.Own.Where(copy => IsCounted(counter, copy))] : [];
-            foreach (VersionedValue copy in counted.Skip(counted.Length == copies.Own.Count ? 1 : 0))
-                sum -= Read(copy).Amount;
-        }
-
-        return sum;
-    }
 
     /// <returns>False when the writer's total would leave 64 bits.</returns>
     public static bool TryAdd(Draft draft, DotView counter, long amount)
@@ -103,6 +74,30 @@ internal static class Counters
         }
     }
 
+    /// <summary>Writes the resets for a container that is removed unread: at most as many as the next sweep would keep.</summary>
+    /// <param name="kinds">The entries whose counters need one.</param>
+    public static void ResetSome(Draft draft, DotView container, EntryKinds kinds)
+    {
+        SummaryPredicate isFound = (in summary) => summary.Has(kinds);
+        for (int at = 0; draft.UnreadResets < IdleResetsMax && (at = container.Find(at, isFound)) < container.Count; draft.UnreadResets++)
+        {
+            ReadOnlyMemory<byte> path = container.At(at).Path;
+            DotView counter = container.Under(path[..(EntryPath.EndOf(path.Span).SlotBytes + EntryPath.PartBytes)]);
+            foreach ((ReadOnlyMemory<byte> run, DotView resets) in counter[Part.Resets].Children())
+            {
+                if (!counter[Part.Totals][run.Span].Exists && ResetOf(counter, run.Span) is var (amount, seen))
+                    draft.AddBookkeeping(resets, Payload(amount, seen));
+            }
+
+            Reset(draft, counter, Slots.Everything);
+            at = container.IndexOf(counter.Path.Span, orPrefixed: true);
+        }
+    }
+
+    /// <summary>False when <see cref="Forget"/> would drop none of these entries.</summary>
+    public static bool MayForget(Draft draft, in RangeSummary summary) =>
+        summary.Resets > IdleResetsMax || (summary.Resets > 0 && draft.NowMillis - summary.OldestResetMillis > ResetLifetimeMillis);
+
     /// <summary>Drops the old ones of the resets that have no effect now.</summary>
     public static void Forget(Draft draft, List<VersionedValue> idleResets)
     {
@@ -122,11 +117,7 @@ internal static class Counters
                 idleResets.AddRange(resets.All);
         }
 
-        foreach ((_, DotView copies) in counter[Part.UpdateIds].Children())
-        {
-            if (UpdateIds.MayForget(draft, copies) && (copies.Own.Count == 1 || !copies.Own.Any(copy => IsCounted(counter, copy))))
-                draft.Drop(copies.All);
-        }
+        UpdateIds.Prune(draft, counter[Part.UpdateIds], copies => copies.Count == 1 || !copies.Own.Any(copy => IsCounted(counter, copy)));
     }
 
     private static void Remove(Draft draft, DotView counter, ReadOnlySpan<byte> run, DotView total)
@@ -138,45 +129,4 @@ internal static class Counters
     }
 
     private static bool IsOwn(Draft draft, DotView total) => total.Own is [.., var entry] && entry.Dot.Writer == draft.Dot.Writer;
-
-    // A reset of another term may have seen increments that were undone, so a concurrent ordered increment outranks it. A primary that
-    // knows of the reset begins a new run.
-    private static bool IsOfTerm(VersionedValue total, ulong counter) =>
-        !total.IsOrdered || OrderBallot.TermOf(total.Dot.Counter) == OrderBallot.TermOf(counter);
-
-    private static bool IsCounted(DotView counter, VersionedValue copy)
-    {
-        ReadOnlySpan<byte> run = RunName(copy.Dot with { Counter = Read(copy).Counter });
-        return counter[Part.Totals][run].Exists && ResetOf(counter, run).Counter < copy.Dot.Counter;
-    }
-
-    // Of concurrent resets, the one that has seen most.
-    private static (long Amount, ulong Counter) ResetOf(DotView counter, ReadOnlySpan<byte> run) =>
-        counter[Part.Resets][run].Own.Select(Read).DefaultIfEmpty().MaxBy(static reset => reset.Counter);
-
-    private static ReadOnlySpan<byte> RunName(Dot first)
-    {
-        var name = new ByteWriter(RunNameBytes);
-        name.UInt64(first.Writer);
-        name.UInt64(first.Counter);
-        return name.Written.Span;
-    }
-
-    private static ulong FirstOf(ReadOnlySpan<byte> run) =>
-        run.Length == RunNameBytes ? BinaryPrimitives.ReadUInt64LittleEndian(run[sizeof(ulong)..]) : 0;
-
-    /// <param name="counter">For a reset, that of the newest increment that it has seen; for a copy, that of its run.</param>
-    private static ReadOnlyMemory<byte> Payload(long amount, ulong counter = 0)
-    {
-        var payload = new ByteWriter(18);
-        payload.UInt64((ulong)amount);
-        payload.VarInt(counter);
-        return payload.Written;
-    }
-
-    private static (long Amount, ulong Counter) Read(VersionedValue entry)
-    {
-        var payload = new ByteReader(entry.Content.Payload);
-        return ((long)payload.UInt64(), payload.VarInt());
-    }
 }

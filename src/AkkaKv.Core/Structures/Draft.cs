@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Versions;
@@ -14,14 +15,17 @@ internal sealed class RefusedException(KvError error) : Exception(error.Detail)
 
 /// <summary>The entries of a structured value while one write changes them. All entries that it adds have the write's dot.</summary>
 /// <remarks>A view shows the entries as of the last <see cref="Commit"/>.</remarks>
-/// <param name="entries">Ordered, and each with a path.</param>
+/// <param name="root">The slot of the value.</param>
+/// <param name="dot">The default for a read, which only sweeps.</param>
 /// <param name="addedBytesMax">Bounds the memory of a write whose value is refused in the end.</param>
-internal sealed class Draft(ArraySegment<VersionedValue> entries, Dot dot, long nowMillis, long addedBytesMax)
+internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedBytesMax)
 {
-    private readonly HashSet<VersionedValue> _dropped = new(ReferenceEqualityComparer.Instance);
+    private readonly List<VersionedValue> _dropped = [];
     private readonly List<VersionedValue> _added = [];
-    private ArraySegment<VersionedValue> _entries = entries;
+    private List<RankRange>? _droppedRanges;
+    private RangeSummary? _summary;
     private long _addedBytes;
+    private long _walkedBytes;
     private ulong _positions;
 
     public Dot Dot => dot;
@@ -44,6 +48,9 @@ internal sealed class Draft(ArraySegment<VersionedValue> entries, Dot dot, long 
     /// <summary>What the client has read, if the write may remove only that.</summary>
     public VersionVector? Read { get; set; }
 
+    /// <summary>The counters that were reset within parts that were dropped unread.</summary>
+    public int UnreadResets { get; set; }
+
     /// <summary>True when the key has a visible plain value.</summary>
     public bool HasPlainValue { get; set; }
 
@@ -53,10 +60,11 @@ internal sealed class Draft(ArraySegment<VersionedValue> entries, Dot dot, long 
     /// <summary>The new expiry of the plain value in Unix milliseconds, or 0 for none; null keeps it.</summary>
     public long? PlainExpiryMillis { get; set; }
 
-    public DotView Root => new(_entries, default);
+    public bool IsRead => dot == default;
 
-    /// <summary>About the size of the encoded entries.</summary>
-    public long Bytes => Root.BytesOf(isTombstone: false) + Root.BytesOf(isTombstone: true);
+    public DotView Root { get; private set; } = root;
+
+    public RangeSummary Summary => _summary ??= Root.Summary;
 
     /// <summary>The time, for a decision about an expiry.</summary>
     public long TrustedNowMillis => IsClockAhead ? throw new RefusedException(UpdateErrors.ClockAhead()) : nowMillis;
@@ -82,10 +90,32 @@ internal sealed class Draft(ArraySegment<VersionedValue> entries, Dot dot, long 
     {
         foreach (VersionedValue entry in some.AsSpan())
         {
+            _walkedBytes += RangeSummary.EntryOverheadBytes + entry.Path.Length;
             if (isMeant?.Invoke(entry) ?? true)
                 _dropped.Add(entry);
         }
     }
+
+    /// <summary>Drops all entries of a view without reading them.</summary>
+    public void DropAll(DotView view) => (_droppedRanges ??= []).Add(view.Ranks);
+
+    /// <summary>Returns a view that an operation is about to go through, unless that would take too long.</summary>
+    public DotView Walk(DotView view)
+    {
+        _walkedBytes += view.Summary.LiveBytes;
+        RequireShortWalk();
+        return view;
+    }
+
+    /// <summary>Refuses a write that has gone through too many entries one by one. It runs on an event loop.</summary>
+    public void RequireShortWalk()
+    {
+        if (_walkedBytes > Math.Max(StructureLimits.WalkedBytesMax, addedBytesMax))
+            throw new RefusedException(UpdateErrors.WalksTooMuch(_walkedBytes));
+    }
+
+    /// <summary>The sweep is over. Its work does not count against the write, which could otherwise never succeed.</summary>
+    public void BeginWrite() => _walkedBytes = 0;
 
     /// <summary>A new position in a list; empty neighbours are its ends.</summary>
     public ReadOnlyMemory<byte> PositionBetween(ReadOnlyMemory<byte> left, ReadOnlyMemory<byte> right) =>
@@ -94,41 +124,39 @@ internal sealed class Draft(ArraySegment<VersionedValue> entries, Dot dot, long 
     /// <summary>Makes the changes so far visible.</summary>
     public void Commit()
     {
-        if (_dropped.Count + _added.Count == 0)
+        if (_dropped.Count + _added.Count == 0 && _droppedRanges is null)
             return;
-        var merged = new List<VersionedValue>(_entries.Count + _added.Count);
-        int old = 0;
-        foreach (VersionedValue added in _added.Order(VersionedValue.Order))
-        {
-            while (old < _entries.Count && VersionedValue.Order.Compare(_entries[old], added) <= 0)
-                KeepUnlessDropped(_entries[old++], merged);
-            if (merged.Count > 0 && VersionedValue.Order.Compare(merged[^1], added) == 0)
-                merged.RemoveAt(merged.Count - 1);
-            merged.Add(added);
-        }
-
-        while (old < _entries.Count)
-            KeepUnlessDropped(_entries[old++], merged);
-        _entries = merged.ToArray();
+        EntryTree entries = _droppedRanges is null ? Root.Tree : Root.Tree.Splice(RankRange.Union(_droppedRanges), []);
+        var all = new DotView(entries.Apply(InOrder(_dropped), InOrder(_added)));
+        (Root, _summary, _droppedRanges) = (Root.Path.IsEmpty ? all : all.Under(Root.Path), null, null);
         _added.Clear();
         _dropped.Clear();
     }
 
-    private void KeepUnlessDropped(VersionedValue entry, List<VersionedValue> kept)
+    // Of entries with one path and one dot, the last is kept.
+    private static ReadOnlySpan<VersionedValue> InOrder(List<VersionedValue> entries)
     {
-        if (!_dropped.Contains(entry))
-            kept.Add(entry);
+        if (entries.Count < 2)
+            return CollectionsMarshal.AsSpan(entries);
+        (VersionedValue[] sorted, int count) = ([.. entries.Order(VersionedValue.Order)], 0);
+        for (int at = 0; at < sorted.Length; at++)
+        {
+            if (at + 1 == sorted.Length || VersionedValue.Compare(sorted[at], sorted[at + 1]) != 0)
+                sorted[count++] = sorted[at];
+        }
+
+        return sorted.AsSpan(0, count);
     }
 
     private void Add(DotView place, ValueContent content)
     {
         // Bookkeeping is never refused, because reads and deletes make some. It has about the size of the entries that it is for.
-        if (!content.IsTombstone && place.Path.Length > SiblingSetCodec.PathBytesMax / 2)
+        if (!content.IsTombstone && place.Path.Length - Root.Path.Length > SiblingSetCodec.PathBytesMax / 2)
             throw new RefusedException(UpdateErrors.PathTooLong(SiblingSetCodec.PathBytesMax / 2));
-        _addedBytes += content.IsTombstone ? 0 : DotView.EntryOverheadBytes + place.Path.Length + content.Payload.Length;
+        _addedBytes += content.IsTombstone ? 0 : RangeSummary.EntryOverheadBytes + place.Path.Length + content.Payload.Length;
         if (_addedBytes > addedBytesMax)
             throw new RefusedException(UpdateErrors.AddsTooMuch(addedBytesMax));
-        if (place.Path.Length <= SiblingSetCodec.PathBytesMax)
+        if (place.Path.Length <= SiblingSetCodec.PathBytesMax && !IsRead)
             _added.Add(new VersionedValue(dot, content) { Path = place.Path });
     }
 }

@@ -36,7 +36,11 @@ internal static class ListPosition
         List<int> starts = LevelsOf(parent);
         if (starts.Count > 0 && SideAbove(parent, starts[^1]) == side && WriterAt(parent, starts[^1]) == dot.Writer)
             return Make(Above(parent, starts[^1]), side, dot, sequence);
-        for (int level = 0; starts.Count >= LevelsAtEndMax && (left.IsEmpty || right.IsEmpty) && level < starts.Count; level++)
+
+        // No ordered write is concurrent with another, so these need no levels to keep their runs apart.
+        bool shortens = starts.Count >= LevelsAtEndMax
+            || (dot.Writer == OrderBallot.Writer && starts.Count > 1 && WriterAt(parent, starts[^1]) == dot.Writer);
+        for (int level = 0; shortens && (left.IsEmpty || right.IsEmpty) && level < starts.Count; level++)
         {
             ReadOnlyMemory<byte> shorter = Make(Above(parent, starts[level]), level == 0 ? Right : side, dot, sequence);
             if (shorter.Span.SequenceCompareTo(parent) < 0 == (side == Left))
@@ -81,9 +85,12 @@ internal static class ListPosition
         if (!parent.IsEmpty)
             position.Byte(side);
         position.UInt64(dot.Writer);
+
+        // Positions of one length are quicker to search, so a primary gives 0 a byte too.
+        ulong padding = dot.Writer == OrderBallot.Writer ? 1UL : 0;
         foreach (ulong number in (ReadOnlySpan<ulong>)[dot.Counter, sequence])
         {
-            int inversion = side == Left ? 0xFF : 0, length = (71 - BitOperations.LeadingZeroCount(number)) / 8;
+            int inversion = side == Left ? 0xFF : 0, length = (71 - BitOperations.LeadingZeroCount(number | padding)) / 8;
             position.Byte((byte)((Forward + length) ^ inversion));
             while (length-- > 0)
                 position.Byte((byte)((byte)(number >> (8 * length)) ^ inversion));

@@ -3,57 +3,59 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Structures;
 
-/// <summary>An element of a list.</summary>
-internal readonly record struct Element(ReadOnlyMemory<byte> Position, DotView Slot);
-
-/// <summary>The order of a list's elements, and its changes.</summary>
+/// <summary>The changes of a list. <see cref="NameOrder"/> has its order.</summary>
 /// <remarks>
 /// A move changes only the position of an element, so a concurrent change inside it is kept, and two moves do not duplicate it. Source:
 /// Kleppmann, "Moving Elements in List CRDTs", 2020.
 /// </remarks>
 internal static class Lists
 {
-    private static readonly Comparer<ReadOnlyMemory<byte>> ByBytes =
-        Comparer<ReadOnlyMemory<byte>>.Create(static (left, right) => left.Span.SequenceCompareTo(right.Span));
-
-    /// <summary>The elements in their order. Of concurrent moves, that with the greatest dot counts.</summary>
-    public static List<Element> ElementsOf(DotView list)
-    {
-        var elements = new List<Element>();
-        foreach ((ReadOnlyMemory<byte> name, DotView slot) in list.Children())
-        {
-            if (slot.Exists)
-                elements.Add(new(slot.HasBookkeeping && slot[Part.Position].Own is [.., var moved] ? moved.Content.Payload : name, slot));
-        }
-
-        return [.. elements.OrderBy(static element => element.Position, ByBytes)];
-    }
-
     /// <param name="index">0 to the number of elements.</param>
     /// <param name="depth">The nesting of the list's slot.</param>
-    public static void Insert(Draft draft, DotView list, List<Element> elements, int index, IEnumerable<JsonElement> values, int depth) =>
+    public static void Insert(Draft draft, DotView list, NameOrder? elements, int index, IEnumerable<JsonElement> values, int depth) =>
         Insert(draft, list, elements, index, values, (slot, value) => ValueWriter.Write(draft, slot, value, depth + 1));
 
+    /// <param name="elements">Null for a new list.</param>
     /// <param name="write">Writes a value into its new slot.</param>
-    public static void Insert<T>(
-        Draft draft, DotView list, List<Element> elements, int index, IEnumerable<T> values, Action<DotView, T> write)
+    public static void Insert<T>(Draft draft, DotView list, NameOrder? elements, int index, IEnumerable<T> values, Action<DotView, T> write)
     {
-        ReadOnlyMemory<byte> left = PositionAt(elements, index - 1);
+        if (!values.Any())
+            return;
+        ReadOnlyMemory<byte> left = elements?[index - 1].Key ?? default, right = elements?[index].Key ?? default;
+        DotView empty = list.Slice(0, 0); // A new position has no entries to search for.
         foreach (T value in values)
         {
-            left = draft.PositionBetween(left, PositionAt(elements, index));
-            write(list[left.Span], value);
+            left = draft.PositionBetween(left, right);
+            write(empty[left.Span], value);
         }
     }
 
-    /// <param name="others">The elements without the moved one.</param>
-    /// <param name="index">0 to their number.</param>
-    public static void Move(Draft draft, DotView slot, List<Element> others, int index)
+    /// <summary>Removes all entries of adjacent elements.</summary>
+    public static void Remove(Draft draft, DotView list, NameOrder elements, int start, int count)
     {
-        draft.Drop(slot[Part.Position].All);
-        draft.AddBookkeeping(slot[Part.Position], draft.PositionBetween(PositionAt(others, index - 1), PositionAt(others, index)));
+        if (count > Slots.WalkedEntriesMax && Slots.MayDropUnread(draft, Part.List, list)
+            && elements.Slices(start, start + count) is { } all)
+        {
+            foreach (DotView slice in all)
+                Slots.DropUnread(draft, slice);
+            return;
+        }
+
+        foreach (Element element in count == 0 ? [] : elements.From(start).Take(count))
+            Slots.Clear(draft, element.Slot, Slots.Everything);
     }
 
-    private static ReadOnlyMemory<byte> PositionAt(List<Element> elements, int index) =>
-        index >= 0 && index < elements.Count ? elements[index].Position : default;
+    /// <summary>Of concurrent moves, that with the greatest dot counts.</summary>
+    public static ReadOnlySpan<byte> PositionOf(DotView slot) =>
+        slot[Part.Position].Own is [.., var moved] ? moved.Content.Payload.Span : EntryPath.EndOf(slot.Path.Span).Name;
+
+    /// <param name="to">The index among the other elements.</param>
+    public static void Move(Draft draft, NameOrder elements, int from, int to)
+    {
+        DotView position = elements[from].Slot[Part.Position];
+        draft.Drop(position.All);
+        draft.AddBookkeeping(position, draft.PositionBetween(OtherAt(to - 1), OtherAt(to)));
+
+        ReadOnlyMemory<byte> OtherAt(int index) => elements[index < from ? index : index + 1].Key;
+    }
 }

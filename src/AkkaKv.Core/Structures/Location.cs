@@ -9,7 +9,7 @@ namespace AkkaKv.Core.Structures;
 /// <param name="Slot">Empty for an index just past the end of a list.</param>
 /// <param name="Container">The map or the list that holds it; null for the root.</param>
 /// <param name="Elements">Those of the container, if it is a list.</param>
-internal sealed record Location(DotView Slot, DotView? Container, List<Element>? Elements, int Index, int Depth)
+internal sealed record Location(DotView Slot, DotView? Container, NameOrder? Elements, int Index, int Depth)
 {
     /// <summary>The maps on the way that do not exist.</summary>
     public IReadOnlyList<DotView> MissingMaps { get; init; } = [];
@@ -27,7 +27,7 @@ internal sealed record Location(DotView Slot, DotView? Container, List<Element>?
             if (found.IsPastEnd)
                 return null;
             (DotView list, DotView map) = (found.Slot[Part.List], found.Slot[Part.Map]);
-            List<Element>? elements = list.Exists ? Lists.ElementsOf(list) : null;
+            NameOrder? elements = list.Exists ? new NameOrder(list) : null;
             if (elements is not null && IndexOf(token, elements.Count) is { } index)
             {
                 DotView slot = index < elements.Count ? elements[index].Slot : list[[]];
@@ -39,11 +39,7 @@ internal sealed record Location(DotView Slot, DotView? Container, List<Element>?
             }
             else
             {
-                DotView field = map[Encoding.UTF8.GetBytes(token)];
-                if (takesShownNames && token is ['$', '$', ..] && !field.Exists
-                    && map[Encoding.UTF8.GetBytes(Notation.Unescape(token))] is { Exists: true } shown)
-                    field = shown;
-                found = new Location(field, map, null, 0, found.Depth + 1)
+                found = new Location(FieldOf(map, token, takesShownNames), map, null, 0, found.Depth + 1)
                 {
                     MissingMaps = map.Exists ? found.MissingMaps : [.. found.MissingMaps, map],
                 };
@@ -52,6 +48,12 @@ internal sealed record Location(DotView Slot, DotView? Container, List<Element>?
 
         return found;
     }
+
+    public static DotView FieldOf(DotView map, string token, bool takesShownNames) =>
+        map[Encoding.UTF8.GetBytes(token)] is var field && takesShownNames && token is ['$', '$', ..] && !field.Exists
+        && map[Encoding.UTF8.GetBytes(Notation.Unescape(token))] is { Exists: true } shown
+            ? shown
+            : field;
 
     /// <returns>Null when the text is no pointer.</returns>
     public static string[]? TokensOf(string pointer)

@@ -17,6 +17,8 @@ internal readonly struct Operation(JsonElement json, int index)
 
     public JsonElement Values => Member("values") is { ValueKind: JsonValueKind.Array } values ? values : throw Invalid("values");
 
+    public JsonElement Fields => ValueWriter.IsMap(Value) ? Value : throw Invalid("value");
+
     public string[] Members => ValueWriter.MembersOf(Values) ?? throw Invalid("values");
 
     public long Amount => Member("by") switch

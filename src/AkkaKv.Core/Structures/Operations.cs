@@ -43,6 +43,7 @@ internal sealed class Operations(Draft draft, Func<VersionedValue, bool> isSeen,
             case "copy": _patch.Copy(operation); break;
             case "test": _patch.Test(operation); break;
             case "set": _patch.Assign(Reach(operation, "value"), operation.Value); break;
+            case "assign": _patch.AssignFields(Reach(operation, "value"), operation.Fields); break;
             case "merge": Merge(operation); break;
             case "unset": Unset(operation); break;
             case "reset": Reset(operation); break;
@@ -69,7 +70,7 @@ internal sealed class Operations(Draft draft, Func<VersionedValue, bool> isSeen,
     private void Increment(Operation operation)
     {
         DotView slot = Reach(operation, "by").Slot, counter = slot[Part.Counter];
-        Int128 value = Counters.ValueOf(counter) + operation.Amount
+        Int128 value = CounterRuns.ValueOf(counter) + operation.Amount
             + (Scalars.StartOf(Scalars.Of(slot)) ?? throw operation.Failed(UpdateErrors.NotWhole));
         draft.Create(counter);
         if (value != (long)value || !Counters.TryAdd(draft, counter, operation.Amount))
@@ -134,7 +135,7 @@ internal sealed class Operations(Draft draft, Func<VersionedValue, bool> isSeen,
     {
         Location at = Reach(operation, "values", "front");
         DotView list = at.Slot[Part.List];
-        List<Element> elements = Lists.ElementsOf(list);
+        var elements = new NameOrder(list);
         draft.Create(list);
         Lists.Insert(draft, list, elements, operation.IsAtFront ? 0 : elements.Count, operation.Values.EnumerateArray(), at.Depth);
         results.WriteNumberValue(elements.Count + operation.Values.GetArrayLength());
@@ -145,12 +146,12 @@ internal sealed class Operations(Draft draft, Func<VersionedValue, bool> isSeen,
     {
         bool isAtFront = operation.IsAtFront;
         results.WriteStartArray();
-        if (Find(operation, "front")?.Slot[Part.List] is { } list && Lists.ElementsOf(list) is { Count: > 0 } elements)
+        if (Find(operation, "front")?.Slot[Part.List] is { } list && new NameOrder(list) is { Count: > 0 } elements)
         {
-            DotView slot = elements[isAtFront ? 0 : ^1].Slot;
-            results.WriteRawValue(ValueReader.Read(slot).Span, skipInputValidation: true);
+            DotView slot = elements[isAtFront ? 0 : elements.Count - 1].Slot;
+            results.WriteRawValue(ValueReader.Read(draft.Walk(slot)).Span, skipInputValidation: true);
             draft.Create(list);
-            Slots.Clear(draft, slot, static _ => true);
+            Slots.Clear(draft, slot, Slots.Everything);
         }
 
         results.WriteEndArray();
@@ -162,19 +163,39 @@ internal sealed class Operations(Draft draft, Func<VersionedValue, bool> isSeen,
         (int length, SpliceRange[] ranges) = operation.Splice;
         Location at = Find(operation, "length", "ranges") ?? throw operation.Failed(UpdateErrors.NoSuchPath);
         DotView list = at.Slot[Part.List];
-        List<Element> elements = Lists.ElementsOf(list);
-        int[] read = [.. Enumerable.Range(0, elements.Count).Where(index => WasRead(elements[index].Slot))];
-        if (!list.Exists || read.Length != length)
+        var elements = new NameOrder(list);
+
+        // For each element that was not read, the number of read ones before it.
+        int[] unread = isSeen == Slots.Everything ? [] : [.. list.ChildrenUnseenBy(draft.Read!).Where(slot => slot.Exists && !WasRead(slot))
+            .Select(slot => elements.RankOf(Lists.PositionOf(slot))).Order().Select(static (rank, earlier) => rank - earlier)];
+        if (!list.Exists || elements.Count - unread.Length != length)
             throw operation.Failed(UpdateErrors.ListChanged);
         draft.Create(list);
+        int passed = 0;
         foreach ((int start, int removed, JsonElement[] values) in ranges)
         {
-            foreach (int index in read.AsSpan(start, removed))
-                Slots.Clear(draft, elements[index].Slot, isSeen);
-            Lists.Insert(draft, list, elements, start + removed < length ? read[start + removed] : elements.Count, values, at.Depth);
+            if (isSeen == Slots.Everything)
+                Lists.Remove(draft, list, elements, start, removed);
+            else
+                RemoveRead(IndexOf(start), removed);
+            Lists.Insert(draft, list, elements, IndexOf(start + removed), values, at.Depth);
         }
 
-        bool WasRead(DotView slot) => slot.All.Any(entry => !entry.Content.IsTombstone && isSeen(entry))
+        // Its arguments ascend.
+        int IndexOf(int readIndex)
+        {
+            while (passed < unread.Length && unread[passed] <= readIndex)
+                passed++;
+            return readIndex + passed;
+        }
+
+        void RemoveRead(int index, int count)
+        {
+            foreach (Element element in elements.From(index).Where(one => WasRead(one.Slot)).Take(count))
+                Slots.Clear(draft, element.Slot, isSeen);
+        }
+
+        bool WasRead(DotView slot) => draft.Walk(slot).From(0).Any(entry => !entry.Content.IsTombstone && isSeen(entry))
             && (!slot.HasBookkeeping || slot[Part.Position].All.All(isSeen));
     }
 

@@ -17,13 +17,13 @@ internal sealed class PatchOperations(Draft draft, Func<VersionedValue, bool> is
 
     public void Copy(Operation operation)
     {
-        using JsonDocument value = Notation.Parse(ValueReader.ReadWithExpiry(Existing(operation, "from").Slot));
+        using JsonDocument value = Notation.Parse(ValueReader.ReadWithExpiry(draft.Walk(Existing(operation, "from").Slot)));
         Add(operation, value.RootElement);
     }
 
     public void Test(Operation operation)
     {
-        using JsonDocument value = Notation.Parse(ValueReader.Read(Existing(operation, "path").Slot));
+        using JsonDocument value = Notation.Parse(ValueReader.Read(draft.Walk(Existing(operation, "path").Slot)));
         if (!JsonElement.DeepEquals(value.RootElement, operation.Value))
             throw operation.Failed(UpdateErrors.TestFailed);
     }
@@ -38,15 +38,14 @@ internal sealed class PatchOperations(Draft draft, Func<VersionedValue, bool> is
         }
         else if (source.Elements is { } elements && to.Length == from.Length && to.AsSpan().StartsWith(from.AsSpan(..^1)))
         {
-            elements.RemoveAt(source.Index);
-            int index = Location.IndexOf(to[^1], elements.Count) ?? throw operation.Failed(UpdateErrors.NoSuchPath);
-            Lists.Move(draft, source.Slot, elements, index);
+            int index = Location.IndexOf(to[^1], elements.Count - 1) ?? throw operation.Failed(UpdateErrors.NoSuchPath);
+            Lists.Move(draft, elements, source.Index, index);
         }
         else
         {
             // The copy has all that the owner holds, so all of it is removed.
-            using JsonDocument value = Notation.Parse(ValueReader.ReadWithExpiry(source.Slot));
-            Remove(source, static _ => true);
+            using JsonDocument value = Notation.Parse(ValueReader.ReadWithExpiry(draft.Walk(source.Slot)));
+            Remove(source, Slots.Everything);
             draft.Commit();
             Add(operation, value.RootElement);
         }
@@ -72,6 +71,15 @@ internal sealed class PatchOperations(Draft draft, Func<VersionedValue, bool> is
             else
                 Merge(field, member.Value, depth + 1);
         }
+    }
+
+    /// <summary>Unlike a merge, it replaces each named field as a whole, and null is a value.</summary>
+    public void AssignFields(Location at, JsonElement fields)
+    {
+        DotView map = at.Slot[Part.Map];
+        draft.Create(map);
+        foreach (JsonProperty field in fields.EnumerateObject())
+            Assign(map[Encoding.UTF8.GetBytes(Notation.Unescape(field.Name))], field.Value, at.Depth + 1);
     }
 
     public void Assign(Location at, JsonElement value) => Assign(at.Slot, value, at.Depth);

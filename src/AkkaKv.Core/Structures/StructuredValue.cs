@@ -25,12 +25,16 @@ public static class StructuredValue
         set.WithoutEntries().VisibleAt(nowMillis) > 0 || ExistsAt(set, nowMillis);
 
     internal static ValueContent ContentOf(DotView root, ReadOnlyMemory<byte> payload) =>
-        new(payload, ContentTypes.Structured, root.WrittenAtMillis, Slots.ExpiryOf(root));
+        new(payload, ContentTypes.Structured, root.Summary.WrittenAtMillis, Slots.ExpiryOf(root));
 
-    internal static DotView VisibleOf(SiblingSet set, long nowMillis)
+    internal static DotView VisibleOf(SiblingSet set, long nowMillis) => VisibleOf(new DotView(set.Entries), nowMillis);
+
+    internal static DotView VisibleOf(DotView root, long nowMillis)
     {
-        var draft = new Draft(set.Entries.ToArray([set.Entries.All]), dot: default, nowMillis, addedBytesMax: long.MaxValue);
-        Slots.Sweep(draft);
+        if (root.Tree.Summary.BookkeepingBytes == 0)
+            return root;
+        var draft = new Draft(root, dot: default, nowMillis, addedBytesMax: long.MaxValue);
+        Sweep.Run(draft);
         return draft.Root;
     }
 }

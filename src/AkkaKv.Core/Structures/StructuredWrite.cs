@@ -21,9 +21,6 @@ public readonly record struct WriteEffect(SiblingSet Set, int Siblings, ReadOnly
 /// <param name="NowMillis">The replica's wall clock, Unix milliseconds.</param>
 public sealed record StructuredWrite(ValueContent Content, VersionVector Context, bool ReplacesAll, Dot Dot, long NowMillis)
 {
-    // Each operation goes through the whole value, on an event loop.
-    private const int PassesOverLargestMax = 16;
-
     // 16 KiB by default, or some hundred ids.
     private const int ShareOfOldIds = 64;
 
@@ -35,6 +32,12 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
 
     /// <summary>The size of a value that is written whole, and that of an updated one with its bookkeeping.</summary>
     public int WrittenBytesMax { get; init; } = 3 << 20;
+
+    /// <summary>All members store large values in pages, so the <see cref="StructureLimits"/> take the place of these sizes.</summary>
+    internal bool AllowsLarge { get; init; }
+
+    /// <summary>The path of the value's slot. The keys of a register share one tree.</summary>
+    internal ReadOnlyMemory<byte> RootPath { get; init; }
 
     /// <summary>The key has no siblings, so an update cannot keep a plain value beside its own.</summary>
     internal bool HasOneValue { get; init; }
@@ -50,9 +53,11 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     {
         try
         {
-            var draft = new Draft(held.Entries.ToArray([held.Entries.All]), Dot, NowMillis, WrittenBytesMax) { IsClockAhead = IsClockAhead };
-            draft.ForgetsIds = !draft.Root.Exists || draft.Root.BytesOf(isTombstone: true) > UpdatedBytesMax / ShareOfOldIds;
-            Slots.Sweep(draft);
+            DotView root = RootPath.IsEmpty ? new DotView(held.Entries) : new DotView(held.Entries).Under(RootPath);
+            var draft = new Draft(root, Dot, NowMillis, WrittenBytesMax) { IsClockAhead = IsClockAhead };
+            draft.ForgetsIds = draft.Summary.Live == 0 || draft.Summary.BookkeepingBytes > UpdatedBytesMax / ShareOfOldIds;
+            Sweep.Run(draft);
+            draft.BeginWrite();
             draft.Read = ReplacesAll ? null : Context;
 
             // Joining the context would also remove the bookkeeping that it covers and this replica has not received.
@@ -79,9 +84,9 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         bool isPlain = Content.ContentType != ContentTypes.Structured;
 
         // Two whole values would be merged unnoticed: their counters added, and their lists joined.
-        if (!isPlain && draft.Root.All.Any(entry => !entry.Content.IsTombstone && !replaces.Covers(entry.Dot)))
+        if (!isPlain && draft.Root.Tree.Any(draft.Root.Ranks, new DotFilter(replaces, IsCovered: false) { SkipsTombstones = true }))
             throw new RefusedException(UpdateErrors.ValueChanged());
-        Slots.Clear(draft, draft.Root, entry => replaces.Covers(entry.Dot));
+        Slots.Clear(draft, draft.Root, SeenIn(held));
         draft.Commit();
         SiblingSet plain = VisiblePlainOf(held).Put(replaces, Dot, Content);
         if (isPlain)
@@ -99,15 +104,15 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     {
         using JsonDocument body = Parse();
         JsonElement operations = OperationsOf(body.RootElement, out string? id);
-        (long valueBytes, long allBytes) = (draft.Root.BytesOf(isTombstone: false), draft.Bytes);
+        RangeSummary before = draft.Summary;
         draft.UpdateId = id is null ? default : Encoding.UTF8.GetBytes(id);
         VersionedValue? earlier = id is null ? null : UpdateIds.LatestOf(draft.Root[Part.UpdateIds][draft.UpdateId.Span]);
-        if (id is not null && earlier is null && draft.Root[Part.UpdateIds].BytesOf(isTombstone: true) > UpdatedBytesMax / 2)
+        if (id is not null && earlier is null && draft.Root[Part.UpdateIds].Summary.BookkeepingBytes > UpdatedBytesMax / 2)
             throw new RefusedException(UpdateErrors.TooManyIds(UpdatedBytesMax / 2));
         SiblingSet plain = VisiblePlainOf(held);
         draft.HasPlainValue = plain.Count > 0;
-        ReadOnlyMemory<byte> results = earlier?.Content.Payload ?? Run(draft, operations);
-        RequireSize(draft, valueBytes, allBytes);
+        ReadOnlyMemory<byte> results = earlier?.Content.Payload ?? Run(draft, operations, SeenIn(held));
+        RequireSize(draft.Summary, before);
         if (HasOneValue && draft.HasPlainValue)
         {
             if (draft.HasReplacedRoot)
@@ -122,21 +127,35 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
 
     private WriteEffect RunChanges(SiblingSet held, Draft draft, IReadOnlyList<Change> changes)
     {
-        (long valueBytes, long allBytes) = (draft.Root.BytesOf(isTombstone: false), draft.Bytes);
+        RangeSummary before = draft.Summary;
         new ChangeWriter(draft).Apply(changes);
         Finish(draft);
-        RequireSize(draft, valueBytes, allBytes);
+        RequireSize(draft.Summary, before);
         return EffectOf(held.Seen.With(Dot), [], draft);
     }
 
     // A merge may have made a value too large, and an update that does not enlarge it must still work.
-    private void RequireSize(Draft draft, long valueBytes, long allBytes)
+    private void RequireSize(in RangeSummary after, in RangeSummary before)
     {
-        if (draft.Root.BytesOf(isTombstone: false) > Math.Max(UpdatedBytesMax, valueBytes))
-            throw new RefusedException(UpdateErrors.TooLarge(draft.Root.BytesOf(isTombstone: false), UpdatedBytesMax));
-        if (draft.Bytes > Math.Max(WrittenBytesMax, allBytes))
-            throw new RefusedException(UpdateErrors.TooLarge(draft.Bytes, WrittenBytesMax));
+        long allBytes = after.LiveBytes + after.BookkeepingBytes;
+        if (AllowsLarge)
+        {
+            if (after.LiveBytes > Math.Max(StructureLimits.BytesMax, before.LiveBytes)
+                || after.Live > Math.Max(StructureLimits.EntriesMax, before.Live))
+                throw new RefusedException(UpdateErrors.Full(after.LiveBytes, after.Live));
+        }
+        else if (after.LiveBytes > Math.Max(UpdatedBytesMax, before.LiveBytes))
+        {
+            throw new RefusedException(UpdateErrors.TooLarge(after.LiveBytes, UpdatedBytesMax));
+        }
+        else if (allBytes > Math.Max(WrittenBytesMax, before.LiveBytes + before.BookkeepingBytes))
+        {
+            throw new RefusedException(UpdateErrors.TooLarge(allBytes, WrittenBytesMax));
+        }
     }
+
+    private Func<VersionedValue, bool> SeenIn(SiblingSet held) =>
+        ReplacesAll || Context.Covers(held.Seen) ? Slots.Everything : entry => entry.Dot == Dot || Context.Covers(entry.Dot);
 
     // A dot names one content, so the value needs a new one. Only the context of a read shows that this owner's value is not outdated.
     private VersionedValue WithExpiry(SiblingSet plain, long atMillis)
@@ -152,22 +171,31 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     private WriteEffect EffectOf(VersionVector seen, VersionedValue[] plain, Draft draft)
     {
         int siblings = plain.Length + (draft.Root.Exists ? 1 : 0);
-        if (!plain.Concat(draft.Root.All).Any(value => value.Dot == Dot))
+        if (!Array.Exists(plain, value => value.Dot == Dot) && !HasOwnEntry(draft.Root.Tree))
             plain = [.. plain.Append(new(Dot, new ValueContent(default, null, NowMillis, IsTombstone: true))).Order(VersionedValue.Order)];
-        return new WriteEffect(new SiblingSet(seen, [.. plain, .. draft.Root.All]), siblings);
+        return new WriteEffect(new SiblingSet(seen, plain, draft.Root.Tree), siblings);
     }
 
-    private ReadOnlyMemory<byte> Run(Draft draft, JsonElement operations)
+    private bool HasOwnEntry(EntryTree entries)
+    {
+        foreach (DotBounds dots in entries.Root.Dots)
+        {
+            if (new Dot(dots.Writer, dots.Max) == Dot)
+                return true;
+        }
+
+        return false;
+    }
+
+    private ReadOnlyMemory<byte> Run(Draft draft, JsonElement operations, Func<VersionedValue, bool> isSeen)
     {
         ReadOnlyMemory<byte> results = Notation.Write(json =>
         {
-            var runner = new Operations(draft, entry => ReplacesAll || entry.Dot == Dot || Context.Covers(entry.Dot), json);
-            long work = 0;
+            var runner = new Operations(draft, isSeen, json);
             json.WriteStartArray();
             foreach ((int index, JsonElement operation) in operations.EnumerateArray().Index())
             {
-                if ((work += draft.Bytes) > PassesOverLargestMax * (long)UpdatedBytesMax && index > 0)
-                    throw new RefusedException(UpdateErrors.TooMuchWork(index));
+                draft.RequireShortWalk();
                 runner.Run(new Operation(operation, index));
             }
 

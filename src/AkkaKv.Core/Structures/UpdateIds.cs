@@ -10,14 +10,14 @@ namespace AkkaKv.Core.Structures;
 /// </remarks>
 internal static class UpdateIds
 {
-    public static bool MayForget(Draft draft, DotView copies) => draft.ForgetsIds
-        && copies.All.All(copy => draft.NowMillis - copy.Content.WrittenAtMillis > (long)Update.IdLifetime.TotalMilliseconds);
+    public static bool HasOld(Draft draft, in RangeSummary summary) => summary.OldestIdMillis != 0 && IsOld(draft, summary.OldestIdMillis);
 
-    public static void Prune(Draft draft, DotView ids)
+    /// <param name="isIdle">Whether the copies of an id have no effect on the value.</param>
+    public static void Prune(Draft draft, DotView ids, Func<DotView, bool> isIdle)
     {
-        foreach ((_, DotView copies) in ids.Children())
+        foreach (DotView copies in ids.ChildrenWith((in summary) => HasOld(draft, summary)))
         {
-            if (MayForget(draft, copies))
+            if (IsOld(draft, copies.Summary.ChangedAtMillis) && isIdle(copies))
                 draft.Drop(copies.All);
         }
     }
@@ -25,16 +25,10 @@ internal static class UpdateIds
     /// <summary>The copy that counts; null when there is none.</summary>
     public static VersionedValue? LatestOf(DotView copies) => copies.Own.MaxBy(static copy => (copy.Content.WrittenAtMillis, copy.Dot));
 
-    /// <summary>The dots of the copies that do not count.</summary>
-    public static HashSet<Dot> RepeatedIn(DotView root)
-    {
-        var repeated = new HashSet<Dot>();
-        foreach ((_, DotView copies) in root[Part.UpdateIds].Children())
-        {
-            if (copies.Own.Count > 1)
-                repeated.UnionWith(copies.Own.Select(static copy => copy.Dot).Except([LatestOf(copies)!.Dot]));
-        }
+    /// <summary>The copies that do not count.</summary>
+    public static List<VersionedValue> RepeatedIn(DotView root) => [.. EntryIndex.PlacesIn(IndexKind.Repeated, root)
+        .SelectMany(static copies => copies.Own.Where(copy => copy.Dot != LatestOf(copies)!.Dot))];
 
-        return repeated;
-    }
+    private static bool IsOld(Draft draft, long writtenAtMillis) =>
+        draft.ForgetsIds && draft.NowMillis - writtenAtMillis > (long)Update.IdLifetime.TotalMilliseconds;
 }

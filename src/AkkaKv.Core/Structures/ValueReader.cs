@@ -6,6 +6,13 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Structures;
 
+/// <summary>One of the concurrent values of a slot.</summary>
+/// <param name="View">Empty for a register, which has the scalar.</param>
+internal readonly record struct SlotValue(Part Type, DotView View, ReadOnlyMemory<byte> Scalar, long CounterStart)
+{
+    public bool IsCollection => Type is Part.Set or Part.Map or Part.List;
+}
+
 /// <summary>Turns entries into JSON, in the <see cref="Notation"/>. Equal entries give equal bytes.</summary>
 internal static class ValueReader
 {
@@ -14,6 +21,20 @@ internal static class ValueReader
         Scalars.OnlyOf(slot) is { IsEmpty: false } only ? only : Notation.Write(json => WriteValues(json, slot));
 
     public static ReadOnlyMemory<byte> ReadWithExpiry(DotView slot) => Notation.Write(json => WriteSlot(json, slot));
+
+    public static ReadOnlyMemory<byte> Read(SlotValue value) => Notation.Write(json => WriteValue(json, value));
+
+    /// <summary>In the order in which a conflict shows them.</summary>
+    public static SlotValue[] ValuesOf(DotView slot)
+    {
+        (ReadOnlyMemory<byte>[] scalars, long counterStart) = Scalars.BesideCounter(slot);
+        return
+        [
+            .. scalars.Select(static scalar => new SlotValue(Part.Register, default, scalar, 0)),
+            .. slot.Parts().Where(static one => one.Part is Part.Counter or Part.Flag or Part.Set or Part.Map or Part.List)
+                .Where(static one => one.View.Exists).Select(one => new SlotValue(one.Part, one.View, default, counterStart)),
+        ];
+    }
 
     private static void WriteSlot(Utf8JsonWriter json, DotView slot)
     {
@@ -38,28 +59,27 @@ internal static class ValueReader
             return;
         }
 
-        ReadOnlyMemory<byte>[] scalars = Scalars.Of(slot);
-        long? counterStart = scalars.Length > 0 && slot[Part.Counter].Exists ? Scalars.StartOf(scalars) : null;
-        if (counterStart is not null)
-            scalars = Array.FindAll(scalars, static scalar => !Scalars.IsNumber(scalar));
-        (Part Part, DotView View)[] containers = [.. slot.Parts()
-            .Where(static one => one.Part is Part.Counter or Part.Flag or Part.Set or Part.Map or Part.List && one.View.Exists)];
-        bool isConflict = scalars.Length + containers.Length != 1;
-        if (isConflict)
+        SlotValue[] values = ValuesOf(slot);
+        if (values is [var one])
         {
-            json.WriteStartObject();
-            json.WriteStartArray(Notation.Conflict);
+            WriteValue(json, one);
+            return;
         }
 
-        foreach (ReadOnlyMemory<byte> scalar in scalars)
-            json.WriteRawValue(scalar.Span, skipInputValidation: true);
-        foreach ((Part part, DotView view) in containers)
-            WriteContainer(json, part, view, counterStart ?? 0);
-        if (isConflict)
-        {
-            json.WriteEndArray();
-            json.WriteEndObject();
-        }
+        json.WriteStartObject();
+        json.WriteStartArray(Notation.Conflict);
+        foreach (SlotValue value in values)
+            WriteValue(json, value);
+        json.WriteEndArray();
+        json.WriteEndObject();
+    }
+
+    private static void WriteValue(Utf8JsonWriter json, SlotValue value)
+    {
+        if (value.Type == Part.Register)
+            json.WriteRawValue(value.Scalar.Span, skipInputValidation: true);
+        else
+            WriteContainer(json, value.Type, value.View, value.CounterStart);
     }
 
     private static void WriteContainer(Utf8JsonWriter json, Part part, DotView view, long counterStart)
@@ -67,7 +87,7 @@ internal static class ValueReader
         if (part == Part.List)
         {
             json.WriteStartArray();
-            foreach (Element element in Lists.ElementsOf(view))
+            foreach (Element element in new NameOrder(view).From(0))
                 WriteSlot(json, element.Slot);
             json.WriteEndArray();
             return;
@@ -78,7 +98,7 @@ internal static class ValueReader
         {
             case Part.Counter:
                 json.WritePropertyName(Notation.Counter);
-                json.WriteRawValue((counterStart + Counters.ValueOf(view)).ToString(CultureInfo.InvariantCulture));
+                json.WriteRawValue((counterStart + CounterRuns.ValueOf(view)).ToString(CultureInfo.InvariantCulture));
                 break;
             case Part.Flag:
                 json.WriteBoolean(Notation.Flag, view[Part.Enabled].Exists);

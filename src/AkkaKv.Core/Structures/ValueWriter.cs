@@ -17,7 +17,7 @@ internal static class ValueWriter
         if (value.ValueKind == JsonValueKind.Array)
         {
             draft.Add(slot[Part.List]);
-            Lists.Insert(draft, slot[Part.List], [], 0, value.EnumerateArray(), depth);
+            Lists.Insert(draft, slot[Part.List], elements: null, 0, value.EnumerateArray(), depth);
         }
         else if (IsMap(value))
         {

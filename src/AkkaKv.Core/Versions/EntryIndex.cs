@@ -1,9 +1,132 @@
+using AkkaKv.Commands.Collections;
+
 namespace AkkaKv.Core.Versions;
 
-/// <summary>The further orders of a tree's entries. No operation uses one yet.</summary>
+/// <summary>The first byte of a key of an <see cref="EntryIndex"/>. The numbers are stored.</summary>
+internal enum IndexKind : byte
+{
+    /// <summary>The members of a sorted set by their <see cref="SortKey"/>. A payload marks the negative zero.</summary>
+    Score = (byte)'s',
+
+    /// <summary>The moved elements of a list by their present positions. The payload is the name.</summary>
+    MovedTo = (byte)'t',
+
+    /// <summary>The same by their names, which are their first positions.</summary>
+    MovedFrom = (byte)'f',
+
+    /// <summary>The paths of inner slots with an expiry or a position, but without a value.</summary>
+    Vacant = (byte)'v',
+
+    /// <summary>The paths of the ids of updates that have run more than once.</summary>
+    Repeated = (byte)'r',
+}
+
+/// <summary>A second tree with the orders that paths do not have. See ADR 94.</summary>
+/// <remarks>
+/// Invariant: it is a function of the entries alone, so it is never merged, and is right after any merge. A key is its kind and a path; for
+/// a container, a separator and a sort key follow.
+/// </remarks>
 internal static class EntryIndex
 {
-    public static EntryTree Of(EntryTree entries) => EntryTree.Empty;
+    /// <summary>Entries without any of these have an empty index.</summary>
+    public const EntryKinds Indexed = EntryKinds.Score | EntryKinds.UpdateId | OfInnerSlots;
 
-    public static EntryTree After(EntryTree index, EntryTree before, EntryTree after, VersionedValue[] removed, VersionedValue[] added) => index;
+    private const EntryKinds OfInnerSlots = EntryKinds.Position | EntryKinds.InnerExpiry;
+    private const int EntriesPerSearch = 32;
+
+    private static readonly ValueContent NoPayload = new(default, null, 0);
+
+    /// <summary>The index of a version. The cost is a search for each slot above an entry in which the two differ.</summary>
+    /// <param name="before">A version whose index is known.</param>
+    public static EntryTree Of(EntryTree after, EntryTree before)
+    {
+        var diff = TreeDiff.Of(before, after);
+        if (diff.Removed.Sum(static range => range.Count) > after.Count)
+            return Of(after, EntryTree.Empty);
+        (List<ReadOnlyMemory<byte>> places, EntryKinds kinds) = ([], before.Summary.Kinds | after.Summary.Kinds);
+        diff.Removed.ForEach(range => AddPlaces(places, before, range, kinds));
+        diff.Added.ForEach(range => AddPlaces(places, after, range, kinds));
+        places.Sort(static (left, right) => left.Span.SequenceCompareTo(right.Span));
+        (List<VersionedValue> oldKeys, List<VersionedValue> newKeys) = ([], []);
+        for (int at = 0; at < places.Count; at++)
+        {
+            if (at > 0 && places[at].Span.SequenceEqual(places[at - 1].Span))
+                continue;
+            AddKeys(oldKeys, new DotView(before).Under(places[at]));
+            AddKeys(newKeys, new DotView(after).Under(places[at]));
+        }
+
+        oldKeys.Sort(VersionedValue.Order);
+        newKeys.Sort(VersionedValue.Order);
+        return before.Index.Apply([.. oldKeys], [.. newKeys]);
+    }
+
+    /// <summary>The keys for the children of a container. Each is the view's path and a sort key.</summary>
+    public static DotView KeysOf(IndexKind kind, DotView container) =>
+        new DotView(container.Tree.Index).Under(KeyOf(kind, container.Path.Span, []));
+
+    /// <summary>The places within a slot that the keys of a kind name.</summary>
+    public static IEnumerable<DotView> PlacesIn(IndexKind kind, DotView slot) =>
+        new DotView(slot.Tree.Index).Under((byte[])[(byte)kind, .. slot.Path.Span]).From(0).Select(key => slot.Under(key.Path[1..]));
+
+    // A slot with a key holds an indexed entry. Either that is in the range, or the slot also holds an end of the range.
+    private static void AddPlaces(List<ReadOnlyMemory<byte>> places, EntryTree entries, RankRange range, EntryKinds kinds)
+    {
+        for (int rank = range.Start, read = 1; rank < range.End; rank++, read++)
+        {
+            if (read % EntriesPerSearch == 0)
+                rank = entries.Find(rank, range.End - 1, static (in summary) => summary.Has(Indexed));
+            AddPlaces(places, entries[rank].Path, kinds);
+        }
+    }
+
+    private static void AddPlaces(List<ReadOnlyMemory<byte>> places, ReadOnlyMemory<byte> changed, EntryKinds kinds)
+    {
+        var path = new EntryPath(changed.Span);
+        while (path.TryDescend())
+        {
+            if (path.IsScore || (kinds & OfInnerSlots) != 0)
+                places.Add(changed[..path.SlotBytes]);
+        }
+
+        if (path.Part == Part.UpdateIds)
+            places.Add(changed);
+    }
+
+    /// <param name="place">An inner slot, or the copies of an id.</param>
+    private static void AddKeys(List<VersionedValue> keys, DotView place)
+    {
+        if (place.Count == 0)
+            return;
+        var path = EntryPath.EndOf(place.Path.Span);
+        ReadOnlySpan<byte> container = place.Path.Span[..path.ContainerBytes];
+        if (path.Part == Part.UpdateIds)
+        {
+            if (place.Own.Count > 1)
+                Add([(byte)IndexKind.Repeated, .. place.Path.Span]);
+        }
+        else if (!place.Exists)
+        {
+            if (place[Part.Expiry].Count + place[Part.Position].Count > 0)
+                Add([(byte)IndexKind.Vacant, .. place.Path.Span]);
+        }
+        else if (path.IsScore && Scalars.ScoreOf(place) is { } score)
+        {
+            byte[] key = KeyOf(IndexKind.Score, container, SortKey.Of(score, BinaryText.Decode(path.Name.ToArray())));
+            Add(key, score == 0 && double.IsNegative(score) ? [(byte)'-'] : null);
+        }
+        else if (path.Container == Part.List && place.Count > 1 && place[Part.Position].Own is [.., var moved])
+        {
+            // Of concurrent moves, that with the greatest dot counts.
+            Add(KeyOf(IndexKind.MovedTo, container, moved.Content.Payload.Span), path.Name.ToArray());
+            Add(KeyOf(IndexKind.MovedFrom, container, path.Name));
+        }
+
+        void Add(byte[] key, byte[]? payload = null) =>
+            keys.Add(new VersionedValue(default, payload is null ? NoPayload : NoPayload with { Payload = payload }) { Path = key });
+    }
+
+    // No name has the length 0x80 0x00, so the keys of a container never mix with those of containers inside it.
+    private static byte[] KeyOf(IndexKind kind, ReadOnlySpan<byte> container, ReadOnlySpan<byte> sortKey) =>
+        [(byte)kind, .. container, 0x80, 0, .. sortKey];
 }

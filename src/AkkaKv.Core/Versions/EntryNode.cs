@@ -11,7 +11,7 @@ internal sealed class EntryNode
     private VersionedValue[]? _entries;
     private EntryNode[]? _children;
     private IPageSource? _source;
-    private EntrySummary _summary;
+    private RangeSummary _summary;
     private DotBounds[]? _dots;
     private ulong? _digest;
 
@@ -37,7 +37,7 @@ internal sealed class EntryNode
         _dots = new DotBounds[input.Count(VersionVector.WritersMax)];
         foreach (ref DotBounds dots in _dots.AsSpan())
             dots = new DotBounds(input.UInt64(), input.VarInt(), input.VarInt());
-        _summary = EntrySummary.Read(ref input);
+        _summary = RangeSummary.Read(ref input);
         (Count, Last) = (_summary.Count, EntryName.Read(ref input));
     }
 
@@ -72,7 +72,7 @@ internal sealed class EntryNode
 
     public ReadOnlySpan<DotBounds> Dots => _dots ??= BoundsOfDots();
 
-    public ref readonly EntrySummary Summary
+    public ref readonly RangeSummary Summary
     {
         get
         {
@@ -82,7 +82,7 @@ internal sealed class EntryNode
         }
     }
 
-    public static int BytesOf(VersionedValue entry) => EntrySummary.EntryOverheadBytes + entry.Path.Length + entry.Content.Payload.Length;
+    public static int BytesOf(VersionedValue entry) => RangeSummary.EntryOverheadBytes + entry.Path.Length + entry.Content.Payload.Length;
 
     public static ulong HashOf(VersionedValue entry)
     {
@@ -179,9 +179,9 @@ internal sealed class EntryNode
         return all;
     }
 
-    private EntrySummary Summarize()
+    private RangeSummary Summarize()
     {
-        EntrySummary summary = default;
+        RangeSummary summary = default;
         foreach (VersionedValue entry in _entries ?? [])
             summary.Add(entry);
         foreach (EntryNode child in _children ?? [])

@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Collections;
+using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Versions;
 
@@ -32,7 +33,7 @@ internal ref struct EntryPath(ReadOnlySpan<byte> path)
     /// <summary>The part below <see cref="Part"/>, for a counter.</summary>
     public readonly Part InnerPart => PartAt(SlotBytes + PartBytes);
 
-    /// <summary>The bounds of the name whose length stands at an offset. The end lies past a malformed path.</summary>
+    /// <summary>The bounds of the name whose length is at an offset. The end lies past a malformed path.</summary>
     public static (int Start, int End) NameAt(ReadOnlySpan<byte> path, int at)
     {
         if (at < path.Length && path[at] < MoreBit)
@@ -40,6 +41,23 @@ internal ref struct EntryPath(ReadOnlySpan<byte> path)
         return at + 1 < path.Length && path[at + 1] is > 0 and < MoreBit
             ? (at + 2, at + 2 + path[at] - MoreBit + (path[at + 1] * MoreBit))
             : (at, int.MaxValue);
+    }
+
+    public static ReadOnlyMemory<byte> Join(ReadOnlySpan<byte> path, ReadOnlySpan<byte> name)
+    {
+        var joined = new ByteWriter(path.Length + name.Length + 2);
+        joined.Bytes(path);
+        joined.Block(name);
+        return joined.Written;
+    }
+
+    /// <summary>The innermost slot of a path.</summary>
+    public static EntryPath EndOf(ReadOnlySpan<byte> path)
+    {
+        var end = new EntryPath(path);
+        for (bool hasMore = true; hasMore;)
+            hasMore = end.TryDescend();
+        return end;
     }
 
     /// <summary>The length of the whole names with which both paths begin.</summary>

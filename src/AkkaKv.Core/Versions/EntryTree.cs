@@ -4,7 +4,7 @@ using AkkaKv.Core.Kernel;
 namespace AkkaKv.Core.Versions;
 
 /// <summary>A condition that stays true when further entries are added to the summary.</summary>
-internal delegate bool SummaryPredicate(in EntrySummary summary);
+internal delegate bool SummaryPredicate(in RangeSummary summary);
 
 /// <summary>An immutable sequence of entries in <see cref="VersionedValue.Order"/>: a B+ tree whose versions share their nodes.</summary>
 /// <remarks>
@@ -43,7 +43,7 @@ internal sealed class EntryTree(EntryNode root, IPageSource? source, EntryTree? 
     /// <inheritdoc cref="EntryNode.Digest"/>
     public ulong Digest => root.Digest;
 
-    public ref readonly EntrySummary Summary => ref root.Summary;
+    public ref readonly RangeSummary Summary => ref root.Summary;
 
     public RankRange All => new(0, Count);
 
@@ -109,9 +109,9 @@ internal sealed class EntryTree(EntryNode root, IPageSource? source, EntryTree? 
     public RankRange RangeOf(EntryName first, EntryName last) =>
         new(CountBefore(new NameSearch(first.Path.Span, first.Dot, orEqual: false)), RankAfter(last));
 
-    public EntrySummary Summarize(int start, int end)
+    public RangeSummary Summarize(int start, int end)
     {
-        EntrySummary summary = default;
+        RangeSummary summary = default;
         if (start < end)
             Accumulate(root, start, end, isFound: null, ref summary);
         return summary;
@@ -120,7 +120,7 @@ internal sealed class EntryTree(EntryNode root, IPageSource? source, EntryTree? 
     /// <summary>The first rank at which the condition holds for the entries from the start up to and with it; else the end.</summary>
     public int Find(int start, int end, SummaryPredicate isFound)
     {
-        EntrySummary summary = default;
+        RangeSummary summary = default;
         return start < end && Accumulate(root, start, end, isFound, ref summary) ? start + summary.Count - 1 : end;
     }
 
@@ -169,11 +169,9 @@ internal sealed class EntryTree(EntryNode root, IPageSource? source, EntryTree? 
 
     private EntryTree BuildIndex()
     {
-        if (!Summary.Has(EntryKinds.Score | EntryKinds.Position))
+        if (!Summary.Has(EntryIndex.Indexed))
             return Empty;
-        EntryTree built = _indexed is { } before && TreeDiff.Of(before, this) is var diff && diff.Removed.Sum(static one => one.Count) <= Count
-            ? EntryIndex.After(before.Index, before, this, before.ToArray(diff.Removed), ToArray(diff.Added))
-            : EntryIndex.Of(this);
+        EntryTree built = EntryIndex.Of(this, _indexed ?? Empty);
         return IsPaged && !built.IsPaged ? built.CopyTo(source) : built;
     }
 
@@ -208,11 +206,11 @@ internal sealed class EntryTree(EntryNode root, IPageSource? source, EntryTree? 
     }
 
     // The bounds count from the node's first entry.
-    private static bool Accumulate(EntryNode node, int start, int end, SummaryPredicate? isFound, ref EntrySummary summary)
+    private static bool Accumulate(EntryNode node, int start, int end, SummaryPredicate? isFound, ref RangeSummary summary)
     {
         if (start <= 0 && end >= node.Count)
         {
-            EntrySummary before = summary;
+            RangeSummary before = summary;
             summary.Add(in node.Summary);
             if (isFound is null || !isFound(in summary))
                 return false;

@@ -25,7 +25,7 @@ internal enum EntryKinds : byte
 /// bookkeeping. Two live neighbours in a container belong to different children exactly when they share only the container's path. So the
 /// shortest shared path and its frequency count the children of any container, however many entries each has.
 /// </remarks>
-internal struct EntrySummary
+internal struct RangeSummary
 {
     /// <summary>The dot, the flags, the time and two lengths.</summary>
     public const int EntryOverheadBytes = 16;
@@ -63,7 +63,7 @@ internal struct EntrySummary
     /// <summary>The length of the shortest path of a container with a live name that no command can spell; 0 for none.</summary>
     public int ForeignNameAt { get; private set; }
 
-    public static EntrySummary Read(ref ByteReader input) => new()
+    public static RangeSummary Read(ref ByteReader input) => new()
     {
         Count = input.Count(int.MaxValue),
         Live = input.Count(int.MaxValue),
@@ -97,7 +97,7 @@ internal struct EntrySummary
     }
 
     /// <summary>A copy that keeps no page in memory.</summary>
-    public readonly EntrySummary Detached() => this with { _firstLive = _firstLive.ToArray(), _lastLive = _lastLive.ToArray() };
+    public readonly RangeSummary Detached() => this with { _firstLive = _firstLive.ToArray(), _lastLive = _lastLive.ToArray() };
 
     public readonly bool Has(EntryKinds any) => (Kinds & any) != 0;
 
@@ -125,7 +125,7 @@ internal struct EntrySummary
     }
 
     /// <summary>Adds the entries that follow.</summary>
-    public void Add(in EntrySummary right)
+    public void Add(in RangeSummary right)
     {
         Count += right.Count;
         LiveBytes += right.LiveBytes;

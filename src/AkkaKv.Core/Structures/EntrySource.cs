@@ -1,0 +1,58 @@
+using AkkaKv.Commands.Collections;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Structures;
+
+/// <summary>A container as the collection of commands. It decodes only the members that they ask for.</summary>
+internal sealed class EntrySource(CollectionType type, DotView container, long bytes) : ICollectionSource
+{
+    private readonly StoredOrder _stored = new(container);
+    private Dictionary<byte[], Item?>? _found;
+
+    public CollectionType Type => type;
+
+    public DotView Container => container;
+
+    public int Count => _stored.Count;
+
+    public long Bytes => bytes;
+
+    public IndexOrder ByScore => field ??=
+        new IndexOrder(IndexKind.Score, container, static (key, _) => BinaryText.EncodeToUtf8(key[SortKey.ScoreBytes..].ToArray()));
+
+    private NameOrder ByName => field ??= new NameOrder(container, _stored);
+
+    public Item? Find(byte[] name)
+    {
+        _found ??= new Dictionary<byte[], Item?>(BytesComparer.Instance);
+        if (!_found.TryGetValue(name, out Item? item))
+            _found[name] = item = container[BinaryText.EncodeToUtf8(name)] is { Exists: true } slot ? ItemOf(slot) : null;
+        return item;
+    }
+
+    public int RankOf(MemberOrder order, byte[] key) => order switch
+    {
+        MemberOrder.Name => ByName.RankOf(key),
+        MemberOrder.Score => ByScore.RankOf(key),
+        _ => _stored.RankOf(key),
+    };
+
+    public IEnumerable<Member> From(MemberOrder order, int rank) => order switch
+    {
+        MemberOrder.Name => ByName.From(rank).Select(MemberOf),
+        MemberOrder.Score => ByScore.KeysFrom(rank).Select(static one => new Member(
+            one.Key[SortKey.ScoreBytes..].ToArray(), new Item([]) { Score = one.Payload.IsEmpty ? SortKey.ScoreOf(one.Key.Span) : -0.0 })),
+        _ => _stored.From(rank).Select(MemberOf),
+    };
+
+    private Member MemberOf(Element element) =>
+        new(type == CollectionType.List ? [] : BinaryText.Decode(element.Key.ToArray()), ItemOf(element.Slot));
+
+    private Item ItemOf(DotView slot) => type switch
+    {
+        CollectionType.Set => new Item([]),
+        CollectionType.SortedSet => new Item([]) { Score = Scalars.ScoreOf(slot) ?? throw RedisException.WrongType },
+        _ => CommandView.ItemOf(slot),
+    };
+}

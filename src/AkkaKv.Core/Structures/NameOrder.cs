@@ -1,0 +1,92 @@
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Structures;
+
+/// <summary>The children of a map or a set by name, or the elements of a list by position.</summary>
+/// <remarks>
+/// A path has the length of a name before its bytes, so the entries form one sorted run for each length. This merges the runs. The moved
+/// elements of a list are a further run, and do not count at their first positions.
+/// </remarks>
+internal sealed class NameOrder : IChildOrder
+{
+    private static readonly Comparer<ReadOnlyMemory<byte>> ByBytes =
+        Comparer<ReadOnlyMemory<byte>>.Create(static (left, right) => left.Span.SequenceCompareTo(right.Span));
+
+    private readonly List<IChildOrder> _runs;
+    private readonly IndexOrder? _movedAway;
+
+    public NameOrder(DotView container, StoredOrder? stored = null)
+    {
+        stored ??= new StoredOrder(container);
+        (Count, _runs) = (stored.Count, stored.Runs());
+        if (Count == 0 || !container.Tree.Summary.Has(EntryKinds.Position)
+            || new IndexOrder(IndexKind.MovedTo, container, static (_, name) => name) is not { Count: > 0 } moved)
+            return;
+        _runs.Add(moved);
+        _movedAway = new IndexOrder(IndexKind.MovedFrom, container, static (name, _) => name);
+    }
+
+    public int Count { get; }
+
+    /// <summary>The default past both ends.</summary>
+    public Element this[int rank] => rank < 0 ? default : From(rank).FirstOrDefault();
+
+    public int RankOf(ReadOnlySpan<byte> key)
+    {
+        int rank = -_movedAway?.RankOf(key) ?? 0;
+        foreach (IChildOrder run in _runs)
+            rank += run.RankOf(key);
+        return rank;
+    }
+
+    public IEnumerable<Element> From(int rank) => rank >= Count ? [] : _runs is [var only] ? only.From(rank) : Merge(Split(rank));
+
+    /// <summary>The entries of the children between two ranks, without reading them; null for a list with moved elements.</summary>
+    public IEnumerable<DotView>? Slices(int start, int end) => _movedAway is null
+        ? _runs.Cast<StoredOrder.Run>().Zip(Split(start), Split(end)).Select(static one => one.First.Slice(one.Second, one.Third))
+        : null;
+
+    private IEnumerable<Element> Merge(int[] starts)
+    {
+        var heads = new PriorityQueue<(IChildOrder, IEnumerator<Element>), ReadOnlyMemory<byte>>(_runs.Count, ByBytes);
+        for (int at = 0; at < _runs.Count; at++)
+            Advance(_runs[at], _runs[at].From(starts[at]).GetEnumerator());
+        while (heads.TryDequeue(out (IChildOrder Run, IEnumerator<Element> Elements) head, out _))
+        {
+            if (!HasMovedAway(head.Run, head.Elements.Current))
+                yield return head.Elements.Current;
+            Advance(head.Run, head.Elements);
+        }
+
+        void Advance(IChildOrder run, IEnumerator<Element> elements)
+        {
+            if (elements.MoveNext())
+                heads.Enqueue((run, elements), elements.Current.Key);
+        }
+    }
+
+    // For each run, the number of its elements before a rank. The middle of the widest undecided range narrows all ranges.
+    private int[] Split(int rank)
+    {
+        int moved = _movedAway?.Count ?? 0;
+        (int[] low, int[] high, int[] below) = (new int[_runs.Count], new int[_runs.Count], new int[_runs.Count]);
+        for (int at = 0; at < _runs.Count; at++)
+            (low[at], high[at]) = (Math.Max(0, _runs[at].Count - (Count + moved - rank)), Math.Min(_runs[at].Count, rank + moved));
+        while (Enumerable.Range(0, _runs.Count).MaxBy(at => high[at] - low[at]) is var widest && low[widest] < high[widest])
+        {
+            int middle = (low[widest] + high[widest]) / 2;
+            Element pivot = _runs[widest].From(middle).First();
+            for (int at = 0; at < _runs.Count; at++)
+                below[at] = at == widest ? middle : _runs[at].RankOf(pivot.Key.Span);
+            bool isBefore = below.Sum() - (_movedAway?.RankOf(pivot.Key.Span) ?? 0) + (HasMovedAway(_runs[widest], pivot) ? 0 : 1) <= rank;
+            below[widest] += isBefore ? 1 : 0;
+            for (int at = 0; at < _runs.Count; at++)
+                (isBefore ? low : high)[at] = Math.Clamp(below[at], low[at], high[at]);
+        }
+
+        return low;
+    }
+
+    private bool HasMovedAway(IChildOrder run, Element element) =>
+        _movedAway is not null && run is not IndexOrder && element.Slot.Count > 1 && element.Slot[Part.Position].Own.Count > 0;
+}

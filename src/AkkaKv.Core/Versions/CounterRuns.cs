@@ -1,0 +1,78 @@
+using System.Buffers.Binary;
+using AkkaKv.Core.Kernel;
+
+namespace AkkaKv.Core.Versions;
+
+/// <summary>The entries of a counter, and its value.</summary>
+/// <remarks>
+/// A run is the increments of one writer since it last had no total. It is named by the dot of its first increment. Only its writer changes
+/// its entry in <see cref="Part.Totals"/>. Another writer that removes the total leaves a copy in <see cref="Part.Resets"/>, because a
+/// concurrent increment brings the whole total back. An increment with an id also leaves its amount in <see cref="Part.UpdateIds"/>: when
+/// two writers have run the same update, it counts once.
+/// </remarks>
+internal static class CounterRuns
+{
+    private const int RunNameBytes = 2 * sizeof(ulong);
+
+    public static Int128 ValueOf(DotView counter)
+    {
+        Int128 sum = 0;
+        foreach ((ReadOnlyMemory<byte> run, DotView total) in counter[Part.Totals].Children())
+        {
+            (long amount, ulong seen) = ResetOf(counter, run.Span);
+            if (total.Own is [.., var entry])
+                sum += (Int128)Read(entry).Amount - (IsOfTerm(entry, seen) ? amount : 0);
+        }
+
+        foreach ((_, DotView copies) in counter[Part.UpdateIds].Children())
+        {
+            // If one copy was reset, the update was.
+            VersionedValue[] counted = copies.Own.Count > 1 ? [.. copies.Own.Where(copy => IsCounted(counter, copy))] : [];
+            foreach (VersionedValue copy in counted.Skip(counted.Length == copies.Own.Count ? 1 : 0))
+                sum -= Read(copy).Amount;
+        }
+
+        return sum;
+    }
+
+    // A reset of another term may have seen increments that were undone, so a concurrent ordered increment outranks it. A primary that
+    // knows of the reset begins a new run.
+    public static bool IsOfTerm(VersionedValue total, ulong counter) =>
+        !total.IsOrdered || OrderBallot.TermOf(total.Dot.Counter) == OrderBallot.TermOf(counter);
+
+    public static bool IsCounted(DotView counter, VersionedValue copy)
+    {
+        ReadOnlySpan<byte> run = RunName(copy.Dot with { Counter = Read(copy).Counter });
+        return counter[Part.Totals][run].Exists && ResetOf(counter, run).Counter < copy.Dot.Counter;
+    }
+
+    // Of concurrent resets, the one that has seen most.
+    public static (long Amount, ulong Counter) ResetOf(DotView counter, ReadOnlySpan<byte> run) =>
+        counter[Part.Resets][run].Own.Select(Read).DefaultIfEmpty().MaxBy(static reset => reset.Counter);
+
+    public static ReadOnlySpan<byte> RunName(Dot first)
+    {
+        var name = new ByteWriter(RunNameBytes);
+        name.UInt64(first.Writer);
+        name.UInt64(first.Counter);
+        return name.Written.Span;
+    }
+
+    public static ulong FirstOf(ReadOnlySpan<byte> run) =>
+        run.Length == RunNameBytes ? BinaryPrimitives.ReadUInt64LittleEndian(run[sizeof(ulong)..]) : 0;
+
+    /// <param name="counter">For a reset, that of the newest increment that it has seen; for a copy, that of its run.</param>
+    public static ReadOnlyMemory<byte> Payload(long amount, ulong counter = 0)
+    {
+        var payload = new ByteWriter(18);
+        payload.UInt64((ulong)amount);
+        payload.VarInt(counter);
+        return payload.Written;
+    }
+
+    public static (long Amount, ulong Counter) Read(VersionedValue entry)
+    {
+        var payload = new ByteReader(entry.Content.Payload);
+        return ((long)payload.UInt64(), payload.VarInt());
+    }
+}
