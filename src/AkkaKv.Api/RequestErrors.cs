@@ -85,6 +85,10 @@ public static class RequestErrors
     internal static KvError ListLimit(int found) => new(
         KvErrorCode.InvalidCount, $"The limit of a page must be from 1 to {KeyQuery.LimitMax}; found {found}.");
 
+    /// <summary>A sorted listing has the cursor of an unsorted one.</summary>
+    internal static KvError SortedCursor() => new(
+        KvErrorCode.InvalidMetadata, "A sorted listing has no Cursor. Continue it with KeyQuery.After, which sets From.");
+
     /// <summary>N is out of its range.</summary>
     public static KvError ReplicaCount(int found, int max) => Quorum($"N must be from 1 to {max}; found {found}.");
 

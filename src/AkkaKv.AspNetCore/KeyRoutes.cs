@@ -21,8 +21,10 @@ internal sealed class KeyRoutes(Lazy<IAkkaKvNode> node, TimeProvider clock)
     {
         if (KvQueryParser.Parse(context.Request.QueryString, scope, out KvQuery query) is { } problem)
             return ProblemWriter.WriteAsync(context, problem);
-        KeyQuery keys = query.Keys! with { Bucket = BucketOf(context.Request) };
-        if (Caller.Check(context, Permissions.Read, keys.Bucket, keys.Prefix.Span) is { } refusal)
+        KeyQuery? keys = query.Keys! with { Bucket = BucketOf(context.Request) };
+        if (query.KeysCursor is { } cursor && (keys = ListCursor.Continue(keys!, cursor)) is null)
+            return ProblemWriter.WriteAsync(context, Problems.InvalidQuery("cursor", cursor, CursorText.Required, null));
+        if (Caller.Check(context, Permissions.Read, keys!.Bucket, keys.Prefix.Span) is { } refusal)
             return ProblemWriter.WriteAsync(context, refusal);
         return RequestBodies.IsAnnounced(context.Request)
             ? ProblemWriter.WriteAsync(context, Problems.UnexpectedBody())
@@ -59,7 +61,7 @@ internal sealed class KeyRoutes(Lazy<IAkkaKvNode> node, TimeProvider clock)
 /// <summary>A page of the keys of a bucket.</summary>
 internal sealed record KeyListBody(IReadOnlyList<KeyNameBody> Keys, string? NextCursor)
 {
-    public static KeyListBody Of(KeyList page) => new([.. page.Keys.Select(KeyNameBody.Of)], CursorText.Format(page.NextCursor));
+    public static KeyListBody Of(KeyList page) => new([.. page.Keys.Select(KeyNameBody.Of)], ListCursor.Of(page));
 }
 
 /// <summary>A key as text if its bytes are UTF-8, and as base64 otherwise.</summary>

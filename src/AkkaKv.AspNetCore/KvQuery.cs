@@ -37,8 +37,11 @@ internal struct KvQuery
     /// <summary>The body is a structured value.</summary>
     public bool MergesJson { get; set; }
 
-    /// <summary>The prefix, limit and cursor of a listing or a count, without its bucket.</summary>
+    /// <summary>The range, order and limit of a listing or a count, without its bucket.</summary>
     public KeyQuery? Keys { get; set; }
+
+    /// <summary>Its cursor, whose form depends on the order.</summary>
+    public string? KeysCursor { get; set; }
 
     /// <summary>The cursor and the wait of a watch.</summary>
     public WatchQuery? Watch { get; set; }

@@ -8,14 +8,16 @@ namespace AkkaKv.AspNetCore;
 /// <summary>Parses the query of a request for keys. Unknown and malformed parameters are errors and never ignored.</summary>
 internal static class KvQueryParser
 {
+    private const string Flag = "\"true\" or \"false\"";
+
     private static readonly string[] ReadNames = ["n", "r", "w", "quorum", "timeout", "key", "sibling"];
     private static readonly string[] WriteNames = ["n", "r", "w", "quorum", "timeout", "key", "lww", "ttl", "merge"];
     private static readonly string[] UpdateNames = ["n", "r", "w", "quorum", "timeout", "key", "ttl"];
     private static readonly string[] DeleteNames = ["n", "r", "w", "quorum", "timeout", "key"];
     private static readonly string[] PlacementNames = ["n", "key"];
     private static readonly string[] BatchNames = ["n", "r", "w", "quorum", "timeout"];
-    private static readonly string[] ListNames = ["prefix", "cursor", "limit"];
-    private static readonly string[] CountNames = ["prefix", "cursor"];
+    private static readonly string[] ListNames = ["prefix", "from", "before", "sorted", "cursor", "limit"];
+    private static readonly string[] CountNames = ["prefix", "from", "before", "cursor"];
     private static readonly string[] WatchNames = ["key", "prefix", "cursor", "wait"];
 
     /// <summary>Parses the query of a routed request.</summary>
@@ -62,7 +64,8 @@ internal static class KvQueryParser
         "sibling" => ReadSibling(value, ref query),
         "ttl" => ReadTimeToLive(value, ref query),
         "merge" => (query.MergesJson = value is "json") ? null : "\"json\"",
-        "prefix" => ReadPrefix(value, ref query),
+        "prefix" or "from" or "before" => ReadBound(name, value, ref query),
+        "sorted" => (query.Keys = query.Keys! with { Sorted = value is "true" }).Sorted || value is "false" ? null : Flag,
         "cursor" when query.Watch is { } watch => (query.Watch = watch with { Cursor = value.ToString() }).Cursor is "" ? "a cursor" : null,
         "wait" => ReadWait(value, ref query),
         "cursor" => ReadCursor(value, ref query),
@@ -126,24 +129,27 @@ internal static class KvQueryParser
     private static string? ReadLastWriteWins(ReadOnlySpan<char> value, ref KvQuery query)
     {
         if (value is not ("true" or "false"))
-            return "\"true\" or \"false\"";
+            return Flag;
         query.LastWriteWins = value is "true";
         return null;
     }
 
-    private static string? ReadPrefix(ReadOnlySpan<char> value, ref KvQuery query)
+    private static string? ReadBound(ReadOnlySpan<char> name, ReadOnlySpan<char> value, ref KvQuery query)
     {
-        if (!PercentEncoding.TryDecode(value, out var prefix))
+        if (!PercentEncoding.TryDecode(value, out var bytes))
             return PercentEncoding.Required;
-        query.Keys = query.Keys! with { Prefix = prefix };
+        query.Keys = name switch
+        {
+            "prefix" => query.Keys! with { Prefix = bytes },
+            "from" => query.Keys! with { From = bytes },
+            _ => query.Keys! with { Before = bytes },
+        };
         return null;
     }
 
     private static string? ReadCursor(ReadOnlySpan<char> value, ref KvQuery query)
     {
-        if (!CursorText.TryParse(value, out var cursor))
-            return CursorText.Required;
-        query.Keys = query.Keys! with { Cursor = cursor };
+        query.KeysCursor = value.ToString();
         return null;
     }
 

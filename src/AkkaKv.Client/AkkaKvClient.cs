@@ -216,25 +216,6 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
                 .ConfigureAwait(false);
 
     /// <inheritdoc/>
-    public async ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(query);
-        ArgumentNullException.ThrowIfNull(query.Bucket, nameof(query));
-        if (PathErrorOf(query.Bucket) is { } error)
-            return error;
-        string target = $"/keys/{Uri.EscapeDataString(query.Bucket)}?cursor={CursorText.Format(query.Cursor)}&limit={query.Limit}"
-            + $"&prefix={RequestPath.Encode(query.Prefix.Span)}";
-
-        // A page may wait for a scan and then for reads. It often takes longer than a hedged read waits.
-        var shape = new CallShape(HttpMethod.Get, target, IsRead: true, [HttpStatusCode.OK], 2 * _options.AttemptTimeout)
-        {
-            MayHedge = false,
-        };
-        return AnswerReader.Read(
-            await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false), received => KvReader.Keys(received, query.Bucket));
-    }
-
-    /// <inheritdoc/>
     public async ValueTask<KvResult<KeyEventPage>> PollEventsAsync(WatchQuery query, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(query);

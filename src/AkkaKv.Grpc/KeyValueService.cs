@@ -81,6 +81,14 @@ internal sealed class KeyValueService : V1.KeyValue.KeyValueBase
         return await call.HoldAsync(Responses.Of((await call.Node.ListKeysAsync(query, CancellationToken.None)).OrThrow()));
     }
 
+    public override async Task<V1.CountResponse> Count(V1.ScanRequest request, ServerCallContext context)
+    {
+        request.Sorted = false;
+        (CallState call, KeyQuery query) = (CallState.Of(context), Requests.QueryOf(request));
+        CallErrors.ThrowIf(Caller.Check(call.Http, Permissions.Read, query.Bucket, query.Prefix.Span));
+        return Responses.Of((await call.Node.CountNextKeysAsync(query, CancellationToken.None)).OrThrow());
+    }
+
     public override async Task Watch(
         V1.WatchRequest request, IServerStreamWriter<V1.WatchResponse> responseStream, ServerCallContext context)
     {

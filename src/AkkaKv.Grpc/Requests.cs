@@ -64,10 +64,16 @@ internal static class Requests
 
     public static KeyQuery QueryOf(V1.ScanRequest scan)
     {
-        ulong cursor = 0;
-        return scan.Cursor.Length == 0 || CursorText.TryParse(scan.Cursor, out cursor)
-            ? new(scan.Bucket) { Prefix = scan.Prefix.Memory, Limit = scan.HasLimit ? scan.Limit : KeyQuery.LimitMax, Cursor = cursor }
-            : throw Invalid("The cursor must be the next_cursor of the last page.");
+        var query = new KeyQuery(scan.Bucket)
+        {
+            Prefix = scan.Prefix.Memory,
+            From = scan.FromKey.Memory,
+            Before = scan.BeforeKey.Memory,
+            Sorted = scan.Sorted,
+            Limit = scan.HasLimit ? scan.Limit : KeyQuery.LimitMax,
+        };
+        return scan.Cursor.Length == 0 ? query
+            : ListCursor.Continue(query, scan.Cursor) ?? throw Invalid("The cursor must be the next_cursor of the last page.");
     }
 
     public static WatchQuery QueryOf(V1.WatchRequest watch)

@@ -29,7 +29,10 @@ internal static class Responses
         write.Error is { } error ? new() { Error = Of(error) } : new() { Response = Of(write.Value) };
 
     public static V1.ScanResponse Of(KeyList page) =>
-        new() { Keys = { page.Keys.Select(Of) }, NextCursor = CursorText.Format(page.NextCursor) ?? "" };
+        new() { Keys = { page.Keys.Select(Of) }, NextCursor = ListCursor.Of(page) ?? "" };
+
+    public static V1.CountResponse Of(KeyCount count) =>
+        new() { Keys = count.Counted, NextCursor = CursorText.Format(count.NextCursor) ?? "" };
 
     public static V1.WatchResponse Of(KeyEvent one) => new()
     {

@@ -45,7 +45,7 @@ public interface IStorePort
     IStoreReader Reader { get; }
 
     /// <summary>
-    /// Handles a store message. Reads, scans of this loop's keys, and refusals are answered immediately through
+    /// Handles a store message. Reads from memory, scans of this loop's keys, and refusals are answered immediately through
     /// <paramref name="send"/>. Writes, removals and reservations are staged until <see cref="EndTurn"/>.
     /// </summary>
     void Submit(Message storeMessage, Action<Address, Message> send);
@@ -114,6 +114,12 @@ public sealed record StoreStatus(
     long CutBytes,
     string? PrepareFault)
 {
+    /// <summary>The number of pages of large values.</summary>
+    public long PageKeys { get; init; }
+
+    /// <summary>The part of <see cref="LiveBytes"/> that pages take.</summary>
+    public long PageLiveBytes { get; init; }
+
     public bool Writable => ReadOnlyBecause is null;
 
     /// <summary>Commits that took more than 50 ms.</summary>

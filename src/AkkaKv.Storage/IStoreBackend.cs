@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Storage;
 
@@ -33,6 +34,9 @@ internal interface IStoreBackend
     /// <returns>Null when the read would have to wait for the disk, and may not.</returns>
     StoreOutcome? Read(in EntryRead read, out ReadOnlyMemory<byte> stored);
 
+    /// <summary>Fetches the record of a read that may not wait, and calls back on another thread.</summary>
+    void Fetch(in EntryRead read, Action<FetchedRecord> fetched) => throw new InvariantException("only a store with a disk waits");
+
     /// <summary>
     /// Commits a turn's batch; calls its <see cref="StoreCompletion.Completed"/> once the outcome is set.
     /// </summary>
@@ -48,4 +52,11 @@ internal interface IStoreBackend
 /// <summary>The read of a key that is in the index.</summary>
 /// <param name="Number">The key's entry.</param>
 /// <param name="IsUse">As <see cref="StoreReadRequest.IsUse"/>.</param>
-internal readonly record struct EntryRead(StoreKey Key, StoreSpace Space, int Number, bool IsUse, bool MayWait);
+internal readonly record struct EntryRead(StoreKey Key, StoreSpace Space, int Number, bool IsUse, bool MayWait)
+{
+    /// <summary>A record of the key that was fetched for this read. A write or a compaction may have replaced it since.</summary>
+    public FetchedRecord? Fetched { get; init; }
+}
+
+/// <param name="Bytes">Null when they could not be read.</param>
+internal sealed record FetchedRecord(LogPosition At, byte[]? Bytes);

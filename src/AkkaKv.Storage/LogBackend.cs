@@ -13,6 +13,9 @@ internal sealed class LogBackend(
     private readonly uint _seed = RecordFormat.StoreSeed(log.Identity.StoreId);
     private readonly RecordDecryptor? _decryptor = log.Encryption?.NewDecryptor();
 
+    /// <summary>Runs a read that waits for the disk.</summary>
+    public required Action<Action> ScheduleRead { get; init; }
+
     public bool IsReadOnly => committer.Fault is not null;
 
     public bool HasSpace(bool freesSpace) => space.Accepts(freesSpace);
@@ -26,9 +29,14 @@ internal sealed class LogBackend(
     public StoreOutcome? Read(in EntryRead read, out ReadOnlyMemory<byte> stored)
     {
         stored = default;
+        if (read.Space == StoreSpace.Objects && index.Cache.TryGet(read.Number, out stored))
+            return StoreOutcome.Done;
         (LogPosition at, int recordBytes) = index.Of(read.Space).RecordOf(read.Number);
-        byte[] bytes = GC.AllocateUninitializedArray<byte>(recordBytes);
-        if (!TryReadRecord(at, bytes)
+        bool isFetched = read.Fetched?.At == at;
+        byte[]? bytes = isFetched ? read.Fetched!.Bytes : GC.AllocateUninitializedArray<byte>(recordBytes);
+        if ((isFetched ? true : TryReadRecord(at, bytes!, read.MayWait)) is not { } isRead)
+            return null;
+        if (!isRead || bytes is null
             || !RecordFormat.TryRead(bytes, _seed, at, out RecordView record)
             || RecordTypes.PlainOf(record.Type) != RecordTypes.PutIn(read.Space)
             || !record.Key.SequenceEqual(read.Key.Bytes.Span)
@@ -39,7 +47,16 @@ internal sealed class LogBackend(
         }
 
         stored = value;
+        if (read.Space == StoreSpace.Objects)
+            index.Cache.Offer(read.Number, stored, recordBytes);
         return StoreOutcome.Done;
+    }
+
+    public void Fetch(in EntryRead read, Action<FetchedRecord> fetched)
+    {
+        (LogPosition at, int recordBytes) = index.Of(read.Space).RecordOf(read.Number);
+        byte[] bytes = GC.AllocateUninitializedArray<byte>(recordBytes);
+        ScheduleRead(() => fetched(new FetchedRecord(at, TryReadRecord(at, bytes, mayWait: true) == true ? bytes : null)));
     }
 
     public void Commit(StoreCompletion batch) => queue.Enqueue(batch);
@@ -48,24 +65,31 @@ internal sealed class LogBackend(
     {
         StoreKey key = operation.Key!;
         KeyIndex keys = index.Of(operation.Space);
-        if (operation.Kind == StagedKind.Put)
-            keys.SetLife(keys.Put(key.Bytes.Span, key.Hash, operation.At, operation.RecordBytes), operation.Life);
-        else
+        if (operation.Kind == StagedKind.Remove)
+        {
+            index.Uncache(key);
             keys.Remove(key.Bytes.Span, key.Hash);
+            return;
+        }
+
+        int number = keys.Put(key.Bytes.Span, key.Hash, operation.At, operation.RecordBytes, operation.Life.State);
+        keys.SetLife(number, operation.Life);
+        if (operation.Space == StoreSpace.Objects)
+            index.Cache.Replace(number, operation.Object);
     }
 
     public StoreReserveDotsResponse Dots(StoreOutcome outcome, ulong first) => outcome == StoreOutcome.Done
         ? new StoreReserveDotsResponse(outcome, log.Identity.WriterId, first, committer.DotsPerBlock)
         : new StoreReserveDotsResponse(outcome, log.Identity.WriterId, 0, 0);
 
-    // A record that cannot be read and one that does not match have the same outcome.
-    private bool TryReadRecord(LogPosition at, byte[] bytes)
+    // A record that cannot be read and one that does not match have the same outcome. A compaction may close the file during a fetch.
+    private bool? TryReadRecord(LogPosition at, byte[] bytes, bool mayWait)
     {
         try
         {
-            return log.Engine.Segments.TryRead(at, bytes);
+            return mayWait ? log.Engine.Segments.TryRead(at, bytes) : log.Engine.Segments.TryReadCached(at, bytes);
         }
-        catch (IOException)
+        catch (Exception failure) when (failure is IOException or ObjectDisposedException)
         {
             return false;
         }

@@ -42,7 +42,7 @@ internal sealed class LogOpening : IDisposable
     {
         Invariant.Require(loops is > 0 and <= ushort.MaxValue, "a store has 1 to 65,535 loops", loops);
         (_disk, _options, _loopOfHash) = (disk, options, loopOfHash);
-        _indexes = Enumerable.Range(0, loops).Select(_ => new LoopIndex()).ToArray();
+        _indexes = Enumerable.Range(0, loops).Select(_ => new LoopIndex(options.Partitions, options.CacheBytesMax / loops)).ToArray();
         _loader = new IndexLoader(_indexes, options.WorkBytesMax);
     }
 

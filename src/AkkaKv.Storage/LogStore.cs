@@ -22,6 +22,7 @@ public sealed class LogStore : INodeStore
     private readonly CommitQueue _queue;
     private readonly StorePort?[] _ports;
     private readonly Compactor _compactor;
+    private readonly ReaderThreads _readers = new();
     private readonly Thread? _writer;
     private List<StoreCompletion> _committing = [];
     private bool _written;
@@ -76,6 +77,8 @@ public sealed class LogStore : INodeStore
         Compaction = _compactor.Status,
         Scrub = _compactor.Scrubber.Status,
         Disk = _space.Status,
+        PageKeys = _log.Indexes.Sum(index => index.Of(StoreSpace.Pages).Count),
+        PageLiveBytes = _log.Indexes.Sum(index => index.Of(StoreSpace.Pages).LiveBytes),
         Memory = _memory.Status,
         Encryption = _compactor.Rotation?.Status,
     };
@@ -123,7 +126,10 @@ public sealed class LogStore : INodeStore
         Invariant.Require(loop >= 0 && loop < _ports.Length, "the loop is one of the store's", loop);
         Invariant.Require(_ports[loop] is null, "each loop opens its port once", loop);
         LoopIndex index = _log.Indexes[loop];
-        var backend = new LogBackend(index, _log, _queue, _committer, _space, _compactor.Damaged);
+        var backend = new LogBackend(index, _log, _queue, _committer, _space, _compactor.Damaged)
+        {
+            ScheduleRead = _options.ScheduleRead ?? _readers.Run,
+        };
         _ports[loop] = new StorePort(loop, completed, index, _queue, _loopOfHash, backend, _log.Facts, _memory);
         _ports[loop]!.ReportMemory();
         _compactor.AddLoop(loop, completed);
@@ -194,6 +200,7 @@ public sealed class LogStore : INodeStore
             return;
         _disposed = true;
         _compactor.Stop();
+        _readers.Stop();
         _queue.Stop();
         _writer?.Join();
         if (cleanly)

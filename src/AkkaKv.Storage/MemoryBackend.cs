@@ -96,7 +96,7 @@ internal sealed class MemoryBackend(
         }
 
         // The object may be a view of a larger buffer, which would stay alive uncounted.
-        int number = keys.Put(key.Bytes.Span, key.Hash, default, operation.Object.Length);
+        int number = keys.Put(key.Bytes.Span, key.Hash, default, operation.Object.Length, operation.Life.State);
         keys.SetLife(number, operation.Life);
         ObjectsOf(operation.Space).Set(number, operation.Object.ToArray(), operation.Life.IsDead);
         if (MayEvict(operation.Space, key))

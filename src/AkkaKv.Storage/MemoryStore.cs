@@ -25,7 +25,7 @@ public sealed class MemoryStore : INodeStore
         _loopOfHash = loopOfHash;
         _pending = new CommitQueue(options.PendingBytesMax);
         _memory = new MemorySpace(options);
-        _indexes = Enumerable.Range(0, loops).Select(_ => new LoopIndex()).ToArray();
+        _indexes = Enumerable.Range(0, loops).Select(_ => new LoopIndex(options.Partitions)).ToArray();
         _backends = new MemoryBackend?[loops];
         ulong actor = options.DrawId();
         actor = actor == 0 ? 1 : actor;
@@ -56,6 +56,8 @@ public sealed class MemoryStore : INodeStore
         CutBytes: 0,
         PrepareFault: null)
     {
+        PageKeys = _indexes.Sum(index => index.Of(StoreSpace.Pages).Count),
+        PageLiveBytes = _indexes.Sum(index => index.Of(StoreSpace.Pages).LiveBytes),
         Memory = _memory.Status,
     };
 

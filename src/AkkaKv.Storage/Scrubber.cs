@@ -93,6 +93,8 @@ internal sealed class Scrubber(CompactionScope scope, StoreOptions options, int 
         }
         else if (keys.Count > 0)
         {
+            // A replica heals a record only when its read fails.
+            yield return new CompactionStep(OnLoops: (_, index) => keys.Found.ToList().ForEach(found => index.Uncache(found.Key)));
             yield return new CompactionStep(Notices: [.. keys.Found.Select(found => new StoreRecordDamaged(found.Key, found.Space))]);
         }
         else

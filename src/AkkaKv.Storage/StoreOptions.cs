@@ -22,6 +22,15 @@ public sealed record StoreOptions
     /// <summary>Generates identities: 64 unpredictable bits in production, seeded in simulation.</summary>
     public required Func<ulong> DrawId { get; init; }
 
+    /// <summary>Q of the ring. The index orders and counts the keys of each partition.</summary>
+    public int Partitions { get; init; } = 1;
+
+    /// <summary>The memory for objects that are read often, for all loops together; 0 for none.</summary>
+    public long CacheBytesMax { get; init; }
+
+    /// <summary>For a store that is opened inline: runs a read that waits for the disk, later. Null leaves it to threads.</summary>
+    public Action<Action>? ScheduleRead { get; init; }
+
     public Durability Durability { get; init; } = Durability.Always;
 
     /// <summary>With <see cref="Durability.Interval"/>: the longest time that a write stays unsynced.</summary>

@@ -27,7 +27,7 @@ internal sealed class StorePort(
     /// <inheritdoc/>
     public IStoreReader Reader => Reads;
 
-    private StoreReader Reads => field ??= new StoreReader(index, backend, RequireOwned);
+    private StoreReader Reads => field ??= new StoreReader(index, backend, RequireOwned, Post);
 
     /// <inheritdoc/>
     public void Submit(Message storeMessage, Action<Address, Message> send)
@@ -53,7 +53,10 @@ internal sealed class StorePort(
                 send(due.ReplyTo, TakeDue(due));
                 break;
             case StoreRecordExamined examined:
-                Describe(examined.Key, examined.Life);
+                Describe(examined.Key, examined.Life.State, examined.Life);
+                break;
+            case StoreKeyDescribed described:
+                Describe(described.Key, described.State, life: null);
                 break;
             case StoreReserveDotsRequest reserve:
                 StageDots(reserve, send);
@@ -148,11 +151,17 @@ internal sealed class StorePort(
         return new StoreDueResponse(found, bytes, memory.IsShort || !backend.HasSpace(freesSpace: false));
     }
 
-    private void Describe(StoreKey key, RecordLife life)
+    private void Post(Action<Action<Address, Message>> work) =>
+        completed(new StoreCompletion(loop, completed) { Work = (_, send) => work(send) });
+
+    private void Describe(StoreKey key, IndexState state, RecordLife? life)
     {
         KeyIndex keys = index.Of(StoreSpace.Objects);
-        if (keys.NumberOf(key.Bytes.Span, key.Hash) is >= 0 and var number)
-            keys.SetLife(number, life);
+        if (keys.NumberOf(key.Bytes.Span, key.Hash) is not (>= 0 and var number))
+            return;
+        keys.Describe(number, state);
+        if (life is not null)
+            keys.SetLife(number, life.Value);
         ReportMemory();
     }
 

@@ -4,7 +4,9 @@ using AkkaKv.Storage.Index;
 namespace AkkaKv.Storage;
 
 /// <summary>The reads of one loop, with and without messages.</summary>
-internal sealed class StoreReader(LoopIndex index, IStoreBackend backend, Action<StoreKey> requireOwned) : IStoreReader
+/// <param name="post">Hands work to the loop, from any thread.</param>
+internal sealed class StoreReader(
+    LoopIndex index, IStoreBackend backend, Action<StoreKey> requireOwned, Action<Action<Action<Address, Message>>> post) : IStoreReader
 {
     // A larger object is read by a request, which may refuse it for its size.
     private const int SmallBytesMax = 16 << 10;
@@ -24,11 +26,20 @@ internal sealed class StoreReader(LoopIndex index, IStoreBackend backend, Action
             && backend.Read(new(key, StoreSpace.Objects, number, isUse, MayWait: false), out stored) == StoreOutcome.Done);
     }
 
-    public ulong? VersionOf(StoreKey key) => NumberOf(key, StoreSpace.Objects) < 0 ? 0 : null;
+    public ulong? VersionOf(StoreKey key) => NumberOf(key, StoreSpace.Objects) is not (>= 0 and var number) ? 0
+        : index.Of(StoreSpace.Objects).StateOf(number) is { IsKnown: true } state ? state.Version : null;
 
-    public void Answer(StoreReadRequest request, Action<Address, Message> send) => send(request.ReplyTo, ResponseOf(request));
+    public IndexPart Query(string bucket, ulong firstHash, IndexQuery query) =>
+        index.Of(StoreSpace.Objects).Query(bucket, firstHash, query);
 
-    private StoreReadResponse ResponseOf(StoreReadRequest request)
+    public void Answer(StoreReadRequest request, Action<Address, Message> send, FetchedRecord? fetched = null)
+    {
+        if (ResponseOf(request, fetched) is { } response)
+            send(request.ReplyTo, response);
+    }
+
+    /// <returns>Null while the record is being fetched.</returns>
+    private StoreReadResponse? ResponseOf(StoreReadRequest request, FetchedRecord? fetched)
     {
         int number = NumberOf(request.Key, request.Space);
         if (number < 0)
@@ -38,8 +49,12 @@ internal sealed class StoreReader(LoopIndex index, IStoreBackend backend, Action
             return StoreReadResponse.TooLarge(request.Ticket, objectBytes);
         try
         {
-            var read = new EntryRead(request.Key, request.Space, number, request.IsUse, MayWait: true);
-            return new StoreReadResponse(request.Ticket, backend.Read(read, out ReadOnlyMemory<byte> stored)!.Value, stored);
+            // A record that has replaced the fetched one was just written, so the page cache has it.
+            var read = new EntryRead(request.Key, request.Space, number, request.IsUse, MayWait: fetched is not null) { Fetched = fetched };
+            if (backend.Read(read, out ReadOnlyMemory<byte> stored) is { } outcome)
+                return new StoreReadResponse(request.Ticket, outcome, stored);
+            Fetch(request, read);
+            return null;
         }
         catch (OutOfMemoryException) when (request.ObjectBytesMax > 0)
         {
@@ -47,6 +62,9 @@ internal sealed class StoreReader(LoopIndex index, IStoreBackend backend, Action
             return new StoreReadResponse(request.Ticket, StoreOutcome.Busy, default);
         }
     }
+
+    private void Fetch(StoreReadRequest request, in EntryRead read) =>
+        backend.Fetch(read, fetched => post(send => Answer(request, send, fetched)));
 
     private int NumberOf(StoreKey key, StoreSpace space)
     {

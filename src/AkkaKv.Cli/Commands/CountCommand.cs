@@ -10,8 +10,8 @@ namespace AkkaKv.Cli.Commands;
 /// <summary><c>akkakv count</c>: the number of keys of a bucket that have a value.</summary>
 internal sealed class CountCommand(Terminal terminal, ConnectionFlags connection)
 {
-    private readonly KeyQueryFlags _query = new();
-    private readonly Option<bool> _estimate = new("--estimate") { Description = "Extrapolate from 1,000 keys instead of reading all." };
+    private readonly KeyRangeFlags _query = new();
+    private readonly Option<bool> _estimate = new("--estimate") { Description = "Extrapolate if the count takes long." };
 
     public Command Build()
     {

@@ -11,14 +11,16 @@ namespace AkkaKv.Cli.Commands;
 /// <summary><c>akkakv keys</c>: the keys of a bucket that have a value, one on each line.</summary>
 internal sealed class KeysCommand(Terminal terminal, ConnectionFlags connection)
 {
-    private readonly KeyQueryFlags _query = new();
+    private readonly KeyRangeFlags _query = new();
+    private readonly Option<bool> _sorted = new("--sorted") { Description = "In the order of their bytes. Default: in no order." };
     private readonly Option<long?> _limit = new("--limit") { Description = "Stop after this many keys. Default: all.", HelpName = "N" };
     private readonly Option<string?> _cursor = new("--cursor") { Description = "Continue an earlier listing.", HelpName = "CURSOR" };
 
     public Command Build()
     {
-        var command = new Command("keys", "Lists the keys of a bucket, in no particular order.");
+        var command = new Command("keys", "Lists the keys of a bucket.");
         _query.AddTo(command);
+        command.Options.Add(_sorted);
         command.Options.Add(_limit);
         command.Options.Add(_cursor);
         command.SetAction(RunAsync);
@@ -30,39 +32,34 @@ internal sealed class KeysCommand(Terminal terminal, ConnectionFlags connection)
         long left = parse.GetValue(_limit) ?? long.MaxValue;
         if (left < 1)
             throw new UsageException($"--limit must be at least 1; found {left}");
-        KeyQuery query = _query.Read(parse);
-        ulong? cursor = FirstCursor(parse.GetValue(_cursor));
+        string? cursor = parse.GetValue(_cursor);
+        KeyQuery? query = FirstQuery(_query.Read(parse) with { Sorted = parse.GetValue(_sorted) }, cursor);
         var progress = new ProgressLine(terminal);
         using var client = connection.Connect(parse);
         try
         {
-            while (cursor is { } from && left > 0)
+            while (query is not null && left > 0)
             {
-                query = query with { Cursor = from, Limit = (int)Math.Min(left, KeyQuery.LimitMax) };
+                query = query with { Limit = (int)Math.Min(left, KeyQuery.LimitMax) };
                 KeyList page = (await client.ListKeysAsync(query, cancellation)).Value;
                 foreach (EntryKey key in page.Keys)
                     Print(key, connection.IsJson(parse));
-                (cursor, left) = (page.NextCursor, left - page.Keys.Count);
-                progress.Update($"{Shown.Percent((double)(cursor ?? ulong.MaxValue) / ulong.MaxValue)} of the bucket is listed");
+                (query, cursor, left) = (query.After(page), ListCursor.Of(page), left - page.Keys.Count);
+                if (page.NextCursor is { } hash)
+                    progress.Update($"{Shown.Percent((double)hash / ulong.MaxValue)} of the bucket is listed");
             }
         }
         finally
         {
-            if (cursor > 0)
-                await terminal.Error.WriteLineAsync($"akkakv: the list is incomplete. Continue with --cursor {CursorText.Format(cursor)}");
+            if (cursor is not null)
+                await terminal.Error.WriteLineAsync($"akkakv: the list is incomplete. Continue with --cursor {cursor}");
         }
 
         return ExitCode.Ok;
     }
 
-    private static ulong FirstCursor(string? text)
-    {
-        if (text is null)
-            return 0;
-        return CursorText.TryParse(text, out ulong cursor)
-            ? cursor
-            : throw new UsageException($"--cursor must be the cursor that an incomplete list has printed; found '{text}'");
-    }
+    private static KeyQuery FirstQuery(KeyQuery query, string? cursor) => cursor is null ? query : ListCursor.Continue(query, cursor)
+        ?? throw new UsageException($"--cursor must be the cursor that an incomplete list has printed; found '{cursor}'");
 
     private void Print(EntryKey key, bool isJson)
     {

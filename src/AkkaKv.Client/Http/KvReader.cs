@@ -46,10 +46,13 @@ internal static class KvReader
         EntryKey[] keys = [.. document.RootElement.GetProperty("keys").EnumerateArray().Select(each => Text(each, "key") is { } name
             ? EntryKey.FromText(bucket, name)
             : new EntryKey(bucket, each.GetProperty("keyBase64").GetBytesFromBase64()))];
-        if (!document.RootElement.TryGetProperty("nextCursor", out JsonElement next))
-            return new KeyList(keys, null);
-        return new KeyList(keys, CursorText.TryParse(next.GetString(), out ulong cursor) ? cursor : throw new JsonException("bad cursor"));
+        return PageOf(keys, document.RootElement);
     }
+
+    /// <summary>The keys with the cursor of a response.</summary>
+    public static KeyList PageOf(EntryKey[] keys, JsonElement body) => body.TryGetProperty("nextCursor", out JsonElement next)
+        ? ListCursor.PageOf(keys, next.GetString()) ?? throw new JsonException("bad cursor")
+        : new KeyList(keys, null);
 
     /// <summary>Reads <c>n=3 w=2 got=2 overlapping=true</c>; unknown names are ignored.</summary>
     public static QuorumReport? ParseQuorum(string? header, string? coordinator)

@@ -31,6 +31,17 @@ internal static class Glob
         }
     }
 
+    /// <summary>The bytes with which all matching names begin.</summary>
+    /// <exception cref="RedisException">The pattern is too long.</exception>
+    public static byte[] PrefixOf(ReadOnlySpan<byte> pattern)
+    {
+        RequireLength(pattern);
+        List<byte> prefix = [];
+        for (int at = 0; at < pattern.Length && !"*?["u8.Contains(pattern[at]); at++)
+            prefix.Add(pattern[at] == '\\' && at + 1 < pattern.Length ? pattern[++at] : pattern[at]);
+        return [.. prefix];
+    }
+
     public static void RequireLength(ReadOnlySpan<byte> pattern)
     {
         if (pattern.Length > PatternBytesMax)

@@ -1,3 +1,4 @@
+using System.Numerics;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
@@ -16,99 +17,164 @@ public sealed record ScanPlan(
     RingSnapshot Ring,
     IReadOnlySet<NodeId> Reachable,
     Address ReplyTo,
-    Address Gateway);
+    Address Gateway)
+{
+    /// <summary>Null for a scan of all records.</summary>
+    public IndexQuery? Query { get; init; }
+
+    /// <summary>The N of a bucket.</summary>
+    public required Func<string, int> OwnersOf { get; init; }
+}
 
 /// <summary>The reply to a client's scan.</summary>
 public sealed record ScanResponse(KvResult<KeyPage> Result) : Message;
 
-/// <summary>One page of a scan: asks the owners of the cursor's partition for their next keys, and replies with the union.</summary>
+/// <summary>One page of a scan or a listing: asks the owners of the cursor's partition, and replies with their union.</summary>
 /// <remarks>
-/// Owners list ranges of different lengths. The page ends where the shortest one does, so every owner has covered all of it. The
-/// coordinator waits for all reachable owners and not only for R: a sloppy write may be on one owner only until its hints arrive.
+/// The coordinator waits for all reachable owners and not only for R: a sloppy write may be on one owner only until its hints arrive.
 /// </remarks>
 public sealed class ScanCoordinator : Actor
 {
+    // Lets other requests run between the slices in which an owner examines its keys.
+    private static readonly TimeSpan ExaminationPause = TimeSpan.FromMilliseconds(1);
+
     private readonly ScanPlan _plan;
     private readonly int _partition;
+    private readonly ulong _lastHash;
     private readonly NodeId[] _owners;
-    private readonly HashSet<NodeId> _awaited = [];
-    private readonly HashSet<NodeId> _listed = [];
-    private readonly SortedSet<StoreKey> _keys = new(Comparer<StoreKey>.Create(StoreKey.CompareByHash));
-    private ulong _lastHash;
+    private readonly IndexPart?[] _parts;
+    private IndexQuery? _query;
     private Witnesses _witnesses;
     private uint _reachable;
+    private uint _awaited;
+    private bool _hasPlainScan;
+    private TimerId _timeout;
 
     public ScanCoordinator(ScanPlan plan)
     {
         _plan = plan;
         _partition = new Token(plan.Cursor).PartitionIn(plan.Ring.Partitions);
         _owners = [.. plan.Ring.OwnersOf(_partition, plan.Quorums.Max(static quorum => quorum.N))];
+        _parts = new IndexPart?[_owners.Length];
         _lastHash = Token.LastOf(_partition, plan.Ring.Partitions).Value;
     }
 
+    private string[] Missing => [.. _owners.Where((_, rank) => _parts[rank] is null).Select(static owner => owner.Name)];
+
     public override void Start(IActorContext context)
     {
+        _query = _plan.Query is { } query ? query with { NowMillis = context.ClusterNow.ToUnixTimeMilliseconds() } : null;
         for (int rank = 0; rank < _owners.Length; rank++)
         {
             if (!_plan.Reachable.Contains(_owners[rank]))
                 continue;
-            _awaited.Add(_owners[rank]);
-            _reachable |= 1u << rank;
-            var replica = new Address(_owners[rank], ActorRole.Replica, (ulong)_partition);
-            context.Send(replica, new ReplicaScanRequest(_plan.Bucket, _plan.Cursor, (ulong)rank, context.Self, _plan.Ring.Epoch));
+            _awaited = _reachable |= 1u << rank;
+            Ask(context, rank);
         }
 
-        if (_awaited.Count == 0)
+        if (_awaited == 0)
             End(context);
         else
-            context.StartTimer(_plan.Quorums[0].Timeout, new ScanTimeout());
+            _timeout = context.StartTimer(_plan.Quorums[0].Timeout, new ScanTimeout());
     }
 
     public override void Receive(IActorContext context, Message message)
     {
         switch (message)
         {
-            case ReplicaScanResponse done: OnListed(context, done); break;
+            case ReplicaScanResponse done when done.Ticket < (ulong)_owners.Length: OnListed(context, (int)done.Ticket, done); break;
+            case QueryDue due: Ask(context, due.Rank); break;
             case ScanTimeout: End(context); break;
             default: break; // Reply to a different request; ignore.
         }
     }
 
-    private void OnListed(IActorContext context, ReplicaScanResponse done)
-    {
-        if (done.Ticket >= (ulong)_owners.Length || !_awaited.Remove(_owners[done.Ticket]))
-            return;
-        if (done.Outcome == ReplicaOutcome.Done && done.LastHash >= _plan.Cursor)
+    private void Ask(IActorContext context, int rank) => context.Send(
+        new Address(_owners[rank], ActorRole.Replica, (ulong)_partition),
+        new ReplicaScanRequest(_plan.Ring.Buckets.StoredNameOf(_plan.Bucket), _plan.Cursor, (ulong)rank, context.Self, _plan.Ring.Epoch)
         {
-            _listed.Add(_owners[done.Ticket]);
-            _witnesses = _witnesses.WithAnswer((int)done.Ticket).WithClaim((int)done.Ticket, done.Completeness);
-            _lastHash = Math.Min(_lastHash, done.LastHash);
-            _keys.UnionWith(done.Keys);
+            Query = _query,
+        });
+
+    private void OnListed(IActorContext context, int rank, ReplicaScanResponse done)
+    {
+        if ((_awaited & (1u << rank)) == 0)
+            return;
+        if (done.Part is { IsUnexamined: true })
+        {
+            context.CancelTimer(_timeout);
+            _timeout = context.StartTimer(_plan.Quorums[0].Timeout, new ScanTimeout());
+            context.StartTimer(ExaminationPause, new QueryDue(rank));
+            return;
         }
 
-        if (_awaited.Count == 0)
+        _awaited &= ~(1u << rank);
+        if (done.Outcome == ReplicaOutcome.Done && Advances(done))
+        {
+            _parts[rank] = done.Part ?? PartOf(done);
+            _hasPlainScan |= done.Part is null;
+            _witnesses = _witnesses.WithAnswer(rank).WithClaim(rank, done.Completeness);
+        }
+
+        if (_awaited == 0)
             End(context);
+    }
+
+    // Otherwise a faulty owner could make a listing repeat one page without an end.
+    private bool Advances(ReplicaScanResponse done) => (done.Part, _query?.View) switch
+    {
+        (null, _) => done.LastHash >= _plan.Cursor,
+        ({ HasMore: false }, _) or (_, IndexView.Sums) => true,
+        (var part, IndexView.ByName) => part.Keys is [.., var last] && _query!.Includes(last.Key.Name.Span),
+        (var part, _) => part.LastHash >= _plan.Cursor,
+    };
+
+    // A plain scan, which is also what an earlier release answers to a query, says nothing about its keys.
+    private IndexPart PartOf(ReplicaScanResponse done)
+    {
+        IEnumerable<StoreKey> keys = done.Keys.Where(key => _query is null || (!key.IsSystem && _query.Includes(key.Name.Span)));
+        return new([.. keys.Select(static key => new IndexedKey(key, Presence.Unsure, 0, 0, Expires: false))], HasMore: true)
+        {
+            LastHash = done.LastHash,
+        };
     }
 
     private void End(IActorContext context)
     {
-        var page = new KeyPage(
-            [.. _keys.Where(key => key.Hash >= _plan.Cursor && key.Hash <= _lastHash).Select(key => new EntryKey(key.Bucket, key.Name))],
-            _lastHash == ulong.MaxValue ? null : _lastHash + 1,
-            _plan.Quorums.All(IsMet),
-            [.. _owners.Where(owner => !_listed.Contains(owner)).Select(static owner => owner.Name)]);
-        context.Send(_plan.ReplyTo, new ScanResponse(page));
+        bool isComplete = _plan.Quorums.All(IsMet);
+        context.Send(_plan.ReplyTo, _query is null ? new ScanResponse(PageOf(isComplete))
+            : new ListingResponse(isComplete ? ListingOf(_query.View) : NodeErrors.KeysMissing(Missing)));
         context.Send(_plan.Gateway, new RequestEnded(RequestKind.Read, Latency: null, _plan.Ring.Epoch));
         context.Stop();
     }
 
+    private KeyPage PageOf(bool isComplete)
+    {
+        Listing all = new ListingTally(_parts, OwnersOf).ByHash(_plan.Cursor, _lastHash);
+        return new([.. all.Keys.Select(static one => new EntryKey(one.Key.Bucket, one.Key.Name))], all.NextHash, isComplete, Missing);
+    }
+
+    private Listing ListingOf(IndexView view)
+    {
+        var tally = new ListingTally(_parts, OwnersOf);
+        if (view == IndexView.ByHash)
+            return tally.ByHash(_plan.Cursor, _lastHash);
+        Listing whole = _hasPlainScan ? new([]) { IsUnavailable = true } : view == IndexView.ByName ? tally.ByName() : tally.Sums();
+        return whole with { NextHash = _lastHash == ulong.MaxValue ? null : _lastHash + 1 };
+    }
+
+    private int OwnersOf(string stored) => _plan.Ring.Buckets.IsRetired(stored) ? 0
+        : _query is null ? _owners.Length : _plan.OwnersOf(StoreKey.BucketOf(stored));
+
     // As in a read, one owner is enough only if no second one is reachable: it may have lost its disk and be refilling.
     private bool IsMet(Quorum quorum)
     {
-        int reachable = _owners.Take(quorum.N).Count(_plan.Reachable.Contains);
-        return _owners.Take(quorum.N).Count(_listed.Contains) >= Math.Max(quorum.R, Math.Min(2, reachable))
-            && _witnesses.ProveAbsence(QuorumHalf.OfFirst(Math.Min(quorum.N, _owners.Length), quorum.R), _reachable);
+        var owners = QuorumHalf.OfFirst(Math.Min(quorum.N, _owners.Length), quorum.R);
+        int needed = Math.Max(quorum.R, Math.Min(2, BitOperations.PopCount(_reachable & owners.Ranks)));
+        return BitOperations.PopCount(_witnesses.Answered & owners.Ranks) >= needed && _witnesses.ProveAbsence(owners, _reachable);
     }
 
     private sealed record ScanTimeout : Message;
+
+    private sealed record QueryDue(int Rank) : Message;
 }

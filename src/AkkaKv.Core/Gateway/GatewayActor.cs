@@ -110,9 +110,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             return;
         }
 
-        Quorum[] quorums = options.QuorumsOf(scan.Bucket, Ring.ReplicaCount);
-        var plan = new ScanPlan(scan.Bucket ?? "", scan.Cursor, quorums, Ring, _reachability!.Reachable, scan.ReplyTo, context.Self);
-        Begin(context, new ScanCoordinator(plan));
+        Begin(context, new ScanCoordinator(options.PlanOf(scan, Ring, _reachability!.Reachable, context.Self)));
     }
 
     private void OnPut(IActorContext context, GatewayPutRequest put)

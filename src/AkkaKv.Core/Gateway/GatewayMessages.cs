@@ -38,7 +38,11 @@ public sealed record GatewayDeleteRequest(
 
 /// <summary>A page of a client's scan, from a facade of this node. Answered by <see cref="ScanResponse"/>.</summary>
 /// <param name="Bucket">Null for all buckets.</param>
-public sealed record GatewayScanRequest(string? Bucket, ulong Cursor, Address ReplyTo) : Message;
+public sealed record GatewayScanRequest(string? Bucket, ulong Cursor, Address ReplyTo) : Message
+{
+    /// <summary>With a query the reply is a <see cref="Coordination.ListingResponse"/>, unless the gateway refuses it.</summary>
+    public IndexQuery? Query { get; init; }
+}
 
 /// <summary>
 /// Asks an owner whether it can coordinate a write, before the write is sent. A node that hangs does not respond, so another

@@ -104,6 +104,13 @@ public sealed record GatewayOptions
         [.. (bucket is null ? NamedBuckets.Select(DefaultsOf).Append(NoBucket) : [DefaultsOf(bucket)])
             .Select(defaults => QuorumRules.Of(RequestOptions.Default, defaults, Quorum, Timeout, replicas))];
 
+    internal ScanPlan PlanOf(GatewayScanRequest scan, RingSnapshot ring, IReadOnlySet<NodeId> reachable, Address gateway) =>
+        new(scan.Bucket ?? "", scan.Cursor, QuorumsOf(scan.Bucket, ring.ReplicaCount), ring, reachable, scan.ReplyTo, gateway)
+        {
+            Query = scan.Query,
+            OwnersOf = bucket => QuorumOf(bucket, RequestOptions.Default, ring.ReplicaCount).N,
+        };
+
     internal ReadPolicy PolicyOf(RequestOptions read, TimeSpan late) => new(
         late, ReadsAskAllOneIn, read.ObjectBytesMax, read.WithoutValues, read.WithoutContext, read.WithoutValues ? 0 : DigestAboveBytes)
     {

@@ -15,4 +15,9 @@ public interface IStoreReader
 
     /// <summary>The <see cref="IndexState.Version"/> of an object; 0 when there is none, and null when the index does not know it.</summary>
     ulong? VersionOf(StoreKey key);
+
+    /// <summary>Lists or counts the objects of one partition. It reads no record.</summary>
+    /// <param name="bucket">As the keys have it; empty for all buckets.</param>
+    /// <param name="firstHash">A hash of the partition. <see cref="IndexView.ByHash"/> begins there.</param>
+    IndexPart Query(string bucket, ulong firstHash, IndexQuery query);
 }

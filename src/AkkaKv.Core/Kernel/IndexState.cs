@@ -30,6 +30,12 @@ public enum Presence : byte
 [StructLayout(LayoutKind.Auto)]
 public readonly record struct IndexState(Presence Presence, ulong Version, long ExpiresAtMillis = 0)
 {
+    /// <summary>The state of a record that cannot be read.</summary>
+    public static IndexState Damaged => new(Presence.Unsure, Version: 1);
+
+    /// <summary>False when the version is unknown.</summary>
+    public bool IsKnown => Presence != Presence.Unexamined && Version != Damaged.Version;
+
     /// <summary>The bytes of the value outside its record.</summary>
     public uint PageBytes { get; init; }
 

@@ -39,6 +39,7 @@ public enum StoreSpace : byte
 }
 
 /// <summary>Reads the newest durable object of a key. Answered by <see cref="StoreReadResponse"/>.</summary>
+/// <remarks>Later requests overtake a read that waits for the disk. The object is the newest at the time of the response.</remarks>
 /// <param name="Ticket">Chosen by the sender, echoed in the response.</param>
 public sealed record StoreReadRequest(StoreKey Key, ulong Ticket, Address ReplyTo, StoreSpace Space = StoreSpace.Objects) : Message
 {

@@ -23,6 +23,7 @@ public sealed class ReplicaActor : Actor
     private readonly ReplicaClearing _clearing;
     private readonly ReplicaWrites _writes;
     private readonly ReplicaScans _scans;
+    private readonly ReplicaQueries _queries;
     private readonly Proposer _proposer;
     private readonly Dictionary<ulong, ReplicaReadRequest> _reads = [];
 
@@ -35,6 +36,7 @@ public sealed class ReplicaActor : Actor
         var votes = new ReplicaVotes(_proposer, _fence, _bound);
         _writes = new ReplicaWrites(options, _bound, _tree, _dots, _clearing, votes, _fence, shape.Partitions);
         _scans = new ReplicaScans(shape.Partitions);
+        _queries = new ReplicaQueries(shape.Partitions, _writes.TakeTicket);
     }
 
     /// <summary>The initial value holds until the first <see cref="CompletenessChanged"/>.</summary>
@@ -56,6 +58,7 @@ public sealed class ReplicaActor : Actor
             case ReplicaClearBeginRequest begin: OnClearBegin(context, begin); break;
             case ReplicaClearEnd: _clearing.End(); break;
             case StoreReadResponse done when PartitionTree.Asked(done): _tree.Receive(context, done); break;
+            case StoreReadResponse done when _queries.Asked(done): _queries.OnRead(context, done); break;
             case StoreReadResponse done: OnStoreReadDone(context, done); break;
             case StoreWriteResponse done: _writes.OnWritten(context, done); break;
             case RegisterVoteRequest vote: _writes.Vote(context, vote); break;
@@ -126,7 +129,11 @@ public sealed class ReplicaActor : Actor
 
     private void OnScan(IActorContext context, ReplicaScanRequest scan)
     {
-        if (!_fence.Refuses(context, scan))
+        if (_fence.Refuses(context, scan))
+            return;
+        if (scan.Query is not null)
+            _queries.Begin(context, scan, Completeness);
+        else
             _scans.Begin(context, scan, _writes.TakeTicket());
     }
 

@@ -8,13 +8,20 @@ namespace AkkaKv.Core.Replica;
 /// <param name="Bucket">Empty for all buckets; <see cref="StrongNames.Prefix"/> for all registers and their floor.</param>
 /// <param name="FirstHash">A hash of the partition.</param>
 /// <param name="Epoch">The epoch of the ring by which the replica was chosen.</param>
-public sealed record ReplicaScanRequest(string Bucket, ulong FirstHash, ulong Ticket, Address ReplyTo, long Epoch) : Message;
+public sealed record ReplicaScanRequest(string Bucket, ulong FirstHash, ulong Ticket, Address ReplyTo, long Epoch) : Message
+{
+    /// <summary>Asks for <see cref="ReplicaScanResponse.Part"/> instead of the keys. An earlier release ignores it.</summary>
+    public IndexQuery? Query { get; init; }
+}
 
 /// <param name="Keys">All keys of the bucket from the request's first hash to <paramref name="LastHash"/>, in no order.</param>
 public sealed record ReplicaScanResponse(ulong Ticket, ReplicaOutcome Outcome, IReadOnlyList<StoreKey> Keys, ulong LastHash) : Message
 {
     /// <inheritdoc cref="ReplicaReadResponse.Completeness"/>
     public Completeness Completeness { get; init; }
+
+    /// <summary>The answer to a <see cref="ReplicaScanRequest.Query"/>.</summary>
+    public IndexPart? Part { get; init; }
 
     public static ReplicaScanResponse Refused(ulong ticket, ReplicaOutcome outcome) => new(ticket, outcome, [], 0);
 }
@@ -56,7 +63,7 @@ internal sealed class ReplicaScans(int partitions)
     {
         "" => !key.IsStrong || key.Bucket != StrongNames.Prefix,
         StrongNames.Prefix => key.IsStrong,
-        _ => key.Bucket == bucket,
+        _ => key.IsIn(bucket),
     };
 
     private void Continue(IActorContext context, ReplicaScanRequest scan, ulong ticket, long cursor)

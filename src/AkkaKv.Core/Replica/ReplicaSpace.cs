@@ -51,6 +51,7 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
         else
             (change.QuorumDueMillis, life) = (life.DueMillis, retry);
 
+        life = life with { State = work.Durable is { } durable ? IndexStates.Of(work.Key, durable) : IndexState.Damaged };
         context.Send(new Address(context.Self.Node, ActorRole.Store, 0), new StoreRecordExamined(work.Key, life));
         if (marked == held)
             Finish(context, change, isFreed: false);

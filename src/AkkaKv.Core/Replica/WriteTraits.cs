@@ -23,7 +23,7 @@ internal readonly record struct WriteTraits(bool FreesSpace, bool IsCopy = false
             ReplicaChange.OrderVote vote => vote.Request.ReplyTo.Node != self,
             _ => true,
         };
-        return new WriteTraits(frees, isCopy, LifeOf(write.Record, afterMillis: long.MinValue));
+        return new WriteTraits(frees, isCopy, LifeOf(write.Record, long.MinValue) with { State = IndexStates.Of(key, write.Record) });
     }
 
     /// <param name="afterMillis">Expiries up to this time have been handled.</param>

@@ -37,7 +37,7 @@ internal sealed class BoundedResults(IAkkaKvNode node)
         {
             KvResult<KeyList> result = await node.ListKeysAsync(query);
             IReadOnlyList<EntryKey> keys = result.ValueOrDefault?.Keys ?? [];
-            int fitting = Math.Max(1, CountFitting(keys.Select(BytesOf), list.ResultBytesMax));
+            int fitting = Math.Max(1, CountFitting(keys.Select(BytesOf), list.ResultBytesMax - result.ValueOrDefault?.NextFrom.Length));
             if (fitting >= Math.Min(keys.Count, query.Limit))
                 return result;
             query = query with { Limit = fitting };

@@ -37,6 +37,9 @@ internal sealed class InProcessClient(IAkkaKvNode node, IAkkaKvClient? through =
     public ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken) =>
         MeasureAsync(Start("list", query?.Bucket), _calls.ListKeysAsync(query!, cancellationToken));
 
+    public ValueTask<KvResult<KeyCount>> CountNextKeysAsync(KeyQuery query, CancellationToken cancellationToken) =>
+        MeasureAsync(Start("list", query?.Bucket), _calls.CountNextKeysAsync(query!, cancellationToken));
+
     public ValueTask<KvResult<KeyEventPage>> PollEventsAsync(WatchQuery query, CancellationToken cancellationToken) =>
         _calls.PollEventsAsync(query, cancellationToken);
 

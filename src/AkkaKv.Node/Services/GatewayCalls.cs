@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
@@ -44,6 +45,14 @@ internal sealed class GatewayCalls(INodeRuntime runtime, NodeId self, int partit
     /// <remarks>Each gateway learns the ring by itself. Until then its view is empty, and it refuses its share of the keys.</remarks>
     public Task<GatewayMembersResponse?[]> ViewsAsync() => Task.WhenAll(Enumerable.Range(0, loops).Select(loop =>
         AskAsync<GatewayMembersResponse>(static replyTo => new GatewayMembersRequest(replyTo), default, loop).AsTask()));
+
+    /// <inheritdoc cref="Listings.AskIndex"/>
+    public async Task<KvResult<Listing>> ListAsync(string? bucket, ulong hash, IndexQuery query, CancellationToken cancellation)
+    {
+        int loop = LoopRoute.Of(ActorRole.Replica, (ulong)new Token(hash).PartitionIn(partitions), loops);
+        var reply = await AskAsync<Message>(replyTo => new GatewayScanRequest(bucket, hash, replyTo) { Query = query }, cancellation, loop);
+        return reply is ListingResponse done ? done.Result : (reply as ScanResponse)?.Result.Error ?? Busy();
+    }
 
     /// <summary>Sends a request; null when the node is busy or has stopped.</summary>
     public ValueTask<TReply?> AskAsync<TReply>(Func<Address, Message> make, CancellationToken cancellationToken, int loop = 0)

@@ -8,6 +8,7 @@ using AkkaKv.Core.Node;
 using AkkaKv.Core.Versions;
 using AkkaKv.Node.Callers;
 using AkkaKv.Node.Events;
+using AkkaKv.Node.Listings;
 using AkkaKv.Node.Metrics;
 using AkkaKv.Node.Security;
 using AkkaKv.Node.Stores;
@@ -21,7 +22,7 @@ using AkkaKv.Storage;
 namespace AkkaKv.Node.Services;
 
 /// <summary>The API of a node in this process. Derived classes start and stop the node.</summary>
-public abstract class NodeService : IAkkaKvNode, IFloorAdmin
+public abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
 {
     private static readonly TimeSpan RingWait = TimeSpan.FromSeconds(10);
 
@@ -91,6 +92,8 @@ public abstract class NodeService : IAkkaKvNode, IFloorAdmin
     private protected GatewayCalls Gateways => _gateway;
 
     private protected abstract EventFeed Feed { get; }
+
+    private ListingSource Listings => new(_gateway.ListAsync, _plan.Actors.Topology.Partitions, this, RequestGate.Of(this), _clock);
 
     /// <inheritdoc/>
     public ValueTask<KvResult<EntrySnapshot>> GetAsync(
@@ -248,12 +251,15 @@ public abstract class NodeService : IAkkaKvNode, IFloorAdmin
         await _health.GetAsync(cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(query);
-        ArgumentNullException.ThrowIfNull(query.Bucket, nameof(query));
-        return new KeyListing(this, this, RequestGate.Of(this), query, _clock).RunAsync(cancellationToken);
-    }
+    public ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken = default) =>
+        new KeyListing(Listings, Checked(query), cancellationToken).RunAsync();
+
+    /// <inheritdoc/>
+    public ValueTask<KvResult<KeyCount>> CountNextKeysAsync(KeyQuery query, CancellationToken cancellationToken = default) =>
+        new KeyCounting(Listings, Checked(query), cancellationToken).CountNextAsync();
+
+    ValueTask<KvResult<IReadOnlyList<BucketUsage>>> IBucketCounter.UsageAsync(string? bucket, CancellationToken cancellationToken) =>
+        new KeyCounting(Listings, bucket is null ? null : new KeyQuery(bucket), cancellationToken).UsageAsync();
 
     /// <inheritdoc/>
     public async ValueTask<KvResult<KeyEventPage>> PollEventsAsync(WatchQuery query, CancellationToken cancellationToken = default)
@@ -308,6 +314,8 @@ public abstract class NodeService : IAkkaKvNode, IFloorAdmin
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(key.Bucket, nameof(key));
     }
+
+    private static KeyQuery Checked(KeyQuery query) => query?.Bucket is null ? throw new ArgumentNullException(nameof(query)) : query;
 
     // An event has the context of its write.
     private RequestOptions ForWrite(RequestOptions? options) => options is { WithoutContext: true } && Events.IsActive

@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Services;
 /// The API of a node that may be starting or stopping. It responds immediately, with "not ready" before the node is open and
 /// after it has closed.
 /// </summary>
-internal sealed class StartingNodeService : IAkkaKvNode, IFloorAdmin, IObservedNode, ILocalNode
+internal sealed class StartingNodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin, IObservedNode, ILocalNode
 {
     private volatile string node = "this node";
     private volatile KvLimits limits = new();
@@ -133,6 +133,12 @@ internal sealed class StartingNodeService : IAkkaKvNode, IFloorAdmin, IObservedN
 
     public ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken) =>
         inner?.ListKeysAsync(query, cancellationToken) ?? new(NotReady());
+
+    public ValueTask<KvResult<KeyCount>> CountNextKeysAsync(KeyQuery query, CancellationToken cancellationToken) =>
+        inner?.CountNextKeysAsync(query, cancellationToken) ?? new(NotReady());
+
+    public ValueTask<KvResult<IReadOnlyList<BucketUsage>>> UsageAsync(string? bucket, CancellationToken cancellationToken) =>
+        (inner as IBucketCounter)?.UsageAsync(bucket, cancellationToken) ?? new(NotReady());
 
     public ValueTask<KvResult<KeyEventPage>> PollEventsAsync(WatchQuery query, CancellationToken cancellationToken) =>
         inner?.PollEventsAsync(query, cancellationToken) ?? new(NotReady());

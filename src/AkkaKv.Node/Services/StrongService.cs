@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Api.Security;
 using AkkaKv.Core.Operations;
 using AkkaKv.Node.Callers;
+using AkkaKv.Node.Listings;
 using AkkaKv.Node.Tracing;
 using AkkaKv.Node.Traffic;
 using AkkaKv.Node.Watching;
@@ -50,7 +51,7 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
         (long began, List<EntryKey> keys) = (clock.GetTimestamp(), []);
         foreach ((int index, EntryKey key) in page.Keys.Index())
         {
-            bool isFull = keys.Count >= PageKeysMax || clock.GetElapsedTime(began) >= KeyListing.PageTime;
+            bool isFull = keys.Count >= PageKeysMax || clock.GetElapsedTime(began) >= IndexCalls.PageTime;
             if (isFull && index > 0
                 && GatewayCalls.HashOf(key)!.Hash is var next && next != GatewayCalls.HashOf(page.Keys[index - 1])!.Hash)
                 return page with { Keys = keys, NextCursor = next };

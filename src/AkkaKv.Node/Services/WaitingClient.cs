@@ -55,6 +55,9 @@ internal sealed class WaitingClient(Func<IAkkaKvClient> node, Func<bool> hasEnde
     public ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken) =>
         RunAsync(to => to.ListKeysAsync(query, cancellationToken), default, cancellationToken);
 
+    public ValueTask<KvResult<KeyCount>> CountNextKeysAsync(KeyQuery query, CancellationToken cancellationToken) =>
+        RunAsync(to => to.CountNextKeysAsync(query, cancellationToken), default, cancellationToken);
+
     public ValueTask<KvResult<KeyEventPage>> PollEventsAsync(WatchQuery query, CancellationToken cancellationToken) =>
         RunAsync(to => to.PollEventsAsync(query, cancellationToken), new(SkipsQueue: true), cancellationToken);
 

@@ -47,6 +47,7 @@ internal static class SettingsPlan
                 log(new NodeEvent(NodeEventId.StoreReadOnly, NodeEventLevel.Error, $"The store takes no more writes: {reason}")),
             BytesMax = settings.Store.BytesMax,
             MemoryBytesMax = settings.Store.MemoryBytesMax,
+            CacheBytesMax = Math.Min(64 << 20, settings.Store.MemoryBytesMax / 16),
             Evicts = settings.Store.Evicts,
             MemoryBecameLow = text => log(new NodeEvent(NodeEventId.MemoryLow, NodeEventLevel.Warning, text)),
             Compacts = settings.Store.Compaction,

@@ -79,9 +79,10 @@ public sealed class NodeStore : IDisposable
     {
         int LoopOfHash(ulong hash) => new Token(hash).PartitionIn(partitions) % plan.Loops;
         Address ReplicaOfHash(ulong hash) => new(plan.Actors.Self, ActorRole.Replica, (ulong)new Token(hash).PartitionIn(partitions));
+        StoreOptions options = plan.Store with { Partitions = partitions };
         return plan.DataDirectory is null
-            ? new MemoryStore(plan.Store, plan.Loops, LoopOfHash) { ReplicaOfHash = ReplicaOfHash }
-            : LogStore.Open(plan.DataDirectory, plan.Store, plan.Loops, LoopOfHash);
+            ? new MemoryStore(options, plan.Loops, LoopOfHash) { ReplicaOfHash = ReplicaOfHash }
+            : LogStore.Open(plan.DataDirectory, options, plan.Loops, LoopOfHash);
     }
 
     private static ClusterConfiguration? ConfigurationIn(INodeStore store)

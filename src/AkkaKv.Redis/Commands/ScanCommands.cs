@@ -8,12 +8,16 @@ using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Commands;
 
-/// <summary>Commands that list the keys of a database. They read each key, because a scan also lists deleted and expired ones.</summary>
+/// <summary>Commands that list and count the keys of a database.</summary>
 internal static class ScanCommands
 {
     // A cursor is the upper 53 bits of a hash, which every client can keep as a number.
     private const int CursorShift = 11;
     private const int CountMax = 10_000;
+
+    // COUNT is a hint, and each page is a round trip to the owners.
+    private const int CountMin = 250;
+    private const int RandomKeys = 16;
 
     // Reserved for a page until its size is known.
     private const int PageBytes = 2 << 20;
@@ -41,7 +45,7 @@ internal static class ScanCommands
     {
         foreach (string bucket in buckets)
         {
-            await foreach (KeyPage page in PagesAsync(client, bucket, first: 0))
+            await foreach (KeyList page in PagesAsync(client, new KeyQuery(bucket)))
             {
                 await client.Node.Router.CollectAsync(
                     page.Keys.Select(key => client.OperationOf(Request.Of("del", key.Name.ToArray()), bucket)));
@@ -69,9 +73,11 @@ internal static class ScanCommands
 
         using var found = new ReplyList(client.Node.Gate);
         ulong next = 0;
-        await foreach (KeyPage page in PagesAsync(client, client.Bucket, cursor << CursorShift))
+        KeyQuery query = QueryOf(client, pattern, cursor << CursorShift, (int)Math.Clamp(count, CountMin, KeyQuery.LimitMax));
+        await foreach (KeyList page in PagesAsync(client, query))
         {
-            Array.ForEach(await LiveKeysAsync(client, page, pattern, type), name => found.Add(Reply.Bulk(name)));
+            foreach (byte[] name in await OfTypeAsync(client, NamesOf(client, page, pattern), type))
+                found.Add(Reply.Bulk(name));
             next = (page.NextCursor ?? 0) >> CursorShift;
             if ((count -= page.Keys.Count) <= 0 && next > cursor)
                 break;
@@ -83,25 +89,27 @@ internal static class ScanCommands
     private static async ValueTask<Reply> KeysAsync(RedisClient client, Request request)
     {
         using var found = new ReplyList(client.Node.Gate);
-        await foreach (KeyPage page in PagesAsync(client, client.Bucket, first: 0))
-            Array.ForEach(await LiveKeysAsync(client, page, request[1]), name => found.Add(Reply.Bulk(name)));
+        await foreach (KeyList page in PagesAsync(client, QueryOf(client, request[1])))
+            Array.ForEach(NamesOf(client, page, request[1]), name => found.Add(Reply.Bulk(name)));
         return Reply.Array(found.Items);
     }
 
     private static async ValueTask<Reply> CountAsync(RedisClient client, Request request)
     {
-        long count = 0;
-        await foreach (KeyPage page in PagesAsync(client, client.Bucket, first: 0))
-            count += (await LiveKeysAsync(client, page)).Length;
+        (RedisNode node, KeyQuery query, long count) = (client.Node, QueryOf(client, pattern: null), 0);
+        if (client.Login.Allows(Permissions.Read, query.Bucket, []))
+            return Unless(await node.AdmitAsync(() => node.Api.CountKeysAsync(query, client.Closed))).Counted;
+        await foreach (KeyList page in PagesAsync(client, query))
+            count += NamesOf(client, page).Length;
         return count;
     }
 
     private static async ValueTask<Reply> RandomKeyAsync(RedisClient client, Request request)
     {
-        ulong start = (ulong)Random.Shared.NextInt64() << 1;
-        await foreach (KeyPage page in PagesAsync(client, client.Bucket, start).Concat(PagesAsync(client, client.Bucket, first: 0)))
+        KeyQuery query = QueryOf(client, pattern: null, (ulong)Random.Shared.NextInt64() << 1, RandomKeys);
+        await foreach (KeyList page in PagesAsync(client, query).Concat(PagesAsync(client, query with { Cursor = 0 })))
         {
-            if (await LiveKeysAsync(client, page) is { Length: > 0 } names)
+            if (NamesOf(client, page) is { Length: > 0 } names)
                 return Reply.Bulk(names[Random.Shared.Next(names.Length)]);
         }
 
@@ -115,20 +123,28 @@ internal static class ScanCommands
         return EmptyAsync(client, AccessRules.ActionOf(request), buckets);
     }
 
-    private static async IAsyncEnumerable<KeyPage> PagesAsync(RedisClient client, string bucket, ulong first)
+    // A collection without items has a value, but is no key of Redis.
+    private static KeyQuery QueryOf(RedisClient client, byte[]? pattern, ulong cursor = 0, int limit = KeyQuery.LimitMax) =>
+        new(client.Bucket)
+        {
+            Prefix = Glob.PrefixOf(pattern),
+            Cursor = cursor,
+            Limit = limit,
+            Exists = async key => await OfTypeAsync(client, [key.Name.ToArray()], "none") is [],
+        };
+
+    private static async IAsyncEnumerable<KeyList> PagesAsync(RedisClient client, KeyQuery first)
     {
         RedisNode node = client.Node;
         using ResponseLease lease = node.Gate.Responses.Open();
-        for (ulong? cursor = first; cursor is { } from;)
+        for (KeyQuery? next = first; next is { } query;)
         {
             client.Closed.ThrowIfCancellationRequested();
             Hold(PageBytes);
-            KeyPage page = RedisException.Unless(await node.AdmitAsync(() => node.Api.ScanAsync(bucket, from, client.Closed)));
+            KeyList page = Unless(await node.AdmitAsync(() => node.Api.ListKeysAsync(query, client.Closed)));
             Hold(page.Keys.Sum(static key => (2L * key.Name.Length) + KeyOverheadBytes));
-            if (!page.IsComplete)
-                throw new RedisException($"TRYAGAIN Keys may be missing, because {string.Join(", ", page.MissingOwners)} did not respond.");
             yield return page;
-            cursor = page.NextCursor;
+            next = query.After(page);
         }
 
         void Hold(long bytes)
@@ -138,15 +154,25 @@ internal static class ScanCommands
         }
     }
 
-    private static async Task<byte[][]> LiveKeysAsync(RedisClient client, KeyPage page, byte[]? pattern = null, string? type = null)
+    private static T Unless<T>(KvResult<T> result)
+        where T : class => result.Error is { Code: KvErrorCode.QuorumNotReached, Nodes: { } owners }
+            ? throw new RedisException($"TRYAGAIN Keys may be missing, because {string.Join(", ", owners)} did not respond.")
+            : RedisException.Unless(result);
+
+    private static byte[][] NamesOf(RedisClient client, KeyList page, byte[]? pattern = null)
     {
-        // Matching may take long, and the page has arrived on an event loop.
-        await Task.Yield();
         IEnumerable<EntryKey> readable = page.Keys.Where(key => client.Login.Allows(Permissions.Read, key.Bucket, key.Name.Span));
-        byte[][] names = [.. Glob.Filter(pattern, readable.Select(static key => key.Name.ToArray()))];
+        return [.. Glob.Filter(pattern, readable.Select(static key => key.Name.ToArray()))];
+    }
+
+    /// <param name="type">Null for any, which takes no reads.</param>
+    private static async Task<byte[][]> OfTypeAsync(RedisClient client, byte[][] names, string? type)
+    {
+        if (type is null)
+            return names;
         RequestOptions options = client.Options with { WithoutValues = true };
         IReadOnlyList<Reply> types = await client.Node.Router.CollectAsync(
             names.Select(name => client.OperationOf(Request.Of("type", name)) with { Options = options }));
-        return [.. names.Where((_, index) => types[index].Text is not "none" and var found && (type ?? found) == found)];
+        return [.. names.Where((_, index) => types[index].Text == type)];
     }
 }

@@ -285,6 +285,7 @@ internal sealed class SimWorld
             Cluster = Cluster,
             Time = node.Clock,
             DrawId = identities.NextUInt64,
+            Partitions = Shape.Partitions,
             Durability = Shape.Durability,
             SegmentBytes = Shape.SegmentBytes,
             PendingBytesMax = Shape.PendingBytesMax,

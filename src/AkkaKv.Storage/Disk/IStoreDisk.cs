@@ -59,6 +59,10 @@ public interface IStoreFile : IDisposable
     /// <returns>The number of bytes read.</returns>
     int ReadAt(long offset, Span<byte> buffer);
 
+    /// <summary>As <see cref="ReadAt"/>, without waiting for the disk where the system can avoid that.</summary>
+    /// <returns>Null when the bytes are not in the page cache.</returns>
+    int? ReadCached(long offset, Span<byte> buffer) => ReadAt(offset, buffer);
+
     /// <summary>Returns only when the length and all earlier writes will survive a power failure.</summary>
     void Sync();
 

@@ -155,6 +155,8 @@ public sealed class LocalDisk : IStoreDisk
 /// <summary>A real file. Each read and write names its offset, so threads share no position.</summary>
 internal sealed class LocalFile(string path, SafeFileHandle handle) : IStoreFile
 {
+    private bool _alwaysWaits;
+
     /// <inheritdoc/>
     public long Length => RandomAccess.GetLength(handle);
 
@@ -188,6 +190,15 @@ internal sealed class LocalFile(string path, SafeFileHandle handle) : IStoreFile
         }
 
         return total;
+    }
+
+    /// <inheritdoc/>
+    public int? ReadCached(long offset, Span<byte> buffer)
+    {
+        if (!_alwaysWaits && SystemCalls.Current.TryReadCached(handle, offset, buffer) is { } isRead)
+            return isRead ? buffer.Length : null;
+        _alwaysWaits = true;
+        return ReadAt(offset, buffer);
     }
 
     /// <inheritdoc/>

@@ -34,6 +34,10 @@ internal abstract class SystemCalls
     /// <inheritdoc cref="IStoreFile.TryAllocate"/>
     public virtual bool TryAllocate(SafeFileHandle file, long offset, long bytes) => false;
 
+    /// <summary>Fills the buffer if all its bytes are in the page cache.</summary>
+    /// <returns>Null when the system or the file system has no such read.</returns>
+    public virtual bool? TryReadCached(SafeFileHandle file, long offset, Span<byte> buffer) => null;
+
     /// <summary>Shortens a file, if it is known to have exactly so many hard links.</summary>
     public virtual bool TryShrink(SafeFileHandle file, long length, int links) => false;
 

@@ -29,6 +29,8 @@ internal sealed partial class UnixCalls : SystemCalls
     private static readonly int OpenCloseOnExec = OperatingSystem.IsMacOS() ? 0x1000000 : 0x80000;
     private static readonly bool HasStatx = NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), nameof(statx), out _);
 
+    private static readonly bool HasPreadv2 = NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), nameof(preadv2), out _);
+
     // Elsewhere an offset may have 32 bits.
     private static readonly bool IsLinux64 = OperatingSystem.IsLinux() && Environment.Is64BitProcess;
 
@@ -85,6 +87,21 @@ internal sealed partial class UnixCalls : SystemCalls
     public override bool TryAllocate(SafeFileHandle file, long offset, long bytes) =>
         IsLinux64 && fallocate(file, mode: 0, offset, bytes) == 0;
 
+    public override unsafe bool? TryReadCached(SafeFileHandle file, long offset, Span<byte> buffer)
+    {
+        const int NoWait = 8;
+        const int DiskError = 5;
+        if (!IsLinux64 || !HasPreadv2)
+            return null;
+        fixed (byte* start = buffer)
+        {
+            // struct iovec is an address and a length.
+            nint read = preadv2(file, [(nint)start, buffer.Length], count: 1, offset, NoWait);
+            int error = read < 0 ? Marshal.GetLastPInvokeError() : 0;
+            return error is 0 or Interrupted or DiskError || error == WouldBlock ? read == buffer.Length : null;
+        }
+    }
+
     public override bool TryShrink(SafeFileHandle file, long length, int links)
     {
         const int EmptyPath = 0x1000;
@@ -137,6 +154,10 @@ internal sealed partial class UnixCalls : SystemCalls
     [LibraryImport("libc", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int fsync(SafeFileHandle file);
+
+    [LibraryImport("libc", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial nint preadv2(SafeFileHandle file, ReadOnlySpan<nint> vectors, int count, long offset, int flags);
 
     [LibraryImport("libc", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

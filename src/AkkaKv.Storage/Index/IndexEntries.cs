@@ -1,21 +1,40 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Storage.Index;
 
-/// <summary>The index entry of one key: 24 bytes.</summary>
-[StructLayout(LayoutKind.Sequential)]
+/// <summary>The index entry of one key: 36 bytes.</summary>
+[StructLayout(LayoutKind.Sequential, Pack = 4)]
 internal struct IndexEntry
 {
     public ulong Place;
+    public ulong Version;
     public int RecordBytes;
     public uint KeySlot;
     public uint HashTop;
-    public ushort KeyBytes;
 
-    /// <summary>False for a key that an opening has found, until its <see cref="RecordLife"/> is known.</summary>
-    public bool IsExamined;
-    public bool IsDead;
+    /// <summary>The number of its leaf in the <see cref="KeyOrder"/>.</summary>
+    public int Leaf;
+    public ushort KeyBytes;
+    public Presence Presence;
+    private EntryTraits _traits;
+
+    public readonly bool Has(EntryTraits trait) => (_traits & trait) != 0;
+
+    public void Set(EntryTraits trait, bool has) => _traits = has ? _traits | trait : _traits & ~trait;
+}
+
+[Flags]
+internal enum EntryTraits : byte
+{
+    None = 0,
+
+    /// <summary>Not set for a key that an opening has found, until its <see cref="RecordLife"/> is known.</summary>
+    Examined = 1,
+    Dead = 2,
+    Expires = 4,
+    Paged = 8,
 }
 
 /// <summary>
@@ -23,15 +42,18 @@ internal struct IndexEntry
 /// </summary>
 internal sealed class IndexEntries
 {
-    public const int EntryBytes = 24;
+    public const int EntryBytes = 36;
 
     private const int EntriesPerChunk = 512;
 
     private readonly List<IndexEntry[]> _chunks = [];
     private readonly KeyArena _arena = new();
 
-    // Unix seconds, or 0 for never. Only chunks with keys that expire have them.
-    private readonly List<uint[]?> _due = [];
+    // Only chunks with keys that expire have them.
+    private readonly List<Times[]?> _times = [];
+
+    // Few values have pages, and each page has an entry of its own that is larger than this.
+    private readonly Dictionary<int, uint> _pageBytes = [];
     private long _chunkBytes;
     private int _used;
 
@@ -47,6 +69,8 @@ internal sealed class IndexEntries
 
     public ReadOnlySpan<byte> KeyOf(in IndexEntry entry) => _arena.Get(entry.KeySlot, entry.KeyBytes);
 
+    public ReadOnlySpan<byte> KeyOf(int number) => KeyOf(this[number]);
+
     public int Add(ReadOnlySpan<byte> key, uint hashTop)
     {
         int number = TakeNumber();
@@ -55,22 +79,41 @@ internal sealed class IndexEntries
     }
 
     /// <summary>Unix seconds; <see cref="uint.MaxValue"/> for never.</summary>
-    public uint DueOf(int number) => !this[number].IsExamined ? 0
-        : _due[number / EntriesPerChunk]?[number % EntriesPerChunk] is > 0 and uint due ? due : uint.MaxValue;
+    public uint DueOf(int number) => !this[number].Has(EntryTraits.Examined) ? 0
+        : _times[number / EntriesPerChunk]?[number % EntriesPerChunk].Due is > 0 and uint due ? due : uint.MaxValue;
 
     /// <param name="dueMillis">As in <see cref="RecordLife"/>.</param>
     public void SetDue(int number, long dueMillis)
     {
-        this[number].IsExamined = true;
-        if (dueMillis != 0 && _due[number / EntriesPerChunk] is null)
-        {
-            _due[number / EntriesPerChunk] = new uint[EntriesPerChunk];
-            _chunkBytes += EntriesPerChunk * sizeof(uint);
-        }
-
-        if (_due[number / EntriesPerChunk] is { } times)
-            times[number % EntriesPerChunk] = dueMillis == 0 ? 0 : (uint)Math.Clamp((dueMillis + 999) / 1000, 1, uint.MaxValue);
+        this[number].Set(EntryTraits.Examined, true);
+        if (dueMillis != 0 || _times[number / EntriesPerChunk] is not null)
+            TimesOf(number).Due = dueMillis == 0 ? 0 : (uint)Math.Clamp((dueMillis + 999) / 1000, 1, uint.MaxValue);
     }
+
+    public IndexState StateOf(int number)
+    {
+        ref IndexEntry entry = ref this[number];
+        return new IndexState(entry.Presence, entry.Version, entry.Has(EntryTraits.Expires) ? TimesOf(number).ExpiresAtMillis : 0)
+        {
+            PageBytes = entry.Has(EntryTraits.Paged) ? _pageBytes[number] : 0,
+        };
+    }
+
+    public void SetState(int number, in IndexState state)
+    {
+        ref IndexEntry entry = ref this[number];
+        (entry.Presence, entry.Version) = (state.Presence, state.Version);
+        if (state.ExpiresAtMillis != 0)
+            TimesOf(number).ExpiresAtMillis = Math.Max(1, state.ExpiresAtMillis);
+        if (state.PageBytes != 0)
+            _pageBytes[number] = state.PageBytes;
+        else if (entry.Has(EntryTraits.Paged))
+            _pageBytes.Remove(number);
+        entry.Set(EntryTraits.Expires, state.ExpiresAtMillis != 0);
+        entry.Set(EntryTraits.Paged, state.PageBytes != 0);
+    }
+
+    public KeySum SumOf(int number, in IndexState state) => KeySum.Of(this[number].HashTop, state, this[number].RecordBytes);
 
     /// <inheritdoc cref="KeyArena.Last"/>
     public ReadOnlySpan<byte> LastKey(int length) => _arena.Last(length);
@@ -79,6 +122,7 @@ internal sealed class IndexEntries
     public void Remove(int number, int last)
     {
         ref IndexEntry entry = ref this[number];
+        SetState(number, default);
         this[last].KeySlot = entry.KeySlot;
         _arena.Remove(entry.KeySlot, entry.KeyBytes);
         entry = new IndexEntry { Place = (ulong)_free };
@@ -98,10 +142,38 @@ internal sealed class IndexEntries
         if (_used == _chunks.Count * (long)EntriesPerChunk)
         {
             _chunks.Add(new IndexEntry[EntriesPerChunk]);
-            _due.Add(null);
+            _times.Add(null);
             _chunkBytes += EntriesPerChunk * EntryBytes;
         }
 
         return _used++;
+    }
+
+    private ref Times TimesOf(int number)
+    {
+        if (_times[number / EntriesPerChunk] is not { } chunk)
+        {
+            _times[number / EntriesPerChunk] = chunk = new Times[EntriesPerChunk];
+            _chunkBytes += EntriesPerChunk * Unsafe.SizeOf<Times>();
+        }
+
+        return ref chunk[number % EntriesPerChunk];
+    }
+
+    [StructLayout(LayoutKind.Sequential, Pack = 2)]
+    private struct Times
+    {
+        // Unix seconds, or 0 for never.
+        public uint Due;
+
+        // 48 bits of milliseconds reach beyond the year 9999.
+        private uint _expiryLow;
+        private ushort _expiryHigh;
+
+        public long ExpiresAtMillis
+        {
+            readonly get => ((long)_expiryHigh << 32) | _expiryLow;
+            set => (_expiryHigh, _expiryLow) = ((ushort)(value >> 32), unchecked((uint)value));
+        }
     }
 }

@@ -4,8 +4,8 @@ using AkkaKv.Storage.Log;
 namespace AkkaKv.Storage.Index;
 
 /// <summary>
-/// The position of each key's newest record, for one loop and one space. Used by one thread. Takes at most 40 bytes per key
-/// beyond the key itself: 24 for the entry, 5.7 to 11.5 for slots, and the rounding of the arena and the buckets. An expiry takes 4.
+/// The position of each key's newest record, for one loop and one space. Used by one thread. Takes at most 64 bytes per key
+/// beyond the key itself: 36 for the entry, 5.7 to 11.5 for slots, about 5 for the order, and 10 where keys expire.
 /// </summary>
 /// <remarks>
 /// Extendible hashing (Fagin et al. 1979) over the top 32 bits of the hash, in hash order: a bucket holds all keys of one
@@ -39,6 +39,7 @@ internal sealed class KeyIndex
 
     private readonly KeyBucket[][] _directories = new KeyBucket[Directories][];
     private readonly IndexEntries _entries = new();
+    private readonly KeyOrder? _order;
     private readonly FileUse _files;
     private readonly ulong _hashMask;
     private long _count;
@@ -48,8 +49,10 @@ internal sealed class KeyIndex
 
     /// <param name="files">Counts the bytes of this index's records by file.</param>
     /// <param name="hashMask">The hash of a key must be its <see cref="StableHash"/> under this mask. Fewer bits make collisions.</param>
-    public KeyIndex(FileUse files, ulong hashMask = ulong.MaxValue)
+    /// <param name="partitions">Q of the ring; 0 for an index that answers no <see cref="Query"/>.</param>
+    public KeyIndex(FileUse files, ulong hashMask = ulong.MaxValue, int partitions = 0)
     {
+        _order = partitions == 0 ? null : new KeyOrder(_entries, partitions);
         (_files, _hashMask) = (files, hashMask);
         Array.Fill(_directories, Unused);
     }
@@ -62,7 +65,7 @@ internal sealed class KeyIndex
     public long LiveBytes => Volatile.Read(ref _liveBytes);
 
     /// <summary>The memory of the index: entries, buckets and keys.</summary>
-    public long Bytes => _entries.Bytes + Volatile.Read(ref _tableBytes);
+    public long Bytes => _entries.Bytes + Volatile.Read(ref _tableBytes) + (_order?.Bytes ?? 0);
 
     /// <summary>The part of <see cref="Bytes"/> that dead keys and free entries take.</summary>
     public long IdleBytes => _deadBytes + ((_entries.Count - _count) * IndexEntries.EntryBytes);
@@ -70,7 +73,13 @@ internal sealed class KeyIndex
     /// <returns>The number of the key's entry, which it keeps until it is removed; −1 when it is not in the index.</returns>
     public int NumberOf(ReadOnlySpan<byte> key, ulong hash) => BucketOf(TopOf(hash)).Find(_entries, key, TopOf(hash));
 
-    public bool IsDead(int number) => _entries[number].IsDead;
+    public bool IsDead(int number) => _entries[number].Has(EntryTraits.Dead);
+
+    public IndexState StateOf(int number) => _entries.StateOf(number);
+
+    /// <inheritdoc cref="IStoreReader.Query"/>
+    public IndexPart Query(string bucket, ulong firstHash, IndexQuery query) =>
+        new IndexSearch(this, _entries, _order!, firstHash, query).Run(bucket);
 
     public StoreKey KeyOf(int number) => StoreKey.OfStored(_entries.KeyOf(_entries[number]).ToArray());
 
@@ -92,25 +101,42 @@ internal sealed class KeyIndex
 
     /// <summary>Points a key at its newest record and drops the older position.</summary>
     /// <returns>The number of its entry.</returns>
-    public int Put(ReadOnlySpan<byte> key, ulong hash, LogPosition at, int recordBytes)
+    public int Put(ReadOnlySpan<byte> key, ulong hash, LogPosition at, int recordBytes, in IndexState state = default)
     {
-        uint top = TopOf(hash);
-        int number = BucketOf(top).Find(_entries, key, top);
-        if (number < 0)
-            number = Add(key, top);
+        int number = NumberOf(key, hash);
+        bool isNew = number < 0;
+        if (isNew)
+            number = Add(key, TopOf(hash));
+        else
+            _order?.Tally(number, -1);
         ref IndexEntry entry = ref _entries[number];
         CountBytes(entry, at, recordBytes);
         entry.Place = at.Packed;
         entry.RecordBytes = recordBytes;
+        _entries.SetState(number, state);
+        if (isNew)
+            _order?.Add(number, hash);
+        else
+            _order?.Tally(number, 1);
         return number;
+    }
+
+    /// <summary>Sets a state that is not known yet. A known one came with a write, which may be newer than the examined record.</summary>
+    public void Describe(int number, in IndexState state)
+    {
+        if (StateOf(number).IsKnown)
+            return;
+        _order?.Tally(number, -1);
+        _entries.SetState(number, state);
+        _order?.Tally(number, 1);
     }
 
     public void SetLife(int number, RecordLife life)
     {
         ref IndexEntry entry = ref _entries[number];
-        if (entry.IsDead != life.IsDead)
-            _deadBytes += (life.IsDead ? 1 : -1) * (entry.KeyBytes + IndexEntries.EntryBytes + sizeof(int));
-        entry.IsDead = life.IsDead;
+        if (entry.Has(EntryTraits.Dead) != life.IsDead)
+            _deadBytes += (life.IsDead ? 1 : -1) * (entry.KeyBytes + IndexEntries.EntryBytes + (2 * sizeof(int)));
+        entry.Set(EntryTraits.Dead, life.IsDead);
         _entries.SetDue(number, life.DueMillis);
         KeyBucket bucket = BucketOf(entry.HashTop);
         bucket.DueMin = Math.Min(bucket.DueMin, _entries.DueOf(number));
@@ -156,8 +182,8 @@ internal sealed class KeyIndex
     /// <param name="recordBytes">The length of the copy, which is longer if it was encrypted.</param>
     public void Move(ReadOnlySpan<byte> key, ulong hash, IReadOnlySet<uint> fromFiles, LogPosition to, int recordBytes)
     {
-        if (TryFind(key, hash, out LogPosition at, out _) && fromFiles.Contains(at.Segment))
-            Put(key, hash, to, recordBytes);
+        if (NumberOf(key, hash) is >= 0 and var number && fromFiles.Contains(RecordOf(number).At.Segment))
+            Put(key, hash, to, recordBytes, StateOf(number));
     }
 
     /// <returns>False when the key is not in the index.</returns>
@@ -170,6 +196,7 @@ internal sealed class KeyIndex
             return false;
         CountBytes(_entries[number], default, 0);
         SetLife(number, default);
+        _order?.Remove(number, hash);
         ReadOnlySpan<byte> lastKey = _entries.LastKey(key.Length);
         int last = NumberOf(lastKey, StoreKey.HashOf(lastKey) & _hashMask);
         int before = bucket.Bytes;
@@ -219,8 +246,8 @@ internal sealed class KeyIndex
         return end < _entries.Count;
     }
 
-    // The first hash after the bucket that holds this one.
-    private static long EndOf(KeyBucket bucket, long top) => (top | ((1L << (32 - bucket.Depth)) - 1)) + 1;
+    /// <summary>The first hash after the bucket that holds this one.</summary>
+    public static long EndOf(KeyBucket bucket, long top) => (top | ((1L << (32 - bucket.Depth)) - 1)) + 1;
 
     /// <returns>The bytes of the keys that it has copied.</returns>
     private int Tell(KeyBucket bucket, ulong from, ulong lastHash, bool onlyDead, List<StoreKey> found)
@@ -231,7 +258,7 @@ internal sealed class KeyIndex
             if (value == 0)
                 continue;
             ref IndexEntry entry = ref _entries[value - 1];
-            if (entry.HashTop < TopOf(from) || entry.HashTop > TopOf(lastHash) || (onlyDead && !entry.IsDead))
+            if (entry.HashTop < TopOf(from) || entry.HashTop > TopOf(lastHash) || (onlyDead && !entry.Has(EntryTraits.Dead)))
                 continue;
             StoreKey key = KeyOf(value - 1);
             bytes += entry.KeyBytes;
@@ -289,7 +316,7 @@ internal sealed class KeyIndex
         return doubled;
     }
 
-    private KeyBucket BucketOf(uint top)
+    public KeyBucket BucketOf(uint top)
     {
         KeyBucket[] directory = _directories[top >> (32 - DirectoryBits)];
         return directory[PlaceIn(directory, top)];

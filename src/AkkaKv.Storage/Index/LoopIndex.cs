@@ -12,15 +12,19 @@ internal sealed class LoopIndex
     private readonly KeyIndex _hints;
     private readonly KeyIndex _pages;
 
-    public LoopIndex()
+    /// <param name="partitions">Q of the ring; 0 when the objects are never listed.</param>
+    public LoopIndex(int partitions = 0, long cacheBytesMax = 0)
     {
-        _objects = new KeyIndex(Files);
+        Cache = new ObjectCache(cacheBytesMax);
+        _objects = new KeyIndex(Files, partitions: partitions);
         _hints = new KeyIndex(Files);
         _pages = new KeyIndex(Files);
     }
 
     /// <summary>How much of each file of the log the indexes refer to.</summary>
     public FileUse Files { get; } = new();
+
+    public ObjectCache Cache { get; }
 
     public long Bytes => _objects.Bytes + _hints.Bytes + _pages.Bytes;
 
@@ -32,6 +36,13 @@ internal sealed class LoopIndex
 
     /// <inheritdoc cref="KeyIndex.IdleBytes"/>
     public long IdleBytes => _objects.IdleBytes + _hints.IdleBytes + _pages.IdleBytes;
+
+    /// <summary>Lets the next read of an object reach its record.</summary>
+    public void Uncache(StoreKey key)
+    {
+        if (_objects.NumberOf(key.Bytes.Span, key.Hash) is >= 0 and var number)
+            Cache.Replace(number, default);
+    }
 
     public KeyIndex Of(StoreSpace space) => space switch
     {

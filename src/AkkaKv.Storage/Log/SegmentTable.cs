@@ -72,6 +72,10 @@ internal sealed class SegmentTable : IDisposable
     public bool TryRead(LogPosition at, Span<byte> record) =>
         _byId.TryGetValue(at.Segment, out LogFile? file) && file.Content.ReadAt(at.Offset, record) == record.Length;
 
+    /// <summary>As <see cref="TryRead"/>; null when the record is not in the page cache.</summary>
+    public bool? TryReadCached(LogPosition at, Span<byte> record) => !_byId.TryGetValue(at.Segment, out LogFile? file) ? false
+        : file.Content.ReadCached(at.Offset, record) is { } read ? read == record.Length : null;
+
     public void Dispose()
     {
         foreach (LogFile file in _byId.Values)

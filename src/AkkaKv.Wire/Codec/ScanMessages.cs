@@ -41,14 +41,18 @@ internal static class ScanMessages
         Ticket = scan.Ticket,
         ReplyTo = Fields.ToProto(scan.ReplyTo, sender),
         Epoch = scan.Epoch,
+        Query = scan.Query is { } query ? IndexFields.ToProto(query) : null,
     };
 
     private static ReplicaScanRequest FromProto(V1.ReplicaScanRequest scan, NodeId sender) => new(
-        Fields.TextOf(scan.Bucket, EntryKey.BucketCharsMax, "a bucket has at most 64 characters"),
+        Fields.TextOf(scan.Bucket, StoreKey.BytesMax - 1 - EntryKey.StoredNameBytesMax, "a bucket and its generation fit a key"),
         scan.FirstHash,
         scan.Ticket,
         Fields.FromProto(scan.ReplyTo, sender),
-        Fields.EpochOf(scan.Epoch));
+        Fields.EpochOf(scan.Epoch))
+    {
+        Query = scan.Query is { } query ? IndexFields.FromProto(query) : null,
+    };
 
     private static V1.ReplicaScanResponse ToProto(ReplicaScanResponse done) => new()
     {
@@ -57,11 +61,13 @@ internal static class ScanMessages
         Keys = { done.Keys.Select(static key => Fields.Opaque(key.Bytes)) },
         LastHash = done.LastHash,
         Completeness = (uint)done.Completeness,
+        Part = done.Part is { } part ? IndexFields.ToProto(part) : null,
     };
 
     private static ReplicaScanResponse FromProto(V1.ReplicaScanResponse done) =>
         new(done.Ticket, ReplicaMessages.OutcomeOf(done.Outcome), [.. done.Keys.Select(Fields.KeyOf)], done.LastHash)
         {
             Completeness = ReplicaMessages.CompletenessOf(done.Completeness),
+            Part = done.Part is { } part ? IndexFields.FromProto(part) : null,
         };
 }

@@ -1,4 +1,6 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
 
@@ -80,6 +82,29 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
     public bool TryRead(StoreKey key, bool isUse, out ReadOnlyMemory<byte> stored) => Read(key, StoreSpace.Objects, out stored) == StoreOutcome.Done;
 
     public ulong? VersionOf(StoreKey key) => !IsDamaged(key) && SiblingSetCodec.TryDecode(Object(key), out SiblingSet set) ? VersionHash.Of(set) : null;
+
+    public IndexPart Query(string bucket, ulong firstHash, IndexQuery query)
+    {
+        var found = Objects
+            .Where(one => world.Ring.PartitionOf(one.Key) == new Token(firstHash).PartitionIn(world.Ring.Partitions))
+            .Where(one => (bucket.Length == 0 || one.Key.IsIn(bucket)) && query.Includes(one.Key.Name.Span))
+            .Select(one => (one.Key, one.Object.Length, State: StateOf(one.Key).At(query.NowMillis)))
+            .Where(one => query.WithDeleted || one.State.Presence != Presence.Deleted)
+            .OrderBy(one => Convert.ToHexString(one.Key.Bytes.Span), StringComparer.Ordinal).ToList();
+        List<IndexedKey> keys = found.ConvertAll(one => new IndexedKey(one.Key, one.State.Presence, one.State.Version, one.Length, one.State.ExpiresAtMillis != 0));
+        return query.View switch
+        {
+            IndexView.ByHash => new(keys, HasMore: false),
+            IndexView.ByName => new([.. keys.Take(query.Limit)], keys.Count > query.Limit),
+            _ => new(keys.FindAll(one => one.Presence == Presence.Unsure), HasMore: false)
+            {
+                Buckets = [.. found.GroupBy(one => one.Key.StoredBucket, (name, same) => new BucketSum(
+                    name, same.Aggregate(default(KeySum), (sum, one) => sum.Plus(KeySum.Of((uint)(one.Key.Hash >> 32), one.State, one.Length)))), StringComparer.Ordinal)],
+            },
+        };
+
+        IndexState StateOf(StoreKey key) => SiblingSetCodec.TryDecode(Object(key), out SiblingSet set) ? IndexStates.Of(key, set) : IndexState.Damaged;
+    }
 
     public void Receive(Message message)
     {

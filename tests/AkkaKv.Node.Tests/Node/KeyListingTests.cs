@@ -1,8 +1,9 @@
 using AkkaKv.Api;
 using AkkaKv.AspNetCore.Tests;
+using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Node.Listings;
 using AkkaKv.Node.Runtime;
-using AkkaKv.Node.Services;
 using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Node.Tests.Node;
@@ -37,13 +38,13 @@ public sealed class KeyListingTests
     }
 
     [Fact]
-    public async Task An_estimate_reads_a_sample_and_a_count_reads_all()
+    public async Task An_estimate_counts_at_least_a_sample_and_a_count_is_exact()
     {
         await using KvNode node = await NodeWithAsync(Keys("b", "k", 10_000), Keys("few", "k", 30));
 
         KeyCount estimate = (await node.EstimateKeysAsync(new KeyQuery("b"))).Value;
 
-        estimate.Counted.ShouldBeInRange(KeyLists.SampleKeys, 2 * KeyLists.SampleKeys);
+        estimate.Counted.ShouldBeInRange(KeyLists.SampleKeys, 10_000);
         estimate.Estimate.ShouldBeInRange(9_000, 11_000);
         (await node.CountKeysAsync(new KeyQuery("b"))).Value.ShouldBe(new KeyCount(10_000, 10_000, null));
         (await node.EstimateKeysAsync(new KeyQuery("few"))).Value.ShouldBe(new KeyCount(30, 30, null));
@@ -131,11 +132,11 @@ public sealed class KeyListingTests
         var clock = new SteppingClock(TimeSpan.Zero);
         var scanner = new Scanner(_ =>
         {
-            clock.Advance(4 * KeyListing.PageTime);
+            clock.Advance(4 * IndexCalls.PageTime);
             return new KeyPage(keys, ulong.MaxValue, IsComplete: true, []);
         });
 
-        var page = await new KeyListing(scanner, store, RequestGate.Of(store), new KeyQuery("b"), clock).RunAsync(CancellationToken.None);
+        var page = await new KeyListing(new(scanner.AskAsync, 1, store, RequestGate.Of(store), clock), new KeyQuery("b"), default).RunAsync();
 
         page.Value.Keys.ShouldBe(keys);
     }
@@ -148,15 +149,14 @@ public sealed class KeyListingTests
 
         var pages = new List<KeyList>();
         for (ulong? cursor = 0; cursor is { } from; cursor = pages[^1].NextCursor)
-            pages.Add((await ListAsync(Scanner.Of(keys), store, from, KeyListing.PageTime)).Value);
+            pages.Add((await ListAsync(Scanner.Of(keys), store, from, IndexCalls.PageTime)).Value);
 
         pages.Select(page => page.Keys.Count).ShouldBe([64, 64, 22]);
         pages.SelectMany(page => page.Keys).ShouldBe(keys);
     }
 
-    private static ValueTask<KvResult<KeyList>> ListAsync(IKeyScanner scanner, FakeAkkaKv store, ulong cursor, TimeSpan step) =>
-        new KeyListing(scanner, store, RequestGate.Of(store), new KeyQuery("b") { Cursor = cursor }, new SteppingClock(step))
-            .RunAsync(CancellationToken.None);
+    private static ValueTask<KvResult<KeyList>> ListAsync(Scanner scanner, FakeAkkaKv store, ulong cursor, TimeSpan step) =>
+        new KeyListing(new(scanner.AskAsync, 1, store, RequestGate.Of(store), new SteppingClock(step)), new KeyQuery("b") { Cursor = cursor }, default).RunAsync();
 
     private static EntryKey[] Keys(string bucket, string prefix, int count) =>
         [.. Enumerable.Range(0, count).Select(number => EntryKey.FromText(bucket, $"{prefix}{number}"))];
@@ -186,11 +186,14 @@ public sealed class KeyListingTests
             (await store.PutManyAsync(puts)).ShouldAllBe(result => result.IsSuccess);
     }
 
-    private sealed class Scanner(Func<ulong, KeyPage> scan) : IKeyScanner
+    private sealed class Scanner(Func<ulong, KeyPage> scan)
     {
         public static Scanner Of(EntryKey[] keys) => new(from => new KeyPage([.. keys.Where(key => HashOf(key) >= from)], null, IsComplete: true, []));
 
-        public ValueTask<KvResult<KeyPage>> ScanAsync(string? bucket, ulong cursor, CancellationToken cancellationToken) => new(scan(cursor));
+        /// <summary>As owners that disagree about every key.</summary>
+        public AskIndex AskAsync => (_, cursor, _, _) => Task.FromResult<KvResult<Listing>>(scan(cursor) is var page && page.IsComplete
+            ? new Listing([.. page.Keys.Select(key => new IndexedKey(StoreKey.Of(key.Bucket, key.Name.Span), Presence.Unsure, 0, 0, false))]) { NextHash = page.NextCursor }
+            : NodeErrors.KeysMissing(page.MissingOwners));
     }
 
     /// <summary>Advances whenever it is read.</summary>

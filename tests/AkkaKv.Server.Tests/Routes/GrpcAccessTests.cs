@@ -155,6 +155,7 @@ public sealed class GrpcAccessTests(ServedNode node)
         "BatchPut" => ("write", (key, user) => kv.BatchPutAsync(new() { Puts = { new PutRequest { Key = key } } }, user).ResponseAsync),
         "BatchDelete" =>
             ("delete", (key, user) => kv.BatchDeleteAsync(new() { Deletes = { new DeleteRequest { Key = key } } }, user).ResponseAsync),
+        "Count" => ("read", (key, user) => kv.CountAsync(new() { Bucket = key.Bucket, Prefix = key.Name }, user).ResponseAsync),
         "Scan" => ("read", (key, user) => kv.ScanAsync(new() { Bucket = key.Bucket, Prefix = key.Name }, user).ResponseAsync),
         "Watch" => ("read", (key, user) => kv.Watch(new() { Bucket = key.Bucket, Prefix = key.Name }, user).ResponseStream.MoveNext()),
         "NextIds" => ("ids", (_, user) => kv.NextIdsAsync(new(), user).ResponseAsync),

@@ -16,21 +16,23 @@ public sealed class MemoryMeasurements
 [Collection(MemoryMeasurements.Name)]
 public class KeyIndexMemoryTests(ITestOutputHelper output)
 {
-    private const int BytesPerKeyMax = 40;
+    private const int BytesPerKeyMax = 64;
 
     [Fact]
-    public void A_key_costs_at_most_40_bytes_beyond_itself_at_every_size()
+    public void A_key_costs_at_most_64_bytes_beyond_itself_at_every_size()
     {
         const int keys = 1_000_000;
         const int keyBytes = 21;
-        var index = new KeyIndex(new FileUse());
+        var index = new KeyIndex(new FileUse(), partitions: 256);
         var key = new byte[keyBytes];
+        (key[0], key[1]) = (1, (byte)'b');
         double worst = 0;
         long before = GC.GetTotalMemory(forceFullCollection: true);
         for (int i = 1; i <= keys; i++)
         {
-            BinaryPrimitives.WriteInt32LittleEndian(key, i);
-            index.Put(key, StableHash.Of(key), new LogPosition(1, (uint)i), 100);
+            BinaryPrimitives.WriteInt32LittleEndian(key.AsSpan(2), i);
+            var expiring = new IndexState(Presence.Plain, (ulong)i, ExpiresAtMillis: i);
+            index.SetLife(index.Put(key, StoreKey.HashOf(key), new LogPosition(1, (uint)i), 100, expiring), new RecordLife(i, IsDead: false));
             if (i >= 100_000 && i % 1000 == 0)
                 worst = Math.Max(worst, (double)index.Bytes / i);
         }

@@ -68,6 +68,17 @@ internal sealed class MessageGenerator(ulong seed)
         g => new RelayRequest(g.Key().Bytes, g.Epoch(), g.Random.NextUInt64(), g.Reply()),
         g => new RelayResponse(g.Random.NextUInt64(), g.Key().Bytes, g.Epoch(), g.Flip()),
         g => new ReplicaScanRequest(g.Flip() ? "" : "carts", g.Random.NextUInt64(), g.Random.NextUInt64(), g.Reply(), g.Epoch()),
+        g => new ReplicaScanRequest("carts", g.Random.NextUInt64(), 1, g.Reply(), g.Epoch())
+        {
+            Query = new((IndexView)g.Random.Next(3), 1 + g.Random.Next(1000)) { From = new byte[g.Random.Next(9)], Before = new byte[] { 7 }, NowMillis = g.Random.Next(1 << 30) },
+        },
+        g => new ReplicaScanResponse(1, g.Outcome(), [], 0)
+        {
+            Part = new([.. g.Versions().Select(one => new IndexedKey(one.Key, Presence.Plain, g.Random.NextUInt64(), g.Random.Next(999), g.Flip()))], g.Flip())
+            {
+                Buckets = [new("carts", new KeySum(3, 2, 1, 4, 500, g.Random.NextUInt64()))], LastHash = g.Random.NextUInt64(), IsUnexamined = g.Flip(),
+            },
+        },
         g => new ReplicaScanResponse(g.Random.NextUInt64(), g.Outcome(), [.. g.Versions().Select(key => key.Key)], g.Random.NextUInt64()) { Completeness = (Completeness)g.Random.Next(3) },
         g => new TransferPullRequest(g.Random.Next(65_536), (long)(g.Random.NextUInt64() >> 1), 1 + g.Random.Next(TransferPullRequest.BytesMaxMost), g.Random.NextUInt64(), g.Reply()),
         g => new TransferBatch(g.Random.NextUInt64(), (TransferOutcome)g.Random.Next(3), g.Flip() ? -1 : (long)(g.Random.NextUInt64() >> 1), g.Moved(), [.. g.Versions().Select(key => key.Key)], g.Random.Next(5)),

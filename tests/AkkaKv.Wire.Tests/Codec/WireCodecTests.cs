@@ -62,6 +62,7 @@ public sealed class WireCodecTests(ITestOutputHelper output)
         typeof(ExchangeDelayed), typeof(StoreRecordDamaged), typeof(GatewayScanRequest), typeof(ScanResponse),
         typeof(GatewayStrongRequest), typeof(VotingAllowed), typeof(RaiseFloorsRequest), typeof(FloorsRaised),
         typeof(BucketEditRequest), typeof(BucketEditResponse),
+        typeof(StoreKeyDescribed), typeof(ListingResponse),
         typeof(StoreDueRequest), typeof(StoreDueResponse), typeof(StoreRecordExamined), typeof(StoreEvictionDue), typeof(SpaceChanged),
         typeof(ReplicaExpireRequest), typeof(ReplicaExpireResponse),
         typeof(OrderedCall), typeof(GatewayOperationRequest), typeof(GatewayOperationResponse), typeof(OwnVoteLost), typeof(RecoveryStatusRequest), typeof(RecoveryStatusResponse),

@@ -1,0 +1,81 @@
+using AkkaKv.Api;
+using AkkaKv.Commands.Collections;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Registers;
+using AkkaKv.Core.Structures;
+using AkkaKv.Core.Trees;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Replica;
+
+/// <summary>Describes an object to the index. The result depends on no clock, so replicas with the same object agree on it.</summary>
+public static class IndexStates
+{
+    private static readonly byte[] ScoresPath =
+        [1, (byte)Part.Map, (byte)CollectionReader.SortedName.Length, .. CollectionReader.SortedName, 1, (byte)Part.Map];
+
+    public static IndexState Of(StoreKey key, SiblingSet set)
+    {
+        IndexState state = key.IsSystem ? With(Presence.Deleted)
+            : !set.Intent.IsEmpty ? With(Presence.Unsure)
+            : key.IsStrong ? OfRegister(key, set) : OfValues(set);
+        return state with { Version = VersionHash.Of(set), PageBytes = set.IsPaged ? uint.CreateSaturating(set.StoredEntries.Bytes) : 0 };
+    }
+
+    private static IndexState OfValues(SiblingSet set)
+    {
+        long? end = null;
+        foreach (VersionedValue value in set.Plain)
+        {
+            if (value.Content is { IsTombstone: false, ExpiresAtMillis: var at })
+                end = end == 0 || at == 0 ? 0 : Math.Max(end ?? at, at);
+        }
+
+        // A masked value may return in a merge.
+        bool isSimple = set.StoredEntries.Summary.Live == 0 && set.StoredPlain.Length == set.Plain.Length;
+        if (end is { } last)
+            return With(isSimple ? Presence.Plain : Presence.Structured, last);
+        if (set.Entries.Summary.Live == 0)
+            return With(isSimple ? Presence.Deleted : Presence.Hidden);
+        try
+        {
+            return HasItem(set) && !HasRepeatedUpdate(set)
+                ? With(Presence.Structured, set.Entries.Summary.FirstExpiryMillis)
+                : With(Presence.Unsure);
+        }
+        catch (PageUnavailableException)
+        {
+            return With(Presence.Unsure);
+        }
+    }
+
+    // An empty collection is a value, but no key of Redis. Each writer adds at most two entries that only keep a container in existence.
+    private static bool HasItem(SiblingSet set)
+    {
+        EntryTree entries = set.Entries;
+        if (entries.Summary.Live > 2 * set.Seen.Newest.Length)
+            return true;
+        for (int at = 0; (at = entries.Find(at, entries.Count, static (in summary) => summary.Live > 0)) < entries.Count; at++)
+        {
+            ReadOnlySpan<byte> path = entries[at].Path.Span;
+            if (path is not [1, (byte)Part.Map or (byte)Part.Set or (byte)Part.List] && !path.SequenceEqual(ScoresPath))
+                return true;
+        }
+
+        return false;
+    }
+
+    // Readers leave out the entries of an update that two owners have run.
+    private static bool HasRepeatedUpdate(SiblingSet set) =>
+        set.Seen.Newest.Length > 1 && set.Entries.Summary.Has(EntryKinds.UpdateId) && UpdateIds.RepeatedIn(new(set.Entries)).Count > 0;
+
+    // A merge keeps the value with the later ballot, so a register without keys adds none.
+    private static IndexState OfRegister(StoreKey key, SiblingSet set) => RegisterCodec.Decode(RegisterState.Of(set).Value) switch
+    {
+        { Keys: [] } => With(Presence.Deleted),
+        { Keys: [var only] } when StrongNames.TagOf(key.Name.Span).IsEmpty => With(Presence.Plain, only.Value.ExpiresAtMillis),
+        _ => With(Presence.Unsure),
+    };
+
+    private static IndexState With(Presence presence, long expiresAtMillis = 0) => new(presence, Version: 0, expiresAtMillis);
+}

@@ -1,0 +1,129 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
+using AkkaKv.Serving.Budget;
+
+namespace AkkaKv.Node.Listings;
+
+/// <summary>Asks the owners of the partition with a hash.</summary>
+/// <param name="bucket">Null for all buckets.</param>
+internal delegate Task<KvResult<Listing>> AskIndex(string? bucket, ulong hash, IndexQuery query, CancellationToken cancellation);
+
+/// <summary>What listings need of their node.</summary>
+internal sealed record ListingSource(AskIndex Ask, int Partitions, IAkkaKvClient Store, RequestGate Gate, TimeProvider Clock);
+
+/// <summary>The calls to the owners' indexes for one page or count, within the node's limit on requests.</summary>
+/// <remarks>Within <see cref="RunAsync"/> a failure is an <see cref="AkkaKvException"/>.</remarks>
+internal sealed class IndexCalls(ListingSource source, KeyQuery query, CancellationToken cancellation)
+{
+    /// <summary>A page asks no index after this time. Its reads have as long again, so that a slow answer is not wasted.</summary>
+    public static readonly TimeSpan PageTime = TimeSpan.FromMilliseconds(500);
+
+    // Enough to share the system calls between nodes, and a small part of the node's limit on requests.
+    private const int CallsAtOnce = 64;
+
+    private static readonly byte[] TagStart = "{"u8.ToArray();
+
+    private IndexQuery _range = RangeOf(query);
+    private long _began;
+
+    public ListingSource Source => source;
+
+    public KeyQuery Query => query;
+
+    public CancellationToken Cancellation => cancellation;
+
+    /// <summary>The calls that may be under way at once.</summary>
+    public int Width { get; private set; }
+
+    /// <summary>The indexes know strong keys with a tag only by that tag, so their order and their ranges do not apply.</summary>
+    public bool HasTags { get; private set; }
+
+    public bool IsLate => IsLateSince(_began);
+
+    public bool IsLateSince(long timestamp) => source.Clock.GetElapsedTime(timestamp) >= PageTime;
+
+    public bool BeginsPartition(ulong hash) => FirstHashOf(PartitionOf(hash)) == hash;
+
+    public async ValueTask<KvResult<T>> RunAsync<T>(Func<Task<T>> work)
+        where T : class
+    {
+        if (!source.Gate.TryEnterKeys(CallsAtOnce, out int places))
+            return source.Gate.TooManyRequests();
+        try
+        {
+            Width = places + 1;
+            await FindTagsAsync();
+            _began = source.Clock.GetTimestamp();
+            return KvResult<T>.Success(await work());
+        }
+        catch (AkkaKvException failure)
+        {
+            return failure.Error;
+        }
+        finally
+        {
+            source.Gate.Leave(places);
+
+            // The last read has ended on an event loop, which must not serialize the page.
+            await Task.Yield();
+        }
+    }
+
+    public Task<KvResult<Listing>> AskAsync(string? bucket, ulong hash, IndexView view, int limit) =>
+        source.Ask(bucket, hash, _range with { View = view, Limit = Math.Min(limit, KeyQuery.LimitMax) }, cancellation);
+
+    /// <summary>Asks up to so many partitions at once: that of the hash from there on, and those after it.</summary>
+    public async Task<KvResult<Listing>[]> AskManyAsync(ulong hash, int partitions, Func<ulong, Task<KvResult<Listing>>> ask)
+    {
+        int first = PartitionOf(hash), count = Math.Min(Math.Min(partitions, Width), source.Partitions - first);
+        var answers = await Task.WhenAll(Enumerable.Range(first, count).Select(one => ask(one == first ? hash : FirstHashOf(one))));
+
+        // They have arrived on an event loop, where other requests would wait while thousands of keys are handled.
+        await Task.Yield();
+        return answers;
+    }
+
+    /// <summary>The first keys of all partitions by name.</summary>
+    public async Task<Listing> FirstByNameAsync(int limitOfEach)
+    {
+        List<Listing> answers = [];
+        for (ulong? next = 0; next is { } from; next = answers[^1].NextHash)
+        {
+            var some = await AskManyAsync(from, Width, hash => AskAsync(query.Bucket, hash, IndexView.ByName, limitOfEach));
+            answers.AddRange(some.Select(static answer => answer.Value));
+        }
+
+        return Listing.Join(answers);
+    }
+
+    // No name is as long as a bound that is cut, so cutting changes no comparison.
+    private static IndexQuery RangeOf(KeyQuery query)
+    {
+        byte[] end = query.Prefix.Span.TrimEnd(byte.MaxValue) is [.. var start, var last] ? [.. start, (byte)(last + 1)] : [];
+        bool endsFirst = query.Before.IsEmpty || (end.Length > 0 && query.Before.Span.SequenceCompareTo(end) > 0);
+        return new IndexQuery(IndexView.ByHash, query.Limit)
+        {
+            From = Cut(query.From.Span.SequenceCompareTo(query.Prefix.Span) > 0 ? query.From : query.Prefix),
+            Before = Cut(endsFirst ? end : query.Before),
+        };
+
+        static byte[] Cut(ReadOnlyMemory<byte> bound) => bound[..Math.Min(bound.Length, IndexQuery.BoundBytesMax)].ToArray();
+    }
+
+    // A prefix with a whole tag names one register. Otherwise each register with a tag may have keys of the range.
+    private async Task FindTagsAsync()
+    {
+        if (!StrongNames.IsStrong(query.Bucket) || (!query.Sorted && _range is { From.IsEmpty: true, Before.IsEmpty: true }))
+            return;
+        (var all, byte[] tag) = (new KeyQuery(query.Bucket), StrongNames.TagOf(query.Prefix.Span).ToArray());
+        _range = RangeOf(all with { Prefix = TagStart });
+        HasTags = tag.Length > 0 || await FirstByNameAsync(limitOfEach: 1) is not { Keys.Count: 0, LastName: null, IsUnavailable: false };
+        _range = RangeOf(HasTags ? all with { Prefix = tag } : query);
+    }
+
+    private int PartitionOf(ulong hash) => new Token(hash).PartitionIn(source.Partitions);
+
+    private ulong FirstHashOf(int partition) => Token.FirstOf(partition, source.Partitions).Value;
+}

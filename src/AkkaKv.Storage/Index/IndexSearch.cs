@@ -1,0 +1,183 @@
+using System.Text;
+using AkkaKv.Core.Kernel;
+
+namespace AkkaKv.Storage.Index;
+
+/// <summary>Answers one <see cref="IndexQuery"/>.</summary>
+internal sealed class IndexSearch(KeyIndex index, IndexEntries entries, KeyOrder order, ulong firstHash, IndexQuery query)
+{
+    // A range with more keys is not sorted by hash for each page. It is dense enough to be filtered from the hash table.
+    private const int SortedKeysMax = 1024;
+    private const int FilteredKeysMax = 16 << 10;
+
+    // The replica reads so many at once, in each partition that is being listed.
+    private const int UnexaminedKeysMax = 64;
+    private const int UnexaminedBytesMax = 128 << 10;
+
+    private readonly List<OrderLeaf> _leaves = order.LeavesOf(firstHash);
+    private readonly List<int> _found = [];
+    private readonly List<int> _unexamined = [];
+    private long _unexaminedBytes;
+
+    private bool MustExamine => _unexamined.Count >= UnexaminedKeysMax || _unexaminedBytes >= UnexaminedBytesMax;
+
+    public IndexPart Run(string bucket)
+    {
+        byte[] head = bucket.Length == 0 ? [] : [(byte)bucket.Length, .. Encoding.ASCII.GetBytes(bucket)];
+        byte[] from = [.. head, .. query.From.Span];
+        byte[] before = query.Before.IsEmpty ? After(head) : [.. head, .. query.Before.Span];
+        IndexPart part = query.View switch
+        {
+            IndexView.ByHash => ByHash(from, before),
+            IndexView.ByName => ByName(from, before),
+            _ => Sums(from, before),
+        };
+        return _unexamined.Count == 0 ? part with { Keys = _found.ConvertAll(Describe) }
+            : new IndexPart(_unexamined.ConvertAll(Describe), HasMore: true) { IsUnexamined = true };
+    }
+
+    // The first bytes after all that begin with these. A key begins with a length, which is less than 255.
+    private static byte[] After(ReadOnlySpan<byte> head) =>
+        head.TrimEnd(byte.MaxValue) is [.. var start, var last] ? [.. start, (byte)(last + 1)] : [byte.MaxValue];
+
+    private IndexPart ByName(byte[] from, byte[] before)
+    {
+        foreach (int number in Listed(from, before))
+        {
+            if (_found.Count == query.Limit)
+                return new IndexPart([], HasMore: true);
+            Take(number);
+        }
+
+        return new IndexPart([], HasMore: false);
+    }
+
+    private IndexPart ByHash(byte[] from, byte[] before)
+    {
+        (uint first, uint end) = ((uint)(firstHash >> 32), (uint)(order.LastHashOf(firstHash) >> 32));
+        bool isSparse = Runs(from, before).Sum(run => Math.Min(run.End - run.Start, ListedIn(run.Leaf))) <= SortedKeysMax;
+        List<int> numbers = isSparse ? [.. Listed(from, before).Where(number => entries[number].HashTop >= first)] : [];
+        uint last = isSparse ? end : Filter(first, end, from, before, numbers);
+        numbers.Sort((left, right) => entries[left].HashTop.CompareTo(entries[right].HashTop));
+        if (numbers.Count > query.Limit)
+            last = entries[numbers[query.Limit - 1]].HashTop;
+        foreach (int number in numbers.TakeWhile(number => entries[number].HashTop <= last))
+            Take(number);
+        return new IndexPart([], HasMore: last < end) { LastHash = ((ulong)last << 32) | uint.MaxValue };
+    }
+
+    /// <returns>The upper bits of the last hash that it has covered.</returns>
+    private uint Filter(uint first, uint end, byte[] from, byte[] before, List<int> numbers)
+    {
+        long next = first;
+        for (int examined = 0; next <= end && numbers.Count < query.Limit && examined < FilteredKeysMax;)
+        {
+            KeyBucket bucket = index.BucketOf((uint)next);
+            foreach (int value in bucket.Slots)
+            {
+                int number = value - 1;
+                if (number >= 0 && entries[number].HashTop >= first && entries[number].HashTop <= end && IsListed(number)
+                    && entries.KeyOf(number) is var key && key.SequenceCompareTo(from) >= 0 && key.SequenceCompareTo(before) < 0)
+                    numbers.Add(number);
+            }
+
+            (next, examined) = (KeyIndex.EndOf(bucket, next), examined + 1 + bucket.Count);
+        }
+
+        return (uint)Math.Min(next - 1, end);
+    }
+
+    private IndexPart Sums(byte[] from, byte[] before)
+    {
+        List<BucketSum> buckets = [];
+        while (!MustExamine && Runs(from, before).FirstOrDefault() is ({ } leaf, var start, _))
+        {
+            if (buckets.Count == IndexQuery.BucketsMax)
+                return new IndexPart([], HasMore: true) { Buckets = buckets };
+            ReadOnlySpan<byte> key = entries.KeyOf(leaf.Numbers[start]), head = key[..(1 + key[0])];
+            byte[] end = After(head) is var next && next.AsSpan().SequenceCompareTo(before) < 0 ? next : before;
+            KeySum sum = Runs(from, end).TakeWhile(_ => !MustExamine).Aggregate(default(KeySum), (all, run) => all.Plus(SumOf(run)));
+            if (sum.Listed > 0 || query.WithDeleted)
+                buckets.Add(new BucketSum(Encoding.ASCII.GetString(head[1..]), sum));
+            from = end;
+        }
+
+        return new IndexPart([], HasMore: false) { Buckets = buckets };
+    }
+
+    private KeySum SumOf(LeafRun run)
+    {
+        (OrderLeaf leaf, int start, int end) = run;
+        if (2 * (end - start) > leaf.Count && (query.WithDeleted || leaf.IsCurrentAt(entries, query.NowMillis)))
+        {
+            KeySum rest = leaf.Sum.Plus(SumOf(leaf.Numbers[..start]), -1).Plus(SumOf(leaf.Numbers[end..]), -1);
+            if (rest.Unsure == 0 || query.WithDeleted)
+                return rest;
+        }
+
+        KeySum sum = SumOf(leaf.Numbers[start..end]);
+        foreach (int number in sum.Unsure > 0 && !query.WithDeleted ? leaf.Numbers[start..end] : [])
+        {
+            Presence presence = StateOf(number).Presence;
+            if (presence == Presence.Unexamined || (presence == Presence.Unsure && _found.Count < query.Limit))
+                Take(number);
+        }
+
+        return sum;
+    }
+
+    private KeySum SumOf(ReadOnlySpan<int> numbers)
+    {
+        KeySum sum = default;
+        foreach (int number in numbers)
+            sum = sum.Plus(entries.SumOf(number, StateOf(number)));
+        return sum;
+    }
+
+    private IEnumerable<LeafRun> Runs(byte[] from, byte[] before)
+    {
+        ((int first, int start), (int last, int end)) = (order.Seek(_leaves, from), order.Seek(_leaves, before));
+        for (int leaf = first; leaf <= last && leaf < _leaves.Count; leaf++)
+        {
+            var run = new LeafRun(_leaves[leaf], leaf == first ? start : 0, leaf == last ? end : _leaves[leaf].Count);
+            if (run.Start < run.End)
+                yield return run;
+        }
+    }
+
+    private IEnumerable<int> Listed(byte[] from, byte[] before)
+    {
+        foreach ((OrderLeaf leaf, int start, int end) in Runs(from, before))
+        {
+            for (int at = start; at < end && ListedIn(leaf) > 0; at++)
+            {
+                if (IsListed(leaf.Numbers[at]))
+                    yield return leaf.Numbers[at];
+            }
+        }
+    }
+
+    private void Take(int number)
+    {
+        _found.Add(number);
+        if (entries[number].Presence != Presence.Unexamined || query.WithDeleted || MustExamine)
+            return;
+        _unexamined.Add(number);
+        _unexaminedBytes += entries[number].RecordBytes;
+    }
+
+    private int ListedIn(OrderLeaf leaf) => query.WithDeleted ? leaf.Count : leaf.Sum.Listed;
+
+    private bool IsListed(int number) => query.WithDeleted || StateOf(number).Presence != Presence.Deleted;
+
+    private IndexState StateOf(int number) => entries.StateOf(number).At(query.NowMillis);
+
+    private IndexedKey Describe(int number)
+    {
+        IndexState state = StateOf(number);
+        long bytes = entries[number].RecordBytes + state.PageBytes;
+        return new IndexedKey(index.KeyOf(number), state.Presence, state.Version, bytes, state.ExpiresAtMillis != 0);
+    }
+
+    private readonly record struct LeafRun(OrderLeaf Leaf, int Start, int End);
+}

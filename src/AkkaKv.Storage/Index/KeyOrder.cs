@@ -1,0 +1,107 @@
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Storage.Index;
+
+/// <summary>The entries of each partition in the order of their keys: a B+-tree of two levels, with about 5 bytes for a key.</summary>
+/// <remarks>
+/// A key begins with its bucket, so a bucket, a prefix and a range are all runs of adjacent entries. Invariants: no leaf is empty, and each
+/// entry names its leaf, so that an overwrite updates the leaf's sum without a search.
+/// </remarks>
+internal sealed class KeyOrder(IndexEntries entries, int partitions)
+{
+    private const int Half = OrderLeaf.CountMax / 2;
+
+    private readonly List<OrderLeaf>?[] _partitions = new List<OrderLeaf>?[partitions];
+    private readonly List<OrderLeaf?> _byId = [];
+    private readonly Stack<int> _freeIds = new();
+
+    public long Bytes { get; private set; }
+
+    public ulong LastHashOf(ulong hash) => Token.LastOf(new Token(hash).PartitionIn(partitions), partitions).Value;
+
+    /// <summary>The leaves of the partition with this hash.</summary>
+    public List<OrderLeaf> LeavesOf(ulong hash) => _partitions[new Token(hash).PartitionIn(partitions)] ??= [];
+
+    /// <inheritdoc cref="OrderLeaf.Tally"/>
+    public void Tally(int number, int times) => _byId[entries[number].Leaf]!.Tally(entries, number, times);
+
+    public void Add(int number, ulong hash)
+    {
+        List<OrderLeaf> leaves = LeavesOf(hash);
+        (int place, int at) = Seek(leaves, entries.KeyOf(number));
+        OrderLeaf leaf = leaves.Count == 0 ? AddLeaf(leaves, 0) : leaves[place];
+        Bytes -= leaf.Bytes;
+        leaf.Insert(entries, at, [number]);
+        Bytes += leaf.Bytes;
+        if (leaf.Count == OrderLeaf.CountMax)
+            Move(leaf, Half, AddLeaf(leaves, place + 1));
+    }
+
+    public void Remove(int number, ulong hash)
+    {
+        OrderLeaf leaf = _byId[entries[number].Leaf]!;
+        Bytes -= leaf.Bytes;
+        leaf.Remove(entries, leaf.Numbers.IndexOf(number), 1);
+        Bytes += leaf.Bytes;
+        if (leaf.Count >= Half / 2)
+            return;
+        List<OrderLeaf> leaves = LeavesOf(hash);
+        int place = leaves.IndexOf(leaf);
+        if (place > 0 && leaves[place - 1].Count + leaf.Count <= Half)
+            Move(leaf, 0, leaves[place - 1]);
+        if (leaf.Count > 0)
+            return;
+        leaves.RemoveAt(place);
+        _byId[leaf.Id] = null;
+        _freeIds.Push(leaf.Id);
+        Bytes -= leaf.Bytes;
+    }
+
+    /// <summary>The position of the first key that is not below these bytes. It may be the end of a leaf.</summary>
+    public (int Leaf, int At) Seek(List<OrderLeaf> leaves, ReadOnlySpan<byte> key)
+    {
+        if (leaves.Count == 0)
+            return default;
+        (int leaf, int high) = (0, leaves.Count);
+        while (high - leaf > 1)
+        {
+            int middle = (leaf + high) / 2;
+            (leaf, high) = IsBelow(leaves[middle].Numbers[0], key) ? (middle, high) : (leaf, middle);
+        }
+
+        ReadOnlySpan<int> numbers = leaves[leaf].Numbers;
+        (int at, high) = (0, numbers.Length);
+        while (at < high)
+        {
+            int middle = (at + high) / 2;
+            (at, high) = IsBelow(numbers[middle], key) ? (middle + 1, high) : (at, middle);
+        }
+
+        return (leaf, at);
+    }
+
+    private bool IsBelow(int number, ReadOnlySpan<byte> key) => entries.KeyOf(number).SequenceCompareTo(key) < 0;
+
+    // Appends the end of one leaf to another.
+    private void Move(OrderLeaf from, int at, OrderLeaf to)
+    {
+        Bytes -= from.Bytes + to.Bytes;
+        to.Insert(entries, to.Count, from.Numbers[at..]);
+        from.Remove(entries, at, from.Count - at);
+        Bytes += from.Bytes + to.Bytes;
+    }
+
+    private OrderLeaf AddLeaf(List<OrderLeaf> leaves, int place)
+    {
+        if (!_freeIds.TryPop(out int id))
+        {
+            id = _byId.Count;
+            _byId.Add(null);
+        }
+
+        OrderLeaf leaf = _byId[id] = new OrderLeaf(id);
+        leaves.Insert(place, leaf);
+        Bytes += leaf.Bytes;
+        return leaf;
+    }
+}
