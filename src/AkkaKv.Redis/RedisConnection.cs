@@ -43,9 +43,11 @@ internal sealed class RedisConnection(RedisClient client, ClientProtocol protoco
             if (isTimed && _batch.Count > 0)
                 isTimed = !deadline.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
             client.BatchBytes = memory.Bytes;
-            ValueTask running = RunBatchAsync();
+            place.Begin();
+            ValueTask running = _dispatch(_batch);
             batchesWithoutWait = running.IsCompleted ? (batchesWithoutWait % BatchesPerTurn) + 1 : 0;
             await running;
+            EndBatch();
             if (malformed is not null)
                 throw malformed;
             if (isLast)
@@ -109,10 +111,8 @@ internal sealed class RedisConnection(RedisClient client, ClientProtocol protoco
         return read.IsCompleted && !isFull;
     }
 
-    private async ValueTask RunBatchAsync()
+    private void EndBatch()
     {
-        place.Begin();
-        await _dispatch(_batch);
         _batch.Clear();
         // A subscriber is silent but in use, so it must not be closed for a new connection.
         if (client.Channels.Count == 0)

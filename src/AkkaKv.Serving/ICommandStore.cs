@@ -7,6 +7,17 @@ namespace AkkaKv.Serving;
 /// <param name="SiblingsReplaced">The concurrent values that the command has replaced without using them.</param>
 internal sealed record CommandReply(ReadOnlyMemory<byte> Bytes, int SiblingsReplaced);
 
+/// <summary>A command with one key, and the place for its outcome. With neither a reply nor an error it must still run, alone.</summary>
+internal record struct PipelinedCommand(byte[] Key, byte[][] Parts)
+{
+    public ReadOnlyMemory<byte>? Reply { get; set; }
+
+    public KvError? Error { get; set; }
+
+    /// <summary>As in <see cref="CommandReply"/>.</summary>
+    public int SiblingsReplaced { get; set; }
+}
+
 /// <summary>Runs commands of Redis and memcached at the primary of their key.</summary>
 internal interface ICommandStore
 {
@@ -18,6 +29,10 @@ internal interface ICommandStore
 
     /// <summary>Runs a command with one key. Without a majority, the error is <see cref="KvErrorCode.NotEnoughReplicas"/>.</summary>
     ValueTask<KvResult<CommandReply>> RunAsync(EntryKey key, byte[][] command, bool isResp3, RequestOptions options);
+
+    /// <summary>Runs up to 256 commands on valid keys of a bucket that is not strong. They take effect in their order.</summary>
+    /// <returns>The number of commands with an outcome, at least 1. The later ones have had no effect.</returns>
+    ValueTask<int> RunAllAsync(string bucket, ArraySegment<PipelinedCommand> commands, bool isResp3, RequestOptions options);
 
     /// <summary>Lets the key's other ordered writes wait for those with <see cref="RequestOptions.Hold"/>.</summary>
     ValueTask<KvError?> HoldAsync(EntryKey key, bool holdsOthers, RequestOptions options);

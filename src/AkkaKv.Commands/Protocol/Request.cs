@@ -13,7 +13,7 @@ internal sealed class Request(params byte[][] parts)
     private const int ShownBytesMax = 128;
 
     /// <summary>The name in lower case.</summary>
-    public string Name => field ??= Keyword(0);
+    public string Name { get => field ??= Keyword(0); init; }
 
     public byte[][] Parts => parts;
 

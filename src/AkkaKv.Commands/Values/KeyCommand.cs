@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Collections.Frozen;
+using System.Text;
 using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Commands.Values;
@@ -37,6 +39,17 @@ internal sealed record KeyCommand(string Name, int Arity, Func<KeyState, Request
 
     /// <summary>The position of the seconds for which the command waits for an element; -1 for the last, 0 when it never waits.</summary>
     public int TimeoutIndex { get; init; }
+
+    private static FrozenDictionary<string, KeyCommand>.AlternateLookup<ReadOnlySpan<char>> ByLetters { get; } =
+        ByName.GetAlternateLookup<ReadOnlySpan<char>>();
+
+    /// <summary>The command of a name in any case; null for none.</summary>
+    public static KeyCommand? Find(ReadOnlySpan<byte> name)
+    {
+        Span<char> letters = stackalloc char[32];
+        return Ascii.ToLower(name, letters, out int length) == OperationStatus.Done
+            && ByLetters.TryGetValue(letters[..length], out KeyCommand? command) ? command : null;
+    }
 
     public static KeyCommand Read(string name, int arity, Func<KeyState, Request, Reply> run) => new(name, arity, run) { Keys = (1, 1, 1) };
 

@@ -44,6 +44,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     {
         switch (message)
         {
+            case GatewayRunRequest run: OnRun(context, run); break;
             case GatewayGetRequest get: OnGet(context, get); break;
             case GatewayPutRequest put: OnPut(context, put); break;
             case GatewayDeleteRequest delete: OnDelete(context, delete); break;
@@ -196,12 +197,27 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             context.Send(request.ReplyTo, new GatewayOperationResponse(error!));
     }
 
+    // A command that runs alone gets the error that applies to it.
+    private void OnRun(IActorContext context, GatewayRunRequest run)
+    {
+        if (_adoption.UnderWay >= options.RequestsMax || !TryResolve(run, out _, out Quorum quorum, out _) || !IsOrdered(quorum))
+        {
+            context.Send(run.ReplyTo, new GatewayRunResponse([default]));
+            return;
+        }
+
+        _adoption.Begin();
+        context.Send(context.Self with { Role = ActorRole.Runs }, new OrderedRun(run, quorum, Ring.Epoch, _seal));
+    }
+
+    private bool IsOrdered(Quorum quorum) => options.Votes && OrderedCall.IsPossible(Ring, quorum);
+
     private void Order(IActorContext context, OrderedCall call)
     {
         _adoption.Begin();
         TimeSpan deadline = context.Now + call.Plan.Quorum.Timeout;
-        if (options.Votes && OrderedCall.IsPossible(Ring, call.Plan.Quorum))
-            context.Send(new Address(context.Self.Node, ActorRole.Order, (ulong)call.Plan.Partition), call);
+        if (IsOrdered(call.Plan.Quorum))
+            context.Send(context.Self with { Role = ActorRole.Runs }, call);
         else
             context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, options.Limits.ValueBytesMax, deadline));
     }
@@ -349,7 +365,8 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private bool TryResolve(IKeyRequest request, out StoreKey? key, out Quorum quorum, out KvError? error)
     {
         (key, quorum) = (null, default);
-        bool stores = request is GatewayPutRequest or GatewayOperationRequest { Operation: CommandOperation { Deletes: false } };
+        bool stores = request is GatewayPutRequest or GatewayRunRequest
+            or GatewayOperationRequest { Operation: CommandOperation { Deletes: false } };
 
         // Check the key first: an invalid key is invalid on every node, and a retry would not help.
         error = RequestChecks.CheckKey(request.Key, options.Limits, stores) ?? NotReady() ?? NotMember();

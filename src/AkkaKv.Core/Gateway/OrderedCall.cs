@@ -14,7 +14,7 @@ public sealed record GatewayOperationRequest(
 /// <param name="Receipt">Of its write; null without one, and when the request needs no context.</param>
 public sealed record GatewayOperationResponse(KvResult<OperationResult> Result, WriteReceipt? Receipt = null) : Message;
 
-/// <summary>A checked request for an ordered write, from the gateway to the partition's router on the same node.</summary>
+/// <summary>A checked request for an ordered write, from the gateway to the coordinator on its loop.</summary>
 public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation, RequestPlan Plan) : Message
 {
     /// <summary>Only the ring's owners vote, and only overlapping quorums read what a primary has written.</summary>
@@ -48,15 +48,19 @@ public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation
         context.Send(Plan.Gateway, new RequestEnded(RequestKind.Write, latency, Plan.Epoch));
     }
 
-    // As for an unordered write, a context must not cover values that its client has not read.
-    private WriteReceipt ReceiptOf(OperationResult result, NodeId primary)
+    /// <summary>As for an unordered write, a context must not cover values that its client has not read.</summary>
+    /// <param name="seal">Null when the client needs no context.</param>
+    internal static WriteReceipt ReceiptOf(OperationResult result, StoreKey key, ContextSeal? seal, QuorumReport? report)
     {
         bool isAlone = result.Siblings == (result.Change == KeyEventKind.Delete ? 0 : 1);
-        CausalContext? token = (isAlone || result.IsStructured) && !Request.Options.WithoutContext
-            ? Plan.Seal.Seal(Plan.Key, result.Seen, onlyForUpdates: result.IsStructured)
-            : null;
+        CausalContext? token = isAlone || result.IsStructured ? seal?.Seal(key, result.Seen, onlyForUpdates: result.IsStructured) : null;
         var dot = new Dot(OrderBallot.Writer, result.Seen.CounterOf(OrderBallot.Writer));
-        QuorumReport report = Plan.Report(Plan.Quorum.W, Math.Max(Plan.Quorum.W, Plan.Targets.Majorities.First.Needed), primary);
         return new WriteReceipt(result.IsStructured ? null : dot.ToString(), token, result.Siblings, report);
+    }
+
+    private WriteReceipt ReceiptOf(OperationResult result, NodeId primary)
+    {
+        QuorumReport report = Plan.Report(Plan.Quorum.W, Math.Max(Plan.Quorum.W, Plan.Targets.Majorities.First.Needed), primary);
+        return ReceiptOf(result, Plan.Key, Request.Options.WithoutContext ? null : Plan.Seal, report);
     }
 }

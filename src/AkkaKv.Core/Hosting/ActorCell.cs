@@ -37,6 +37,8 @@ public sealed class ActorCell : TimerOwner, IActorContext
 
     public void Send(Address to, Message message) => _table.Host.Send(this, to, message);
 
+    public void Deliver(Address to, Message message) => _table.Deliver(to, message);
+
     public TimerId StartTimer(TimeSpan delay, Message message) => _table.StartTimer(this, delay, message);
 
     public void CancelTimer(TimerId timer) => _table.Timers.Cancel(timer, this);

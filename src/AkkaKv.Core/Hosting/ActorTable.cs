@@ -102,6 +102,14 @@ public sealed class ActorTable(NodeId node, int loop, ActorNumbers numbers, Time
         _cells[(byte)cell.Self.Role]!.Remove(cell.Self.Number);
     }
 
+    internal void Deliver(Address to, Message message)
+    {
+        (ActorCell? sender, Message? cause, ActorCell? receiver) = (Current, CurrentMessage, Find(to.Role, to.Number));
+        Invariant.Require(receiver is not null && receiver != sender, "a delivery goes to another actor of the same loop", to);
+        Handle(receiver, message);
+        (Current, CurrentMessage) = (sender, cause);
+    }
+
     internal TimerId StartTimer(ActorCell owner, TimeSpan delay, Message message)
     {
         Invariant.Require(delay >= TimeSpan.Zero, "a timer's delay is not negative", delay);

@@ -56,6 +56,10 @@ public interface IActorContext
     /// </summary>
     void Send(Address to, Message message);
 
+    /// <summary>Has another actor of this event loop handle a message within this call, before those in its inbox.</summary>
+    /// <remarks>The receiver must exist, and must not deliver to an actor whose handler is running.</remarks>
+    void Deliver(Address to, Message message) => throw new InvariantException("this host has one actor");
+
     /// <summary>
     /// Delivers <paramref name="message"/> to this actor after <paramref name="delay"/> and never earlier, unless the timer
     /// is cancelled or the actor stopped. Timers fire in the order of their due times; timers of one actor that are due at

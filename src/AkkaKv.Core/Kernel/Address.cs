@@ -57,8 +57,14 @@ public enum ActorRole : byte
     /// <summary>Lets a new data directory catch up before it votes on strong keys. Its number is always 0.</summary>
     Recovery = 18,
 
-    /// <summary>Routes the ordered writes of a partition, and runs them as its primary. Its number is the partition.</summary>
+    /// <summary>Finds the primary of a partition, and runs its ordered writes as that primary. Its number is the partition.</summary>
     Order = 19,
+
+    /// <summary>Coordinates commands and ordered writes. Its number is the event loop.</summary>
+    Runs = 40,
+
+    /// <summary>Serves the batches of those coordinators. Its number is the event loop.</summary>
+    Batches = 41,
 
     /// <summary>Frees the expired values of a partition. Its number is the partition.</summary>
     Expiry = 20,
@@ -91,6 +97,8 @@ public readonly record struct Address(NodeId Node, ActorRole Role, ulong Number)
         ActorRole.PeerCalls => "peer-calls",
         ActorRole.Recovery => "recovery",
         ActorRole.Order => "order",
+        ActorRole.Runs => "runs",
+        ActorRole.Batches => "batches",
         ActorRole.Request => "request",
         ActorRole.Gateway => "gateway",
         ActorRole.Membership => "membership",

@@ -99,6 +99,9 @@ public enum Counter : byte
     /// <summary>Writes that asked for an order, and were made without one because no majority could give it.</summary>
     UnorderedWrites,
 
+    /// <summary>Pipelines in which a command ran after a later one of another key.</summary>
+    ReorderedRuns,
+
     /// <summary>Objects whose expired values this node has freed.</summary>
     KeysExpired,
 

@@ -13,6 +13,7 @@ using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Recovery;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Runs;
 using AkkaKv.Core.Topology;
 using AkkaKv.Core.Transfer;
 using AkkaKv.Core.Trees;
@@ -101,9 +102,12 @@ public static class NodeBuilder
         options.Transfer.Require();
         plans.Add(new ActorPlan(ActorRole.Transfer, 0, () => new TransferActor(options.Transfer)));
 
+        int loops = options.Gateway.Gateways;
+        LoopPartitions[] byLoop = [.. Enumerable.Range(0, loops).Select(loop => new LoopPartitions(trees.Partitions, loop, loops))];
+
         // For every partition, owned or not: a request may use a larger N than the default, and the ring may change.
         for (int partition = 0; partition < options.Topology.Partitions; partition++)
-            plans.Add(new ActorPlan(ActorRole.Replica, (ulong)partition, () => ReplicaOf(options, trees)));
+            plans.Add(ReplicaOf(options, trees, partition, byLoop[partition % loops]));
         for (int partition = 0; partition < options.Topology.Partitions; partition++)
             plans.Add(HintsOf(options, partition));
         for (int partition = 0; partition < options.Topology.Partitions; partition++)
@@ -126,8 +130,7 @@ public static class NodeBuilder
             plans.AddRange(IdPlans.Of(options.Self, ids with { StoreId = options.StoreId, Floors = first.Floors }));
         if (options.Votes)
             plans.Add(new ActorPlan(ActorRole.Recovery, 0, () => new RecoveryActor(options.StoreId, options.Topology.Partitions)));
-        for (int partition = 0; partition < options.Topology.Partitions && options.Votes; partition++)
-            plans.Add(new ActorPlan(ActorRole.Order, (ulong)partition, () => new OrderActor(options.Gateway, options.Replica)));
+        plans.AddRange(options.Votes ? OrderingOf(options, byLoop) : []);
         return plans;
     }
 
@@ -138,8 +141,22 @@ public static class NodeBuilder
             .OrderBy(static one => one.Key, StringComparer.Ordinal).Select(static one => (one.Key, one.Value.N!.Value))],
     };
 
-    private static ReplicaActor ReplicaOf(NodeOptions options, TreeShape trees) =>
-        new(options.Replica, trees) { Completeness = options.Votes ? Completeness.Refilling : Completeness.Complete };
+    private static ActorPlan ReplicaOf(NodeOptions options, TreeShape trees, int partition, LoopPartitions loop) =>
+        new(ActorRole.Replica, (ulong)partition, () =>
+        {
+            Completeness initial = options.Votes ? Completeness.Refilling : Completeness.Complete;
+            var replica = new ReplicaActor(options.Replica, trees) { Completeness = initial };
+            loop.Add(partition, replica.Acceptor);
+            return replica;
+        });
+
+    private static ActorPlan[] OrderingOf(NodeOptions options, LoopPartitions[] byLoop) =>
+    [
+        .. Enumerable.Range(0, options.Topology.Partitions).Select(partition => new ActorPlan(
+            ActorRole.Order, (ulong)partition, () => new OrderActor(options.Gateway, options.Replica, byLoop[partition % byLoop.Length]))),
+        .. byLoop.Select((loop, number) => new ActorPlan(ActorRole.Runs, (ulong)number, () => new RunActor(options.Gateway, loop))),
+        .. byLoop.Select(static (loop, number) => new ActorPlan(ActorRole.Batches, (ulong)number, () => new BatchActor(loop))),
+    ];
 
     private static Refill? RefillOf(NodeOptions options, ClusterConfiguration first)
     {

@@ -39,20 +39,37 @@ public sealed record WriteOperation(ValueContent Content, VersionVector Context,
 }
 
 /// <summary>A command of Redis or memcached with one key.</summary>
-/// <param name="Parts">Its name and its arguments.</param>
-public sealed record CommandOperation(byte[][] Parts, bool IsResp3) : OrderedOperation
+public sealed record CommandOperation : OrderedOperation
 {
+    /// <summary>A primary sends no larger reply to a read, because the reader's node has reserved no memory for it.</summary>
+    public const int ReadBytesMax = 64 << 10;
+
+    /// <param name="Parts">Its name and its arguments.</param>
+    public CommandOperation(byte[][] Parts, bool IsResp3)
+    {
+        KeyCommand? named = KeyCommand.Find(Parts[0]);
+        Request = named is null ? new(Parts) : new(Parts) { Name = named.Name };
+        (Command, this.IsResp3) = (named?.Fits(Request) is true ? named : null, IsResp3);
+    }
+
+    public byte[][] Parts => Request.Parts;
+
+    public bool IsResp3 { get; }
+
     public override long Bytes => Request.Bytes;
+
+    /// <summary>It never changes its key.</summary>
+    public bool IsRead => Command is { Writes: false };
 
     public override bool Overwrites => Command?.Overwrites(Request) is true;
 
     /// <summary>True for a delete without a condition.</summary>
     public bool Deletes => Command is not null && Merging.Deletes(Request);
 
-    internal Request Request { get; } = new(Parts);
+    internal Request Request { get; }
 
     /// <summary>Null for a command of another release.</summary>
-    internal KeyCommand? Command => KeyCommand.ByName.GetValueOrDefault(Request.Name) is { } known && known.Fits(Request) ? known : null;
+    internal KeyCommand? Command { get; }
 }
 
 /// <summary>Reserves the key for the operations of one hold, so that a transaction can read it and write it undisturbed.</summary>

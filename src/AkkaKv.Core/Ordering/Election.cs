@@ -107,8 +107,8 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     /// <summary>A preferred owner that has returned gets its partitions back, so that the load stays even.</summary>
     public void OnCandidate(IActorContext context, NodeId candidate)
     {
-        int rank = view.Owners.First.RankOf(candidate);
-        if (Term > 0 && rank >= 0 && rank < view.OwnRank && context.Now - _wonAt > TenureMin)
+        (int rank, int own) = (Array.IndexOf(view.Candidates, candidate), Array.IndexOf(view.Candidates, context.Self.Node));
+        if (Term > 0 && rank >= 0 && rank < own && context.Now - _wonAt > TenureMin)
             TryStepAside(context, context.Now + HandOverTime);
     }
 
@@ -150,7 +150,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
 
     public void Answer(IActorContext context, PrimaryRequest request, PrimaryAnswer answer, NodeId? primary = null) => context.Send(
         request.Route.Back(context.Self),
-        new PrimaryResponse(request.Route, request.Ticket, answer, primary ?? context.Self.Node, Term, context.Now));
+        new PrimaryResponse(request.Route, request.Ticket, answer, primary ?? context.Self.Node, Term, context.Now, view.Gateway.Gateways));
 
     public void OnView(IActorContext context)
     {

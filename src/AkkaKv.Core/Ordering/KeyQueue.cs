@@ -20,6 +20,12 @@ internal sealed class KeyQueue(StoreKey key)
 
     public TimeSpan HeldUntil { get; private set; }
 
+    /// <summary>It has taken a write of a pipeline.</summary>
+    public bool IsPipelined { get; set; }
+
+    /// <summary>It has taken an operation of a hold, which overtakes others.</summary>
+    public bool HasHolds { get; set; }
+
     public bool IsInUse => Write is not null || Holder is not null;
 
     public void Reserve(OrderRequest hold, TimeSpan until) => (Holder, HeldUntil) = (hold, until);

@@ -8,29 +8,33 @@ namespace AkkaKv.Core.Ordering;
 
 /// <summary>The ordered writes of one partition on one node: it finds their primary, may be it, and passes on those of others.</summary>
 /// <remarks>See ADR 84. One timer serves all deadlines, and runs only while there is work.</remarks>
-public sealed class OrderActor : Actor
+internal sealed class OrderActor : Actor
 {
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(20);
 
+    private readonly LoopPartitions _partitions;
     private readonly PartitionView _view;
     private readonly Election _election;
     private readonly Sequencer _sequencer;
-    private readonly OrderRouter _router;
+    private readonly RouteLocator _routes;
     private readonly DetourSearch _detours;
     private readonly ProposerLocator _locator;
     private readonly Queue<Message> _early = new();
     private bool _isSubscribed;
     private bool _isTicking;
 
-    public OrderActor(GatewayOptions gateway, ReplicaOptions replica)
+    public OrderActor(GatewayOptions gateway, ReplicaOptions replica, LoopPartitions partitions)
     {
+        _partitions = partitions;
         _view = new PartitionView(gateway, replica);
         _election = new Election(_view, context => _sequencer!.Resume(context));
         _sequencer = new Sequencer(_view, _election);
-        _router = new OrderRouter(_view);
+        _routes = new RouteLocator(_view);
         _detours = new DetourSearch(_view);
         _locator = new ProposerLocator(_view);
     }
+
+    public override void Start(IActorContext context) => _partitions.Add((int)context.Self.Number, _sequencer);
 
     public override void Receive(IActorContext context, Message message)
     {
@@ -39,16 +43,18 @@ public sealed class OrderActor : Actor
         {
             case RingChanged changed: OnView(context, changed.Ring, _view.Reachability); break;
             case ReachabilityChanged changed: OnView(context, _view.Ring, changed.Snapshot); break;
-            case PeerClocksChanged changed: _view.Clocks.Take(changed); break;
             case GatewayDrainRequest drain: OnDrain(context, drain); break;
             case var _ when !_view.IsKnown: Postpone(context, message); break;
-            case OrderedCall call: _router.Add(context, call); break;
+            case OrderAdmitted admitted: _sequencer.Add(context, admitted); break;
+            case OrderRequest request when request.Route.Owner == self && _partitions.IsReserved(request.Key):
+                (_partitions.Reserved[request.Key] ??= []).Add(request);
+                break;
             case OrderRequest request when request.Route.Owner == self: _sequencer.Add(context, request); break;
             case OrderRequest request: PassOn(context, request); break;
             case OrderVoteResponse vote when _election.Asked(vote.Ticket): _election.OnVote(context, vote); break;
             case OrderVoteResponse vote: _sequencer.OnVote(context, vote); break;
-            case OrderResponse response when response.Route.Origin == self: _router.OnResponse(context, response); break;
-            case OrderResponse response: context.Send(response.Route.Back(context.Self), response); break;
+            case OrderResponse response: context.Send(response.Route.Back(context.Self, response.Ticket), response); break;
+            case RouteRequest request: _routes.OnRequest(context, request); break;
             case PrimaryRequest request when request.Route.Owner == self: OnPrimaryRequest(context, request); break;
             case PrimaryRequest request: PassOn(context, request); break;
             case PrimaryResponse response when response.Route.Origin == self: OnPrimary(context, response); break;
@@ -67,7 +73,7 @@ public sealed class OrderActor : Actor
 
         if (_election.IsHandingOver && _sequencer.TryClose(context))
             _election.Resign(context);
-        if (!_isTicking && (_router.IsBusy || _sequencer.IsBusy || _election.IsBusy || _locator.IsBusy))
+        if (!_isTicking && (_routes.IsBusy || _sequencer.IsBusy || _election.IsBusy || _locator.IsBusy))
         {
             _isTicking = true;
             context.StartTimer(TickPeriod, new Tick());
@@ -78,13 +84,12 @@ public sealed class OrderActor : Actor
     private void Postpone(IActorContext context, Message message)
     {
         // The gateway bounds its calls. Peers repeat what is dropped here.
-        if (message is OrderedCall or ProposerRequest || _early.Count < JointQuorum.RanksMax)
+        if (message is RouteRequest or ProposerRequest || _early.Count < JointQuorum.RanksMax)
             _early.Enqueue(message);
         if (_isSubscribed)
             return;
         _isSubscribed = true;
         NodeId self = context.Self.Node;
-        context.Send(new Address(self, ActorRole.Membership, 0), new SubscribePeerClocks(context.Self));
         context.Send(new Address(self, ActorRole.Membership, 0), new SubscribeReachability(context.Self));
         context.Send(new Address(self, ActorRole.RingManager, 0), new RingSubscribe(context.Self));
     }
@@ -97,7 +102,7 @@ public sealed class OrderActor : Actor
             return;
         _election.OnView(context);
         _sequencer.OnView(context, isNewRing);
-        _router.OnView(context);
+        _routes.OnView(context);
         _locator.OnView();
         while (_early.TryDequeue(out Message? early))
             Receive(context, early);
@@ -158,7 +163,7 @@ public sealed class OrderActor : Actor
 
     private void OnPrimary(IActorContext context, PrimaryResponse response)
     {
-        _router.OnPrimary(context, response);
+        _routes.OnPrimary(context, response);
         _locator.OnPrimary(context, response);
     }
 
@@ -172,7 +177,7 @@ public sealed class OrderActor : Actor
     private void OnTermEnded(IActorContext context, TermEnded ended)
     {
         context.Send(context.Self with { Role = ActorRole.Replica }, ended);
-        _router.OnTermEnded(ended);
+        _routes.OnTermEnded(context, ended);
         _locator.OnTermEnded(ended);
     }
 
@@ -189,7 +194,7 @@ public sealed class OrderActor : Actor
             Probe(context);
         _election.OnTick(context);
         _sequencer.OnTick(context);
-        _router.OnTick(context);
+        _routes.OnTick(context);
         _locator.OnTick(context);
     }
 

@@ -13,6 +13,10 @@ public readonly record struct OrderRoute(NodeId Origin, NodeId Owner, NodeId? Vi
     /// <summary>The next receiver of a response.</summary>
     public Address Back(Address self) => self with { Node = Via is { } via && via != self.Node ? via : Origin };
 
+    /// <summary>The same for the response to an operation, whose ticket names the event loop of its coordinator.</summary>
+    public Address Back(Address self, ulong ticket) =>
+        Via is { } via && via != self.Node ? self with { Node = via } : new(Origin, ActorRole.Runs, ticket % OrderRequest.LoopsMax);
+
     public override string ToString() => Via is { } via ? $"{Origin}>{via}>{Owner}" : $"{Origin}>{Owner}";
 }
 
@@ -43,8 +47,9 @@ public enum PrimaryAnswer : byte
 }
 
 /// <param name="Now">The owner's monotonic clock.</param>
-public sealed record PrimaryResponse(OrderRoute Route, ulong Ticket, PrimaryAnswer Answer, NodeId Primary, ulong Term, TimeSpan Now)
-    : Message;
+/// <param name="Loops">The number of its event loops.</param>
+public sealed record PrimaryResponse(
+    OrderRoute Route, ulong Ticket, PrimaryAnswer Answer, NodeId Primary, ulong Term, TimeSpan Now, int Loops = 1) : Message;
 
 /// <summary>An operation for the primary, delivered at most once. Answered by <see cref="OrderResponse"/>.</summary>
 /// <param name="Term">It runs only in this term, so a primary that wakes from a pause does not run what has waited for it.</param>
@@ -52,11 +57,21 @@ public sealed record PrimaryResponse(OrderRoute Route, ulong Ticket, PrimaryAnsw
 public sealed record OrderRequest(
     OrderRoute Route, StoreKey Key, OrderedOperation Operation, int W, ulong Term, TimeSpan Deadline, ulong Ticket) : Message
 {
+    /// <summary>The most event loops of a node.</summary>
+    public const int LoopsMax = 4096;
+
+    /// <summary>The next receiver of its response.</summary>
+    public Address Back(Address self) => Route.Back(self, Ticket);
+
     /// <param name="result">As in <see cref="OrderResponse"/>.</param>
     internal void Answer(IActorContext context, KvResult<OperationResult>? result) =>
-        context.Send(Route.Back(context.Self), new OrderResponse(Route, Ticket, result, context.Now));
+        context.Send(Back(context.Self), new OrderResponse(Route, Ticket, result, context.Now));
 }
 
 /// <param name="Result">Null when the operation has not run, and needs a new route.</param>
 /// <param name="Now">The primary's monotonic clock.</param>
 public sealed record OrderResponse(OrderRoute Route, ulong Ticket, KvResult<OperationResult>? Result, TimeSpan Now) : Message;
+
+/// <summary>A command of a pipeline enters the queue of its key. Later commands of its client may commit before it.</summary>
+/// <param name="IsLastOfKey">False when a further command follows at once, and can share its write.</param>
+internal sealed record OrderAdmitted(OrderRequest Request, bool IsLastOfKey) : Message;

@@ -160,7 +160,8 @@ internal sealed class OrderedWrite(
 
         // An owner that has not answered may have the write of a deposed primary. It loses only against a ballot of this term.
         bool isFenced = Round.Granted == view.All || OrderBallot.TermOf(_start.Ballot) == election.Term
-            || requests[0].Operation is HoldOperation;
+            || requests[0].Operation is HoldOperation
+            || requests.TrueForAll(static one => one.Operation is CommandOperation { IsRead: true });
         if (!_batch!.IsChanged && isFenced && Round.IsOnMajority(VersionHash.Of(_start)))
             Complete(context);
         else if (_batch.IsChanged || Round.IsComplete || context.Now - Round.AskedAt > ReadPatience)
@@ -207,7 +208,7 @@ internal sealed class OrderedWrite(
 
         if (!TryDropLate(context))
             return false;
-        _nowMillis = _accepts == 0 ? view.WallMillis(context) : _nowMillis;
+        _nowMillis = _accepts == 0 ? context.ClusterNow.ToUnixTimeMilliseconds() : _nowMillis;
         _batch = new OperationBatch(view, election, _start, _nowMillis);
         while (_batch.Results.Count < requests.Count && (_accepts > 0 || !_batch.IsFull)
             && (isCurrent || _batch.IsChanged || requests[_batch.Results.Count].Operation.Overwrites))

@@ -23,6 +23,9 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
 
     public JointOwners Owners { get; private set; }
 
+    /// <inheritdoc cref="PrimaryOrder"/>
+    public NodeId[] Candidates { get; private set; } = [];
+
     /// <summary>−1 when this node is no owner in either ring.</summary>
     public int OwnRank { get; private set; }
 
@@ -40,8 +43,6 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
 
     public bool ReachesMajority => Owners.Majorities.CanBeReachedWithout(Unreachable);
 
-    public PeerClocks Clocks { get; } = new();
-
     public FullNodes Full { get; } = new();
 
     public static ulong RoundOf(ulong ticket) => ticket - (ticket % JointQuorum.RanksMax);
@@ -54,6 +55,7 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
         if (!IsKnown)
             return;
         Owners = JointOwners.Of(ring, (int)context.Self.Number);
+        Candidates = PrimaryOrder.Of(Owners.First);
         OwnRank = Owners.RankOf(context.Self.Node);
         Unreachable = All & ~RanksOf(reachability.Reachable);
         HasDirectMajority = ReachesMajority;
@@ -103,13 +105,6 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
             if ((ranks & (1u << rank)) != 0)
                 Send(context, rank, ActorRole.Replica, vote with { Ticket = vote.Ticket + (ulong)rank });
         }
-    }
-
-    /// <summary>The wall clock in Unix milliseconds; that of the next member if this one is far ahead of all.</summary>
-    public long WallMillis(IActorContext context)
-    {
-        long own = context.ClusterNow.ToUnixTimeMilliseconds(), ahead = Clocks.AheadOfAll(own, context.Now);
-        return ahead > gateway.ClockAheadMax.TotalMilliseconds ? own - ahead : own;
     }
 
     // The client's node has chosen W for the N of its ring. While N changes, default reads of either half must find the write.

@@ -87,8 +87,8 @@ internal sealed class PrimarySearch(PartitionView view)
         NodeId self = context.Self.Node;
         _passAt = context.Now;
         _candidates.Clear();
-        _candidates.AddRange(view.Owners.First.Where(view.Reachability.IsReachable).Select(owner => new OrderRoute(self, owner)));
-        foreach (NodeId owner in view.Owners.First)
+        _candidates.AddRange(view.Candidates.Where(view.Reachability.IsReachable).Select(owner => new OrderRoute(self, owner)));
+        foreach (NodeId owner in view.Candidates)
             _candidates.AddRange(DetoursTo(self, owner).Where(route => !view.Owners.First.Contains(route.Via!.Value)).Take(1));
         AskNext(context);
     }

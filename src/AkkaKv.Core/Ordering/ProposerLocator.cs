@@ -53,7 +53,7 @@ internal sealed class ProposerLocator(PartitionView view)
     public void OnView()
     {
         if (_primary is not { } known || !view.Reachability.IsReachable(known) || !view.Owners.First.Contains(known))
-            _primary = view.Owners.First.Where(view.Reachability.IsReachable).Select(static owner => (NodeId?)owner).FirstOrDefault();
+            _primary = view.Candidates.Where(view.Reachability.IsReachable).Select(static owner => (NodeId?)owner).FirstOrDefault();
         _searchedAt = null;
         _search.Stop();
     }

@@ -23,7 +23,30 @@ internal sealed class Sequencer(PartitionView view, Election election)
 
     public bool IsBusy => _queues.Count > 0 || _missed.IsBusy;
 
+    /// <summary>True when the operation would run before all that arrive later.</summary>
+    public bool Admits(IActorContext context, OrderRequest request) =>
+        Leads(request.Term) && context.Now < request.Deadline && UnderWay < view.Replica.UnderWayMax
+        && view.Ring.Buckets.IsCurrent(request.Key) && !(_queues.TryGetValue(request.Key, out KeyQueue? queue) && queue.HasHolds);
+
+    /// <summary>True when a read need not wait: no client can have seen what follows a waiting command of the key.</summary>
+    public bool Confirms(StoreKey key, ulong term) => Leads(term) && !(_queues.TryGetValue(key, out KeyQueue? queue) && queue.IsPipelined);
+
     public void Add(IActorContext context, OrderRequest request)
+    {
+        if (Enqueue(context, request) is { } queue)
+            Continue(context, queue);
+    }
+
+    public void Add(IActorContext context, OrderAdmitted admitted)
+    {
+        if (Enqueue(context, admitted.Request) is not { } queue)
+            return;
+        queue.IsPipelined |= admitted.Request.Operation is not CommandOperation { IsRead: true };
+        if (admitted.IsLastOfKey)
+            Continue(context, queue);
+    }
+
+    private KeyQueue? Enqueue(IActorContext context, OrderRequest request)
     {
         UnderWay++;
         if (view.Ring.Buckets.IsRetired(request.Key))
@@ -49,10 +72,10 @@ internal sealed class Sequencer(PartitionView view, Election election)
             if (queue is null)
                 _queues.Add(request.Key, queue = new KeyQueue(request.Key));
             queue.Waiting.Add(request);
+            queue.HasHolds |= request.Operation.Hold > 0;
         }
 
-        if (queue is not null)
-            Continue(context, queue);
+        return queue;
     }
 
     public void OnVote(IActorContext context, OrderVoteResponse vote)
@@ -156,8 +179,12 @@ internal sealed class Sequencer(PartitionView view, Election election)
     public void Answer(IActorContext context, OrderRequest request, KvResult<OperationResult> result)
     {
         UnderWay--;
+        if (request.Operation is CommandOperation { IsRead: true } && result.ValueOrDefault?.Reply.Length > CommandOperation.ReadBytesMax)
+            result = RequestErrors.ObjectTooLarge(result.Value.Reply.Length, CommandOperation.ReadBytesMax);
         request.Answer(context, result);
     }
+
+    private bool Leads(ulong term) => term > 0 && term == election.Term && !election.IsHandingOver;
 
     private bool IsClosing(IActorContext context) => view.OwnRank < 0 || context.Now - election.HandsOverSince > HoldPatience;
 

@@ -42,6 +42,13 @@ internal sealed class OrderAcceptor(
         }
     }
 
+    /// <summary>The durable promise, if the store's copy of a key counts for a read by this ring; else 0.</summary>
+    public ulong TermOfCopy(StoreKey key, long epoch) =>
+        _allowed is { LacksOrderedKeys: false } && Completeness == Completeness.Complete && !key.IsStrong && fence.Takes(epoch)
+        && fence.Buckets.IsCurrent(key)
+            ? _promised
+            : 0;
+
     /// <summary>A record was read or written. Transfers and repairs raise the promise too.</summary>
     public void OnDurable(StoreKey key, SiblingSet record)
     {

@@ -42,6 +42,8 @@ public sealed class ReplicaActor : Actor
     /// <summary>The initial value holds until the first <see cref="CompletenessChanged"/>.</summary>
     internal Completeness Completeness { get => _writes.Completeness; init => _writes.Completeness = value; }
 
+    internal OrderAcceptor Acceptor => _writes.Order;
+
     public override void Receive(IActorContext context, Message message)
     {
         switch (message)

@@ -51,6 +51,7 @@ internal static class MetricCatalog
         Counter("strong_accepts", "Values that this node has proposed for strong keys."),
         Counter("terms_won", "Times that this node has become the primary of a partition."),
         Counter("unordered_writes", "Writes that asked for an order, and were made without one."),
+        Counter("reordered_runs", "Pipelines in which a command ran after a later one of another key."),
     ];
 
     private static MetricText Counter(string name, string meaning) => new(name, name, meaning);

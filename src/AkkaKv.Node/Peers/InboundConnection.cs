@@ -191,12 +191,23 @@ internal sealed class InboundConnection(
 
     private void Sort(ReadOnlySpan<byte> body)
     {
-        if (!codec.TryDecode(_peer, body, out Received received))
+        if (codec.IsPacked(body))
+        {
+            for (body = body[1..]; !body.IsEmpty;)
+                Sort(codec.Unpack(_peer, ref body));
+        }
+        else if (codec.TryDecode(_peer, body, out Received received))
+        {
+            Sort(received);
+        }
+        else
         {
             Interlocked.Increment(ref listener.Counters.UnknownKinds);
-            return;
         }
+    }
 
+    private void Sort(in Received received)
+    {
         if (codec.RefusalOf(received, options.RingPartitions) is { } refusal)
         {
             listener.Unfit(_peer, refusal);

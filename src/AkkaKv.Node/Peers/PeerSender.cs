@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Runtime.CompilerServices;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Connections;
@@ -23,6 +24,9 @@ internal sealed class PeerSender(
     private readonly long _bytesMax = options.PeerBytesOf(group);
     private FrameBuffer _gathering = new(options.BufferBytesKept);
     private FrameBuffer _inFlight = new(options.BufferBytesKept);
+
+    // The start of the frame that packed messages share; negative while none is open.
+    private int _sharedAt = -1;
     private long _counted;
     private bool _isSending;
     private bool _isClosed;
@@ -57,6 +61,8 @@ internal sealed class PeerSender(
                 Interlocked.Increment(ref counters.DroppedNotConnected);
             else if (!unsent.Admits(_counted, _bytesMax))
                 Interlocked.Increment(ref counters.DroppedFull);
+            else if (group == MessageClass.Data && codec.Packs(message))
+                Pack(role, number, message);
             else
                 Encode(role, number, message);
         }
@@ -81,6 +87,7 @@ internal sealed class PeerSender(
     {
         lock (_gate)
         {
+            EndShared();
             if (!_isClosed)
                 _gathering.AppendSignOfLife();
         }
@@ -93,6 +100,7 @@ internal sealed class PeerSender(
     {
         lock (_gate)
         {
+            EndShared();
             _isClosed = true;
             CountUnsent();
             Interlocked.Add(ref counters.DroppedNotConnected, _gathering.Frames);
@@ -104,10 +112,36 @@ internal sealed class PeerSender(
         connection.Close();
     }
 
+    private void Pack(ActorRole role, ulong number, Message message)
+    {
+        if (_sharedAt < 0)
+        {
+            _sharedAt = _gathering.BeginFrame();
+            _gathering.Write<byte>([0]);
+        }
+
+        codec.Pack(options.Self, role, number, message, _gathering);
+        if (_gathering.Length - _sharedAt > WireCodec.BulkObjectBytes)
+            EndShared();
+    }
+
+    private void EndShared()
+    {
+        if (_sharedAt >= 0)
+            EndFrame(_sharedAt);
+        _sharedAt = -1;
+    }
+
     private void Encode(ActorRole role, ulong number, Message message)
     {
+        EndShared();
         int start = _gathering.BeginFrame();
         codec.Encode(options.Self, role, number, message, _gathering);
+        EndFrame(start);
+    }
+
+    private void EndFrame(int start)
+    {
         if (_gathering.Length - start - FrameCodec.HeaderBytes > options.FrameBytesMax)
         {
             _gathering.Rollback(start);
@@ -127,7 +161,11 @@ internal sealed class PeerSender(
         _counted = bytes;
     }
 
-    private void TakeBatch() => (_inFlight, _gathering) = (_gathering, _inFlight);
+    private void TakeBatch()
+    {
+        EndShared();
+        (_inFlight, _gathering) = (_gathering, _inFlight);
+    }
 
     // Runs on the flushing thread while the socket accepts everything at once, which it almost always does.
     private async Task SendAllAsync()

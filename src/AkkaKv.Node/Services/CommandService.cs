@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
@@ -18,6 +19,8 @@ internal sealed class CommandService(
     INodeRuntime runtime, GatewayCalls gateways, GatewayOptions settings, Func<RingSnapshot?> ring, EventLog events, TrafficMeter traffic)
     : ICommandStore
 {
+    private static readonly RequestOptions WithoutContext = RequestOptions.Default with { WithoutContext = true };
+
     public bool NeedsMajority => settings.CommandsNeedMajority;
 
     public bool Orders(string bucket, RequestOptions options) => StrongNames.IsStrong(bucket)
@@ -32,17 +35,44 @@ internal sealed class CommandService(
         // An event has the context of its write.
         var operation = new CommandOperation(command, isResp3);
         GatewayOperationResponse done = await AskAsync(key, operation, options with { WithoutContext = !events.IsActive });
-        if (!done.Result.TryGetValue(out OperationResult? result, out KvError? error))
+        Observe(key, operation, done.Result, done.Receipt);
+        return done.Result.ValueOrDefault is { } result ? new CommandReply(result.Reply, result.SiblingsReplaced) : done.Result.Error!;
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<int> RunAllAsync(string bucket, ArraySegment<PipelinedCommand> commands, bool isResp3, RequestOptions options)
+    {
+        RunCommand[] run = RunOf(bucket, commands, isResp3, out EntryKey longest);
+        string name = run.Length > 1 ? "pipeline" : run[0].Operation.IsRead ? "get" : "command";
+        using RequestSpan? span = RequestSpan.IsWanted ? RequestSpan.Start(name, longest) : null;
+        options = events.IsActive ? options : options == RequestOptions.Default ? WithoutContext : options with { WithoutContext = true };
+        GatewayRunResponse done;
+        try
         {
-            events.Record(operation.Deletes ? KeyEventKind.Delete : KeyEventKind.Put, key, error);
-            return error;
+            bool isAsked = runtime.TryAsk(
+                gateways.Of(run[0].Key),
+                (longest, run, options),
+                static (ask, replyTo) => new GatewayRunRequest(ask.longest, ask.run, ask.options, replyTo),
+                CancellationToken.None,
+                out ValueTask<Message> reply);
+            done = isAsked ? (GatewayRunResponse)await reply : new([gateways.Busy()]);
+        }
+        catch (NodeStoppedException)
+        {
+            done = Stopped(run);
         }
 
-        if (result.Change is { } kind && events.IsActive)
-            events.Record(kind, key, done.Receipt ?? new WriteReceipt(Tag: null, Context: null, result.Siblings, Quorum: null));
-        traffic.Keys?.Add(key, result.Change == KeyEventKind.Delete ? 0
-            : operation.Overwrites ? command.Skip(2).Max(static part => part.Length) : null);
-        return new CommandReply(result.Reply, result.SiblingsReplaced);
+        for (int at = 0; at < done.Results.Length; at++)
+        {
+            (OperationResult? result, KvError? error) = (done.Results[at].ValueOrDefault, done.Results[at].Error);
+            ref PipelinedCommand command = ref commands.AsSpan()[at];
+            (command.Reply, command.SiblingsReplaced, command.Error) = (result?.Reply, result?.SiblingsReplaced ?? 0, error);
+            if (events.IsActive || traffic.Keys is not null)
+                Observe(new EntryKey(bucket, command.Key), run[at].Operation, done.Results[at], done.Receipts?[at]);
+        }
+
+        span?.End(done.Results[0] == default ? OperationResult.Nothing : done.Results[0]);
+        return done.Results.Length;
     }
 
     public async ValueTask<KvError?> HoldAsync(EntryKey key, bool holdsOthers, RequestOptions options) =>
@@ -50,6 +80,34 @@ internal sealed class CommandService(
 
     public async ValueTask ReleaseAsync(EntryKey key, RequestOptions options) =>
         await AskAsync(key, new ReleaseOperation { Hold = options.Hold }, options);
+
+    private static RunCommand[] RunOf(string bucket, ReadOnlySpan<PipelinedCommand> commands, bool isResp3, out EntryKey longest)
+    {
+        (var run, byte[] name) = (new RunCommand[commands.Length], Array.Empty<byte>());
+        for (int at = 0; at < run.Length; at++)
+        {
+            run[at] = new RunCommand(StoreKey.Of(bucket, commands[at].Key), new CommandOperation(commands[at].Parts, isResp3));
+            name = commands[at].Key.Length > name.Length ? commands[at].Key : name;
+        }
+
+        longest = new EntryKey(bucket, name);
+        return run;
+    }
+
+    private GatewayRunResponse Stopped(RunCommand[] run) =>
+        new([.. run.Select(one => gateways.Stopped(one.Operation.IsRead ? KvOutcome.NotAttempted : KvOutcome.Indeterminate))]);
+
+    private void Observe(EntryKey key, CommandOperation operation, KvResult<OperationResult> done, WriteReceipt? receipt)
+    {
+        if (done.Error is { } error)
+            events.Record(operation.Deletes ? KeyEventKind.Delete : KeyEventKind.Put, key, error);
+        if (done.ValueOrDefault is not { } result)
+            return;
+        if (result.Change is { } kind && events.IsActive)
+            events.Record(kind, key, receipt ?? new WriteReceipt(Tag: null, Context: null, result.Siblings, Quorum: null));
+        traffic.Keys?.Add(key, result.Change == KeyEventKind.Delete ? 0
+            : operation.Overwrites ? operation.Parts.Skip(2).Max(static part => part.Length) : null);
+    }
 
     private ValueTask<GatewayOperationResponse> AskAsync(EntryKey key, OrderedOperation operation, RequestOptions options) =>
         RequestSpan.IsWanted ? TracedSendAsync(key, operation, options) : SendAsync(key, operation, options);

@@ -37,6 +37,12 @@ internal readonly record struct RequestStep(string Name, StoreKey Key, Address R
             Causes = typeof(OrderRequest),
             Operation = call.Operation,
         },
+        OrderedRun { Request: { Commands: [var first, ..], ReplyTo: var caller } } =>
+            new("route to primary", first.Key, caller, Ticket: 0, typeof(GatewayRunResponse))
+            {
+                Causes = typeof(OrderRequest),
+                Operation = first.Operation,
+            },
         OrderRequest order => OfOrder(order, receiver),
         OrderVoteRequest vote => new(NameOf(vote.Kind), vote.Key, vote.ReplyTo, vote.Ticket, typeof(OrderVoteResponse))
         {
@@ -56,6 +62,7 @@ internal readonly record struct RequestStep(string Name, StoreKey Key, Address R
         RegisterResponse done => (done.Ticket, done.Result.Error?.Slug),
         RegisterVoteResponse done => (done.Ticket, ErrorOf(done.Outcome, RegisterOutcome.Granted)),
         GatewayOperationResponse done => (0UL, done.Result.Error?.Slug),
+        GatewayRunResponse done => (0UL, done.Results[0].Error?.Slug),
         OrderResponse done => (done.Ticket, done.Result is { } result ? result.Error?.Slug : "not-primary"),
         OrderVoteResponse done => (done.Ticket, ErrorOf(done.Outcome, RegisterOutcome.Granted)),
         StoreWriteResponse done => (done.Ticket, ErrorOf(done.Outcome, StoreOutcome.Done)),
@@ -68,7 +75,7 @@ internal readonly record struct RequestStep(string Name, StoreKey Key, Address R
     private static RequestStep OfOrder(OrderRequest order, Address receiver)
     {
         bool isPrimary = order.Route.Owner == receiver.Node;
-        return new(isPrimary ? "order" : "route to primary", order.Key, order.Route.Back(receiver), order.Ticket, typeof(OrderResponse))
+        return new(isPrimary ? "order" : "route to primary", order.Key, order.Back(receiver), order.Ticket, typeof(OrderResponse))
         {
             Causes = isPrimary ? typeof(OrderVoteRequest) : typeof(OrderRequest),
             Operation = order.Operation,

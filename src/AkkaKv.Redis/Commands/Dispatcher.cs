@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
@@ -19,38 +20,52 @@ internal sealed class Dispatcher(RedisClient client)
         ? static request => AccessRules.ActionOf(request).Split(' ')
         : static request => Enumerable.Range(0, Math.Min(2, request.Count)).Select(request.Shown);
 
+    private IReadOnlyList<Request> _requests = [];
+    private int _next;
     private long _slowStart;
 
+    private Pipeline Pipeline => field ??= client.Node.Router.OpenPipeline(ReplyToNextAsync);
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     public async ValueTask RunAsync(IReadOnlyList<Request> requests)
     {
-        for (int next = 0; next < requests.Count && !client.IsQuitting;)
-        {
-            long startedAt = client.UsedAt = client.Node.Clock.GetTimestamp();
-            if (IsOnOneKey(requests[next]))
-            {
-                await client.Node.Router.RunAllAsync(
-                    requests.Skip(next).TakeWhile(IsOnOneKey).Select(request => client.OperationOf(request)),
-                    reply => ReplyAsync(requests[next++], reply, startedAt));
-                continue;
-            }
-
-            Request request = requests[next++];
-            Reply alone = await RunAloneAsync(request);
-            using ResponseLease lease = client.Node.Gate.Responses.Open();
-            Command? command = CommandTable.ByName.GetValueOrDefault(request.Name);
-            bool hadEffect = request.Name is "exec" or "unsubscribe" or "punsubscribe" || command is { Writes: true };
-            // The wait of a blocked command is not for the slow log or the metrics.
-            if (command is KeyCommand { TimeoutIndex: not 0 })
-                startedAt = client.Node.Clock.GetTimestamp();
-            await ReplyAsync(request, client.Node.Router.Hold(alone, lease, hadEffect), startedAt);
-        }
-
+        for ((_requests, _next) = (requests, 0); _next < requests.Count && !client.IsQuitting;)
+            await RunNextAsync();
         await _replies.FlushAsync();
     }
 
-    private bool IsOnOneKey(Request request) => !client.Transaction.IsOpen && !client.IsOnlySubscriber
+    private ValueTask RunNextAsync()
+    {
+        client.UsedAt = client.Node.Clock.GetTimestamp();
+        int end = _next;
+        while (end < _requests.Count && OnOneKey(_requests[end]) is { } command
+            && Pipeline.TryAdd(_requests[end], command, client.Bucket, client.Options, client.Resp))
+            end++;
+        if (end > _next)
+            return Pipeline.FinishAsync();
+        if (OnOneKey(_requests[_next]) is null)
+            return ReplyAloneAsync(_requests[_next++], client.UsedAt);
+        return client.Node.Router.RunAllAsync(
+            _requests.Skip(_next).TakeWhile(one => OnOneKey(one) is not null).Select(one => client.OperationOf(one)), ReplyToNextAsync);
+    }
+
+    private ValueTask ReplyToNextAsync(Reply reply) => ReplyAsync(_requests[_next++], reply, client.UsedAt);
+
+    private async ValueTask ReplyAloneAsync(Request request, long startedAt)
+    {
+        Reply alone = await RunAloneAsync(request);
+        using ResponseLease lease = client.Node.Gate.Responses.Open();
+        Command? command = CommandTable.ByName.GetValueOrDefault(request.Name);
+        bool hadEffect = request.Name is "exec" or "unsubscribe" or "punsubscribe" || command is { Writes: true };
+        // The wait of a blocked command is not for the slow log or the metrics.
+        if (command is KeyCommand { TimeoutIndex: not 0 })
+            startedAt = client.Node.Clock.GetTimestamp();
+        await ReplyAsync(request, client.Node.Router.Hold(alone, lease, hadEffect), startedAt);
+    }
+
+    private KeyCommand? OnOneKey(Request request) => !client.Transaction.IsOpen && !client.IsOnlySubscriber
         && CommandTable.ByName.GetValueOrDefault(request.Name) is KeyCommand command && command.Fits(request) && command.HasOneKey(request)
-        && Authorization.AllowsOneKey(client, command, request);
+        && Authorization.AllowsOneKey(client, command, request) ? command : null;
 
     private async ValueTask<Reply> RunAloneAsync(Request request)
     {

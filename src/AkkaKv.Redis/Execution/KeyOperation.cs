@@ -47,7 +47,9 @@ internal sealed record KeyOperation(UsedKey[] Keys, RequestOptions Options, Resp
     public bool Overwrites => !IsTransaction && KeyCommand.ByName[Requests[0].Name].Overwrites(Requests[0]);
 
     /// <summary>It must not run on an event loop, where a read ends.</summary>
-    public bool MayTakeLong => Requests is not [{ Count: < 64 } only]
+    public bool MayTakeLong => Requests is not [var only] || TakesLong(only);
+
+    public static bool TakesLong(Request only) => only.Count >= 64
         || only.Name is "hrandfield" or "srandmember" or "zrandmember" or "hscan" or "sscan" or "zscan"
         || only is { Name: "pfadd" or "kv.store", Bytes: > 4 << 10 };
 

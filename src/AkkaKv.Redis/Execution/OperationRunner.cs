@@ -9,8 +9,22 @@ namespace AkkaKv.Redis.Execution;
 internal sealed class OperationRunner(
     KeyStore store, OrderedCommands? ordered, Func<KeyOperation, int, ValueTask<Reply>> runUnordered, RequestGate gate)
 {
+    public const int UncountedReplyBytesMax = 1 << 10;
+
     private const int WindowMax = 64;
-    private const int UncountedReplyBytesMax = 1 << 10;
+
+    public static Reply ReplyLost { get; } =
+        Reply.Error("INDETERMINATE The command has run, but the node has no memory for its reply (Limits:ResponseBytesInFlightMax).");
+
+    /// <param name="take">Gets the replies, in order.</param>
+    public Pipeline OpenPipeline(Func<Reply, ValueTask> take) => new(ordered?.Commands, this, store, gate, take);
+
+    /// <summary>Runs an operation that cannot be a part of a run.</summary>
+    public async ValueTask RunAloneAsync(KeyOperation operation, Func<Reply, ValueTask> take)
+    {
+        using ResponseLease lease = gate.Responses.Open();
+        await take(await RunAsync(operation, lease, isPipelined: false));
+    }
 
     /// <remarks>A key that was stored before its limit was lowered can still be read and deleted. The store refuses its writes.</remarks>
     /// <exception cref="RedisException">The key is too long.</exception>
@@ -25,14 +39,20 @@ internal sealed class OperationRunner(
         return (await RunAsync(operation, lease, isPipelined: false)).UnlessError();
     }
 
-    /// <summary>Runs operations, concurrently where they do not depend on each other, and passes on their replies in order.</summary>
+    /// <summary>Runs operations, and passes on their replies in order. Without a primary only those of one key keep their order.</summary>
     public async ValueTask RunAllAsync(IEnumerable<KeyOperation> operations, Func<Reply, ValueTask> take)
     {
         var window = new List<Running>();
+        Pipeline pipeline = OpenPipeline(take);
         try
         {
             foreach (KeyOperation next in operations)
             {
+                if (window.Count == 0 && pipeline.TryAdd(next))
+                    continue;
+                await pipeline.FinishAsync();
+                if (window.Count == 0 && pipeline.TryAdd(next))
+                    continue;
                 if (window.Count == WindowMax || gate.IsCrowded || DependsOnAny(next, window))
                     await FinishAsync(window, take);
                 ResponseLease lease = gate.Responses.Open();
@@ -41,6 +61,7 @@ internal sealed class OperationRunner(
                 window.Add(new Running(next, lease, RunAsync(next, lease, isPipelined: window.Count > 0)));
             }
 
+            await pipeline.FinishAsync();
             await FinishAsync(window, take);
         }
         finally
@@ -71,9 +92,7 @@ internal sealed class OperationRunner(
     {
         if (reply.Bytes.Length <= UncountedReplyBytesMax || lease.TryHold(reply.Bytes.Length))
             return reply;
-        return hadEffect
-            ? Reply.Error("INDETERMINATE The command has run, but the node has no memory for its reply (Limits:ResponseBytesInFlightMax).")
-            : RedisException.Of(gate.Responses.Busy()).Reply;
+        return hadEffect ? ReplyLost : RedisException.Of(gate.Responses.Busy()).Reply;
     }
 
     private static bool DependsOnAny(KeyOperation later, List<Running> window)

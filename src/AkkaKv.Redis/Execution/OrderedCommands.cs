@@ -12,6 +12,8 @@ internal sealed class OrderedCommands(ICommandStore commands, KeyStore store, Re
 {
     private const int RunsMax = 3;
 
+    public ICommandStore Commands => commands;
+
     /// <returns>No reply when the store does not order this operation.</returns>
     /// <exception cref="RedisException">The operation has failed.</exception>
     public async ValueTask<Reply> TryRunAsync(KeyOperation operation)

@@ -53,11 +53,11 @@ internal sealed class RequestGate(IAkkaKvNode node)
     public void ShareWith(IAkkaKvNode other) => ByNode.Add(other, this);
 
     /// <summary>Takes a request's place; each true is paired with one <see cref="Leave"/>.</summary>
-    public bool TryEnter()
+    public bool TryEnter(int places = 1)
     {
-        if (Interlocked.Increment(ref requests) <= Limits.RequestsInFlightMax)
+        if (Interlocked.Add(ref requests, places) <= Limits.RequestsInFlightMax)
             return true;
-        Interlocked.Decrement(ref requests);
+        Leave(places);
         return false;
     }
 

@@ -5,6 +5,7 @@ using AkkaKv.Core.Membership;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Runs;
 using AkkaKv.Core.Topology;
 using AkkaKv.Simulation.World;
 using AkkaKv.Wire;
@@ -78,7 +79,7 @@ internal sealed class SimNetwork : INodeNetwork
 
         // A second copy of a forwarded write would be a second write: the host's contract guarantees at-most-once
         // delivery, and only these messages rely on it.
-        if (_random.Chance(link.Duplicates) && message is not (GatewayForwardedPutRequest or RegisterRequest or OrderRequest))
+        if (_random.Chance(link.Duplicates) && message is not (GatewayForwardedPutRequest or RegisterRequest or OrderRequest or BatchRequest))
             Carry(link, frame);
     }
 

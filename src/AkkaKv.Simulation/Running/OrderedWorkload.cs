@@ -28,10 +28,11 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
     private readonly OrderedCalls _queue = new(world, "queue", merges: true);
     private readonly OrderedCalls _counter = new(world, "counter", merges: true);
     private readonly OrderedCalls _hash = new(world, "hash", merges: true);
+    private readonly PipelineWorkload _pipelines = new(world);
     private long _end;
     private int _sessions;
 
-    public bool IsOver => _sessions == 0;
+    public bool IsOver => _sessions == 0 && _pipelines.IsOver;
 
     public StrongCounts Counts => new(
         All.Sum(static calls => calls.History.Count(static one => one.Reply is not null)),
@@ -47,6 +48,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         _end = world.Now + durationTicks;
         foreach (SimNode node in _random.Chance(0.5) ? world.Nodes : [])
             node.Clock.Jump(_random.Of(-30, 0, 30) * Second);
+        _pipelines.Start(durationTicks);
         Begin(2, _log, next => _log.Run("append #,", next));
         Begin(2, _swapped, Swap);
         Begin(2, _register, next => _register.Run(_random.Of("set #", "setnx #", "setnx #", "getset #", "getdel", "del"), next));
@@ -71,6 +73,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         End(_hash, "hincrbyfloat sum 1").CheckSum("hincrbyfloat", isAlwaysOrdered: true);
         End(_hash, "hkeys").CheckFields();
         End(_log, "append #,");
+        _pipelines.Check();
         CutOneLink();
         End(_log, "getex").CheckLog();
     }
@@ -142,7 +145,8 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
 
     private void CutOneLink()
     {
-        SimNode[] owners = [.. world.Ring.OwnersOf(world.Ring.PartitionOf(_log.Key)).Select(owner => world.Nodes[SimNode.IndexOf(owner)])];
+        NodeId[] candidates = PrimaryOrder.Of(world.Ring.OwnersOf(world.Ring.PartitionOf(_log.Key)));
+        SimNode[] owners = [.. candidates.Select(owner => world.Nodes[SimNode.IndexOf(owner)])];
 
         // With fewer members than N, the clients' quorum may be all of them.
         if (owners.Length <= (world.Ring.ReplicaCount / 2) + 1 || world.Shape.IsCrowded || !_random.Chance(0.25))

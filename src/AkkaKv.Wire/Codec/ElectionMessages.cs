@@ -87,6 +87,8 @@ internal static class ElectionMessages
         return new TimeSpan(ticks);
     }
 
+    public static int LoopsOf(uint loops) => Fields.IntOf(loops, 1, OrderRequest.LoopsMax, "a node has 1 to 4096 event loops");
+
     private static NodeId? OptionalNode(string name) => name.Length == 0 ? null : new NodeId(Fields.NodeNameOf(name));
 
     private static V1.PrimaryRequest ToProto(PrimaryRequest request, NodeId sender) =>
@@ -103,6 +105,7 @@ internal static class ElectionMessages
         Primary = response.Primary.Name,
         Term = (uint)response.Term,
         NowTicks = response.Now.Ticks,
+        Loops = (uint)response.Loops,
     };
 
     // After an answer of a newer release, another owner is asked.
@@ -112,7 +115,8 @@ internal static class ElectionMessages
         response.Answer <= (uint)PrimaryAnswer.NoVoters ? (PrimaryAnswer)response.Answer : PrimaryAnswer.Declined,
         new NodeId(Fields.NodeNameOf(response.Primary)),
         response.Term,
-        TimeOf(response.NowTicks));
+        TimeOf(response.NowTicks),
+        LoopsOf(response.Loops));
 
     private static V1.PreVoteRequest ToProto(PreVoteRequest poll, NodeId sender) =>
         new() { Term = (uint)poll.Term, Ticket = poll.Ticket, ReplyTo = Fields.ToProto(poll.ReplyTo, sender) };

@@ -43,9 +43,11 @@ internal static class Fields
         return (ActorRole)role;
     }
 
-    public static StoreKey KeyOf(ByteString bytes)
+    public static StoreKey KeyOf(ByteString bytes) => KeyOf(bytes.Memory);
+
+    public static StoreKey KeyOf(ReadOnlyMemory<byte> bytes)
     {
-        bool isKey = StoreKey.TryRead(bytes.Memory, out StoreKey? key);
+        bool isKey = StoreKey.TryRead(bytes, out StoreKey? key);
         Require(isKey && key is not null, "a key has a bucket of 1 to 64 and a name of 1 to 1024 bytes; total bytes", bytes.Length);
         return key;
     }
@@ -61,8 +63,14 @@ internal static class Fields
         Require(dots.Count <= VersionVector.WritersMax, "a version vector has at most 1024 writers", dots.Count);
         var newest = new Dot[dots.Count];
         for (int i = 0; i < newest.Length; i++)
-        {
             newest[i] = new Dot(dots[i].Actor, dots[i].Counter);
+        return VectorOf(newest);
+    }
+
+    public static VersionVector VectorOf(ReadOnlySpan<Dot> newest)
+    {
+        for (int i = 0; i < newest.Length; i++)
+        {
             Require(newest[i].Counter > 0, "a counter starts at 1", newest[i]);
             Require(i == 0 || newest[i - 1].Writer < newest[i].Writer, "the writers of a vector strictly increase", newest[i]);
         }

@@ -45,6 +45,20 @@ public interface IMessageCodec
     /// <exception cref="WireFormatException">The body is malformed.</exception>
     bool TryDecode(NodeId sender, ReadOnlySpan<byte> body, out Received received);
 
+    /// <summary>True for a message that may share a frame with others. The body of such a frame begins with a zero.</summary>
+    bool Packs(Message message) => false;
+
+    /// <summary>Appends a message to a shared frame.</summary>
+    void Pack(NodeId sender, ActorRole role, ulong number, Message message, IBufferWriter<byte> output) =>
+        throw new InvariantException("this codec packs no message");
+
+    /// <summary>Takes the next message from the rest of a shared frame.</summary>
+    /// <exception cref="WireFormatException">It is malformed.</exception>
+    Received Unpack(NodeId sender, ref ReadOnlySpan<byte> rest) => throw new WireFormatException("This codec packs no message.");
+
+    /// <summary>True for the body of a shared frame.</summary>
+    bool IsPacked(ReadOnlySpan<byte> body) => false;
+
     /// <summary>
     /// Why a decoded message must be dropped rather than delivered: its receiver would have no use for it, and an actor
     /// stops its node over such a one. Null when it may be delivered.

@@ -38,6 +38,13 @@ internal abstract class MessageRegistration
     /// <summary>Reads the envelope's body, which is of this <see cref="Case"/>.</summary>
     public abstract Message Read(V1.Envelope envelope, NodeId sender);
 
+    /// <summary>True when it can share a frame, through <see cref="Pack"/> and <see cref="Unpack"/>.</summary>
+    public virtual bool IsPacked => false;
+
+    public virtual void Pack(ref PackedWriter writer, Message message) => throw new InvariantException($"{Case} is not packed");
+
+    public virtual Message Unpack(ref PackedReader reader) => throw new InvariantException($"{Case} is not packed");
+
     /// <summary>True when the role's actors take the message from other nodes.</summary>
     public bool IsTakenBy(ActorRole role) => TakenBy.AsSpan().Contains(role);
 }
@@ -51,7 +58,7 @@ internal readonly record struct ExpectedResponse(Address ReplyTo, Type Type);
 internal sealed record ResponseRule<TRequest>(Type Type, Func<TRequest, Address> ReplyTo);
 
 /// <inheritdoc/>
-internal sealed class MessageRegistration<TMessage> : MessageRegistration
+internal abstract class TypedRegistration<TMessage> : MessageRegistration
     where TMessage : Message
 {
     /// <inheritdoc/>
@@ -66,12 +73,6 @@ internal sealed class MessageRegistration<TMessage> : MessageRegistration
     /// <summary>Null for a message that is not about one key, or not to the actor of a partition.</summary>
     public required Func<TMessage, StoreKey?>? PartitionKey { get; init; }
 
-    /// <summary>Sets the envelope's body from the message.</summary>
-    public required Action<V1.Envelope, TMessage, NodeId> ToProto { get; init; }
-
-    /// <summary>Reads the message from the envelope's body and checks the bounds of each field.</summary>
-    public required Func<V1.Envelope, NodeId, TMessage> FromProto { get; init; }
-
     /// <inheritdoc/>
     public override MessageClass ClassOf(Message message) => Class((TMessage)message);
 
@@ -81,6 +82,17 @@ internal sealed class MessageRegistration<TMessage> : MessageRegistration
 
     /// <inheritdoc/>
     public override StoreKey? PartitionKeyOf(Message message) => PartitionKey?.Invoke((TMessage)message);
+}
+
+/// <summary>A kind of message that travels as Protocol Buffers.</summary>
+internal sealed class MessageRegistration<TMessage> : TypedRegistration<TMessage>
+    where TMessage : Message
+{
+    /// <summary>Sets the envelope's body from the message.</summary>
+    public required Action<V1.Envelope, TMessage, NodeId> ToProto { get; init; }
+
+    /// <summary>Reads the message from the envelope's body and checks the bounds of each field.</summary>
+    public required Func<V1.Envelope, NodeId, TMessage> FromProto { get; init; }
 
     /// <inheritdoc/>
     public override void Write(V1.Envelope envelope, Message message, NodeId sender) => ToProto(envelope, (TMessage)message, sender);

@@ -33,7 +33,10 @@ internal static class MessageRegistry
             .. WatchMessages.All,
             .. PeerCallMessages.All,
             .. RegisterMessages.All,
-            .. OrderMessages.All, .. ElectionMessages.All, .. DetourMessages.All,
+            .. OrderMessages.All,
+            .. BatchMessages.All,
+            .. ElectionMessages.All,
+            .. DetourMessages.All,
         ];
         ByType = All.ToDictionary(registration => registration.Type).ToFrozenDictionary();
         ByCase = new MessageRegistration?[1 + All.Max(registration => (int)registration.Case)];

@@ -5,6 +5,8 @@ using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
+using AkkaKv.Core.Versions;
+using Google.Protobuf;
 using BodyCase = AkkaKv.Wire.V1.Envelope.BodyOneofCase;
 
 namespace AkkaKv.Wire.Codec;
@@ -14,7 +16,7 @@ internal static class OrderMessages
 {
     public static readonly MessageRegistration[] All =
     [
-        new MessageRegistration<OrderRequest>
+        new PackedRegistration<OrderRequest>
         {
             Case = BodyCase.OrderRequest,
             Version = WireCodec.VersionOfOrderedWrites,
@@ -22,21 +24,21 @@ internal static class OrderMessages
             Class = request => ClassRules.BySize(int.CreateSaturating(request.Operation.Bytes)),
             Response = null,
             PartitionKey = request => request.Key,
-            ToProto = (envelope, message, sender) => envelope.OrderRequest = ToProto(message, sender),
-            FromProto = (envelope, sender) => FromProto(envelope.OrderRequest, sender),
+            Packer = Pack,
+            Unpacker = UnpackOrderRequest,
         },
-        new MessageRegistration<OrderResponse>
+        new PackedRegistration<OrderResponse>
         {
             Case = BodyCase.OrderResponse,
             Version = WireCodec.VersionOfOrderedWrites,
-            TakenBy = [ActorRole.Order],
+            TakenBy = [ActorRole.Order, ActorRole.Runs],
             Class = response => ClassRules.BySize(response.Result?.ValueOrDefault?.Reply.Length ?? 0),
             Response = null,
             PartitionKey = null,
-            ToProto = (envelope, message, sender) => envelope.OrderResponse = ToProto(message, sender),
-            FromProto = (envelope, sender) => FromProto(envelope.OrderResponse, sender),
+            Packer = Pack,
+            Unpacker = UnpackOrderResponse,
         },
-        new MessageRegistration<OrderVoteRequest>
+        new PackedRegistration<OrderVoteRequest>
         {
             Case = BodyCase.OrderVoteRequest,
             Version = WireCodec.VersionOfOrderedWrites,
@@ -44,10 +46,10 @@ internal static class OrderMessages
             Class = vote => ClassRules.BySize(vote.Object.Length),
             Response = new(typeof(OrderVoteResponse), request => request.ReplyTo),
             PartitionKey = request => request.Key,
-            ToProto = (envelope, message, sender) => envelope.OrderVoteRequest = ToProto(message, sender),
-            FromProto = (envelope, sender) => FromProto(envelope.OrderVoteRequest, sender),
+            Packer = Pack,
+            Unpacker = UnpackOrderVoteRequest,
         },
-        new MessageRegistration<OrderVoteResponse>
+        new PackedRegistration<OrderVoteResponse>
         {
             Case = BodyCase.OrderVoteResponse,
             Version = WireCodec.VersionOfOrderedWrites,
@@ -55,33 +57,64 @@ internal static class OrderMessages
             Class = vote => ClassRules.BySize(vote.Object.Length),
             Response = null,
             PartitionKey = null,
-            ToProto = (envelope, message, _) => envelope.OrderVoteResponse = ToProto(message),
-            FromProto = (envelope, _) => FromProto(envelope.OrderVoteResponse),
+            Packer = Pack,
+            Unpacker = UnpackOrderVoteResponse,
         },
     ];
 
-    private static V1.OrderRequest ToProto(OrderRequest request, NodeId sender)
+    private enum ResultKind
     {
-        var proto = new V1.OrderRequest
-        {
-            Route = ElectionMessages.ToProto(request.Route, sender),
-            Key = Fields.Opaque(request.Key.Bytes),
-            W = (uint)request.W,
-            Term = (uint)request.Term,
-            DeadlineTicks = request.Deadline.Ticks,
-            Ticket = request.Ticket,
-            Hold = request.Operation.Hold,
-        };
+        None,
+        Done,
+        Error,
+    }
+
+    public static void PackAfterRoute(ref PackedWriter writer, OrderRequest request)
+    {
+        writer.Block(request.Key.Bytes.Span);
+        var command = request.Operation as CommandOperation;
+        writer.Count(command?.Parts.Length ?? 0);
+        foreach (byte[] part in command?.Parts ?? [])
+            writer.Block(part);
+        if (command is null)
+            writer.Block(OperationOf(request).ToByteArray());
+        else
+            writer.Flag(command.IsResp3);
+        writer.Count(request.W);
+        writer.Number(request.Term);
+        writer.Fixed((ulong)request.Deadline.Ticks);
+        writer.Fixed(request.Ticket);
+    }
+
+    public static OrderRequest UnpackAfterRoute(ref PackedReader reader, OrderRoute route)
+    {
+        StoreKey key = reader.Key();
+        Fields.Require(!key.IsStrong, "an ordered write is about an ordinary key", key);
+        var parts = new byte[reader.Length()][];
+        for (int at = 0; at < parts.Length; at++)
+            parts[at] = reader.Bytes();
+        OrderedOperation operation =
+            parts.Length > 0 ? new CommandOperation(parts, reader.Flag()) : OperationOf(reader.Proto(V1.OrderedOperation.Parser));
+        int w = reader.Count(1, QuorumRules.ReplicasMax, "W is 1 to 15");
+        return new(route, key, operation, w, reader.Number32(), new TimeSpan((long)reader.Fixed()), reader.Fixed());
+    }
+
+    private static void Pack(ref PackedWriter writer, OrderRequest request)
+    {
+        writer.Route(request.Route);
+        PackAfterRoute(ref writer, request);
+    }
+
+    private static OrderRequest UnpackOrderRequest(ref PackedReader reader) => UnpackAfterRoute(ref reader, reader.Route());
+
+    private static V1.OrderedOperation OperationOf(OrderRequest request)
+    {
+        var proto = new V1.OrderedOperation { Hold = request.Operation.Hold };
         switch (request.Operation)
         {
             case WriteOperation write:
                 proto.Write = new() { Content = GatewayMessages.ToProto(write.Content), Requires = (uint)write.Requires };
                 Fields.AddVector(write.Context, proto.Write.Context);
-                break;
-            case CommandOperation command:
-                proto.Command = new() { IsResp3 = command.IsResp3 };
-                foreach (byte[] part in command.Parts)
-                    proto.Command.Parts.Add(Fields.Opaque(part));
                 break;
             case HoldOperation hold: proto.HoldsOthers = hold.HoldsOthers; break;
             default: proto.Releases = true; break;
@@ -90,24 +123,8 @@ internal static class OrderMessages
         return proto;
     }
 
-    private static OrderRequest FromProto(V1.OrderRequest request, NodeId sender)
+    private static OrderedOperation OperationOf(V1.OrderedOperation request)
     {
-        StoreKey key = Fields.KeyOf(request.Key);
-        Fields.Require(!key.IsStrong, "an ordered write is about an ordinary key", key);
-        return new(
-            ElectionMessages.FromProto(request.Route, sender),
-            key,
-            OperationOf(request),
-            Fields.IntOf(request.W, 1, QuorumRules.ReplicasMax, "W is 1 to 15"),
-            request.Term,
-            new TimeSpan(request.DeadlineTicks),
-            request.Ticket);
-    }
-
-    private static OrderedOperation OperationOf(V1.OrderRequest request)
-    {
-        if (request.Command is { Parts.Count: > 0 } command)
-            return new CommandOperation([.. command.Parts.Select(static part => part.ToByteArray())], command.IsResp3);
         if (request.Write is { Content: not null } write)
         {
             var requires = (WriteRequirement)Fields.IntOf(write.Requires, 0, (int)WriteRequirement.SameBallot, "a requirement is known");
@@ -122,95 +139,96 @@ internal static class OrderMessages
         return hold with { Hold = request.Hold };
     }
 
-    private static V1.OrderResponse ToProto(OrderResponse response, NodeId sender)
+    private static void Pack(ref PackedWriter writer, OrderResponse response)
     {
-        var proto = new V1.OrderResponse
-        {
-            Route = ElectionMessages.ToProto(response.Route, sender),
-            Ticket = response.Ticket,
-            NowTicks = response.Now.Ticks,
-        };
+        writer.Route(response.Route);
+        writer.Fixed(response.Ticket);
+        writer.Fixed((ulong)response.Now.Ticks);
+        writer.Count((int)(response.Result is not { } known ? ResultKind.None : known.IsSuccess ? ResultKind.Done : ResultKind.Error));
         if (response.Result?.Error is { } error)
-            proto.Error = GatewayMessages.ToProto(error);
+            writer.Block(GatewayMessages.ToProto(error).ToByteArray());
         if (response.Result?.ValueOrDefault is not { } result)
-            return proto;
-        proto.Result = new()
+            return;
+        writer.Count(result.Change is { } change ? 1 + (int)change : 0);
+        writer.Count(result.Seen.Newest.Length);
+        foreach (Dot dot in result.Seen.Newest)
         {
-            Reply = Fields.Opaque(result.Reply),
-            Siblings = (uint)result.Siblings,
-            SiblingsReplaced = (uint)result.SiblingsReplaced,
-            IsStructured = result.IsStructured,
-        };
-        if (result.Change is { } change)
-            proto.Result.Change = (uint)change;
-        Fields.AddVector(result.Seen, proto.Result.Seen);
-        return proto;
+            writer.Fixed(dot.Writer);
+            writer.Number(dot.Counter);
+        }
+
+        writer.Block(result.Reply.Span);
+        writer.Count(result.Siblings);
+        writer.Count(result.SiblingsReplaced);
+        writer.Flag(result.IsStructured);
     }
 
-    private static OrderResponse FromProto(V1.OrderResponse response, NodeId sender)
+    private static OrderResponse UnpackOrderResponse(ref PackedReader reader)
     {
+        (OrderRoute route, ulong ticket, TimeSpan now) = (reader.Route(), reader.Fixed(), ElectionMessages.TimeOf((long)reader.Fixed()));
+        var kind = (ResultKind)reader.Count(0, (int)ResultKind.Error, "the kind of a result is known");
         KvResult<OperationResult>? result = default;
-        if (response.Error is { } error)
-            result = (KvResult<OperationResult>)GatewayMessages.FromProto(error);
-        else if (response.Result is { } done)
-            result = (KvResult<OperationResult>)FromProto(done);
-        return new(ElectionMessages.FromProto(response.Route, sender), response.Ticket, result, ElectionMessages.TimeOf(response.NowTicks));
+        if (kind == ResultKind.Error)
+            result = (KvResult<OperationResult>)GatewayMessages.FromProto(reader.Proto(V1.Error.Parser));
+        else if (kind == ResultKind.Done)
+            result = (KvResult<OperationResult>)UnpackResult(ref reader);
+        return new(route, ticket, result, now);
     }
 
-    private static OperationResult FromProto(V1.OperationResult result)
+    private static OperationResult UnpackResult(ref PackedReader reader)
     {
-        KeyEventKind? change = result.HasChange ? (KeyEventKind)result.Change : null;
+        KeyEventKind? change = reader.Number32() is > 0 and var number ? (KeyEventKind)(number - 1) : null;
         Fields.Require(change is null or KeyEventKind.Put or KeyEventKind.Update or KeyEventKind.Delete, "a change is a write", change);
-        return new(result.Reply.Memory)
+        Span<Dot> newest = stackalloc Dot[reader.Length(max: VersionVector.WritersMax)];
+        foreach (ref Dot dot in newest)
+            dot = new Dot(reader.Fixed(), reader.Number());
+        return new(reader.Bytes())
         {
             Change = change,
-            Seen = Fields.VectorOf(result.Seen),
-            Siblings = Fields.IntOf(result.Siblings, 0, int.MaxValue, "siblings are counted in 31 bits"),
-            SiblingsReplaced = Fields.IntOf(result.SiblingsReplaced, 0, int.MaxValue, "siblings are counted in 31 bits"),
-            IsStructured = result.IsStructured,
+            Seen = Fields.VectorOf(newest),
+            Siblings = reader.Count(0, int.MaxValue, "siblings are counted in 31 bits"),
+            SiblingsReplaced = reader.Count(0, int.MaxValue, "siblings are counted in 31 bits"),
+            IsStructured = reader.Flag(),
         };
     }
 
-    private static V1.OrderVoteRequest ToProto(OrderVoteRequest vote, NodeId sender) => new()
+    private static void Pack(ref PackedWriter writer, OrderVoteRequest vote)
     {
-        Key = Fields.Opaque(vote.Key.Bytes),
-        Kind = (uint)vote.Kind,
-        Term = (uint)vote.Term,
-        Object = Fields.Opaque(vote.Object),
-        Ticket = vote.Ticket,
-        ReplyTo = Fields.ToProto(vote.ReplyTo, sender),
-        Epoch = vote.Epoch,
-        KnownVersion = vote.KnownVersion,
-    };
+        writer.Block(vote.Key.Bytes.Span);
+        writer.Count((int)vote.Kind);
+        writer.Number(vote.Term);
+        writer.Block(vote.Object.Span);
+        writer.Fixed(vote.Ticket);
+        writer.Address(vote.ReplyTo);
+        writer.Number((ulong)vote.Epoch);
+        writer.Number(vote.KnownVersion);
+    }
 
-    private static OrderVoteRequest FromProto(V1.OrderVoteRequest vote, NodeId sender)
+    private static OrderVoteRequest UnpackOrderVoteRequest(ref PackedReader reader)
     {
-        StoreKey key = Fields.KeyOf(vote.Key);
-        var kind = (VoteKind)Fields.IntOf(vote.Kind, 0, (int)VoteKind.Accept, "a vote is a read, a prepare or an accept");
+        StoreKey key = reader.Key();
+        var kind = (VoteKind)reader.Count(0, (int)VoteKind.Accept, "a vote is a read, a prepare or an accept");
+        uint term = reader.Number32();
         Fields.Require(kind == VoteKind.Prepare || !key.IsStrong, "an ordered write is about an ordinary key", key);
-        Fields.Require(vote.Term > 0, "a term starts at 1", vote.Term);
-        Address replyTo = Fields.FromProto(vote.ReplyTo, sender);
-        return new(key, kind, vote.Term, vote.Object.Memory, vote.Ticket, replyTo, Fields.EpochOf(vote.Epoch))
-        {
-            KnownVersion = vote.KnownVersion,
-        };
+        Fields.Require(term > 0, "a term starts at 1", term);
+        return new(key, kind, term, reader.Bytes(), reader.Fixed(), reader.Address(), reader.Epoch()) { KnownVersion = reader.Number() };
     }
 
-    private static V1.OrderVoteResponse ToProto(OrderVoteResponse vote) => new()
+    private static void Pack(ref PackedWriter writer, OrderVoteResponse vote)
     {
-        Ticket = vote.Ticket,
-        Outcome = (uint)vote.Outcome,
-        Promised = (uint)vote.Promised,
-        Object = Fields.Opaque(vote.Object),
-        Version = vote.Version,
-        IsRefilling = vote.IsRefilling,
-    };
+        writer.Fixed(vote.Ticket);
+        writer.Count((int)vote.Outcome);
+        writer.Number((uint)vote.Promised);
+        writer.Block(vote.Object.Span);
+        writer.Number(vote.Version);
+        writer.Flag(vote.IsRefilling);
+    }
 
-    private static OrderVoteResponse FromProto(V1.OrderVoteResponse vote) =>
-        new(vote.Ticket, RegisterMessages.OutcomeOf(vote.Outcome), vote.Promised)
+    private static OrderVoteResponse UnpackOrderVoteResponse(ref PackedReader reader) =>
+        new(reader.Fixed(), RegisterMessages.OutcomeOf(reader.Number32()), reader.Number32())
         {
-            Object = vote.Object.Memory,
-            Version = vote.Version,
-            IsRefilling = vote.IsRefilling,
+            Object = reader.Bytes(),
+            Version = reader.Number(),
+            IsRefilling = reader.Flag(),
         };
 }

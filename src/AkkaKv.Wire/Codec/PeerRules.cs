@@ -15,15 +15,15 @@ internal static class PeerRules
     public static string? RefusalOf(in Received received, int partitions)
     {
         Message message = TracedRequest.Unwrap(received.Message);
-        string name = message.GetType().Name;
-        if (MessageRegistry.Find(message.GetType()) is not { } registration || !registration.IsTakenBy(received.Role))
-            return $"{RoleText(received.Role)} takes no {name} from other nodes";
+        Type type = message.GetType();
+        if (MessageRegistry.Find(type) is not { } registration || !registration.IsTakenBy(received.Role))
+            return $"{RoleText(received.Role)} takes no {type.Name} from other nodes";
 
         // The request names the receiver of the response: that role must take such responses too.
         if (registration.ResponseTo(message) is { } response && !IsTaken(response))
-            return $"{RoleText(response.ReplyTo.Role)} takes no {response.Type.Name}, the response to {name}";
+            return $"{RoleText(response.ReplyTo.Role)} takes no {response.Type.Name}, the response to {type.Name}";
         if (registration.PartitionKeyOf(message) is { } key && (ulong)new Token(key.Hash).PartitionIn(partitions) != received.Number)
-            return $"{name} is for a partition that does not hold its key";
+            return $"{type.Name} is for a partition that does not hold its key";
         return null;
     }
 

@@ -79,5 +79,36 @@ public sealed class WireCodec : IMessageCodec
     }
 
     /// <inheritdoc/>
+    public bool Packs(Message message) => MessageRegistry.Find(message.GetType()) is { IsPacked: true };
+
+    /// <inheritdoc/>
+    /// <remarks>No envelope begins with a zero, which is no tag.</remarks>
+    public bool IsPacked(ReadOnlySpan<byte> body) => body is [0, ..];
+
+    /// <inheritdoc/>
+    public void Pack(NodeId sender, ActorRole role, ulong number, Message message, IBufferWriter<byte> output)
+    {
+        MessageRegistration kind = MessageRegistry.Of(message);
+        var writer = new PackedWriter(output, sender);
+        writer.Count((int)kind.Case);
+        writer.Count((int)role);
+        writer.Number(number);
+        kind.Pack(ref writer, message);
+        writer.End();
+    }
+
+    /// <inheritdoc/>
+    public Received Unpack(NodeId sender, ref ReadOnlySpan<byte> rest)
+    {
+        var reader = new PackedReader(rest, sender);
+        uint number = reader.Number32();
+        MessageRegistration? kind = MessageRegistry.Find((V1.Envelope.BodyOneofCase)number);
+        Fields.Require(kind is { IsPacked: true }, "a shared frame has only packed kinds", number);
+        var received = new Received(Fields.RoleOf(reader.Number32()), reader.Number(), kind.Unpack(ref reader));
+        rest = rest[^reader.Rest.Length..];
+        return received;
+    }
+
+    /// <inheritdoc/>
     public string? RefusalOf(in Received received, int partitions) => PeerRules.RefusalOf(received, partitions);
 }

@@ -116,7 +116,7 @@ public sealed class ExpiryTests
     [Fact]
     public void An_owner_that_has_missed_a_prolongation_does_not_remove_the_collection()
     {
-        NodeId[] owners = _world.OwnersOf(OrderWorld.Key);
+        NodeId[] owners = _world.CandidatesOf(OrderWorld.Key);
         _world.Run(owners[0], "sadd k m").ShouldBe("1");
         _world.Run(owners[0], "expire k 5").ShouldBe("1");
         _world.Loses = (_, to, message) => to.Node == owners[1] && message is OrderVoteRequest or ReplicaMergeRequest;
@@ -163,7 +163,7 @@ public sealed class ExpiryTests
     {
         _world.Put(Nodes[0], OrderWorld.Key, "v").Error.ShouldBeNull();
         _world.Wait<PutResponse>(_world.Ask(Nodes[0], to => new GatewayDeleteRequest(OrderWorld.Key, null, RequestOptions.Default, to)));
-        Fill(_world.OwnersOf(OrderWorld.Key)[2]);
+        Fill(_world.CandidatesOf(OrderWorld.Key)[2]);
         Pass(40);
         Sizes(Stored).ShouldAllBe(bytes => bytes > 0);
         Pass(30);

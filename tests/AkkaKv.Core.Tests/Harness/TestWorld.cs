@@ -112,6 +112,9 @@ internal sealed class TestWorld : IVirtualWorld
     public NodeId[] OwnersOf(EntryKey key) =>
         [.. Ring.OwnersOf(Ring.PartitionOf(StoreKey.Of(key.Bucket, key.Name.Span)))];
 
+    /// <summary>The owners of a key in the order in which they try to be its primary.</summary>
+    public NodeId[] CandidatesOf(EntryKey key) => PrimaryOrder.Of(OwnersOf(key));
+
     public void Post(Address to, Message message) => Enqueue(to, to, message);
 
     public void Disconnect(NodeId a, NodeId b)

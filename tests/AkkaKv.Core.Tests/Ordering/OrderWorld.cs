@@ -11,6 +11,9 @@ namespace AkkaKv.Core.Tests.Ordering;
 /// <summary>Commands on one key of a <see cref="TestWorld"/>.</summary>
 internal static class OrderWorld
 {
+    /// <summary>The outcome of a command that its run has left to a request of its own.</summary>
+    public const string Alone = "alone";
+
     public static EntryKey Key { get; } = EntryKey.FromText("db0", "k");
 
     public static TestWorld Of(int nodes)
@@ -42,6 +45,17 @@ internal static class OrderWorld
     public static string Finish(this TestWorld world, ulong call) => TextOf(world.Wait<GatewayOperationResponse>(call).Result);
 
     public static string Run(this TestWorld world, NodeId node, string line) => world.Finish(world.Start(node, CommandOf(line)));
+
+    public static ulong StartAll(this TestWorld world, NodeId node, params string[] lines)
+    {
+        RunCommand[] commands = [.. lines.Select(CommandOf).Select(command => new RunCommand(StoreKey.Of(Key.Bucket, command.Parts[1]), command))];
+        return world.Ask(node, caller => new GatewayRunRequest(Key, commands, RequestOptions.Default, caller));
+    }
+
+    public static string[] FinishAll(this TestWorld world, ulong call) =>
+        [.. world.Wait<GatewayRunResponse>(call).Results.Select(result => result == default ? Alone : TextOf(result))];
+
+    public static string[] RunAll(this TestWorld world, NodeId node, params string[] lines) => world.FinishAll(world.StartAll(node, lines));
 
     public static void Split(this TestWorld world, params NodeId[] side)
     {

@@ -18,13 +18,13 @@ public sealed class OrderedWriteTests
 
     private static EntryKey Key => OrderWorld.Key;
 
-    private NodeId First => _world.OwnersOf(Key)[0];
+    private NodeId First => _world.CandidatesOf(Key)[0];
 
-    private NodeId Second => _world.OwnersOf(Key)[1];
+    private NodeId Second => _world.CandidatesOf(Key)[1];
 
-    private NodeId Third => _world.OwnersOf(Key)[2];
+    private NodeId Third => _world.CandidatesOf(Key)[2];
 
-    private NodeId Other => _world.Nodes.Except(_world.OwnersOf(Key)).First();
+    private NodeId Other => _world.Nodes.Except(_world.CandidatesOf(Key)).First();
 
     [Theory]
     [InlineData(1, true)]
@@ -32,7 +32,7 @@ public sealed class OrderedWriteTests
     [InlineData(1, false)]
     public void With_one_link_cut_every_increment_through_every_node_counts_once(int rank, bool isNoticed)
     {
-        NodeId[] ends = [First, _world.OwnersOf(Key)[rank]];
+        NodeId[] ends = [First, _world.CandidatesOf(Key)[rank]];
         _world.Loses = (from, to, _) => from.Node != to.Node && ends.Contains(from.Node) && ends.Contains(to.Node);
         if (isNoticed)
             _world.Disconnect(ends[0], ends[1]);

@@ -25,7 +25,7 @@ internal static class RegisterWorld
 
     /// <summary>The owners of "key" in their order, and then the other nodes.</summary>
     public static int[] Ranked(this TestWorld world) =>
-        [.. world.OwnersOf(EntryKey.FromText(Bucket, "key")).Union(world.Nodes).Select(node => Array.IndexOf(world.Nodes, node))];
+        [.. world.CandidatesOf(EntryKey.FromText(Bucket, "key")).Union(world.Nodes).Select(node => Array.IndexOf(world.Nodes, node))];
 
     public static (long Prepares, long Accepts) Rounds(this TestWorld world) =>
         (world.Counted.GetValueOrDefault(Counter.StrongPrepares), world.Counted.GetValueOrDefault(Counter.StrongAccepts));

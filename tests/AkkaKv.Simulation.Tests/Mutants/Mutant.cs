@@ -159,6 +159,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         OfStructure("pushes a structured element before the earlier one has arrived", StructureChecker.Order, ChangesUpdates.IgnoresContexts),
         .. WatchMutants.All,
         .. OrderMutants.All,
+        .. PipelineMutants.All,
         OfStrong("forgets a promise", StrongChecker.Linearizable, () => new ForgetsPromises()),
         OfStrong("votes after losing its disk", StrongChecker.Linearizable, ChangesInput.VotesAtOnce) with { Scenario = StrongTests.WithLostVoter },
         OfStrong("commits with a majority of one ring only", StrongChecker.Linearizable, ChangesInput.UsesOneRing) with { Changes = Occurrence.Always },

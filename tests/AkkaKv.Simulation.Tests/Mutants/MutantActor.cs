@@ -46,6 +46,12 @@ internal sealed class MutantActor(Actor inner, Mutation mutation, Func<Actor, Mu
                 host.Send(to, changed);
         }
 
+        public void Deliver(Address to, Message message)
+        {
+            if (mutation.Out(host, to, message) is { } changed)
+                host.Deliver(to, changed);
+        }
+
         public TimerId StartTimer(TimeSpan delay, Message message) => host.StartTimer(delay, message);
 
         public void CancelTimer(TimerId timer) => host.CancelTimer(timer);

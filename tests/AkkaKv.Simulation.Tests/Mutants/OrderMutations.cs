@@ -18,7 +18,7 @@ internal static class OrderMutants
         Of("a new primary pops from its own copy", OrderChecker.Popped, ActorRole.Order, () => new TrustsOwnCopy("queue")),
         Of("a new primary sets on its own copy", OrderChecker.Serial, ActorRole.Order, () => new TrustsOwnCopy("register")),
         Of("the wall clock decides", OrderChecker.Once, ActorRole.Replica, () => new KeepsLaterTime()),
-        Of("runs a forwarded command twice", OrderChecker.Once, ActorRole.Order, () => new ForwardsTwice()),
+        Of("runs a forwarded command twice", OrderChecker.Once, ActorRole.Runs, () => new ForwardsTwice()),
         Of("runs a command after its deadline", OrderChecker.Fenced, ActorRole.Order, () => new RunsLateSets()),
         Of("replaces unordered updates", OrderChecker.Merged, ActorRole.Order, () => new DropsUnordered()),
         Of("takes no detour", OrderedWorkload.Available, ActorRole.Order, () => new ChangesInput(static (_, message) =>
@@ -91,7 +91,7 @@ internal sealed class ForwardsTwice : Mutation
 {
     public override Message? Out(IActorContext context, Address to, Message message)
     {
-        if (message is OrderRequest && to != context.Self)
+        if (message is OrderRequest && to.Node != context.Self.Node)
             context.Send(to, message);
         return message;
     }

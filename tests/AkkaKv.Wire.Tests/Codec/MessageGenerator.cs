@@ -14,6 +14,7 @@ using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Runs;
 using AkkaKv.Core.Topology;
 using AkkaKv.Core.Transfer;
 using AkkaKv.Core.Trees;
@@ -102,6 +103,11 @@ internal sealed class MessageGenerator(ulong seed)
         g => new OrderResponse(g.Route(), g.Random.NextUInt64(), g.Flip() ? default(KvResult<OperationResult>?) : g.Result(), new TimeSpan(g.Epoch())),
         g => new OrderVoteRequest(g.Key(), (VoteKind)g.Random.Next(3), g.Term(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { KnownVersion = g.Random.NextUInt64() },
         g => new OrderVoteResponse(g.Random.NextUInt64(), (RegisterOutcome)g.Random.Next(6), g.Term()) { Object = g.Bytes(3000), Version = g.Random.NextUInt64(), IsRefilling = g.Flip() },
+        g => new BatchRequest([.. Enumerable.Range(0, 1 + g.Random.Next(3)).Select(_ => new OrderRequest(new(Sender, new("b")), g.Key(), g.Operation(), 2, g.Term(), new TimeSpan(g.Epoch()), g.Random.NextUInt64()))], g.Flip()),
+        g => new BatchResponse(g.Random.NextUInt64(), g.Random.Next(257)),
+        g => new BatchDecided(g.Random.NextUInt64(), g.Random.Next(257)),
+        g => new CopiesRequest([new(g.Key(), g.Flip()), new(g.Key(), g.Flip())], g.Epoch(), g.Random.NextUInt64(), g.Reply()),
+        g => new CopiesResponse(g.Reply().Node, g.Random.NextUInt64(), 1 + g.Random.Next(256), [new((uint)g.Term(), g.Flip(), g.Random.NextUInt64(), g.Bytes(300)), default]),
         g => new PrimaryRequest(g.Route(), g.Flip(), g.Random.NextUInt64()),
         g => new PrimaryResponse(g.Route(), g.Random.NextUInt64(), (PrimaryAnswer)g.Random.Next(6), g.Reply().Node, g.Term(), new TimeSpan(g.Epoch())),
         g => new PreVoteRequest(g.Term(), g.Random.NextUInt64(), g.Reply()),

@@ -65,6 +65,7 @@ public sealed class WireCodecTests(ITestOutputHelper output)
         typeof(StoreKeyDescribed), typeof(ListingResponse),
         typeof(StoreDueRequest), typeof(StoreDueResponse), typeof(StoreRecordExamined), typeof(StoreEvictionDue), typeof(SpaceChanged),
         typeof(ReplicaExpireRequest), typeof(ReplicaExpireResponse),
+        typeof(OrderedRun), typeof(GatewayRunRequest), typeof(GatewayRunResponse),
         typeof(OrderedCall), typeof(GatewayOperationRequest), typeof(GatewayOperationResponse), typeof(OwnVoteLost), typeof(RecoveryStatusRequest), typeof(RecoveryStatusResponse),
     ];
 
@@ -101,6 +102,23 @@ public sealed class WireCodecTests(ITestOutputHelper output)
             received.Number.ShouldBe(number);
             TextOf(received.Message).ShouldBe(TextOf(message));
         }
+    }
+
+    [Fact]
+    public void Messages_that_share_a_frame_come_back_in_their_order()
+    {
+        var generator = new MessageGenerator(1);
+        Message[] sent = [.. Enumerable.Range(0, 2_000).Select(_ => generator.Next()).Where(WireCodec.Instance.Packs)];
+        var frame = new System.Buffers.ArrayBufferWriter<byte>();
+        foreach (Message message in sent)
+            WireCodec.Instance.Pack(MessageGenerator.Sender, ActorRole.Order, 300, message, frame);
+
+        List<Received> received = [];
+        for (ReadOnlySpan<byte> rest = frame.WrittenSpan; !rest.IsEmpty;)
+            received.Add(WireCodec.Instance.Unpack(MessageGenerator.Sender, ref rest));
+
+        received.Count.ShouldBeGreaterThan(100);
+        received.Select(one => (one.Role, one.Number, TextOf(one.Message))).ShouldBe(sent.Select(one => (ActorRole.Order, 300UL, TextOf(one))));
     }
 
     [Fact]

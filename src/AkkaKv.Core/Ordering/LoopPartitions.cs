@@ -1,0 +1,30 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Ordering;
+
+/// <summary>The partitions of one event loop, so that one handler can check the keys of a batch at one moment.</summary>
+/// <remarks>Only the actors of that loop use it. They read a partition's state here, and change it only by a message.</remarks>
+internal sealed class LoopPartitions(int partitions, int loop, int loops)
+{
+    private readonly Sequencer?[] _sequencers = new Sequencer?[(partitions / loops) + 1];
+    private readonly OrderAcceptor?[] _acceptors = new OrderAcceptor?[(partitions / loops) + 1];
+
+    public int Loops => loops;
+
+    /// <summary>The keys that a run has reserved, with the operations that have arrived since; null for none.</summary>
+    public Dictionary<StoreKey, List<OrderRequest>?> Reserved { get; } = [];
+
+    public int PartitionOf(StoreKey key) => new Token(key.Hash).PartitionIn(partitions);
+
+    public void Add(int partition, Sequencer sequencer) => _sequencers[partition / loops] = sequencer;
+
+    public void Add(int partition, OrderAcceptor acceptor) => _acceptors[partition / loops] = acceptor;
+
+    /// <returns>Nulls for a key of another loop.</returns>
+    public (Sequencer? Sequencer, OrderAcceptor? Acceptor) Of(StoreKey key) =>
+        Math.DivRem(PartitionOf(key), loops) is var (index, owner) && owner == loop ? (_sequencers[index], _acceptors[index]) : default;
+
+    public bool IsReserved(StoreKey key) => Reserved.Count > 0 && Reserved.ContainsKey(key);
+}

@@ -1,0 +1,17 @@
+using System.Text;
+using AkkaKv.Core.Kernel;
+
+namespace AkkaKv.Core.Ring;
+
+/// <summary>The order in which the owners of a partition try to be its primary.</summary>
+/// <remarks>It depends only on the set of owners. So partitions with the same owners share a primary, and with it their messages.</remarks>
+public static class PrimaryOrder
+{
+    public static NodeId[] Of(IReadOnlyList<NodeId> owners)
+    {
+        ulong ofSet = owners.Aggregate(0UL, static (sum, owner) => sum ^ HashOf(owner, seed: 0));
+        return [.. owners.OrderBy(owner => HashOf(owner, ofSet))];
+    }
+
+    private static ulong HashOf(NodeId node, ulong seed) => StableHash.Of(Encoding.UTF8.GetBytes(node.Name), seed);
+}

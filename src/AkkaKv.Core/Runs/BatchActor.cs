@@ -1,0 +1,137 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ordering;
+
+namespace AkkaKv.Core.Runs;
+
+/// <summary>Serves the batches for one event loop: puts their commands into the queues of their keys, and reads copies.</summary>
+/// <remarks>Invariant: a batch never waits for a key while it has reserved another one. So there is no deadlock. See ADR 98.</remarks>
+internal sealed class BatchActor(LoopPartitions partitions) : Actor
+{
+    // A reservation whose decision is lost ends after one or two of these.
+    private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(400);
+
+    private readonly List<Reservation> _reservations = [];
+    private readonly Dictionary<StoreKey, int> _lastOfKey = [];
+    private bool _isTicking;
+
+    public override void Receive(IActorContext context, Message message)
+    {
+        switch (message)
+        {
+            case CopiesRequest read: OnRead(context, read); break;
+            case BatchRequest { Reserves: true } batch: Reserve(context, batch); break;
+            case BatchRequest batch: Run(context, batch); break;
+            case BatchDecided decided: OnDecided(context, decided); break;
+            case Tick: OnTick(context); break;
+            default: throw new InvariantException($"a batch actor does not handle {message.GetType().Name}");
+        }
+
+        if (!_isTicking && _reservations.Count > 0)
+        {
+            _isTicking = true;
+            context.StartTimer(TickPeriod, new Tick());
+        }
+    }
+
+    private static void Respond(IActorContext context, BatchRequest batch, int taken) =>
+        context.Send(batch.Requests[0].Back(context.Self), new BatchResponse(batch.Ticket, taken));
+
+    private void OnRead(IActorContext context, CopiesRequest read)
+    {
+        var copies = new KeyCopy[read.Keys.Length];
+        for (int at = 0; at < copies.Length; at++)
+            copies[at] = OwnCopies.Read(context, partitions, read.Keys[at], read.Epoch);
+        context.Send(read.ReplyTo, new CopiesResponse(context.Self.Node, read.Ticket, partitions.Loops, copies));
+    }
+
+    // The first command that cannot enter its queue has no follower, so it may wait, or learn that it needs a new route.
+    private void Run(IActorContext context, BatchRequest batch)
+    {
+        int admitted = CountAdmitted(context, batch);
+        Enqueue(context, batch.Requests.AsSpan(0, admitted));
+        if (admitted < batch.Requests.Length)
+            context.Send(OrderOf(context, batch.Requests[admitted]), batch.Requests[admitted]);
+        if (admitted + 1 < batch.Requests.Length)
+            Respond(context, batch, admitted + 1);
+    }
+
+    private void Reserve(IActorContext context, BatchRequest batch)
+    {
+        int admitted = CountAdmitted(context, batch);
+        foreach (OrderRequest request in batch.Requests.AsSpan(0, admitted))
+            partitions.Reserved[request.Key] = null;
+        if (admitted > 0)
+            _reservations.Add(new Reservation(batch, admitted, context.Now + TickPeriod));
+        Respond(context, batch, admitted);
+    }
+
+    private void OnDecided(IActorContext context, BatchDecided decided)
+    {
+        int at = _reservations.FindIndex(one => one.Batch.Ticket == decided.Ticket);
+        if (at < 0)
+            return;
+        Enqueue(context, _reservations[at].Requests[..Math.Min(decided.Count, _reservations[at].Count)]);
+        Release(context, at);
+    }
+
+    private void OnTick(IActorContext context)
+    {
+        _isTicking = false;
+        while (_reservations is [var oldest, ..] && context.Now >= oldest.Until)
+        {
+            foreach (OrderRequest request in oldest.Requests)
+                request.Answer(context, result: null);
+            Release(context, 0);
+        }
+    }
+
+    private int CountAdmitted(IActorContext context, BatchRequest batch)
+    {
+        int count = 0;
+        foreach (OrderRequest request in batch.Requests)
+        {
+            if (partitions.IsReserved(request.Key) || partitions.Of(request.Key).Sequencer?.Admits(context, request) is not true)
+                break;
+            count++;
+        }
+
+        return count;
+    }
+
+    // Within this handler, so that no other operation comes between the check and the queues.
+    private void Enqueue(IActorContext context, ReadOnlySpan<OrderRequest> requests)
+    {
+        for (int at = 0; at < requests.Length; at++)
+            _lastOfKey[requests[at].Key] = at;
+        for (int at = 0; at < requests.Length; at++)
+        {
+            bool isLast = _lastOfKey.Count == requests.Length || _lastOfKey[requests[at].Key] == at;
+            context.Deliver(OrderOf(context, requests[at]), new OrderAdmitted(requests[at], isLast));
+        }
+
+        _lastOfKey.Clear();
+    }
+
+    private void Release(IActorContext context, int index)
+    {
+        foreach (OrderRequest request in _reservations[index].Requests)
+        {
+            if (!partitions.Reserved.Remove(request.Key, out List<OrderRequest>? waiting) || waiting is null)
+                continue;
+            foreach (OrderRequest next in waiting)
+                context.Deliver(OrderOf(context, next), next);
+        }
+
+        _reservations.RemoveAt(index);
+    }
+
+    private Address OrderOf(IActorContext context, OrderRequest request) =>
+        new(context.Self.Node, ActorRole.Order, (ulong)partitions.PartitionOf(request.Key));
+
+    private readonly record struct Reservation(BatchRequest Batch, int Count, TimeSpan Until)
+    {
+        public ReadOnlySpan<OrderRequest> Requests => Batch.Requests.AsSpan(0, Count);
+    }
+
+    private sealed record Tick : Message;
+}

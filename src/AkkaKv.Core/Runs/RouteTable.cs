@@ -1,0 +1,149 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Membership;
+using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Runs;
+
+/// <summary>What one event loop knows of a node, which may be its own.</summary>
+internal sealed class Peer(NodeId node)
+{
+    // The response that would end a silence may have been lost.
+    private static readonly TimeSpan SilenceKept = TimeSpan.FromSeconds(5);
+
+    public NodeId Node => node;
+
+    /// <summary>Every node has its first loop, whose response has the true number.</summary>
+    public int Loops { get; set; } = 1;
+
+    /// <summary>When a read was sent that has no response yet, and is late; null for none.</summary>
+    public TimeSpan? SilentSince { get; set; }
+
+    public TimeSpan SilenceAt(TimeSpan now) => SilentSince is { } since && now - since < SilenceKept ? now - since : TimeSpan.Zero;
+}
+
+/// <summary>The way to the primary of a partition, in one term.</summary>
+internal sealed class PrimaryRoute(int partition, PrimaryResponse found, Peer peer, TimeSpan now)
+{
+    private static readonly TimeSpan DriftMax = TimeSpan.FromMilliseconds(5);
+
+    public int Partition => partition;
+
+    public OrderRoute Way { get; } = found.Route;
+
+    public ulong Term { get; } = found.Term;
+
+    public Peer Peer => peer;
+
+    /// <summary>The partition's event loop at the primary.</summary>
+    public int Loop { get; } = partition % found.Loops;
+
+    public TimeSpan HeardAt { get; private set; } = now;
+
+    /// <summary>The primary's monotonic clock minus this node's. A slow response makes it too small, and so a deadline too early.</summary>
+    public TimeSpan ClockOffset { get; private set; } = found.Now - now;
+
+    public bool SharesLoopWith(PrimaryRoute other) => Peer == other.Peer && Loop == other.Loop;
+
+    public void OnHeard(TimeSpan own, TimeSpan primary) =>
+        (HeardAt, ClockOffset) = (own, primary - own > ClockOffset - DriftMax ? primary - own : ClockOffset - DriftMax);
+}
+
+/// <summary>The routes of one event loop to the primaries of all partitions.</summary>
+internal sealed class RouteTable
+{
+    // After this time a route in use is compared with better ones, and an unused one carries no write.
+    private static readonly TimeSpan ReviewPeriod = TimeSpan.FromSeconds(5);
+
+    // A search lasts this much longer than its request needs, so that the next requests need not prolong it.
+    private static readonly TimeSpan SearchMargin = TimeSpan.FromMilliseconds(50);
+
+    private readonly Dictionary<NodeId, Peer> _peers = [];
+    private Entry[] _entries = [];
+
+    public RingSnapshot Ring { get; private set; } = null!;
+
+    public ReachabilitySnapshot Reachability { get; private set; } = null!;
+
+    public bool IsKnown => Ring is not null && Reachability is not null;
+
+    public void Adopt(RingSnapshot ring, ReachabilitySnapshot reachability)
+    {
+        (Ring, Reachability) = (ring, reachability);
+        foreach (ref Entry entry in _entries.AsSpan())
+        {
+            (entry.ReviewAt, entry.Owners) = (TimeSpan.Zero, null);
+            if (entry.Route is { } route && IsCut(route))
+                entry.Route = null;
+        }
+    }
+
+    public bool IsCut(PrimaryRoute route) => !Reachability.IsReachable(route.Way.Via ?? route.Way.Owner);
+
+    /// <param name="deadline">The end of the caller's wait.</param>
+    /// <param name="isRead">A read can be repeated, so it may try an old route.</param>
+    /// <returns>Null while the partition searches.</returns>
+    public PrimaryRoute? Find(IActorContext context, StoreKey key, TimeSpan deadline, bool isRead)
+    {
+        (int partition, TimeSpan now) = (Ring.PartitionOf(key), context.Now);
+        ref Entry entry = ref EntryOf(partition);
+        PrimaryRoute? route = isRead || now - entry.Route?.HeardAt <= ReviewPeriod ? entry.Route : null;
+        if (route is null ? deadline <= entry.SearchesUntil : now < entry.ReviewAt)
+            return route;
+        entry.SearchesSince = now < entry.SearchesUntil ? entry.SearchesSince : now;
+        (entry.ReviewAt, entry.SearchesUntil) = (now + ReviewPeriod, deadline + SearchMargin);
+        var order = new Address(context.Self.Node, ActorRole.Order, (ulong)partition);
+        context.Send(order, new RouteRequest(entry.SearchesUntil, context.Self));
+        return route;
+    }
+
+    /// <summary>For how long the last primary of a key has been silent, or the search for one has lasted.</summary>
+    public TimeSpan DelayOf(StoreKey key, TimeSpan now)
+    {
+        ref Entry entry = ref EntryOf(Ring.PartitionOf(key));
+        TimeSpan silence = entry.Last?.SilenceAt(now) ?? TimeSpan.Zero;
+        return entry.Route is null && now - entry.SearchesSince > silence ? now - entry.SearchesSince : silence;
+    }
+
+    public void OnFound(IActorContext context, RouteResponse response)
+    {
+        ref Entry entry = ref EntryOf(response.Partition);
+        (entry.Route, entry.ReviewAt, entry.SearchesUntil) = (null, context.Now + ReviewPeriod, TimeSpan.Zero);
+        if (response.Primary is not { } found)
+            return;
+        Peer peer = PeerOf(found.Route.Owner);
+        (peer.Loops, entry.Last, entry.Route) = (found.Loops, peer, new PrimaryRoute(response.Partition, found, peer, context.Now));
+    }
+
+    public void OnEnded(RouteEnded ended)
+    {
+        if (EntryOf(ended.Partition).Route is { } route && route.Way.Owner == ended.Term.Primary && route.Term <= ended.Term.Term)
+            Forget(route);
+    }
+
+    /// <summary>Does nothing if a search has replaced the route.</summary>
+    public void Forget(PrimaryRoute route)
+    {
+        if (_entries[route.Partition].Route == route)
+            _entries[route.Partition].Route = null;
+    }
+
+    /// <summary>The reachable owners that reads ask: this node first, and the others in an order that many partitions share.</summary>
+    public Peer[] OwnersOf(IActorContext context, int partition) => _entries[partition].Owners ??= FindOwners(context.Self.Node, partition);
+
+    public Peer PeerOf(NodeId node) => _peers.TryGetValue(node, out Peer? peer) ? peer : _peers[node] = new Peer(node);
+
+    private Peer[] FindOwners(NodeId self, int partition) =>
+        [.. PrimaryOrder.Of(Ring.OwnersOf(partition)).Where(Reachability.IsReachable).OrderBy(owner => owner != self).Select(PeerOf)];
+
+    // A loop without ordered writes has no table.
+    private ref Entry EntryOf(int partition)
+    {
+        if (_entries.Length == 0)
+            _entries = new Entry[Ring.Partitions];
+        return ref _entries[partition];
+    }
+
+    private record struct Entry(
+        PrimaryRoute? Route, Peer? Last, Peer[]? Owners, TimeSpan ReviewAt, TimeSpan SearchesSince, TimeSpan SearchesUntil);
+}

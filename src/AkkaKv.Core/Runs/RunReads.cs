@@ -1,0 +1,252 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Trees;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Runs;
+
+/// <summary>The reads that wait for this message have gathered during one turn.</summary>
+internal sealed record ReadsDue : Message;
+
+/// <summary>Answers a run of reads from the copies of its keys, if a majority with the primary has the same ones. See ADR 98.</summary>
+/// <remarks>
+/// The primaries of one event loop answer at one moment. With several loops they are asked after all other owners have answered, so there
+/// is a moment between the two rounds at which all keys had these versions.
+/// </remarks>
+/// <param name="ended">Takes a run that has all its copies. The steps from its first doubtful one have no result.</param>
+internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, GatewayOptions options, Action<IActorContext, Run> ended)
+{
+    private const int BatchKeysMax = 256;
+
+    private static readonly ReadsDue Due = new();
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan RepairPause = TimeSpan.FromMilliseconds(5);
+
+    private readonly List<Batch> _open = [];
+    private readonly List<Batch> _sent = [];
+    private readonly Stack<Batch> _free = new();
+    private Peer? _self;
+    private ulong _lastTicket;
+    private TimeSpan _repairsAt;
+    private bool _isFull;
+
+    /// <summary>Begins to read a run whose steps all have their routes.</summary>
+    public void Begin(IActorContext context, Run run)
+    {
+        (_self ??= routes.PeerOf(context.Self.Node)).Loops = partitions.Loops;
+        (run.TriesCopies, run.AsksPrimariesNext) = (false, false);
+        foreach (ref Step step in run.Steps)
+            run.AsksPrimariesNext |= !step.Route!.SharesLoopWith(run.Steps[0].Route!);
+        for (int at = 0; at < run.Steps.Length; at++)
+            AskOthers(context, run, at);
+        if (!run.AsksPrimariesNext)
+            AskPrimaries(context, run);
+        Continue(context, run);
+    }
+
+    public void Flush(IActorContext context)
+    {
+        foreach (Batch batch in _open)
+        {
+            _lastTicket = (_lastTicket == 0 ? context.Random.NextUInt64() >> 1 : _lastTicket) + 1;
+            (batch.Ticket, batch.SentAt) = (_lastTicket, context.Now);
+            var request = new CopiesRequest([.. batch.Keys], batch.Epoch, batch.Ticket, context.Self);
+            context.Send(new Address(batch.Peer.Node, ActorRole.Batches, (ulong)batch.Loop), request);
+            _sent.Add(batch);
+        }
+
+        _open.Clear();
+        _isFull = false;
+    }
+
+    public void OnCopies(IActorContext context, CopiesResponse response)
+    {
+        Peer peer = routes.PeerOf(response.Owner);
+        (peer.Loops, peer.SilentSince) = (response.Loops, null);
+        for (int at = 0; at < _sent.Count; at++)
+        {
+            if (_sent[at].Ticket == response.Ticket)
+                End(context, at, response.Copies);
+        }
+    }
+
+    public void OnTick(IActorContext context)
+    {
+        while (_sent is [{ Peer: var peer, SentAt: var sentAt }, ..] && context.Now - sentAt > Patience)
+        {
+            // A node may have started again with fewer loops.
+            if (peer.SilenceAt(context.Now) == TimeSpan.Zero)
+                (peer.SilentSince, peer.Loops) = (sentAt, 1);
+            End(context, 0, copies: []);
+        }
+    }
+
+    // Pages and intents need the primary.
+    private static bool CanAnswer(ReadOnlyMemory<byte> stored, out SiblingSet set) =>
+        SiblingSetCodec.TryDecode(stored, out set) && stored.Span is [] or [<= SiblingSetCodec.FormatWithOrder, ..];
+
+    private void AskOthers(IActorContext context, Run run, int index)
+    {
+        PrimaryRoute route = run.Steps[index].Route!;
+        Peer[] owners = routes.OwnersOf(context, route.Partition);
+        int missing = Math.Max(run.Quorum.R, (routes.Ring.OwnersPerPartition / 2) + 1) - 1;
+        bool isOwner = false;
+        if (missing == 0 && run.AsksPrimariesNext)
+            Ask(context, run, index, route.Peer, withObject: false);
+        foreach (Peer owner in owners)
+        {
+            isOwner |= owner == route.Peer;
+            if (missing == 0 || owner == route.Peer || owner.SilenceAt(context.Now) > TimeSpan.Zero)
+                continue;
+            Ask(context, run, index, owner, withObject: owner == _self);
+            missing--;
+        }
+
+        run.Steps[index].IsDoubtful |= missing > 0 || !isOwner || route.Way.Via is not null;
+    }
+
+    private void AskPrimaries(IActorContext context, Run run)
+    {
+        run.AsksPrimariesNext = false;
+        for (int at = 0; at < run.Steps.Length && !run.Steps[at].IsDoubtful; at++)
+            Ask(context, run, at, run.Steps[at].Route!.Peer, withObject: run.Steps[at].Object.IsEmpty);
+    }
+
+    private void Ask(IActorContext context, Run run, int index, Peer peer, bool withObject)
+    {
+        PrimaryRoute route = run.Steps[index].Route!;
+        var query = new CopyQuery(run.Steps[index].Key, withObject);
+        int loop = peer == route.Peer ? route.Loop : route.Partition % peer.Loops;
+        if (peer == _self && (ulong)loop == context.Self.Number)
+        {
+            Count(context, run, index, peer, OwnCopies.Read(context, partitions, query, routes.Ring.Epoch));
+            return;
+        }
+
+        Batch batch = BatchOf(context, peer, loop);
+        batch.Keys.Add(query);
+        batch.Steps.Add((run, index));
+        _isFull |= batch.Keys.Count >= BatchKeysMax;
+        run.Awaited++;
+    }
+
+    private Batch BatchOf(IActorContext context, Peer peer, int loop)
+    {
+        foreach (Batch open in _open)
+        {
+            if (open.Peer == peer && open.Loop == loop)
+                return open;
+        }
+
+        if (_open.Count == 0)
+            context.Send(context.Self, Due);
+        Batch batch = _free.TryPop(out Batch? free) ? free : new Batch();
+        (batch.Peer, batch.Loop, batch.Epoch) = (peer, loop, routes.Ring.Epoch);
+        _open.Add(batch);
+        return batch;
+    }
+
+    private void End(IActorContext context, int place, KeyCopy[] copies)
+    {
+        Batch batch = _sent[place];
+        _sent.RemoveAt(place);
+        for (int at = 0; at < batch.Steps.Count; at++)
+        {
+            (Run run, int index) = batch.Steps[at];
+            Count(context, run, index, batch.Peer, at < copies.Length ? copies[at] : default);
+            if (--run.Awaited == 0)
+                Continue(context, run);
+        }
+
+        batch.Keys.Clear();
+        batch.Steps.Clear();
+        _free.Push(batch);
+    }
+
+    private void Count(IActorContext context, Run run, int index, Peer owner, in KeyCopy copy)
+    {
+        ref Step step = ref run.Steps[index];
+        step.IsDoubtful |= copy.Term != step.Route!.Term || (owner == step.Route.Peer && !copy.Leads);
+        if (!step.IsDoubtful && (step.Version ??= copy.Version) != copy.Version)
+        {
+            step.IsDoubtful = true;
+            Repair(context, run, index);
+        }
+
+        if (!copy.Object.IsEmpty)
+            step.Object = copy.Object;
+    }
+
+    private void Continue(IActorContext context, Run run)
+    {
+        if (run is { Awaited: 0, AsksPrimariesNext: true })
+            AskPrimaries(context, run);
+        if (_isFull)
+            Flush(context);
+        if (run.Awaited > 0)
+            return;
+
+        // Repair must also reach the owners that no read needs.
+        if (context.Now >= _repairsAt && routes.Ring.OwnersPerPartition > 2 && context.Random.Next(options.ReadsAskAllOneIn) == 0)
+            Repair(context, run, context.Random.Next(run.Steps.Length));
+        Answer(context, run);
+        ended(context, run);
+    }
+
+    private void Answer(IActorContext context, Run run)
+    {
+        long now = context.ClusterNow.ToUnixTimeMilliseconds();
+        for (int at = 0; at < run.Steps.Length && !run.Steps[at].IsDoubtful; at++)
+        {
+            ref Step step = ref run.Steps[at];
+            if (step.Object.IsEmpty && step.Version != VersionHash.Absent)
+            {
+                // The object is large or cold. A quorum read finds it as well, and only a follower needs the primary's order.
+                step.State = at == run.Steps.Length - 1 ? StepState.Declined : StepState.Waiting;
+                return;
+            }
+
+            if (!CanAnswer(step.Object, out SiblingSet set))
+                return;
+            Sibling[] found = ClientView.SiblingsOf(set, now, withoutValues: false, forCommands: true);
+            var command = new CommandRun(found, now, options.Limits.ValueBytesMax, context.Random);
+            command.Run((CommandOperation)step.Operation);
+            run.Finish(at, command.ResultOf(0, OperationResult.Nothing));
+        }
+    }
+
+    // A quorum read of all owners repairs those that are behind.
+    private void Repair(IActorContext context, Run run, int index)
+    {
+        StoreKey key = run.Steps[index].Key;
+        var all = new RequestOptions(R: routes.OwnersOf(context, run.Steps[index].Route!.Partition).Length)
+        {
+            ObjectBytesMax = CommandOperation.ReadBytesMax,
+            WithoutContext = true,
+            ForCommands = true,
+        };
+        _repairsAt = context.Now + RepairPause;
+        context.Send(context.Self with { Role = ActorRole.Gateway }, new GatewayGetRequest(new(key.Bucket, key.Name), all, context.Self));
+    }
+
+    private sealed class Batch
+    {
+        public List<CopyQuery> Keys { get; } = [];
+
+        public List<(Run Run, int Index)> Steps { get; } = [];
+
+        public Peer Peer { get; set; } = null!;
+
+        public int Loop { get; set; }
+
+        public long Epoch { get; set; }
+
+        public ulong Ticket { get; set; }
+
+        public TimeSpan SentAt { get; set; }
+    }
+}

@@ -1,0 +1,137 @@
+using System.Runtime.CompilerServices;
+using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
+using AkkaKv.Serving;
+using AkkaKv.Serving.Budget;
+
+namespace AkkaKv.Redis.Execution;
+
+/// <summary>Gathers consecutive commands on one key each, and gives them to the store as runs. They take effect in their order.</summary>
+/// <param name="commands">Null for a store that orders nothing.</param>
+/// <param name="take">Gets the replies, in order.</param>
+internal sealed class Pipeline(
+    ICommandStore? commands, OperationRunner runner, KeyStore store, RequestGate gate, Func<Reply, ValueTask> take)
+{
+    private const int CommandsMax = 128;
+    private const int RunBytesMax = 256 << 10;
+
+    private static readonly byte[] Exists = "exists"u8.ToArray();
+
+    private readonly List<(Request Request, KeyCommand Command)> _added = [];
+    private readonly ResponseLease _lease = gate.Responses.Open();
+    private PipelinedCommand[] _run = [];
+    private (string Bucket, RequestOptions Options, RespVersion Resp) _settings;
+
+    public bool IsEmpty => _added.Count == 0;
+
+    /// <returns>False when the earlier commands must finish first, or the store does not order this one.</returns>
+    public bool TryAdd(Request request, KeyCommand command, string bucket, RequestOptions options, RespVersion resp)
+    {
+        if (IsEmpty && !StrongNames.IsStrong(bucket) && commands?.Orders(bucket, options) is true)
+            _settings = (bucket, options, resp);
+        else if (_added.Count is 0 or CommandsMax || _settings != (bucket, options, resp))
+            return false;
+        _added.Add((request, command));
+        return true;
+    }
+
+    /// <inheritdoc cref="TryAdd(Request, KeyCommand, string, RequestOptions, RespVersion)"/>
+    public bool TryAdd(KeyOperation operation) => operation is { IsTransaction: false, Keys: [{ Watched: null }], Requests: [var request] }
+        && KeyCommand.ByName[request.Name] is var command && command.HasOneKey(request)
+        && TryAdd(request, command, operation.Key.Bucket, operation.Options, operation.Resp);
+
+    /// <summary>Runs the commands that were added.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    public async ValueTask FinishAsync()
+    {
+        for (int next = 0, window = CommandsMax, places = 0; next < _added.Count;)
+        {
+            try
+            {
+                (places, int ended) = (Gather(next, window), 1);
+                if (places > 0)
+                    ended = await commands!.RunAllAsync(_settings.Bucket, new(_run, 0, places), _settings.Resp.IsThree, _settings.Options);
+                gate.Leave(places);
+                (window, places) = (Math.Min(CommandsMax, 2 * (ended < places ? ended : window)), 0);
+                Settle(next, ended);
+                for (int at = 0; at < ended; at++, next++)
+                    await (_run[at].Reply is { } reply ? take(new Reply(reply)) : RunAloneAsync(next));
+            }
+            finally
+            {
+                gate.Leave(places);
+                _lease.Dispose();
+                Array.Clear(_run, 0, Math.Min(_run.Length, _added.Count));
+            }
+        }
+
+        _added.Clear();
+    }
+
+    /// <returns>The commands of the next run, each with a place of the gate; 0 when the first must run alone.</returns>
+    private int Gather(int first, int window)
+    {
+        if (_run.Length < _added.Count)
+            _run = new PipelinedCommand[_added.Count];
+        KvLimits limits = gate.Limits;
+        (int count, long bytes, bool hasReads) = (0, 0, false);
+
+        // Half of the places stay for other clients.
+        int max = Math.Min(_added.Count - first, Math.Clamp((limits.RequestsInFlightMax / 2) - gate.Requests, 1, window));
+        while (count < max && bytes < RunBytesMax)
+        {
+            (Request request, KeyCommand command) = _added[first + count];
+            byte[] key = request[command.Keys.First];
+            bool isLong = KeyOperation.TakesLong(request) || request.Bytes > WriteWindow.LargeBytes;
+            bool isValid = key.Length > 0 && key.Length <= limits.KeyBytesMax;
+            if (!isValid || (command.Writes && (isLong || (hasReads && Reads(first, count, key)))))
+                break;
+
+            // A long read runs on this node. A short one before it waits for the writes that it must see.
+            _run[count++] = new PipelinedCommand(key, isLong ? [Exists, key] : request.Parts);
+            (bytes, hasReads) = (isLong ? RunBytesMax : bytes + request.Bytes, hasReads || !command.Writes);
+        }
+
+        return gate.TryEnter(count) ? count : 0;
+    }
+
+    // A read may have to be repeated, so a later write of its key belongs to the next run.
+    private bool Reads(int first, int count, byte[] key)
+    {
+        for (int at = 0; at < count; at++)
+        {
+            if (!_added[first + at].Command.Writes && key.AsSpan().SequenceEqual(_run[at].Key))
+                return true;
+        }
+
+        return false;
+    }
+
+    // Leaves the final reply in each command, or none if it must run alone.
+    private void Settle(int first, int count)
+    {
+        long held = 0;
+        for (int at = 0; at < count; at++)
+        {
+            ref PipelinedCommand done = ref _run[at];
+            (Request request, KeyCommand command) = _added[first + at];
+            if (done.SiblingsReplaced > 0)
+                store.CountReplaced(done.SiblingsReplaced);
+            _lease.LeavesHalf = !command.Writes;
+            if (done.Error is { } error)
+                done.Reply = RedisException.Of(error).Reply.Bytes;
+            else if (done.Parts != request.Parts)
+                done.Reply = null;
+            else if (done.Reply is { Length: > OperationRunner.UncountedReplyBytesMax and var bytes } && !_lease.TryHold(held += bytes))
+                (done.Reply, held) = (command.Writes ? OperationRunner.ReplyLost.Bytes : default(ReadOnlyMemory<byte>?), held - bytes);
+        }
+    }
+
+    private ValueTask RunAloneAsync(int index)
+    {
+        (Request request, KeyCommand command) = _added[index];
+        var key = new UsedKey(new EntryKey(_settings.Bucket, request[command.Keys.First]));
+        return runner.RunAloneAsync(new KeyOperation([key], _settings.Options, _settings.Resp, [request]), take);
+    }
+}

@@ -1,0 +1,118 @@
+using System.Text;
+using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Registers;
+using AkkaKv.Core.Ring;
+using AkkaKv.Simulation.Checkers;
+using AkkaKv.Simulation.Seeds;
+using AkkaKv.Simulation.Workload;
+using AkkaKv.Simulation.World;
+
+namespace AkkaKv.Simulation.Running;
+
+/// <summary>Clients that send pipelines of appends and reads to a few keys, at the same moments.</summary>
+internal sealed class PipelineWorkload : IWorldObserver
+{
+    private const int Keys = 3;
+    private const int Bursts = 5;
+    private const int CommandsMax = 4;
+    private const long PatienceTicks = 3 * TimeSpan.TicksPerSecond;
+
+    private readonly SimWorld _world;
+    private readonly RandomSource _random;
+    private readonly StoreKey[] _keys;
+    private readonly VoterCopies[] _copies;
+    private readonly List<PipelineStep> _history = [];
+    private int _sessions;
+
+    public PipelineWorkload(SimWorld world)
+    {
+        (_world, _random, int partitions) = (world, world.Streams.Of("pipelines"), world.Shape.Partitions);
+        _keys = [.. Enumerable.Range(0, Keys).Select(static key => StoreKey.Of(OrderedCalls.Bucket, Encoding.ASCII.GetBytes($"p{key}")))];
+        _copies = Array.ConvertAll(
+            _keys, key => new VoterCopies(world, key, RegisterState.TermKeyOf(new Token(key.Hash).PartitionIn(partitions), partitions)));
+        world.Observers.Add(this);
+    }
+
+    public bool IsOver => _sessions == 0;
+
+    public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
+    {
+        foreach (VoterCopies copies in _copies)
+            copies.Observe(message);
+    }
+
+    public void DataLost(SimNode node) => Array.ForEach(_copies, copies => copies.NoteLoss(node));
+
+    public void Start(long durationTicks)
+    {
+        for (int burst = 1; burst <= Bursts; burst++)
+        {
+            foreach ((double writes, int pipelines) in new[] { (1.0, 2), (0.5, 2), (0.0, 6) })
+            {
+                _sessions++;
+                _world.After((burst * durationTicks / (Bursts + 1)) + _random.Micros(10, 2_000), () => Run(AnyNode(), writes, pipelines));
+            }
+        }
+    }
+
+    public void Check()
+    {
+        bool isDone = false;
+        Send(AnyNode(), [.. Enumerable.Range(0, Keys).Select(static key => (key, false))], _ => isDone = true);
+        _world.RunUntil(() => isDone, long.MaxValue);
+        PipelineChecker.Check(_world, _history);
+    }
+
+    private SimNode AnyNode() => _random.Of<SimNode>([.. _world.Members]);
+
+    private void Run(SimNode node, double writes, int left)
+    {
+        (int, bool)[] commands =
+            [.. Enumerable.Range(0, _random.Between(1, CommandsMax)).Select(_ => (_random.Next(Keys), _random.Chance(writes)))];
+        Send(node, commands, isServed =>
+        {
+            if (isServed && left > 1)
+                Run(node, writes, left - 1);
+            else
+                _sessions--;
+        });
+    }
+
+    private void Send(SimNode node, (int Key, bool Writes)[] commands, Action<bool> done)
+    {
+        int first = _history.Count;
+        PipelineStep[] steps = [.. commands.Select((one, at) => new PipelineStep(first + at, first, one.Key, one.Writes, _world.Now))];
+        _history.AddRange(steps);
+        int? majority = _world.Shape.Resizes ? null : (_world.Shape.Replicas / 2) + 1;
+        var options = new RequestOptions(N: null, majority, majority, Timeout: TimeSpan.FromMilliseconds(_random.Of(50, 300, 1500)));
+        var request = new GatewayRunRequest(new(OrderedCalls.Bucket, _keys[0].Name), Array.ConvertAll(steps, CommandOf), options, default);
+        Address gateway = node.Life?.GatewayOf(request.Hashed!) ?? default;
+        _world.Calls.Ask(node, gateway, to => request with { ReplyTo = to }, PatienceTicks, reply =>
+        {
+            if (reply is GatewayRunResponse response && Array.TrueForAll(_copies, static copies => copies.AreIntact))
+                Array.ForEach(steps, step => Record(step, response));
+            done(steps[0].IsAcknowledged);
+        });
+    }
+
+    private RunCommand CommandOf(PipelineStep step)
+    {
+        string line = step.Writes ? $"append p{step.Key} {step.Number}," : $"get p{step.Key}";
+        return new(_keys[step.Key], new CommandOperation([.. line.Split(' ').Select(Encoding.ASCII.GetBytes)], IsResp3: false));
+    }
+
+    private void Record(PipelineStep step, GatewayRunResponse response)
+    {
+        KvResult<OperationResult> result = response.Results.ElementAtOrDefault(step.Number - step.Pipeline);
+        (step.Returned, step.IsAcknowledged, step.IsInOrder) = (_world.Now, result.IsSuccess, !response.IsReordered);
+        step.IsRefused = !result.IsSuccess && result.Error is null or { Outcome: KvOutcome.NotAttempted };
+        if (result.IsSuccess && !step.Writes)
+        {
+            string log = Encoding.ASCII.GetString(result.Value.Reply.Span).Split("\r\n")[1];
+            step.Found = [.. log.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse)];
+        }
+    }
+}

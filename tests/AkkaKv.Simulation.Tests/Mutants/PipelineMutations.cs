@@ -1,0 +1,60 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Runs;
+using AkkaKv.Simulation.Checkers;
+using AkkaKv.Simulation.World;
+
+namespace AkkaKv.Simulation.Tests.Mutants;
+
+internal static class PipelineMutants
+{
+    public static Mutant[] All =>
+    [
+        Of("acknowledges a whole batch of which a part was taken", PipelineChecker.Whole, () => new AcknowledgesWholeBatches()),
+        Of("lets followers pass a command that waits", PipelineChecker.InOrder, () => new LetsFollowersPass()),
+    ];
+
+    private static Mutant Of(string name, string promise, Func<Mutation> make) =>
+        new($"pipelines: {name}", promise, Mutant.Changing(ActorRole.Batches, make)) { Ordered = true, Changes = Occurrence.Never };
+}
+
+internal sealed class AcknowledgesWholeBatches : Mutation
+{
+    private OrderRequest[] _batch = [];
+
+    public override Message? In(IActorContext context, Message message)
+    {
+        _batch = (message as BatchRequest)?.Requests ?? [];
+        if (message is not OrderResponse done)
+            return message;
+        context.Send(done.Route.Back(context.Self, done.Ticket), done);
+        return null;
+    }
+
+    public override Message? Out(IActorContext context, Address to, Message message)
+    {
+        if (message is not BatchResponse response || _batch.Any(one => one.Operation is CommandOperation { IsRead: true }))
+            return message;
+        foreach (OrderRequest dropped in _batch[response.Taken..])
+        {
+            var done = new OrderResponse(dropped.Route, dropped.Ticket, OperationResult.Nothing, context.Now);
+            context.StartTimer(TimeSpan.FromMilliseconds(10), done);
+        }
+
+        return response with { Taken = _batch.Length };
+    }
+}
+
+/// <summary>The first command of a batch reaches its queue a little after the others.</summary>
+internal sealed class LetsFollowersPass : Mutation
+{
+    public override Message? In(IActorContext context, Message message)
+    {
+        if (message is not BatchRequest { Reserves: false, Requests: [var first, _, ..] requests }
+            || requests.Count(one => one.Key.Equals(first.Key)) > 1)
+            return message;
+        context.StartTimer(TimeSpan.FromMilliseconds(30), new BatchRequest([first], Reserves: false));
+        return new BatchRequest(requests[1..], Reserves: false);
+    }
+}
