@@ -22,7 +22,7 @@ run_stage() {
     site) run_checks check_site ;;
     introductions) install_from_debian curl redis-cli:redis-tools && run_checks .ci/introductions ;;
     deploy) install_from_debian jq socat openssl ip:iproute2 systemd-analyze:systemd && run_checks .ci/deploy ;;
-    full-tests) run_tier Full ;;
+    full-tests) install_redis_programs && run_tier Full ;;
     *-seeds) finish_simulator "$1" ;;
   esac
 }

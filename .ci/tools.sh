@@ -34,3 +34,11 @@ install_test_tools() {
     install_powershell &&
     install_from_npm ioredis@6 redis@6 redlock@5.0.0-beta.2 playwright-core@1.64.1 axe-core@4.14.1
 }
+
+# Job queues and other programs that were written for Redis. Only the tier Full runs them.
+install_redis_programs() {
+  local python=/usr/lib/python3/dist-packages
+  install_from_debian "$python/celery/__init__.py:python3-celery" "$python/rq/__init__.py:python3-rq" \
+    "$python/django_redis/__init__.py:python3-django-redis" &&
+    install_from_npm bullmq@6 bull@4 socket.io@4 socket.io-client@4 @socket.io/redis-adapter@8 rate-limiter-flexible@11
+}

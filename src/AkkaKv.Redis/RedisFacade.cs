@@ -17,7 +17,6 @@ namespace AkkaKv.Redis;
 public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
 {
     private volatile RedisNode? _node;
-    private long _lastId;
 
     /// <summary>Begins to serve clients, and the calls of other nodes.</summary>
     /// <param name="services">The services of the application that <c>HttpFacade.Build</c> made.</param>
@@ -52,7 +51,7 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
             return;
         }
 
-        using var client = new RedisClient(Interlocked.Increment(ref _lastId), node, connection, protocol.Name);
+        using var client = new RedisClient(node.Counts.AddConnection(), node, connection, protocol.Name);
         node.Clients[client.Id] = client;
         Task sending = client.Output.RunAsync();
         try

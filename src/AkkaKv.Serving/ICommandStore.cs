@@ -27,6 +27,9 @@ internal interface ICommandStore
     /// <summary>False for quorums that allow no order, and until all members are upgraded.</summary>
     bool Orders(string bucket, RequestOptions options);
 
+    /// <summary>The least number of nodes that have an acknowledged write.</summary>
+    int CopiesOf(string bucket, RequestOptions options);
+
     /// <summary>Runs a command with one key. Without a majority, the error is <see cref="KvErrorCode.NotEnoughReplicas"/>.</summary>
     ValueTask<KvResult<CommandReply>> RunAsync(EntryKey key, byte[][] command, bool isResp3, RequestOptions options);
 

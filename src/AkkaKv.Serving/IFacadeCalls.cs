@@ -1,4 +1,5 @@
 using System.Net;
+using AkkaKv.Api;
 
 namespace AkkaKv.Serving;
 
@@ -13,6 +14,10 @@ internal interface IFacadeCalls
 
     /// <summary>The other node then directs no clients and no calls to this one until it returns.</summary>
     Task AnnounceStopAsync(string node);
+
+    /// <summary>A command about the other node's scripts, subscribers or expired keys. It and its reply are RESP.</summary>
+    /// <returns>Empty without a response.</returns>
+    Task<ReadOnlyMemory<byte>> AskAsync(string node, ReadOnlyMemory<byte> call);
 }
 
 /// <summary>Serves these calls. It starts on an event loop, so it must not block. An exception stops the node.</summary>
@@ -22,6 +27,11 @@ internal interface IFacadeHandler
 
     /// <returns>The subscribers that have received the message.</returns>
     Task<int> DeliverAsync(ReadOnlyMemory<byte> channel, ReadOnlyMemory<byte> message);
+
+    Task<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> call);
+
+    /// <summary>A replica of this node has found a key expired. The time is in Unix milliseconds.</summary>
+    void NoteExpiry(EntryKey key, long expiredAt);
 }
 
 /// <summary>A node that carries these calls as messages of their own.</summary>

@@ -12,7 +12,10 @@ internal abstract record Command(string Name, int Arity)
     /// <summary>The position of a number of further keys, which follow it; 0 for none.</summary>
     public int KeyCountIndex { get; init; }
 
-    public bool HasKeys => Keys.First > 0 || KeyCountIndex > 0;
+    /// <summary>For a command whose options decide which arguments are keys.</summary>
+    public Func<Request, IEnumerable<byte[]>>? FindKeys { get; init; }
+
+    public bool HasKeys => Keys.First > 0 || KeyCountIndex > 0 || FindKeys is not null;
 
     public bool Fits(Request request) =>
         (Arity > 0 ? request.Count == Arity : request.Count >= -Arity) && (Keys.Step != 2 || request.Count % 2 == 1);
@@ -20,6 +23,8 @@ internal abstract record Command(string Name, int Arity)
     /// <exception cref="RedisException">The number of keys is wrong.</exception>
     public IEnumerable<byte[]> KeysOf(Request request)
     {
+        if (FindKeys is not null)
+            return FindKeys(request);
         IEnumerable<byte[]> placed = Keys.First == 0
             ? []
             : request.Parts[Keys.First..(Keys.Last + 1 + (Keys.Last < 0 ? request.Count : 0))].Where((_, index) => index % Keys.Step == 0);

@@ -3,14 +3,15 @@ using AkkaKv.Commands.Protocol;
 namespace AkkaKv.Commands.Values;
 
 /// <summary>What the scripts of lock clients do. The arguments are a key, the holder's value, and milliseconds.</summary>
+/// <remarks>Only nodes of earlier releases, which have no Lua, send these commands.</remarks>
 internal static class LockCommands
 {
-    public const string Acquire = "kv.acquire";
-    public const string Release = "kv.release";
-    public const string Renew = "kv.renew";
+    private const string Acquire = "kv.acquire";
+    private const string Release = "kv.release";
+    private const string Renew = "kv.renew";
 
     /// <summary>A further argument of 0 adds the time to what is left.</summary>
-    public const string Extend = "kv.extend";
+    private const string Extend = "kv.extend";
 
     public static KeyCommand[] All =>
     [

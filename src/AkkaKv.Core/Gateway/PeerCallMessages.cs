@@ -22,6 +22,12 @@ public sealed record PeerPublishRequest(ReadOnlyMemory<byte> Channel, ReadOnlyMe
 
 public sealed record PeerPublishResponse(ulong Ticket, int Receivers) : Message, IPeerResponse;
 
+/// <summary>A command about the receiver's scripts, subscribers or expired keys. It and its reply are RESP.</summary>
+public sealed record PeerCommandRequest(ReadOnlyMemory<byte> Command, ulong Ticket, Address ReplyTo) : Message, IPeerRequest;
+
+/// <param name="Reply">Empty for no result.</param>
+public sealed record PeerCommandResponse(ulong Ticket, ReadOnlyMemory<byte> Reply) : Message, IPeerResponse;
+
 /// <summary>Requests the receiver's address for clients of Redis Cluster.</summary>
 public sealed record PeerEndpointRequest(ulong Ticket, Address ReplyTo) : Message, IPeerRequest;
 

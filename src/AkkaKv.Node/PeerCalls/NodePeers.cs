@@ -77,6 +77,9 @@ internal sealed class NodePeers(
             ? new DnsEndPoint(done.Host, done.Port)
             : null;
 
+    public async Task<ReadOnlyMemory<byte>> AskAsync(string node, ReadOnlyMemory<byte> call) =>
+        await CallAsync(node, ticket => new PeerCommandRequest(call, ticket, _actor)) is PeerCommandResponse done ? done.Reply : default;
+
     public async Task AnnounceStopAsync(string node) => await CallAsync(node, ticket => new PeerAvoidRequest(ticket, _actor));
 
     /// <returns>Null without a response; empty when the request was declined.</returns>
@@ -111,6 +114,8 @@ internal sealed class NodePeers(
         {
             case PeerPublishRequest call:
                 return new PeerPublishResponse(call.Ticket, facade is null ? 0 : await facade.DeliverAsync(call.Channel, call.Body));
+            case PeerCommandRequest call:
+                return new PeerCommandResponse(call.Ticket, facade is null ? default : await facade.AnswerAsync(call.Command));
             case PeerEndpointRequest:
                 return new PeerEndpointResponse(request.Ticket, facade?.Endpoint?.Host ?? "", facade?.Endpoint?.Port ?? 0);
             case PeerAvoidRequest:

@@ -64,6 +64,7 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IAsyncDispo
         _runtime.Spawn(ActorRole.Relay, 0, () => new RelayActor(_relay.Serve, _relay.Pull));
         Feed = new EventFeed(runtime, Self);
         _runtime.Watches = (Events, Feed);
+        _runtime.OnExpired = expired => peers.Facade?.NoteExpiry(new EntryKey(expired.Key.Bucket, expired.Key.Name), expired.AtMillis);
         _ = Feed.EndWithNodeAsync();
         Member = new MemberService(this, plan.Node, _store, Gateways, clock.GetUtcNow());
         var calls = new MemberCalls(peers, _relay, Member);
@@ -114,6 +115,8 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IAsyncDispo
     TimeSpan ILocalNode.ClockCorrection => Loops[0].ClockCorrection;
 
     long? ILocalNode.KeysEvicted => _evicts ? _runtime.CountedByActors[(int)Counter.KeysEvicted] : null;
+
+    long ILocalNode.KeysExpired => _runtime.CountedByActors[(int)Counter.KeysExpired];
 
     private protected override EventFeed Feed { get; }
 

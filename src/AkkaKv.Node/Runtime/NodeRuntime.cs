@@ -78,6 +78,8 @@ public sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
     /// <summary>They take the messages of the actors of watches. Set before the start.</summary>
     internal (EventLog Log, EventFeed Feed)? Watches { get; set; }
 
+    internal Action<KeyExpired>? OnExpired { get; set; }
+
     /// <summary>The address at which it listens for peers; null before <see cref="Bind"/>.</summary>
     public IPEndPoint? BoundTo { get; private set; }
 
@@ -243,6 +245,9 @@ public sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
                 return true;
             case EventsWanted wanted:
                 Watches?.Log.Take(wanted);
+                return true;
+            case KeyExpired expired:
+                OnExpired?.Invoke(expired);
                 return true;
             case WatchResponse page:
                 Watches?.Feed.Take(page);

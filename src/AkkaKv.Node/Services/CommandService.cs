@@ -27,6 +27,10 @@ internal sealed class CommandService(
         ? ring()?.Formats >= FormatLevel.OrderedWrites
         : ring() is { } known && OrderedCall.IsPossible(known, SettingsOf(known).QuorumOf(bucket, options, known.ReplicaCount));
 
+    public int CopiesOf(string bucket, RequestOptions options) => ring() is not { } known ? 1
+        : StrongNames.IsStrong(bucket) ? (known.ReplicaCount / 2) + 1
+        : SettingsOf(known).QuorumOf(bucket, options, known.ReplicaCount).W;
+
     // Kept, so that the options are copied only after a change of buckets.
     private GatewayOptions SettingsOf(RingSnapshot known) => settings = settings.With(known.Buckets);
 

@@ -34,6 +34,8 @@ internal sealed class StartingNodeService : IAkkaKvNode, IBucketCounter, IFloorA
 
     public long? KeysEvicted => (inner as ILocalNode)?.KeysEvicted;
 
+    public long KeysExpired => (inner as ILocalNode)?.KeysExpired ?? 0;
+
     public bool IsOpen => inner is not null;
 
     /// <summary>The node will serve no more requests.</summary>

@@ -23,6 +23,8 @@ internal sealed class CommandMetrics(RedisClient client, string protocol, Func<s
 
     public void Record(string command, Reply reply, long startedAt)
     {
+        if (protocol == "redis")
+            client.Node.Counts.Add(command, reply);
         if (!_metrics.IsEnabled)
             return;
         RequestFailure? failure = reply.IsError ? FailureOf(reply.Bytes.Span[1..]) : null;

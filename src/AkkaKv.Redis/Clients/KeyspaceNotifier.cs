@@ -43,6 +43,15 @@ internal sealed class KeyspaceNotifier(IKeyWatcher watcher, ILegacyRelay relay, 
         }
     }
 
+    public void Publish(EntryKey key, string happened)
+    {
+        if (RedisClient.DatabaseOf(key.Bucket) is not { } database)
+            return;
+        byte[] name = key.Name.ToArray(), prefix = Encoding.ASCII.GetBytes($"__keyspace@{database}__:");
+        subscriptions.Deliver([.. prefix, .. name], Encoding.ASCII.GetBytes(happened), key);
+        subscriptions.Deliver(Encoding.ASCII.GetBytes($"__keyevent@{database}__:{happened}"), name, key);
+    }
+
     private async Task PublishAllAsync(Task<KvResult<KeyEventPage>> start)
     {
         KeyEventPage? page = (await start.ConfigureAwait(ConfigureAwaitOptions.ForceYielding)).ValueOrDefault;
@@ -62,20 +71,9 @@ internal sealed class KeyspaceNotifier(IKeyWatcher watcher, ILegacyRelay relay, 
                 }
             }
 
+            // The store does not know the command of a write.
             foreach (KeyEvent one in page.Events)
-                Publish(one);
+                Publish(one.Key!, one.Kind switch { KeyEventKind.Put => "set", KeyEventKind.Delete => "del", _ => "update" });
         }
-    }
-
-    // The store does not know the command of a write.
-    private void Publish(KeyEvent one)
-    {
-        if (!RedisClient.Buckets.Contains(one.Key!.Bucket))
-            return;
-        string database = one.Key.Bucket.Split("db")[1];
-        string name = one.Kind switch { KeyEventKind.Put => "set", KeyEventKind.Delete => "del", _ => "update" };
-        byte[] key = one.Key.Name.ToArray(), prefix = Encoding.ASCII.GetBytes($"__keyspace@{database}__:");
-        subscriptions.Deliver([.. prefix, .. key], Encoding.ASCII.GetBytes(name), one.Key);
-        subscriptions.Deliver(Encoding.ASCII.GetBytes($"__keyevent@{database}__:{name}"), key, one.Key);
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Legacy;
 using AkkaKv.Serving;
@@ -10,12 +11,17 @@ namespace AkkaKv.Redis.Clients;
 /// <summary>Calls to all other nodes, and what the nodes tell each other about themselves.</summary>
 internal sealed class PeerNodes(INodePeers peers, Subscriptions subscriptions, RequestGate gate, DnsEndPoint? ownEndpoint) : IFacadeHandler
 {
+    private const int ReplyBytesMax = 2 << 20;
+
     private readonly Lock _lock = new();
+    private readonly Dictionary<string, (int PartsMin, Func<Request, IEnumerable<byte[]>> Run)> _handlers = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, DnsEndPoint> _endpoints = new(StringComparer.Ordinal);
     private Task _refresh = Task.CompletedTask;
     private volatile bool _isStopping;
 
     public DnsEndPoint? Endpoint => ownEndpoint;
+
+    public required ExpiredKeys Expired { get; init; }
 
     private IFacadeCalls Calls =>
         peers is IFacadeHost { IsUpgraded: true } host ? host : new RelayedFacadeCalls(peers.Relay, gate.Limits.RequestTimeout);
@@ -23,6 +29,45 @@ internal sealed class PeerNodes(INodePeers peers, Subscriptions subscriptions, R
     /// <returns>The number of receivers on each reachable node.</returns>
     public Task<long[]> PublishAsync(byte[] channel, byte[] message) =>
         Task.WhenAll(peers.ReachablePeers.Select(peer => Calls.PublishAsync(peer, channel, message)));
+
+    /// <summary>Registers a call of <see cref="AskAllAsync"/>, before the node serves. It runs on the thread pool.</summary>
+    public void Serve(string name, int partsMin, Func<Request, IEnumerable<byte[]>> run) => _handlers.Add(name, (partsMin, run));
+
+    /// <summary>Registers a call without a result.</summary>
+    public void Serve(string name, int partsMin, Action<Request> run) => Serve(name, partsMin, call =>
+    {
+        run(call);
+        return [];
+    });
+
+    /// <summary>Runs a call on this node and on all reachable ones.</summary>
+    /// <returns>The strings of each. A node that is silent or busy, or does not know the call, has none.</returns>
+    /// <exception cref="RedisException">A node has refused the call.</exception>
+    public async Task<byte[][][]> AskAllAsync(Request call, bool onlySelf = false)
+    {
+        ReadOnlyMemory<byte> bytes = Reply.Bulks(call.Parts).Bytes;
+        IEnumerable<Task<ReadOnlyMemory<byte>>> others = onlySelf ? [] : peers.ReachablePeers.Select(peer => Calls.AskAsync(peer, bytes));
+        ReadOnlyMemory<byte>[] replies =
+            await Task.WhenAll(others.Append(Task.Run(() => Answer(call).Bytes))).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        return [.. replies.Select(static one => new Reply(one)).Where(static one => !one.IsBusy)
+            .SelectMany(static one => RequestParser.ReadAll(one.UnlessError().Bytes)).Select(static one => one.Parts)];
+    }
+
+    public async Task<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> call)
+    {
+        try
+        {
+            using var memory = new RequestMemory(gate);
+            memory.Resize(call.Length);
+            return await Task.Run(() => RequestParser.ReadAll(call) is [var request] ? Answer(request).Bytes : default);
+        }
+        catch (RedisException error)
+        {
+            return error.Reply.Bytes;
+        }
+    }
+
+    public void NoteExpiry(EntryKey key, long expiredAt) => Expired.Add(key, expiredAt);
 
     /// <summary>Tells the others to send nothing more to this node.</summary>
     public Task AnnounceStopAsync()
@@ -64,6 +109,15 @@ internal sealed class PeerNodes(INodePeers peers, Subscriptions subscriptions, R
         {
             gate.Leave();
         }
+    }
+
+    private Reply Answer(Request call)
+    {
+        byte[][] parts = _handlers.TryGetValue(call.Name, out var handler) && call.Count >= handler.PartsMin ? [.. handler.Run(call)] : [];
+        Reply reply = parts is [] ? Reply.None : Reply.Bulks(parts);
+        return reply.Bytes.Length <= ReplyBytesMax
+            ? reply
+            : throw new RedisException($"ERR the reply of one node would exceed {ReplyBytesMax} bytes. Request less.");
     }
 
     private Task RefreshAsync() => Task.WhenAll(peers.ReachablePeers.Append(peers.Self).Select(async node =>

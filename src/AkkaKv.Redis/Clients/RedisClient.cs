@@ -42,8 +42,8 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
 
     public HashSet<Topic> Channels { get; } = [];
 
-    /// <summary>The number of patterns among <see cref="Channels"/>. Other connections read it, and must not enumerate that set.</summary>
-    public int Patterns { get; set; }
+    /// <summary>The number of <see cref="Channels"/> of each kind. Other connections read it, and must not enumerate that set.</summary>
+    public int[] TopicCounts { get; } = [0, 0, 0];
 
     public RequestMemory ChannelMemory { get; } = new(node.Gate, node.LastingBytes);
 
@@ -67,6 +67,9 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
     /// <summary>The counted bytes of the running batch of requests. A blocked command keeps them.</summary>
     public long BatchBytes { get; set; }
 
+    /// <summary>Its running command may wait without a limit.</summary>
+    public bool IsBlocked { get; set; }
+
     /// <summary>The connection ends after the present reply.</summary>
     public bool IsQuitting { get; set; }
 
@@ -76,6 +79,14 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
     /// <exception cref="RedisException">There is no such database.</exception>
     public static int DatabaseOf(long number) =>
         number >= 0 && number < Buckets.Count ? (int)number : throw new RedisException("ERR DB index is out of range");
+
+    /// <returns>Null for a bucket that is no database.</returns>
+    public static int? DatabaseOf(string bucket) =>
+        Buckets.TakeWhile(other => other != bucket).Count() is var database && database < Buckets.Count ? database : null;
+
+    /// <summary>The subscriptions that a confirmation reports: sharded channels count apart from all others.</summary>
+    public int CountOf(TopicKind kind) =>
+        kind == TopicKind.Shard ? TopicCounts[(int)kind] : Channels.Count - TopicCounts[(int)TopicKind.Shard];
 
     public EntryKey KeyOf(byte[] name) => new(Bucket, name);
 

@@ -27,10 +27,12 @@ internal sealed class RedisNode
         OrderedCommands? ordered = peers is ICommandHost host ? new(host.Commands, Store, gate) : null;
         Router = new OperationRunner(Store, ordered, new SlotRouter(_queues, relay, gate).RunAsync, gate);
         SlowLog = new SlowLog(clock);
-        Peers = new PeerNodes(peers, Subscriptions, gate, clusterEndpoint);
+        Peers = new PeerNodes(peers, Subscriptions, gate, clusterEndpoint) { Expired = new ExpiredKeys(clock) };
         Blocked = new BlockedClients(api, clock);
         Notifier = new KeyspaceNotifier(api, relay, Subscriptions);
         IsCluster = clusterEndpoint is not null;
+        Channels = new ClusterChannels(Peers, Subscriptions, IsCluster);
+        (Scripts, Expiries, Counts) = (new NodeScripts(Peers, clock), new ExpiryNotifier(this), new CommandCounts(clock));
         Access = api.Access is { RequiresLogin: true } access ? access : null;
     }
 
@@ -61,6 +63,14 @@ internal sealed class RedisNode
     public SlowLog SlowLog { get; }
 
     public Subscriptions Subscriptions { get; } = new();
+
+    public ClusterChannels Channels { get; }
+
+    public NodeScripts Scripts { get; }
+
+    public CommandCounts Counts { get; }
+
+    public ExpiryNotifier Expiries { get; }
 
     public KeyspaceNotifier Notifier { get; }
 
@@ -114,7 +124,7 @@ internal sealed class RedisNode
             {
                 [{ Name: KeyOperation.MessageName }, ..] message => await RunRelayedAsync(KeyOperation.Decode(message)),
                 [{ Name: "publish", Count: 3 } publish] => await Task.Run(() => Subscriptions.Deliver(publish[1], publish[2])),
-                _ => Reply.None,
+                _ => new Reply(await Peers.AnswerAsync(call)),
             };
             return reply.Bytes;
         }

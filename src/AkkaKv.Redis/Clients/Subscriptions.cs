@@ -4,16 +4,26 @@ using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Redis.Clients;
 
-/// <summary>A channel, or a pattern of channels.</summary>
-internal readonly record struct Topic(byte[] Name, bool IsPattern)
+/// <summary>Each kind has names of its own. The numbers are sent between nodes.</summary>
+internal enum TopicKind
 {
+    Channel = 0,
+    Pattern = 1,
+    Shard = 2,
+}
+
+/// <summary>A channel, or a pattern of channels.</summary>
+internal readonly record struct Topic(byte[] Name, TopicKind Kind)
+{
+    public bool IsPattern => Kind == TopicKind.Pattern;
+
     /// <summary>Only these topics start keyspace notifications, so that the pattern * does not.</summary>
-    public bool IsKeyspace => Name.StartsWith("__key"u8);
+    public bool IsKeyspace => Kind != TopicKind.Shard && Name.StartsWith("__key"u8);
 
     /// <summary>All its channels begin with these bytes.</summary>
     public ReadOnlySpan<byte> Prefix => IsPattern && Name.AsSpan().IndexOfAny(@"*?[\"u8) is >= 0 and var end ? Name.AsSpan(0, end) : Name;
 
-    public bool Equals(Topic other) => IsPattern == other.IsPattern && Name.SequenceEqual(other.Name);
+    public bool Equals(Topic other) => Kind == other.Kind && Name.SequenceEqual(other.Name);
 
     public override int GetHashCode() => BytesComparer.Instance.GetHashCode(Name);
 }
@@ -53,13 +63,13 @@ internal sealed class Subscriptions
             if (topic.IsPattern && !_patterns.Contains(topic) && _patterns.Append(topic).Sum(one => one.Name.Length) > PatternBytesMax)
                 throw new RedisException($"ERR the patterns of a node's clients may have {PatternBytesMax} bytes. Use another node.");
             client.ChannelMemory.Resize(bytes);
-            client.Patterns += client.Channels.Add(topic) && topic.IsPattern ? 1 : 0;
+            client.TopicCounts[(int)topic.Kind] += client.Channels.Add(topic) ? 1 : 0;
             _keyspaceTopics += _clients.TryAdd(topic, []) && topic.IsKeyspace ? 1 : 0;
             _clients[topic].Add(client);
             if (topic.IsPattern)
                 _patterns.Add(topic);
-            string kind = topic.IsPattern ? "psubscribe" : "subscribe";
-            client.Output.Push(client.Resp.Push(kind, Reply.Bulk(topic.Name), client.Channels.Count));
+            string kind = topic.Kind switch { TopicKind.Pattern => "psubscribe", TopicKind.Shard => "ssubscribe", _ => "subscribe" };
+            client.Output.Push(client.Resp.Push(kind, Reply.Bulk(topic.Name), client.CountOf(topic.Kind)));
         }
     }
 
@@ -67,7 +77,7 @@ internal sealed class Subscriptions
     {
         if (!client.Channels.Remove(topic))
             return;
-        client.Patterns -= topic.IsPattern ? 1 : 0;
+        client.TopicCounts[(int)topic.Kind]--;
         client.ChannelMemory.Resize(client.ChannelMemory.Bytes - topic.Name.Length - TopicOverheadBytes);
         lock (_lock)
         {
@@ -92,7 +102,7 @@ internal sealed class Subscriptions
         (Reply name, Reply body) = (Reply.Bulk(channel), Reply.Bulk(message));
         lock (_lock)
         {
-            return Push(new Topic(channel, IsPattern: false), subject, "message", name, body) + _patterns
+            return Push(new Topic(channel, TopicKind.Channel), subject, "message", name, body) + _patterns
                 .Where(pattern => (pattern.IsKeyspace || !isKeyspace) && Glob.Matches(pattern.Name, channel))
                 .Sum(pattern => Push(pattern, subject, "pmessage", Reply.Bulk(pattern.Name), name, body));
         }
@@ -103,6 +113,27 @@ internal sealed class Subscriptions
     {
         if (channel.Length > ChannelBytesMax)
             throw new RedisException($"ERR a channel must have at most {ChannelBytesMax} bytes; found {channel.Length}");
+    }
+
+    /// <exception cref="RedisException">The channel is too long.</exception>
+    public int DeliverToShard(byte[] channel, byte[] message)
+    {
+        RequireChannel(channel);
+        (Reply name, Reply body) = (Reply.Bulk(channel), Reply.Bulk(message));
+        lock (_lock)
+            return Push(new Topic(channel, TopicKind.Shard), new EntryKey(Bucket, channel), "smessage", name, body);
+    }
+
+    public byte[][] NamesOf(TopicKind kind)
+    {
+        lock (_lock)
+            return [.. _clients.Keys.Where(topic => topic.Kind == kind).Select(static topic => topic.Name)];
+    }
+
+    public int CountOf(Topic topic)
+    {
+        lock (_lock)
+            return _clients.GetValueOrDefault(topic)?.Count ?? 0;
     }
 
     public void DisconnectKeyspace()

@@ -14,6 +14,9 @@ internal enum AccessScope
 
     Keys,
 
+    /// <summary>The command needs a login. Each command of its script is checked when it runs.</summary>
+    Script,
+
     Channels,
 
     /// <summary>Any keys of the database. The command leaves out the others.</summary>

@@ -37,9 +37,11 @@ internal static class AccessRules
             rpush lpush rpushx lpushx lset linsert lrem ltrim
             sadd srem zrem zremrangebyrank zremrangebyscore zremrangebylex
             """),
-
-        // The known scripts take, renew and release locks.
-        OnKeys(Write).For("eval evalsha"),
+        OnKeys(Read).For("xlen xrange xrevrange xread xpending xinfo|stream xinfo|groups xinfo|consumers bitfield_ro sort_ro"),
+        OnKeys(Write).For("xadd xdel xtrim xsetid xack xgroup|create xgroup|setid xgroup|destroy xgroup|createconsumer xgroup|delconsumer"),
+        OnKeys(Read | Write).For("xreadgroup xclaim xautoclaim bitfield"),
+        OnKeys(Read, others: Write).For("sort"),
+        OnKeys(Write, others: Read).For("bitop"),
         (OnKeys(Write) with { OfOptions = static request => StringCommands.ShowsOldValue(request) ? Read : None }).For("set"),
         (OnKeys(Write) with { OfOptions = static request => SortedSetCommands.ShowsScore(request) ? Read : None }).For("zadd"),
         OnKeys(Read | Write).For("""
@@ -61,16 +63,19 @@ internal static class AccessRules
             ping echo select time info config|get kv.quorum multi exec discard unwatch unsubscribe punsubscribe script|load script|exists
             client|id client|getname client|setname client|setinfo client|info client|reply client|no-evict client|no-touch
             command command|count command|list command|info command|docs command|getkeys acl|whoami acl|cat acl|help
+            role wait sunsubscribe pubsub|channels pubsub|numsub pubsub|numpat pubsub|shardchannels pubsub|shardnumsub
             readonly readwrite asking cluster|keyslot cluster|myid cluster|info cluster|slots cluster|shards cluster|nodes
             """),
         new AccessRule(AccessScope.Node, Operator).For("client|list client|kill config|set slowlog|get slowlog|len slowlog|reset"),
+        new AccessRule(AccessScope.Script).For("eval evalsha eval_ro evalsha_ro"),
+        new AccessRule(AccessScope.Node, Operator).For("script|flush script|kill"),
         new AccessRule(AccessScope.Node, Users).For("acl|list acl|users"),
         new AccessRule(AccessScope.Node, Ids).For("id.next"),
         new AccessRule(AccessScope.SomeKeys, Read).For("scan keys dbsize randomkey"),
         new AccessRule(AccessScope.Database, Delete).For("flushdb"),
         new AccessRule(AccessScope.AllDatabases, Delete).For("flushall"),
-        new AccessRule(AccessScope.Channels, Read).For("subscribe psubscribe"),
-        new AccessRule(AccessScope.Channels, Write).For("publish"),
+        new AccessRule(AccessScope.Channels, Read).For("subscribe psubscribe ssubscribe"),
+        new AccessRule(AccessScope.Channels, Write).For("publish spublish"),
     ];
 
     public static AccessRule? Of(Request request) => ByName.GetValueOrDefault(NameOf(request));

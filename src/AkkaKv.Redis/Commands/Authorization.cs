@@ -13,6 +13,11 @@ internal static class Authorization
         || (AccessRules.Of(request) is { Scope: AccessScope.Keys } rule
             && client.Login.Allows(rule.NeededBy(request), client.Bucket, request[command.Keys.First]));
 
+    /// <summary>Whether <see cref="Require"/> would pass. It does not audit.</summary>
+    public static bool Allows(RedisClient client, Command command, Request request) => !client.Login.IsRequired
+        || (client.Login.Principal is { } user && AccessRules.Of(request) is { } rule
+            && MissingGrant(client, user, rule, command, request) is null);
+
     /// <summary>StackExchange.Redis reads this key whenever it connects. Refusing that would fill the audit log.</summary>
     public static bool IsHiddenTieBreaker(RedisClient client, Request request) =>
         request is { Name: "get", Count: 2 } && request[1].AsSpan().SequenceEqual("__Booksleeve_TieBreak"u8)
@@ -70,7 +75,7 @@ internal static class Authorization
         return rule.Scope switch
         {
             AccessScope.Keys => MissingOnKeys(client, user, rule, command, request),
-            AccessScope.Channels when request.Name == "publish" =>
+            AccessScope.Channels when request.Name is "publish" or "spublish" =>
                 Unless(user.Has(needed, Subscriptions.Bucket, request[1]), Subscriptions.Bucket),
             AccessScope.Channels => Unless(ChannelCommands.TopicsOf(request).All(topic => MaySubscribe(user, topic)), Subscriptions.Bucket),
             AccessScope.SomeKeys => Unless(HasOnSomeKeys(user, needed, client.Bucket), client.Bucket),

@@ -1,3 +1,4 @@
+using AkkaKv.Api.Security;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
 
@@ -8,28 +9,46 @@ internal static class ChannelCommands
 {
     public static NodeCommand[] All =>
     [
-        new("subscribe", -2, SubscribeAsync),
-        new("psubscribe", -2, SubscribeAsync),
+        new("subscribe", -2, SubscribeAsync) { MayWait = true },
+        new("psubscribe", -2, SubscribeAsync) { MayWait = true },
+        new("ssubscribe", -2, SubscribeAsync) { MayWait = true },
         NodeCommand.Immediate("unsubscribe", -1, Unsubscribe),
         NodeCommand.Immediate("punsubscribe", -1, Unsubscribe),
+        NodeCommand.Immediate("sunsubscribe", -1, Unsubscribe),
         new("publish", 3, PublishAsync),
+        new("spublish", 3, static async (client, request) => await client.Node.Channels.PublishToShardAsync(request[1], request[2])),
+        new("pubsub", -2, DescribeAsync),
     ];
 
     /// <summary>True for the commands that a subscriber may send in RESP2.</summary>
     public static bool IsForSubscribers(Request request) =>
-        request.Name is "subscribe" or "psubscribe" or "unsubscribe" or "punsubscribe" or "ping" or "quit" or "reset";
+        request.Name is "ping" or "quit" or "reset" || request.Name.EndsWith("subscribe", StringComparison.Ordinal);
 
-    public static IEnumerable<Topic> TopicsOf(Request request) =>
-        request.Parts.Skip(1).Select(name => new Topic(name, IsPattern: request.Name[0] == 'p'));
+    /// <summary>True when its replies are pushes, which CLIENT REPLY does not suppress.</summary>
+    public static bool IsUnsubscribe(Request request) => request.Name is "unsubscribe" or "punsubscribe" or "sunsubscribe";
+
+    public static IEnumerable<Topic> TopicsOf(Request request) => request.Parts.Skip(1).Select(name => new Topic(name, KindOf(request)));
+
+    private static TopicKind KindOf(Request request) => request.Name switch
+    {
+        "psubscribe" or "punsubscribe" => TopicKind.Pattern,
+        "ssubscribe" or "sunsubscribe" => TopicKind.Shard,
+        _ => TopicKind.Channel,
+    };
 
     private static async ValueTask<Reply> SubscribeAsync(RedisClient client, Request request)
     {
         foreach (Topic topic in TopicsOf(request))
         {
             if (topic.IsKeyspace)
+            {
                 await client.Node.Notifier.SubscribeAsync(() => client.Node.Subscriptions.Add(client, topic));
+                client.Node.Expiries.Start();
+            }
             else
+            {
                 client.Node.Subscriptions.Add(client, topic);
+            }
         }
 
         return Reply.None;
@@ -37,16 +56,15 @@ internal static class ChannelCommands
 
     private static Reply Unsubscribe(RedisClient client, Request request)
     {
-        var replies = new List<Reply>();
-        Topic[] topics =
-            [.. request.Count > 1 ? TopicsOf(request) : client.Channels.Where(one => one.IsPattern == (request.Name[0] == 'p'))];
+        (List<Reply> replies, TopicKind kind) = ([], KindOf(request));
+        Topic[] topics = [.. request.Count > 1 ? TopicsOf(request) : client.Channels.Where(one => one.Kind == kind)];
         foreach (Topic topic in topics)
         {
             client.Node.Subscriptions.Remove(client, topic);
-            replies.Add(client.Resp.Push(request.Name, Reply.Bulk(topic.Name), client.Channels.Count));
+            replies.Add(client.Resp.Push(request.Name, Reply.Bulk(topic.Name), client.CountOf(kind)));
         }
 
-        return replies.Count > 0 ? Reply.Join(replies) : client.Resp.Push(request.Name, client.Resp.Null, client.Channels.Count);
+        return replies.Count > 0 ? Reply.Join(replies) : client.Resp.Push(request.Name, client.Resp.Null, client.CountOf(kind));
     }
 
     // Waiting for the other nodes keeps a publisher's messages in order, and bounds them.
@@ -57,5 +75,23 @@ internal static class ChannelCommands
         Task<long[]> others = node.Peers.PublishAsync(request[1], request[2]);
         int own = await Task.Run(() => node.Subscriptions.Deliver(request[1], request[2]), CancellationToken.None);
         return own + (await others).Sum();
+    }
+
+    // Channels that the user may not read appear to have no subscribers.
+    private static async ValueTask<Reply> DescribeAsync(RedisClient client, Request request)
+    {
+        ClusterChannels channels = client.Node.Channels;
+        TopicKind kind = request.Keyword(1) is "shardchannels" or "shardnumsub" ? TopicKind.Shard : TopicKind.Channel;
+        return (request.Keyword(1), request.Count) switch
+        {
+            ("channels" or "shardchannels", 2 or 3) =>
+                Reply.Bulks((await channels.ListAsync(kind, request.Parts.ElementAtOrDefault(2))).Where(MayRead)),
+            ("numpat", 2) => (await channels.ListAsync(TopicKind.Pattern, pattern: null)).Count(MayRead),
+            ("numsub" or "shardnumsub", _) => Reply.Array([.. request.Parts[2..].Zip(await channels.CountAsync(kind, request.Parts[2..]))
+                .SelectMany(one => new[] { Reply.Bulk(one.First), MayRead(one.First) ? one.Second : 0 })]),
+            _ => throw RedisException.Subcommand(request),
+        };
+
+        bool MayRead(byte[] name) => client.Login.Allows(Permissions.Read, Subscriptions.Bucket, name);
     }
 }

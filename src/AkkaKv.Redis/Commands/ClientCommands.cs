@@ -25,11 +25,18 @@ internal static class ClientCommands
         ("id", 2) => client.Id,
         ("getname", 2) => client.Name.Length == 0 ? client.Resp.Null : client.Name,
         ("info", 2) => LineOf(client),
-        ("list", 2) => string.Concat(client.Node.Clients.Values.OrderBy(static each => each.Id).Select(LineOf)),
+        ("list", 2) => List(client, static _ => true),
+        ("list", 4) when (request.Keyword(2), request.Keyword(3)) is ("type", "normal" or "pubsub") =>
+            List(client, each => request.Keyword(3) == (each.Channels.Count > 0 ? "pubsub" : "normal")),
+        ("list", > 3 and < 1024) when request.Keyword(2) == "id" =>
+            List(client, each => Enumerable.Range(3, request.Count - 3).Any(at => request.Integer(at) == each.Id)),
         ("kill", 3) => Kill(client, each => each.Address == request.Shown(2)) > 0 ? Reply.Ok : Reply.Error("ERR No such client"),
         ("kill", 4 or 6 or 8 or 10) => KillByFilters(client, request),
         _ => Set(client, request),
     };
+
+    private static string List(RedisClient client, Func<RedisClient, bool> isChosen) =>
+        string.Concat(client.Node.Clients.Values.Where(isChosen).OrderBy(static each => each.Id).Select(LineOf));
 
     private static Reply Set(RedisClient client, Request request)
     {
@@ -87,9 +94,12 @@ internal static class ClientCommands
         int queued = client.Transaction.IsOpen ? client.Transaction.Requests.Count : -1;
         return $"id={client.Id} addr={client.Address} laddr={client.LocalAddress} name={client.Name} age={Since(client.ConnectedAt)} "
             + $"idle={Since(client.UsedAt)} flags={(client.Channels.Count > 0 ? 'P' : 'N')} db={client.Database} "
-            + $"sub={client.Channels.Count - client.Patterns} psub={client.Patterns} multi={queued} omem={client.Output.QueuedBytes} "
+            + $"sub={Count(TopicKind.Channel)} psub={Count(TopicKind.Pattern)} ssub={Count(TopicKind.Shard)} "
+            + $"multi={queued} omem={client.Output.QueuedBytes} "
             + $"user={client.Login.UserName} resp={client.Resp.Number} "
             + $"lib-name={client.LibraryName} lib-ver={client.LibraryVersion}\n";
+
+        int Count(TopicKind kind) => client.TopicCounts[(int)kind];
 
         long Since(long timestamp) => (long)client.Node.Clock.GetElapsedTime(timestamp).TotalSeconds;
     }

@@ -13,7 +13,7 @@ internal static class CommandTable
         KeyCommand.ByName.Values.Where(static command => !command.IsInternal),
         ConnectionCommands.All, ClientCommands.All, ServerCommands.All, TransactionCommands.All, ChannelCommands.All, ScanCommands.All,
         MultiKeyCommands.All, ClusterCommands.All, AkkaKvCommands.All, ScriptCommands.All, AclCommands.All,
-        [NodeCommand.Immediate("command", -1, Describe)],
+        StreamReadCommands.All, SortCommands.All, [NodeCommand.Immediate("command", -1, Describe)],
     }.SelectMany(static group => group).ToFrozenDictionary(static command => command.Name, StringComparer.Ordinal);
 
     /// <exception cref="RedisException">The command is unknown, or has the wrong number of arguments.</exception>
@@ -21,9 +21,13 @@ internal static class CommandTable
     {
         if (ByName.TryGetValue(request.Name, out Command? command))
             return command.Fits(request) ? command : throw RedisException.Arity(request.Name);
-        string reason = request.Name is "eval_ro" or "evalsha_ro" or "function" or "fcall"
-            ? "AkkaKv runs no scripts. Use WATCH and MULTI."
-            : "COMMAND LIST shows the commands of AkkaKv.";
+        string reason = request.Name switch
+        {
+            "function" or "fcall" or "fcall_ro" => "AkkaKv has no functions. Use EVAL.",
+            "module" => "AkkaKv loads no modules.",
+            ['g', 'e', 'o', ..] => "AkkaKv has no geo commands.",
+            _ => "COMMAND LIST shows the commands of AkkaKv.",
+        };
         throw new RedisException($"ERR unknown command '{request.Shown(0)}'. {reason}");
     }
 
@@ -50,9 +54,17 @@ internal static class CommandTable
     // The empty arrays are the categories, tips, key specifications and subcommands of Redis 7.
     private static Reply InfoOf(Command command) => Reply.Array(
     [
-        command.Name, command.Arity, Reply.Array(Reply.Status(command.Writes ? "write" : "readonly")),
+        command.Name, command.Arity, Reply.Array([.. FlagsOf(command).Select(Reply.Status)]),
         command.Keys.First, command.Keys.Last, command.Keys.Step, .. Enumerable.Repeat(Reply.Array(), 4),
     ]);
+
+    // Clients of Redis Cluster send COMMAND GETKEYS for a command with movable keys.
+    private static IEnumerable<string> FlagsOf(Command command)
+    {
+        yield return command.Writes ? "write" : "readonly";
+        if (command.KeyCountIndex > 0 || command.FindKeys is not null)
+            yield return "movablekeys";
+    }
 
     private static Reply[] DocsOf(Command command, RespVersion resp) =>
         [command.Name, resp.Map("summary", "See docs/using/redis.md of AkkaKv.", "group", command.HasKeys ? "generic" : "server")];

@@ -56,10 +56,10 @@ internal sealed class Dispatcher(RedisClient client)
         Reply alone = await RunAloneAsync(request);
         using ResponseLease lease = client.Node.Gate.Responses.Open();
         Command? command = CommandTable.ByName.GetValueOrDefault(request.Name);
-        bool hadEffect = request.Name is "exec" or "unsubscribe" or "punsubscribe" || command is { Writes: true };
+        bool hadEffect = request.Name is "exec" || ChannelCommands.IsUnsubscribe(request) || command is { Writes: true };
         // The wait of a blocked command is not for the slow log or the metrics.
-        if (command is KeyCommand { TimeoutIndex: not 0 })
-            startedAt = client.Node.Clock.GetTimestamp();
+        if (client.IsBlocked)
+            (startedAt, client.IsBlocked) = (client.Node.Clock.GetTimestamp(), false);
         await ReplyAsync(request, client.Node.Router.Hold(alone, lease, hadEffect), startedAt);
     }
 
@@ -88,7 +88,8 @@ internal sealed class Dispatcher(RedisClient client)
             if (request.Name is not ("ping" or "select" or "multi" or "exec"))
                 await Task.Yield();
             // Confirmations go directly to the output, and earlier replies must not wait with a blocked command.
-            if (request.Name is "subscribe" or "psubscribe" || command is KeyCommand { TimeoutIndex: not 0 })
+            client.IsBlocked = command is KeyCommand { TimeoutIndex: not 0 } or NodeCommand { MayWait: true };
+            if (client.IsBlocked)
                 await _replies.FlushAsync();
             return await (command switch
             {
@@ -129,7 +130,8 @@ internal sealed class Dispatcher(RedisClient client)
         if (client.RepliesToSkip > 0)
         {
             client.RepliesToSkip--;
-            return default;
+            if (reply.IsError || !ChannelCommands.IsUnsubscribe(request))
+                return default;
         }
 
         return _replies.AddAsync(reply);

@@ -9,6 +9,9 @@ internal sealed record NodeCommand(string Name, int Arity, Func<RedisClient, Req
     /// <summary>It uses its keys through <see cref="Atomic"/>, so it runs in its place among the commands of an EXEC.</summary>
     public bool JoinsTransaction { get; init; }
 
+    /// <summary>It may block, or write to the output itself. So the replies before it are sent first.</summary>
+    public bool MayWait { get; init; }
+
     public static NodeCommand Immediate(string name, int arity, Func<RedisClient, Request, Reply> run) =>
         new(name, arity, (client, request) => new ValueTask<Reply>(run(client, request)));
 }

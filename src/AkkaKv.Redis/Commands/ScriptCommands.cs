@@ -1,61 +1,84 @@
-using System.Collections.Frozen;
-using System.Security.Cryptography;
 using AkkaKv.Api;
+using AkkaKv.Api.Security;
 using AkkaKv.Commands.Protocol;
-using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Scripting;
 
 namespace AkkaKv.Redis.Commands;
 
-/// <summary>Recognizes the scripts of some lock clients by their SHA-1, and runs a command in their place. There is no Lua.</summary>
+/// <summary>A script runs on its client's node as one transaction. Only its effects are replicated. See ADR 100.</summary>
 internal static class ScriptCommands
 {
-    private static readonly FrozenDictionary<string, string> CommandsBySha = new Dictionary<string, string>(StringComparer.Ordinal)
-    {
-        // DistributedLock.Redis 1.1
-        ["2e47b373b4dbd63ee966d2eb9fe24ed6a138ad4e"] = LockCommands.Release,
-        ["e95849a1757fe494b3c802dc09b717d0c074eb21"] = LockCommands.Renew,
-
-        // The Lock of redis-py
-        ["c3f8721cbb97f72bc19e972846bd7aaf91901658"] = LockCommands.Release,
-        ["1cac51482acf5858da00f6d685d68f886cd6b6b2"] = LockCommands.Renew,
-        ["a4e8783852e6b949f9ef3a97212805108459a890"] = LockCommands.Extend,
-
-        // Redlock 5 for Node.js
-        ["96da70f7716f27d278a5218544df37fd8b0a5e4c"] = LockCommands.Acquire,
-        ["e4612211c9f8f51c257e26e056b0a654b3187242"] = LockCommands.Release,
-        ["aed6f382e410db8ba7926d4e5e9aab410bf2a78a"] = LockCommands.Renew,
-    }.ToFrozenDictionary(StringComparer.Ordinal);
-
     public static NodeCommand[] All =>
     [
-        new("eval", -3, static (client, request) => RunAsync(client, request, ShaOf(request[1]))) { KeyCountIndex = 2, Writes = true },
-        new("evalsha", -3, static (client, request) => RunAsync(client, request, request.Keyword(1))) { KeyCountIndex = 2, Writes = true },
-        NodeCommand.Immediate("script", -3, Describe),
+        Of("eval") with { Writes = true }, Of("evalsha") with { Writes = true }, Of("eval_ro"), Of("evalsha_ro"),
+        new("script", -2, ManageAsync),
     ];
 
-    private static RedisException Unknown =>
-        new("ERR AkkaKv runs no scripts, except those of the lock clients in its docs/concepts/strong.md. Use WATCH and MULTI.");
+    private static NodeCommand Of(string name) => new(name, -3, EvaluateAsync) { FindKeys = KeysOf, JoinsTransaction = true };
 
-#pragma warning disable CA5350 // The protocol names scripts by SHA-1.
-    private static string ShaOf(byte[] script) => Convert.ToHexStringLower(SHA1.HashData(script));
-#pragma warning restore CA5350
-
-    private static ValueTask<Reply> RunAsync(RedisClient client, Request request, string sha)
+    private static byte[][] KeysOf(Request request) => request.Integer(2) switch
     {
-        Request command = Request.Of(CommandsBySha.GetValueOrDefault(sha) ?? throw Unknown, request.Parts[3..]);
-        if (!StrongNames.IsStrong(client.Bucket))
-            throw new RedisException("ERR a lock is safe only in a strong database. Select one of 16 to 31.");
-        return request.Integer(2) == 1 && KeyCommand.ByName[command.Name].Fits(command)
-            ? client.Node.Router.RunAsync(client.OperationOf(command))
-            : throw new RedisException("ERR the script of a lock must have one key, and its usual arguments");
+        < 0 => throw new RedisException("ERR Number of keys can't be negative"),
+        var count when count > request.Count - 3 => throw new RedisException("ERR Number of keys can't be greater than number of args"),
+        var count => request.Parts[3..(3 + (int)count)],
+    };
+
+    private static async ValueTask<Reply> EvaluateAsync(RedisClient client, Request request)
+    {
+        (byte[][] keys, NodeScripts scripts) = (KeysOf(request), client.Node.Scripts);
+        Script script = request.Name is "eval" or "eval_ro"
+            ? await scripts.CompileAsync(request[1])
+            : await scripts.FindAsync(request.Keyword(1)) ?? throw new RedisException("NOSCRIPT No matching script. Please use EVAL.");
+        bool isReadOnly = request.Name is "eval_ro" or "evalsha_ro";
+        if (isReadOnly && script.Writes is true)
+            throw new RedisException("ERR Can not execute a script with write flag using *_ro command.");
+        var calls = new ScriptCalls(client, script, isReadOnly || script.Writes is false);
+        var run = new ScriptRun(script, keys, request.Parts[(3 + keys.Length)..], client.Resp) { Call = calls.Run, Allows = calls.Allows };
+        return await Atomic.RunAsync(client, [.. keys.Where(key => MayHold(client, key)).Select(client.KeyOf)], async () =>
+        {
+            (int database, RespVersion resp) = (client.Database, client.Resp);
+            try
+            {
+                return await scripts.Threads.RunAsync(run);
+            }
+            catch (RedisException stopped)
+            {
+                throw client.Running!.Fail(stopped);
+            }
+            finally
+            {
+                (client.Database, client.Resp) = (database, resp);
+            }
+        });
     }
 
-    private static Reply Describe(RedisClient client, Request request) => (request.Keyword(1), request.Count) switch
+    // Libraries pass an empty name for a key that they do not need.
+    private static bool MayHold(RedisClient client, byte[] key) => key.Length is > 0 and <= EntryKey.StoredNameBytesMax
+        && (client.Login.Allows(Permissions.Read, client.Bucket, key) || client.Login.Allows(Permissions.Write, client.Bucket, key));
+
+    private static async ValueTask<Reply> ManageAsync(RedisClient client, Request request)
     {
-        ("load", 3) => ShaOf(request[2]) is var sha && CommandsBySha.ContainsKey(sha) ? sha : throw Unknown,
-        ("exists", < 1024) => Reply.Array(
-            [.. Enumerable.Range(2, request.Count - 2).Select(at => CommandsBySha.ContainsKey(request.Keyword(at)) ? 1 : 0)]),
-        _ => throw RedisException.Subcommand(request),
-    };
+        NodeScripts scripts = client.Node.Scripts;
+        switch (request.Keyword(1), request.Count)
+        {
+            case ("load", 3):
+                return (await scripts.LoadAsync(request[2])).Sha;
+            case ("exists", > 2 and < 1024):
+                var found = new List<Reply>();
+                for (int at = 2; at < request.Count; at++)
+                    found.Add(await scripts.FindAsync(request.Keyword(at)) is null ? 0 : 1);
+                return Reply.Array(found);
+            case ("flush", 2 or 3) when request.Keyword(2) is "" or "sync" or "async":
+                client.Login.AuditChange("SCRIPT FLUSH", "Removes the scripts of all reachable nodes.");
+                await scripts.FlushAsync();
+                return Reply.Ok;
+            case ("kill", 2):
+                int killed = scripts.Threads.KillAll();
+                client.Login.AuditChange("SCRIPT KILL", $"Scripts stopped: {killed}.");
+                return killed > 0 ? Reply.Ok : Reply.Error("NOTBUSY No scripts in execution right now.");
+            default:
+                throw RedisException.Subcommand(request);
+        }
+    }
 }

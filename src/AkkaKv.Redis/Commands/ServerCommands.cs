@@ -1,7 +1,8 @@
 using System.Text;
-using AkkaKv.Api.Security;
 using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Redis.Commands;
 
@@ -13,38 +14,19 @@ internal static class ServerCommands
 
     public static NodeCommand[] All =>
     [
-        NodeCommand.Immediate("info", -1, Info),
+        new("info", -1, InfoCommand.RunAsync),
+        NodeCommand.Immediate("role", 1, static (_, _) => Reply.Array("master", 0, Reply.Array())),
+        NodeCommand.Immediate("wait", 3, CountCopies),
         NodeCommand.Immediate("config", -2, Config),
         NodeCommand.Immediate("time", 1, Time),
         NodeCommand.Immediate("slowlog", -2, ShowSlowLog),
     ];
 
-    private static Reply Info(RedisClient client, Request request)
+    // Each acknowledged write is on W nodes already. The node does not learn of later copies, so waiting would not raise the count.
+    private static Reply CountCopies(RedisClient client, Request request)
     {
-        RedisNode node = client.Node;
-        (string Name, string[] Lines)[] sections =
-        [
-            ("Server", [
-                $"redis_version:{ConnectionCommands.RedisVersion}", $"redis_mode:{node.Mode}", "server_name:akkakv",
-                $"akkakv_node:{node.Members.Self}", $"process_id:{Environment.ProcessId}",
-                $"uptime_in_seconds:{(long)node.Clock.GetElapsedTime(node.StartedAt).TotalSeconds}"]),
-            ("Clients", [$"connected_clients:{node.Clients.Count}"]),
-            ("Memory", [
-                $"used_memory:{GC.GetTotalMemory(forceFullCollection: false)}", $"used_memory_rss:{Environment.WorkingSet}",
-                $"akkakv_allocated_bytes:{GC.GetTotalAllocatedBytes()}", $"akkakv_gc_collections:{GC.CollectionCount(0)}",
-                $"akkakv_gc_pause_usec:{(long)GC.GetTotalPauseDuration().TotalMicroseconds}", $"maxmemory_policy:{PolicyOf(node)}"]),
-            ("Persistence", ["loading:0"]),
-            ("Stats", [$"akkakv_requests_in_flight:{node.Gate.Requests}", $"akkakv_siblings_replaced:{node.Store.SiblingsReplaced}"]),
-            ("Replication", ["role:master", "connected_slaves:0"]),
-            ("Cluster", [$"cluster_enabled:{(node.IsCluster ? 1 : 0)}", $"akkakv_reachable_nodes:{node.Members.ReachablePeers.Count + 1}"]),
-        ];
-        HashSet<string> wanted = Enumerable.Range(1, request.Count - 1).Select(request.Keyword).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        bool wantsAll = wanted.Count == 0 || wanted.Overlaps(["all", "default", "everything"]);
-        // Clients need these four sections when they connect.
-        bool seesLoad = client.Login.Allows(Permissions.Operator);
-        return string.Join("\r\n", sections.Where(section => wantsAll || wanted.Contains(section.Name))
-            .Where(section => seesLoad || section.Name is "Server" or "Persistence" or "Replication" or "Cluster")
-            .Select(static section => $"# {section.Name}\r\n{string.Join("\r\n", section.Lines)}\r\n"));
+        _ = (request.Integer(1), StreamRead.TimeoutOf(request[2]));
+        return client.Node.Members is ICommandHost host ? host.Commands.CopiesOf(client.Bucket, client.Options) - 1 : 0;
     }
 
     private static Reply Config(RedisClient client, Request request)
@@ -60,8 +42,8 @@ internal static class ServerCommands
                 client.Node.SlowLog.ThresholdMicros = request.Integer(3);
                 return Changed(client, SlowThreshold);
             case ("set", 4) when request.Keyword(2) == KeyspaceEvents:
-                return !request[3].All(static flag => "KEAg$lshz"u8.Contains(flag))
-                    ? Reply.Error("ERR AkkaKv reports writes and deletes, but no expiries, evictions, misses or new keys. Use KEA.")
+                return !request[3].All(flag => "KEAg$lshztx"u8.Contains(flag) || (flag == 'e' && client.Node.Gate.KeysEvicted is null))
+                    ? Reply.Error("ERR AkkaKv reports writes, deletes and expiries, but no evictions, misses or new keys. Use KEA.")
                     : Changed(client, KeyspaceEvents);
             case ("set", _):
                 return Reply.Error($"ERR Unknown option or number of arguments for CONFIG SET - '{request.Shown(2)}'");
@@ -79,8 +61,9 @@ internal static class ServerCommands
     private static (string Name, object Value)[] SettingsOf(RedisNode node) =>
     [
         ("databases", RedisClient.Buckets.Count), ("timeout", 0), ("save", ""), ("appendonly", "yes"), ("maxmemory", 0),
-        ("maxmemory-policy", PolicyOf(node)), ("proto-max-bulk-len", node.Api.Limits.ValueBytesMax),
-        (SlowThreshold, node.SlowLog.ThresholdMicros), ("slowlog-max-len", SlowLog.EntriesMax), (KeyspaceEvents, "KEg$lshz"),
+        ("maxmemory-policy", InfoCommand.PolicyOf(node)), ("proto-max-bulk-len", node.Api.Limits.ValueBytesMax),
+        (SlowThreshold, node.SlowLog.ThresholdMicros), ("slowlog-max-len", SlowLog.EntriesMax), (KeyspaceEvents, "KEg$lshztx"),
+        ("lua-time-limit", node.Scripts.Threads.Options.Timeout.TotalMilliseconds),
     ];
 
     private static Reply Time(RedisClient client, Request request)
@@ -107,6 +90,4 @@ internal static class ServerCommands
                 throw RedisException.Subcommand(request);
         }
     }
-
-    private static string PolicyOf(RedisNode node) => node.Gate.KeysEvicted is null ? "noeviction" : "allkeys-lru";
 }

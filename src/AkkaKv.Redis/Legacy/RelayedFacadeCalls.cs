@@ -36,6 +36,8 @@ internal sealed class RelayedFacadeCalls(ILegacyRelay relay, TimeSpan timeout) :
             ? new DnsEndPoint(host, (ushort)one.Integer(2))
             : null;
 
+    public async Task<ReadOnlyMemory<byte>> AskAsync(string node, ReadOnlyMemory<byte> call) => (await CallAsync(node, new(call))).Bytes;
+
     public Task AnnounceStopAsync(string node) => CallAsync(node, Reply.Join([StoppingCall, relay.Self]));
 
     private async Task<Reply> CallAsync(string node, Reply call) => new((await relay.CallAsync(node, call.Bytes, timeout)).ValueOrDefault);

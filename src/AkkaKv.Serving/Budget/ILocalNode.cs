@@ -8,4 +8,6 @@ internal interface ILocalNode
 
     /// <summary>Null for a node that never evicts.</summary>
     long? KeysEvicted { get; }
+
+    long KeysExpired { get; }
 }

@@ -28,6 +28,8 @@ internal sealed class RequestGate(IAkkaKvNode node)
     /// <inheritdoc cref="ILocalNode.KeysEvicted"/>
     public long? KeysEvicted => (node as ILocalNode)?.KeysEvicted;
 
+    public long KeysExpired => (node as ILocalNode)?.KeysExpired ?? 0;
+
     /// <summary>The bytes of responses.</summary>
     public ResponseBudget Responses { get; } = new(node);
 

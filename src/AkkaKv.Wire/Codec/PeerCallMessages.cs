@@ -50,6 +50,16 @@ internal static class PeerCallMessages
             BodyCase.PeerOverviewResponse,
             (envelope, done, _) => envelope.PeerOverviewResponse = new() { Ticket = done.Ticket, Json = Fields.Opaque(done.Json) },
             (envelope, _) => new(envelope.PeerOverviewResponse.Ticket, envelope.PeerOverviewResponse.Json.Memory)),
+        Of<PeerCommandRequest>(
+            BodyCase.PeerCommandRequest,
+            (envelope, call, sender) => envelope.PeerCommandRequest =
+                new() { Command = Fields.Opaque(call.Command), Ticket = call.Ticket, ReplyTo = Fields.ToProto(call.ReplyTo, sender) },
+            (envelope, sender) => FromProto(envelope.PeerCommandRequest, sender),
+            typeof(PeerCommandResponse)),
+        Of<PeerCommandResponse>(
+            BodyCase.PeerCommandResponse,
+            (envelope, done, _) => envelope.PeerCommandResponse = new() { Ticket = done.Ticket, Reply = Fields.Opaque(done.Reply) },
+            (envelope, _) => new(envelope.PeerCommandResponse.Ticket, envelope.PeerCommandResponse.Reply.Memory)),
     ];
 
     private static MessageRegistration<TMessage> Of<TMessage>(
@@ -70,6 +80,8 @@ internal static class PeerCallMessages
     {
         PeerPublishRequest call => ClassRules.BySize(call.Body.Length),
         PeerOverviewResponse done => ClassRules.BySize(done.Json.Length),
+        PeerCommandRequest call => ClassRules.BySize(call.Command.Length),
+        PeerCommandResponse done => ClassRules.BySize(done.Reply.Length),
         _ => MessageClass.Data,
     };
 
@@ -94,4 +106,7 @@ internal static class PeerCallMessages
 
     private static PeerOverviewRequest FromProto(V1.PeerOverviewRequest call, NodeId sender) =>
         new(call.Json.Memory, call.Ticket, Fields.FromProto(call.ReplyTo, sender));
+
+    private static PeerCommandRequest FromProto(V1.PeerCommandRequest call, NodeId sender) =>
+        new(call.Command.Memory, call.Ticket, Fields.FromProto(call.ReplyTo, sender));
 }

@@ -79,7 +79,7 @@ public sealed class RedisClusterTests(ITestOutputHelper output, SharedCluster sh
         first.Ask("scan 0 match c* type string count 100").ShouldBe("*2 $0 *1 $cart");
         first.Ask("setrange cart 1048576 x").ShouldContain("Limits:ValueBytesMax");
         first.Ask("kv.quorum 4 1").ShouldStartWith("-ERR");
-        first.Ask("eval 1 0").ShouldContain("runs no scripts");
+        first.Ask("fcall f 0").ShouldContain("has no functions");
         first.Ask("set brief 1 px 1").ShouldBe("+OK");
         await Wait.UntilAsync("the key has expired", () => second.Ask("exists brief") == ":0");
         await Wait.UntilAsync("the node has a worker number", () => first.Ask("id.next 2").StartsWith("*2 $", StringComparison.Ordinal));

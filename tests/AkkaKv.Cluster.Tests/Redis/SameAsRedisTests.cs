@@ -44,6 +44,65 @@ public sealed class SameAsRedisTests(ITestOutputHelper output, SharedCluster sha
         multi;sadd {a}1 F;smove {a}1 {a}2 F;sintercard 2 {a}1 {a}2;del {a}1;rpush {a}1 V;lpop {a}1;exec
         """.Split(',', StringSplitOptions.TrimEntries);
 
+    // No reply depends on the time. X is a stream, I an id, R the bound of a range, G a group and C a consumer.
+    private static readonly string[] StreamForms = """
+        xadd X I F V, xadd X A F V F V, xadd X A F V, xadd X A F V, xadd X A F V, xadd X T A F V, xadd X nomkstream A F V, xadd X A F V F,
+        xlen X, xrange X R R, xrange X - + L, xrevrange X R R L, xdel X I I, xtrim X T, xsetid X I, xsetid X I entriesadded N maxdeletedid I,
+        xgroup create X G P, xgroup create X G 0 mkstream, xgroup create X G $ mkstream entriesread B, xgroup setid X G P, xgroup destroy X G,
+        xgroup createconsumer X G C, xgroup delconsumer X G C, xread L streams X P, xread L streams X X P 0, xread streams X X 0,
+        xreadgroup group G C L streams X >, xreadgroup group G C count 1 streams X X > >, xreadgroup group G C L streams X I,
+        xreadgroup group G C noack count 1 streams X >, xreadgroup group G C streams X 0, xack X G I I, xpending X G,
+        xclaim X G C 0 I I O, xclaim X G C 999999 I, xautoclaim X G C 0 R L, xautoclaim X G C 0 - count 2 justid, xinfo groups X,
+        type X, hlen X, set a V, del X, rename X X, copy X X replace, multi;xadd X A F V;xread block 0 streams X $;xlen X;exec,
+        xpending X G R R N, xpending X G - + 9 C, xpending X G idle 999999 - + 9, xinfo stream X, xinfo stream X full, xinfo consumers X G
+        """.Split(',', StringSplitOptions.TrimEntries);
+
+    private static readonly Dictionary<string, string[]> StreamChoices = new(StringComparer.Ordinal)
+    {
+        ["X"] = ["x1", "x1", "x1", "x1", "x2", "x2", "a"],
+        ["A"] = ["5-*", "5-*", "5-*", "5-*", "1-*", "0-*"],
+        ["I"] = ["0", "1", "5", "5-0", "5-1", "5-1", "5-2", "5-2", "5-3", "5-5", "18446744073709551616"],
+        ["R"] = ["-", "-", "+", "+", "5", "5-2", "(5-1", "(5", "(0-0", "(18446744073709551615-18446744073709551615", "x"],
+        ["P"] = ["0", "0", "$", "5-1", "18446744073709551615-18446744073709551615", "x"],
+        ["T"] = ["maxlen 4", "maxlen = 2", "maxlen ~ 3", "minid 5-1", "maxlen -1", "maxlen 1 limit 5", "maxlen 9223372036854775807"],
+        ["L"] = ["", "", "count 1", "count 2", "count 0", "count -1", "count 9223372036854775807", "count x"],
+        ["O"] = ["", "justid", "force", "retrycount 7", "lastid 5-3", "idle 0 force justid", "x"],
+        ["G"] = ["g", "g", "g2"],
+        ["C"] = ["c", "cc", "\"\\xff\""],
+    };
+
+    // Bit fields, SORT and scripts, alone and in transactions. Forms are separated by commas, so a script takes its command as arguments.
+    private static readonly string[] OtherForms = """
+        bitfield K get W P, bitfield K O set W P E get W P, bitfield K O incrby W P E O incrby W P N, bitfield_ro K get W P,
+        bitfield_ro K set u8 0 1, bitfield K, bitop A K K, bitop A K K K K, get K, set K V, del K, move K B, select B,
+        rpush I D D, sadd M D D, zadd Z 1 D 0 D, set w_D D, hset h_D f D, ltrim I 0 5, sort I S J G, sort M S J G, sort_ro Z S J G,
+        sort I by w_* desc G, sort Z by h_*->f J, sort I by none S G, sort I S G store out;lrange out 0 -1,
+        L incrby K E, L mget K K, L rpush I D, L lpop I N, L zrange Z 0 -1 withscores, L rename K K, L set K V get, L sort I alpha,
+        L lmove I I left right, L blpop I 0, L get, L none, L multi, L ping, L select 1, L publish c V, L bitop or K K K,
+        multi;L incr K;get K;L del K;exec, watch K;L set K V;multi;append K V;exec, multi;sort I alpha store out;ping;publish c V;exec,
+        eval return E, evalsha V 0, script exists V, pubsub numsub c, pubsub numpat, spublish c V
+        """.Split(',', StringSplitOptions.TrimEntries);
+
+    private static readonly string[] ExtremeForms = """
+        set a ohmytext, getrange a E E, bitcount a E E U, bitpos a B E E U, getbit a E, set n E, incrby n E, decrby n E, decr n,
+        hincrby h f E, rpush i 1 2 3, lrange i E E, lindex i E, ltrim i E E, lset i E x, lpop i E, lrem i E 1, lpos i 1 count E maxlen E,
+        zadd z 1 a 2 b 3 c, zrange z E E, zrangebyscore z E E limit E E, zremrangebyrank z E E, zpopmin z E, zcount z E E,
+        lmpop 1 i left count E, sintercard 1 m limit E, sort i alpha limit E E
+        """.Split(',', StringSplitOptions.TrimEntries);
+
+    private static readonly Dictionary<string, string[]> OtherChoices = new(StringComparer.Ordinal)
+    {
+        ["E"] = ["0", "1", "-1", "2147483647", "-2147483648", "4294967296", "9223372036854775807", "-9223372036854775807", "9223372036854775808"],
+        ["W"] = ["u1", "u8", "i5", "i32", "u63", "i64", "u64"],
+        ["P"] = ["0", "3", "#1", "70", "-1", "4294967296"],
+        ["O"] = ["", "overflow sat", "overflow fail", "overflow wrap"],
+        ["A"] = ["and", "or", "xor", "not", "x"],
+        ["D"] = ["1", "2", "10", "-3", "0.5"],
+        ["S"] = ["", "desc", "alpha", "alpha desc"],
+        ["G"] = ["", "get # get w_*", "get h_*->f", "get none"],
+        ["L"] = ["eval 'return redis.call(unpack(ARGV))' 0", "eval 'return {redis.pcall(unpack(ARGV))}' 1 a", "eval_ro 'return redis.pcall(unpack(ARGV))' 0"],
+    };
+
     private static readonly Dictionary<string, string[]> Choices = new(StringComparer.Ordinal)
     {
         ["K"] = ["a", "b", "c", "d", "e"],
@@ -90,12 +149,24 @@ public sealed class SameAsRedisTests(ITestOutputHelper output, SharedCluster sha
             ours.Ask($"hello {protocol}");
             string[] last = ["dbsize", "keys [a]*", "flushdb", "randomkey"];
             string[] sketches = [.. Enumerable.Range(0, 40).Select(part => $"pfadd big {string.Join(' ', Enumerable.Range(part * 500, 500))};pfcount big")];
-            foreach (IEnumerable<string> lines in new[] { Some(Forms, 5000), Some(CollectionForms, 4000), sketches })
+            IEnumerable<string>[] groups =
+            [
+                Some(Forms, 5000, []), Some(CollectionForms, 4000, []), sketches,
+                Some(StreamForms, 3000, StreamChoices), Some(OtherForms, 2000, OtherChoices), Some(ExtremeForms, 1000, OtherChoices),
+            ];
+            foreach (IEnumerable<string> lines in groups)
                 Compare([.. lines.SelectMany(line => line.Split(';')), .. last], redis, ours);
+            Compare([.. File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Redis/Scripts/same.txt")).Select(EvalOf), .. last], redis, ours);
 
-            IEnumerable<string> Some(string[] forms, int count) => Enumerable.Range(0, count).Select(_ => Draw(random, forms, Choices));
+            IEnumerable<string> Some(string[] forms, int count, Dictionary<string, string[]> own)
+            {
+                Dictionary<string, string[]> choices = own.UnionBy(Choices, one => one.Key, StringComparer.Ordinal).ToDictionary(StringComparer.Ordinal);
+                return Enumerable.Range(0, count).Select(_ => Draw(random, forms, choices));
+            }
         }
     });
+
+    private static string EvalOf(string script) => $"eval \"{Regex.Replace(script, @"[""\\]", @"\$0")}\" 2 k1 k2 10 4";
 
     private static void Compare(string[] commands, RawClient redis, RawClient ours)
     {
@@ -104,12 +175,14 @@ public sealed class SameAsRedisTests(ITestOutputHelper output, SharedCluster sha
             .Select(one => $"\n{one.Index} {one.Item}: {found[one.Index]} instead of {expected[one.Index]}").ShouldBeEmpty();
     }
 
-    // Redis gives the fields of a hash and the members of a set in no particular order.
+    // Redis gives the fields of a hash and the members of a set in no particular order. Times and the sizes of its trees differ too.
     private static string Ordered(string command, string reply) => command.Split(' ')[0] switch
     {
         "hgetall" => string.Join(' ', reply.Split(" $").Skip(1).Chunk(2).Select(pair => string.Join('=', pair)).Order().Prepend(reply[..2])),
         "hkeys" or "hvals" or "hrandfield" or "smembers" or "sinter" or "sunion" or "sdiff" or "srandmember" or "spop" =>
             string.Join(' ', reply.Split(' ').Order(StringComparer.Ordinal)),
+        "xpending" => Regex.Replace(reply, @":\d+ :", ":"),
+        "xinfo" => Regex.Replace(reply, @"(radix-tree-\w+|idle) :\d+|:\d{13}\b", ""),
         _ => reply,
     };
 

@@ -52,10 +52,10 @@ public sealed partial class PermissionTableTests : SecurityTest
         rules.Select(group => group.Key).ShouldBe(CommandTable.ByName.Keys, ignoreOrder: true);
         foreach ((string name, Command command) in CommandTable.ByName)
         {
-            foreach (AccessRule rule in rules[name])
+            foreach (AccessRule rule in rules[name].Where(rule => rule.Scope != AccessScope.Script))
             {
                 bool changes = ((rule.Needed | rule.OnOtherKeys) & (Permissions.Write | Permissions.Delete)) != Permissions.None;
-                (rule.Scope == AccessScope.Keys, changes).ShouldBe((command.HasKeys, command.Writes || name == "publish"), name);
+                (rule.Scope == AccessScope.Keys, changes).ShouldBe((command.HasKeys, command.Writes || name is "publish" or "spublish"), name);
             }
         }
     }

@@ -33,10 +33,33 @@ public sealed class PermissionTests : SecurityTest
     [Fact]
     public async Task The_script_of_a_lock_needs_write_on_its_key()
     {
-        const string Acquire = "evalsha 96da70f7716f27d278a5218544df37fd8b0a5e4c 1";
+        // The release of DistributedLock.Redis.
+        const string Release = """eval "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0" 1""";
         await Users.SetUserAsync("shop", "write@strong:db16/a");
 
-        (await Node.AskAsync($"{AsShop};select 16;{Acquire} a b 60000;{Acquire} b a 60000")).ShouldStartWith("+OK +OK :1 -NOPERM");
+        (await Node.AskAsync($"{AsShop};select 16;{Release} a x;{Release} b x")).ShouldStartWith("+OK +OK :0 -NOPERM");
+    }
+
+    [Theory]
+    [InlineData("call('get','a')", "$-1")]
+    [InlineData("call('get','b')", "-NOPERM")]
+    [InlineData("pcall('del','a')", "-NOPERM")]
+    [InlineData("call('publish','a',1)", "-NOPERM")]
+    [InlineData("call('sort','a','get','b*')", "-NOPERM")]
+    [InlineData("call('select',1) and redis.call('get','a')", "-NOPERM")]
+    [InlineData("call('auth','admin','x')", "-ERR This Redis command is not allowed")]
+    [InlineData("acl_check_cmd('get','a')", ":1")]
+    [InlineData("acl_check_cmd('get','b')", "$-1")]
+    public async Task A_script_has_the_permissions_of_its_user(string call, string expected) =>
+        (await Node.AskAsync($"{AsShop};eval \"return redis.{call}\" 0")).ShouldStartWith($"+OK {expected}");
+
+    [Fact]
+    public async Task Pubsub_shows_only_the_channels_that_its_user_may_read()
+    {
+        await using TestConnection subscriber = Node.Connect();
+        await subscriber.AskAsync($"{AsAdmin};subscribe a b");
+
+        (await Node.AskAsync($"{AsShop};pubsub channels;pubsub numsub a b")).ShouldBe("+OK *1 $1 a *4 $1 a :1 $1 b :0");
     }
 
     [Theory]

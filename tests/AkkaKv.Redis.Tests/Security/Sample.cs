@@ -51,9 +51,13 @@ internal sealed record Sample(string Name, string Lines, AccessRule Rule, bool I
 
     private static string RedisLineOf(string name) => $"{name.Replace('|', ' ')} " + name switch
     {
-        "subscribe" or "psubscribe" => "a b",
-        "publish" => "a 1",
-        "eval" or "evalsha" => "1 1 a 1",
+        "subscribe" or "psubscribe" or "ssubscribe" => "a b",
+        "publish" or "spublish" or "xinfo|consumers" or "xgroup|destroy" => "a 1",
+        "xinfo|stream" or "xinfo|groups" => "a",
+        "xgroup|create" or "xgroup|setid" or "xgroup|createconsumer" or "xgroup|delconsumer" => "a 1 1",
+        "xread" => "streams a b 0 0",
+        "xreadgroup" => "group 1 1 streams a b 0 0",
+        "sort" => "a store b",
         "client|setinfo" => "lib-name 1",
         "client|reply" or "client|no-evict" or "client|no-touch" => "on",
         "command|getkeys" => "get a",

@@ -62,6 +62,8 @@ internal sealed class MessageGenerator(ulong seed)
         g => new PeerPublishResponse(g.Random.NextUInt64(), g.Random.Next(1000)),
         g => new PeerEndpointRequest(g.Random.NextUInt64(), g.Reply()),
         g => new PeerEndpointResponse(g.Random.NextUInt64(), g.Text(50), g.Random.Next(65_536)),
+        g => new PeerCommandRequest(g.Bytes(300), g.Random.NextUInt64(), g.Reply()),
+        g => new PeerCommandResponse(g.Random.NextUInt64(), g.Bytes(300)),
         g => new PeerAvoidRequest(g.Random.NextUInt64(), g.Reply()),
         g => new PeerAvoidResponse(g.Random.NextUInt64()),
         g => new PeerOverviewRequest(g.Bytes(300), g.Random.NextUInt64(), g.Reply()),

@@ -44,7 +44,7 @@ public sealed class WireCodecTests(ITestOutputHelper output)
         typeof(GatewayMembersRequest), typeof(GatewayMembersResponse), typeof(GatewayRingRequest), typeof(GatewayRingResponse),
         typeof(GatewayPlacementRequest), typeof(GatewayPlacementResponse), typeof(GatewayReportRequest), typeof(GatewayReportResponse),
         typeof(PeerConnected), typeof(PeerDisconnected), typeof(ReachabilityChanged), typeof(SubscribeReachability),
-        typeof(EventPullFailed), typeof(EventsWanted), typeof(KeyWritten), typeof(EventsDropped), typeof(WatchRequest), typeof(WatchResponse), typeof(WatchWaitEnded), typeof(RelayedPull),
+        typeof(EventPullFailed), typeof(EventsWanted), typeof(KeyExpired), typeof(KeyWritten), typeof(EventsDropped), typeof(WatchRequest), typeof(WatchResponse), typeof(WatchWaitEnded), typeof(RelayedPull),
         typeof(PeerClocksChanged), typeof(SubscribePeerClocks),
         typeof(MembershipStatusRequest), typeof(MembershipStatusResponse),
         typeof(FactReadRequest), typeof(FactReadResponse), typeof(FactWriteRequest), typeof(FactWriteResponse), typeof(FactListRequest), typeof(FactListResponse), typeof(DecisionRulesChanged), typeof(AgreementDecided), typeof(AgreementUndecided),

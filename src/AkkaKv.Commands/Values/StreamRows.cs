@@ -1,0 +1,102 @@
+using System.Globalization;
+using System.Numerics;
+using System.Text;
+using AkkaKv.Commands.Collections;
+using AkkaKv.Commands.Protocol;
+
+namespace AkkaKv.Commands.Values;
+
+/// <summary>The members of a stream's collection, as tables with a prefix each. The key changes only by <see cref="Save"/>.</summary>
+/// <remarks>
+/// Ids and clients' names are hexadecimal, so the order of the members is theirs, and a count is the difference of two ranks.
+/// <code>
+/// v1                    last id, highest deleted id, entries added
+/// e/ID                  the fields and values, as an array of RESP
+/// g/GROUP               last delivered id, entries read
+/// c/GROUP/CONSUMER      time of its last command
+/// p/GROUP/ID            consumer, time of delivery, deliveries
+/// o/GROUP/CONSUMER/ID   nothing: it finds the pending entries of one consumer
+/// </code>
+/// </remarks>
+internal sealed class StreamRows(KeyState key)
+{
+    private const int IdDigits = 32;
+
+    private Collection _members = key.As(CollectionType.Stream);
+    private bool _isChanged;
+
+    /// <summary>A client of the HTTP API can write any members.</summary>
+    public static RedisException Malformed => new("ERR the stream has a member that no stream command has written");
+
+    public static string NameOf(UInt128 id) => id.ToString("X32", CultureInfo.InvariantCulture);
+
+    public static T NumberOf<T>(string word)
+        where T : struct, INumber<T> => T.TryParse(word, CultureInfo.InvariantCulture, out T number) ? number : throw Malformed;
+
+    public static Reply TextOf(string hex) =>
+        hex.Length % 2 == 0 && hex.All(char.IsAsciiHexDigit) ? Reply.Bulk(Convert.FromHexString(hex)) : throw Malformed;
+
+    public byte[]? Find(string name) => _members[BytesOf(name)]?.Value;
+
+    /// <summary>A row of this many words; null when it is absent.</summary>
+    public string[]? FindWords(string name, int count) => Find(name) is not { } row ? null
+        : Encoding.Latin1.GetString(row).Split(' ') is var words && words.Length == count ? words
+        : throw Malformed;
+
+    public int Count(string table) => RankAfter(table) - RankOf(table);
+
+    public int CountBelow(string table, UInt128 id) => RankOf(table + NameOf(id)) - RankOf(table);
+
+    public IEnumerable<string> Names(string table) =>
+        _members.Range(RankOf(table), Count(table)).Select(member => Encoding.Latin1.GetString(member.Name.AsSpan(table.Length)));
+
+    /// <summary>The rows from one id to another, both included. Later changes do not show.</summary>
+    public IEnumerable<(UInt128 Id, byte[] Row)> Range(string table, UInt128 first, UInt128 last, long limit, bool isReversed = false)
+    {
+        (int start, int end) = (RankOf(table + NameOf(first)), RankAfter(table + NameOf(last)));
+        int count = (int)Math.Max(0, Math.Min(end - start, limit));
+        return _members.Range(isReversed ? end - count : start, count, isReversed)
+            .Select(member => (IdOf(member.Name.AsSpan(table.Length)), member.Item.Value));
+    }
+
+    public void Set(string name, string words) => Set(name, BytesOf(words));
+
+    public void Set(string name, byte[] row)
+    {
+        if (Find(name) is not { } present || !present.SequenceEqual(row))
+            (_members, _isChanged) = (_members.With((BytesOf(name), new Item(row))), true);
+    }
+
+    public bool Remove(string name)
+    {
+        if (Find(name) is null)
+            return false;
+        (_members, _isChanged) = (_members.Without([BytesOf(name)]), true);
+        return true;
+    }
+
+    public void RemoveFirst(string table, int count)
+    {
+        if (count > 0)
+            (_members, _isChanged) = (_members.Without([.. _members.Range(RankOf(table), count).Select(static one => one.Name)]), true);
+    }
+
+    /// <summary>The last step of a command, so that a failed one changes nothing.</summary>
+    public Reply Save(Reply reply)
+    {
+        if (_isChanged)
+            key.Store(_members);
+        return reply;
+    }
+
+    private static byte[] BytesOf(string text) => Encoding.Latin1.GetBytes(text);
+
+    private static UInt128 IdOf(ReadOnlySpan<byte> digits) =>
+        digits.Length == IdDigits && UInt128.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out UInt128 id)
+            ? id
+            : throw Malformed;
+
+    private int RankOf(string name) => _members.RankOf(BytesOf(name));
+
+    private int RankAfter(string prefix) => RankOf($"{prefix}~");
+}

@@ -1,0 +1,81 @@
+using System.Net;
+using System.Runtime.InteropServices;
+using AkkaKv.Api.Security;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Redis.Clients;
+
+namespace AkkaKv.Redis.Commands;
+
+/// <summary>INFO. The keyspace is that of the cluster; all other figures are those of this node.</summary>
+internal static class InfoCommand
+{
+    private static readonly string RunId = Random.Shared.GetHexString(40, lowercase: true);
+
+    // Clients need the public sections when they connect.
+    private static readonly (string Name, bool IsPublic, Func<RedisClient, IEnumerable<string>> Lines)[] Sections =
+    [
+        ("Server", true, ServerOf),
+        ("Clients", false, static client => [$"connected_clients:{client.Node.Clients.Count}"]),
+        ("Memory", false, static client => MemoryOf(client.Node)),
+        ("Persistence", true, static _ => ["loading:0", "rdb_bgsave_in_progress:0", "aof_enabled:1", "aof_rewrite_in_progress:0"]),
+        ("Stats", false, static client => StatsOf(client.Node)),
+        ("Replication", true, static _ => ["role:master", "connected_slaves:0"]),
+        ("CPU", false, static _ => [
+            $"used_cpu_sys:{Environment.CpuUsage.PrivilegedTime.TotalSeconds:F6}",
+            $"used_cpu_user:{Environment.CpuUsage.UserTime.TotalSeconds:F6}"]),
+        ("Cluster", true, static client => [
+            $"cluster_enabled:{(client.Node.IsCluster ? 1 : 0)}", $"akkakv_reachable_nodes:{client.Node.Members.ReachablePeers.Count + 1}"]),
+        //KEYSPACE
+    ];
+
+    public static string PolicyOf(RedisNode node) => node.Gate.KeysEvicted is null ? "noeviction" : "allkeys-lru";
+
+    public static async ValueTask<Reply> RunAsync(RedisClient client, Request request)
+    {
+        HashSet<string> wanted = Enumerable.Range(1, request.Count - 1).Select(request.Keyword).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        bool wantsAll = wanted.Count == 0 || wanted.Overlaps(["all", "default", "everything"]);
+        bool isOperator = client.Login.Allows(Permissions.Operator);
+        return string.Join("\r\n", Sections.Where(one => (wantsAll || wanted.Contains(one.Name)) && (isOperator || one.IsPublic))
+            .Select(one => $"# {one.Name}\r\n{string.Concat(one.Lines(client).Select(static line => $"{line}\r\n"))}"));
+    }
+
+    private static string[] ServerOf(RedisClient client)
+    {
+        TimeSpan uptime = client.Node.Clock.GetElapsedTime(client.Node.StartedAt);
+        return
+        [
+            $"redis_version:{ConnectionCommands.RedisVersion}", $"redis_mode:{client.Node.Mode}", "server_name:akkakv",
+            $"akkakv_node:{client.Node.Members.Self}", $"os:{RuntimeInformation.RuntimeIdentifier}", $"arch_bits:{nint.Size * 8}",
+            $"process_id:{Environment.ProcessId}", $"run_id:{RunId}",
+            $"tcp_port:{(IPEndPoint.TryParse(client.LocalAddress, out IPEndPoint? local) ? local.Port : 0)}",
+            $"uptime_in_seconds:{(long)uptime.TotalSeconds}", $"uptime_in_days:{uptime.Days}",
+        ];
+    }
+
+    private static string[] MemoryOf(RedisNode node)
+    {
+        using var process = System.Diagnostics.Process.GetCurrentProcess();
+        return
+        [
+            .. SizeOf("used_memory", GC.GetTotalMemory(forceFullCollection: false)), .. SizeOf("used_memory_rss", process.WorkingSet64),
+            .. SizeOf("used_memory_peak", process.PeakWorkingSet64), .. SizeOf("used_memory_scripts", node.Scripts.Cache.Bytes),
+            $"number_of_cached_scripts:{node.Scripts.Cache.Count}", "maxmemory:0", $"maxmemory_policy:{PolicyOf(node)}",
+            $"akkakv_allocated_bytes:{GC.GetTotalAllocatedBytes()}", $"akkakv_gc_collections:{GC.CollectionCount(0)}",
+            $"akkakv_gc_pause_usec:{(long)GC.GetTotalPauseDuration().TotalMicroseconds}",
+        ];
+
+        static string[] SizeOf(string name, long bytes) => [$"{name}:{bytes}", $"{name}_human:{bytes / 1048576.0:F2}M"];
+    }
+
+    private static string[] StatsOf(RedisNode node) =>
+    [
+        $"total_connections_received:{node.Counts.Connections}", $"total_commands_processed:{node.Counts.Commands}",
+        $"instantaneous_ops_per_sec:{node.Counts.SamplePerSecond()}", $"total_error_replies:{node.Counts.Errors}",
+        $"keyspace_hits:{node.Counts.Hits}", $"keyspace_misses:{node.Counts.Misses}",
+        $"expired_keys:{node.Gate.KeysExpired}", $"evicted_keys:{node.Gate.KeysEvicted ?? 0}",
+        $"pubsub_channels:{node.Subscriptions.NamesOf(TopicKind.Channel).Length}",
+        $"pubsub_patterns:{node.Subscriptions.NamesOf(TopicKind.Pattern).Length}",
+        $"pubsubshard_channels:{node.Subscriptions.NamesOf(TopicKind.Shard).Length}",
+        $"akkakv_requests_in_flight:{node.Gate.Requests}", $"akkakv_siblings_replaced:{node.Store.SiblingsReplaced}",
+    ];
+}

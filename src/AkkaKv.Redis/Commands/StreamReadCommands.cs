@@ -1,0 +1,33 @@
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
+using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Execution;
+
+namespace AkkaKv.Redis.Commands;
+
+/// <summary>XREAD and XREADGROUP. They read several streams as one transaction, and may then wait for any of them.</summary>
+internal static class StreamReadCommands
+{
+    public static NodeCommand[] All => [Of("xread", -4), Of("xreadgroup", -7) with { Writes = true }];
+
+    private static NodeCommand Of(string name, int arity) =>
+        new(name, arity, ReadAsync) { FindKeys = static request => new StreamRead(request).Keys, JoinsTransaction = true, MayWait = true };
+
+    private static async ValueTask<Reply> ReadAsync(RedisClient client, Request request)
+    {
+        var read = new StreamRead(request);
+        Request[] reads = [];
+        Reply reply = await (read.Keys.Length == 1 ? FirstAsync() : Atomic.RunAsync(client, read.Keys.Select(client.KeyOf), FirstAsync));
+        return reply.IsNull && read.Timeout is { } timeout ? await BlockingCommands.WaitAsync(client, request, reads, timeout) : reply;
+
+        async ValueTask<Reply> FirstAsync()
+        {
+            reads = [.. read.Ids is [not [(byte)'$']] ? read.Reads : read.ReadsFrom(await RunAsync(client, read.Starts))];
+            return StreamRead.Combine(await RunAsync(client, reads), client.Resp);
+        }
+    }
+
+    private static async ValueTask<Reply[]> RunAsync(RedisClient client, IEnumerable<Request> steps) => client.Running is { } transaction
+        ? await transaction.RunAsync([.. steps.Select(step => new KeyStep(client.KeyOf(step[1]), step, client.Resp))])
+        : [await client.Node.Router.RunAsync(client.OperationOf(steps.Single()))];
+}

@@ -1,0 +1,155 @@
+using System.Text;
+
+namespace AkkaKv.Redis.Scripting;
+
+/// <summary>Rewrites source of Lua 5.1, which Redis runs, so that it means the same in Lua 5.4. Line numbers stay.</summary>
+/// <remarks>
+/// Lua 5.1 has no integers, so each numeral becomes a float, and no product wraps around. Lua 5.4 would concatenate that as "5.0", so
+/// each operand of ".." passes through _TEXT. Only expressions and nesting are parsed; the compiler finds the syntax errors.
+/// </remarks>
+internal sealed class LuaTranslator
+{
+    private const int DepthMax = 200;
+
+    // The compiler's time is quadratic in the length of a chain of jumps, and no hook stops it.
+    private const int JumpsMax = 10_000;
+
+    private readonly LuaLexer _lexer;
+    private readonly List<string> _output = [];
+    private int _depth;
+    private int _jumps;
+
+    private LuaTranslator(string source) => _lexer = new LuaLexer(source);
+
+    private string Token => _lexer.Token;
+
+    private bool IsAtUnary => Token is "not" or "-" or "#";
+
+    private bool IsAtLiteral => _lexer.IsNumber || _lexer.IsString || Token is "nil" or "true" or "false" or "...";
+
+    /// <exception cref="LuaException">The source exceeds a limit.</exception>
+    public static byte[] Translate(ReadOnlySpan<byte> source)
+    {
+        if (source.Length > Script.BytesMax)
+            throw new LuaException($"a script must have at most {Script.BytesMax} bytes");
+        var translator = new LuaTranslator(Encoding.Latin1.GetString(source));
+        translator.CopyNested(closer: "");
+        return Encoding.Latin1.GetBytes(string.Concat(translator._output));
+    }
+
+    // Lua 5.1 drops the backslash of an escape that it does not know, such as \- and \x.
+    private static string WithKnownEscapes(string quoted)
+    {
+        var text = new StringBuilder(quoted.Length);
+        for (int at = 0; at < quoted.Length; at++)
+        {
+            if (quoted[at] == '\\' && at + 1 < quoted.Length && "abfnrtv\\\"'\r\n0123456789".Contains(quoted[++at]))
+                text.Append('\\');
+            text.Append(quoted[at]);
+        }
+
+        return text.ToString();
+    }
+
+    private static bool IsInteger(string numeral) =>
+        numeral is ['0', 'x' or 'X', _, ..] ? numeral.Skip(2).All(char.IsAsciiHexDigit) : numeral.All(char.IsAsciiDigit);
+
+    // Copies the present token, and all others up to the one that closes it.
+    private void CopyNested(string closer)
+    {
+        if (++_depth > DepthMax)
+            throw new LuaException("chunk has too many syntax levels");
+        Copy();
+        while (Token != closer && Token.Length > 0)
+        {
+            if (Token is "do" or "if")
+                CopyNested("end");
+            else if (IsAtUnary || IsAtLiteral || _lexer.IsName || Token is "function" or "(" or "{")
+                CopyConcatenation(isField: closer == "}");
+            else
+                Copy();
+        }
+
+        Copy();
+        _depth--;
+    }
+
+    // Comparisons, "and" and "or" bind less tightly, so they separate expressions as a comma does.
+    private void CopyConcatenation(bool isField)
+    {
+        for (bool isOperand = false; ; isOperand = true)
+        {
+            (int first, bool isString) = (_output.Count + 1, _lexer.IsString);
+            CopyValue();
+            while (Token is "+" or "-" or "*" or "/" or "%" or "^")
+            {
+                Copy();
+                CopyValue();
+            }
+
+            int tokens = (_output.Count + 1 - first) / 2;
+            if ((isOperand || Token == "..") && tokens > (isString ? 1 : 0))
+                Enclose(first, " _TEXT(");
+            if (isField && Token == "=" && _output[^1] == "_GOTO")
+                _output[^1] = "['goto']";
+            if (Token != "..")
+                return;
+            Copy();
+        }
+    }
+
+    private void CopyValue()
+    {
+        while (IsAtUnary)
+            Copy();
+        if (IsAtLiteral)
+            Copy();
+        else if (Token is "function" or "{")
+            CopyNested(Token == "{" ? "}" : "end");
+        else if (_lexer.IsName || Token == "(")
+            CopyCallsAndFields();
+    }
+
+    private void CopyCallsAndFields()
+    {
+        // These libraries are written in Lua here. A tail call of them would lose the line that an error reports.
+        (int first, bool isTailCall) = (_output.Count + 1, _output[^1] == "return" && Token is "redis" or "cjson");
+        do
+        {
+            if (Token is "." or ":")
+                Copy();
+            if (Token is "(" or "[" or "{")
+                CopyNested(Token switch { "(" => ")", "[" => "]", _ => "}" });
+            else
+                Copy();
+            if (_output is [.., ".", _, "_GOTO"])
+                (_output[^3], _output[^1]) = ("", "['goto']");
+        }
+        while (_lexer.IsString || Token is "." or ":" or "(" or "[" or "{");
+        if (isTailCall)
+            Enclose(first, "(");
+    }
+
+    private void Enclose(int first, string opener)
+    {
+        _output[first] = opener + _output[first];
+        _output[^1] += ")";
+    }
+
+    // Each token adds two strings: its space and itself.
+    private void Copy()
+    {
+        if (Token is "and" or "or" or "elseif" or "break" && ++_jumps > JumpsMax)
+            throw new LuaException($"a script must have at most {JumpsMax} of 'and', 'or', 'elseif' and 'break'");
+        _output.Add(_lexer.Space);
+        _output.Add(Token switch
+        {
+            // Ordinary names in Lua 5.1. An assignment to _ENV would outlast the run.
+            "goto" => "_GOTO",
+            "_ENV" => "_ENV_",
+            ['"' or '\'', ..] => WithKnownEscapes(Token),
+            _ => _lexer.IsNumber && IsInteger(Token) ? $"{Token}.0" : Token,
+        });
+        _lexer.Advance();
+    }
+}

@@ -1,0 +1,50 @@
+using System.Security.Cryptography;
+using System.Text;
+using AkkaKv.Commands.Protocol;
+
+namespace AkkaKv.Redis.Scripting;
+
+/// <summary>The source of a script, and the flags of its first line.</summary>
+internal sealed class Script
+{
+    public const int BytesMax = 1 << 20;
+
+    private readonly int _bodyStart;
+
+    /// <exception cref="RedisException">The source is too long, or its first line is malformed.</exception>
+    public Script(byte[] source)
+    {
+        if (source.Length > BytesMax)
+            throw new RedisException($"ERR a script must have at most {BytesMax} bytes; found {source.Length}");
+        (Source, Sha) = (source, ShaOf(source));
+        if (!source.StartsWith("#!"u8))
+            return;
+        _bodyStart = source.IndexOf((byte)'\n');
+        if (_bodyStart is < 0 or > 1024)
+            throw new RedisException("ERR Invalid script shebang");
+        string[] words = Encoding.Latin1.GetString(source, 0, _bodyStart).Split([' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries);
+        if (words[0] != "#!lua")
+            throw new RedisException($"ERR Unexpected engine in script shebang: {words[0]}");
+        string[] flags = [.. words.Skip(1).SelectMany(FlagsOf)];
+        if (flags.Except(["no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys"]).FirstOrDefault() is { } unknown)
+            throw new RedisException($"ERR Unexpected flag in script shebang: {unknown}");
+        Writes = !flags.Contains("no-writes");
+    }
+
+    public byte[] Source { get; }
+
+    public string Sha { get; }
+
+    /// <summary>Null when the script does not say.</summary>
+    public bool? Writes { get; }
+
+    public ReadOnlySpan<byte> Body => Source.AsSpan(_bodyStart);
+
+#pragma warning disable CA5350 // The protocol names scripts by SHA-1.
+    public static string ShaOf(ReadOnlySpan<byte> source) => Convert.ToHexStringLower(SHA1.HashData(source));
+#pragma warning restore CA5350
+
+    private static string[] FlagsOf(string option) => option.Split('=', 2) is ["flags", var flags]
+        ? flags.Split(',', StringSplitOptions.RemoveEmptyEntries)
+        : throw new RedisException($"ERR Unknown lua shebang option: {option}");
+}

@@ -1,0 +1,13 @@
+using AkkaKv.Commands.Protocol;
+
+namespace AkkaKv.Redis.Scripting;
+
+/// <summary>One run of a script, and its access to the node.</summary>
+internal sealed record ScriptRun(Script Script, byte[][] Keys, byte[][] Arguments, RespVersion Resp)
+{
+    /// <summary>Runs a command, and may block. The script can catch an error reply. An exception ends the run with it.</summary>
+    public required Func<Request, RespVersion, Reply> Call { get; init; }
+
+    /// <summary>Whether the user may run a command; null for an unknown command.</summary>
+    public required Func<Request, bool?> Allows { get; init; }
+}

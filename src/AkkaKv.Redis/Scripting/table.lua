@@ -1,0 +1,81 @@
+-- The table library of Lua 5.1. A sparse table can have a length of 2^62, so no loop of C may rely on a length.
+local host = ...
+local integer, readable, writable = host.integer, host.table, host.writable
+local library = {}
+
+local MOVED_BY_C_MAX = 1 << 20
+
+local function shift(list, first, last, by)
+  if first > 0 and last < MOVED_BY_C_MAX and not getmetatable(list) then
+    table.move(list, first, last, first + by)
+    return
+  end
+  if by > 0 then first, last = last, first end
+  for at = first, last, -by do rawset(list, at + by, rawget(list, at)) end
+end
+
+function library.insert(list, ...)
+  local length, count, position, value = #writable(list, 1, "insert"), select("#", ...), ...
+  if count == 1 then
+    position, value = length + 1, position
+  elseif count == 2 then
+    position = integer(position, 2, "insert")
+    shift(list, position, length, 1)
+  else
+    host.fail("wrong number of arguments to 'insert'")
+  end
+  rawset(list, position, value)
+end
+
+function library.remove(list, position)
+  local length = #writable(list, 1, "remove")
+  position = position and integer(position, 2, "remove") or length
+  if position < 1 or position > length then return end
+  local value = rawget(list, position)
+  shift(list, position + 1, length, -1)
+  rawset(list, length, nil)
+  return value
+end
+
+function library.concat(list, separator, first, last)
+  local texts, length = {}, #readable(list, 1, "concat")
+  for at = first and integer(first, 3, "concat") or 1, last and integer(last, 4, "concat") or length do
+    local value = host.text(rawget(list, at))
+    if type(value) ~= "string" then host.fail("invalid value (%s) at index %d in table for 'concat'", type(value), at) end
+    texts[#texts + 1] = value
+  end
+  return table.concat(texts, separator and host.string(separator, 2, "concat"))
+end
+
+-- Each comparison runs instructions, so the hook can stop a sort.
+function library.sort(list, precedes)
+  table.sort(writable(list, 1, "sort"), function(left, right)
+    if precedes then return precedes(left, right) end
+    return left < right
+  end)
+end
+
+function library.getn(list) return #readable(list, 1, "getn") end
+
+function library.maxn(list)
+  local largest = 0
+  for key in next, readable(list, 1, "maxn") do
+    if math.type(key) and key > largest then largest = key end
+  end
+  return largest
+end
+
+for name, iterate in next, { foreach = pairs, foreachi = ipairs } do
+  library[name] = function(list, visit)
+    for key, value in iterate(readable(list, 1, name)) do
+      local result = visit(key, value)
+      if result ~= nil then return result end
+    end
+  end
+end
+
+function host.globals.unpack(list, first, last)
+  return table.unpack(readable(list, 1, "unpack"), first and integer(first, 2, "unpack"), last and integer(last, 3, "unpack"))
+end
+
+host.globals.table = host.readonly(library)

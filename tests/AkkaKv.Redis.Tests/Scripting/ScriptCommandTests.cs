@@ -1,0 +1,25 @@
+using AkkaKv.Redis.Tests.Security;
+
+namespace AkkaKv.Redis.Tests.Scripting;
+
+/// <summary>The main rules, without a real Redis. SameAsRedisTests has the details.</summary>
+public sealed class ScriptCommandTests
+{
+    private const string ShaOfOne = "e0e1f9fabfc9d4800c877a703b823ac0578ff8db";
+
+    [Theory]
+    [InlineData("""eval "return KEYS[1] .. ARGV[1] / 2" 1 job: 10""", "^\\$5 job:5$")]
+    [InlineData("""eval "return cjson.encode(cmsgpack.unpack(cmsgpack.pack(cjson.decode('[1,0.5]'))))" 0""", @"\[1,0\.5\]$")]
+    [InlineData("""eval "redis.call('set', 'k', 1)\nreturn redis.call('lpop', 'k')" 0;get k""", @"^-WRONGTYPE .* on @user_script:2\. \$1 1$")]
+    [InlineData("""eval "redis.call('set', 'k', 1) string.rep('x', 2^40)" 0;get k""", @"of memory\. Nothing was changed\. \$-1$")]
+    [InlineData("""eval_ro "return redis.call('del', 'k')" 0""", "^-ERR Write commands are not allowed")]
+    [InlineData("""eval "#!lua flags=no-writes\nreturn redis.call('del', 'k')" 0""", "^-ERR Write commands are not allowed")]
+    [InlineData("""set k 1;eval "redis.call('select', 1)" 0;get k""", @"\$1 1$")]
+    [InlineData($"script load 'return 1';evalsha {ShaOfOne} 0;script flush;evalsha {ShaOfOne} 0", $@"{ShaOfOne} :1 \+OK -NOSCRIPT")]
+    public async Task Scripts_follow_Redis(string lines, string expected) => (await new TestNode(access: null).AskAsync(lines)).ShouldMatch(expected);
+
+    [Fact]
+    public async Task Pushes_arrive_while_replies_are_off() =>
+        (await new TestNode(access: null).AskAsync("hello 3;client reply off" + string.Concat(Enumerable.Repeat(";subscribe c;ping;unsubscribe c", 1000))))
+            .ShouldEndWith("*0" + string.Concat(Enumerable.Repeat(" >3 $9 subscribe $1 c :1 >3 $11 unsubscribe $1 c :0", 1000)));
+}
