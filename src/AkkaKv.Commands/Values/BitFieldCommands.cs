@@ -30,7 +30,8 @@ internal static class BitFieldCommands
         (Field field, long before) = (step.Field, step.Field.Read(bytes));
         if (step.Action == "get")
             return before;
-        Int128 wanted = step.Action == "incrby" ? (Int128)before + step.Operand : field.IsSigned ? (Int128)step.Operand : (ulong)step.Operand;
+        Int128 wanted = step.Action == "incrby" ? (Int128)before + step.Operand
+            : field.IsSigned ? (Int128)step.Operand : (ulong)step.Operand;
         Int128 nearest = Int128.Clamp(wanted, field.IsSigned ? ~field.Max : 0, field.Max);
         if (nearest != wanted && step.Overflow == "fail")
             return null;

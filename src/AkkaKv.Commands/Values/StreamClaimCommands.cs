@@ -13,7 +13,8 @@ internal static class StreamClaimCommands
     {
         StreamGroup group = StreamGroup.Existing(key, request);
         var claim = ClaimOptions.Of(key, request);
-        UInt128[] ids = [.. request.Parts.Skip(5).Select(static id => StreamId.TryParse(id)).TakeWhile(id => id.HasValue).OfType<UInt128>()];
+        UInt128[] ids =
+            [.. request.Parts.Skip(5).Select(static id => StreamId.TryParse(id)).TakeWhile(id => id.HasValue).OfType<UInt128>()];
         for (int at = 5 + ids.Length; at < request.Count; at++)
         {
             claim = (request.Keyword(at), HasValue: at + 1 < request.Count) switch

@@ -89,8 +89,6 @@ internal static class StreamCommands
         }
 
         StreamLog stream = StreamLog.Existing(key);
-        if (id < stream.HighestDeleted)
-            throw Smaller("ID", "current max_deleted_entry_id");
         if (stream.After(id, 1).Any())
             throw Smaller("ID", "the target stream top item");
         if (added < stream.Length)

@@ -16,9 +16,6 @@ internal sealed class StreamGroup(StreamLog stream, string name)
 
     private const int NameBytesMax = 512;
 
-    // A consumer that polls an empty stream would otherwise write with each poll.
-    private const int SeenPrecisionMillis = 1000;
-
     private readonly StreamRows _rows = stream.Rows;
 
     public StreamLog Stream => stream;
@@ -65,11 +62,7 @@ internal sealed class StreamGroup(StreamLog stream, string name)
     public long? SeenAt(string consumer) => _rows.FindWords(ConsumerTable + consumer, 1) is [var at] ? StreamRows.NumberOf<long>(at) : null;
 
     /// <summary>Creates a consumer, or notes that it is alive.</summary>
-    public void Touch(string consumer, bool isExact = true)
-    {
-        if (isExact || SeenAt(consumer) is not { } seenAt || stream.Key.Now - seenAt >= SeenPrecisionMillis)
-            _rows.Set(ConsumerTable + consumer, $"{stream.Key.Now}");
-    }
+    public void Touch(string consumer) => _rows.Set(ConsumerTable + consumer, $"{stream.Key.Now}");
 
     /// <param name="consumer">Null for all.</param>
     public int PendingCount(string? consumer = null) => _rows.Count(PendingTable(consumer));
@@ -91,7 +84,8 @@ internal sealed class StreamGroup(StreamLog stream, string name)
         _rows.Set(RowOf(entry.Consumer, entry.Id), "");
     }
 
-    public bool Acknowledge(UInt128 id) => Find(id) is { } entry && _rows.Remove(RowOf(null, id)) && _rows.Remove(RowOf(entry.Consumer, id));
+    public bool Acknowledge(UInt128 id) =>
+        Find(id) is { } entry && _rows.Remove(RowOf(null, id)) && _rows.Remove(RowOf(entry.Consumer, id));
 
     /// <returns>The number of its pending entries.</returns>
     public int RemoveConsumer(string consumer)

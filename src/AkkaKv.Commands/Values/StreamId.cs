@@ -16,7 +16,8 @@ internal static class StreamId
     public static UInt128? TryParse(ReadOnlySpan<byte> text, ulong sequence = 0)
     {
         int dash = text.IndexOf((byte)'-');
-        return TryParseHalf(dash < 0 ? text : text[..dash], out ulong millis) && (dash < 0 || TryParseHalf(text[(dash + 1)..], out sequence))
+        return TryParseHalf(dash < 0 ? text : text[..dash], out ulong millis)
+            && (dash < 0 || TryParseHalf(text[(dash + 1)..], out sequence))
             ? new UInt128(millis, sequence)
             : null;
     }

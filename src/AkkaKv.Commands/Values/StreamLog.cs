@@ -83,6 +83,7 @@ internal sealed class StreamLog
         return Rows.Save(reply);
     }
 
-    private static Reply EntryOf(UInt128 id, byte[] row) =>
-        RequestParser.ReadAll(row) is [var fields] ? Reply.Array(StreamId.Format(id), Reply.Bulks(fields.Parts)) : throw StreamRows.Malformed;
+    private static Reply EntryOf(UInt128 id, byte[] row) => RequestParser.ReadAll(row) is [var fields]
+        ? Reply.Array(StreamId.Format(id), Reply.Bulks(fields.Parts))
+        : throw StreamRows.Malformed;
 }

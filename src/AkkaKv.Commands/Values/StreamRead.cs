@@ -72,7 +72,8 @@ internal sealed class StreamRead
     /// <summary>Makes one reply from those of the streams.</summary>
     public static Reply Combine(IEnumerable<Reply> replies, RespVersion resp)
     {
-        Reply[] streams = [.. replies.Where(static one => !one.UnlessError().IsNull).Select(one => new Reply(one.Bytes["*1\r\n".Length..]))];
+        Reply[] streams =
+            [.. replies.Where(static one => !one.UnlessError().IsNull).Select(one => new Reply(one.Bytes["*1\r\n".Length..]))];
         return streams is [] ? resp.NullArray : Reply.Join([Reply.Header(resp.IsThree ? '%' : '*', streams.Length), .. streams]);
     }
 
@@ -122,8 +123,12 @@ internal sealed class StreamRead
         List<Reply> entries = Fitting(key, history is { } after
             ? DeliverAgain(group, consumer, after, request.Integer(5))
             : Deliver(group, request.Integer(6) == 1 ? null : consumer, request.Integer(5)));
-        group.Touch(consumer, isExact: entries.Count > 0);
-        return group.Stream.Save(entries is [] && history is null ? key.Resp.NullArray : ReplyOf(key, request, entries));
+
+        // As in Redis 7.0, a poll of an empty stream does not count as a sign of life. So it writes nothing.
+        if (entries is [] && history is null)
+            return key.Resp.NullArray;
+        group.Touch(consumer);
+        return group.Stream.Save(ReplyOf(key, request, entries));
     }
 
     private static IEnumerable<Reply> Deliver(StreamGroup group, string? consumer, long limit)

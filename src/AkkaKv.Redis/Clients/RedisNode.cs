@@ -33,6 +33,7 @@ internal sealed class RedisNode
         IsCluster = clusterEndpoint is not null;
         Channels = new ClusterChannels(Peers, Subscriptions, IsCluster);
         (Scripts, Expiries, Counts) = (new NodeScripts(Peers, clock), new ExpiryNotifier(this), new CommandCounts(clock));
+        Keyspace = new KeyspaceCounts(api as IBucketCounter, clock);
         Access = api.Access is { RequiresLogin: true } access ? access : null;
     }
 
@@ -71,6 +72,8 @@ internal sealed class RedisNode
     public CommandCounts Counts { get; }
 
     public ExpiryNotifier Expiries { get; }
+
+    public KeyspaceCounts Keyspace { get; }
 
     public KeyspaceNotifier Notifier { get; }
 

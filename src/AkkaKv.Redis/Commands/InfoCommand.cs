@@ -24,8 +24,14 @@ internal static class InfoCommand
             $"used_cpu_sys:{Environment.CpuUsage.PrivilegedTime.TotalSeconds:F6}",
             $"used_cpu_user:{Environment.CpuUsage.UserTime.TotalSeconds:F6}"]),
         ("Cluster", true, static client => [
-            $"cluster_enabled:{(client.Node.IsCluster ? 1 : 0)}", $"akkakv_reachable_nodes:{client.Node.Members.ReachablePeers.Count + 1}"]),
-        //KEYSPACE
+            $"cluster_enabled:{(client.Node.IsCluster ? 1 : 0)}",
+            $"akkakv_reachable_nodes:{client.Node.Members.ReachablePeers.Count + 1}"]),
+        ("Keyspace", false, static client =>
+            from usage in client.Node.Keyspace.Latest
+            let database = RedisClient.DatabaseOf(usage.Bucket)
+            where database is not null
+            orderby database
+            select $"db{database}:keys={usage.Keys},expires={usage.ExpiringKeys},avg_ttl=0"),
     ];
 
     public static string PolicyOf(RedisNode node) => node.Gate.KeysEvicted is null ? "noeviction" : "allkeys-lru";
@@ -35,6 +41,13 @@ internal static class InfoCommand
         HashSet<string> wanted = Enumerable.Range(1, request.Count - 1).Select(request.Keyword).ToHashSet(StringComparer.OrdinalIgnoreCase);
         bool wantsAll = wanted.Count == 0 || wanted.Overlaps(["all", "default", "everything"]);
         bool isOperator = client.Login.Allows(Permissions.Operator);
+        if (isOperator && (wantsAll || wanted.Contains("keyspace")))
+        {
+            // A count ends on an event loop.
+            KeyspaceCounts counts = client.Node.Keyspace;
+            await (wantsAll ? counts.RefreshAsync() : counts.CountAsync()).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        }
+
         return string.Join("\r\n", Sections.Where(one => (wantsAll || wanted.Contains(one.Name)) && (isOperator || one.IsPublic))
             .Select(one => $"# {one.Name}\r\n{string.Concat(one.Lines(client).Select(static line => $"{line}\r\n"))}"));
     }

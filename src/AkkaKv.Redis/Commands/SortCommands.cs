@@ -79,9 +79,10 @@ internal static class SortCommands
     // For each element, the value of each pattern. A key that is absent or has another type gives null.
     private static async ValueTask<byte[]?[]> LookUpAsync(RedisClient client, byte[][] elements, List<byte[]> patterns)
     {
-        long bytes = (elements.Sum(static one => one.LongLength) * patterns.Count) + (patterns.Sum(one => one.LongLength) * elements.Length);
+        long bytes = (elements.Sum(static one => one.LongLength) * patterns.Count)
+            + (patterns.Sum(one => one.LongLength) * elements.Length);
         if (elements.LongLength * patterns.Count > LookupsMax || bytes > client.Node.RequestBytesMax)
-            throw RedisException.TooMuchWork($"SORT looks up at most {LookupsMax} names of {client.Node.RequestBytesMax} bytes. Use LIMIT.");
+            throw RedisException.TooMuchWork($"SORT looks up at most {LookupsMax} names of {client.Node.RequestBytesMax} bytes in all");
         (byte[] Element, byte[] Pattern)[] pairs = [.. elements.SelectMany(_ => patterns, static (element, pattern) => (element, pattern))];
         Request?[] reads = [.. pairs.Select(static pair => ReadOf(pair.Element, pair.Pattern))];
         var replies = new Queue<Reply>(

@@ -200,7 +200,8 @@ internal sealed class LuaInterpreter : IDisposable
     }
 
     private void Allows(Lua lua) =>
-        lua.PushBoolean(_run!.Allows(RequestOf(lua, first: 1)) ?? throw new LuaException("Invalid command passed to redis.acl_check_cmd()"));
+        lua.PushBoolean(_run!.Allows(RequestOf(lua, first: 1))
+            ?? throw new LuaException("Invalid command passed to redis.acl_check_cmd()"));
 
     // The arguments are the subject, the pattern, the position from 1, and whether the pattern is plain text.
     private void Search(Lua lua)
@@ -236,7 +237,7 @@ internal sealed class LuaInterpreter : IDisposable
                 _ => throw new LuaException("Lua redis lib command arguments must be strings or integers"),
             };
             if ((bytes += part.Length + Request.PartOverheadBytes) > _options.MessageBytesMax)
-                throw RedisException.TooMuchWork($"a script's command had more than {_options.MessageBytesMax} bytes. Nothing was changed.");
+                throw RedisException.TooMuchWork($"a command had more than {_options.MessageBytesMax} bytes. Nothing was changed.");
             parts[at] = part.ToArray();
         }
 
