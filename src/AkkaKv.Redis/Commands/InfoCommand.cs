@@ -15,7 +15,8 @@ internal static class InfoCommand
     private static readonly (string Name, bool IsPublic, Func<RedisClient, IEnumerable<string>> Lines)[] Sections =
     [
         ("Server", true, ServerOf),
-        ("Clients", false, static client => [$"connected_clients:{client.Node.Clients.Count}"]),
+        ("Clients", false, static client => [
+            $"connected_clients:{client.Node.Clients.Count}", $"blocked_clients:{client.Node.Clients.Count(one => one.Value.IsBlocked)}"]),
         ("Memory", false, static client => MemoryOf(client.Node)),
         ("Persistence", true, static _ => ["loading:0", "rdb_bgsave_in_progress:0", "aof_enabled:1", "aof_rewrite_in_progress:0"]),
         ("Stats", false, static client => StatsOf(client.Node)),

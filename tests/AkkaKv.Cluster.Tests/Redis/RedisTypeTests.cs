@@ -45,7 +45,7 @@ public sealed class RedisTypeTests(ITestOutputHelper output, SharedCluster share
             gone.Read().ShouldBe("+PONG");
         }
 
-        await Wait.UntilAsync("the client has left", () => producer.Ask("info clients").Contains("clients:1\r", StringComparison.Ordinal));
+        await Wait.UntilAsync("the client has left", () => producer.Ask("info clients").Contains("connected_clients:1\r", StringComparison.Ordinal));
         Task<List<string>>[] workers = [.. Enumerable.Range(0, 6).Select(number => Task.Factory.StartNew(
             () => Work(cluster.Nodes[number % 3]), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default))];
         string[] jobs = [.. Enumerable.Range(0, 120).Select(number => $"job-{number}")];

@@ -4,7 +4,7 @@ using AkkaKv.Cluster.Tests.Redis;
 
 namespace AkkaKv.Cluster.Tests.Upgrades;
 
-/// <summary>Watches, channels and the dashboard work between all pairs of nodes.</summary>
+/// <summary>Watches, channels, scripts of locks and the dashboard work between all pairs of nodes.</summary>
 internal static class UpgradeCalls
 {
     public static async Task CheckAsync(ProcessCluster cluster)
@@ -24,8 +24,17 @@ internal static class UpgradeCalls
                 using var publisher = new RawClient(other.ClientPort());
                 publisher.Ask($"PUBLISH {channel} {other.Name}").ShouldBe(":1", $"from {other.Name} to {node.Name}");
                 subscriber.Read().ShouldBe($"*3 $message ${channel} ${other.Name}");
+                await ReleaseLockAsync(publisher, $"{channel}-{other.Name}");
             }
         }
+    }
+
+    // The previous release knows this script of DistributedLock.Redis by its hash.
+    private static async Task ReleaseLockAsync(RawClient redis, string key)
+    {
+        const string Release = """EVAL "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0" 1""";
+        await Wait.UntilAsync("a strong key is written", () => redis.Pipeline("SELECT 16", $"SET {key} mine PX 60000")[1] == "+OK");
+        redis.Pipeline($"{Release} {key} other", $"{Release} {key} mine", $"EXISTS {key}").ShouldBe([":0", ":1", ":0"]);
     }
 
     // False after a loss: a feed may still have had the log of a node's former process.
