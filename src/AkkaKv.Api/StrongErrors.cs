@@ -41,6 +41,14 @@ internal static class StrongErrors
         KvErrorCode.ValueTooLarge,
         $"The keys and locks with one tag may be {keysMax}, with {bytesMax} bytes together. Nothing was changed. Use more tags.");
 
+    public static KvError Full() => new(
+        KvErrorCode.ValueTooLarge,
+        $"The keys with one tag may have {Structures.StructureLimits.EntriesMax} entries of {Structures.StructureLimits.BytesMax} bytes "
+            + "together; a key is two entries, and an element one. Nothing was changed. Use more tags.");
+
+    public static KvError TooManyKeys(int max) =>
+        new(KvErrorCode.CollectionTooLarge, $"The tag has more than {max} keys, so a request that lists them must have no other step.");
+
     public static KvError ResultTooLarge(int max) =>
         new(KvErrorCode.ValueTooLarge, $"The results would exceed {max} bytes. Nothing was changed. Read less in one request.");
 

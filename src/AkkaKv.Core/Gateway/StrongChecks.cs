@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Core.Coordination;
 
 namespace AkkaKv.Core.Gateway;
@@ -46,7 +47,7 @@ public static class StrongChecks
             StepKind.Acquire when step.Lease.TotalMilliseconds < 1 || step.Lease > StrongStep.LeaseMax => StrongErrors.Lease(step.Lease),
             StepKind.Inspect when step.Owner is not null && !IsName(step.Owner) => StrongErrors.Owner(index),
             StepKind.Inspect when step.WaitTime > (request.Steps.Count > 1 ? default : StrongStep.WaiterLeaseMax) => StrongErrors.Wait(),
-            _ => null,
+            _ => step.Part is { } query ? PartErrors.RefusalOf(query) : null,
         };
     }
 
@@ -61,6 +62,7 @@ public static class StrongChecks
         { WaitTime.Ticks: < 0 } or { WaitTime.Ticks: > 0, Kind: not StepKind.Inspect } => nameof(step.WaitTime),
         { Owner: not null, WaitTime.Ticks: 0, Kind: not (StepKind.Acquire or StepKind.Renew or StepKind.Release) } => nameof(step.Owner),
         { Lease.Ticks: not 0, Kind: not StepKind.Acquire } => nameof(step.Lease),
+        { Part: not null, Kind: not (StepKind.Get or StepKind.Keys) } => nameof(step.Part),
         { Waits: true, Kind: not StepKind.Acquire } => nameof(step.Waits),
         _ => null,
     };

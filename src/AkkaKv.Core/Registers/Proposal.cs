@@ -100,9 +100,9 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         int rank = (int)(vote.Ticket % JointQuorum.RanksMax);
         if (rank >= _owners.Count)
             return;
-        if (_stage != Stage.LoadingFloor
-            && vote is { Outcome: RegisterOutcome.Granted, Value: { } value } && vote.Accepted > _state.Accepted)
-            _state = new RegisterState(vote.Promised, vote.Accepted, value);
+        if (_stage != Stage.LoadingFloor && vote.Outcome == RegisterOutcome.Granted && vote.Accepted > _state.Accepted
+            && !TryLearn(context, vote))
+            return;
         _highestRound = Math.Max(_highestRound, vote.Promised);
         _responsive |= vote.Outcome is RegisterOutcome.Granted or RegisterOutcome.Outbid ? 1u << rank : 0;
 
@@ -119,6 +119,18 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
             Prepare(context);
         else
             AskOthers(context, _stage == Stage.Accepting ? _request.Ballot - 1 : _state.Accepted);
+    }
+
+    // A vote whose value cannot be read must not count.
+    private bool TryLearn(IActorContext context, RegisterVoteResponse vote)
+    {
+        if (!SiblingSetCodec.TryDecode(vote.Object, out SiblingSet held))
+            return false;
+        if (vote.Value is { } value)
+            _state = new RegisterState(vote.Promised, vote.Accepted, value);
+        else if (!vote.Object.IsEmpty)
+            _state = RegisterState.Of(held);
+        return true;
     }
 
     private void OnLoaded(IActorContext context)
@@ -188,7 +200,11 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         batch.Record(_attempt = context.Random.NextUInt64());
         var mark = new AttemptMark(proposer.Node, _incarnation, _attempt);
         ValueContent value = changed.With(mark).ToValue(context.ClusterNow.ToUnixTimeMilliseconds());
-        AskSelf(context, Stage.Accepting, VoteOf(context, VoteKind.Accept, after + (ulong)batch.Count, after) with { Value = value });
+        RegisterVoteRequest accept = VoteOf(context, VoteKind.Accept, after + (ulong)batch.Count, after);
+        var next = new RegisterState(RegisterState.RoundOf(accept.Ballot), accept.Ballot, value) { Entries = changed.Tree.Entries };
+        AskSelf(context, Stage.Accepting, changed.Tree.IsEmpty
+            ? accept with { Value = value }
+            : accept with { Object = SiblingSetCodec.Encode(next.ToSet()) });
     }
 
     private void Tally(IActorContext context, int rank, RegisterVoteResponse vote)
@@ -240,7 +256,9 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
 
     private RegisterContent? ContentOrRefuse(IActorContext context)
     {
-        RegisterContent? content = RegisterCodec.Decode(_state.Value);
+        RegisterContent? content = _state.Decode();
+        if (content is { AllowsTree: false } && proposer.Ring!.Formats >= FormatLevel.OrderedWrites)
+            content = content with { AllowsTree = true };
 
         // The mark of an adopted attempt may have been pushed out.
         if (content is { Marks.Length: RegisterContent.MarksMax } && batch.IsInDoubt && AdoptedIn(content) is null)

@@ -1,7 +1,9 @@
+using System.Buffers.Text;
 using System.Collections.Immutable;
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
+using AkkaKv.Commands.Collections;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
@@ -22,16 +24,22 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
     // So many bytes of ids stay whatever the wall clock says, because it may jump.
     private const int IdBytesMin = 4 << 10;
 
+    private readonly KeyWrites _keys = new(call, version, valueBytesMax);
     private long _updatedBytes;
+    private long _renderedBytes;
 
     /// <summary>The same instance as before when nothing has changed.</summary>
     public RegisterContent Content { get; private set; } = content;
 
+    /// <summary>The changes of commands. They take the place of the JSON of the only step's update.</summary>
+    public IReadOnlyList<Change>? Changes { get; init; }
+
     private IReadOnlyList<StrongStep> Steps => call.Request.Steps;
 
-    private long TrustedMillis => call.IsClockAhead ? 0 : call.NowMillis;
+    private int BytesMax => BytesMaxOf(valueBytesMax);
 
-    private int BytesMax => valueBytesMax + SpareBytes;
+    /// <summary>The limit of the listed keys and the locks.</summary>
+    public static int BytesMaxOf(int valueBytesMax) => valueBytesMax + SpareBytes;
 
     public KvResult<StrongResult> Run()
     {
@@ -77,27 +85,11 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
 
     private static int SizeOf(RecordedId id) => RegisterContent.OverheadBytes + id.Id.Length + id.Result.Length;
 
-    // An expiry is a write like any other. So a value that one node has seen expire does not return through a node with another clock.
     private void Expire()
     {
-        if (Content.Keys.Any(HasExpired))
-            Content = Content with { Keys = Content.Keys.RemoveAll(HasExpired) };
-        foreach (KeyEntry key in Content.Keys)
-            ExpireFields(key);
+        Content = _keys.Expire(Content);
         if (!Content.Locks.IsEmpty && Content.Leases.Any(locks.HasEnded))
             Content = Content with { Locks = [.. Content.Locks.Select(locks.Expire).Where(static entry => !entry.Leases.IsEmpty)] };
-    }
-
-    private bool HasExpired(KeyEntry key) => !key.Value.IsVisibleAt(TrustedMillis);
-
-    private void ExpireFields(KeyEntry key)
-    {
-        if (key.Value.ContentType != ContentTypes.Structured || key.Value.Payload.Span.IndexOf("\"$expires\""u8) < 0
-            || Write(SiblingSet.Empty, key.Value, counter: 1) is not { Refusal: null } written)
-            return;
-        ValueContent? left = StructuredValue.Read(written.Set, TrustedMillis);
-        if (left?.Payload.Length != key.Value.Payload.Length)
-            Store(new StrongStep(StepKind.Put, key.Name), left);
     }
 
     // An id from the future shows a wrong clock, which may be this one. It stays until its space is needed.
@@ -118,14 +110,17 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
     {
         RegisterContent before = Content;
         KvResult<StrongResult> result = Steps is [{ Kind: StepKind.Acquire } acquire] ? Acquire(acquire) : RunSteps();
-        if (!ReferenceEquals(Content, before)
-            && (Content.Bytes > Math.Max(BytesMax, before.Bytes)
-                || Content.Keys.Length + Content.Locks.Length > RegisterContent.EntriesMax))
-            result = StrongErrors.TooLarge(BytesMax, RegisterContent.EntriesMax);
+        if (!ReferenceEquals(Content, before) && ExcessOf(Content = _keys.Gather(Content), before) is { } excess)
+            result = excess;
         if (!result.IsSuccess)
             Content = before;
         return result;
     }
+
+    private KvError? ExcessOf(RegisterContent after, RegisterContent before) =>
+        after.Bytes > Math.Max(BytesMax, before.Bytes) || after.Keys.Length + after.Locks.Length > RegisterContent.EntriesMax
+            ? StrongErrors.TooLarge(BytesMax, RegisterContent.EntriesMax)
+            : StructuredWrite.IsFull(after.Tree.Entries.Summary, before.Tree.Entries.Summary) ? StrongErrors.Full() : null;
 
     private StrongResult Acquire(StrongStep step)
     {
@@ -168,6 +163,8 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         StepKind.Delete => Store(step, value: null),
         StepKind.Renew => ChangeLock(step, entry => LockRules.Renew(entry, version)),
         StepKind.Release => ChangeLock(step, entry => LockRules.Release(entry, step.Owner!)),
+        StepKind.Keys => ListKeys(step),
+        StepKind.Get => Get(step),
         _ => Describe(step),
     };
 
@@ -178,37 +175,53 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         if (!ContentTypes.IsStructured(step.ContentType))
             return Store(step, value);
 
-        // A structured value is stored as its JSON, because it is never merged. So an update writes it to a scratch set first.
-        ValueContent? old = step.ContentType == ContentTypes.Update ? Content.KeyOf(step.Key)?.Value : null;
-        if ((_updatedBytes += old?.Payload.Length ?? 0) > 2L * BytesMax)
+        // An update parses all of a listed value.
+        if (step.ContentType == ContentTypes.Update
+            && (_updatedBytes += Content.KeyOf(step.Key)?.Value.Payload.Length ?? 0) > 2L * BytesMax)
             return UpdateErrors.TooMuchWork(Steps.TakeWhile(other => !ReferenceEquals(other, step)).Count());
-        if (old?.ContentType == ContentTypes.Structured)
-            old = old with { WrittenAtMillis = call.NowMillis };
-        WriteEffect effect = old is null ? new WriteEffect(SiblingSet.Empty, 0) : Write(SiblingSet.Empty, old, counter: 1);
-        if (effect.Refusal is null)
-            effect = Write(effect.Set, value, counter: 2);
-        if (effect.Refusal is { } refusal)
-            return refusal;
-        ValueContent? plain = effect.Set.WithoutEntries().WithoutHidden(TrustedMillis).Values is [var only] ? only.Content : null;
-        return Store(step, StructuredValue.Read(effect.Set, TrustedMillis) ?? plain) with { Value = effect.Results };
+        RegisterContent changed = Content;
+        WriteEffect effect = _keys.Update(ref changed, step, value, Changes);
+        Content = changed;
+        return effect.Refusal is { } refusal ? refusal : new StepResult(changed.KeyOf(step.Key)?.Version ?? 0) { Value = effect.Results };
     }
-
-    private WriteEffect Write(SiblingSet set, ValueContent value, ulong counter) =>
-        new StructuredWrite(value, set.Seen, ReplacesAll: false, new Dot(1, counter), call.NowMillis)
-        {
-            IsClockAhead = call.IsClockAhead,
-            HasOneValue = true,
-            UpdatedBytesMax = valueBytesMax,
-            WrittenBytesMax = 3 * BytesMax,
-        }.ApplyTo(set);
 
     private StepResult Store(StrongStep step, ValueContent? value)
     {
-        KeyEntry? old = Content.KeyOf(step.Key);
-        KeyEntry? key = value is null ? null : new KeyEntry(step.Key, version, step.FencingToken ?? old?.FencingToken ?? 0, value);
-        if (!ReferenceEquals(old, key))
-            Content = Content with { Keys = Replace(Content.Keys, old, key) };
-        return new StepResult(key?.Version ?? 0);
+        Content = _keys.Store(Content, step, value);
+        return new StepResult(value is null ? 0 : version);
+    }
+
+    private KvResult<StepResult> Get(StrongStep step)
+    {
+        KeyEntry? key = Content.KeyOf(step.Key);
+        if (step.Part is not { } query)
+            return JsonOf(key) is { } value ? Describe(key, value) : PartErrors.TooLarge(_renderedBytes);
+
+        // A member of an earlier release could not read the recorded result.
+        if (!Content.AllowsTree && call.Request is { Id: not null, IsRead: false })
+            return PartErrors.Unsupported();
+        if (!PartReader.Read(_keys.StructureOf(Content, key), query).TryGetValue(out ValuePart? part, out KvError? error))
+            return error;
+        return Describe(key, key is { Value.ContentType: not ContentTypes.Structured } ? key.Value.Payload : default) with { Part = part };
+    }
+
+    // With a query, it returns a page of the tree's keys. The cursor is the last name.
+    private KvResult<StepResult> ListKeys(StrongStep step)
+    {
+        string cursor = step.Part?.Cursor ?? "";
+        if (!Base64.IsValid(cursor))
+            return PartErrors.Cursor();
+        List<ReadOnlyMemory<byte>> names = [.. Content.Tree.Names(Convert.FromBase64String(cursor)).Take(RegisterContent.EntriesMax + 1)];
+        bool hasMore = names.Count > RegisterContent.EntriesMax;
+        if (hasMore && step.Part is null)
+            return StrongErrors.TooManyKeys(RegisterContent.EntriesMax);
+        Content = _keys.Expire(Content, names);
+        IEnumerable<ReadOnlyMemory<byte>> listed = cursor.Length == 0 ? Content.Keys.Select(static key => key.Name) : [];
+        return new StepResult(0)
+        {
+            Keys = [.. listed.Concat(names.Where(name => Content.KeyOf(name) is not null)).Select(static name => name.ToArray())],
+            Part = hasMore ? ValuePart.Absent with { NextCursor = Convert.ToBase64String(names[^1].Span) } : null,
+        };
     }
 
     private StepResult ChangeLock(StrongStep step, Func<LockEntry, LockEntry> change)
@@ -229,23 +242,42 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
 
     private StrongResult Failure() => new(Succeeded: false, [.. Steps.Select(Describe)]);
 
-    private KvResult<StrongResult> Bounded(StrongResult result) =>
-        result.Steps.Sum(static step => (long)step.Value.Length + step.Keys.Sum(static key => key.Length)) <= 2L * BytesMax
-            ? result
-            : StrongErrors.ResultTooLarge(2 * BytesMax);
-
-    private StepResult Describe(StrongStep step)
+    private KvResult<StrongResult> Bounded(StrongResult result)
     {
-        if (step.Kind == StepKind.Keys)
-            return new StepResult(0) { Keys = [.. Content.Keys.Select(static key => key.Name.ToArray())] };
-        if (step.Kind >= StepKind.Acquire)
-            return LockRules.Describe(Content.LockOf(step.Key), step.Owner);
-        return Content.KeyOf(step.Key) is not { Value: var value } found ? new StepResult(0) : new StepResult(found.Version)
-        {
-            Value = value.Payload,
-            ContentType = value.ContentType,
-            WrittenAt = DateTimeOffset.FromUnixTimeMilliseconds(value.WrittenAtMillis),
-            ExpiresAt = value.ExpiryTime(),
-        };
+        long bytes = result.Steps.Sum(static step => (long)step.Value.Length + step.Keys.Sum(static key => key.Length)
+            + (step.Part?.Value.Length ?? 0) + (step.Part?.Items.Sum(static item => item.Value.Length + (item.Name?.Length ?? 0)) ?? 0));
+        if (bytes > 2L * BytesMax)
+            return StrongErrors.ResultTooLarge(2 * BytesMax);
+        return call.Request is { ObjectBytesMax: > 0 and var max, IsRead: true } && bytes > max
+            ? RequestErrors.ObjectTooLarge((int)bytes, max)
+            : result;
+    }
+
+    // After a failed condition, a value that is too large is left out.
+    private StepResult Describe(StrongStep step) => step.Kind switch
+    {
+        StepKind.Keys => ListKeys(step).ValueOrDefault ?? new StepResult(0),
+        >= StepKind.Acquire => LockRules.Describe(Content.LockOf(step.Key), step.Owner),
+        _ => Describe(Content.KeyOf(step.Key), JsonOf(Content.KeyOf(step.Key)) ?? default),
+    };
+
+    private static StepResult Describe(KeyEntry? key, ReadOnlyMemory<byte> value) => key is null ? new(0) : new(key.Version)
+    {
+        Value = value,
+        ContentType = key.Value.ContentType,
+        WrittenAt = DateTimeOffset.FromUnixTimeMilliseconds(key.Value.WrittenAtMillis),
+        ExpiresAt = key.Value.ExpiryTime(),
+    };
+
+    /// <returns>The bytes of a plain value too; null for a structured one that a head could not have listed.</returns>
+    private ReadOnlyMemory<byte>? JsonOf(KeyEntry? key)
+    {
+        if (key?.Structure is not { } root)
+            return key?.Value.Payload ?? default(ReadOnlyMemory<byte>);
+        RangeSummary summary = root.Summary;
+        _renderedBytes += summary.LiveBytes - ((long)summary.Live * root.Path.Length);
+        if (_renderedBytes <= 4L * BytesMax && ValueReader.Read(root) is var json && json.Length <= BytesMax)
+            return json;
+        return null;
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Versions;
 
@@ -11,6 +12,7 @@ namespace AkkaKv.Core.Registers;
 public static class RegisterCodec
 {
     private const byte Format = 1;
+    private const byte FormatWithTree = 2;
     private const int TextBytesMax = 255;
 
     private delegate void Writes<in T>(ref ByteWriter output, T item);
@@ -18,12 +20,15 @@ public static class RegisterCodec
     private delegate T Reads<out T>(ref ByteReader input);
 
     /// <summary>Whether an encoded content has locks, without decoding it.</summary>
-    public static bool HasLocks(ValueContent value) => value.Payload.Span is [Format, not 0, ..];
+    public static bool HasLocks(ValueContent value) => value.Payload.Span is [Format or FormatWithTree, not 0, ..];
+
+    /// <summary>Whether further keys may be the entries of the register's set.</summary>
+    public static bool AllowsTree(ValueContent value) => value.Payload.Span is [FormatWithTree, ..];
 
     public static ReadOnlyMemory<byte> Encode(RegisterContent content)
     {
         var output = new ByteWriter(128 + (int)content.Bytes);
-        output.Byte(Format);
+        output.Byte(content.AllowsTree ? FormatWithTree : Format);
         WriteAll(ref output, content.Locks, Write);
         WriteAll(ref output, content.Keys, Write);
         WriteAll(ref output, content.Ids, Write);
@@ -31,16 +36,20 @@ public static class RegisterCodec
         return output.Written;
     }
 
+    /// <summary>The content without its tree.</summary>
     /// <returns>Null for bytes of another format. Values are views into the payload.</returns>
     public static RegisterContent? Decode(ValueContent value)
     {
         if (value.Payload.IsEmpty)
             return RegisterContent.Empty;
         var input = new ByteReader(value.Payload);
-        if (input.Byte() != Format)
+        if (input.Byte() is not (Format or FormatWithTree))
             return null;
         ImmutableArray<LockEntry> locks = ReadAll(ref input, ReadLock);
-        var content = new RegisterContent(ReadAll(ref input, ReadKey), locks, ReadAll(ref input, ReadId), ReadAll(ref input, ReadMark));
+        var content = new RegisterContent(ReadAll(ref input, ReadKey), locks, ReadAll(ref input, ReadId), ReadAll(ref input, ReadMark))
+        {
+            AllowsTree = AllowsTree(value),
+        };
         return input.IsComplete && locks.All(static entry => !entry.Leases.IsEmpty) ? content : null;
     }
 
@@ -49,6 +58,10 @@ public static class RegisterCodec
         var output = new ByteWriter(result.Steps.Sum(static step => 64 + step.Value.Length));
         output.Byte(result.Succeeded ? (byte)1 : (byte)0);
         WriteAll(ref output, result.Steps, Write);
+
+        // Only a node that knows parts asks for one.
+        foreach (StepResult step in result.Steps.Any(static step => step.Part is not null) ? result.Steps : [])
+            output.Block(step.Part is { } part ? PartCodec.Encode(part) : []);
         return output.Written;
     }
 
@@ -56,8 +69,15 @@ public static class RegisterCodec
     public static StrongResult? DecodeResult(ReadOnlyMemory<byte> bytes)
     {
         var input = new ByteReader(bytes);
-        var result = new StrongResult(input.Count(1) == 1, ReadAll(ref input, ReadStep));
-        return input.IsComplete ? result : null;
+        (bool succeeded, StepResult[] steps) = (input.Count(1) == 1, [.. ReadAll(ref input, ReadStep)]);
+        foreach (ref StepResult step in input.Left > 0 ? steps.AsSpan() : [])
+        {
+            ReadOnlyMemory<byte> part = input.Block(int.MaxValue);
+            if (!part.IsEmpty && (step = step with { Part = PartCodec.DecodePart(part.ToArray()) }).Part is null)
+                return null;
+        }
+
+        return input.IsComplete ? new StrongResult(succeeded, steps) : null;
     }
 
     private static void Write(ref ByteWriter output, LockEntry entry)

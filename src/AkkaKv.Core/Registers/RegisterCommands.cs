@@ -1,6 +1,8 @@
 using AkkaKv.Api;
+using AkkaKv.Commands.Collections;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Structures;
 
 namespace AkkaKv.Core.Registers;
 
@@ -21,10 +23,9 @@ internal sealed class RegisterCommands(
     /// <returns>The results of the first commands, at least one, as in <see cref="RegisterRequest.Operation"/>.</returns>
     public KvResult<StrongResult>[] Run(RandomSource random, int commandsMax)
     {
-        KvResult<StrongResult> read = RunStep(new StrongStep(StepKind.Get, Key), firstVersion);
-        if (read.ValueOrDefault is not { Steps: [var found] })
-            return [read];
-        Sibling[] values = found.Version == 0 ? [] : [new("", found.Value, found.ContentType, found.WrittenAt, found.ExpiresAt)];
+        RegisterRequest read = calls[^1] with { Request = calls[0].Request };
+        Content = new KeyWrites(read, firstVersion, valueBytesMax).Expire(Content);
+        Sibling[] values = Content.KeyOf(Key) is { } found ? [SiblingOf(found)] : [];
         var run = new CommandRun(values, calls[^1].NowMillis, valueBytesMax, random);
         do
         {
@@ -37,7 +38,7 @@ internal sealed class RegisterCommands(
         int last = Array.FindLastIndex(results, static result => result.Change is not null);
 
         // One command may have made the value too large for all.
-        if (last >= 0 && Write(run.ToWholePut(), firstVersion + last) is { } error)
+        if (last >= 0 && Write(run, firstVersion + last) is { } error)
             return run.Count > 1 ? Run(random, commandsMax: 1) : [error];
         bool exists = Content.KeyOf(Key) is not null;
         return [.. results.Select((result, index) => ResultOf(result, exists && result.Change is not null ? firstVersion + index : 0))];
@@ -46,22 +47,23 @@ internal sealed class RegisterCommands(
     private static KvResult<StrongResult> ResultOf(OperationResult result, long version) =>
         new StrongResult(Succeeded: result.Change is not null, [new StepResult(version) { Value = result.Reply }]);
 
-    private KvError? Write(PutRequest? put, long version)
+    private static Sibling SiblingOf(KeyEntry key) => new("", key.Value.Payload, key.Value.ContentType, null, key.Value.ExpiryTime())
     {
+        Decode = key.Structure is { } root ? () => CommandView.Of(root) : null,
+    };
+
+    private KvError? Write(CommandRun run, long version)
+    {
+        (PutRequest? put, IReadOnlyList<Change>? changes) = Content.AllowsTree ? run.ToWrite(wasWritten: true) : (run.ToWholePut(), null);
         if (put?.Value.Length > valueBytesMax)
             return RequestErrors.ValueTooLarge(put.Value.Length, valueBytesMax);
         StrongStep step = put is null
             ? new(StepKind.Delete, Key)
             : new(StepKind.Put, Key) { Value = put.Value, ContentType = put.ContentType, ExpiresAt = put.ExpiresAt };
-        return RunStep(step, version).Error;
-    }
-
-    private KvResult<StrongResult> RunStep(StrongStep step, long version)
-    {
         RegisterRequest call = calls[^1] with { Request = new StrongRequest(calls[0].Request.Bucket, [step]) };
-        var change = new RegisterChange(Content, call, version, locks, valueBytesMax);
+        var change = new RegisterChange(Content, call, version, locks, valueBytesMax) { Changes = changes };
         KvResult<StrongResult> result = change.Run();
         Content = change.Content;
-        return result;
+        return result.Error;
     }
 }

@@ -1,15 +1,18 @@
 using System.Collections.Immutable;
+using AkkaKv.Api;
+using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Registers;
 
 /// <summary>The value on which the owners of a register agree: one key, or all keys and locks with one tag.</summary>
+/// <param name="Keys">Those that are not in the tree.</param>
 /// <param name="Ids">The oldest comes first.</param>
 /// <param name="Marks">The latest attempt of each node that has led to this value. The newest comes last.</param>
 public sealed record RegisterContent(
     ImmutableArray<KeyEntry> Keys, ImmutableArray<LockEntry> Locks, ImmutableArray<RecordedId> Ids, ImmutableArray<AttemptMark> Marks)
 {
-    /// <summary>The keys and locks of one register. Each write stores and sends all of them.</summary>
+    /// <summary>The listed keys and the locks of one register. Each write stores and sends all of them.</summary>
     public const int EntriesMax = 1024;
 
     /// <summary>More than the owners of two rings.</summary>
@@ -20,31 +23,54 @@ public sealed record RegisterContent(
 
     public static RegisterContent Empty { get; } = new([], [], [], []);
 
-    /// <summary>About the encoded size of the keys and locks.</summary>
+    /// <summary>About the encoded size of the listed keys and the locks.</summary>
     public long Bytes =>
         Keys.Sum(static key => (long)OverheadBytes + key.Name.Length + key.Value.Payload.Length + (key.Value.ContentType?.Length ?? 0))
         + Locks.Sum(static entry => entry.Name.Length + entry.Leases.Sum(static lease => OverheadBytes + lease.Owner.Length));
 
     public IEnumerable<LockLease> Leases => Locks.SelectMany(static entry => entry.Leases);
 
-    public KeyEntry? KeyOf(ReadOnlyMemory<byte> name) => Keys.FirstOrDefault(key => key.Name.Span.SequenceEqual(name.Span));
+    /// <summary>The names of all keys.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> Names => Keys.Select(static key => key.Name).Concat(Tree.Names());
+
+    /// <summary>All members read a <see cref="Tree"/>. Once it is true, it is for all later contents.</summary>
+    internal bool AllowsTree { get; init; }
+
+    internal KeyTree Tree { get; init; } = KeyTree.Empty;
+
+    public KeyEntry? KeyOf(ReadOnlyMemory<byte> name) =>
+        Keys.FirstOrDefault(key => key.Name.Span.SequenceEqual(name.Span)) ?? Tree.KeyOf(name);
 
     public LockEntry? LockOf(ReadOnlyMemory<byte> name) => Locks.FirstOrDefault(entry => entry.Name.Span.SequenceEqual(name.Span));
 
     public RegisterContent With(AttemptMark mark) =>
         this with { Marks = [.. Marks.Where(other => other.Node != mark.Node).TakeLast(MarksMax - 1), mark] };
 
-    /// <summary>The encoded content. It is a tombstone, or expires, when the reaper may remove the register.</summary>
+    /// <summary>The encoded content without its tree. It is a tombstone, or expires, when the reaper may remove the register.</summary>
     public ValueContent ToValue(long nowMillis)
     {
         long[] ends = [.. Keys.Select(static key => key.Value.ExpiresAtMillis), .. Leases.Select(lease => nowMillis + lease.Millis)];
+        ends = Tree.IsEmpty ? ends : [.. ends, Tree.EndMillis];
         long end = ends.Length == 0 || ends.Contains(0) ? 0 : ends.Max();
         return new ValueContent(RegisterCodec.Encode(this), null, nowMillis, end, IsTombstone: ends.Length == 0);
     }
 }
 
 /// <param name="FencingToken">The largest with which the key was written; 0 for none.</param>
-public sealed record KeyEntry(ReadOnlyMemory<byte> Name, long Version, long FencingToken, ValueContent Value);
+public sealed record KeyEntry(ReadOnlyMemory<byte> Name, long Version, long FencingToken, ValueContent Value)
+{
+    /// <summary>The slot of a structured value in a tree. The value then has no payload.</summary>
+    internal DotView? Structure { get; init; }
+
+    /// <summary>The stored size of a structured value in a tree; else 0.</summary>
+    public long StructureBytes => Structure?.Summary.LiveBytes ?? 0;
+
+    /// <summary>The value with all its JSON.</summary>
+    public ValueContent Render() => Structure is { } root ? Value with { Payload = ValueReader.Read(root) } : Value;
+
+    /// <summary>A part of a structured value in a tree.</summary>
+    public KvResult<ValuePart> ReadPart(PartQuery query) => PartReader.Read(Structure ?? default, query);
+}
 
 /// <param name="Token">The fencing token of the first lease; 0 while that one is a waiter too.</param>
 /// <param name="Leases">The holder, then the waiters in order. A stored lock has at least one.</param>

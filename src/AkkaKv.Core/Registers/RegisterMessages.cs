@@ -26,6 +26,10 @@ public sealed record RegisterRequest(StoreKey Key, StrongRequest Request, long N
 
     /// <summary>For a read of this node: it is refused where it would disturb another proposer.</summary>
     internal bool Yields { get; init; }
+
+    /// <summary>The kind of the step that a command replaces.</summary>
+    public static StepKind StepOf(CommandOperation command) =>
+        command.Command is { Writes: false } ? StepKind.Get : command.Deletes ? StepKind.Delete : StepKind.Put;
 }
 
 public sealed record RegisterResponse(KvResult<StrongResult> Result, ulong Ticket = 0) : Message;
@@ -50,7 +54,11 @@ public enum VoteKind : byte
 /// <param name="Value">Only for an accept.</param>
 /// <param name="Epoch">The epoch of the proposer's ring.</param>
 public sealed record RegisterVoteRequest(
-    StoreKey Key, VoteKind Kind, ulong Ballot, ulong Known, ValueContent? Value, ulong Ticket, Address ReplyTo, long Epoch) : Message;
+    StoreKey Key, VoteKind Kind, ulong Ballot, ulong Known, ValueContent? Value, ulong Ticket, Address ReplyTo, long Epoch) : Message
+{
+    /// <summary>Takes the place of the value of a content with a tree: the encoded <see cref="RegisterState"/>, or its change.</summary>
+    public ReadOnlyMemory<byte> Object { get; init; }
+}
 
 /// <summary>The numbers travel between nodes.</summary>
 public enum RegisterOutcome : byte
@@ -75,7 +83,11 @@ public enum RegisterOutcome : byte
 
 /// <summary>A vote, with the acceptor's <see cref="RegisterState"/>.</summary>
 public sealed record RegisterVoteResponse(
-    ulong Ticket, RegisterOutcome Outcome, ulong Promised = 0, ulong Accepted = 0, ValueContent? Value = null) : Message;
+    ulong Ticket, RegisterOutcome Outcome, ulong Promised = 0, ulong Accepted = 0, ValueContent? Value = null) : Message
+{
+    /// <summary>Takes the place of the value of a content with a tree: the encoded state.</summary>
+    public ReadOnlyMemory<byte> Object { get; init; }
+}
 
 /// <summary>The replica has caught up with all that an earlier data directory of its node may have voted for.</summary>
 /// <param name="LacksOrderedKeys">It has the registers and the term, but may still lack ordered writes of other keys.</param>

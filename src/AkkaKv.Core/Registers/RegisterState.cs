@@ -31,13 +31,19 @@ public readonly record struct RegisterState(ulong Promised, ulong Accepted, Valu
     /// <summary>False while a proposer has a promise and has not used it. A merged value counts as a vote only if this is true.</summary>
     public bool IsCurrent => Promised == RoundOf(Accepted);
 
+    /// <summary>The entries of the content's <see cref="KeyTree"/>.</summary>
+    internal EntryTree Entries { get; init; } = EntryTree.Empty;
+
     public static ulong RoundOf(ulong ballot) => ballot >> PositionBits;
 
     /// <summary>The ballot before all values of a round.</summary>
     public static ulong StartOf(ulong round) => round << PositionBits;
 
     public static RegisterState Of(SiblingSet set) =>
-        new(set.Seen.CounterOf(PromiseWriter), set.Seen.CounterOf(ValueWriter), set.Values is [var only] ? only.Content : NoValue);
+        new(set.Seen.CounterOf(PromiseWriter), set.Seen.CounterOf(ValueWriter), set.Plain is [var only] ? only.Content : NoValue)
+        {
+            Entries = set.Entries,
+        };
 
     /// <summary>The key of a partition's floor: a round that no reaped register of the partition has exceeded.</summary>
     public static StoreKey FloorKeyOf(int partition, int partitions) => ReservedKeyOf(partition, partitions, sizeof(ulong));
@@ -67,8 +73,18 @@ public readonly record struct RegisterState(ulong Promised, ulong Accepted, Valu
     public SiblingSet ToSet()
     {
         var dot = new Dot(ValueWriter, Math.Max(1, Accepted));
-        return new SiblingSet(VersionVector.Of(new Dot(PromiseWriter, Promised), dot), [new VersionedValue(dot, Value)]);
+        var promise = new Dot(PromiseWriter, Promised);
+
+        // Also a content without entries has their writer, so that its merge removes those of an earlier ballot.
+        return RegisterCodec.AllowsTree(Value)
+            ? new SiblingSet(VersionVector.Of(promise, dot, dot with { Writer = OrderBallot.Writer }), [new(dot, Value)], Entries)
+            : new SiblingSet(VersionVector.Of(promise, dot), [new VersionedValue(dot, Value)]);
     }
+
+    /// <returns>Null for the content of a newer release.</returns>
+    public RegisterContent? Decode() => RegisterCodec.Decode(Value) is var head && head is { AllowsTree: true } && Entries.Count > 0
+        ? head with { Tree = new KeyTree(Entries) }
+        : head;
 
     /// <summary>The state after a prepare or an accept; null when the acceptor refuses it.</summary>
     public RegisterState? After(RegisterVoteRequest vote)
@@ -76,6 +92,6 @@ public readonly record struct RegisterState(ulong Promised, ulong Accepted, Valu
         ulong round = RoundOf(vote.Ballot);
         if (vote.Kind == VoteKind.Prepare)
             return round > Promised ? this with { Promised = round } : null;
-        return round >= Promised && Accepted <= vote.Known ? new RegisterState(round, vote.Ballot, vote.Value!) : null;
+        return round >= Promised && Accepted <= vote.Known ? new RegisterState(round, vote.Ballot, vote.Value ?? NoValue) : null;
     }
 }

@@ -72,7 +72,8 @@ public static class IndexStates
     // A merge keeps the value with the later ballot, so a register without keys adds none.
     private static IndexState OfRegister(StoreKey key, SiblingSet set) => RegisterCodec.Decode(RegisterState.Of(set).Value) switch
     {
-        { Keys: [] } => With(Presence.Deleted),
+        { Keys: [] } when !set.HasPaths => With(Presence.Deleted),
+        { Keys: [] } when StrongNames.TagOf(key.Name.Span).IsEmpty => With(Presence.Plain, set.Plain[0].Content.ExpiresAtMillis),
         { Keys: [var only] } when StrongNames.TagOf(key.Name.Span).IsEmpty => With(Presence.Plain, only.Value.ExpiresAtMillis),
         _ => With(Presence.Unsure),
     };

@@ -48,7 +48,7 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
             life = retry; // The store may refuse the write.
         else if (!hasEnded)
             life = WriteTraits.LifeOf(held, now);
-        else if (work.Key.IsStrong && RegisterCodec.Decode(RegisterState.Of(held).Value) is not { Keys.IsEmpty: false })
+        else if (work.Key.IsStrong && RegisterState.Of(held).Decode()?.Names.Any() is not true)
             life = new RecordLife(0, IsDead: true); // Wall clocks must not end a lease.
         else
             (change.QuorumDueMillis, life) = (life.DueMillis, retry);

@@ -31,7 +31,7 @@ internal sealed class ReplicaVotes(Proposer proposer, RingFence fence, RequestBo
 
         var staged = RegisterState.Of(work.Staged!);
         if (staged.After(vote.Request) is { } after)
-            return (vote.State = after).ToSet();
+            return vote.Request.Object.IsEmpty ? (vote.State = after).ToSet() : AcceptTree(context, vote, after);
         Answer(context, vote.Request, new RegisterVoteResponse(vote.Request.Ticket, RegisterOutcome.Outbid, staged.Promised));
         return null;
     }
@@ -48,8 +48,10 @@ internal sealed class ReplicaVotes(Proposer proposer, RingFence fence, RequestBo
         }
 
         proposer.Leases.Observe(request.Key, state.Value, context.Now);
-        ValueContent? value = request.Kind != VoteKind.Accept && state.Accepted > request.Known ? state.Value : null;
-        Answer(context, request, new RegisterVoteResponse(request.Ticket, RegisterOutcome.Granted, state.Promised, state.Accepted, value));
+        var granted = new RegisterVoteResponse(request.Ticket, RegisterOutcome.Granted, state.Promised, state.Accepted);
+        Answer(context, request, request.Kind == VoteKind.Accept || state.Accepted <= request.Known ? granted
+            : state.Entries.Count == 0 ? granted with { Value = state.Value }
+            : granted with { Object = SiblingSetCodec.Encode(state.ToSet()) });
         if (request.Kind == VoteKind.Accept)
             proposer.OnAccepted(context, request.Key);
         proposer.Waits.Observe(context, request.Key, state.Value);
@@ -62,6 +64,15 @@ internal sealed class ReplicaVotes(Proposer proposer, RingFence fence, RequestBo
         ReplicaOutcome.ReadOnly or ReplicaOutcome.Corrupt => RegisterOutcome.Unable,
         _ => RegisterOutcome.Unsure,
     };
+
+    private SiblingSet? AcceptTree(IActorContext context, ReplicaChange.Vote vote, RegisterState ballot)
+    {
+        if (SiblingSetCodec.TryDecode(vote.Request.Object, out SiblingSet proposed)
+            && (vote.State = RegisterState.Of(proposed)).Accepted == ballot.Accepted && vote.State.Promised == ballot.Promised)
+            return proposed;
+        Answer(context, vote.Request, new RegisterVoteResponse(vote.Request.Ticket, RegisterOutcome.Unable));
+        return null;
+    }
 
     private void Answer(IActorContext context, RegisterVoteRequest request, RegisterVoteResponse response)
     {

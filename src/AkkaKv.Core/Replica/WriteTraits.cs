@@ -45,7 +45,8 @@ internal readonly record struct WriteTraits(bool FreesSpace, bool IsCopy = false
     // Each accept has a new ballot, also that of a read, a delete, or the renewal of a lease.
     private static bool AddsNoEntry(SiblingSet before, SiblingSet after) =>
         RegisterCodec.Decode(RegisterState.Of(before).Value) is { } old && RegisterCodec.Decode(RegisterState.Of(after).Value) is { } next
-        && NewestOf(next) <= NewestOf(old) && next.Bytes <= old.Bytes;
+        && NewestOf(next) <= NewestOf(old) && next.Bytes <= old.Bytes
+        && (after.Entries.Bytes < before.Entries.Bytes || after.Entries.Digest == before.Entries.Digest);
 
     private static long NewestOf(RegisterContent content) => content.Keys.Aggregate(0L, static (max, key) => Math.Max(max, key.Version));
 }

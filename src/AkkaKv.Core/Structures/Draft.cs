@@ -26,7 +26,6 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
     private RangeSummary? _summary;
     private long _addedBytes;
     private long _walkedBytes;
-    private ulong _positions;
 
     public Dot Dot => dot;
 
@@ -59,6 +58,9 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
 
     /// <summary>The new expiry of the plain value in Unix milliseconds, or 0 for none; null keeps it.</summary>
     public long? PlainExpiryMillis { get; set; }
+
+    /// <summary>Grows with each position that the dot gets in a list.</summary>
+    public ulong NextPosition { get; set; }
 
     public bool IsRead => dot == default;
 
@@ -119,7 +121,7 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
 
     /// <summary>A new position in a list; empty neighbours are its ends.</summary>
     public ReadOnlyMemory<byte> PositionBetween(ReadOnlyMemory<byte> left, ReadOnlyMemory<byte> right) =>
-        ListPosition.Between(left.Span, right.Span, dot, _positions++);
+        ListPosition.Between(left.Span, right.Span, dot, NextPosition++);
 
     /// <summary>Makes the changes so far visible.</summary>
     public void Commit()
@@ -151,9 +153,10 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
     private void Add(DotView place, ValueContent content)
     {
         // Bookkeeping is never refused, because reads and deletes make some. It has about the size of the entries that it is for.
-        if (!content.IsTombstone && place.Path.Length - Root.Path.Length > SiblingSetCodec.PathBytesMax / 2)
+        int pathBytes = place.Path.Length - Root.Path.Length;
+        if (!content.IsTombstone && pathBytes > SiblingSetCodec.PathBytesMax / 2)
             throw new RefusedException(UpdateErrors.PathTooLong(SiblingSetCodec.PathBytesMax / 2));
-        _addedBytes += content.IsTombstone ? 0 : RangeSummary.EntryOverheadBytes + place.Path.Length + content.Payload.Length;
+        _addedBytes += content.IsTombstone ? 0 : RangeSummary.EntryOverheadBytes + pathBytes + content.Payload.Length;
         if (_addedBytes > addedBytesMax)
             throw new RefusedException(UpdateErrors.AddsTooMuch(addedBytesMax));
         if (place.Path.Length <= SiblingSetCodec.PathBytesMax && !IsRead)

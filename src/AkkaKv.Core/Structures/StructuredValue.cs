@@ -18,7 +18,14 @@ public static class StructuredValue
     public static string TagOf(ValueContent value) => $"s-{StableHash.Of(value.Payload.Span, (ulong)value.ExpiresAtMillis):x16}";
 
     /// <summary>True when a reader sees a structured value at that time, in Unix milliseconds.</summary>
-    public static bool ExistsAt(SiblingSet set, long millis) => set.HasPaths && VisibleOf(set, millis).Exists;
+    public static bool ExistsAt(SiblingSet set, long millis)
+    {
+        // The entry of the root's container outlives all inner expiries, so these need no sweep.
+        var root = new DotView(set.Entries);
+        bool isLasting = set.Entries.Summary.Has(EntryKinds.InnerExpiry) && Slots.ExpiryOf(root) is var end && (end == 0 || end > millis)
+            && root[Part.Map].Own.Count + root[Part.List].Own.Count > 0 && UpdateIds.RepeatedIn(root).Count == 0;
+        return isLasting || (set.Entries.Summary.Live > 0 && (set.Entries.Summary.BookkeepingBytes == 0 || VisibleOf(root, millis).Exists));
+    }
 
     /// <summary>True when a reader sees a plain or a structured value at that time.</summary>
     public static bool HasAnyValue(SiblingSet set, long nowMillis) =>

@@ -39,6 +39,9 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     /// <summary>The path of the value's slot. The keys of a register share one tree.</summary>
     internal ReadOnlyMemory<byte> RootPath { get; init; }
 
+    /// <summary>Above the positions of earlier writes with the same dot.</summary>
+    internal ulong FirstPosition { get; init; }
+
     /// <summary>The key has no siblings, so an update cannot keep a plain value beside its own.</summary>
     internal bool HasOneValue { get; init; }
 
@@ -54,7 +57,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         try
         {
             DotView root = RootPath.IsEmpty ? new DotView(held.Entries) : new DotView(held.Entries).Under(RootPath);
-            var draft = new Draft(root, Dot, NowMillis, WrittenBytesMax) { IsClockAhead = IsClockAhead };
+            var draft = new Draft(root, Dot, NowMillis, WrittenBytesMax) { IsClockAhead = IsClockAhead, NextPosition = FirstPosition };
             draft.ForgetsIds = draft.Summary.Live == 0 || draft.Summary.BookkeepingBytes > UpdatedBytesMax / ShareOfOldIds;
             Sweep.Run(draft);
             draft.BeginWrite();
@@ -77,6 +80,11 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             return new WriteEffect(held, 0, Refusal: UpdateErrors.Json(malformed));
         }
     }
+
+    /// <summary>True when a change has enlarged entries past the <see cref="StructureLimits"/>.</summary>
+    internal static bool IsFull(in RangeSummary after, in RangeSummary before) =>
+        after.LiveBytes > Math.Max(StructureLimits.BytesMax, before.LiveBytes)
+        || after.Live > Math.Max(StructureLimits.EntriesMax, before.Live);
 
     private WriteEffect Replace(SiblingSet held, Draft draft)
     {
@@ -104,6 +112,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     {
         using JsonDocument body = Parse();
         JsonElement operations = OperationsOf(body.RootElement, out string? id);
+        id = HasOneValue ? null : id; // A register keeps the ids of whole requests.
         RangeSummary before = draft.Summary;
         draft.UpdateId = id is null ? default : Encoding.UTF8.GetBytes(id);
         VersionedValue? earlier = id is null ? null : UpdateIds.LatestOf(draft.Root[Part.UpdateIds][draft.UpdateId.Span]);
@@ -140,8 +149,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         long allBytes = after.LiveBytes + after.BookkeepingBytes;
         if (AllowsLarge)
         {
-            if (after.LiveBytes > Math.Max(StructureLimits.BytesMax, before.LiveBytes)
-                || after.Live > Math.Max(StructureLimits.EntriesMax, before.Live))
+            if (IsFull(after, before))
                 throw new RefusedException(UpdateErrors.Full(after.LiveBytes, after.Live));
         }
         else if (after.LiveBytes > Math.Max(UpdatedBytesMax, before.LiveBytes))

@@ -63,8 +63,8 @@ internal sealed class Sweep
         _draft.Commit();
     }
 
-    private bool IsDue(in RangeSummary summary) => (summary.FirstExpiryMillis != 0 && summary.FirstExpiryMillis <= _draft.NowMillis)
-        || UpdateIds.HasOld(_draft, summary) || (_forgetsResets && summary.Resets > 0);
+    private bool IsDue(in RangeSummary summary) =>
+        summary.HasExpiryBy(_draft.NowMillis) || UpdateIds.HasOld(_draft, summary) || (_forgetsResets && summary.Resets > 0);
 
     /// <param name="expiredBefore">The latest expiry of an outer slot that has passed.</param>
     private void RemoveOld(DotView slot, long? expiredBefore)

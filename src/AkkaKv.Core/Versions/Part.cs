@@ -44,4 +44,10 @@ internal enum Part : byte
 
     /// <summary>Bookkeeping below a counter.</summary>
     Resets = (byte)'z',
+
+    /// <summary>Only in a register: the version of a key, and the type of its value.</summary>
+    KeyHead = (byte)'h',
+
+    /// <summary>Only in a register: a plain value.</summary>
+    KeyBytes = (byte)'b',
 }

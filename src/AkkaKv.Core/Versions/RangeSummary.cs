@@ -101,6 +101,8 @@ internal struct RangeSummary
 
     public readonly bool Has(EntryKinds any) => (Kinds & any) != 0;
 
+    public readonly bool HasExpiryBy(long millis) => FirstExpiryMillis != 0 && FirstExpiryMillis <= millis;
+
     /// <summary>The live children of a container that holds the whole range. Each of its own entries counts as one.</summary>
     public readonly int ChildrenAt(int pathBytes) => Live == 0 ? 0 : 1 + (_sharedBytesMin == pathBytes ? _sharedMinCount : 0);
 

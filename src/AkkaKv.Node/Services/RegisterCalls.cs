@@ -35,7 +35,7 @@ internal sealed class RegisterCalls(INodeRuntime runtime, GatewayCalls gateways)
     public async ValueTask<GatewayOperationResponse> RunAsync(EntryKey key, OrderedOperation operation, RequestOptions options)
     {
         // The step of a hold only names the register, and Inspect has the smallest result.
-        StepKind kind = operation is not CommandOperation command ? StepKind.Inspect : command.Deletes ? StepKind.Delete : StepKind.Put;
+        StepKind kind = operation is not CommandOperation command ? StepKind.Inspect : RegisterRequest.StepOf(command);
         if (!StrongKeys.RequestOf(key, new StrongStep(kind, key.Name), context: null, options).TryGetValue(out var request, out var error)
             || !(await AskAsync(request, operation)).TryGetValue(out StrongResult? done, out error))
             return new(error);

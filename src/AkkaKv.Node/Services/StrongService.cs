@@ -32,6 +32,9 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
         if (cancellationToken.IsCancellationRequested)
             return ValueTask.FromCanceled<KvResult<StrongResult>>(cancellationToken);
 
+        if (request.Steps is [{ Kind: StepKind.Keys, Part: null }])
+            return ListTagAsync(request, cancellationToken);
+
         // A write takes effect although its caller has stopped waiting, so it still needs its event.
         return new(RunAsync(request).WaitAsync(cancellationToken));
     }
@@ -100,6 +103,23 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
             keys.Add(key, done.Succeeded ? BytesOf(request.Steps[0], done.Steps[0]) : null);
         span?.End(result);
         return result;
+    }
+
+    // A large tag takes several reads.
+    private async ValueTask<KvResult<StrongResult>> ListTagAsync(StrongRequest request, CancellationToken cancellation)
+    {
+        List<ReadOnlyMemory<byte>> names = [];
+        for (string? cursor = ""; cursor is not null;)
+        {
+            StrongStep page = request.Steps[0] with { Part = new PartQuery { Cursor = cursor } };
+            KvResult<StrongResult> listed = await RunAsync(request with { Steps = [page] }).WaitAsync(cancellation);
+            if (listed.ValueOrDefault is not { Succeeded: true, Steps: [var found] })
+                return listed;
+            names.AddRange(found.Keys);
+            cursor = found.Part?.NextCursor;
+        }
+
+        return new StrongResult(Succeeded: true, [new StepResult(0) { Keys = names }]);
     }
 
     private void Record(StrongRequest request, KvResult<StrongResult> result)

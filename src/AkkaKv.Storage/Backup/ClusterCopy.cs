@@ -32,7 +32,7 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     public IEnumerable<(string Bucket, ReadOnlyMemory<byte> Name)> Keys() => Sources.SelectMany((source, earlier) =>
         source.Node.Keys(source.Space)
             .Where(key => !Sources.Take(earlier).Any(other => other.Node.Has(key, other.Space)))
-            .SelectMany(key => key.IsStrong ? RegisterOf(key).Keys.Select(one => (key.Bucket, one.Name)) : [(key.Bucket, key.Name)]));
+            .SelectMany(key => key.IsStrong ? RegisterOf(key).Names.Select(name => (key.Bucket, name)) : [(key.Bucket, key.Name)]));
 
     /// <summary>The concurrent values of a key, including expired ones; none when it is deleted or absent.</summary>
     /// <exception cref="IOException">A record cannot be read.</exception>
@@ -40,7 +40,7 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     {
         StoreKey key = StoreKey.Holding(bucket, name);
         if (key.IsStrong)
-            return RegisterOf(key).KeyOf(name.ToArray()) is { } entry ? [CopyOf(entry.Value) with { Token = entry.FencingToken }] : [];
+            return RegisterOf(key).KeyOf(name.ToArray()) is { } entry ? [CopyOf(entry.Render()) with { Token = entry.FencingToken }] : [];
         SiblingSet merged = MergedOf(key);
         List<ValueContent> values = [.. merged.WithoutEntries().Values.ToArray().Select(static value => value.Content)];
         if (merged.HasPaths && StructuredValue.Read(merged, LastWriteOf(merged)) is { } structured)
@@ -63,7 +63,7 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     private SiblingSet MergedOf(StoreKey key) =>
         Sources.Aggregate(SiblingSet.Empty, (set, source) => set.Merge(source.Node.Read(key, source.Space)));
 
-    private RegisterContent RegisterOf(StoreKey key) => RegisterCodec.Decode(RegisterState.Of(MergedOf(key)).Value)
+    private RegisterContent RegisterOf(StoreKey key) => RegisterState.Of(MergedOf(key)).Decode()
         ?? throw new IOException($"A newer release wrote {key}. Restore the backup with that release.");
 
     // A structured value is read at this time, because the copy does not know the time of the restore.

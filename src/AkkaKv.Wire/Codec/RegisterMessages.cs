@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
@@ -41,7 +42,7 @@ internal static class RegisterMessages
             Case = BodyCase.RegisterVoteRequest,
             Version = WireCodec.VersionOfRegisters,
             TakenBy = [ActorRole.Replica],
-            Class = vote => ClassRules.BySize(vote.Value?.Payload.Length ?? 0),
+            Class = vote => ClassRules.BySize(vote.Value?.Payload.Length ?? vote.Object.Length),
             Response = new(typeof(RegisterVoteResponse), vote => vote.ReplyTo),
             PartitionKey = vote => vote.Key,
             ToProto = (envelope, vote, sender) => envelope.RegisterVoteRequest = ToProto(vote, sender),
@@ -52,7 +53,7 @@ internal static class RegisterMessages
             Case = BodyCase.RegisterVoteResponse,
             Version = WireCodec.VersionOfRegisters,
             TakenBy = [ActorRole.Replica],
-            Class = vote => ClassRules.BySize(vote.Value?.Payload.Length ?? 0),
+            Class = vote => ClassRules.BySize(vote.Value?.Payload.Length ?? vote.Object.Length),
             Response = null,
             PartitionKey = null,
             ToProto = (envelope, vote, _) => envelope.RegisterVoteResponse = ToProto(vote),
@@ -113,8 +114,11 @@ internal static class RegisterMessages
         if (call.Command is not { } command)
             return call.HasRelease ? new ReleaseOperation { Hold = call.Release } : null;
         Fields.Require(command.Parts.Count > 0, "a command has a name; parts", command.Parts.Count);
-        Fields.Require(request is { Steps.Count: 1, IsRead: false, Id: null }, "a command replaces one write; steps", request.Steps.Count);
-        return new CommandOperation([.. command.Parts.Select(static part => part.ToByteArray())], command.IsResp3);
+        var operation = new CommandOperation([.. command.Parts.Select(static part => part.ToByteArray())], command.IsResp3);
+        Fields.Require(request is { Steps.Count: 1, Id: null }, "a command replaces one step; steps", request.Steps.Count);
+        bool isRead = RegisterRequest.StepOf(operation) == StepKind.Get;
+        Fields.Require(isRead || !request.IsRead, "a command that writes replaces a write", request.Steps[0].Kind);
+        return operation;
     }
 
     private static V1.RegisterStep ToProto(StrongStep step) => new()
@@ -130,6 +134,7 @@ internal static class RegisterMessages
         Owner = step.Owner ?? "",
         LeaseTicks = step.Lease.Ticks,
         WaitTicks = step.WaitTime.Ticks,
+        Part = Fields.Opaque(step.Part is { } query ? PartCodec.Encode(query) : []),
         Waits = step.Waits,
     };
 
@@ -144,6 +149,7 @@ internal static class RegisterMessages
         Owner = Optional(step.Owner),
         Lease = new TimeSpan(step.LeaseTicks),
         WaitTime = new TimeSpan(step.WaitTicks),
+        Part = step.Part.IsEmpty ? null : QueryOf(step.Part.ToByteArray()),
         Waits = step.Waits,
     };
 
@@ -167,6 +173,7 @@ internal static class RegisterMessages
         Ballot = vote.Ballot,
         Known = vote.Known,
         Value = vote.Value is null ? null : GatewayMessages.ToProto(vote.Value),
+        Object = Fields.Opaque(vote.Object),
         Ticket = vote.Ticket,
         ReplyTo = Fields.ToProto(vote.ReplyTo, sender),
         Epoch = vote.Epoch,
@@ -179,9 +186,12 @@ internal static class RegisterMessages
         bool hasRound = RegisterState.RoundOf(vote.Ballot) is > 0 and <= RegisterState.RoundMax;
         Fields.Require(key.IsStrong, "a vote is about a strong key", key);
         Fields.Require(kind == VoteKind.Read || (hasRound && vote.Known < vote.Ballot), "a ballot follows the known one", vote.Ballot);
-        Fields.Require(kind == VoteKind.Accept == vote.Value is not null, "only an accept has a value", kind);
+        Fields.Require(kind == VoteKind.Accept == (vote.Value is not null || !vote.Object.IsEmpty), "only an accept has a value", kind);
         Address replyTo = Fields.FromProto(vote.ReplyTo, sender);
-        return new(key, kind, vote.Ballot, vote.Known, ValueOf(vote.Value), vote.Ticket, replyTo, Fields.EpochOf(vote.Epoch));
+        return new(key, kind, vote.Ballot, vote.Known, ValueOf(vote.Value), vote.Ticket, replyTo, Fields.EpochOf(vote.Epoch))
+        {
+            Object = vote.Object.Memory,
+        };
     }
 
     private static V1.RegisterVoteResponse ToProto(RegisterVoteResponse vote) => new()
@@ -191,6 +201,7 @@ internal static class RegisterMessages
         Promised = vote.Promised,
         Accepted = vote.Accepted,
         Value = vote.Value is null ? null : GatewayMessages.ToProto(vote.Value),
+        Object = Fields.Opaque(vote.Object),
     };
 
     // An outcome of a newer release is no vote.
@@ -202,7 +213,17 @@ internal static class RegisterMessages
         OutcomeOf(vote.Outcome),
         vote.Promised,
         vote.Accepted,
-        ValueOf(vote.Value));
+        ValueOf(vote.Value))
+    {
+        Object = vote.Object.Memory,
+    };
+
+    private static PartQuery QueryOf(byte[] bytes)
+    {
+        PartQuery? query = PartCodec.DecodeQuery(bytes);
+        Fields.Require(query is not null, "a part is a query; bytes", bytes.Length);
+        return query;
+    }
 
     private static ValueContent? ValueOf(V1.Content? value) => value is null ? null : GatewayMessages.FromProto(value);
 

@@ -1,0 +1,152 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Structures;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Registers;
+
+/// <summary>Keys of a register as the entries of a tree, so that a write costs what it changes. See ADR 94.</summary>
+/// <remarks>
+/// The keys are the children of one container, whose own entry has the <see cref="Totals"/>. A key's slot has its head, its expiry, and the
+/// bytes of a plain value or the slot of a structured one. The root expires with the last key, so expiry and reaping need not know keys.
+/// Every dot is an ordered one with the version of its request, so a merge takes all entries from the later ballot.
+/// </remarks>
+internal sealed class KeyTree(EntryTree entries)
+{
+    /// <summary>The steps of a request share a dot, so each write of a key gets its own numbers for positions in lists.</summary>
+    public const ulong PositionsPerWrite = 1 << 24;
+
+    public static KeyTree Empty { get; } = new(EntryTree.Empty);
+
+    public EntryTree Entries => entries;
+
+    public bool IsEmpty => entries.Count == 0;
+
+    /// <summary>By then all keys have expired; 0 for never.</summary>
+    public long EndMillis => Slots.ExpiryOf(new DotView(entries));
+
+    private DotView Keys => new DotView(entries)[Part.List];
+
+    public KeyEntry? KeyOf(ReadOnlyMemory<byte> name)
+    {
+        if (IsEmpty || Keys[name.Span] is not { Count: > 0 } slot || slot[Part.KeyHead].Own is not [var head])
+            return null;
+        var input = new ByteReader(head.Content.Payload);
+        (_, long version, long token, long writtenAt) = (input.VarInt(), (long)input.VarInt(), (long)input.VarInt(), (long)input.VarInt());
+        string? type = input.Text(SiblingSetCodec.ContentTypeBytesMax) is { Length: > 0 } text ? text : null;
+        ReadOnlyMemory<byte> bytes = slot[Part.KeyBytes].Own is [var plain] ? plain.Content.Payload : default;
+        var value = new ValueContent(bytes, type, Math.Clamp(writtenAt, 0, ValueContent.LastMillis), Slots.ExpiryOf(slot));
+        return new KeyEntry(name, version, token, value) { Structure = type == ContentTypes.Structured ? RootIn(slot) : null };
+    }
+
+    /// <summary>In the order of their paths.</summary>
+    /// <param name="after">Empty for all.</param>
+    public IEnumerable<ReadOnlyMemory<byte>> Names(ReadOnlyMemory<byte> after = default) => IsEmpty ? []
+        : Keys.ChildrenFrom(Keys.IndexOf(EntryPath.Join(Keys.Path.Span, after.Span).Span, orPrefixed: true)).Select(static key => key.Name);
+
+    /// <summary>The keys that have expired, or have a part that has.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> NamesDueAt(long nowMillis) => Keys.ChildrenWith((in all) => all.HasExpiryBy(nowMillis))
+        .Select(static slot => slot.Path[EntryPath.NameAt(slot.Path.Span, EntryPath.PartBytes).Start..]);
+
+    /// <summary>The slot of a key's structured value.</summary>
+    public DotView RootOf(ReadOnlyMemory<byte> name) => RootIn(Keys[name.Span]);
+
+    /// <summary>The first number for the positions of a write, above those of all earlier writes with its dot.</summary>
+    public ulong FirstPositionOf(ReadOnlyMemory<byte> name, Dot dot) => WritesOf(Keys[name.Span], dot) * PositionsPerWrite;
+
+    /// <param name="key">Null removes the key. A structure must lie in a version of this tree that differs in nothing else.</param>
+    public KeyTree With(ReadOnlyMemory<byte> name, KeyEntry? key, Dot dot)
+    {
+        var draft = new Draft(new DotView(key?.Structure?.Tree ?? entries), dot, nowMillis: 0, addedBytesMax: long.MaxValue);
+        DotView keys = draft.Root[Part.List], slot = keys[name.Span];
+        Totals before = Totals.Of(keys);
+        Totals after = before.With(slot[Part.KeyHead].Count > 0 ? Slots.ExpiryOf(slot) : null, key?.Value.ExpiresAtMillis);
+        if (after.Lasting + after.Expiring == 0)
+            return Empty;
+        if (key is null)
+            draft.DropAll(slot);
+        else
+            Write(draft, slot, key);
+        if (after != before)
+        {
+            Replace(draft, keys, after.Encode());
+            SetExpiry(draft, draft.Root, after.Lasting > 0 ? 0 : after.EndMillis);
+        }
+
+        draft.Commit();
+        return new KeyTree(draft.Root.Tree);
+    }
+
+    private static void Write(Draft draft, DotView slot, KeyEntry key)
+    {
+        var head = new ByteWriter(RegisterContent.OverheadBytes);
+        head.VarInt(WritesOf(slot, draft.Dot) + 1);
+        head.VarInt((ulong)key.Version);
+        head.VarInt((ulong)key.FencingToken);
+        head.VarInt((ulong)key.Value.WrittenAtMillis);
+        head.Text(key.Value.ContentType ?? "");
+        Replace(draft, slot[Part.KeyHead], head.Written);
+        SetExpiry(draft, slot, key.Value.ExpiresAtMillis);
+        if (key.Structure is not null)
+        {
+            draft.Drop(slot[Part.KeyBytes].All);
+            return;
+        }
+
+        draft.DropAll(slot[Part.List]);
+        Replace(draft, slot[Part.KeyBytes], key.Value.Payload);
+    }
+
+    // An entry that stays as it is does not travel.
+    private static void Replace(Draft draft, DotView place, ReadOnlyMemory<byte> payload)
+    {
+        if (place.Own is [var old] && old.Content.Payload.Span.SequenceEqual(payload.Span))
+            return;
+        draft.Drop(place.Own);
+        draft.Add(place, payload);
+    }
+
+    private static void SetExpiry(Draft draft, DotView slot, long atMillis)
+    {
+        if (Slots.ExpiryOf(slot) == atMillis)
+            return;
+        draft.Drop(slot[Part.Expiry].All);
+        if (atMillis != 0)
+            draft.AddBookkeeping(slot[Part.Expiry], default, atMillis);
+    }
+
+    private static ulong WritesOf(DotView slot, Dot dot) =>
+        slot[Part.KeyHead].Own is [var head] && head.Dot == dot ? new ByteReader(head.Content.Payload).VarInt() : 0;
+
+    private static DotView RootIn(DotView slot) => slot[Part.List][[]];
+
+    /// <param name="Lasting">The keys without an expiry.</param>
+    /// <param name="EndMillis">At least the latest expiry of a key.</param>
+    private sealed record Totals(long Lasting, long Expiring, long EndMillis)
+    {
+        public static Totals Of(DotView keys)
+        {
+            var input = new ByteReader(keys.Own is [var own] ? own.Content.Payload : default);
+            return new Totals((long)input.VarInt(), (long)input.VarInt(), (long)Math.Min(input.VarInt(), ValueContent.LastMillis));
+        }
+
+        /// <summary>After a key's expiry has changed. Null is an absent key, and 0 a lasting one.</summary>
+        public Totals With(long? before, long? after)
+        {
+            long others = Expiring - (before > 0 ? 1 : 0);
+            return new Totals(
+                Lasting - (before == 0 ? 1 : 0) + (after == 0 ? 1 : 0),
+                others + (after > 0 ? 1 : 0),
+                Math.Max(others > 0 ? EndMillis : 0, after ?? 0));
+        }
+
+        public ReadOnlyMemory<byte> Encode()
+        {
+            var output = new ByteWriter(16);
+            output.VarInt((ulong)Lasting);
+            output.VarInt((ulong)Expiring);
+            output.VarInt((ulong)EndMillis);
+            return output.Written;
+        }
+    }
+}

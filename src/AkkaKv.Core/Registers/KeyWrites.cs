@@ -1,0 +1,157 @@
+using AkkaKv.Api;
+using AkkaKv.Commands.Collections;
+using AkkaKv.Core.Structures;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Registers;
+
+/// <summary>The changes that one request makes to the keys of a register. A method returns the same content for no change.</summary>
+/// <remarks>
+/// One plain value, or a few small ones, are listed in the register's head. Other keys are in the <see cref="KeyTree"/>. Until all members
+/// read that, all keys are listed, and a structured value is its JSON. Invariant: no key is in both places.
+/// </remarks>
+/// <param name="version">For all that the request writes.</param>
+internal sealed class KeyWrites(RegisterRequest call, long version, int valueBytesMax)
+{
+    private const int ListedBytesMax = 2 << 10;
+
+    // The other expired keys wait for later requests.
+    private const int ExpiredKeysMax = 256;
+
+    // A write that has seen this vector has seen all of a scratch set.
+    private static readonly Dot Scratch = new(1, 1);
+    private static readonly VersionVector ScratchSeen = VersionVector.Of(Scratch);
+
+    private Dot Dot => new(OrderBallot.Writer, (ulong)Math.Max(1, version));
+
+    private long TrustedMillis => call.IsClockAhead ? 0 : call.NowMillis;
+
+    /// <summary>An expiry is a write. So a value that one node has seen expire does not return through a node with another clock.</summary>
+    public RegisterContent Expire(RegisterContent content)
+    {
+        foreach (KeyEntry key in content.Keys)
+            content = Expire(content, key);
+        if (!content.Tree.Entries.Summary.HasExpiryBy(TrustedMillis))
+            return content;
+        if (content.Tree.EndMillis is > 0 and var end && end <= TrustedMillis)
+            return content with { Tree = KeyTree.Empty };
+        IEnumerable<ReadOnlyMemory<byte>> used = call.Request.Steps.Select(static step => step.Key);
+        return Expire(content, used.Concat(content.Tree.NamesDueAt(TrustedMillis).Take(ExpiredKeysMax)));
+    }
+
+    public RegisterContent Expire(RegisterContent content, IEnumerable<ReadOnlyMemory<byte>> names) =>
+        names.Aggregate(content, (rest, name) => rest.Tree.KeyOf(name) is { } key ? Expire(rest, key) : rest);
+
+    /// <summary>Writes a plain value, or deletes the key.</summary>
+    public RegisterContent Store(RegisterContent content, StrongStep step, ValueContent? value, DotView? structure = null)
+    {
+        KeyEntry? old = content.KeyOf(step.Key);
+        KeyEntry? key = value is null
+            ? null
+            : new KeyEntry(step.Key, version, step.FencingToken ?? old?.FencingToken ?? 0, value) { Structure = structure };
+        if (old is null && key is null)
+            return content;
+        bool wasListed = content.Keys.Contains(old!, ReferenceEqualityComparer.Instance);
+        content = content with { Keys = content.Keys.Remove(old!, ReferenceEqualityComparer.Instance) };
+        if (key is null && wasListed)
+            return content;
+        if (key is not null && StaysListed(content, old, key))
+            return content with { Keys = content.Keys.Add(key) };
+        return content with { Tree = content.Tree.With(step.Key, key, Dot) };
+    }
+
+    /// <summary>Moves the listed keys to a tree that has keys, so that no later write carries them.</summary>
+    public RegisterContent Gather(RegisterContent content) => content.Tree.IsEmpty ? content : content.Keys.Aggregate(content, MoveToTree);
+
+    /// <summary>Writes a structured value, or runs an update.</summary>
+    /// <param name="changes">Those of commands, in the place of an update's JSON.</param>
+    public WriteEffect Update(ref RegisterContent content, StrongStep step, ValueContent value, IReadOnlyList<Change>? changes)
+    {
+        KeyEntry? old = value.ContentType == ContentTypes.Update ? content.KeyOf(step.Key) : null;
+        if (content.AllowsTree && old is { Structure: null, Value.ContentType: ContentTypes.Structured })
+            old = (content = MoveToTree(content, old)).KeyOf(step.Key);
+        DotView root = RootOf(content, step.Key);
+        EntryTree entries = old is null && root.Count > 0 ? root.Tree.Splice([root.Ranks], []) : root.Tree;
+        bool isPlain = old is { Value.ContentType: not ContentTypes.Structured };
+        var effect = new WriteEffect(new SiblingSet(ScratchSeen, isPlain ? [new(Scratch, old!.Value)] : [], entries), 0);
+        ulong position = content.Tree.FirstPositionOf(step.Key, Dot);
+        if (old is { Structure: null } && !isPlain)
+            (effect, position) = (Parse(content, old), KeyTree.PositionsPerWrite);
+        if (effect.Refusal is null)
+            effect = (WriteOf(content, root, value) with { Changes = changes, FirstPosition = position }).ApplyTo(effect.Set);
+        if (effect.Refusal is not null)
+            return effect;
+        DotView written = StructuredValue.VisibleOf(new DotView(effect.Set.Entries).Under(root.Path), TrustedMillis);
+        content = written.Exists
+            ? Store(content, step, written, value.ContentType == ContentTypes.Update ? call.NowMillis : value.WrittenAtMillis)
+            : Store(content, step, effect.Set.WithoutHidden(TrustedMillis).Plain is [var only] ? only.Content : null);
+        return effect;
+    }
+
+    /// <summary>The entries of a structured value; none for other values.</summary>
+    public DotView StructureOf(RegisterContent content, KeyEntry? key) => key?.Structure
+        ?? new DotView(key?.Value.ContentType == ContentTypes.Structured ? Parse(content, key).Set.Entries : EntryTree.Empty)
+            .Under(RootOf(content, key?.Name ?? default).Path);
+
+    // A value whose expiry has changed moves too, so that the next such change does not write it again. A transaction's key has no name.
+    private static bool StaysListed(RegisterContent others, KeyEntry? old, KeyEntry key) => !others.AllowsTree || key.Name.IsEmpty
+        || (key.Structure is null && others.Tree.IsEmpty && (others.Bytes + key.Value.Payload.Length <= ListedBytesMax
+            || (others.Keys.All(static other => other.Name.IsEmpty) && !key.Value.Payload.Equals(old?.Value.Payload ?? default))));
+
+    private static DotView RootOf(RegisterContent content, ReadOnlyMemory<byte> name) =>
+        content.AllowsTree ? content.Tree.RootOf(name) : new DotView(EntryTree.Empty);
+
+    private RegisterContent Expire(RegisterContent content, KeyEntry key)
+    {
+        if (!key.Value.IsVisibleAt(TrustedMillis))
+            return Store(content, new StrongStep(StepKind.Delete, key.Name), value: null);
+        if (key.Structure is { } root && root.Summary.HasExpiryBy(TrustedMillis))
+            return Keep(StructuredValue.VisibleOf(root, TrustedMillis));
+        if (key.Value.ContentType != ContentTypes.Structured || key.Value.Payload.Span.IndexOf("\"$expires\""u8) < 0
+            || Parse(content, key) is not { Refusal: null } parsed)
+            return content;
+        DotView left = new DotView(parsed.Set.Entries).Under(RootOf(content, key.Name).Path);
+        return left.Exists && ValueReader.Read(left).Length == key.Value.Payload.Length ? content : Keep(left);
+
+        RegisterContent Keep(DotView rest) => rest.Exists
+            ? Store(content, new StrongStep(StepKind.Put, key.Name), rest, key.Value.WrittenAtMillis)
+            : Store(content, new StrongStep(StepKind.Delete, key.Name), value: null);
+    }
+
+    private RegisterContent Store(RegisterContent content, StrongStep step, DotView root, long writtenAtMillis)
+    {
+        var value = new ValueContent(default, ContentTypes.Structured, writtenAtMillis, Slots.ExpiryOf(root));
+        return content.AllowsTree
+            ? Store(content, step, value, root)
+            : Store(content, step, value with { Payload = ValueReader.Read(root) });
+    }
+
+    // JSON that cannot become entries now stays listed.
+    private RegisterContent MoveToTree(RegisterContent content, KeyEntry key)
+    {
+        KeyEntry moved = key.Value.ContentType == ContentTypes.Structured ? key with { Structure = StructureOf(content, key) } : key;
+        return key.Name.IsEmpty || moved.Structure is { Exists: false } ? content : content with
+        {
+            Keys = content.Keys.Remove(key, ReferenceEqualityComparer.Instance),
+            Tree = content.Tree.With(key.Name, moved, Dot),
+        };
+    }
+
+    private WriteEffect Parse(RegisterContent content, KeyEntry listed)
+    {
+        var empty = new SiblingSet(ScratchSeen, [], content.Tree.Entries);
+        WriteEffect parsed = WriteOf(content, RootOf(content, listed.Name), listed.Value).ApplyTo(empty);
+        return parsed with { Set = new SiblingSet(ScratchSeen, [], parsed.Set.Entries) };
+    }
+
+    private StructuredWrite WriteOf(RegisterContent content, DotView root, ValueContent value) =>
+        new(value, ScratchSeen, ReplacesAll: false, content.AllowsTree ? Dot : Scratch with { Counter = 2 }, call.NowMillis)
+        {
+            RootPath = root.Path,
+            IsClockAhead = call.IsClockAhead,
+            HasOneValue = true,
+            AllowsLarge = content.AllowsTree,
+            UpdatedBytesMax = valueBytesMax,
+            WrittenBytesMax = 3 * RegisterChange.BytesMaxOf(valueBytesMax),
+        };
+}
