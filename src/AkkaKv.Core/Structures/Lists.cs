@@ -23,10 +23,14 @@ internal static class Lists
             return;
         ReadOnlyMemory<byte> left = elements?[index - 1].Key ?? default, right = elements?[index].Key ?? default;
         DotView empty = list.Slice(0, 0); // A new position has no entries to search for.
-        foreach (T value in values)
+
+        // A primary fills the front from the right, where its positions need no further level.
+        bool isBackward = left.IsEmpty && !right.IsEmpty && draft.Dot.Writer == OrderBallot.Writer;
+        foreach (T value in isBackward ? values.Reverse() : values)
         {
-            left = draft.PositionBetween(left, right);
-            write(empty[left.Span], value);
+            ReadOnlyMemory<byte> position = draft.PositionBetween(left, right);
+            (left, right) = isBackward ? (left, position) : (position, right);
+            write(empty[position.Span], value);
         }
     }
 

@@ -42,10 +42,12 @@ public sealed class TypedCommandTests
                 string[] lines = [.. random.GetItems(forms, random.Next(1, 4))
                     .Select(form => string.Join(' ', form.Split(' ').Select(part => part == "?" ? random.GetItems(Words, 1)[0] : part)))];
                 (SiblingSet twin, string expected) = Run(set, lines, step, isTyped: false);
+                (SiblingSet paged, string pagedReplies) = Run(CountedPages.InTinyPages(set), lines, step, isTyped: true);
                 (set, string replies) = Run(set, lines, step, isTyped: true);
 
                 string where = $"seed {seed}, step {step}: {string.Join("; ", lines)}";
                 replies.ShouldBe(expected, where);
+                (pagedReplies, paged.Entries.Digest).ShouldBe((expected, twin.Entries.Digest), where);
                 SiblingSetCodec.Encode(set).Span.SequenceEqual(SiblingSetCodec.Encode(twin).Span).ShouldBeTrue(where);
             }
         }

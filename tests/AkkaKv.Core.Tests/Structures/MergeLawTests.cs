@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using AkkaKv.Api;
+using AkkaKv.Core.Structures;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
@@ -51,10 +52,29 @@ public sealed class MergeLawTests
         Forms.Except(accepted).ShouldBeEmpty("every operation must have taken effect");
     }
 
-    // Updates have ids that repeat, and the contexts of old reads. Many are refused, for example for a path that does not exist.
-    private static IEnumerable<SiblingSet> StatesOf(Random random, HashSet<string> accepted)
+    [Fact]
+    public void Every_write_has_the_same_effect_in_tiny_pages()
     {
-        Owner[] owners = [new(1), new(2), new(3)];
+        for (int seed = 0; seed < Seeds / 5; seed++)
+        {
+            StatesOf(new Random(seed), [], (write, before, expected) =>
+            {
+                SiblingSet paged = CountedPages.InTinyPages(before);
+                _ = paged.Entries.Index;
+                WriteEffect effect = write.ApplyTo(paged);
+                Facts(effect, effect.Set.Entries).ShouldBe(Facts(expected, expected.Set.Entries.CopyTo(null)), $"seed {seed}");
+            }).Count().ShouldBe(Steps);
+        }
+
+        // One index has followed the change, and the other is built from nothing.
+        static object Facts(WriteEffect effect, EntryTree entries) =>
+            (effect.Refusal?.Detail, Owner.Text(effect.Results), entries.Digest, entries.Index.Digest);
+    }
+
+    // Updates have ids that repeat, and the contexts of old reads. Many are refused, for example for a path that does not exist.
+    private static IEnumerable<SiblingSet> StatesOf(Random random, HashSet<string> accepted, Action<StructuredWrite, SiblingSet, WriteEffect>? onWrite = null)
+    {
+        Owner[] owners = [new(1) { OnWrite = onWrite }, new(2) { OnWrite = onWrite }, new(3) { OnWrite = onWrite }];
         VersionVector?[] reads = [null, null, null];
         for (int step = 0; step < Steps; step++)
         {

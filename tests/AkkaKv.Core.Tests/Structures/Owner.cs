@@ -19,6 +19,9 @@ internal sealed class Owner(ulong writer)
 
     public int BytesMax { get; init; } = 1 << 20;
 
+    /// <summary>Gets each write with the set before and after it.</summary>
+    public Action<StructuredWrite, SiblingSet, WriteEffect>? OnWrite { get; init; }
+
     public bool IsClockAhead { get; set; }
 
     /// <summary>Null when there is no structured value.</summary>
@@ -76,12 +79,14 @@ internal sealed class Owner(ulong writer)
 
     private WriteEffect Apply(ValueContent content, VersionVector? read)
     {
-        WriteEffect effect = new StructuredWrite(content, read ?? VersionVector.Empty, read is null, new Dot(writer, ++_counter), Now)
+        var write = new StructuredWrite(content, read ?? VersionVector.Empty, read is null, new Dot(writer, ++_counter), Now)
         {
             UpdatedBytesMax = BytesMax,
             WrittenBytesMax = 3 * BytesMax,
             IsClockAhead = IsClockAhead,
-        }.ApplyTo(Set);
+        };
+        WriteEffect effect = write.ApplyTo(Set);
+        OnWrite?.Invoke(write, Set, effect);
         Keep(effect.Set);
         return effect;
     }
