@@ -17,11 +17,13 @@ public sealed record PartQuery(string Path = "")
     /// <summary>The most characters of each text of a query.</summary>
     public const int TextCharsMax = 16 << 10;
 
+    internal const int DefaultLimit = 100;
+
     /// <summary>The time for which a <see cref="Snapshot"/> remains after its last use, unless its node stops or has too many.</summary>
     public static TimeSpan SnapshotLifetime { get; } = TimeSpan.FromSeconds(30);
 
     /// <summary>The most items to return. With 0 the read returns only the kind and the size.</summary>
-    public int Limit { get; init; } = 100;
+    public int Limit { get; init; } = DefaultLimit;
 
     /// <summary>The items of the range to skip, in the direction of reading. With -n the read begins n items before the end.</summary>
     public long Start { get; init; }

@@ -59,6 +59,9 @@ public sealed record ValuePart(PartKind Kind, long Count = 0)
 
     /// <summary>True when no page follows and no item is left out.</summary>
     public bool IsComplete => NextCursor is null && !Items.Any(static item => item.IsOmitted);
+
+    /// <summary>About the size of its names and values.</summary>
+    internal long Bytes => Value.Length + Items.Sum(static item => (long)item.Value.Length + (item.Name?.Length ?? 0));
 }
 
 /// <summary>An item of a collection.</summary>

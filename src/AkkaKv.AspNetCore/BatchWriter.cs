@@ -19,7 +19,9 @@ internal static class BatchWriter
 
     /// <summary>The problem of one key of a batch.</summary>
     public static ProblemDocument ProblemOf(KvError error) => Problems.Of(
-        error.Code == KvErrorCode.ObjectTooLarge ? RequestErrors.TooLargeForBatch(error.ObjectBytes, ResponseBudget.SmallBytes) : error);
+        error.Code is KvErrorCode.ObjectTooLarge or KvErrorCode.CollectionTooLarge
+            ? RequestErrors.TooLargeForBatch(error.ObjectBytes, ResponseBudget.SmallBytes)
+            : error);
 
     private static async Task WriteAsync<T>(HttpContext context, IReadOnlyList<KvResult<T>> results, Action<Utf8JsonWriter, T> write)
         where T : class

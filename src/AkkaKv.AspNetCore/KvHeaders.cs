@@ -13,6 +13,7 @@ internal static class KvHeaders
     public const string Problem = "X-AkkaKv-Problem";
     public const string Quorum = "X-AkkaKv-Quorum";
     public const string Siblings = "X-AkkaKv-Siblings";
+    public const string Stream = "X-AkkaKv-Stream";
     public const string Tag = "X-AkkaKv-Tag";
     public const string Untyped = "X-AkkaKv-Untyped";
     public const string WrittenAt = "X-AkkaKv-Written-At";

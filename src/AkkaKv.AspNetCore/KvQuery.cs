@@ -28,6 +28,15 @@ internal struct KvQuery
     /// <summary>The tag of the requested sibling.</summary>
     public string? Sibling { get; set; }
 
+    /// <summary>The requested part of a structured value.</summary>
+    public PartQuery? Part { get; set; }
+
+    /// <summary>The response describes the part, and is not just its JSON.</summary>
+    public bool IsPage { get; set; }
+
+    /// <summary>The page has the bytes of the plain siblings.</summary>
+    public bool WithPlainValues { get; set; }
+
     /// <summary>The time until the value expires.</summary>
     public TimeSpan? TimeToLive { get; set; }
 

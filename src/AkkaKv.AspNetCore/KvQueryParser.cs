@@ -10,7 +10,7 @@ internal static class KvQueryParser
 {
     private const string Flag = "\"true\" or \"false\"";
 
-    private static readonly string[] ReadNames = ["n", "r", "w", "quorum", "timeout", "key", "sibling"];
+    private static readonly string[] ReadNames = ["n", "r", "w", "quorum", "timeout", "key", "sibling", .. PartParameters.Names];
     private static readonly string[] WriteNames = ["n", "r", "w", "quorum", "timeout", "key", "lww", "ttl", "merge"];
     private static readonly string[] UpdateNames = ["n", "r", "w", "quorum", "timeout", "key", "ttl"];
     private static readonly string[] DeleteNames = ["n", "r", "w", "quorum", "timeout", "key"];
@@ -48,7 +48,8 @@ internal static class KvQueryParser
             if ((seen & (1 << slot)) != 0)
                 return Problems.InvalidQuery(name.ToString(), "given twice", "once", null);
             seen |= 1 << slot;
-            if (Read(name, value, ref query) is { } allowed)
+            bool isOfPart = scope == KvQueryScope.Read && slot >= ReadNames.Length - PartParameters.Names.Length;
+            if ((isOfPart ? PartParameters.Read(ReadNames[slot], value, ref query) : Read(name, value, ref query)) is { } allowed)
                 return Problems.InvalidQuery(name.ToString(), value.ToString(), allowed, null);
         }
 

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.AspNetCore.Connections;
 using AkkaKv.Serving.Budget;
 
@@ -12,16 +13,13 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
     // A stored page must not get this origin's rights when it is opened in a browser.
     private const string Sandbox = "sandbox";
 
-    public async Task GetAsync(HttpContext context, EntryKey key, KvQuery query)
+    public Task GetAsync(HttpContext context, EntryKey key, in KvQuery query) => query switch
     {
-        // The options let only small objects pass, which the number of requests bounds. A larger one is refused with its size.
-        RequestOptions options = HttpMethods.IsHead(context.Request.Method) ? query.Options with { WithoutValues = true } : query.Options;
-        var result = await store.GetAsync(key, options, context.RequestAborted);
-        if (result.Error is { Code: KvErrorCode.ObjectTooLarge, ObjectBytes: > ResponseBudget.SmallBytes } refused)
-            await GetLargeAsync(context, key, options, query.Sibling, refused.ObjectBytes);
-        else
-            await AnswerAsync(context, key, result, query.Sibling);
-    }
+        { Part: null } => GetWholeAsync(context, key, query.Options, query.Sibling),
+        { Sibling: { } tag } => ProblemWriter.WriteAsync(context, Problems.InvalidQuery("sibling", tag, "absent for a part", null)),
+        { IsPage: true } => GetPageAsync(context, key, query.Options with { Part = query.Part, WithoutValues = !query.WithPlainValues }),
+        _ => StreamAsync(context, key, query.Options with { WithoutValues = true }, query.Part.Path, wanted: null),
+    };
 
     public async Task PlacementAsync(HttpContext context, EntryKey key, KvQuery query)
     {
@@ -43,27 +41,87 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
         await JsonReply.WriteAsync(context, 200, body, PlainJson.Bodies.PlacementBody);
     }
 
-    private async Task GetLargeAsync(HttpContext context, EntryKey key, RequestOptions options, string? wanted, long objectBytes)
+    private async Task GetWholeAsync(HttpContext context, EntryKey key, RequestOptions options, string? wanted)
     {
-        using ResponseLease lease = budget.Open();
-        var result = await largeReads.ReadAsync(key, options, objectBytes, lease, StreamBudget.TokenOfLargeWork(context));
-        await using ITimer deadline = ResponseBytes.AbortLate(context, objectBytes, clock);
-        await AnswerAsync(context, key, result, wanted);
+        // The options let only small objects pass, which the number of requests bounds. A larger one is refused with its size.
+        options = HttpMethods.IsHead(context.Request.Method) ? options with { WithoutValues = true } : options;
+        var result = await store.GetAsync(key, options, context.RequestAborted);
+        if (result.Error is { Code: KvErrorCode.ObjectTooLarge, ObjectBytes: > ResponseBudget.SmallBytes } refused)
+            await GetLargeAsync(context, key, options, wanted, refused.ObjectBytes);
+        else if (Streams(context, result))
+            await StreamAsync(context, key, options, path: null, wanted);
+        else
+            await AnswerAsync(context, key, result, wanted);
     }
 
-    private static Task AnswerAsync(HttpContext context, EntryKey key, KvResult<EntrySnapshot> result, string? wanted)
+    private async Task GetLargeAsync(HttpContext context, EntryKey key, RequestOptions options, string? wanted, long objectBytes)
+    {
+        using (ResponseLease lease = budget.Open())
+        {
+            var result = await largeReads.ReadAsync(key, options, objectBytes, lease, StreamBudget.TokenOfLargeWork(context));
+            if (!Streams(context, result))
+            {
+                await using ITimer deadline = ResponseBytes.AbortLate(context, objectBytes, clock);
+                await AnswerAsync(context, key, result, wanted);
+                return;
+            }
+        }
+
+        await StreamAsync(context, key, options, path: null, wanted);
+    }
+
+    private static bool Streams(HttpContext context, KvResult<EntrySnapshot> read) =>
+        read.Error is { Code: KvErrorCode.CollectionTooLarge } && context.Request.Headers[KvHeaders.Stream] != "false";
+
+    // Without a path, the response is that of a whole read.
+    private async Task StreamAsync(HttpContext context, EntryKey key, RequestOptions options, string? path, string? wanted)
+    {
+        using ResponseLease lease = budget.Open();
+        var opened = await largeReads.OpenAsync(key, path ?? "", options, lease, StreamBudget.TokenOfLargeWork(context));
+        try
+        {
+            if (!opened.TryGetValue(out ValueSnapshot? value, out KvError? error))
+                await ProblemWriter.WriteAsync(context, Problems.Of(error));
+            else if (path is not null && value is { Kind: PartKind.Absent, Entry.Found: true })
+                await ProblemWriter.WriteAsync(context, Problems.PathNotFound());
+            else
+                await AnswerAsync(context, key, value.Entry, path is null ? wanted : value.Sibling?.Tag, value);
+        }
+        catch (AkkaKvException)
+        {
+            // The status has left. Without its last chunk, no client takes the body for the whole value.
+            context.Abort();
+        }
+    }
+
+    private async Task GetPageAsync(HttpContext context, EntryKey key, RequestOptions options)
+    {
+        using ResponseLease lease = budget.Open();
+        KvResult<EntrySnapshot> read = await largeReads.PageAsync(key, options, lease, StreamBudget.TokenOfLargeWork(context));
+        if (read.ValueOrDefault is not { } entry || (!entry.Found && options.Part!.Snapshot is null))
+        {
+            await AnswerAsync(context, key, read, wanted: null);
+            return;
+        }
+
+        SetHeaders(context.Response, entry);
+        await SiblingsWriter.WritePageAsync(context, entry, withValues: !options.WithoutValues);
+    }
+
+    private static Task AnswerAsync(
+        HttpContext context, EntryKey key, KvResult<EntrySnapshot> result, string? wanted, ValueSnapshot? streamed = null)
     {
         if (!result.TryGetValue(out EntrySnapshot? entry, out KvError? error))
             return ProblemWriter.WriteAsync(context, Problems.Of(error));
         SetHeaders(context.Response, entry);
         if (wanted is not null)
-            return WriteWantedAsync(context, entry, wanted);
+            return WriteWantedAsync(context, entry, wanted, streamed);
         return entry.Siblings.Count switch
         {
             0 when StrongNames.IsStrong(key.Bucket) => ProblemWriter.WriteAsync(context, Problems.Absent()),
             0 => ProblemWriter.WriteNotFoundAsync(context, deleted: entry.Context is not null),
-            1 => WriteValueAsync(context, entry.Siblings[0]),
-            _ => WriteSiblingsAsync(context, entry),
+            1 => WriteValueAsync(context, entry.Siblings[0], streamed),
+            _ => WriteSiblingsAsync(context, entry, streamed),
         };
     }
 
@@ -82,7 +140,7 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
         headers[KvHeaders.Coordinator] = quorum.Coordinator;
     }
 
-    private static Task WriteValueAsync(HttpContext context, Sibling sibling)
+    private static Task WriteValueAsync(HttpContext context, Sibling sibling, ValueSnapshot? streamed)
     {
         var response = context.Response;
         var etag = EntityTags.Of(sibling.Tag);
@@ -97,9 +155,12 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
             response.Headers[KvHeaders.Untyped] = "true";
         response.ContentType = sibling.ContentType ?? KvHeaders.UnnamedContentType;
         response.Headers.ContentSecurityPolicy = Sandbox;
-        response.ContentLength = sibling.ValueBytes;
+        bool isStreamed = ReferenceEquals(sibling, streamed?.Sibling);
+        response.ContentLength = isStreamed ? null : sibling.ValueBytes;
         if (HttpMethods.IsHead(context.Request.Method))
             return Task.CompletedTask;
+        if (isStreamed)
+            return streamed!.CopyToAsync(response.Body, context.RequestAborted);
 
         // One call for head and body is the fastest way for a small value.
         return sibling.Value.Length <= ResponseBudget.SmallBytes
@@ -107,15 +168,15 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
             : ResponseBytes.WriteAsync(response.BodyWriter, sibling.Value, context.RequestAborted).AsTask();
     }
 
-    private static Task WriteWantedAsync(HttpContext context, EntrySnapshot entry, string tag)
+    private static Task WriteWantedAsync(HttpContext context, EntrySnapshot entry, string tag, ValueSnapshot? streamed)
     {
         var wanted = entry.Siblings.FirstOrDefault(sibling => sibling.Tag == tag);
         return wanted is null
             ? ProblemWriter.WriteAsync(context, Problems.SiblingNotFound(tag, [.. entry.Siblings.Select(sibling => sibling.Tag)]))
-            : WriteValueAsync(context, wanted);
+            : WriteValueAsync(context, wanted, streamed);
     }
 
-    private static Task WriteSiblingsAsync(HttpContext context, EntrySnapshot entry)
+    private static Task WriteSiblingsAsync(HttpContext context, EntrySnapshot entry, ValueSnapshot? streamed)
     {
         bool isJson = SiblingsWriter.PrefersJson(context.Request.Headers.Accept);
         var etag = isJson ? EntityTags.OfJson(entry.Siblings) : EntityTags.Of(entry.Siblings);
@@ -123,7 +184,7 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
         if (EntityTags.Matches(context.Request.Headers.IfNoneMatch, etag))
             return NotModified(context.Response);
         context.Response.StatusCode = StatusCodes.Status300MultipleChoices;
-        return SiblingsWriter.WriteAsync(context, entry, etag, isJson);
+        return SiblingsWriter.WriteAsync(context, entry, etag, isJson, streamed);
     }
 
     private static Task NotModified(HttpResponse response)

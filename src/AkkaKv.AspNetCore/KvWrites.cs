@@ -104,7 +104,11 @@ internal sealed class KvWrites(
     }
 
     /// <summary>Writes a value within the window of large writes.</summary>
-    public async Task<KvResult<WriteReceipt>> StoreAsync(EntryKey key, PutRequest put, RequestOptions options, CancellationToken ended)
+    public ValueTask<KvResult<WriteReceipt>> StoreAsync(EntryKey key, PutRequest put, RequestOptions options, CancellationToken ended) =>
+        put.Value.Length <= WriteWindow.LargeBytes ? store.PutAsync(key, put, options, ended) : StoreLargeAsync(key, put, options, ended);
+
+    private async ValueTask<KvResult<WriteReceipt>> StoreLargeAsync(
+        EntryKey key, PutRequest put, RequestOptions options, CancellationToken ended)
     {
         if (!window.TryEnter(put.Value.Length, out long began))
             return gate.Shed(WriteWindow.Limit);

@@ -116,6 +116,9 @@ internal static class Problems
     /// <summary>A strong bucket does not remember whether a key had a value.</summary>
     public static ProblemDocument Absent() => NotFound(deleted: false) with { Detail = "The key has no value.", Deleted = null };
 
+    public static ProblemDocument PathNotFound() =>
+        Refusal("path-not-found", "No such path", 404, "The key has no structured value, or that has nothing at this path.");
+
     public static ProblemDocument BatchTooLarge(int max) =>
         ValueTooLarge(null, max) with
         {

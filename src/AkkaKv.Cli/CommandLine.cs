@@ -91,6 +91,7 @@ internal static class CommandLine
             + "12 access denied.");
         connection.AddTo(root);
         root.Subcommands.Add(new GetCommand(terminal, connection).Build());
+        root.Subcommands.Add(new ItemsCommand(terminal, connection).Build());
         root.Subcommands.Add(new PutCommand(terminal, connection).Build());
         root.Subcommands.Add(new UpdateCommand(terminal, connection).Build());
         root.Subcommands.Add(new DeleteCommand(terminal, connection).Build());

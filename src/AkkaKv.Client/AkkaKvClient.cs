@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Api.Overview;
 using AkkaKv.Api.Spelling;
@@ -21,13 +20,15 @@ namespace AkkaKv.Client;
 /// </remarks>
 public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposable
 {
-    private static readonly HttpStatusCode[] ReadAnswers = [HttpStatusCode.OK, HttpStatusCode.MultipleChoices, HttpStatusCode.NotFound];
     private static readonly HttpStatusCode[] WriteAnswers = [HttpStatusCode.NoContent, HttpStatusCode.OK, HttpStatusCode.Created];
     private static readonly HttpStatusCode[] StrongAnswers = [HttpStatusCode.OK, HttpStatusCode.PreconditionFailed];
 
     private readonly AkkaKvClientOptions _options;
     private readonly TimeProvider _time;
     private readonly RequestSender _sender;
+    private readonly CallCombiner<EntryKey, EntrySnapshot> _gets;
+    private readonly CallCombiner<BatchPut, WriteReceipt> _puts;
+    private readonly CallCombiner<BatchDelete, WriteReceipt> _deletes;
 
     /// <summary>Makes a client; opens no connection yet.</summary>
     /// <param name="options">Endpoints and limits.</param>
@@ -43,6 +44,9 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
         _options = options;
         _time = time;
         _sender = new RequestSender(options, time, random);
+        _gets = new(_sender, options, time, GetOperation());
+        _puts = new(_sender, options, time, PutOperation());
+        _deletes = new(_sender, options, time, DeleteOperation());
         Admin = new AdminOverHttp(_sender, options.AttemptTimeout, time);
         Diagnostics = new DiagnosticsOverHttp(_sender.SendAsync, options.AttemptTimeout);
         Access = new AccessClient(_sender, time);
@@ -83,15 +87,6 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
     public INodeDiagnostics DiagnosticsOf(Uri endpoint) => DiagnosticsOf(endpoint, _options.AttemptTimeout);
 
     /// <inheritdoc/>
-    public async ValueTask<KvResult<EntrySnapshot>> GetAsync(
-        EntryKey key, RequestOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        Require(key);
-        var shape = ReadShape(HttpMethod.Get, key, options);
-        return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false), KvReader.Get);
-    }
-
-    /// <inheritdoc/>
     /// <remarks>The client itself repeats a request with an id, and one that only concerns locks, after an unknown outcome.</remarks>
     public async ValueTask<KvResult<StrongResult>> ExecuteAsync(StrongRequest request, CancellationToken cancellationToken = default)
     {
@@ -114,15 +109,6 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
         return AnswerReader.Read(attempt, received => StrongResultBody.Read(received.Body.Span, request.Steps.Count), request.IsRead);
     }
 
-    /// <summary>Reads a key without its values: its context and the number of siblings.</summary>
-    public async ValueTask<KvResult<EntrySummary>> HeadAsync(
-        EntryKey key, RequestOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        Require(key);
-        var shape = ReadShape(HttpMethod.Head, key, options);
-        return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false), KvReader.Head);
-    }
-
     /// <inheritdoc/>
     public async ValueTask<KvResult<WriteReceipt>> PutAsync(
         EntryKey key, PutRequest put, RequestOptions? options = null, CancellationToken cancellationToken = default)
@@ -131,8 +117,7 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
         ArgumentNullException.ThrowIfNull(put);
         if ((RefusalOf(put) ?? OrderErrors.RefusalOf(options)) is { } refusal)
             return refusal;
-        var shape = PutShape(key, put, options, RepeatsUnknown(key) && Update.MayRepeat(put)).InOrder(key, options?.Order);
-        return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false), KvReader.Put);
+        return await _puts.SendAsync(key, new BatchPut(key, put), options, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -177,43 +162,8 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
         Require(key);
         if (OrderErrors.RefusalOf(options) is { } refusal)
             return refusal;
-        string target = RequestPath.Of(key, "", options ?? RequestOptions.Default);
-        var shape = new CallShape(
-            HttpMethod.Delete, target, IsRead: false, WriteAnswers, AttemptTimeout(options), RepeatsUnknown(key))
-        {
-            Body = ReadOnlyMemory<byte>.Empty,
-            Context = context?.ToString(),
-            KeyHash = KeyRouting.HashOf(key),
-            RequiredHeader = HeaderNames.Siblings,
-        }.InOrder(key, options?.Order);
-        return AnswerReader.Read(await _sender.SendAsync(shape, cancellationToken).ConfigureAwait(false), KvReader.Put);
+        return await _deletes.SendAsync(key, new BatchDelete(key, context), options, cancellationToken).ConfigureAwait(false);
     }
-
-    /// <inheritdoc/>
-    public async ValueTask<IReadOnlyList<KvResult<EntrySnapshot>>> GetManyAsync(
-        IReadOnlyList<EntryKey> keys, RequestOptions? options = null, CancellationToken cancellationToken = default) =>
-        Batch.RefusalOf(keys, isWrite: false) is { } refusal
-            ? Batch.Refused<EntrySnapshot>(keys.Count, refusal)
-            : await BatchOf("get", options, keys.Select(key => BatchEntries.Of(key, context: null)), KvReader.Get)
-                .RunAsync(index => GetAsync(keys[index], options, cancellationToken), cancellationToken).ConfigureAwait(false);
-
-    /// <inheritdoc/>
-    public async ValueTask<IReadOnlyList<KvResult<WriteReceipt>>> PutManyAsync(
-        IReadOnlyList<BatchPut> puts, RequestOptions? options = null, CancellationToken cancellationToken = default) =>
-        (Batch.RefusalOf(puts) ?? OrderErrors.RefusalOf(options)) is { } refusal
-            ? Batch.Refused<WriteReceipt>(puts.Count, refusal)
-            : await BatchOf("put", options, puts.Select(put => EntryOf(put, options?.Order)), KvReader.Put)
-                .RunAsync(index => PutAsync(puts[index].Key, puts[index].Put, options, cancellationToken), cancellationToken)
-                .ConfigureAwait(false);
-
-    /// <inheritdoc/>
-    public async ValueTask<IReadOnlyList<KvResult<WriteReceipt>>> DeleteManyAsync(
-        IReadOnlyList<BatchDelete> deletes, RequestOptions? options = null, CancellationToken cancellationToken = default) =>
-        (Batch.RefusalOf(deletes) ?? OrderErrors.RefusalOf(options)) is { } refusal
-            ? Batch.Refused<WriteReceipt>(deletes.Count, refusal)
-            : await BatchOf("delete", options, deletes.Select(delete => BatchEntries.Of(delete, options?.Order)), KvReader.Put)
-                .RunAsync(index => DeleteAsync(deletes[index].Key, deletes[index].Context, options, cancellationToken), cancellationToken)
-                .ConfigureAwait(false);
 
     /// <inheritdoc/>
     public async ValueTask<KvResult<KeyEventPage>> PollEventsAsync(WatchQuery query, CancellationToken cancellationToken = default)
@@ -323,13 +273,14 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
     // A write that runs twice could undo another one between the two.
     private bool RepeatsUnknown(EntryKey key) => _options.RetryIndeterminate && !StrongNames.IsStrong(key.Bucket);
 
-    private CallShape ReadShape(HttpMethod method, EntryKey key, RequestOptions? options) => new(
-        method, RequestPath.Of(key, "", options ?? RequestOptions.Default), IsRead: true, ReadAnswers, AttemptTimeout(options))
+    private CallShape DeleteShape(EntryKey key, CausalContext? context, RequestOptions options) => new CallShape(
+        HttpMethod.Delete, RequestPath.Of(key, "", options), IsRead: false, WriteAnswers, AttemptTimeout(options), RepeatsUnknown(key))
     {
-        Accept = method == HttpMethod.Get ? "application/json, */*;q=0.1" : null,
+        Body = ReadOnlyMemory<byte>.Empty,
+        Context = context?.ToString(),
         KeyHash = KeyRouting.HashOf(key),
         RequiredHeader = HeaderNames.Siblings,
-    };
+    }.InOrder(key, options.Order);
 
     private CallShape PutShape(EntryKey key, PutRequest put, RequestOptions? options, bool repeat)
     {
@@ -350,22 +301,6 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
             KeyHash = KeyRouting.HashOf(key),
             RequiredHeader = HeaderNames.Siblings,
         };
-    }
-
-    private byte[]? EntryOf(BatchPut put, WriteOrder? order) => BatchEntries.Of(put, order, _time.GetUtcNow(), Limits.ValueBytesMax);
-
-    private BatchCall<T> BatchOf<T>(string operation, RequestOptions? options, IEnumerable<byte[]?> entries, Func<JsonElement, T> read)
-        where T : class
-    {
-        bool isRead = operation == "get";
-        string target = $"/batch/{operation}{RequestPath.QueryOf(options ?? RequestOptions.Default)}";
-        var shape = new CallShape(HttpMethod.Post, target, isRead, [HttpStatusCode.OK], AttemptTimeout(options))
-        {
-            ContentType = "application/json",
-            MayHedge = isRead,
-            Order = isRead || options is null ? WriteOrder.Concurrent : options.Order,
-        };
-        return new BatchCall<T>(_sender, _options, shape, [.. entries], read);
     }
 
     private TimeSpan AttemptTimeout(RequestOptions? options)

@@ -20,7 +20,7 @@ public sealed partial class AkkaKvClusterClient
     {
         var get = new KvGet(key) { Options = options ?? RequestOptions.Default };
         KvGetResponse read = await ReadAsync(get, queues: true, cancellationToken);
-        return read.Error is { } error ? error : new EntrySnapshot(read.Siblings, read.Context, read.Quorum);
+        return read.Error is { } error ? error : new EntrySnapshot(read.Siblings, read.Context, read.Quorum) { Part = read.Part };
     }
 
     ValueTask<KvResult<WriteReceipt>> IKeyValueStore.PutAsync(

@@ -3,6 +3,7 @@ using Akka.Cluster.Tools.Client;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Configuration;
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.ClusterClient.Messages;
 using AkkaKv.ClusterClient.Options;
 using AkkaKv.ClusterClient.Sending;
@@ -130,7 +131,8 @@ public sealed partial class AkkaKvClusterClient : IAkkaKvClient, IIdService, IDi
         ArgumentNullException.ThrowIfNull(get);
         KvGet sent = get with { ValueBytesMax = Math.Min(get.ValueBytesMax ?? int.MaxValue, Limits.ValueBytesMax) };
         CallShape shape = CallShape.Repeatable(get.Options.Timeout) with { Queues = queues };
-        KvGetResponse read = RequestCheck.Of(get.Key, null, Limits) is { } error
+        KvError? invalidPart = get.Options.Part is { } part ? PartErrors.RefusalOf(part) : null;
+        KvGetResponse read = (RequestCheck.Of(get.Key, null, Limits) ?? invalidPart) is { } error
             ? KvGetResponse.Failed(error)
             : await _exchange.SendAsync(sent, shape, response => response.Error, KvGetResponse.Failed, cancellationToken);
         return read with { Key = get.Key, CorrelationId = get.CorrelationId };

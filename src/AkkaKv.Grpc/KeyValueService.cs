@@ -1,7 +1,9 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
+using AkkaKv.Api.Structures;
 using AkkaKv.AspNetCore;
 using AkkaKv.Serving.Budget;
+using Google.Protobuf;
 using Grpc.Core;
 
 namespace AkkaKv.Grpc;
@@ -14,7 +16,11 @@ internal sealed class KeyValueService : V1.KeyValue.KeyValueBase
     {
         (CallState call, EntryKey key) = (CallState.Of(context), Requests.KeyOf(request.Key));
         CallErrors.ThrowIf(KvBatches.AuthorizeGet(call.Http, key));
-        RequestOptions options = SmallRead(request.Options, context) with { WithoutValues = request.WithoutValues };
+        RequestOptions options = SmallRead(request.Options, context) with
+        {
+            WithoutValues = request.WithoutValues,
+            Part = Requests.QueryOf(request.Part),
+        };
         KvResult<EntrySnapshot> read = await call.Node.GetAsync(key, options, CancellationToken.None);
         if (read.Error is { Code: KvErrorCode.ObjectTooLarge, ObjectBytes: var bytes })
         {
@@ -23,6 +29,25 @@ internal sealed class KeyValueService : V1.KeyValue.KeyValueBase
         }
 
         return await call.HoldAsync(Responses.Of(read.OrThrow()));
+    }
+
+    public override async Task GetStream(
+        V1.GetStreamRequest request, IServerStreamWriter<V1.GetStreamResponse> responseStream, ServerCallContext context)
+    {
+        (CallState call, EntryKey key) = (CallState.Of(context), Requests.KeyOf(request.Key));
+        CallErrors.ThrowIf(KvBatches.AuthorizeGet(call.Http, key));
+        ValueSnapshot value = (await new LargeReads(call.Node, call.Gate.Responses)
+            .OpenAsync(key, request.Path, Requests.OptionsOf(request.Options, context), call.Lease, CancellationToken.None)).OrThrow();
+        try
+        {
+            await responseStream.WriteAsync(new() { Entry = Responses.Of(value.Entry with { Part = null }) }, context.CancellationToken);
+            await foreach (ReadOnlyMemory<byte> piece in value.ReadJsonAsync(context.CancellationToken))
+                await responseStream.WriteAsync(new() { Json = UnsafeByteOperations.UnsafeWrap(piece) }, context.CancellationToken);
+        }
+        catch (AkkaKvException failure)
+        {
+            throw CallErrors.ExceptionOf(failure.Error);
+        }
     }
 
     public override Task<V1.WriteResponse> Put(V1.PutRequest request, ServerCallContext context)

@@ -51,9 +51,10 @@ internal static class MessageCheck
                 return CallErrors.Invalid($"{type.Name} must have one {field.RealContainingOneof?.Name ?? field.Name} at most; found two.");
             isSet[slot] = true;
             bool hasLength = field.FieldType is FieldType.Message or FieldType.String or FieldType.Bytes;
-            if (WireFormat.GetTagWireType(tag) != (hasLength ? WireFormat.WireType.LengthDelimited : WireFormat.WireType.Varint))
+            WireFormat.WireType scalar = field.FieldType == FieldType.Double ? WireFormat.WireType.Fixed64 : WireFormat.WireType.Varint;
+            if (WireFormat.GetTagWireType(tag) != (hasLength ? WireFormat.WireType.LengthDelimited : scalar))
                 return Malformed(type);
-            ulong number = input.ReadUInt64();
+            ulong number = scalar == WireFormat.WireType.Fixed64 ? input.ReadFixed64() : input.ReadUInt64();
             rest = rest[((int)input.Position - rest.Offset)..];
             if (!hasLength)
                 continue;

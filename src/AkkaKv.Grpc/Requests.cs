@@ -76,6 +76,21 @@ internal static class Requests
             : ListCursor.Continue(query, scan.Cursor) ?? throw Invalid("The cursor must be the next_cursor of the last page.");
     }
 
+    public static PartQuery? QueryOf(V1.PartQuery? part) => part is null ? null : new(part.Path)
+    {
+        Limit = part.HasLimit ? part.Limit : PartQuery.DefaultLimit,
+        Start = part.Start,
+        Reverse = part.Reverse,
+        Cursor = OrNull(part.Cursor),
+        Member = part.HasMember ? part.Member : null,
+        From = part.HasFromName ? part.FromName : null,
+        To = part.HasToName ? part.ToName : null,
+        MinScore = part.HasMinScore ? part.MinScore : null,
+        MaxScore = part.HasMaxScore ? part.MaxScore : null,
+        BeginsSnapshot = part.BeginsSnapshot,
+        Snapshot = OrNull(part.Snapshot),
+    };
+
     public static WatchQuery QueryOf(V1.WatchRequest watch)
     {
         var query = new WatchQuery(OrNull(watch.Bucket))

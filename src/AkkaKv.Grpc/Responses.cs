@@ -10,8 +10,10 @@ namespace AkkaKv.Grpc;
 /// <summary>Converts the results of the API to responses.</summary>
 internal static class Responses
 {
-    public static V1.GetResponse Of(EntrySnapshot entry) =>
-        new() { Siblings = { entry.Siblings.Select(Of) }, Context = BytesOf(entry.Context?.Token), Quorum = Of(entry.Quorum) };
+    public static V1.GetResponse Of(EntrySnapshot entry) => new()
+    {
+        Siblings = { entry.Siblings.Select(Of) }, Context = BytesOf(entry.Context?.Token), Quorum = Of(entry.Quorum), Part = Of(entry.Part),
+    };
 
     public static V1.WriteResponse Of(WriteReceipt receipt) => new()
     {
@@ -64,6 +66,26 @@ internal static class Responses
         WrittenAt = sibling.WrittenAt?.ToTimestamp(),
         ExpiresAt = sibling.ExpiresAt?.ToTimestamp(),
         ValueBytes = sibling.ValueBytes,
+    };
+
+    private static V1.Part? Of(ValuePart? part) => part is null ? null : new()
+    {
+        Kind = (V1.Part.Types.Kind)part.Kind,
+        Count = part.Count,
+        Value = BytesOf(part.Value),
+        ExpiresAt = part.ExpiresAt?.ToTimestamp(),
+        Items = { part.Items.Select(Of) },
+        NextCursor = part.NextCursor ?? "",
+        Snapshot = part.Snapshot ?? "",
+    };
+
+    private static V1.PartItem Of(PartItem item) => new()
+    {
+        Rank = item.Rank,
+        Name = item.Name ?? "",
+        Value = BytesOf(item.Value),
+        ExpiresAt = item.ExpiresAt?.ToTimestamp(),
+        Omitted = item.IsOmitted,
     };
 
     private static V1.Quorum? Of(QuorumReport? quorum) => quorum is null ? null : new()

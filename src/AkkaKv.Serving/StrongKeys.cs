@@ -14,12 +14,12 @@ internal static class StrongKeys
     private const int ContextBytes = 1 + sizeof(long) + sizeof(uint);
 
     public static async ValueTask<KvResult<EntrySnapshot>> GetAsync(
-        IStrongStore store, EntryKey key, RequestOptions options, CancellationToken cancellation)
+        IAkkaKvClient store, EntryKey key, RequestOptions options, CancellationToken cancellation)
     {
         var step = new StrongStep(StepKind.Get, key.Name) { Part = options.Part };
         if (!RequestOf(key, step, null, options).TryGetValue(out var request, out KvError? error)
             || !(await store.ExecuteAsync(request, cancellation).ConfigureAwait(false)).TryGetValue(out StrongResult? result, out error))
-            return error;
+            return await PartReads.CompleteAsync(error, store, key, options, cancellation).ConfigureAwait(false);
         StepResult found = result.Steps[0];
         return new EntrySnapshot(ValuesOf(found, options.WithoutValues), ContextOf(key, found.Version), Quorum: null) { Part = found.Part };
     }

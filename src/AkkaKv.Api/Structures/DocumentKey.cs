@@ -16,6 +16,19 @@ public sealed class DocumentKey
     public ValueTask<KvResult<Observed<JsonNode?>>> GetAsync(CancellationToken cancellationToken = default) =>
         ReadAsync("structured value", static _ => true, NodeOf, null, cancellationToken);
 
+    /// <summary>Reads only the value at a JSON Pointer; null when there is none.</summary>
+    public async ValueTask<KvResult<Observed<JsonNode?>>> GetAtAsync(string path, CancellationToken cancellationToken = default)
+    {
+        KvResult<EntrySnapshot> read =
+            await PartReads.AssembleAsync(_store, _key, path, _options, Array.MaxLength, cancellationToken).ConfigureAwait(false);
+        if (!read.TryGetValue(out EntrySnapshot? entry, out KvError? error))
+            return error;
+        if (HasPlainValue(entry))
+            return UpdateErrors.OtherType(_key, "structured value");
+        using JsonDocument? value = entry.Siblings is [{ Value.IsEmpty: false } only] ? Notation.Parse(only.Value) : null;
+        return new Observed<JsonNode?>(value is null ? null : NodeOf(value.RootElement), entry.Context);
+    }
+
     /// <summary>Runs an update. The result has one value for each operation.</summary>
     public ValueTask<KvResult<Observed<JsonArray>>> UpdateAsync(Update update, CancellationToken cancellationToken = default) =>
         RunAsync(update, static results => NodeOf(results)!.AsArray(), cancellationToken);
@@ -51,6 +64,21 @@ public sealed class DocumentKey
             : UpdateErrors.OtherType(_key, type);
     }
 
+    /// <summary>Reads a page of a collection of this kind.</summary>
+    internal async ValueTask<KvResult<Observed<T>>> ReadAsync<T>(
+        PartKind kind, PartQuery query, Func<ValuePart, T> read, CancellationToken cancellation)
+    {
+        KvResult<EntrySnapshot> result = await PartReads.ReadAsync(_store, _key, query, _options, cancellation).ConfigureAwait(false);
+        if (!result.TryGetValue(out EntrySnapshot? entry, out KvError? error))
+            return error;
+        return entry.Found && (entry.Part!.Kind != kind || HasPlainValue(entry))
+            ? UpdateErrors.OtherType(_key, EnumText.Of(kind))
+            : new Observed<T>(read(entry.Part!), entry.Context);
+    }
+
+    internal ValueTask<KvResult<Observed<long>>> CountAsync(PartKind kind, CancellationToken cancellation) =>
+        ReadAsync(kind, new PartQuery { Limit = 0 }, static part => part.Count, cancellation);
+
     /// <summary>Runs an update, and reads its array of results.</summary>
     internal async ValueTask<KvResult<Observed<T>>> RunAsync<T>(Update update, Func<JsonElement, T> read, CancellationToken cancellation)
     {
@@ -60,4 +88,6 @@ public sealed class DocumentKey
         using JsonDocument results = Notation.Parse(receipt.Results);
         return new Observed<T>(read(results.RootElement), receipt.Context);
     }
+
+    private static bool HasPlainValue(EntrySnapshot entry) => entry.Siblings.Any(static one => one.ContentType != ContentTypes.Structured);
 }

@@ -18,6 +18,9 @@ internal static class Notation
     public const string Expires = "$expires";
     public const string Value = "$value";
 
+    /// <summary>A sorted set is a map with only this field, which maps the members to their scores. The name is not reserved.</summary>
+    public const string Sorted = "$sorted";
+
     /// <summary>The maps and lists around a value.</summary>
     public const int DepthMax = 32;
 
@@ -51,6 +54,8 @@ internal static class Notation
 
     /// <exception cref="JsonException">The bytes are not JSON, or repeat a name.</exception>
     public static JsonDocument Parse(ReadOnlyMemory<byte> json) => JsonDocument.Parse(json, Reading);
+
+    public static Utf8JsonWriter WriterOf(IBufferWriter<byte> bytes) => new(bytes, Writing);
 
     public static ReadOnlyMemory<byte> Write(Action<Utf8JsonWriter> write)
     {

@@ -31,6 +31,17 @@ public sealed class SetKey(DocumentKey key)
         key.ReadAsync<IReadOnlyList<string>>(
             Notation.Set, static set => [.. set.EnumerateArray().Select(static member => member.GetString()!)], [], cancellationToken);
 
+    /// <summary>Reads only the number of members.</summary>
+    public ValueTask<KvResult<Observed<long>>> CountAsync(CancellationToken cancellationToken = default) =>
+        key.CountAsync(PartKind.Set, cancellationToken);
+
+    /// <summary>Looks up one member.</summary>
+    public ValueTask<KvResult<Observed<bool>>> ContainsAsync(string member, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(member);
+        return key.ReadAsync(PartKind.Set, new PartQuery { Member = member }, static part => part.Items.Count > 0, cancellationToken);
+    }
+
     /// <summary>Adds a member. True when the owner did not have it.</summary>
     public ValueTask<KvResult<Observed<bool>>> AddAsync(string member, CancellationToken cancellationToken = default) =>
         key.RunAsync(new Update().Include("", member), HasChanged, cancellationToken);
@@ -53,6 +64,10 @@ public sealed class ListKey(DocumentKey key)
     /// <summary>Reads the elements.</summary>
     public ValueTask<KvResult<Observed<JsonArray>>> GetAsync(CancellationToken cancellationToken = default) =>
         key.ReadAsync("list", static value => value.ValueKind == JsonValueKind.Array, ArrayOf, [], cancellationToken);
+
+    /// <summary>Reads only the number of elements.</summary>
+    public ValueTask<KvResult<Observed<long>>> CountAsync(CancellationToken cancellationToken = default) =>
+        key.CountAsync(PartKind.List, cancellationToken);
 
     /// <summary>Adds an element at the end, and returns the new length at the owner.</summary>
     /// <param name="value">The element.</param>

@@ -25,15 +25,18 @@ internal sealed class Operation(JsonObject json, Schemas schemas)
     }
 
     /// <summary>Adds the parameters that the parser accepts.</summary>
-    public Operation Query(KvQueryScope scope) => With("query", KvQueryParser.Names(scope));
+    public Operation Query(KvQueryScope scope) => With("query", KvQueryParser.Names(scope), name =>
+        scope == KvQueryScope.Read && PartParameters.Names.Contains(name) ? Parameters.OfPart(name) : Parameters.Of(name, "query"));
 
     /// <summary>Adds parameters in the path, the query or the headers. Generators of clients need each name only once.</summary>
-    public Operation With(string place, params IEnumerable<string> names)
+    public Operation With(string place, params IEnumerable<string> names) => With(place, names, name => Parameters.Of(name, place));
+
+    private Operation With(string place, IEnumerable<string> names, Func<string, JsonObject> describe)
     {
         JsonArray all = json["parameters"]!.AsArray();
         foreach (string name in names.Where(name => all.All(known => (string?)known!["name"] != name)))
         {
-            JsonObject parameter = Parameters.Of(name, place);
+            JsonObject parameter = describe(name);
             (parameter["name"], parameter["in"], parameter["required"]) = (name, place, place == "path");
             all.Add((JsonNode)parameter);
         }

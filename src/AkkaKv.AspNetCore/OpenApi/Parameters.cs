@@ -26,6 +26,7 @@ internal static class Parameters
         KvHeaders.Problem => Of(Text(), "For HEAD: the problem, in base64."),
         KvHeaders.Quorum => Of(Text(), "As in `n=3 w=2 got=2 overlapping=true`."),
         KvHeaders.Siblings => Of(Number(0, int.MaxValue), "The number of the key's concurrent values."),
+        KvHeaders.Stream => Of(Flag(), "With `false`, a large structured value is refused instead of streamed."),
         KvHeaders.Untyped => Of(Text(), "`true` if the value was stored without a content type."),
         KvHeaders.WrittenAt => Of(Text("date-time"), "By the clock of the node that wrote the value."),
         OrderHeader.Name => Of(
@@ -38,6 +39,23 @@ internal static class Parameters
         "Retry-After" => Of(Number(0, int.MaxValue), "The seconds until a retry may succeed."),
         "WWW-Authenticate" => Of(Text(), "The schemes Bearer and Basic."),
         "X-Content-Type-Options" => Of(OneOf("nosniff"), "The browser must not guess the type."),
+        _ => throw Unknown(name),
+    };
+
+    public static JsonObject OfPart(string name) => name switch
+    {
+        "path" => Of(Text(), "A JSON Pointer into the structured value. Alone it returns that JSON; the following ones return a page."),
+        "limit" => Of(Number(0, PartQuery.LimitMax), "The most items of the page; 100 by default. 0 returns the kind and the count."),
+        "start" => Of(Number(int.MinValue, int.MaxValue), "The items to skip. `-n` begins n items before the end."),
+        "cursor" => Of(Text(), "The `nextCursor` of the last page."),
+        "reverse" => Of(Flag(), "Reads from the last item to the first."),
+        "member" => Of(Text(), "Only the field or member of this name, with its rank."),
+        "from" => Of(Text(), "For a map or a set: the first name of the range."),
+        "to" => Of(Text(), "For a map or a set: the first name after the range."),
+        "min" => Of(new JsonObject { ["type"] = "number" }, "For a sorted set: the lowest score."),
+        "max" => Of(new JsonObject { ["type"] = "number" }, "For a sorted set: the highest score."),
+        "snapshot" => Of(Text(), "`new` keeps the version for further pages, which send the `snapshot` of the response."),
+        "values" => Of(Flag(), "The page also has the bytes of the key's plain siblings."),
         _ => throw Unknown(name),
     };
 

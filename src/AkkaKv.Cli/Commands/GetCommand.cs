@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 
@@ -20,6 +21,12 @@ internal sealed class GetCommand(Terminal terminal, ConnectionFlags connection)
         Description = "Writes the concurrent value with this tag.",
         HelpName = "TAG",
     };
+    private readonly Option<string?> _path = new("--path")
+    {
+        Description = "Writes only the JSON at this path of a structured value, such as /address/city.",
+        HelpName = "POINTER",
+    };
+    private ValueSnapshot? _streamed;
 
     public Command Build()
     {
@@ -29,6 +36,7 @@ internal sealed class GetCommand(Terminal terminal, ConnectionFlags connection)
         _context.AddOutTo(command);
         command.Options.Add(_all);
         command.Options.Add(_sibling);
+        command.Options.Add(_path);
         command.SetAction(RunAsync);
         return command;
     }
@@ -37,7 +45,19 @@ internal sealed class GetCommand(Terminal terminal, ConnectionFlags connection)
     {
         var key = _key.Read(parse);
         using var client = connection.Connect(parse);
-        var result = await client.GetAsync(key, _quorum.Read(parse), cancellation);
+        RequestOptions options = _quorum.Read(parse);
+        if (parse.GetValue(_path) is { } path)
+        {
+            return parse.GetValue(_all) || parse.GetValue(_sibling) is not null
+                ? throw new UsageException("--path reads the structured value. Leave --all and --sibling out")
+                : await WritePathAsync(parse, key, (await client.OpenAsync(key, path, options, cancellation)).Value, cancellation);
+        }
+
+        var result = connection.IsJson(parse)
+            ? await client.GetAsync(key, options, cancellation)
+            : await client.GetUnpagedAsync(key, options, cancellation);
+        if (result.Error is { Code: KvErrorCode.CollectionTooLarge } && !connection.IsJson(parse))
+            result = (_streamed = (await client.OpenAsync(key, "", options, cancellation)).Value).Entry;
         if (!result.TryGetValue(out EntrySnapshot? entry, out KvError? error))
             return new ErrorPrinter(terminal, connection.IsJson(parse)).Print(error);
         await _context.WriteAsync(parse, entry.Context, terminal, cancellation);
@@ -55,6 +75,17 @@ internal sealed class GetCommand(Terminal terminal, ConnectionFlags connection)
         return await WriteOnlyAsync(key, entry, cancellation);
     }
 
+    private async Task<int> WritePathAsync(ParseResult parse, EntryKey key, ValueSnapshot value, CancellationToken cancellation)
+    {
+        await _context.WriteAsync(parse, value.Entry.Context, terminal, cancellation);
+        if (value.Kind != PartKind.Absent)
+            return await WriteAsync(value.ReadJsonAsync(cancellation), cancellation);
+        if (!value.Entry.Found)
+            return NotFound(key, value.Entry);
+        await terminal.Error.WriteLineAsync($"akkakv: {key} has no structured value at '{parse.GetValue(_path)}'");
+        return ExitCode.NotFound;
+    }
+
     private async Task<int> WriteOnlyAsync(EntryKey key, EntrySnapshot entry, CancellationToken cancellation)
     {
         if (entry.Siblings.Count > 1 && !AreAlike(entry.Siblings))
@@ -62,7 +93,7 @@ internal sealed class GetCommand(Terminal terminal, ConnectionFlags connection)
         if (entry.Siblings.Count > 1)
             await terminal.Error.WriteLineAsync(
                 $"akkakv: {key} has {entry.Siblings.Count} siblings with the same bytes. Any write with the context merges them");
-        return await WriteValueAsync(entry.Siblings[0].Value, cancellation);
+        return await WriteValueAsync(entry.Siblings[0], cancellation);
     }
 
     private async Task<int> WriteSiblingAsync(EntryKey key, EntrySnapshot entry, string tag, CancellationToken cancellation)
@@ -73,15 +104,23 @@ internal sealed class GetCommand(Terminal terminal, ConnectionFlags connection)
                 $"akkakv: {key} has no sibling '{tag}'; it has: {string.Join(", ", entry.Siblings.Select(each => each.Tag))}");
             return ExitCode.NotFound;
         }
-        return await WriteValueAsync(sibling.Value, cancellation);
+        return await WriteValueAsync(sibling, cancellation);
     }
 
-    private async Task<int> WriteValueAsync(ReadOnlyMemory<byte> value, CancellationToken cancellation)
+    private Task<int> WriteValueAsync(Sibling sibling, CancellationToken cancellation) => WriteAsync(
+        sibling == _streamed?.Sibling ? _streamed.ReadJsonAsync(cancellation) : new[] { sibling.Value }.ToAsyncEnumerable(), cancellation);
+
+    private async Task<int> WriteAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> pieces, CancellationToken cancellation)
     {
-        await terminal.WriteBytesAsync(value, cancellation);
+        bool isInLine = false;
+        await foreach (ReadOnlyMemory<byte> piece in pieces.TakeWhile(_ => !terminal.OutIsClosed()))
+        {
+            await terminal.WriteBytesAsync(piece, cancellation);
+            isInLine = piece.Span is [.., not (byte)'\n'];
+        }
 
         // Otherwise the prompt would continue the value.
-        if (terminal.OutIsTerminal && value.Span is [.., not (byte)'\n'])
+        if (terminal.OutIsTerminal && isInLine)
             await terminal.WriteBytesAsync("\n"u8.ToArray(), cancellation);
         return ExitCode.Ok;
     }

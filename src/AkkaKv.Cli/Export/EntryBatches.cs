@@ -59,7 +59,8 @@ internal sealed class EntryBatches(AkkaKvClient client, OwnerReads reads)
             (List<KeyValues> batch, long bytes) = ([], 0);
             foreach (KeyValues entry in bucket)
             {
-                if (entry is not { Values: [var only], FencingToken: 0 } || Sequences.Has(entry.Key) || !_size.Takes(entry.Key, only))
+                if (entry is not { Values: [var only], FencingToken: 0, Pieces: null }
+                    || Sequences.Has(entry.Key) || !_size.Takes(entry.Key, only))
                 {
                     left.Enqueue(entry);
                     continue;

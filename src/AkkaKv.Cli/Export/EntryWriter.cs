@@ -12,6 +12,9 @@ internal sealed record KeyValues(EntryKey Key, IReadOnlyList<PutRequest> Values)
 {
     /// <summary>A strong key is to refuse writes with a lower token; 0 for none.</summary>
     public long FencingToken { get; init; }
+
+    /// <summary>The <see cref="ValuePieces"/> of its structured value; null for none. They must be read before the next entry.</summary>
+    public IAsyncEnumerable<ReadOnlyMemory<byte>>? Pieces { get; init; }
 }
 
 /// <summary>
@@ -125,6 +128,10 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
 
             batch.Add(entry.Key, entry);
             bytes += entry.Values.Sum(static value => (long)value.Value.Length);
+            if (entry.Pieces is null)
+                continue;
+            yield return batch.Values;
+            (batch, bytes) = ([], 0);
         }
 
         yield return batch.Values;
@@ -150,11 +157,11 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
 
     private async ValueTask WriteAsync(KeyValues entry, CancellationToken cancellation)
     {
-        bool isLive = false;
+        bool isLive = false, hasOutline = false;
 
         // The token is first, because its write has the present time.
         bool isFenced = entry.FencingToken == 0 || await TryReplaceAsync(entry.Key, _ => FenceAsync(entry, cancellation), cancellation);
-        if (await TryReplaceAsync(entry.Key, PutAsync, cancellation) && isFenced)
+        if (await TryReplaceAsync(entry.Key, PutAsync, cancellation) && (!hasOutline || await FillAsync(entry, cancellation)) && isFenced)
             Count(entry, isLive);
 
         // The cluster's clock decides what has expired, so a wrong clock here deletes nothing.
@@ -178,10 +185,23 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
                 if (error is not null && !RequestErrors.IsExpired(error))
                     return error;
                 isLive |= error is null;
+                hasOutline |= error is null && entry.Pieces is not null && value.ContentType == ContentTypes.Structured;
             }
 
             return !isLive && present.Found ? (await client.DeleteAsync(entry.Key, present.Context, null, cancellation)).Error : null;
         }
+    }
+
+    private async Task<bool> FillAsync(KeyValues entry, CancellationToken cancellation)
+    {
+        KvResult<EntrySummary> outline = await _reads.HeadAsync(entry.Key, cancellation);
+        if ((outline.Error ?? await ValuePieces.WriteAsync(client, entry, outline.Value.Context, cancellation)) is not { } error)
+            return true;
+        if (ErrorPrinter.CodeOf(error) != ExitCode.Refused)
+            throw new AkkaKvException(error with { Detail = $"{entry.Key} is incomplete: {error.Detail}" });
+        progress.Announce($"akkakv: {entry.Key} is incomplete: {error.Detail}");
+        Interlocked.Increment(ref _failed);
+        return false;
     }
 
     // A strong key takes an expired value, and is absent then.

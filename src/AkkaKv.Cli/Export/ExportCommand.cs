@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client;
@@ -72,7 +73,7 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
             foreach (EntryKey[] keys in page.Keys.Chunk(ReadsAtOnce))
             {
                 foreach (var (key, read) in keys.Zip(await Task.WhenAll(keys.Select(key => reads.GetAsync(key, cancellation)))))
-                    Write(file?.Output ?? terminal.Out, key, read);
+                    await WriteAsync(file?.Output ?? terminal.Out, key, read, reads, cancellation);
                 progress.Update($"{share}: {Summary()}");
             }
 
@@ -80,8 +81,25 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
         }
     }
 
+    private async Task WriteAsync(Stream output, EntryKey key, KvResult<EntrySnapshot> read, OwnerReads reads, CancellationToken stop)
+    {
+        bool isLarge = read.ValueOrDefault?.Siblings.Any(ValuePieces.IsLarge) ?? read.Error!.Code == KvErrorCode.CollectionTooLarge;
+        KvResult<ValueSnapshot> opened = isLarge ? await reads.OpenAsync(key, stop) : default;
+        if (opened.ValueOrDefault is not { } value)
+        {
+            // An older node has no pages, and has returned the whole value.
+            Write(output, key, read.IsSuccess ? read : opened.Error ?? read);
+            return;
+        }
+
+        bool hasPieces = value.Kind >= PartKind.Map;
+        Write(output, key, value.EntryWith(await ValuePieces.OutlineAsync(value, stop)), hasPieces);
+        if (hasPieces)
+            await ExportedPiece.WriteAllAsync(output, key, ValuePieces.UpdatesAsync(value, stop));
+    }
+
     // A record that no other owner can heal, or a key that an older node refuses, must not keep the other keys from being saved.
-    private void Write(Stream output, EntryKey key, KvResult<EntrySnapshot> read)
+    private void Write(Stream output, EntryKey key, KvResult<EntrySnapshot> read, bool hasPieces = false)
     {
         if (read.Error is { Code: KvErrorCode.DataCorrupt or KvErrorCode.InvalidKey } error)
         {
@@ -94,7 +112,7 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
         }
         else if (read.Value.Found)
         {
-            ExportedEntry.Write(output, key, read.Value);
+            ExportedEntry.Write(output, key, read.Value, hasPieces);
             _keys++;
         }
     }

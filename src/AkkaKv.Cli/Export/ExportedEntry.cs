@@ -11,7 +11,7 @@ namespace AkkaKv.Cli.Export;
 /// <summary>One line of an export. A key or value is text if its bytes are UTF-8, and base64 otherwise.</summary>
 internal sealed record ExportedEntry
 {
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Strict)
+    public static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Strict)
     {
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
         PropertyNameCaseInsensitive = true,
@@ -31,8 +31,11 @@ internal sealed record ExportedEntry
 
     public required IReadOnlyList<ExportedSibling> Siblings { get; init; }
 
+    /// <summary>The structured value is only an outline, and an <see cref="ExportedPiece"/> follows.</summary>
+    public bool? HasPieces { get; init; }
+
     /// <summary>Writes the line of a key.</summary>
-    public static void Write(Stream output, EntryKey key, EntrySnapshot entry)
+    public static void Write(Stream output, EntryKey key, EntrySnapshot entry, bool hasPieces = false)
     {
         (string? text, byte[]? bytes) = JsonBytes.Write(key.Name.Span);
         var line = new ExportedEntry
@@ -42,7 +45,13 @@ internal sealed record ExportedEntry
             KeyBase64 = bytes,
             Context = entry.Context?.ToString(),
             Siblings = [.. entry.Siblings.Select(SiblingOf)],
+            HasPieces = hasPieces ? true : null,
         };
+        WriteLine(output, line);
+    }
+
+    public static void WriteLine<T>(Stream output, T line)
+    {
         output.Write(JsonSerializer.SerializeToUtf8Bytes(line, Json));
         output.WriteByte((byte)'\n');
     }
@@ -59,7 +68,10 @@ internal sealed record ExportedEntry
                 new PutRequest(JsonBytes.Read("value", one.Value, one.ValueBase64), one.ContentType, ExpiresAt: one.ExpiresAt)
                 {
                     WrittenAt = one.WrittenAt,
-                })]);
+                })])
+        {
+            Pieces = entry.HasPieces is true ? AsyncEnumerable.Empty<ReadOnlyMemory<byte>>() : null,
+        };
     }
 
     /// <summary>The cause of a failed <see cref="Read"/>. The library's own texts name classes.</summary>

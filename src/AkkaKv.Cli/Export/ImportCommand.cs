@@ -1,6 +1,8 @@
 using System.CommandLine;
+using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
+using AkkaKv.Api;
 using AkkaKv.Cli.Load;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
@@ -49,11 +51,18 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
     {
         bool hasKeys = false;
         InputCheck.Require(source.Ahead());
-        foreach ((long number, ReadOnlyMemory<byte> text, bool isTooLong) in new JsonRecords(source, LineBytesMax).Read())
+        using IEnumerator<JsonRecord> lines = new JsonRecords(source, LineBytesMax).Read().GetEnumerator();
+        while (lines.MoveNext())
         {
+            (long number, ReadOnlyMemory<byte> text, bool isTooLong) = lines.Current;
             if (isTooLong)
                 throw new UsageException($"line {number} must have at most {LineBytesMax} bytes; found more");
-            yield return Parse(text.Span, number, isFirst: !hasKeys);
+            KeyValues entry = Parse(text.Span, number, isFirst: !hasKeys);
+            PieceLines? pieces = entry.Pieces is null ? null : new PieceLines(lines, entry.Key);
+            yield return pieces is null ? entry : entry with { Pieces = pieces.Remaining().ToAsyncEnumerable() };
+
+            // A key that is skipped or refused leaves its pieces unread.
+            _ = pieces?.Remaining().Count();
             hasKeys = true;
         }
 
@@ -76,6 +85,26 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
                 : "The import is incomplete. Correct the file, and repeat it";
             throw new UsageException(
                 $"line {number + (failure.LineNumber ?? 0)} is not a line of an export. {ExportedEntry.CauseOf(failure)}. {remedy}");
+        }
+    }
+
+    private sealed class PieceLines(IEnumerator<JsonRecord> lines, EntryKey key)
+    {
+        private long _read;
+        private bool _hasEnded;
+
+        public IEnumerable<ReadOnlyMemory<byte>> Remaining()
+        {
+            while (!_hasEnded)
+            {
+                (long line, long number) = (lines.Current.Line, ++_read);
+                ExportedPiece piece = (lines.MoveNext() ? ExportedPiece.Read(lines.Current.Text.Span, key, number) : null)
+                    ?? throw new UsageException(
+                        $"piece {number} of {key} must follow line {line}, so that key is incomplete. Import the whole file in its order");
+                _hasEnded = piece.Update is null;
+                if (piece.Update is { } update)
+                    yield return Encoding.UTF8.GetBytes(update);
+            }
         }
     }
 }

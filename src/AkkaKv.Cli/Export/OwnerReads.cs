@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Client;
 
 namespace AkkaKv.Cli.Export;
@@ -24,6 +25,9 @@ internal sealed class OwnerReads(AkkaKvClient client, TimeProvider time, Progres
 
     public Task<KvResult<EntrySnapshot>> GetAsync(EntryKey key, CancellationToken cancellation) =>
         ReadAsync(key, options => client.GetStoredAsync(key, options, cancellation), cancellation);
+
+    public Task<KvResult<ValueSnapshot>> OpenAsync(EntryKey key, CancellationToken cancellation) =>
+        ReadAsync(key, options => client.OpenAsync(key, "", options, cancellation), cancellation);
 
     public Task<KvResult<EntrySummary>> HeadAsync(EntryKey key, CancellationToken cancellation) =>
         ReadAsync(key, options => client.HeadAsync(key, options, cancellation), cancellation);
@@ -63,7 +67,7 @@ internal sealed class OwnerReads(AkkaKvClient client, TimeProvider time, Progres
         for (int owners = all - _unreachable; owners > usual?.Needed; owners--)
         {
             KvResult<T> result = await read(Strict with { R = owners });
-            if (result.Error is not { IsAccessDenied: false } error)
+            if (result.Error is not { IsAccessDenied: false, Code: not KvErrorCode.CollectionTooLarge } error)
                 return result;
             if (!_isRingHidden)
             {

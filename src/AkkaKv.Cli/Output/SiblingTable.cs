@@ -11,7 +11,7 @@ internal static class SiblingTable
         siblings.Select(sibling => (IReadOnlyList<string>)
         [
             sibling.Tag,
-            Shown.Count(sibling.Value.Length),
+            Shown.Count(sibling.ValueBytes),
             sibling.ContentType ?? "",
             Shown.Moment(sibling.WrittenAt),
             Shown.Preview(sibling.Value.Span),

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Client.Options;
@@ -68,7 +67,8 @@ internal sealed class BatchCall<T>(
             Attempt attempt = _unreachable is null
                 ? await sender.SendAsync(shape with { Body = BodyOf(part) }, deadline, cancellation).ConfigureAwait(false)
                 : new Attempt(null, _unreachable);
-            KvResult<KvResult<T>[]> response = AnswerReader.Read(attempt, received => Read(received, part.Count), shape.IsRead);
+            KvResult<KvResult<T>[]> response =
+                AnswerReader.Read(attempt, received => KvReader.Results(received, part.Count, shape.IsRead, read), shape.IsRead);
             if (!response.TryGetValue(out KvResult<T>[]? results, out KvError? error))
             {
                 part.ForEach(index => _results[index] = error);
@@ -95,26 +95,5 @@ internal sealed class BatchCall<T>(
             _unreachable ??= error with { Outcome = KvOutcome.NotAttempted };
     }
 
-    private ReadOnlyMemory<byte> BodyOf(List<int> part)
-    {
-        var body = new ArrayBufferWriter<byte>(1 + part.Sum(index => entries[index]!.Length + 1));
-        foreach (int index in part)
-        {
-            body.Write(body.WrittenCount == 0 ? "["u8 : ","u8);
-            body.Write(entries[index]);
-        }
-
-        body.Write("]"u8);
-        return body.WrittenMemory;
-    }
-
-    private KvResult<T>[] Read(Received received, int count)
-    {
-        using var document = JsonDocument.Parse(received.Body);
-        if (document.RootElement.GetArrayLength() != count)
-            throw new JsonException($"it has {document.RootElement.GetArrayLength()} results for {count} keys");
-        return [.. document.RootElement.EnumerateArray().Select(result => result.TryGetProperty("error", out JsonElement problem)
-            ? KvResult<T>.Failure(ProblemReader.Read(problem, received, shape.IsRead))
-            : KvResult<T>.Success(read(result)))];
-    }
+    private byte[] BodyOf(List<int> part) => BatchEntries.BodyOf(part.ConvertAll(index => entries[index]!));
 }

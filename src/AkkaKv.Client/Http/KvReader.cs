@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Api.Spelling;
+using AkkaKv.Api.Structures;
 using AkkaKv.Client.Sending;
 
 namespace AkkaKv.Client.Http;
@@ -16,6 +17,35 @@ internal static class KvReader
         HttpStatusCode.MultipleChoices => new EntrySnapshot(Siblings(received), Context(received), Quorum(received)),
         _ => new EntrySnapshot([], Context(received), Quorum(received)),
     };
+
+    public static EntrySnapshot Page(Received received)
+    {
+        if (received.Status == HttpStatusCode.NotFound)
+            return Get(received) with { Part = ValuePart.Absent };
+        using JsonDocument page = Notation.Parse(received.Body);
+        Sibling[] siblings = [.. page.RootElement.GetProperty("siblings").EnumerateArray().Select(static each =>
+            each.TryGetProperty("valueBase64", out JsonElement value)
+                ? SiblingOf(each, value.GetBytesFromBase64())
+                : SiblingOf(each, []) with { OmittedBytes = each.GetProperty("valueBytes").GetInt32() })];
+        return new EntrySnapshot(siblings, Context(received), Quorum(received)) { Part = PartJson.Read(page.RootElement) };
+    }
+
+    /// <summary>Reads the response to a batch.</summary>
+    public static KvResult<T>[] Results<T>(Received received, int count, bool isRead, Func<JsonElement, T> read)
+        where T : class
+    {
+        using var document = JsonDocument.Parse(received.Body);
+        if (document.RootElement.GetArrayLength() != count)
+            throw new JsonException($"it has {document.RootElement.GetArrayLength()} results for {count} keys");
+        return [.. document.RootElement.EnumerateArray().Select(result => result.TryGetProperty("error"u8, out JsonElement problem)
+            ? KvResult<T>.Failure(ProblemReader.Read(problem, received, isRead))
+            : KvResult<T>.Success(read(result)))];
+    }
+
+    /// <summary>Gives a single value without a content type the one that its own response would have.</summary>
+    public static EntrySnapshot WithHttpType(EntrySnapshot entry) => entry.Siblings is [{ ContentType: null } only]
+        ? entry with { Siblings = [only with { ContentType = "application/octet-stream" }] }
+        : entry;
 
     public static WriteReceipt Put(Received received) =>
         new(Tag(received), Context(received), SiblingCount(received) ?? 1, Quorum(received))
@@ -106,8 +136,8 @@ internal static class KvReader
         sibling.GetProperty("tag").GetString() ?? "",
         value,
         Text(sibling, "contentType"),
-        Moment(Text(sibling, "writtenAt")),
-        Moment(Text(sibling, "expiresAt")));
+        Moment(sibling, "writtenAt"u8),
+        Moment(sibling, "expiresAt"u8));
 
     private static CausalContext? Context(JsonElement result) =>
         CausalContext.TryParse(Text(result, "context"), out var context) ? context : null;
@@ -116,6 +146,11 @@ internal static class KvReader
 
     private static string? Text(JsonElement element, string name) =>
         element.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String ? value.GetString() : null;
+
+    private static DateTimeOffset? Moment(JsonElement sibling, ReadOnlySpan<byte> name) =>
+        sibling.TryGetProperty(name, out var text) && text.ValueKind == JsonValueKind.String && text.TryGetDateTimeOffset(out var moment)
+            ? moment
+            : null;
 
     private static DateTimeOffset? Moment(string? text) =>
         DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var moment) ? moment : null;

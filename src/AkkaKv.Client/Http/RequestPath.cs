@@ -71,6 +71,17 @@ public static class RequestPath
     public static string Milliseconds(TimeSpan span) =>
         string.Create(CultureInfo.InvariantCulture, $"{(long)Math.Ceiling(span.TotalMilliseconds)}ms");
 
+    internal static string?[] ParametersOf(PartQuery part, bool withValues) =>
+    [
+        Parameter("limit", part.Limit), Parameter("path", part.Path), Parameter("start", part.Start == 0 ? null : part.Start),
+        Parameter("cursor", part.Cursor), Parameter("member", part.Member), Parameter("from", part.From), Parameter("to", part.To),
+        Parameter("min", part.MinScore), Parameter("max", part.MaxScore), part.Reverse ? "reverse=true" : null,
+        Parameter("snapshot", part.BeginsSnapshot ? "new" : part.Snapshot), withValues ? "values=true" : null,
+    ];
+
+    private static string? Parameter(string name, object? value) =>
+        value is null ? null : $"{name}={Uri.EscapeDataString(Convert.ToString(value, CultureInfo.InvariantCulture)!)}";
+
     private static void Append(ref string query, string? part)
     {
         if (part is not null)

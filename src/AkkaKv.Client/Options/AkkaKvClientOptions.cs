@@ -78,6 +78,12 @@ public sealed record AkkaKvClientOptions
     public bool UseHttp2 { get; init; }
 
     /// <summary>
+    /// Sends concurrent gets, puts and deletes of small values in batches. Each call keeps its own result, deadline and cancellation.
+    /// Traced calls are always sent alone.
+    /// </summary>
+    public bool CombineCalls { get; init; } = true;
+
+    /// <summary>
     /// Also uses the members that <see cref="Endpoints"/> does not list, at the URLs that the cluster reports. Off by default, so that the
     /// calls and their credentials go only to the listed hosts.
     /// </summary>

@@ -44,6 +44,7 @@ internal static class ClientConfiguration
         ConnectionsPerEndpointMax = settings.Read(nameof(usual.ConnectionsPerEndpointMax), usual.ConnectionsPerEndpointMax),
         ConnectionLifetime = settings.Read(nameof(usual.ConnectionLifetime), usual.ConnectionLifetime),
         UseHttp2 = settings.Read(nameof(usual.UseHttp2), usual.UseHttp2),
+        CombineCalls = settings.Read(nameof(usual.CombineCalls), usual.CombineCalls),
         DiscoverMembers = settings.Read(nameof(usual.DiscoverMembers), usual.DiscoverMembers),
         RingRefresh = settings.Read(nameof(usual.RingRefresh), usual.RingRefresh),
         ResponseBytesMax = settings.Read(nameof(usual.ResponseBytesMax), usual.ResponseBytesMax),

@@ -39,6 +39,9 @@ internal sealed record CallShape(
 
     public string? Accept { get; init; }
 
+    /// <summary>A streamed value would not arrive within the time of one attempt.</summary>
+    public bool RefusesStream { get; init; }
+
     /// <summary>The hash of the call's key, which chooses an owner; null for a call without one key.</summary>
     public ulong? KeyHash { get; init; }
 

@@ -10,7 +10,9 @@ internal static class CallTelemetry
     private static readonly ActivitySource Source = new(TelemetryNames.ClientSource);
 
     /// <summary>True when a listener wants spans or durations.</summary>
-    public static bool IsWanted => Source.HasListeners() || OperationMetrics.OfProcess.IsEnabled;
+    public static bool IsWanted => HasSpans || OperationMetrics.OfProcess.IsEnabled;
+
+    public static bool HasSpans => Source.HasListeners();
 
     public static async Task<Attempt> ObserveAsync(
         Func<CallShape, Deadline, CancellationToken, Task<Attempt>> send, CallShape shape, Deadline deadline, CancellationToken token)

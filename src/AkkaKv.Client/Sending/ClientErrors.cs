@@ -6,6 +6,11 @@ namespace AkkaKv.Client.Sending;
 /// <summary>Errors of the connection to a node, and of responses that are not from an AkkaKv node.</summary>
 internal static class ClientErrors
 {
+    public static KvError Queued { get; } = new(
+        KvErrorCode.Busy,
+        "Timed out waiting behind this client's other calls. Nothing was sent. Make fewer calls at once, or raise Deadline.",
+        Retryable: true);
+
     public static KvError NoConnection(Uri endpoint, string reason) => new(
         KvErrorCode.NotReady,
         $"No connection to {endpoint}: {reason}. Nothing was sent. Check that the node runs and that the address is correct.",

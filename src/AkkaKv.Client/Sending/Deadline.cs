@@ -5,12 +5,16 @@ internal sealed class Deadline(TimeSpan span, TimeProvider time)
 {
     private readonly long _started = time.GetTimestamp();
 
+    public TimeSpan Elapsed => time.GetElapsedTime(_started);
+
+    public bool HasPassed => Elapsed >= span;
+
     /// <summary>The remaining time, at least one millisecond, so that it can be a timer.</summary>
     public TimeSpan Left
     {
         get
         {
-            var left = span - time.GetElapsedTime(_started);
+            var left = span - Elapsed;
             return left > TimeSpan.FromMilliseconds(1) ? left : TimeSpan.FromMilliseconds(1);
         }
     }

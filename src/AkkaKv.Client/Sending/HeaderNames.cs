@@ -11,6 +11,7 @@ internal static class HeaderNames
     public const string Quorum = "X-AkkaKv-Quorum";
     public const string Coordinator = "X-AkkaKv-Coordinator";
     public const string Siblings = "X-AkkaKv-Siblings";
+    public const string Stream = "X-AkkaKv-Stream";
     public const string Expires = "X-AkkaKv-Expires";
     public const string Untyped = "X-AkkaKv-Untyped";
     public const string WrittenAt = "X-AkkaKv-Written-At";

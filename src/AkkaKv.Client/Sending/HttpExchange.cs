@@ -123,6 +123,8 @@ internal sealed class HttpExchange(AkkaKvClientOptions options, TimeProvider tim
             request.Headers.TryAddWithoutValidation(HeaderNames.OriginalTime, $"{written:O}");
         if (shape.Accept is { } accept)
             request.Headers.TryAddWithoutValidation("Accept", accept);
+        if (shape.RefusesStream)
+            request.Headers.TryAddWithoutValidation(HeaderNames.Stream, "false");
         if (authorization is not null)
             request.Headers.TryAddWithoutValidation("Authorization", authorization);
         return request;

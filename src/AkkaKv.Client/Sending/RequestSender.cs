@@ -97,6 +97,15 @@ internal sealed class RequestSender : IDisposable
         return result;
     }
 
+    /// <summary>One attempt at the next endpoint, without telemetry.</summary>
+    public async Task<Attempt> AttemptAsync(CallShape shape, Deadline deadline)
+    {
+        Task<Attempt> sent = _router.SendAsync(shape, isFirst: true, deadline, CancellationToken.None);
+        await ((Task)sent).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        ThrowIfCancelled(sent, CancellationToken.None);
+        return await sent.ConfigureAwait(false);
+    }
+
     /// <summary>One attempt at one endpoint, no other.</summary>
     public async Task<Attempt> OnceAsync(Uri url, CallShape shape, Deadline deadline, CancellationToken cancellation)
     {

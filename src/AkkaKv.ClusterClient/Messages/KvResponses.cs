@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 
 namespace AkkaKv.ClusterClient.Messages;
 
@@ -10,13 +11,16 @@ namespace AkkaKv.ClusterClient.Messages;
 public sealed record KvGetResponse(
     IReadOnlyList<Sibling> Siblings, CausalContext? Context, QuorumReport? Quorum, KvError? Error = null) : IKvCorrelated
 {
+    /// <summary>The result of <see cref="RequestOptions.Part"/>; null for other reads.</summary>
+    public ValuePart? Part { get; init; }
+
     /// <summary>A failed read.</summary>
     public static KvGetResponse Failed(KvError error) => new([], null, null, error);
 
     /// <summary>This response, or an error when its values exceed <see cref="KvGet.ValueBytesMax"/> of the request.</summary>
     public KvGetResponse LimitedTo(int? valueBytesMax)
     {
-        long bytes = Siblings.Sum(sibling => (long)sibling.Value.Length);
+        long bytes = Siblings.Sum(sibling => (long)sibling.Value.Length) + (Part is null ? 0 : PartCodec.Encode(Part).Length);
         return bytes <= (valueBytesMax ?? int.MaxValue) ? this : TooLarge(bytes, valueBytesMax!.Value);
     }
 

@@ -1,5 +1,6 @@
 using System.Runtime.Serialization;
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using Google.Protobuf;
 
 namespace AkkaKv.ClusterClient.Serialization;
@@ -36,6 +37,8 @@ internal static class Parts
         if (options == RequestOptions.Default)
             return null;
         var proto = new V1.Options { Order = (int)options.Order, WithoutValues = options.WithoutValues };
+        if (options.Part is { } part)
+            proto.Part = Opaque(PartCodec.Encode(part));
         if (options.N is { } n)
             proto.N = n;
         if (options.R is { } r)
@@ -57,8 +60,11 @@ internal static class Parts
         options.HasTimeoutMillis ? SpanOf(options.TimeoutMillis) : null)
     {
         Order = (WriteOrder)options.Order,
-            WithoutValues = options.WithoutValues,
+        WithoutValues = options.WithoutValues,
+        Part = options.HasPart ? PartCodec.DecodeQuery(options.Part.ToByteArray()) ?? throw MalformedPart() : null,
     };
+
+    public static SerializationException MalformedPart() => new("The part of a value, or its query, does not parse.");
 
     public static V1.Quorum? ToProto(QuorumReport? quorum) => quorum is null ? null : new V1.Quorum
     {

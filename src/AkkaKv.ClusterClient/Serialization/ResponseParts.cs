@@ -1,5 +1,6 @@
 using System.Runtime.Serialization;
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.ClusterClient.Messages;
 
 namespace AkkaKv.ClusterClient.Serialization;
@@ -14,6 +15,8 @@ internal static class ResponseParts
         if (response.Context is { } context)
             proto.Context = Parts.Opaque(context.Token);
         proto.Key = Parts.RepeatedKey(response.Key);
+        if (response.Part is { } part)
+            proto.Part = Parts.Opaque(PartCodec.Encode(part));
         envelope.GetResponse = proto;
     }
 
@@ -27,6 +30,7 @@ internal static class ResponseParts
             Parts.FromProto(response.Error))
         {
             Key = Parts.OptionalKey(response.Key),
+            Part = response.HasPart ? PartCodec.DecodePart(response.Part.ToByteArray()) ?? throw Parts.MalformedPart() : null,
         };
     }
 

@@ -91,23 +91,27 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
     // Akka does not report when a response has left, so its bytes count only while they are read.
     private async ValueTask<KvGetResponse> GetAsync(KvGet get, SenderTurn turn)
     {
-        using ResponseLease lease = _gate.Responses.Open();
-        KvResult<EntrySnapshot> result = await AdmitAsync(bytes: 0, () => _queues.RunAsync(turn, get.Options, () => ReadAsync(get, lease)));
+        using Admission place = Admit(bytes: 0);
+        long wanted = get.Options.ObjectBytesMax > 0 ? get.Options.ObjectBytesMax : long.MaxValue;
+        RequestOptions small = ReferenceEquals(get.Options, RequestOptions.Default)
+            ? ResponseBudget.SmallRead
+            : get.Options with { ObjectBytesMax = Math.Min(wanted, ResponseBudget.SmallBytes) };
+        KvResult<EntrySnapshot> result =
+            (place.Refusal ?? await _queues.WaitAsync(turn, small.Timeout)) ?? await node.GetAsync(get.Key, small);
+        if (result.Error is { Code: KvErrorCode.ObjectTooLarge, ObjectBytes: long objectBytes } && objectBytes <= wanted)
+            result = await ReadLargeAsync(get, objectBytes);
         if (result.TryGetValue(out EntrySnapshot? entry, out KvError? error))
-            return new KvGetResponse(entry.Siblings, entry.Context, entry.Quorum).LimitedTo(get.ValueBytesMax);
+            return new KvGetResponse(entry.Siblings, entry.Context, entry.Quorum) { Part = entry.Part }.LimitedTo(get.ValueBytesMax);
         return error.Code == KvErrorCode.ObjectTooLarge && get.ValueBytesMax is { } valueBytesMax
             ? KvGetResponse.TooLarge(error.ObjectBytes, valueBytesMax)
             : KvGetResponse.Failed(error);
     }
 
-    private async ValueTask<KvResult<EntrySnapshot>> ReadAsync(KvGet get, ResponseLease lease)
+    private async ValueTask<KvResult<EntrySnapshot>> ReadLargeAsync(KvGet get, long objectBytes)
     {
-        long wanted = get.Options.ObjectBytesMax > 0 ? get.Options.ObjectBytesMax : long.MaxValue;
-        KvResult<EntrySnapshot> result =
-            await node.GetAsync(get.Key, get.Options with { ObjectBytesMax = Math.Min(wanted, ResponseBudget.SmallBytes) });
-        if (result.Error is not { Code: KvErrorCode.ObjectTooLarge, ObjectBytes: long objectBytes } || objectBytes > wanted)
-            return result;
-        if (objectBytes - MetadataBytesMax > get.ValueBytesMax && await RefusalOfValuesAsync(get, objectBytes, lease) is { } refusal)
+        using ResponseLease lease = _gate.Responses.Open();
+        if (get.Options.Part is null && objectBytes - MetadataBytesMax > get.ValueBytesMax
+            && await RefusalOfValuesAsync(get, objectBytes, lease) is { } refusal)
             return refusal;
         return await _largeReads.ReadAsync(get.Key, get.Options, objectBytes, lease, CancellationToken.None);
     }
@@ -128,26 +132,34 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
     {
         // The node refuses a larger value for its size, which tells the sender not to retry.
         int bytes = put.Put.Value.Length <= node.Limits.ValueBytesMax ? put.Put.Value.Length : 0;
-        return KvWriteResponse.Of(await AdmitAsync(bytes, () => _queues.RunAsync(
-            turn, put.Options, () => node.PutAsync(put.Key, put.PutAt(node.Clock.GetUtcNow() + _gate.ClockCorrection), put.Options))));
+        using Admission place = Admit(bytes);
+        return (place.Refusal ?? await _queues.WaitAsync(turn, put.Options?.Timeout)) is { } refusal
+            ? KvWriteResponse.Failed(refusal)
+            : KvWriteResponse.Of(await node.PutAsync(put.Key, put.PutAt(node.Clock.GetUtcNow() + _gate.ClockCorrection), put.Options));
     }
 
-    private async ValueTask<KvWriteResponse> DeleteAsync(KvDelete delete, SenderTurn turn) =>
-        KvWriteResponse.Of(await AdmitAsync(bytes: 0, () => _queues.RunAsync(
-            turn, delete.Options, () => node.DeleteAsync(delete.Key, delete.Context, delete.Options))));
+    private async ValueTask<KvWriteResponse> DeleteAsync(KvDelete delete, SenderTurn turn)
+    {
+        using Admission place = Admit(bytes: 0);
+        return (place.Refusal ?? await _queues.WaitAsync(turn, delete.Options?.Timeout)) is { } refusal
+            ? KvWriteResponse.Failed(refusal)
+            : KvWriteResponse.Of(await node.DeleteAsync(delete.Key, delete.Context, delete.Options));
+    }
 
     private async ValueTask<KvExecuteResponse> ExecuteAsync(KvExecute execute, SenderTurn turn)
     {
         StrongRequest request = execute.Request;
         int bytes = (int)Math.Min(request.Steps.Sum(static step => (long)step.Value.Length), node.Limits.ValueBytesMax);
-        KvResult<StrongResult> result = await AdmitAsync(
-            bytes, () => _queues.RunAsync(turn, new RequestOptions(Timeout: request.Timeout), () => _bounded.ExecuteAsync(execute)));
+        using Admission place = Admit(bytes);
+        KvResult<StrongResult> result =
+            (place.Refusal ?? await _queues.WaitAsync(turn, request.Timeout)) ?? await _bounded.ExecuteAsync(execute);
         return new(result.ValueOrDefault, result.Error);
     }
 
     private async ValueTask<KvKeysResponse> ListAsync(KvListKeys list)
     {
-        KvResult<KeyList> result = await AdmitAsync(bytes: 0, () => _bounded.ListAsync(list));
+        using Admission place = Admit(bytes: 0);
+        KvResult<KeyList> result = place.Refusal ?? await _bounded.ListAsync(list);
         return new(result.ValueOrDefault, result.Error);
     }
 
@@ -157,26 +169,17 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
         return new(result.ValueOrDefault, result.Error);
     }
 
-    private async ValueTask<KvResult<T>> AdmitAsync<T>(int bytes, Func<ValueTask<KvResult<T>>> run)
-        where T : class
+    private Admission Admit(int bytes)
     {
         if (!_gate.TryEnter())
-            return _gate.TooManyRequests();
-        bool isReserved = _gate.TryReserve(bytes, bytes);
-        try
-        {
-            return isReserved ? await run() : _gate.TooManyBytes();
-        }
-        finally
-        {
-            _gate.Release(isReserved ? bytes : 0);
-            _gate.Leave();
-        }
+            return new Admission(Gate: null, Bytes: 0, _gate.TooManyRequests());
+        return _gate.TryReserve(bytes, bytes) ? new Admission(_gate, bytes, Refusal: null) : new Admission(_gate, 0, _gate.TooManyBytes());
     }
 
     private async ValueTask<KvIdsResponse> NextIdsAsync(KvNextIds request)
     {
-        KvResult<IdBatch> result = await AdmitAsync(bytes: 0, () => node.Ids.NextAsync(request.Scheme, request.Count));
+        using Admission place = Admit(bytes: 0);
+        KvResult<IdBatch> result = place.Refusal ?? await node.Ids.NextAsync(request.Scheme, request.Count);
         return result.TryGetValue(out IdBatch? batch, out KvError? error)
             ? new KvIdsResponse(batch.Ids, batch.Warning)
             : KvIdsResponse.Failed(error);
@@ -184,13 +187,15 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
 
     private async ValueTask<KvWorkerResponse> LeaseAsync(KvLeaseWorker request)
     {
-        KvResult<ClientLease> result = await AdmitAsync(bytes: 0, () => node.Ids.LeaseWorkerAsync(request.Holder, request.NowMillis));
+        using Admission place = Admit(bytes: 0);
+        KvResult<ClientLease> result = place.Refusal ?? await node.Ids.LeaseWorkerAsync(request.Holder, request.NowMillis);
         return new KvWorkerResponse(result.ValueOrDefault, Error: result.Error);
     }
 
     private async ValueTask<KvWorkerResponse> ReleaseAsync(KvReleaseWorker request)
     {
-        KvResult<ClientRelease> result = await AdmitAsync(bytes: 0, () => node.Ids.ReleaseWorkerAsync(request.Holder, request.LastMillis));
+        using Admission place = Admit(bytes: 0);
+        KvResult<ClientRelease> result = place.Refusal ?? await node.Ids.ReleaseWorkerAsync(request.Holder, request.LastMillis);
         return new KvWorkerResponse(Lease: null, result.ValueOrDefault is { Released: true }, result.Error);
     }
 
@@ -202,6 +207,16 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
         KvErrorCode.NotReady,
         $"The gateway failed in an unexpected way: {cause.Message} Send the request to another node, and report the failure.",
         KvOutcome.Indeterminate);
+
+    /// <summary>What a request holds of the node's limits.</summary>
+    private readonly record struct Admission(RequestGate? Gate, int Bytes, KvError? Refusal) : IDisposable
+    {
+        public void Dispose()
+        {
+            Gate?.Release(Bytes);
+            Gate?.Leave();
+        }
+    }
 
     private readonly record struct Caller(object Request, IActorRef Sender, IActorRef Replier, SenderTurn? Turn)
     {

@@ -16,19 +16,16 @@ internal sealed class SenderQueues(IAkkaKvNode node, TimeProvider clock)
     private readonly Dictionary<(IActorRef, EntryKey), SenderTurn> _last = [];
 
     /// <summary>Takes the next place before it returns. <see cref="End"/> must follow.</summary>
-    public async ValueTask<KvResult<T>> RunAsync<T>(SenderTurn turn, RequestOptions? options, Func<ValueTask<KvResult<T>>> run)
-        where T : class
+    /// <returns>Null when the request may run.</returns>
+    public async ValueTask<KvError?> WaitAsync(SenderTurn turn, TimeSpan? timeout)
     {
-        if (Enter(turn) is { } earlier)
-        {
-            // During an outage each request of a long queue would wait for its whole timeout, and keep its place until then.
-            long arrived = clock.GetTimestamp();
-            KvError? failure = await earlier.Task;
-            if (failure is { Retryable: true } && clock.GetElapsedTime(arrived) > (options?.Timeout ?? node.Limits.RequestTimeout))
-                return Late;
-        }
+        if (Enter(turn) is not { } earlier)
+            return null;
 
-        return await run();
+        // During an outage each request of a long queue would wait for its whole timeout, and keep its place until then.
+        long arrived = clock.GetTimestamp();
+        KvError? failure = await earlier.Task;
+        return failure is { Retryable: true } && clock.GetElapsedTime(arrived) > (timeout ?? node.Limits.RequestTimeout) ? Late : null;
     }
 
     /// <summary>Lets the next request run, after the response to this one.</summary>

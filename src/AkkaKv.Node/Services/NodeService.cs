@@ -104,7 +104,7 @@ public abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
         if (options.Part is { } part && PartErrors.RefusalOf(part) is { } refusal)
             return new(refusal);
         if (StrongNames.IsStrong(key.Bucket))
-            return StrongKeys.GetAsync(_strong, key, options, cancellationToken);
+            return StrongKeys.GetAsync(this, key, options, cancellationToken);
         return RequestSpan.IsWanted ? TracedReadAsync(key, options, cancellationToken) : ReadAsync(key, options, cancellationToken);
     }
 
@@ -129,7 +129,7 @@ public abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
         {
             KvResult<EntrySnapshot> result = ((GetResponse)await reply).Result;
             Traffic.Keys?.Add(key, result.ValueOrDefault);
-            return result;
+            return await PartReads.CompleteAsync(result, this, key, options, cancellationToken);
         }
         catch (NodeStoppedException)
         {

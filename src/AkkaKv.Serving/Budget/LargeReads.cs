@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 
 namespace AkkaKv.Serving.Budget;
 
@@ -44,6 +45,39 @@ internal sealed class LargeReads(IKeyValueStore store, ResponseBudget budget)
         using ResponseLease lease = budget.Open();
         return await ReadAsync(key, options, refused.ObjectBytes, lease, cancellation);
     }
+
+    /// <summary>Opens a structured value for streaming. The lease holds its first page, its plain siblings and one further page.</summary>
+    public async ValueTask<KvResult<ValueSnapshot>> OpenAsync(
+        EntryKey key, string path, RequestOptions options, ResponseLease lease, CancellationToken cancellation)
+    {
+        KvResult<ValueSnapshot> opened = await PartReads.OpenWithAsync(
+            (asked, stop) => asked.Part!.BeginsSnapshot ? PageAsync(key, asked, lease, stop) : store.GetAsync(key, asked, stop),
+            path,
+            options with { ObjectBytesMax = 0 },
+            cancellation);
+
+        // An item may be as large as a value.
+        bool fits = opened.ValueOrDefault?.Entry is not { Part.IsComplete: false } first
+            || lease.TryHold(BytesOf(first) + store.Limits.ValueBytesMax);
+        return fits ? opened : budget.Busy();
+    }
+
+    /// <summary>Reads the part that the options name, and leaves the reservation at its size.</summary>
+    public async ValueTask<KvResult<EntrySnapshot>> PageAsync(
+        EntryKey key, RequestOptions options, ResponseLease lease, CancellationToken cancellation)
+    {
+        KvResult<EntrySnapshot> read = await store.GetAsync(key, options with { ObjectBytesMax = ResponseBudget.SmallBytes }, cancellation);
+        if (read.Error is { Code: KvErrorCode.ObjectTooLarge } refused)
+            read = await ReadAsync(key, options, refused.ObjectBytes, lease, cancellation);
+        return read.ValueOrDefault switch
+        {
+            { Part: null } => PartErrors.Unsupported(),
+            { } page when BytesOf(page) is > ResponseBudget.SmallBytes and var bytes && !lease.TryHold(bytes) => budget.Busy(),
+            _ => read,
+        };
+    }
+
+    private static long BytesOf(EntrySnapshot page) => page.Siblings.Sum(HeldBytesOf) + page.Part!.Bytes;
 
     private static long HeldBytesOf(Sibling sibling) => sibling.Decode is null ? sibling.Value.Length : sibling.ValueBytes;
 

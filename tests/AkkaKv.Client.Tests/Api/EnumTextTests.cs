@@ -24,6 +24,7 @@ public sealed class EnumTextTests
         "too-many-siblings", "not-enough-replicas", "quorum-not-reached", "store-read-only", "busy", "not-ready", "data-corrupt",
         "ids-unavailable", "invalid-count", "too-many-actors", "change-refused", "no-plan", "object-too-large",
         "insufficient-storage", "no-checkpoint", "precondition-failed", "invalid-update", "update-failed", "unauthenticated", "forbidden",
+        "collection-too-large",
     ]);
 
     [Fact]
