@@ -74,7 +74,7 @@ internal abstract class AkkaKvContender(string? directory) : IContender
             store,
             directory is null ? null : Path.Combine(directory, Name.Replace(' ', '-'), self.Name),
             25,
-            happened => Console.Error.WriteLine(happened.Text));
+            static _ => { });
     }
 
     protected static PeerEndpoint[] PeersOf(NodeId self, int[] ports) =>

@@ -6,13 +6,13 @@ using Akka.DistributedData;
 namespace AkkaKv.AkkaNet.Benchmarks;
 
 /// <summary>Akka.DistributedData: one register per key, WriteMajority and ReadMajority.</summary>
-internal sealed class DistributedDataContender : IContender
+internal sealed class DistributedDataContender(string? directory) : IContender
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
     private static readonly WriteMajority Write = new(Timeout);
     private static readonly ReadMajority Read = new(Timeout);
 
-    private readonly ActorSystem[] _systems = [.. Enumerable.Range(0, 3).Select(_ => Systems.Start(Config.Empty))];
+    private readonly ActorSystem[] _systems = [.. Enumerable.Range(0, 3).Select(node => Systems.Start(ConfigOf(directory, node)))];
 
     public string Name => "Akka.DistributedData";
 
@@ -50,6 +50,13 @@ internal sealed class DistributedDataContender : IContender
         foreach (ActorSystem system in _systems)
             await system.Terminate();
     }
+
+    private static Config ConfigOf(string? directory, int node) => directory is null ? Config.Empty : ConfigurationFactory.ParseString($$"""
+        akka.cluster.distributed-data.durable {
+          keys = ["key-*"]
+          lmdb { dir = "{{directory.Replace('\\', '/')}}/lmdb-{{node}}", write-behind-interval = off }
+        }
+        """);
 
     private static LWWRegisterKey<byte[]> KeyOf(int key) => new("key-" + key.ToString(System.Globalization.CultureInfo.InvariantCulture));
 }

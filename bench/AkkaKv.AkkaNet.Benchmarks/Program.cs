@@ -2,65 +2,46 @@ using System.Diagnostics;
 using System.Globalization;
 using AkkaKv.AkkaNet.Benchmarks;
 
-// Three nodes in this process, 10,000 keys, 64 requests in flight, values of 32 bytes, majorities of three:
-//   dotnet run -c Release --project bench/AkkaKv.AkkaNet.Benchmarks -- [--keys K] [--rounds N] [--log DIR] [--only akkakv|ddata]
-// Without --log the stores are in memory, as Akka.DistributedData's are.
-int keys = Option("--keys", 10_000);
-int rounds = Option("--rounds", 3);
+// Three nodes in this process, 64 requests in flight, values of 100 bytes, majorities of three:
+//   dotnet run -c Release --project bench/AkkaKv.AkkaNet.Benchmarks -- [--keys K] [--rounds N] [--seconds S] [--log DIR]
+// With --log both stores sync each write, DistributedData with LMDB. Without it they are in memory.
 const int InFlight = 64;
-string? directory = args.SkipWhile(argument => argument != "--log").Skip(1).FirstOrDefault();
+const int WarmUpRounds = 2;
+(int keys, int rounds, double seconds) = ((int)Number("--keys", 1000), (int)Number("--rounds", 3), Number("--seconds", 1));
+string? directory = Option("--log");
+var value = new byte[100];
 
-Console.WriteLine(
-    $"{keys:N0} keys, {InFlight} in flight, 32-byte values, {(directory is null ? "in memory" : "log, always synced")}, " +
-    $"best and median of {rounds} rounds");
-string? only = args.SkipWhile(argument => argument != "--only").Skip(1).FirstOrDefault();
-(string Name, Func<IContender> Make)[] contenders =
-[
-    ("akkakv", () => new NodeContender(directory)),
-    ("ddata", () => new DistributedDataContender()),
-];
-foreach ((string name, Func<IContender> make) in contenders)
+Console.WriteLine($"| embedded, {(directory is null ? "in memory" : "durable")} | writes/s | reads/s |\n|---|---:|---:|");
+
+// One after the other, because the gossip of an idle DistributedData would take the other's processor time.
+foreach (Func<IContender> make in (Func<IContender>[])[() => new NodeContender(directory), () => new DistributedDataContender(directory)])
 {
-    if (only is not null && name != only)
-        continue;
     await using IContender contender = make();
     await contender.StartAsync();
-    var value = new byte[32];
-    await RunAsync(Math.Min(keys, 2_000), key => contender.WriteAsync(key % 3, key, value));
-    var writes = new List<double>();
-    var reads = new List<double>();
-    for (int round = 0; round < rounds; round++)
+    await RateAsync((node, key) => contender.WriteAsync(node, key, value), least: keys);
+    List<double> writes = [], reads = [];
+    for (int round = 0; round < WarmUpRounds + rounds; round++)
     {
-        writes.Add(await RunAsync(keys, key => contender.WriteAsync(key % 3, key, value)));
-        reads.Add(await RunAsync(keys, key => contender.ReadAsync((key + 1) % 3, key)));
+        writes.Add(await RateAsync((node, key) => contender.WriteAsync(node, key, value)));
+        reads.Add(await RateAsync(contender.ReadAsync));
     }
 
-    Console.WriteLine($"{contender.Name,-30} writes/s {Figures(writes)}   reads/s {Figures(reads)}");
+    Console.WriteLine($"| {contender.Name} | {Median(writes):N0} | {Median(reads):N0} |");
 }
 
-// Other load on the machine affects the figures, so it is printed beside them.
-Console.WriteLine($"load average {(File.Exists("/proc/loadavg") ? File.ReadAllText("/proc/loadavg").Trim() : "unknown")}");
-return;
+double Median(List<double> rates) => rates.Skip(WarmUpRounds).Order().ElementAt(rounds / 2);
 
-static string Figures(List<double> rates)
+async Task<double> RateAsync(Func<int, int, Task> operation, int least = 0)
 {
-    rates.Sort();
-    return string.Create(CultureInfo.InvariantCulture, $"{rates[^1],9:N0} best {rates[rates.Count / 2],9:N0} median");
-}
-
-static async Task<double> RunAsync(int count, Func<int, Task> operation)
-{
-    int next = -1;
-    long begun = Stopwatch.GetTimestamp();
-    await Task.WhenAll(Enumerable.Range(0, InFlight).Select(_ => Task.Run(async () =>
+    (int count, Stopwatch watch) = (0, Stopwatch.StartNew());
+    await Task.WhenAll(Enumerable.Range(0, InFlight).Select(caller => Task.Run(async () =>
     {
-        while (Interlocked.Increment(ref next) is var key && key < count)
-            await operation(key);
+        while (count < least || watch.Elapsed.TotalSeconds < seconds)
+            await operation(caller % 3, Interlocked.Increment(ref count) % keys);
     })));
-    return count / Stopwatch.GetElapsedTime(begun).TotalSeconds;
+    return count / watch.Elapsed.TotalSeconds;
 }
 
-int Option(string name, int otherwise) =>
-    int.TryParse(args.SkipWhile(argument => argument != name).Skip(1).FirstOrDefault(), CultureInfo.InvariantCulture, out int value)
-        ? value
-        : otherwise;
+string? Option(string name) => args.SkipWhile(argument => argument != name).Skip(1).FirstOrDefault();
+
+double Number(string name, double otherwise) => Option(name) is { } text ? double.Parse(text, CultureInfo.InvariantCulture) : otherwise;

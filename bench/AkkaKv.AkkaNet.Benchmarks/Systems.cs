@@ -10,8 +10,9 @@ internal static class Systems
 {
     private static readonly Config Quiet = ConfigurationFactory.ParseString("""
         akka {
-          loglevel = WARNING
-          stdout-loglevel = WARNING
+          actor.provider = cluster
+          loglevel = ERROR
+          stdout-loglevel = ERROR
           log-dead-letters = off
           coordinated-shutdown.run-by-clr-shutdown-hook = off
           cluster.roles = [akkakv]

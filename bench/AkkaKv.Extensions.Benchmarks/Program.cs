@@ -4,9 +4,9 @@ using AkkaKv.Extensions.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 
 // The web application of the conformance tests on one redis-server, and on three nodes in this process:
-//   dotnet run -c Release --project bench/AkkaKv.Extensions.Benchmarks [-- SECONDS_OF_A_ROUND]
+//   dotnet run -c Release --project bench/AkkaKv.Extensions.Benchmarks [-- SECONDS_OF_A_ROUND [START_OF_THE_NAMES]]
 const int Rounds = 3;
-var round = TimeSpan.FromSeconds(args is [var seconds] ? double.Parse(seconds, CultureInfo.InvariantCulture) : 0.5);
+var round = TimeSpan.FromSeconds(args is [var seconds, ..] ? double.Parse(seconds, CultureInfo.InvariantCulture) : 0.5);
 var cluster = new ClusterFixture();
 RedisServer plain = new(), synced = new() { Arguments = ["--appendonly", "yes", "--appendfsync", "always"] };
 try
@@ -20,6 +20,8 @@ try
         await Shop.OnAkkaKvAsync(cluster.Embedded, "embedded"),
     ];
     Workload[][] columns = await Task.WhenAll(shops.Select(Workload.AllOfAsync));
+    if (args is [_, var start])
+        columns = [.. columns.Select(all => Array.FindAll(all, one => one.Name.StartsWith(start, StringComparison.Ordinal)))];
 
     // The stores take turns, and the first round only warms up.
     var figures = columns[0].Select(_ => shops.Select(_ => new List<(double Rate, double Millis)>()).ToArray()).ToArray();
@@ -28,7 +30,7 @@ try
         foreach ((int row, var cells) in figures.Index())
         {
             foreach ((int column, var cell) in cells.Index())
-                cell.Add(await columns[column][row].MeasureAsync(turn == 0 ? 2 * round : round));
+                cell.Add(await columns[column][row].MeasureAsync(turn == 0 ? 3 * round : round));
         }
     }
 

@@ -73,7 +73,7 @@ class System:
 
     def start(self, arguments, log):
         with open(log, "w") as output:
-            process = subprocess.Popen(arguments, stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT, start_new_session=True)
+            process = subprocess.Popen(arguments, stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT)
         self.processes.append(process)
 
     def stop(self):
@@ -83,7 +83,7 @@ class System:
             try:
                 process.wait(10)
             except subprocess.TimeoutExpired:
-                os.killpg(process.pid, signal.SIGKILL)
+                process.kill()
 
 
 def start_akkakv(options, name, directory, settings=()):

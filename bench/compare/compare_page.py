@@ -92,7 +92,7 @@ def write(options, results, sync_micros):
     # The first two arguments are those that run.sh adds.
     lines = [
         "# AkkaKv beside other systems", "",
-        f"`{' '.join(['bench/compare/run.sh', *sys.argv[3:]])}` wrote this page on {datetime.date.today()}.",
+        f"`{' '.join(['bench/compare/run.sh sweep', *sys.argv[3:]])}` wrote this page on {datetime.date.today()}.",
         f"The systems and the load generator share {os.cpu_count()} cores; a sync takes {sync_micros:.0f} µs.",
         f"Figures are medians of {options.rounds} rounds of {options.seconds:g} s, measured in turns.",
         f"The load average at the end was {os.getloadavg()[0]:.1f}. The generators in the last columns send all their requests to one node.", "",

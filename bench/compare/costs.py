@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures what a request and an idle connection cost, how much one greedy client slows the others, and the goodput under
+"""Measures what an idle connection costs, how much one greedy client slows the others, and the goodput under
 overload. About six minutes.
 
     dotnet build AkkaKv.sln -c Release
@@ -27,19 +27,6 @@ SECONDS = 5
 def info(port, name):
     lines = subprocess.check_output(["redis-cli", "-p", str(port), "info"], text=True).splitlines()
     return next(int(line.partition(":")[2]) for line in lines if line.startswith(f"{name}:"))
-
-
-def allocations(options, resp, http):
-    def allocated():
-        return sum(info(port, "akkakv_allocated_bytes") for port in resp.ports)
-
-    print("\n| Request | Bytes allocated by all three nodes |\n|---|---:|")
-    for name, system, reads in [("RESP GET", resp, 1), ("RESP SET", resp, 0), ("HTTP GET", http, 1), ("HTTP PUT", http, 0)]:
-        before = allocated()
-        report = compare.run_load(options, system, reads, 50, SECONDS, 0.001, False)
-        if report is None or report["isVoid"]:
-            raise SystemExit(f"{name} had errors or misses")
-        print(f"| {name} | {(allocated() - before) / (report['operationsPerSecond'] * SECONDS):,.0f} |")
 
 
 def idle_connections(resp, http):
@@ -128,7 +115,6 @@ def main():
         try:
             compare.make_ready(options, resp)
             compare.make_ready(options, http)
-            allocations(options, resp, http)
             idle_connections(resp, http)
             neighbours(options, resp)
             goodput(options, "HTTP", http)

@@ -31,6 +31,7 @@ public class RefusalTests
         { KvErrorCode.ChangeRefused, 409 },
         { KvErrorCode.NoPlan, 409 },
         { KvErrorCode.ObjectTooLarge, 413 },
+        { KvErrorCode.CollectionTooLarge, 413 },
         { KvErrorCode.InsufficientStorage, 507 },
         { KvErrorCode.NoCheckpoint, 404 },
         { KvErrorCode.PreconditionFailed, 412 },

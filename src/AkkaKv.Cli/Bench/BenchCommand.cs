@@ -74,16 +74,19 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
     private readonly Option<bool> _noPreload = new("--no-preload") { Description = "Does not write the keys first." };
     private readonly Option<bool> _serializable = new("--serializable") { Description = "etcd: reads that may be stale." };
     private readonly Option<int> _waitMillis = Number("--wait-millis", "redis: the timeout of WAIT.", Defaults.WaitMillis);
+    private readonly Option<bool> _readBeforeWrite = new("--read-before-write") { Description = "Each write first reads its key." };
+    private readonly Option<string?> _write = new("--write") { Description = "redis: the command of writes.", HelpName = "set|incr|hset" };
 
     public Command Build()
     {
         var command = new Command("bench", "Measures throughput and latency in closed loops over keep-alive connections.");
         _target.AcceptOnlyFromAmong("akkakv", "etcd", "redis", "memcached");
         _distribution.AcceptOnlyFromAmong("uniform", "zipf");
+        _write.AcceptOnlyFromAmong("set", "incr", "hset");
         Option[] all =
         [
             _target, _bucket, _connections, _pipeline, _rate, _threads, _duration, _operations, _warmup, _valueSize, _readShare, _keys,
-            _distribution, _theta, _r, _w, _seed, _noPreload, _serializable, _waitMillis,
+            _distribution, _theta, _r, _w, _seed, _noPreload, _serializable, _waitMillis, _readBeforeWrite, _write,
         ];
         foreach (var option in all)
             command.Options.Add(option);
@@ -118,6 +121,9 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
     private BenchOptions Read(ParseResult parse)
     {
         string target = parse.GetRequiredValue(_target);
+        string write = parse.GetValue(_write) ?? Defaults.Write;
+        if (write != Defaults.Write && (target != "redis" || parse.GetValue(_readShare) > 0 || parse.GetValue(_readBeforeWrite)))
+            throw new UsageException($"--write {write} needs --target redis and --read-share 0, without --read-before-write");
         int? operations = OptionalCount(parse, _operations);
         (IReadOnlyList<Uri> endpoints, ClientSecurityOptions security) = ConnectionOf(parse, target);
         return new BenchOptions
@@ -144,6 +150,8 @@ internal sealed class BenchCommand(Terminal terminal, ConnectionFlags connection
             Preload = !parse.GetValue(_noPreload),
             Serializable = parse.GetValue(_serializable),
             WaitMillis = Within(parse, _waitMillis, 1, 60_000),
+            ReadBeforeWrite = parse.GetValue(_readBeforeWrite),
+            Write = write,
         };
     }
 

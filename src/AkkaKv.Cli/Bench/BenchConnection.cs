@@ -31,6 +31,9 @@ internal sealed class BenchConnection(
 
     public OperationKind Kind { get; private set; }
 
+    /// <summary>The current reads are the first half of writes.</summary>
+    public bool WritesNext { get; private set; }
+
     /// <summary>The keys of the current operations.</summary>
     public List<int> Keys { get; } = [];
 
@@ -92,11 +95,24 @@ internal sealed class BenchConnection(
     }
 
     /// <summary>Sends an operation for each of the <see cref="Keys"/>.</summary>
-    public void Send(OperationKind kind)
+    public void Send(OperationKind kind, bool readsFirst = false)
+    {
+        SentAt = Stopwatch.GetTimestamp();
+        WritesNext = readsFirst && kind == OperationKind.Write;
+        SendAll(WritesNext ? OperationKind.Read : kind);
+    }
+
+    /// <summary>Sends the writes that follow the reads. Their time includes the reads.</summary>
+    public void SendWrites()
+    {
+        WritesNext = false;
+        SendAll(OperationKind.Write);
+    }
+
+    private void SendAll(OperationKind kind)
     {
         Kind = kind;
         IsBusy = true;
-        SentAt = Stopwatch.GetTimestamp();
         (_length, _parsed) = (0, 0);
         Verdicts.Clear();
         _requests.ResetWrittenCount();

@@ -61,6 +61,12 @@ internal sealed record BenchOptions
     /// <summary>redis only: the timeout of WAIT.</summary>
     public int WaitMillis { get; init; } = 1000;
 
+    /// <summary>redis only: the command of a write, which is set, incr or hset.</summary>
+    public string Write { get; init; } = "set";
+
+    /// <summary>A write first reads its key, and both count as one operation, as in workload F of YCSB.</summary>
+    public bool ReadBeforeWrite { get; init; }
+
     /// <summary>An operation fails after this time without a response, and its connection is replaced.</summary>
     public TimeSpan OperationTimeout { get; init; } = TimeSpan.FromSeconds(5);
 }

@@ -83,6 +83,12 @@ internal sealed class BenchWorker(
             // A pipeline fails as a whole, because its last response may be about all its writes.
             int failed = connection.Verdicts.FindIndex(static verdict => verdict.Finding == Finding.Failed);
             bool succeeded = failed < 0;
+            if (succeeded && connection.WritesNext && !connection.Verdicts.Exists(static read => read.Finding == Finding.Missed))
+            {
+                connection.SendWrites();
+                return;
+            }
+
             long now = Stopwatch.GetTimestamp();
             for (int at = 0; at < connection.Keys.Count; at++)
             {
@@ -137,7 +143,7 @@ internal sealed class BenchWorker(
         while (connection.Keys.Count < options.Pipeline && source.TryNext(connection.Random, out _, out key));
         try
         {
-            connection.Send(kind);
+            connection.Send(kind, readsFirst: options.ReadBeforeWrite && source is MixSource);
         }
         catch (Exception failure) when (failure is SocketException or IOException)
         {

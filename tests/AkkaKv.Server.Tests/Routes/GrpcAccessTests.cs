@@ -149,6 +149,7 @@ public sealed class GrpcAccessTests(ServedNode node)
     private static (string Needs, Func<Key, Metadata, Task> Call) CallOf(KeyValue.KeyValueClient kv, string method) => method switch
     {
         "Get" => ("read", (key, user) => kv.GetAsync(new() { Key = key }, user).ResponseAsync),
+        "GetStream" => ("read", (key, user) => kv.GetStream(new() { Key = key }, user).ResponseStream.MoveNext()),
         "Put" => ("write", (key, user) => kv.PutAsync(new() { Key = key }, user).ResponseAsync),
         "Delete" => ("delete", (key, user) => kv.DeleteAsync(new() { Key = key }, user).ResponseAsync),
         "BatchGet" => ("read", (key, user) => kv.BatchGetAsync(new() { Keys = { key } }, user).ResponseAsync),

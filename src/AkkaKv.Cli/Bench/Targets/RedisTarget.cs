@@ -47,6 +47,7 @@ internal sealed class RedisTarget(BenchOptions options) : IBenchTarget
         private readonly RequestTemplate _read;
         private readonly RequestTemplate _write;
         private readonly int _replicas;
+        private readonly char _success;
         private readonly byte[] _key = new byte[BenchKey.Length];
 
         public Session(BenchOptions options)
@@ -56,12 +57,17 @@ internal sealed class RedisTarget(BenchOptions options) : IBenchTarget
             string keyHead = $"${BenchKey.Length}\r\n";
             _read = new RequestTemplate($"*2\r\n$3\r\nGET\r\n{keyHead}", BenchKey.Length, "\r\n"u8.ToArray());
             string wait = _replicas == 0 ? "" : $"*3\r\n$4\r\nWAIT\r\n{Bulk(_replicas)}{Bulk(options.WaitMillis)}";
-            _write = new RequestTemplate(
-                $"*3\r\n$3\r\nSET\r\n{keyHead}",
-                BenchKey.Length,
-                Encoding.ASCII.GetBytes($"\r\n${value.Length}\r\n"),
-                value,
-                Encoding.ASCII.GetBytes("\r\n" + wait));
+            (byte[] valueHead, byte[] end) = (Encoding.ASCII.GetBytes($"\r\n${value.Length}\r\n"), Encoding.ASCII.GetBytes("\r\n" + wait));
+
+            // Each type has its own keys.
+            string typedHead = $"${BenchKey.Length + 1}\r\n{options.Write[0]}";
+            _write = options.Write switch
+            {
+                "incr" => new($"*2\r\n$4\r\nINCR\r\n{typedHead}", BenchKey.Length, end),
+                "hset" => new($"*4\r\n$4\r\nHSET\r\n{typedHead}", BenchKey.Length, "\r\n$1\r\nf"u8.ToArray(), valueHead, value, end),
+                _ => new($"*3\r\n$3\r\nSET\r\n{keyHead}", BenchKey.Length, valueHead, value, end),
+            };
+            _success = options.Write == "set" ? '+' : ':';
         }
 
         public ReadOnlyMemory<byte> Request(OperationKind kind, int key)
@@ -103,13 +109,13 @@ internal sealed class RedisTarget(BenchOptions options) : IBenchTarget
             if (set < 0)
                 return default;
             if (_replicas == 0)
-                return received[0] == '+' ? new Verdict(Finding.Written, set + 2) : new Verdict(Finding.Failed, set + 2, "redis error");
+                return received[0] == _success ? new(Finding.Written, set + 2) : new(Finding.Failed, set + 2, "redis error");
             var rest = received[(set + 2)..];
             int wait = rest.IndexOf("\r\n"u8);
             if (wait < 0)
                 return default;
             int consumed = set + 2 + wait + 2;
-            if (received[0] != '+' || rest[0] != ':' || !Utf8Parser.TryParse(rest[1..wait], out int replicas, out _))
+            if (received[0] != _success || rest[0] != ':' || !Utf8Parser.TryParse(rest[1..wait], out int replicas, out _))
                 return new Verdict(Finding.Failed, consumed, "redis error");
             return replicas >= _replicas
                 ? new Verdict(Finding.Written, consumed)

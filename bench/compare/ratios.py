@@ -1,0 +1,217 @@
+"""Measures three nodes beside Redis, etcd and an earlier build, in turns, and prints Markdown. See run.sh.
+
+Loads have 50 connections and values of 100 bytes. A figure is the median of the rounds. An error or a miss ends the run.
+"""
+
+import argparse
+import contextlib
+import dataclasses
+import shutil
+import statistics
+import subprocess
+import sys
+import time
+from typing import Any
+
+import compare
+from servers import BUILT_SERVER, ROOT, Cluster, print_head, print_row, scratch_directory
+
+OURS = ("resp", "http", "strong", "memory")
+
+
+@dataclasses.dataclass(frozen=True)
+class Load:
+    """The system is one of OURS, or one of compare.SYSTEMS."""
+
+    system: str
+    reads: float
+    flags: tuple[str, ...] = ()
+    connections: int = 50
+    is_halved: bool = False
+    of_base: bool = False
+
+    def on(self, system: str) -> "Load":
+        return dataclasses.replace(self, system=system)
+
+
+@dataclasses.dataclass(frozen=True)
+class Row:
+    title: str
+    load: Load
+    other: Load | None = None
+    figure: str = "rate"
+
+
+def beside(title: str, load: Load, system: str) -> Row:
+    return Row(f"{title} ÷ {system}", load, load.on(system))
+
+
+SET, GET = Load("resp", 0), Load("resp", 1)
+BOTH = {"SET": SET, "GET": GET}
+PIPELINE, ZIPF = ("--pipeline=16",), ("--distribution=zipf",)
+YCSB = {"A": Load("resp", 0.5, ZIPF), "B": Load("resp", 0.95, ZIPF), "F": Load("resp", 0.5, (*ZIPF, "--read-before-write"))}
+TABLE = {
+    "set": [beside("SET", SET, "redis-always"), beside("SET, pipeline 16", Load("resp", 0, PIPELINE), "redis-always")],
+    "get": [beside("GET", GET, "redis-single"), beside("GET, pipeline 16", Load("resp", 1, PIPELINE), "redis-single")],
+    "http": [beside("HTTP put", SET.on("http"), "etcd"), beside("HTTP get", GET.on("http"), "etcd")],
+    "strong": [beside("strong put", SET.on("strong"), "etcd")],
+    "commands": [Row(f"{name.upper()} ÷ SET", Load("resp", 0, (f"--write={name}",)), SET) for name in ("incr", "hset")],
+    "memory": [beside(f"{name}, one node in memory", load.on("memory"), "redis-single") for name, load in BOTH.items()],
+    "ycsb": [beside(f"YCSB {name}", load, "redis-always") for name, load in YCSB.items()],
+    "bytes": [Row(f"bytes allocated for a {name}", load, figure="bytes") for name, load in BOTH.items()],
+    "http-bytes": [Row(f"bytes allocated for a {name} by HTTP", load.on("http"), figure="bytes") for name, load in BOTH.items()],
+    "latency": [
+        *(Row(f"{name} at half load, p99 ms", dataclasses.replace(load, is_halved=True), figure="p99") for name, load in BOTH.items()),
+        *(Row(f"{name}, one connection, p50 ms", dataclasses.replace(load, connections=1), figure="p50") for name, load in BOTH.items()),
+    ],
+}
+PARTS = [*TABLE, "cache", "embedded", "young"]
+
+
+def generate(options: argparse.Namespace, system: compare.System, load: Load, seconds: float, warmup: float, preload: bool = False) -> Any:
+    return compare.run_load(options, system, load.reads, load.connections, seconds, warmup, preload, compare.Data(options.keys, 100),
+                            load.flags)
+
+
+def checked(report: Any, load: Load) -> Any:
+    if report is None or report["isVoid"]:
+        raise SystemExit(f"{load} is void: {report and report['voidBecause']}")
+    if report["steal"] > 0.1:
+        print(f"warning: {report['steal']:.0%} of CPU steal during {load}", file=sys.stderr)
+    return report
+
+
+class Bench:
+    """Starts each system when a load first needs it."""
+
+    def __init__(self, options: argparse.Namespace, data: str, stack: contextlib.ExitStack) -> None:
+        self.options, self.data, self.stack = options, data, stack
+        self.clusters: dict[tuple[bool, bool], Cluster] = {}
+        self.systems: dict[tuple[str, bool], compare.System] = {}
+        self.rounds: dict[Load, list[dict[str, float]]] = {}
+
+    def cluster_of(self, load: Load) -> Cluster:
+        name = (load.system == "memory", load.of_base)
+        if name not in self.clusters:
+            server, data = self.options.base if load.of_base else self.options.server, f"{self.data}/{len(self.clusters)}"
+            cluster = Cluster(server, data, 1, ["--Store:Kind=memory"]) if load.system == "memory" else Cluster(server, data)
+            self.clusters[name] = self.stack.enter_context(cluster)
+        return self.clusters[name]
+
+    def start(self, load: Load) -> compare.System:
+        if load.system in OURS:
+            cluster = self.cluster_of(load)
+            strong = compare.System("akkakv", cluster.http.endpoints, ["--bucket=strong:bench"])
+            return {"http": cluster.http, "strong": strong}.get(load.system, cluster.resp)
+        start: Any = compare.SYSTEMS[load.system][0]
+        system: compare.System = start(self.options, load.system, f"{self.data}/{load.system}")[0]
+        self.stack.callback(system.stop)
+        return system
+
+    def system_of(self, load: Load) -> compare.System:
+        name = (load.system, load.of_base)
+        if name not in self.systems:
+            # The first protocol of a cluster also warms up what all share.
+            known = len(self.clusters)
+            system = self.systems[name] = self.start(load)
+            share = 1 if len(self.clusters) > known and load.system != "memory" else 0.4 if load.system in OURS else 0.01
+            checked(generate(self.options, system, Load(load.system, 0.5), 0.2, round(share * self.options.warmup, 2), preload=True), load)
+        return self.systems[name]
+
+    def measure(self, load: Load) -> dict[str, float]:
+        system = self.system_of(load)
+        if load.is_halved:
+            # Both builds get the same rate: half of what the base reaches.
+            full = dataclasses.replace(load, is_halved=False, of_base=self.options.base is not None)
+            self.measure_all([full])
+            load = dataclasses.replace(load, flags=(f"--rate={round(self.median(full, 'rate') / 2)}",))
+        report = checked(generate(self.options, system, load, self.options.seconds, 0.25), load)
+        latency = report["reads" if load.reads else "writes"]
+        return {"rate": report["operationsPerSecond"], "p50": latency["p50"] / 1000, "p99": latency["p99"] / 1000}
+
+    def allocated(self, load: Load) -> float:
+        """Without a warm-up, so that nearly all operations are counted. It includes the connections and the idle work."""
+        system, cluster, name = self.system_of(load), self.cluster_of(load), "akkakv_allocated_bytes"
+        before = cluster.info(name)
+        report = checked(generate(self.options, system, load, 2 * self.options.seconds, 0.001), load)
+        return (cluster.info(name) - before) / int(report["reads"]["count"] + report["writes"]["count"])
+
+    def measure_all(self, loads: list[Load]) -> None:
+        for load in loads:
+            if load.system in OURS and load.flags:
+                generate(self.options, self.system_of(load), load, round(self.options.warmup / 10, 2), 0.001)
+            self.system_of(load)
+        for load in [load for load in loads if load not in self.rounds] * self.options.rounds:
+            self.rounds.setdefault(load, []).append(self.measure(load))
+
+    def median(self, load: Load, figure: str) -> float:
+        return self.allocated(load) if figure == "bytes" else statistics.median(each[figure] for each in self.rounds[load])
+
+    def print(self, row: Row) -> None:
+        pairs = [(row.load, row.other)]
+        if self.options.base:
+            other = row.other and dataclasses.replace(row.other, of_base=row.other.system in OURS)
+            pairs.append((dataclasses.replace(row.load, of_base=True), other))
+        if row.figure != "bytes":
+            self.measure_all(list(dict.fromkeys(load for pair in pairs for load in pair if load)))
+        figures = [self.median(load, row.figure) / (self.median(other, "rate") if other else 1) for load, other in pairs]
+        rates = f"{self.median(row.load, 'rate'):,.0f} ÷ {self.median(row.other, 'rate'):,.0f}" if row.other else ""
+        print_row(row.title, *figures, rates)
+
+
+def print_young(options: argparse.Namespace, data: str) -> None:
+    """Half reads and half writes, from the moment at which the nodes serve."""
+    print_head("server", "start, s", "at 10 s, ops/s", f"at {options.mature:g} s, ops/s", "ratio")
+    load = Load("resp", 0.5)
+    for number, server in enumerate([options.server, *options.also]):
+        began = time.monotonic()
+        with Cluster(server, f"{data}/young-{number}") as cluster:
+            started = time.monotonic()
+            generate(options, cluster.resp, load, 0.01, 0.001, preload=True)
+            rates = []
+            for age, seconds in (10, 2), (options.mature, 4):
+                warmup = round(max(0.1, started + age - seconds - 0.3 - time.monotonic()), 2)
+                rates.append(checked(generate(options, cluster.resp, load, seconds, warmup), load)["operationsPerSecond"])
+            print_row(server.removeprefix(f"{ROOT}/"), started - began, *rates, rates[0] / rates[1])
+
+
+def run_program(name: str, *arguments: object) -> None:
+    print(flush=True)
+    project = f"AkkaKv.{name}.Benchmarks"
+    subprocess.run(["dotnet", f"{ROOT}/bench/{project}/bin/Release/net10.0/{project}.dll", *map(str, arguments)], check=True)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS)
+    parser.add_argument("--server", default=BUILT_SERVER, help="an AkkaKv.Server.dll, or an installed akkakv-server")
+    parser.add_argument("--base", help="the server of an earlier build, for a second column")
+    parser.add_argument("--also", nargs="+", default=[], help="young: further servers, such as a published and an installed one")
+    parser.add_argument("--mature", type=float, default=30, help="young: the age in seconds at which a node has its full speed")
+    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--seconds", type=float, default=1, help="of a round")
+    parser.add_argument("--warmup", type=float, default=12, help="seconds for a new cluster")
+    parser.add_argument("--keys", type=int, default=10_000)
+    options = parser.parse_args(namespace=argparse.Namespace(root=ROOT))
+    rows = [row for part in options.parts for row in TABLE.get(part, [])]
+    for _, program, source in (compare.SYSTEMS[row.other.system] for row in rows if row.other and row.other.system not in OURS):
+        if not shutil.which(program):
+            parser.error(f"{program} is not installed ({source}). Or choose other --parts")
+    with scratch_directory() as data:
+        if rows:
+            print(f"{options.rounds} rounds of {options.seconds:g} s; a sync takes {compare.fdatasync_micros(data):.0f} µs.")
+            print_head("", "this build", *(["base"] if options.base else []), "operations a second")
+        with contextlib.ExitStack() as stack:
+            bench = Bench(options, data, stack)
+            for row in rows:
+                bench.print(row)
+        if "cache" in options.parts:
+            run_program("Extensions", options.seconds / 2, "cache")
+        if "embedded" in options.parts:
+            run_program("AkkaNet", "--seconds", options.seconds, "--rounds", options.rounds, "--log", f"{data}/embedded")
+        if "young" in options.parts:
+            print_young(options, data)
+
+
+if __name__ == "__main__":
+    main()
