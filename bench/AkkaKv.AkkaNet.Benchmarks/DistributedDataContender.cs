@@ -1,7 +1,9 @@
+using System.Runtime.InteropServices;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
 using Akka.DistributedData;
+using LightningDB;
 
 namespace AkkaKv.AkkaNet.Benchmarks;
 
@@ -13,6 +15,10 @@ internal sealed class DistributedDataContender(string? directory) : IContender
     private static readonly ReadMajority Read = new(Timeout);
 
     private readonly ActorSystem[] _systems = [.. Enumerable.Range(0, 3).Select(node => Systems.Start(ConfigOf(directory, node)))];
+
+    // The package's own library needs glibc 2.38. Older systems have one in their package liblmdb0.
+    static DistributedDataContender() => NativeLibrary.SetDllImportResolver(
+        typeof(LightningEnvironment).Assembly, static (_, _, _) => NativeLibrary.TryLoad("liblmdb.so.0", out nint library) ? library : 0);
 
     public string Name => "Akka.DistributedData";
 

@@ -73,7 +73,9 @@ class System:
 
     def start(self, arguments, log):
         with open(log, "w") as output:
-            process = subprocess.Popen(arguments, stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT)
+            # The server also stops if this program is killed.
+            process = subprocess.Popen(["setpriv", "--pdeathsig=TERM", *arguments], stdin=subprocess.DEVNULL, stdout=output,
+                                       stderr=subprocess.STDOUT, start_new_session=True)
         self.processes.append(process)
 
     def stop(self):
@@ -83,7 +85,7 @@ class System:
             try:
                 process.wait(10)
             except subprocess.TimeoutExpired:
-                process.kill()
+                os.killpg(process.pid, signal.SIGKILL)
 
 
 def start_akkakv(options, name, directory, settings=()):

@@ -94,6 +94,17 @@ public sealed class ValueSnapshot
         }
     }
 
+    /// <summary>A page of at least one item, after so many in the direction of reading.</summary>
+    internal async ValueTask<IReadOnlyList<PartItem>> ItemsAtAsync(int skipped, int limit, bool reverse)
+    {
+        // A value of one page has no snapshot.
+        if (_first.NextCursor is null)
+            return [.. (reverse ? _first.Items.Reverse() : _first.Items).Skip(skipped).Take(limit)];
+        var query = new PartQuery(_path) { Start = skipped, Limit = Math.Min(limit, PartQuery.LimitMax), Reverse = reverse };
+        ValuePart page = await _read(query, CancellationToken.None).ConfigureAwait(false);
+        return page.Count == Count && page.Items.Count > 0 ? page.Items : throw Torn();
+    }
+
     /// <summary>The path from this collection to one of its items.</summary>
     internal string StepTo(PartItem item) => Kind switch
     {

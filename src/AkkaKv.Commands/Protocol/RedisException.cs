@@ -33,6 +33,12 @@ internal sealed class RedisException(string message) : Exception(message)
 
     public static RedisException TooMuchWork(string reason) => new($"ERR {reason}") { EndsTransaction = true };
 
+    public static RedisException ReplyTooLarge(long bytesMax) =>
+        TooMuchWork($"the reply would exceed {bytesMax} bytes, so nothing was changed. Request less.");
+
+    /// <summary>True for the reply of <see cref="ReplyTooLarge"/>, and for that of <see cref="KvErrorCode.CollectionTooLarge"/>.</summary>
+    public static bool IsAboutSize(Reply reply) => reply.Bytes.Span.StartsWith("-ERR the reply would exceed "u8);
+
     public static RedisException Protocol(string fault) => new($"ERR Protocol error: {fault}");
 
     /// <summary>The error of one of several writes must not suggest that none had an effect.</summary>
@@ -50,6 +56,7 @@ internal sealed class RedisException(string message) : Exception(message)
     private static string KindOf(KvError error) => error switch
     {
         { Outcome: KvOutcome.Indeterminate } => "INDETERMINATE",
+        { Code: KvErrorCode.CollectionTooLarge } => "ERR the reply would exceed its limit.",
         { Code: KvErrorCode.Busy } => "BUSY",
         { Code: KvErrorCode.NotReady } => "LOADING",
         { Code: KvErrorCode.InsufficientStorage } => "OOM",

@@ -150,7 +150,7 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     public void RequireReplySize(long bytes)
     {
         if (bytes > ReplyBytesMax)
-            throw RedisException.TooMuchWork($"the reply would exceed {ReplyBytesMax} bytes, so nothing was changed. Request less.");
+            throw RedisException.ReplyTooLarge(ReplyBytesMax);
     }
 
     /// <summary>Pairs as arrays of two in RESP3, and in one flat array in RESP2.</summary>

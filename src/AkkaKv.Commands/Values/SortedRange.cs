@@ -58,19 +58,43 @@ internal sealed record SortedRange(RangeKind? Kind, bool? IsReversed)
     {
         bool isReversed = IsReversed is true;
         if (Kind is null or RangeKind.Rank)
-        {
-            (int first, int length) = ListCommands.RanksOf(request.Integer(at), request.Integer(at + 1), MembersOf(key).Count);
-            return (isReversed ? MembersOf(key).Count - first - length : first, length);
-        }
+            return RanksIn(request.Integer(at), request.Integer(at + 1), MembersOf(key).Count);
 
         // Redis reports a malformed bound before a wrong type.
         Func<Sequence, int> lower = BoundOf(request[isReversed ? at + 1 : at], isUpper: false);
         Func<Sequence, int> upper = BoundOf(request[isReversed ? at : at + 1], isUpper: true);
-        (int start, int end) = (lower(MembersOf(key)), upper(MembersOf(key)));
+        return Limited(lower(MembersOf(key)), upper(MembersOf(key)));
+    }
+
+    /// <summary>For a range of ranks, in a set of this size.</summary>
+    public (int Start, int Count) RanksIn(long start, long stop, int size)
+    {
+        (int first, int length) = ListCommands.RanksOf(start, stop, size);
+        return (IsReversed is true ? size - first - length : first, length);
+    }
+
+    /// <summary>For a caller without a <see cref="Sequence"/>: whether a member is before the start of the range, or its end.</summary>
+    public Func<Scored, bool> IsBefore(Request request, int at, bool isUpper)
+    {
+        byte[] text = request[isUpper == (IsReversed is true) ? at : at + 1];
+        _ = BoundOf(text, isUpper);
+        bool isOpen = text is [(byte)'(', ..];
+        return member => (isOpen != isUpper ? 1 : 0) > (Kind, text) switch
+        {
+            (RangeKind.Score, _) => member.Score.CompareTo(Score.Parse(text.AsSpan(isOpen ? 1 : 0))),
+            (_, [(byte)'-']) => 1,
+            (_, [(byte)'+']) => -1,
+            _ => member.Name.AsSpan().SequenceCompareTo(text.AsSpan(1)),
+        };
+    }
+
+    /// <summary>Applies LIMIT to the ranks between the bounds.</summary>
+    public (int Start, int Count) Limited(int start, int end)
+    {
         if (Limit.Offset < 0 || Limit.Offset >= end - start)
             return (0, 0);
         int offset = (int)Limit.Offset, count = (int)Math.Min(end - start - offset, Limit.Count < 0 ? int.MaxValue : Limit.Count);
-        return (isReversed ? end - offset - count : start + offset, count);
+        return (IsReversed is true ? end - offset - count : start + offset, count);
     }
 
     private static Sequence MembersOf(KeyState key) => key.As(CollectionType.SortedSet).ByScore;

@@ -6,6 +6,14 @@ namespace AkkaKv.Commands.Values;
 /// <summary>A sorted set is a map whose registers are the scores.</summary>
 internal static class SortedSetCommands
 {
+    /// <summary>The commands that list a range.</summary>
+    public static IReadOnlyDictionary<string, SortedRange> Ranges { get; } = new SortedList<string, SortedRange>(StringComparer.Ordinal)
+    {
+        ["zrange"] = new(null, null), ["zrevrange"] = new(RangeKind.Rank, true),
+        ["zrangebyscore"] = new(RangeKind.Score, false), ["zrevrangebyscore"] = new(RangeKind.Score, true),
+        ["zrangebylex"] = new(RangeKind.Name, false), ["zrevrangebylex"] = new(RangeKind.Name, true),
+    };
+
     public static KeyCommand[] All =>
     [
         KeyCommand.Read("zcard", 2, static (key, _) => SetOf(key).Count),
@@ -14,9 +22,7 @@ internal static class SortedSetCommands
         KeyCommand.Read("zrank", 3, Rank),
         KeyCommand.Read("zrevrank", 3, Rank),
         Count("zcount", RangeKind.Score), Count("zlexcount", RangeKind.Name),
-        Range("zrange", new(null, null)), Range("zrevrange", new(RangeKind.Rank, true)),
-        Range("zrangebyscore", new(RangeKind.Score, false)), Range("zrevrangebyscore", new(RangeKind.Score, true)),
-        Range("zrangebylex", new(RangeKind.Name, false)), Range("zrevrangebylex", new(RangeKind.Name, true)),
+        .. Ranges.Select(static form => Range(form.Key, form.Value)),
         Remove("zremrangebyrank", RangeKind.Rank), Remove("zremrangebyscore", RangeKind.Score), Remove("zremrangebylex", RangeKind.Name),
         KeyCommand.Write("zadd", -4, Add),
         KeyCommand.Write("zincrby", 4, Add),

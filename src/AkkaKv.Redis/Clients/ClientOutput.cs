@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Threading.Channels;
+using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Listeners.Connections;
 using AkkaKv.Serving.Budget;
@@ -31,12 +32,13 @@ internal sealed class ClientOutput(ConnectionContext connection, RequestGate gat
     public long QueuedBytes => Volatile.Read(ref _queuedBytes);
 
     /// <summary>Queues a reply. When the queue has no space, waits until the client has taken it; the caller counts it.</summary>
-    public Task WriteAsync(Reply reply)
+    public Task WriteAsync(Reply reply) => TryQueue(reply) ? Task.CompletedTask : WriteAsync(new[] { reply.Bytes }.ToAsyncEnumerable());
+
+    /// <summary>Sends one reply as its pieces are made, with no message between them, and waits until the client has taken it.</summary>
+    public Task WriteAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> pieces)
     {
-        if (TryQueue(reply))
-            return Task.CompletedTask;
         var sent = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        return _queue.Writer.TryWrite(new Entry(reply, sent)) ? sent.Task : Task.CompletedTask;
+        return _queue.Writer.TryWrite(new Entry(Reply.None, sent, pieces)) ? sent.Task : Task.CompletedTask;
     }
 
     /// <summary>Queues a message from any thread. A publisher does not wait, so a subscriber without space is disconnected.</summary>
@@ -57,14 +59,39 @@ internal sealed class ClientOutput(ConnectionContext connection, RequestGate gat
 
     public async Task RunAsync()
     {
-        await foreach ((Reply reply, TaskCompletionSource? sent) in _queue.Reader.ReadAllAsync(CancellationToken.None))
+        await foreach ((Reply reply, TaskCompletionSource? sent, var pieces) in _queue.Reader.ReadAllAsync(CancellationToken.None))
         {
-            for (int at = 0; at < reply.Bytes.Length && !IsClosed; at += PieceBytes)
-                await SendAsync(reply.Bytes.Slice(at, Math.Min(PieceBytes, reply.Bytes.Length - at)));
-            if (sent is null)
+            if (pieces is null)
+            {
+                await SendAllAsync(reply.Bytes);
                 Release(reply);
-            sent?.SetResult();
+                continue;
+            }
+
+            Task streaming = StreamAsync(pieces);
+            await streaming.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            sent!.SetFromTask(streaming);
         }
+    }
+
+    private async Task StreamAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> pieces)
+    {
+        try
+        {
+            await foreach (ReadOnlyMemory<byte> piece in pieces.TakeWhile(_ => !IsClosed))
+                await SendAllAsync(piece);
+        }
+        catch (Exception failure) when (failure is AkkaKvException or RedisException)
+        {
+            // RESP cannot take back the start of a reply.
+            Abort();
+        }
+    }
+
+    private async ValueTask SendAllAsync(ReadOnlyMemory<byte> bytes)
+    {
+        for (int at = 0; at < bytes.Length && !IsClosed; at += PieceBytes)
+            await SendAsync(bytes.Slice(at, Math.Min(PieceBytes, bytes.Length - at)));
     }
 
     private async ValueTask SendAsync(ReadOnlyMemory<byte> piece)
@@ -101,5 +128,5 @@ internal sealed class ClientOutput(ConnectionContext connection, RequestGate gat
     }
 
     /// <param name="Sent">Null when the bytes are counted, so that their writer does not wait.</param>
-    private readonly record struct Entry(Reply Reply, TaskCompletionSource? Sent);
+    private readonly record struct Entry(Reply Reply, TaskCompletionSource? Sent, IAsyncEnumerable<ReadOnlyMemory<byte>>? Pieces = null);
 }

@@ -1,4 +1,6 @@
 using System.Runtime.CompilerServices;
+using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
@@ -49,7 +51,33 @@ internal sealed class Dispatcher(RedisClient client)
             _requests.Skip(_next).TakeWhile(one => OnOneKey(one) is not null).Select(one => client.OperationOf(one)), ReplyToNextAsync);
     }
 
-    private ValueTask ReplyToNextAsync(Reply reply) => ReplyAsync(_requests[_next++], reply, client.UsedAt);
+    private ValueTask ReplyToNextAsync(Reply reply) => client.RepliesToSkip == 0 && StreamedReply.Replaces(_requests[_next], reply)
+        ? StreamAsync(_requests[_next++])
+        : ReplyAsync(_requests[_next++], reply, client.UsedAt);
+
+    // A later write of the key in this pipeline has not begun, because a read may always have to be repeated.
+    private async ValueTask StreamAsync(Request request)
+    {
+        using ResponseLease lease = client.Node.Gate.Responses.Open();
+        Reply refusal = Reply.None;
+        try
+        {
+            await _replies.FlushAsync();
+            ValueSnapshot value = (await new LargeReads(client.Node.Api, client.Node.Gate.Responses)
+                .OpenAsync(client.KeyOf(request[1]), "", client.Options, lease, CancellationToken.None)).Value;
+            await client.Output.WriteAsync(await new StreamedReply(value, request, client.Resp).BeginAsync());
+        }
+        catch (RedisException error)
+        {
+            refusal = error.Reply;
+        }
+        catch (AkkaKvException failure)
+        {
+            refusal = RedisException.Of(failure.Error).Reply;
+        }
+
+        await ReplyAsync(request, refusal, client.UsedAt);
+    }
 
     private async ValueTask ReplyAloneAsync(Request request, long startedAt)
     {
