@@ -53,6 +53,8 @@ internal sealed class CommitQueue(long bytesMax)
         return false;
     }
 
+    public bool IsHalfEmptyWith(long bytes) => PendingBytes + bytes <= Math.Min(bytesMax, Volatile.Read(ref _bytesLeft)) / 2;
+
     public void Release(long bytes) => Interlocked.Add(ref _pendingBytes, -bytes);
 
     public void Enqueue(StoreCompletion batch)

@@ -27,7 +27,7 @@ internal sealed class StorePort(
     /// <inheritdoc/>
     public IStoreReader Reader => Reads;
 
-    private StoreReader Reads => field ??= new StoreReader(index, backend, RequireOwned, Post);
+    private StoreReader Reads => field ??= new StoreReader(index, backend, RequireOwned, Post) { HasRoom = HasRoomFor };
 
     /// <inheritdoc/>
     public void Submit(Message storeMessage, Action<Address, Message> send)
@@ -131,6 +131,9 @@ internal sealed class StorePort(
         memory.Add(bytes - _reported.Bytes, idleBytes - _reported.IdleBytes);
         _reported = (bytes, idleBytes);
     }
+
+    private bool HasRoomFor(int bytes) =>
+        !backend.IsReadOnly && backend.HasSpace(freesSpace: false) && !memory.IsFull && pending.IsHalfEmptyWith(bytes);
 
     private bool HasMemoryFor(StoreWriteRequest write)
     {

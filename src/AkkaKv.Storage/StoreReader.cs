@@ -11,6 +11,10 @@ internal sealed class StoreReader(
     // A larger object is read by a request, which may refuse it for its size.
     private const int SmallBytesMax = 16 << 10;
 
+    public required Func<int, bool> HasRoom { get; init; }
+
+    public bool HasRoomFor(int bytes) => HasRoom(bytes);
+
     public StoreOutcome Read(StoreKey key, StoreSpace space, out ReadOnlyMemory<byte> stored)
     {
         stored = default;

@@ -34,14 +34,14 @@ internal readonly struct Reply(ReadOnlyMemory<byte> bytes)
 
     public static Reply Error(string text) => new(Encoding.UTF8.GetBytes($"-{VisibleText.Of(text)}\r\n"));
 
-    public static Reply Header(char type, long number) =>
-        new(Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{type}{number}\r\n")));
+    public static Reply Header(char type, long number) => new(LineOf(type, number, bytesAfter: 0));
 
     public static Reply Bulk(ReadOnlyMemory<byte> value)
     {
-        var output = new RespWriter(value.Length);
-        output.Bulk(value.Span);
-        return new(output.Written);
+        byte[] bulk = LineOf('$', value.Length, bytesAfter: value.Length + 2);
+        value.Span.CopyTo(bulk.AsSpan(^(value.Length + 2)));
+        "\r\n"u8.CopyTo(bulk.AsSpan(^2));
+        return new(bulk);
     }
 
     public static Reply Array(params IReadOnlyList<Reply> items) => Join([Header('*', items.Count), .. items]);
@@ -61,4 +61,14 @@ internal readonly struct Reply(ReadOnlyMemory<byte> bytes)
 
     /// <exception cref="RedisException">This reply is an error.</exception>
     public Reply UnlessError() => IsError ? throw new RedisException(Text) : this;
+
+    private static byte[] LineOf(char type, long number, int bytesAfter)
+    {
+        Span<byte> digits = stackalloc byte[20];
+        number.TryFormat(digits, out int count, provider: CultureInfo.InvariantCulture);
+        var line = new byte[count + 3 + bytesAfter];
+        (line[0], line[count + 1], line[count + 2]) = ((byte)type, (byte)'\r', (byte)'\n');
+        digits[..count].CopyTo(line.AsSpan(1));
+        return line;
+    }
 }

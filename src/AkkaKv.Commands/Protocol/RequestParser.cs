@@ -15,6 +15,9 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
     private readonly List<byte[]> _parts = [];
     private long _partsMissing;
 
+    // Clients mostly repeat their command.
+    private (byte[] Bytes, string Text) _lastName = ([], "");
+
     public long HeldBytes { get; private set; }
 
     public bool IsBeforeLogin { get; set; }
@@ -35,10 +38,58 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
 
     public Request? Next(ref ReadOnlySequence<byte> input)
     {
+        if (input.IsEmpty)
+            return null;
+        if (_partsMissing <= 0 && !IsBeforeLogin && ReadWhole(input.FirstSpan, out int bytes) is { } whole)
+        {
+            input = input.Slice(bytes);
+            return whole;
+        }
+
         var reader = new SequenceReader<byte>(input);
         Request? request = Next(ref reader);
         input = reader.UnreadSequence;
         return request;
+    }
+
+    // The usual request is short, well-formed, and in one piece. Any other is left to the general reader.
+    private Request? ReadWhole(ReadOnlySpan<byte> input, out int at)
+    {
+        at = 0;
+        int count = ShortLengthOf(input, '*', ref at);
+        if (count is < 1 or > PartsKept)
+            return null;
+        Span<Range> ranges = stackalloc Range[PartsKept];
+        for (int index = 0; index < count; index++)
+        {
+            int length = ShortLengthOf(input, '$', ref at);
+            if (length < 0 || length > input.Length - at || !input[(at + length)..].StartsWith("\r\n"u8))
+                return null;
+            (ranges[index], at) = (at..(at + length), at + length + 2);
+        }
+
+        ReadOnlySpan<byte> name = input[ranges[0]];
+        if (at + (count * Request.PartOverheadBytes) > requestBytesMax || name.Length > HeaderBytesMax)
+            return null;
+        if (!name.SequenceEqual(_lastName.Bytes) && name.ToArray() is var copy)
+            _lastName = (copy, new Request(copy).Name);
+        var parts = new byte[count][];
+        for (int index = 0; index < count; index++)
+            parts[index] = index == 0 ? _lastName.Bytes : input[ranges[index]].ToArray();
+        return new Request(parts) { Name = _lastName.Text };
+    }
+
+    /// <returns>The number of a complete header with one to five digits; else −1.</returns>
+    private static int ShortLengthOf(ReadOnlySpan<byte> input, char type, ref int at)
+    {
+        if (at == input.Length || input[at++] != type)
+            return -1;
+        (int first, int length) = (at, 0);
+        for (; at < input.Length && at < first + 5 && char.IsAsciiDigit((char)input[at]); at++)
+            length = (10 * length) + input[at] - '0';
+        bool isPlain = at > first && (at == first + 1 || input[first] != '0') && input[at..].StartsWith("\r\n"u8);
+        at += 2;
+        return isPlain ? length : -1;
     }
 
     private Request? Next(ref SequenceReader<byte> reader)

@@ -106,7 +106,7 @@ public sealed class ActorTable(NodeId node, int loop, ActorNumbers numbers, Time
     {
         (ActorCell? sender, Message? cause, ActorCell? receiver) = (Current, CurrentMessage, Find(to.Role, to.Number));
         Invariant.Require(receiver is not null && receiver != sender, "a delivery goes to another actor of the same loop", to);
-        Handle(receiver, message);
+        Host.Deliver(this, receiver, message);
         (Current, CurrentMessage) = (sender, cause);
     }
 

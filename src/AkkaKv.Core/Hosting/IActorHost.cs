@@ -24,6 +24,9 @@ public interface IActorHost
     /// <summary>Delivers a message of an actor, later: never within this call.</summary>
     void Send(ActorCell from, Address to, Message message);
 
+    /// <summary>Runs a handler within that of <see cref="ActorTable.Current"/>. A host that records messages does it here too.</summary>
+    void Deliver(ActorTable table, ActorCell to, Message message) => table.Handle(to, message);
+
     /// <summary>
     /// An actor started a timer that is due at <paramref name="dueTicks"/> of <see cref="ActorTable.NowTicks"/>. A host that
     /// polls the heap of timers ignores this; a host with its own queue of events schedules

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.Core.Kernel;
@@ -7,19 +8,31 @@ namespace AkkaKv.Core.Kernel;
 /// Reads bytes written by <see cref="ByteWriter"/>. Never throws: a read past the end, or a varint that is not in its
 /// shortest form, sets <see cref="Failed"/> permanently and returns zeros. Check <see cref="Failed"/> once at the end.
 /// </summary>
-public struct ByteReader(ReadOnlyMemory<byte> bytes)
+public struct ByteReader
 {
+    private readonly byte[] _array;
+    private readonly int _end;
     private int _at;
+
+    public ByteReader(ReadOnlyMemory<byte> bytes)
+    {
+        ArraySegment<byte> all = MemoryMarshal.TryGetArray(bytes, out ArraySegment<byte> segment) ? segment : bytes.ToArray();
+        (_array, _at, _end) = (all.Array!, all.Offset, all.Offset + all.Count);
+    }
 
     /// <summary>True after the first failed read.</summary>
     public bool Failed { get; private set; }
 
     /// <summary>True when no read failed and no byte is left.</summary>
-    public readonly bool IsComplete => !Failed && _at == bytes.Length;
+    public readonly bool IsComplete => !Failed && _at == _end;
 
-    public readonly int Left => bytes.Length - _at;
+    public readonly int Left => _end - _at;
 
-    public byte Byte() => Take(1) is { Length: 1 } taken ? taken.Span[0] : (byte)0;
+    public byte Byte()
+    {
+        Failed |= _at == _end;
+        return Failed ? (byte)0 : _array[_at++];
+    }
 
     public ulong UInt64() => Take(8) is { Length: 8 } taken ? BinaryPrimitives.ReadUInt64LittleEndian(taken.Span) : 0;
 
@@ -64,7 +77,7 @@ public struct ByteReader(ReadOnlyMemory<byte> bytes)
         }
 
         _at += count;
-        return bytes.Slice(_at - count, count);
+        return new(_array, _at - count, count);
     }
 
     /// <summary>UTF-8, preceded by its length in bytes. Other bytes fail: their text would be written with other bytes.</summary>

@@ -16,6 +16,9 @@ public interface IStoreReader
     /// <summary>The <see cref="IndexState.Version"/> of an object; 0 when there is none, and null when the index does not know it.</summary>
     ulong? VersionOf(StoreKey key);
 
+    /// <summary>True while the store is so far from its limits that only a fault of the disk would fail a write of this size.</summary>
+    bool HasRoomFor(int bytes) => false;
+
     /// <summary>Lists or counts the objects of one partition. It reads no record.</summary>
     /// <param name="bucket">As the keys have it; empty for all buckets.</param>
     /// <param name="firstHash">A hash of the partition. <see cref="IndexView.ByHash"/> begins there.</param>

@@ -8,6 +8,9 @@ public sealed class RandomSource(ulong seed)
 {
     private ulong _state = seed;
 
+    /// <summary><see cref="Next"/> as a function that is made once.</summary>
+    public Func<int, int> Draw => field ??= Next;
+
     /// <summary>64 random bits.</summary>
     public ulong NextUInt64()
     {

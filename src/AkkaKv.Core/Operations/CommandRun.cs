@@ -19,7 +19,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     // A larger collection is written as its changes also where an update in JSON could not express them.
     private const int WholeBytesMax = 16 << 10;
 
-    private readonly List<(Reply Reply, bool HasChanged)> _replies = [];
+    private readonly List<(Reply Reply, bool HasChanged)> _replies = new(capacity: 1);
     private KeyState? _state;
 
     /// <summary>No primary runs the commands, so their write may be concurrent with others.</summary>
@@ -90,6 +90,13 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
             SiblingsReplaced = index == 0 && IsChanged && found is { Count: > 1 } ? found.Count - 1 : 0,
         };
 
+    /// <summary>Runs one read on a plain value, or on an absent key.</summary>
+    public static OperationResult Read(CommandOperation read, StoredValue? value, long nowMillis, int valueBytesMax, RandomSource random)
+    {
+        var state = new KeyState(value, nowMillis, valueBytesMax) { Resp = new RespVersion(read.IsResp3), Draw = random.Draw };
+        return new(read.Command!.Apply(state, read.Request).Bytes);
+    }
+
     public static KeyEventKind KindOf(bool isDelete, string? contentType) =>
         isDelete ? KeyEventKind.Delete : contentType == ContentTypes.Update ? KeyEventKind.Update : KeyEventKind.Put;
 
@@ -101,7 +108,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
             HasRemains = value is null && found is { Count: > 0 },
             IsOrdered = !IsUnordered,
             HasLargeStructures = true,
-            Draw = random.Next,
+            Draw = random.Draw,
         };
     }
 }

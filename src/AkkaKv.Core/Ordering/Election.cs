@@ -93,6 +93,9 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
         HandOver(context);
     }
 
+    /// <summary>Other owners may have a ballot of this term that the own replica lacks. Only a new term shuts it out.</summary>
+    public void OnOwnWriteLost(IActorContext context) => HandOver(context);
+
     /// <returns>False when no other owner was willing either, so this one stays.</returns>
     public bool TryStepAside(IActorContext context, TimeSpan until)
     {

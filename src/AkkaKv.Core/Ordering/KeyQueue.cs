@@ -10,7 +10,7 @@ internal sealed class KeyQueue(StoreKey key)
 
     public StoreKey Key => key;
 
-    public List<OrderRequest> Waiting { get; } = [];
+    public List<OrderRequest> Waiting { get; } = new(capacity: 1);
 
     /// <summary>Null between two writes.</summary>
     public OrderedWrite? Write { get; set; }

@@ -22,6 +22,8 @@ internal sealed class LoopPartitions(int partitions, int loop, int loops)
 
     public void Add(int partition, OrderAcceptor acceptor) => _acceptors[partition / loops] = acceptor;
 
+    public OrderAcceptor AcceptorOf(int partition) => _acceptors[partition / loops]!;
+
     /// <returns>Nulls for a key of another loop.</returns>
     public (Sequencer? Sequencer, OrderAcceptor? Acceptor) Of(StoreKey key) =>
         Math.DivRem(PartitionOf(key), loops) is var (index, owner) && owner == loop ? (_sequencers[index], _acceptors[index]) : default;

@@ -22,7 +22,7 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
     public bool IsChanged { get; private set; }
 
     /// <summary>One for each operation that has run.</summary>
-    public List<KvResult<OperationResult>> Results { get; } = [];
+    public List<KvResult<OperationResult>> Results { get; } = new(capacity: 1);
 
     /// <summary>Further operations would keep the event loop too long.</summary>
     public bool IsFull => _workBytes >= CommandRun.WorkBytesMax;
@@ -88,11 +88,11 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
     private KvResult<OperationResult> Write(
         IActorContext context, StoreKey key, ValueContent content, VersionVector replaces, IReadOnlyList<Change>? changes = null)
     {
-        var put = new ReplicaPutRequest(key, replaces, content, LastWriteWins: false, Ticket: 0, context.Self) { Changes = changes };
         Dot ballot = election.NextBallot(context);
-        if (PutRules.RefusalOf(Set, put, ballot) is { } refusal)
-            return WriteRefusals.Of(ReplicaPutResponse.Refused(0, refusal), context.Self.Node);
-        WriteEffect effect = PutRules.EffectOf(Set, Set.WithoutHidden(nowMillis), put, ballot, nowMillis, view.Replica);
+        WriteEffect effect = replaces == Set.Seen && !ContentTypes.IsStructured(content.ContentType)
+            && Layers.Overwritten(Set, ballot, content) is { } lone
+            ? new WriteEffect(lone, 1)
+            : EffectOf(context, new(key, replaces, content, LastWriteWins: false, Ticket: 0, context.Self) { Changes = changes }, ballot);
         _workBytes += content.Payload.Length + (Set.Count * 32L);
         if (effect.Refusal is { } error)
             return error;
@@ -105,4 +105,9 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
             IsStructured = ContentTypes.IsStructured(content.ContentType),
         };
     }
+
+    private WriteEffect EffectOf(IActorContext context, ReplicaPutRequest put, Dot ballot) =>
+        PutRules.RefusalOf(Set, put, ballot) is { } refusal
+            ? new WriteEffect(Set, 0) { Refusal = WriteRefusals.Of(ReplicaPutResponse.Refused(0, refusal), context.Self.Node) }
+            : PutRules.EffectOf(Set, Set.WithoutHidden(nowMillis), put, ballot, nowMillis, view.Replica);
 }

@@ -97,6 +97,7 @@ internal sealed class OrderActor : Actor
     private void OnView(IActorContext context, RingSnapshot ring, ReachabilitySnapshot reachability)
     {
         bool isNewRing = ring != _view.Ring;
+        _view.Acceptor = _partitions.AcceptorOf((int)context.Self.Number);
         _view.Adopt(context, ring, reachability);
         if (!_view.IsKnown)
             return;

@@ -13,7 +13,7 @@ namespace AkkaKv.Core.Ordering;
 /// <remarks>
 /// 1. It reads the own replica. A ballot of this term there follows all committed writes. Otherwise it reads a majority too, unless the
 ///    first operation overwrites the key.
-/// 2. It runs the operations. The own replica accepts the result, and then the others do.
+/// 2. It runs the operations. The own replica stages the result, and then all owners sync it. The own vote is always needed.
 /// 3. If one of them has an unordered write that was not read, the operations run once more, under a later ballot.
 /// Operations that change nothing need the read of a majority instead. They write back what a deposed primary could still change.
 /// </remarks>
@@ -31,6 +31,7 @@ internal sealed class OrderedWrite(
     private int _accepts;
     private bool _hasChanged;
     private bool _hasRead;
+    private bool _hasOverlapped;
     private bool _hasMissedWrites;
     private TimeSpan _openedAt;
 
@@ -46,7 +47,18 @@ internal sealed class OrderedWrite(
     public void Begin(IActorContext context)
     {
         (_start, _batch) = (SiblingSet.Empty, null);
-        Open(context, VoteKind.Read, default);
+        if (view.Acceptor.Peek(context, queue.Key, election.Term, view.Ring.Epoch) is not { } own)
+        {
+            Open(context, VoteKind.Read, default).AskSelf(context);
+            return;
+        }
+
+        _start = own;
+        if (TryWriteUnread(context))
+            return;
+        var vote = new OrderVoteResponse(Ticket: 0, RegisterOutcome.Granted, election.Term) { Version = VersionHash.Of(own) };
+        Open(context, VoteKind.Read, default).Count(context, view.OwnRank, vote);
+        AskOthers(context);
     }
 
     public void OnVote(IActorContext context, OrderVoteResponse vote)
@@ -63,8 +75,11 @@ internal sealed class OrderedWrite(
         if (vote.Outcome == RegisterOutcome.Granted && !vote.Object.IsEmpty)
             Learn(held, isOwn: rank == view.OwnRank);
 
+        // An owner may have voted, lost its copy, and found none here. So the votes that came before the own one are asked for again.
         if (rank != view.OwnRank)
             Continue(context);
+        else if (Round.Overlaps && vote is { Outcome: RegisterOutcome.Granted, WasMissed: true } or { Outcome: RegisterOutcome.Unsure })
+            Open(context, VoteKind.Accept, Round.Request.Object).AskSelf(context);
         else if (vote.Outcome != RegisterOutcome.Granted)
             OnOwnRefusal(context, vote.Outcome);
         else if (Round.Request.Kind == VoteKind.Accept || !TryWriteUnread(context))
@@ -80,13 +95,13 @@ internal sealed class OrderedWrite(
         else if (Round.Request.Kind == VoteKind.Read)
             Begin(context);
         else
-            Open(context, VoteKind.Accept, Round.Request.Object);
+            Open(context, VoteKind.Accept, Round.Request.Object).AskSelf(context);
     }
 
     public void OnTick(IActorContext context)
     {
         // A disk that hangs refuses nothing, and pre-votes do not need it.
-        if (!Round.HasAskedOthers && context.Now - _openedAt > view.Gateway.Timeout * 0.75)
+        if (!Round.HasOwnVote && context.Now - _openedAt > view.Gateway.Timeout * 0.75)
             election.TryStepAside(context, context.Now + BadDiskPause);
         if (!TryDropLate(context))
             return;
@@ -135,7 +150,7 @@ internal sealed class OrderedWrite(
 
     private void Continue(IActorContext context)
     {
-        if (!Round.HasAskedOthers)
+        if (!Round.HasOwnVote)
             return;
         bool isRead = Round.Request.Kind == VoteKind.Read;
         if (Quorum.IsReachedBy(Round.Granted) && (!isRead || Round.HasReadAll))
@@ -254,7 +269,12 @@ internal sealed class OrderedWrite(
         else
         {
             _hasChanged |= _batch.IsChanged;
-            Open(context, VoteKind.Accept, SiblingSetCodec.Encode(_written));
+            Open(context, VoteKind.Accept, SiblingSetCodec.Encode(_written), _start.IsPaged ? 0 : VersionHash.Of(_start));
+            if (_written.IsPaged)
+                Round.AskSelf(context);
+            else
+                Round.AskAll(context, _written);
+            _hasOverlapped |= Round.Overlaps;
         }
     }
 
@@ -264,15 +284,17 @@ internal sealed class OrderedWrite(
         Yields = !requests.Exists(static one => one.Operation is CommandOperation { Deletes: true }),
     };
 
-    private void Open(IActorContext context, VoteKind kind, ReadOnlyMemory<byte> bytes)
+    private VoteRound Open(IActorContext context, VoteKind kind, ReadOnlyMemory<byte> bytes, ulong includes = VersionHash.Absent)
     {
         VoteRound? before = Round;
         _openedAt = context.Now;
         _accepts += kind == VoteKind.Accept ? 1 : 0;
-        Round = new VoteRound(
-            view, new OrderVoteRequest(queue.Key, kind, election.Term, bytes, view.NextRound(context), context.Self, view.Ring.Epoch));
+        Round = new VoteRound(view, new(queue.Key, kind, election.Term, bytes, view.NextRound(context), context.Self, view.Ring.Epoch)
+        {
+            KnownVersion = includes,
+        });
         sequencer.Track(this, before);
-        Round.AskSelf(context);
+        return Round;
     }
 
     private void OnOwnRefusal(IActorContext context, RegisterOutcome outcome)
@@ -284,8 +306,10 @@ internal sealed class OrderedWrite(
             return;
         }
 
-        // A later term may have come while the accept was written. After any other refusal nothing was stored.
-        _accepts -= isAccept && outcome != RegisterOutcome.Outbid ? 1 : 0;
+        // A later term may have come while the accept was written. After any other refusal nothing was stored here.
+        if (_hasOverlapped && outcome != RegisterOutcome.Unsure)
+            election.OnOwnWriteLost(context);
+        _accepts -= isAccept && !_hasOverlapped && outcome != RegisterOutcome.Outbid ? 1 : 0;
         string self = context.Self.Node.Name;
         Fail(context, outcome switch
         {

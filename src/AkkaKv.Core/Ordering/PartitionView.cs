@@ -15,6 +15,9 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
 
     public ReplicaOptions Replica => replica;
 
+    /// <summary>This node's voter, only to be read.</summary>
+    public OrderAcceptor Acceptor { get; set; } = null!;
+
     public RingSnapshot Ring { get; private set; } = null!;
 
     public ReachabilitySnapshot Reachability { get; private set; } = null!;
@@ -103,7 +106,7 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
         for (int rank = 0; rank < Owners.Count; rank++)
         {
             if ((ranks & (1u << rank)) != 0)
-                Send(context, rank, ActorRole.Replica, vote with { Ticket = vote.Ticket + (ulong)rank });
+                Send(context, rank, ActorRole.Replica, rank == 0 ? vote : vote with { Ticket = vote.Ticket + (ulong)rank });
         }
     }
 

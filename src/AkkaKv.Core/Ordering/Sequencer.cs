@@ -14,7 +14,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
     // A primary that hands over waits this long for transactions.
     private static readonly TimeSpan HoldPatience = TimeSpan.FromMilliseconds(500);
 
-    private readonly SortedDictionary<StoreKey, KeyQueue> _queues = new(Comparer<StoreKey>.Create(StoreKey.CompareByHash));
+    private readonly OrderedDictionary<StoreKey, KeyQueue> _queues = [];
     private readonly Dictionary<ulong, OrderedWrite> _byRound = [];
     private readonly MissedWrites _missed = new(view);
 
@@ -51,7 +51,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
         UnderWay++;
         if (view.Ring.Buckets.IsRetired(request.Key))
             request = request with { Key = view.Ring.Buckets.Current(request.Key) };
-        KeyQueue? queue = _queues.GetValueOrDefault(request.Key);
+        _queues.TryGetValue(request.Key, out KeyQueue? queue);
         if (request.Operation is ReleaseOperation)
         {
             Answer(context, request, OperationResult.Nothing);
@@ -89,6 +89,8 @@ internal sealed class Sequencer(PartitionView view, Election election)
         // That owner takes no further write until there is a new term.
         if (vote.Outcome == RegisterOutcome.Outbid && vote.Promised > election.Term)
             election.OnOutbid(context, vote.Promised);
+        if (vote.Outcome is RegisterOutcome.DiskFull or RegisterOutcome.Unable && PartitionView.RankOf(vote.Ticket) == view.OwnRank)
+            election.OnOwnWriteLost(context);
         _missed.OnVote(context, vote);
     }
 
@@ -110,7 +112,8 @@ internal sealed class Sequencer(PartitionView view, Election election)
         _missed.OnTick(context);
         foreach (KeyQueue queue in _queues.Values.ToArray())
         {
-            DropLate(context, queue.Waiting);
+            if (queue.Waiting.Count > 0)
+                DropLate(context, queue.Waiting);
             if (queue.Holder is { Route: var route }
                 && (context.Now >= queue.HeldUntil || IsClosing(context) || !view.Reachability.IsReachable(route.Via ?? route.Origin)))
                 queue.Release();
@@ -157,7 +160,8 @@ internal sealed class Sequencer(PartitionView view, Election election)
 
     public void End(IActorContext context, KeyQueue queue)
     {
-        _byRound.Remove(queue.Write!.Round.Request.Ticket);
+        if (queue.Write!.Round is { } round)
+            _byRound.Remove(round.Request.Ticket);
         queue.Write = null;
         Continue(context, queue);
     }

@@ -2,6 +2,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Ordering;
 
@@ -24,6 +25,11 @@ internal sealed class VoteRound(PartitionView view, OrderVoteRequest request)
 
     public bool HasAskedOthers => _repeatAt != TimeSpan.MaxValue;
 
+    public bool HasOwnVote => (Granted & (1u << view.OwnRank)) != 0;
+
+    /// <summary>The others were asked while the own replica was syncing.</summary>
+    public bool Overlaps { get; private set; }
+
     public uint Granted { get; private set; }
 
     /// <summary>The owners that will not vote.</summary>
@@ -40,12 +46,25 @@ internal sealed class VoteRound(PartitionView view, OrderVoteRequest request)
 
     public void AskSelf(IActorContext context) => view.Ask(context, 1u << view.OwnRank, Request);
 
+    /// <summary>Asks the own replica, and the others too if that stages the object at once. Then all owners sync together.</summary>
+    public void AskAll(IActorContext context, SiblingSet written)
+    {
+        OrderVoteRequest own = Request with { Ticket = Request.Ticket + (ulong)view.OwnRank, Decoded = written };
+        context.Deliver(context.Self with { Role = ActorRole.Replica }, own);
+        if (!view.Acceptor.IsStaging(Request.Key, written))
+            return;
+        AskOthers(context);
+        Overlaps = true;
+    }
+
     public void AskOthers(IActorContext context)
     {
+        if (Overlaps)
+            return;
         if (_versions is not null)
             Request = Request with { KnownVersion = _versions[view.OwnRank] };
         (AskedAt, _repeatAt) = (context.Now, context.Now + _patience);
-        view.Ask(context, ~Granted, Request);
+        view.Ask(context, ~(Granted | (1u << view.OwnRank)), Request);
     }
 
     public bool CanReach(JointQuorum quorum) => quorum.CanBeReachedWithout(Failed);

@@ -11,7 +11,7 @@ namespace AkkaKv.Core.Replica;
 /// write for which this replica's vote counts in an older one.
 /// </remarks>
 internal sealed class OrderAcceptor(
-    StagedRecords<SiblingSet, ReplicaChange> records, RingFence fence, RequestBound bound, int partitions)
+    StagedRecords<SiblingSet, ReplicaChange> records, DamagedRecords damaged, RingFence fence, RequestBound bound, int partitions)
 {
     /// <summary>For this time after its last request, a primary is named to other candidates.</summary>
     public static readonly TimeSpan FollowTime = TimeSpan.FromSeconds(2);
@@ -27,6 +27,8 @@ internal sealed class OrderAcceptor(
 
     // The term of a prepare that is being written. A primary that was confirmed meanwhile would be deposed during its first write.
     private ulong _bid;
+
+    private uint _lookups;
 
     public Completeness Completeness { get; set; }
 
@@ -48,6 +50,20 @@ internal sealed class OrderAcceptor(
         && fence.Buckets.IsCurrent(key)
             ? _promised
             : 0;
+
+    /// <summary>The object with which a read in this term would be granted, if that takes no wait; else null.</summary>
+    public SiblingSet? Peek(IActorContext context, StoreKey key, ulong term, long epoch) =>
+        TermOfCopy(key, epoch) == term && IsAtRest(key) && context.Store.TryRead(key, isUse: false, out ReadOnlyMemory<byte> stored)
+        && SiblingSetCodec.TryDecode(stored, out SiblingSet set) && OrderBallot.TermOf(set.Ballot) <= term
+            ? set
+            : null;
+
+    /// <summary>True when the store has taken this very object, and has not synced it yet.</summary>
+    public bool IsStaging(StoreKey key, SiblingSet set) => records.WorkOf(key)?.Staged == set;
+
+    /// <summary>An owner that has lost its copies may be looking for them.</summary>
+    /// <param name="key">Null for any key.</param>
+    public void OnLookup(StoreKey? key) => _lookups += key is null || records.WorkOf(key) is not null ? 1u : 0;
 
     /// <summary>A record was read or written. Transfers and repairs raise the promise too.</summary>
     public void OnDurable(StoreKey key, SiblingSet record)
@@ -110,6 +126,7 @@ internal sealed class OrderAcceptor(
         {
             Object = vote.Reported,
             Version = vote.Version,
+            WasMissed = vote.Lookups != _lookups,
             IsRefilling = _allowed!.LacksOrderedKeys
                 || (Completeness == Completeness.Refilling && vote.Version == VersionHash.Of(SiblingSet.Empty)),
         });
@@ -136,8 +153,32 @@ internal sealed class OrderAcceptor(
         if (isNewBid || (!isPromising && vote.Term == _promised))
             Follow(context, vote.ReplyTo.Node, vote.Via);
         _termKey ??= RegisterState.TermKeyOf((int)context.Self.Number, partitions);
-        records.Change(context, isPromising ? _termKey : vote.Key, new ReplicaChange.OrderVote(vote, isPromising));
+        var change = new ReplicaChange.OrderVote(vote, isPromising) { Lookups = _lookups };
+        if (isPromising || vote.Term != _promised || !TryVoteUnread(context, change))
+            records.Change(context, isPromising ? _termKey : vote.Key, change);
     }
+
+    // The usual vote: the index shows that this owner has the primary's version. Near a limit, the store must know what a write frees.
+    private bool TryVoteUnread(IActorContext context, ReplicaChange.OrderVote vote)
+    {
+        OrderVoteRequest request = vote.Request;
+        if (!IsAtRest(request.Key) || context.Store.VersionOf(request.Key) != request.KnownVersion)
+            return false;
+        if (request.Kind == VoteKind.Read)
+        {
+            vote.Version = request.KnownVersion;
+            Finish(context, vote, ReplicaOutcome.Done);
+            return true;
+        }
+
+        SiblingSet? incoming = request.Decoded ?? (SiblingSetCodec.TryDecode(request.Object, out SiblingSet set) ? set : null);
+        if (incoming is not { Ballot: > 0, IsPaged: false } || !context.Store.HasRoomFor(request.Object.Length))
+            return false;
+        records.Write(context, records.BeginUnread(request.Key, request.KnownVersion, SiblingSet.Empty), incoming, request.Object, vote);
+        return true;
+    }
+
+    private bool IsAtRest(StoreKey key) => records.WorkOf(key) is null && !damaged.Contains(key);
 
     private void OnPreVote(IActorContext context, PreVoteRequest poll)
     {

@@ -1,5 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Replica;
 
@@ -10,8 +11,14 @@ namespace AkkaKv.Core.Replica;
 public sealed record OrderVoteRequest(
     StoreKey Key, VoteKind Kind, ulong Term, ReadOnlyMemory<byte> Object, ulong Ticket, Address ReplyTo, long Epoch) : Message
 {
-    /// <summary>For a read: the version hash of an object that the response may leave out.</summary>
+    /// <summary>
+    /// A version hash; 0 is that of an absent key. For a read: of an object that the response may leave out. For an accept: of an object
+    /// without pages that the new one includes, so that an owner with it reads nothing.
+    /// </summary>
     public ulong KnownVersion { get; init; }
+
+    /// <summary>The object before its encoding, for the primary's own replica.</summary>
+    internal SiblingSet? Decoded { get; init; }
 
     /// <summary>Set within the receiving node after a <see cref="Detour"/>. The response takes the same way.</summary>
     public NodeId? Via { get; init; }
@@ -28,6 +35,9 @@ public sealed record OrderVoteResponse(ulong Ticket, RegisterOutcome Outcome, ul
 
     /// <summary>The owner has lost its disk, and may lack writes that it had accepted.</summary>
     public bool IsRefilling { get; init; }
+
+    /// <summary>Only within a node: a read or a scan may have missed the write, because it was not durable yet.</summary>
+    internal bool WasMissed { get; init; }
 }
 
 /// <summary>

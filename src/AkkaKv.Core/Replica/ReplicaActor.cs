@@ -102,6 +102,7 @@ public sealed class ReplicaActor : Actor
 
         ulong ticket = _writes.TakeTicket();
         _reads.Add(ticket, read);
+        _writes.Order.OnLookup(read.Key);
         bool isUse = !read.WithoutValues;
         var request = new StoreReadRequest(read.Key, ticket, context.Self) { ObjectBytesMax = read.ObjectBytesMax, IsUse = isUse };
         context.Send(new Address(context.Self.Node, ActorRole.Store, 0), request);
@@ -131,6 +132,7 @@ public sealed class ReplicaActor : Actor
 
     private void OnScan(IActorContext context, ReplicaScanRequest scan)
     {
+        _writes.Order.OnLookup(key: null);
         if (_fence.Refuses(context, scan))
             return;
         if (scan.Query is not null)

@@ -58,6 +58,9 @@ internal abstract record ReplicaChange
 
         /// <summary>See <see cref="OrderVoteResponse.Version"/>.</summary>
         public ulong Version { get; set; }
+
+        /// <summary>The acceptor's count of lookups when the request arrived.</summary>
+        public uint Lookups { get; init; }
     }
 
     /// <summary>A proposer's request about a register.</summary>

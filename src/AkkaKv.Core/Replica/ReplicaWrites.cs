@@ -40,12 +40,12 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         _clearing = clearing;
         _votes = votes;
         _records = new StagedRecords<SiblingSet, ReplicaChange>(this, StoreSpace.Objects);
-        Order = new OrderAcceptor(_records, fence, bound, partitions);
         Space = new ReplicaSpace(_records);
         _damaged = new DamagedRecords(options, dots)
         {
             GaveUp = (context, work) => _records.GiveUp(context, work, ReplicaOutcome.Corrupt),
         };
+        Order = new OrderAcceptor(_records, _damaged, fence, bound, partitions);
     }
 
     public OrderAcceptor Order { get; }
@@ -180,8 +180,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             _tree.Forget();
         if (outcome == StoreOutcome.Done)
         {
-            SiblingSet? before = write.Work.Durable;
-            _tree.Changed(write.Work.Key, before is null ? VersionHash.Damaged : VersionHash.Of(before), VersionHash.Of(write.Record));
+            ulong before = write.Work.DurableVersion ?? (write.Work.Durable is { } read ? VersionHash.Of(read) : VersionHash.Damaged);
+            _tree.Changed(write.Work.Key, before, write.Version);
             _damaged.Remove(context, write.Work.Key);
             Order.OnDurable(write.Work.Key, write.Record);
         }

@@ -79,6 +79,19 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
         context.Send(StoreOf(context), new StoreReadRequest(key, ticket, context.Self, space));
     }
 
+    /// <summary>The work under way for a key; null when the store has all its changes.</summary>
+    public StagedWork<TRecord, TChange>? WorkOf(StoreKey key) =>
+        _works.Count > 0 && _works.TryGetValue(key, out StagedWork<TRecord, TChange>? work) ? work : null;
+
+    /// <summary>Begins work on a key without a read. A <see cref="Write"/> that includes the stored version must follow at once.</summary>
+    /// <param name="empty">Takes the place of the stored record.</param>
+    public StagedWork<TRecord, TChange> BeginUnread(StoreKey key, ulong version, TRecord empty)
+    {
+        var work = new StagedWork<TRecord, TChange>(key) { Staged = empty, Durable = empty, DurableVersion = version };
+        _works.Add(key, work);
+        return work;
+    }
+
     public void OnRead(IActorContext context, StoreReadResponse done)
     {
         bool known = _loads.Remove(done.Ticket, out StagedWork<TRecord, TChange>? work);
@@ -130,6 +143,7 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
         (bool frees, bool isCopy, RecordLife life) = rules.TraitsOf(context, write);
         work.Staged = record;
         work.Newest = write;
+        write.Version = life.State.Version;
         work.WritesUnderWay++;
         ulong ticket = TakeTicket();
         _writes.Add(ticket, write);
@@ -176,7 +190,7 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
     // Finishing a change may start new work on the same key before this is reached; that work stays.
     private void Forget(StagedWork<TRecord, TChange> work)
     {
-        if (work.WritesUnderWay > 0 || work.Waiting.Count > 0 || work.Staged is null || _works.GetValueOrDefault(work.Key) != work)
+        if (work.WritesUnderWay > 0 || work.HasWaiting || work.Staged is null || WorkOf(work.Key) != work)
             return;
         _works.Remove(work.Key);
         rules.OnForgotten(work.Key);
@@ -193,16 +207,23 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
 internal sealed class StagedWork<TRecord, TChange>(StoreKey key)
     where TRecord : class
 {
+    private Queue<TChange>? _waiting;
+
     public StoreKey Key { get; } = key;
 
     /// <summary>The record as it is when every write under way is durable.</summary>
     public TRecord? Staged { get; set; }
 
     /// <summary>The record that a read of the store returns; null while it is unknown or damaged.</summary>
-    public TRecord? Durable { get; set; }
+    public TRecord? Durable { get; set => (field, DurableVersion) = (value, null); }
+
+    /// <summary>The version of a stored record that was not read, so that <see cref="Durable"/> is empty; else null.</summary>
+    public ulong? DurableVersion { get; set; }
 
     /// <summary>Changes that arrived before the record was read, in order of arrival.</summary>
-    public Queue<TChange> Waiting { get; } = new();
+    public Queue<TChange> Waiting => _waiting ??= new(capacity: 1);
+
+    public bool HasWaiting => _waiting?.Count > 0;
 
     /// <summary>The newest write sent to the store; null once the store has answered it.</summary>
     public StagedWrite<TRecord, TChange>? Newest { get; set; }
@@ -218,6 +239,9 @@ internal sealed class StagedWrite<TRecord, TChange>(StagedWork<TRecord, TChange>
     public StagedWork<TRecord, TChange> Work { get; } = work;
 
     public TRecord Record { get; } = record;
+
+    /// <summary>The <see cref="IndexState.Version"/> of the record.</summary>
+    public ulong Version { get; set; }
 
     /// <summary>The change that led to the write, and later ones that brought nothing new.</summary>
     public List<TChange> Changes { get; } = [change];

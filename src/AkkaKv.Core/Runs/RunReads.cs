@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
@@ -174,7 +175,10 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
         if (!step.IsDoubtful && (step.Version ??= copy.Version) != copy.Version)
         {
             step.IsDoubtful = true;
-            Repair(context, run, index);
+
+            // Most differences are writes in flight, so their repairs get only a share of the time.
+            if (context.Now >= _repairsAt - (RepairPause * 0.8))
+                Repair(context, run, index);
         }
 
         if (!copy.Object.IsEmpty)
@@ -208,6 +212,13 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
                 // The object is large or cold. A quorum read finds it as well, and only a follower needs the primary's order.
                 step.State = at == run.Steps.Length - 1 ? StepState.Declined : StepState.Waiting;
                 return;
+            }
+
+            if (SiblingSetCodec.TryReadLone(step.Object, out ReadOnlyMemory<byte> payload, out long end))
+            {
+                StoredValue? value = end == 0 || now < end ? new StoredValue(payload, ContentType: null, end == 0 ? null : end) : null;
+                run.Finish(at, CommandRun.Read((CommandOperation)step.Operation, value, now, options.Limits.ValueBytesMax, context.Random));
+                continue;
             }
 
             if (!CanAnswer(step.Object, out SiblingSet set))

@@ -38,6 +38,12 @@ public static class Layers
         return new SiblingSet(held.Seen.With(write), Joined(changed, hidden), entries, held.Intent);
     }
 
+    /// <summary>The same for a plain value that replaces all others, if no mask and no bookkeeping remain; else null.</summary>
+    public static SiblingSet? Overwritten(SiblingSet held, Dot write, ValueContent content) =>
+        held.Seen.Newest is [] or [{ Writer: OrderBallot.Writer }] && held.StoredEntries.Count == 0 && held.Ballot < write.Counter
+            ? new SiblingSet(VersionVector.Of(write), [new VersionedValue(write, content)], EntryTree.Empty, held.Intent)
+            : null;
+
     /// <summary>The set to store after an unordered write.</summary>
     /// <param name="changed">The result of the write on the values that readers see.</param>
     /// <param name="replaces">The writes that it replaces as a whole; empty for an update.</param>

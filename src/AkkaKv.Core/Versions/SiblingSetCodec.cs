@@ -48,7 +48,7 @@ public static class SiblingSetCodec
         ReadOnlySpan<VersionedValue> values = set.Stored;
         int payload = 0;
         foreach (VersionedValue value in values)
-            payload += value.Content.Payload.Length + (value.Path.IsEmpty ? 64 : value.Path.Length + 20);
+            payload += value.Content.Payload.Length + (value.Path.IsEmpty ? 20 + (value.Content.ContentType?.Length ?? 0) : value.Path.Length + 20);
         var writer = new ByteWriter(16 + (set.Seen.Newest.Length * 18) + payload);
         writer.Byte(FormatOf(set.Seen, values));
         WriteVector(ref writer, set.Seen);
@@ -72,6 +72,23 @@ public static class SiblingSetCodec
     /// <summary>As <see cref="TryDecode(ReadOnlyMemory{byte}, out SiblingSet)"/>, for a summary or a whole set.</summary>
     public static bool TryDecodeSummary(ReadOnlyMemory<byte> bytes, out SiblingSet set) =>
         TryDecode(bytes, StoredFlags | OmittedFlag, out set);
+
+    /// <summary>Reads the usual object without allocations: one writer, and one plain value without a content type.</summary>
+    /// <returns>False for any other.</returns>
+    public static bool TryReadLone(ReadOnlyMemory<byte> bytes, out ReadOnlyMemory<byte> payload, out long expiresAtMillis)
+    {
+        (var reader, payload, expiresAtMillis) = (new ByteReader(bytes), default, 0);
+        if (reader.Byte() is not (Format or FormatWithOrder) || reader.Byte() != 1)
+            return false;
+        var newest = new Dot(reader.UInt64(), reader.VarInt());
+        if (reader.Byte() != 1 || reader.Byte() != 0 || reader.VarInt() > newest.Counter
+            || reader.Byte() is not ((0 or ExpiryFlag) and var flags))
+            return false;
+        reader.UInt64();
+        expiresAtMillis = flags == ExpiryFlag ? (long)reader.UInt64() : 0;
+        payload = reader.Block(int.MaxValue);
+        return reader.IsComplete;
+    }
 
     /// <summary>The summary of an encoded set; a summary and bytes that are no set are returned as they are.</summary>
     public static ReadOnlyMemory<byte> Summarize(ReadOnlyMemory<byte> bytes) =>
@@ -124,7 +141,7 @@ public static class SiblingSetCodec
         int count = reader.Count(VersionVector.WritersMax);
         if (reader.Failed || count > reader.Left / 9)
             return false;
-        var newest = new Dot[count];
+        Span<Dot> newest = stackalloc Dot[count];
         for (int i = 0; i < count; i++)
         {
             newest[i] = new Dot(reader.UInt64(), reader.VarInt());

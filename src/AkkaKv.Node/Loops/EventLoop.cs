@@ -127,6 +127,9 @@ internal sealed class EventLoop : IActorHost
 
     void IActorHost.Send(ActorCell from, Address to, Message message) => Send(to, message);
 
+    void IActorHost.Deliver(ActorTable table, ActorCell to, Message message) =>
+        Handle(to, _tracer.IsActive ? _tracer.OnSend(to.Self, message) : message);
+
     void IActorHost.Count(Counter counter, long amount) => Counters.OfActors[(int)counter] += amount;
 
     private void SendToPeer(Address to, Message message)

@@ -141,6 +141,13 @@ internal sealed class NodeLifecycle : IActorHost
 
     void IActorHost.Count(Counter counter, long amount) => World.Counted[(int)counter] += amount;
 
+    void IActorHost.Deliver(ActorTable table, ActorCell to, Message message)
+    {
+        World.Observers.MessageSent(this, table.Current!.Self, to.Self, message, table.Operation);
+        World.Trace.Message(World.Now, Node.Index, to.Self, message, 0, table.Operation);
+        table.Handle(to, message);
+    }
+
     void IActorHost.Send(ActorCell from, Address to, Message message)
     {
         int operation = from.Operation != 0 ? from.Operation : _actors[_loop].Operation;

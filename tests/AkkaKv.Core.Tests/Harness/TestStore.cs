@@ -83,6 +83,8 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
 
     public ulong? VersionOf(StoreKey key) => !IsDamaged(key) && SiblingSetCodec.TryDecode(Object(key), out SiblingSet set) ? VersionHash.Of(set) : null;
 
+    public bool HasRoomFor(int bytes) => WriteOutcome == StoreOutcome.Done && !IsFull;
+
     public IndexPart Query(string bucket, ulong firstHash, IndexQuery query)
     {
         var found = Objects

@@ -167,7 +167,43 @@ public sealed class OrderedWriteTests
         _world.Run(Other, "set k 0");
         _world.Stores[First].Holds = true;
         _world.Run(Other, "incr k").ShouldBe("Indeterminate");
-        _world.Run(Other, "incr k").ShouldBe("1");
+        _world.Run(Other, "incr k").ShouldBe("2");
+    }
+
+    [Fact]
+    public void All_owners_sync_a_write_at_once_and_ask_their_stores_for_no_record()
+    {
+        _world.Run(Other, "set k 0");
+        TestStore[] stores = [.. _world.OwnersOf(Key).Select(owner => _world.Stores[owner])];
+        Array.ForEach(stores, store => store.Holds = true);
+        _world.Trace.Clear();
+
+        ulong call = _world.Start(Other, OrderWorld.CommandOf("incr k"));
+        stores.Select(store => store.Held).ShouldBe([1, 1, 1]);
+        Array.ForEach(stores, store => store.Release());
+
+        _world.Finish(call).ShouldBe("1");
+        _world.Trace.Count(sent => sent.Message is StoreReadRequest).ShouldBe(0);
+    }
+
+    [Fact]
+    public void A_vote_does_not_count_if_its_owner_has_healed_without_the_write_before_the_primary_synced()
+    {
+        StoreKey key = StoreKey.Of(Key.Bucket, Key.Name.Span);
+        _world.Run(Other, "set k old");
+        _world.Stores[First].Holds = true;
+        _world.Loses = (_, to, message) => to.Node == Third && message is OrderVoteRequest;
+        ulong call = _world.Start(Other, OrderWorld.CommandOf("set k new"));
+        _world.Stores[Second].Damage(key);
+        _world.Post(new Address(Second, ActorRole.Gateway, 0), new StoreRecordDamaged(key, StoreSpace.Objects));
+        _world.Run();
+        _world.Stores[Second].IsDamaged(key).ShouldBeFalse();
+
+        _world.Stores[First].Release();
+        _world.Finish(call).ShouldBe("OK");
+        _world.Split(First);
+
+        _world.Run(Second, "getdel k").ShouldBe("new");
     }
 
     [Fact]
