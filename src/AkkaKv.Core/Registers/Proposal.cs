@@ -149,7 +149,8 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         if (ContentOrRefuse(context) is not { } content)
             return;
         RegisterContent changed = Run(context, content, _state.Accepted);
-        if (ReferenceEquals(changed, content) && _state.IsCurrent && !batch.IsInDoubt && _attempts <= ConfirmationsMax)
+        bool mayConfirm = _attempts == 1 || (_attempts <= ConfirmationsMax && !batch.IsUrgent(context.Now));
+        if (ReferenceEquals(changed, content) && _state.IsCurrent && !batch.IsInDoubt && mayConfirm)
         {
             Open(context, Stage.Confirming, _request);
             AskOthers(context, known: ulong.MaxValue);

@@ -32,7 +32,10 @@ internal sealed class RequestBatch(RequestBound bound, int valueBytesMax)
     public int Count { get; private set; }
 
     public void Add(IActorContext context, RegisterRequest call) =>
-        _requests.Add(new Pending(call, context.StartTimer(call.Request.Timeout!.Value, new RegisterDeadline(call))));
+        _requests.Add(new Pending(call, context.StartTimer(call.Request.Timeout!.Value, new RegisterDeadline(call)), context.Now));
+
+    /// <summary>The oldest request has used so much of its time that a prepare and an accept may need the rest.</summary>
+    public bool IsUrgent(TimeSpan now) => _requests is [var oldest, ..] && now - oldest.ArrivedAt > oldest.Call.Request.Timeout / 8;
 
     /// <summary>Lets the present requests run. A later one must not be answered from a vote that was given before it arrived.</summary>
     public void Admit() => _requests.ForEach(static pending => pending.IsAdmitted = true);
@@ -123,7 +126,7 @@ internal sealed class RequestBatch(RequestBound bound, int valueBytesMax)
         return true;
     });
 
-    private sealed record Pending(RegisterRequest Call, TimerId Deadline)
+    private sealed record Pending(RegisterRequest Call, TimerId Deadline, TimeSpan ArrivedAt)
     {
         public List<(ulong Number, KvResult<StrongResult> Result)> Attempts { get; } = [];
 

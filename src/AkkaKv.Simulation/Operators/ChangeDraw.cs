@@ -131,7 +131,9 @@ internal sealed class ChangeDraw(SimWorld world, SimNetwork network, RandomSourc
         if (candidates.Length == 0)
             return null;
         SimNode node = candidates[random.Next(candidates.Length)];
-        world.Deployment.StartJoiner(node, seen);
+        // A real node starts only once its join is staged, which members that have all left cannot do.
+        bool isObsolete = !seen.Members.Any(member => IsNamed(world.Line.Newest, member.Node));
+        world.Deployment.StartJoiner(node, isObsolete ? world.Line.Newest : seen);
         return node.Member with { StoreId = random.Chance(0.5) ? node.StoreId : 0, Weight = random.Of(1, 1, 1, 0.5, 2) };
     }
 

@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Recovery;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
@@ -58,6 +59,9 @@ internal sealed class StrongWorkload
         AbandonLock();
     }
 
+    private static bool HasCaughtUp(SimNode node) =>
+        node.Life!.Store.Log.TryReadFact(RecoveryActor.FactName, out ReadOnlyMemory<byte> voter) && voter.Length == sizeof(ulong);
+
     private StrongCalls Register(byte[] key, params byte[][] others)
     {
         var calls = new StrongCalls(_world, [key, .. others]);
@@ -81,6 +85,9 @@ internal sealed class StrongWorkload
     // The slowest owner may store the lease a few round trips after the client has its response. One that was busy may have missed it.
     private void AbandonLock()
     {
+        // So would one that does not vote yet.
+        for (int seconds = 0; seconds < 30 && !_world.Members.All(HasCaughtUp); seconds++)
+            _world.RunUntil(static () => false, _world.Now + Second);
         var acquire = new StrongStep(StepKind.Acquire, default) { Owner = "first", Lease = TimeSpan.FromSeconds(1) };
         if (_world.Shape.IsCrowded || Call(_abandoned, acquire) is null)
             return;

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
@@ -44,6 +45,17 @@ public sealed class ProposalTests
 
         _world.Await(call).Value.Succeeded.ShouldBeTrue();
         _world.Read(0).ShouldBe("c");
+    }
+
+    [Fact]
+    public void A_read_with_little_time_settles_owners_that_differ()
+    {
+        _world.Silence(2);
+        _world.Execute(0, Put("a"));
+        _world.Silence(0);
+        var read = new StrongRequest(Bucket, [Step(StepKind.Get)]) { Timeout = TimeSpan.FromMilliseconds(70) };
+
+        _world.Await(_world.Ask(_world.Nodes[1], caller => new GatewayStrongRequest(read, caller))).Text().ShouldBe("a");
     }
 
     [Fact]
