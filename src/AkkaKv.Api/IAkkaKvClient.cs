@@ -7,6 +7,9 @@ public interface IAkkaKvClient : IKeyValueStore, IStrongStore, IKeyLister, IKeyW
     /// <summary>Unique ids.</summary>
     IIdService Ids { get; }
 
+    /// <summary>Lists, configures and empties buckets. Akka's cluster client refuses these calls.</summary>
+    IBucketAdmin Buckets => RefusingBucketAdmin.Unsupported;
+
     /// <summary>Reads a key without its values: its context and the number of siblings.</summary>
     async ValueTask<KvResult<EntrySummary>> HeadAsync(
         EntryKey key, RequestOptions? options = null, CancellationToken cancellationToken = default) =>

@@ -62,6 +62,7 @@ internal static class AkkaKvRoutes
         routes.MapPost("/strong", context => entries.Value.AnswerBatchAsync(context, KvTargetKind.Strong));
         RouteGroupBuilder listings = routes.MapGroup("");
         new KeyRoutes(node, clock).Map(listings);
+        new BucketRoutes(node).Map(listings);
         shared.Listings.Guard(listings);
         RouteGroupBuilder routing = routes.MapGroup("");
         new RoutingRoute(node, clock).Map(routing);

@@ -38,13 +38,17 @@ internal sealed class Caller(IAkkaKvNode node, ILogin? login)
     /// <summary>Audits an operator's request with its status when it ends, also if its client has left.</summary>
     public void Audit(HttpContext context, string detail)
     {
-        var entry = new AuditEvent(SourceOf(context), Principal?.Name, ActionOf(context), detail) { IsAdministrative = true };
+        AuditEvent entry = EntryOf(context, detail);
         context.Response.OnCompleted(() =>
         {
             node.Access?.Audit(entry with { Detail = $"{detail}; status {context.Response.StatusCode}" });
             return Task.CompletedTask;
         });
     }
+
+    /// <summary>The entry of an operator's request in the audit log.</summary>
+    public AuditEvent EntryOf(HttpContext context, string detail) =>
+        new(SourceOf(context), Principal?.Name, ActionOf(context), detail) { IsAdministrative = true };
 
     /// <summary>Audits a refusal.</summary>
     public KvError Refuse(HttpContext context, string? user, KvError error)

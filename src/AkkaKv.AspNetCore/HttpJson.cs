@@ -47,6 +47,8 @@ internal sealed record WelcomeBody(string Product, string Version, IReadOnlyList
 [JsonSerializable(typeof(KeyEventPageBody))]
 [JsonSerializable(typeof(BatchEntry))]
 [JsonSerializable(typeof(CheckpointInfo))]
+[JsonSerializable(typeof(BucketList))]
+[JsonSerializable(typeof(BucketReceipt))]
 [JsonSerializable(typeof(FloorsOrder))]
 [JsonSerializable(typeof(FloorsReceipt))]
 [JsonSerializable(typeof(RingInfo))]

@@ -31,6 +31,7 @@ internal sealed class OverviewRoutes(RouteServices shared)
         routes.MapPlain("/cluster/overview", [HttpMethods.Get], RoutePermissions.Operator, context => WatchRoutes.IsStream(context.Request)
             ? streams.AnswerAsync(context, StreamAsync, ProblemWriter.WriteAsync)
             : operators.AnswerAsync(context, OnceAsync, ProblemWriter.WriteAsync)).WithMetadata(this);
+        operators.Guard(routes.MapPlain("/cluster/history", [HttpMethods.Get], RoutePermissions.Operator, HistoryAsync));
         GateOf("requests for replicas", isForClients: true)
             .Guard(routes.MapGet("/cluster/replicas/{bucket}", ReplicasAsync).WithMetadata(RoutePermissions.ByHandler));
         MapAction(HttpMethods.Post, "repair", RoutePermissions.Operator, MemberAction.Repair);
@@ -113,6 +114,12 @@ internal sealed class OverviewRoutes(RouteServices shared)
         await response.WriteAsync("data: ", ended);
         await JsonSerializer.SerializeAsync(response.Body, overview, OverviewJson.Default.ClusterOverview, ended);
         await response.WriteAsync("\n\n", ended);
+    }
+
+    private async Task HistoryAsync(HttpContext context)
+    {
+        var history = Observer.TryGetValue(out var observer, out var error) ? await observer.HistoryAsync() : error;
+        await ReplyAsync(context, history, MemberJson.Default.LoadHistory);
     }
 
     private async Task ReplicasAsync(HttpContext context)

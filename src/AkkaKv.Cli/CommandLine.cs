@@ -99,6 +99,7 @@ internal static class CommandLine
         root.Subcommands.Add(new KeysCommand(terminal, connection).Build());
         root.Subcommands.Add(new WatchCommand(terminal, connection).Build());
         root.Subcommands.Add(new CountCommand(terminal, connection).Build());
+        root.Subcommands.Add(new BucketCommand(terminal, connection).Build());
         root.Subcommands.Add(new LoadCommand(terminal, connection).Build());
         root.Subcommands.Add(new ExportCommand(terminal, connection).Build());
         root.Subcommands.Add(new ImportCommand(terminal, connection).Build());

@@ -49,6 +49,7 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
         _deletes = new(_sender, options, time, DeleteOperation());
         Admin = new AdminOverHttp(_sender, options.AttemptTimeout, time);
         Diagnostics = new DiagnosticsOverHttp(_sender.SendAsync, options.AttemptTimeout);
+        Buckets = new BucketsOverHttp(_sender, time, PathErrorOf);
         Access = new AccessClient(_sender, time);
         Ids = new IdsOverHttp(_sender, options.AttemptTimeout);
     }
@@ -66,6 +67,9 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeyScanner, IDisposab
 
     /// <summary>Users, roles, tokens and revocations.</summary>
     public AccessClient Access { get; }
+
+    /// <inheritdoc/>
+    public IBucketAdmin Buckets { get; }
 
     /// <summary>Unique ids from the next endpoint in turn.</summary>
     public IIdService Ids { get; }

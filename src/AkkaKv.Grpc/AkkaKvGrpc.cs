@@ -9,7 +9,7 @@ namespace AkkaKv.Grpc;
 /// <summary>Adds the gRPC API of AkkaKv to a program. See docs/using/grpc.md.</summary>
 public static class AkkaKvGrpc
 {
-    /// <summary>Maps the service <c>akkakv.v1.KeyValue</c>. It shares its limits and permissions with the HTTP API.</summary>
+    /// <summary>Maps the services of <c>akkakv.v1</c>. They share their limits and permissions with the HTTP API.</summary>
     /// <param name="endpoints">The program's endpoints, on a port with HTTP/2.</param>
     /// <param name="withHealthAndReflection">False for a program that maps these two services itself.</param>
     /// <returns>A builder that adds conventions to all of them, such as <c>RequireAuthorization()</c>.</returns>
@@ -22,6 +22,7 @@ public static class AkkaKvGrpc
             throw new InvalidOperationException("MapAkkaKvGrpc lacks its services. Call services.AddAkkaKvGrpc() before the build.");
         RouteGroupBuilder group = endpoints.MapGroup("");
         group.MapGrpcService<KeyValueService>();
+        group.MapGrpcService<BucketsService>();
         if (withHealthAndReflection)
         {
             group.MapGrpcService<HealthService>();

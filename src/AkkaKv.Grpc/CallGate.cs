@@ -25,6 +25,12 @@ internal sealed partial class CallGate(RouteServices shared, ILogger<CallGate> l
 
     private RequestDelegate Limited(GrpcMethodMetadata method, RequestDelegate next)
     {
+        if (method.ServiceType == typeof(BucketsService))
+        {
+            MethodDescriptor call = V1.Buckets.Descriptor.FindMethodByName(method.Method.Name);
+            return context => shared.Listings.AnswerAsync(context, admitted => ServeAsync(admitted, call, next), CallErrors.WriteAsync);
+        }
+
         if (method.ServiceType != typeof(KeyValueService))
             return context => shared.Watchers.AnswerAsync(context, admitted => ReflectAsync(admitted, next), CallErrors.WriteAsync);
         MethodDescriptor described = V1.KeyValue.Descriptor.FindMethodByName(method.Method.Name);

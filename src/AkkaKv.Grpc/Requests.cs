@@ -125,7 +125,7 @@ internal static class Requests
         }
     }
 
-    private static TimeSpan? DurationOf(string name, Duration? duration) => duration switch
+    public static TimeSpan? DurationOf(string name, Duration? duration) => duration switch
     {
         null => null,
         { Seconds: >= 0 and <= Duration.MaxSeconds, Nanos: >= 0 and < Duration.NanosecondsPerSecond }

@@ -12,6 +12,8 @@ namespace AkkaKv.Api.Overview;
     Converters = [typeof(SignedDurationJson)])]
 [JsonSerializable(typeof(ClusterOverview))]
 [JsonSerializable(typeof(ActionReceipt))]
+[JsonSerializable(typeof(BucketList))]
+[JsonSerializable(typeof(BucketReceipt))]
 [JsonSerializable(typeof(RefoundOrder))]
 [JsonSerializable(typeof(RefoundState))]
 internal sealed partial class OverviewJson : JsonSerializerContext;

@@ -18,6 +18,16 @@ internal static class DurationText
     public static string Format(TimeSpan duration) =>
         string.Create(CultureInfo.InvariantCulture, $"{duration.Ticks / TimeSpan.TicksPerMillisecond}ms");
 
+    /// <summary>In the largest unit that is exact: <c>90m</c>.</summary>
+    public static string Shortest(TimeSpan duration) => duration switch
+    {
+        { Milliseconds: not 0 } => Format(duration),
+        { Seconds: not 0 } => $"{(long)duration.TotalSeconds}s",
+        { Minutes: not 0 } => $"{(long)duration.TotalMinutes}m",
+        { Hours: not 0 } => $"{(long)duration.TotalHours}h",
+        _ => $"{duration.Days}d",
+    };
+
     /// <summary>Reads a number with its unit; it may be zero, and never negative.</summary>
     public static bool TryParse(ReadOnlySpan<char> text, out TimeSpan duration)
     {

@@ -33,6 +33,7 @@ internal sealed class ApiDocument
     {
         var document = new ApiDocument();
         ClientOperations.Describe(document);
+        BucketOperations.Describe(document);
         OperatorOperations.Describe(document);
         JsonNode json = document.root;
         (json["info"]!["version"], json["servers"]![0]!["url"]) = (ClusterRoutes.Version, $"/{prefix.Trim('/')}");

@@ -78,6 +78,7 @@ internal static class OperatorOperations
         api.Add("GET /security/session", "getSession", "Check the credentials, if any").Public().Returns(Bodies.SessionBody);
         api.Add("GET /cluster/overview", "getOverview", "Show the whole cluster")
             .Returns(200, "An overview, or by `Accept` one every 2 s.").As(bodies.ClusterOverview).As("text/event-stream", Text());
+        api.Add("GET /cluster/history", "getHistory", "Show the load of the last five minutes").Returns(MemberJson.Default.LoadHistory);
         api.Add("GET /cluster/replicas/{bucket}", "getReplicas", "Show the versions of a key on each owner").Note("`key` is required.")
             .Query(KvQueryScope.Placement).Returns(MemberJson.Default.KeyReplicas);
         Act("POST /cluster/members/{member}/repair", "repairMember", "Start the repair of a member");

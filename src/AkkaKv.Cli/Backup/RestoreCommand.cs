@@ -27,7 +27,7 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
     private readonly Option<string[]> _skip = new("--skip")
     {
         Description = "Leave out a part; repeatable. numbers: versions, fencing tokens and ids may then repeat.",
-        HelpName = "users|numbers|keys",
+        HelpName = "users|numbers|settings|keys",
     };
     private readonly Option<long?> _ticketsFrom = new("--tickets-from")
     {
@@ -47,7 +47,7 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
         {
             _backup, _bucket, _deleteOthers, _without, _resume, _keyFile, _skip, _ticketsFrom, _sequenceGap,
         };
-        _skip.AcceptOnlyFromAmong("users", "numbers", "keys");
+        _skip.AcceptOnlyFromAmong("users", "numbers", "settings", "keys");
         command.SetAction(RunAsync);
         return command;
     }
@@ -127,6 +127,9 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
             }
         }
 
+        // After the keys, so that last-write-wins drops none of their siblings.
+        if (!Skips(parse, "settings"))
+            await state.RestoreSettingsAsync(bucket, cancellation);
         if (connection.IsJson(parse))
             JsonText.Print(terminal, new { writer.Written, writer.Failed, writer.Expired, deleted, users, numbers });
         else

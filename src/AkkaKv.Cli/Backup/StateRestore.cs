@@ -49,6 +49,18 @@ internal sealed class StateRestore(AkkaKvClient client, ClusterCopy copy, Progre
         return true;
     }
 
+    /// <param name="only">Null for all buckets.</param>
+    public async Task RestoreSettingsAsync(string? only, CancellationToken cancellation)
+    {
+        foreach (var saved in copy.Settings.Where(one => only is null || one.Bucket == only))
+        {
+            var settings =
+                new BucketSettings { R = saved.R, W = saved.W, LastWriteWins = saved.LastWriteWins, DefaultTtl = saved.DefaultTtl };
+            if ((await client.Buckets.ConfigureAsync(saved.Bucket, settings, cancellation)).Error is { } error)
+                Warn($"the settings of bucket {saved.Bucket} are not restored", error.Detail);
+        }
+    }
+
     // A user who may only write keys, and a cluster that cannot store floors yet, still get the keys.
     private bool WarnOrFail(string lack, string part, KvError error) => error.Code switch
     {

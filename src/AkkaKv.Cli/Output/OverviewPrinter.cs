@@ -84,7 +84,7 @@ internal sealed class OverviewPrinter(Terminal terminal)
     // A rare error must not be rounded to none.
     private static string Figure(double? number) => number?.ToString(number < 10 ? "0.#" : "N0") ?? Unknown;
 
-    private static string Size(long? bytes)
+    public static string Size(long? bytes)
     {
         if (bytes is not (>= 0 and long known))
             return Unknown;

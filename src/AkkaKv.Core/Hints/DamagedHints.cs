@@ -29,7 +29,7 @@ internal sealed class DamagedHints(HintOptions options)
             return false;
         _healing.Add(work.Key, work);
         Address[] replicas = [.. Owners(context).Select(owner => new Address(owner, ActorRole.Replica, context.Self.Number))];
-        context.Spawn(ActorRole.Request, new HealCoordinator(work.Key, replicas, _ring.Epoch, options.BatchTimeout, context.Self));
+        context.Spawn(ActorRole.Request, new HealCoordinator(work.Key, replicas, _ring, options.BatchTimeout, context.Self));
         return true;
     }
 

@@ -80,6 +80,9 @@ public enum ActorRole : byte
 
     /// <summary>Empties buckets and changes their settings. Its number is always 0.</summary>
     Buckets = 37,
+
+    /// <summary>Removes the keys of emptied buckets. Its number is the event loop.</summary>
+    Purge = 38,
 }
 
 /// <summary>The destination of a message: a node and a path within it. Written <c>node-2/replica/17</c>.</summary>
@@ -107,6 +110,7 @@ public readonly record struct Address(NodeId Node, ActorRole Role, ulong Number)
         ActorRole.Hints => "hints",
         ActorRole.AntiEntropy => "anti-entropy",
         ActorRole.Buckets => "buckets",
+        ActorRole.Purge => "purge",
         ActorRole.Reaper => "reaper",
         ActorRole.Expiry => "expiry",
         ActorRole.Agreement => "agreement",

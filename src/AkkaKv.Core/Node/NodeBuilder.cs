@@ -118,6 +118,8 @@ public static class NodeBuilder
         for (int gateway = 0; gateway < options.Gateway.Gateways; gateway++)
             plans.Add(new ActorPlan(ActorRole.Gateway, (ulong)gateway, () => new GatewayActor(options.Gateway)));
         plans.Add(new ActorPlan(ActorRole.Buckets, 0, () => new BucketActor(options.Gateway)));
+        for (int loop = 0; loop < options.Gateway.Gateways; loop++)
+            plans.Add(new ActorPlan(ActorRole.Purge, (ulong)loop, () => new PurgeActor(options.Gateway.Gateways)));
         if (options.Watches is { } watches)
         {
             plans.Add(new ActorPlan(ActorRole.EventLog, 0, () => new EventLogActor(watches)));

@@ -1,6 +1,7 @@
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 using AkkaKv.Core.Versions;
 using AkkaKv.Ids;
@@ -19,6 +20,10 @@ public static class StoredNumbers
 
         long BoundOf(string name) => CounterMark.TryDecode(factOf(name), out CounterMark? counter) ? counter!.Bound : 0;
     }
+
+    /// <summary>The generations and settings of buckets that the node knew.</summary>
+    public static BucketCatalog BucketsOf(Func<string, ReadOnlyMemory<byte>> factOf) =>
+        ConfigurationCodec.TryDecode(factOf(ConfigurationStore.FactName), out var agreed) ? agreed.Buckets : BucketCatalog.Empty;
 
     /// <summary>For a register, for the floor of a partition's reaped registers, or for its term.</summary>
     public static NumberFloors OfStrongKey(StoreKey key, SiblingSet stored) =>

@@ -124,7 +124,7 @@ internal sealed class DamagedRecords(ReplicaOptions options, DotAllocator dots)
             _hasNewWriter.Add(work.Key);
             context.Spawn(
                 ActorRole.Request,
-                new HealCoordinator(work.Key, [.. others, context.Self], _ring!.Epoch, options.HealTimeout, context.Self));
+                new HealCoordinator(work.Key, [.. others, context.Self], _ring!, options.HealTimeout, context.Self));
             return;
         }
 

@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Replica;
@@ -20,7 +21,7 @@ public sealed record ReplicaHealResponse(StoreKey Key, bool IsComplete, SiblingS
 /// answered: it has nothing left to contribute. When all copies are damaged, the key is lost, as it is when all disks are lost: it becomes
 /// absent and can be written again.
 /// </remarks>
-public sealed class HealCoordinator(StoreKey key, Address[] others, long epoch, TimeSpan timeout, Address replyTo) : Actor
+public sealed class HealCoordinator(StoreKey key, Address[] others, RingSnapshot ring, TimeSpan timeout, Address replyTo) : Actor
 {
     private readonly bool[] _hasAnswered = new bool[others.Length];
     private SiblingSet _merged = SiblingSet.Empty;
@@ -28,8 +29,15 @@ public sealed class HealCoordinator(StoreKey key, Address[] others, long epoch, 
 
     public override void Start(IActorContext context)
     {
+        // Its bucket was emptied, so nothing is lost with the record.
+        if (ring.Buckets.IsRetired(key))
+        {
+            End(context, SiblingSet.Empty);
+            return;
+        }
+
         for (int i = 0; i < others.Length; i++)
-            context.Send(others[i], new ReplicaReadRequest(key, (ulong)i, context.Self, epoch));
+            context.Send(others[i], new ReplicaReadRequest(key, (ulong)i, context.Self, ring.Epoch));
         context.StartTimer(timeout, new HealTimeout());
     }
 

@@ -22,6 +22,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     private readonly StagedRecords<SiblingSet, ReplicaChange> _records;
     private readonly DamagedRecords _damaged;
     private readonly ReplicaVotes _votes;
+    private readonly RingFence _fence;
 
     public ReplicaWrites(
         ReplicaOptions options,
@@ -39,6 +40,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         _dots = dots;
         _clearing = clearing;
         _votes = votes;
+        _fence = fence;
         _records = new StagedRecords<SiblingSet, ReplicaChange>(this, StoreSpace.Objects);
         Space = new ReplicaSpace(_records);
         _damaged = new DamagedRecords(options, dots)
@@ -309,7 +311,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     }
 
     // The members agreed on a durable version, so a key with a write under way stays. A key that a client can still see stays
-    // as well, whatever the request says.
+    // as well, whatever the request says. A retired key always goes.
     private void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Forget change)
     {
         ReplicaForgetRequest forget = change.Request;
@@ -320,6 +322,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         ClearVerdict verdict = isAgreed ? ClearVerdict.Goes : ClearVerdict.Waits;
         if (forget.ClearStamp is { } stamp)
             verdict = _clearing.Judge(work.Key, work.WritesUnderWay, stamp);
+        if (_fence.Buckets.IsRetired(work.Key))
+            verdict = ClearVerdict.Goes;
         change.Stays = verdict == ClearVerdict.Stays;
         if (verdict == ClearVerdict.Goes)
             _records.Write(context, work, SiblingSet.Empty, default, change);

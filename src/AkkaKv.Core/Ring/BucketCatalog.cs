@@ -41,6 +41,13 @@ public sealed class BucketCatalog : IEquatable<BucketCatalog>
     /// <summary>The highest generation of any bucket.</summary>
     public long LastGeneration { get; }
 
+    /// <summary>The agreed settings as plain values, for the storage, which does not know the API.</summary>
+    public IEnumerable<(string Bucket, int? R, int? W, bool? LastWriteWins, TimeSpan? DefaultTtl)> Settings =>
+        from entry in Entries
+        let set = entry.Settings
+        where set is not null
+        select (entry.Name, set.R, set.W, set.LastWriteWins, set.DefaultTtl);
+
     public BucketEntry? Find(string bucket) => _byName.GetValueOrDefault(bucket);
 
     public long GenerationOf(string bucket) => Find(bucket)?.Generation ?? 0;

@@ -164,7 +164,7 @@ public sealed class AkkaKvExtension : IExtension
         try
         {
             KvNode node = await opening;
-            RequestGate.Of(_api).ShareWith(node);
+            node.Member.Attach(RequestGate.Of(_api));
             lock (_startOrStop)
             {
                 _stopping.Token.ThrowIfCancellationRequested();

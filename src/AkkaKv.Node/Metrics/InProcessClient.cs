@@ -17,6 +17,8 @@ internal sealed class InProcessClient(IAkkaKvNode node, IAkkaKvClient? through =
 
     public IIdService Ids => _calls.Ids;
 
+    public IBucketAdmin Buckets => _calls.Buckets;
+
     public ValueTask<KvResult<EntrySnapshot>> GetAsync(EntryKey key, RequestOptions? options, CancellationToken cancellationToken) =>
         MeasureAsync(Start("get", key?.Bucket), _calls.GetAsync(key!, options, cancellationToken));
 

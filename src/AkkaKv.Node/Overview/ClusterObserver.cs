@@ -19,6 +19,17 @@ internal sealed class ClusterObserver(
 
     public Task<KvResult<ClusterOverview>> OverviewAsync(CancellationToken cancellationToken) => _overviews.GetAsync(cancellationToken);
 
+    public async Task<KvResult<LoadHistory>> HistoryAsync()
+    {
+        if (!(await node.MembersAsync()).TryGetValue(out IReadOnlyList<MemberInfo>? known, out KvError? error))
+            return error;
+        await Task.Yield();
+        DateTimeOffset now = clock.GetUtcNow();
+        var all = await Task.WhenAll(known.Select(
+            async member => (member.Name, (await members.CallAsync(member.Name, new(WantsPast: true), CallTimeout / 5)).Past ?? [])));
+        return LoadRecorder.Merge(all.ToDictionary(StringComparer.Ordinal), known.FirstOrDefault(static one => one.Self)?.Name ?? "", now);
+    }
+
     public async Task<KvResult<KeyReplicas>> ReplicasAsync(EntryKey key, RequestOptions options)
     {
         if (StrongNames.IsStrong(key.Bucket))

@@ -19,6 +19,9 @@ namespace AkkaKv.Node.Overview;
 internal sealed class MemberService(NodeService node, NodePlan plan, INodeStore store, GatewayCalls gateways, DateTimeOffset startedAt)
 {
     private readonly NodeId _self = plan.Actors.Self;
+    private LoadRecorder? _recorder;
+
+    public required Func<RingSnapshot?> Ring { get; init; }
 
     /// <summary>Null outside of an Akka cluster.</summary>
     public AkkaView? Akka { get; set; }
@@ -27,9 +30,18 @@ internal sealed class MemberService(NodeService node, NodePlan plan, INodeStore 
     public static string Version => field ??= typeof(MemberService).Assembly
         .GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "";
 
+    /// <summary>Shares the gate of the node's protocols with it, and begins to record their load.</summary>
+    public void Attach(RequestGate gate)
+    {
+        gate.ShareWith(node);
+        _recorder = new LoadRecorder(gate.Metrics, TimeProvider.System);
+        _ = _recorder.RunAsync(node, node.Stopped);
+    }
+
     public async Task<MemberResponse> ServeAsync(MemberRequest request) => request switch
     {
         { Key: { } key } => await ReadAsync(key),
+        { WantsPast: true } => new(Past: _recorder?.Read()),
         { Action: null } => new(Sample: await SampleAsync()),
         { Action: MemberAction.Repair } => await RepairAsync(),
         { Action: MemberAction.Drain or MemberAction.EndDrain } => Drain(request.Action == MemberAction.Drain),
@@ -66,6 +78,7 @@ internal sealed class MemberService(NodeService node, NodePlan plan, INodeStore 
     {
         if (GatewayCalls.HashOf(entry) is not { } key)
             return new(Failure: "The key is not valid.");
+        key = Ring()?.Buckets.Current(key) ?? key;
         var replica = new Address(_self, ActorRole.Replica, (ulong)new Token(key.Hash).PartitionIn(plan.Actors.Topology.Partitions));
         var read = await gateways.AskAsync<ReplicaReadResponse>(
             replica, replyTo => new ReplicaReadRequest(key, Ticket: 0, replyTo) { WithoutValues = true }, CancellationToken.None);

@@ -66,7 +66,7 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IAsyncDispo
         _runtime.Watches = (Events, Feed);
         _runtime.OnExpired = expired => peers.Facade?.NoteExpiry(new EntryKey(expired.Key.Bucket, expired.Key.Name), expired.AtMillis);
         _ = Feed.EndWithNodeAsync();
-        Member = new MemberService(this, plan.Node, _store, Gateways, clock.GetUtcNow());
+        Member = new MemberService(this, plan.Node, _store, Gateways, clock.GetUtcNow()) { Ring = () => Ring };
         var calls = new MemberCalls(peers, _relay, Member);
         peers.ServeOverview = calls.ServeAsync;
         _observer = new(() => new ClusterObserver(

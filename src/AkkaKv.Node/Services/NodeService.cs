@@ -57,6 +57,7 @@ public abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
         Traffic = new TrafficMeter(clock);
         _strong = new StrongService(runtime, _gateway, Events, Traffic, clock);
         Ids = new IdService(runtime, _strong, _gateway, self, plan.Actors.Ids, Limits, clock);
+        Buckets = new BucketService(this, _gateway, self, plan.Actors.Gateway);
         _checkpoints = new CheckpointService(_store, clock);
         Readiness = new HealthService(runtime, plan, _store, _gateway, _topology, clock);
         _health = new SharedCall<NodeHealth>(Readiness.MakeAsync, pause: TimeSpan.Zero, clock);
@@ -67,6 +68,9 @@ public abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
 
     /// <inheritdoc/>
     public IIdService Ids { get; }
+
+    /// <inheritdoc/>
+    public IBucketAdmin Buckets { get; }
 
     TimeProvider IKeyValueStore.Clock => _clock;
 

@@ -25,6 +25,8 @@ internal sealed class StartingNodeService : IAkkaKvNode, IBucketCounter, IFloorA
 
     public IIdService Ids => inner?.Ids ?? new StartingIds(() => inner?.Ids, NotReady);
 
+    public IBucketAdmin Buckets => inner?.Buckets ?? new RefusingBucketAdmin(NotReady());
+
     /// <summary>Set before <see cref="Configure"/>, after which the routes of a program admit requests.</summary>
     public IAccessControl? Access { get; set; }
 

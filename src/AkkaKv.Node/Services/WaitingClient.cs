@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Services;
 /// <param name="node">The node for the next attempt.</param>
 /// <param name="hasEnded">True when the node has stopped or failed, so that waiting cannot help.</param>
 #pragma warning disable CA1001 // The semaphore has no wait handle, so there is nothing to dispose of.
-internal sealed class WaitingClient(Func<IAkkaKvClient> node, Func<bool> hasEnded) : IAkkaKvClient, IIdService
+internal sealed class WaitingClient(Func<IAkkaKvClient> node, Func<bool> hasEnded) : IAkkaKvClient, IIdService, IBucketAdmin
 #pragma warning restore CA1001
 {
     /// <summary>Enough to fill the batches of the disk, and half of a node's default limit, which its other protocols share.</summary>
@@ -30,6 +30,8 @@ internal sealed class WaitingClient(Func<IAkkaKvClient> node, Func<bool> hasEnde
     public TimeProvider Clock => node().Clock;
 
     public IIdService Ids => this;
+
+    public IBucketAdmin Buckets => this;
 
     public ValueTask<KvResult<EntrySnapshot>> GetAsync(EntryKey key, RequestOptions? options, CancellationToken cancellationToken) =>
         RunAsync(to => to.GetAsync(key, options, cancellationToken), new(options?.Timeout), cancellationToken);
@@ -72,6 +74,19 @@ internal sealed class WaitingClient(Func<IAkkaKvClient> node, Func<bool> hasEnde
 
     public ValueTask<KvResult<ClientRelease>> ReleaseWorkerAsync(Guid holder, long lastMillis, CancellationToken cancellationToken) =>
         RunAsync(to => to.Ids.ReleaseWorkerAsync(holder, lastMillis, cancellationToken), new(IsIdempotent: true), cancellationToken);
+
+    public ValueTask<KvResult<IReadOnlyList<BucketInfo>>> ListAsync(CancellationToken cancellationToken) =>
+        RunAsync(to => to.Buckets.ListAsync(cancellationToken), default, cancellationToken);
+
+    public ValueTask<KvResult<BucketInfo>> GetAsync(string bucket, CancellationToken cancellationToken) =>
+        RunAsync(to => to.Buckets.GetAsync(bucket, cancellationToken), default, cancellationToken);
+
+    public ValueTask<KvResult<BucketReceipt>> ConfigureAsync(
+        string bucket, BucketSettings? settings, CancellationToken cancellationToken) =>
+        RunAsync(to => to.Buckets.ConfigureAsync(bucket, settings, cancellationToken), new(IsIdempotent: true), cancellationToken);
+
+    public ValueTask<KvResult<BucketReceipt>> EmptyAsync(string bucket, RequestOptions? options, CancellationToken cancellationToken) =>
+        RunAsync(to => to.Buckets.EmptyAsync(bucket, options, cancellationToken), default, cancellationToken);
 
     private async ValueTask<KvResult<T>> RunAsync<T>(
         Func<IAkkaKvClient, ValueTask<KvResult<T>>> call, CallShape shape, CancellationToken cancellation)

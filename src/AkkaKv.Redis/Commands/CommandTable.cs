@@ -12,6 +12,7 @@ internal static class CommandTable
     {
         KeyCommand.ByName.Values.Where(static command => !command.IsInternal),
         ConnectionCommands.All, ClientCommands.All, ServerCommands.All, TransactionCommands.All, ChannelCommands.All, ScanCommands.All,
+        FlushCommands.All,
         MultiKeyCommands.All, ClusterCommands.All, AkkaKvCommands.All, ScriptCommands.All, AclCommands.All,
         StreamReadCommands.All, SortCommands.All, [NodeCommand.Immediate("command", -1, Describe)],
     }.SelectMany(static group => group).ToFrozenDictionary(static command => command.Name, StringComparer.Ordinal);

@@ -29,31 +29,7 @@ internal static class ScanCommands
         new("keys", 2, KeysAsync),
         new("dbsize", 1, CountAsync),
         new("randomkey", 1, RandomKeyAsync),
-        new("flushdb", -1, static (client, request) => FlushAsync(client, request, [client.Bucket])) { Writes = true },
-        new("flushall", -1, static (client, request) => FlushAsync(client, request, RedisClient.Buckets)) { Writes = true },
     ];
-
-    /// <summary>Deletes all keys of the buckets.</summary>
-    /// <param name="action">The command, for the audit log.</param>
-    public static ValueTask<Reply> EmptyAsync(RedisClient client, string action, IEnumerable<string> buckets)
-    {
-        client.Login.AuditChange(action, $"Deletes all keys of {string.Join(' ', buckets)}.");
-        return MultiKeyCommands.InStepsAsync(() => DeleteAllAsync(client, buckets));
-    }
-
-    private static async ValueTask<Reply> DeleteAllAsync(RedisClient client, IEnumerable<string> buckets)
-    {
-        foreach (string bucket in buckets)
-        {
-            await foreach (KeyList page in PagesAsync(client, new KeyQuery(bucket)))
-            {
-                await client.Node.Router.CollectAsync(
-                    page.Keys.Select(key => client.OperationOf(Request.Of("del", key.Name.ToArray()), bucket)));
-            }
-        }
-
-        return Reply.Ok;
-    }
 
     private static async ValueTask<Reply> ScanAsync(RedisClient client, Request request)
     {
@@ -114,13 +90,6 @@ internal static class ScanCommands
         }
 
         return client.Resp.Null;
-    }
-
-    private static ValueTask<Reply> FlushAsync(RedisClient client, Request request, IEnumerable<string> buckets)
-    {
-        if (request.Count > 2 || (request.Count == 2 && request.Keyword(1) is not ("sync" or "async")))
-            throw RedisException.Syntax;
-        return EmptyAsync(client, AccessRules.ActionOf(request), buckets);
     }
 
     // A collection without items has a value, but is no key of Redis.

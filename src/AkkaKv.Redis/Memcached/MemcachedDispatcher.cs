@@ -124,7 +124,7 @@ internal sealed class MemcachedDispatcher(RedisClient client)
             ("stats", 1) => Statistics(),
             ("flush_all", 2) when request.Keyword(1) != "0" =>
                 throw MemcachedText.ClientError("flush_all takes no delay in AkkaKv. Send it when the items must go."),
-            ("flush_all", 1 or 2) => MemcachedText.Line((await ScanCommands.EmptyAsync(client, "flush_all", [Bucket])).UnlessError().Text),
+            ("flush_all", 1 or 2) => MemcachedText.Line((await FlushCommands.EmptyAsync(client, "flush_all", [Bucket])).UnlessError().Text),
             _ => throw MemcachedText.UnknownCommand,
         };
     }

@@ -32,7 +32,7 @@ internal sealed class StandaloneNodeHost(NodeSettings settings, IAkkaKvNode faca
     {
         KvNode node = _node = await OpenAsync(cancellation);
         SettleHeap();
-        RequestGate.Of(facade).ShareWith(node);
+        node.Member.Attach(RequestGate.Of(facade));
         node.Start();
         _ = WatchAsync(node);
         _system = await StartActorsAsync(node);

@@ -20,8 +20,11 @@ internal sealed class RequestMetrics
     /// <summary>Counts for the dashboard; null while none is open.</summary>
     public RequestTally? Tally { get; set; }
 
+    /// <summary>Counts for the charts of a dashboard that is opened later.</summary>
+    public RequestTally? History { get; set; }
+
     /// <summary>False while neither a dashboard nor a listener of the histogram needs the durations.</summary>
-    public bool IsEnabled => Tally is not null || _durations is { Enabled: true };
+    public bool IsEnabled => History is not null || Tally is not null || _durations is { Enabled: true };
 
     /// <summary>Adds the histogram to the node's meter.</summary>
     public void AddTo(Meter meter) =>
@@ -34,6 +37,7 @@ internal sealed class RequestMetrics
     /// <summary>Allocates nothing. The current span, if it is sampled, becomes the exemplar.</summary>
     public void Record(string protocol, string operation, TimeSpan duration, RequestFailure? failure)
     {
+        History?.Add(protocol, operation, duration, failure is not null);
         Tally?.Add(protocol, operation, duration, failure is not null);
         if (_durations is not { Enabled: true } durations)
             return;

@@ -18,6 +18,9 @@ internal interface IClusterObserver
     /// <summary>Also makes the members measure their requests for some seconds. See <see cref="ClusterOverview.VisibleTo"/>.</summary>
     Task<KvResult<ClusterOverview>> OverviewAsync(CancellationToken cancellationToken);
 
+    /// <summary>Members that do not respond are left out.</summary>
+    Task<KvResult<LoadHistory>> HistoryAsync();
+
     /// <summary>Repairs nothing.</summary>
     Task<KvResult<KeyReplicas>> ReplicasAsync(EntryKey key, RequestOptions options);
 

@@ -10,6 +10,7 @@ namespace AkkaKv.Serving.Overview;
     GenerationMode = JsonSourceGenerationMode.Metadata,
     Converters = [typeof(SignedDurationJson)])]
 [JsonSerializable(typeof(KeyReplicas))]
+[JsonSerializable(typeof(LoadHistory))]
 [JsonSerializable(typeof(MemberRequest))]
 [JsonSerializable(typeof(MemberResponse))]
 internal sealed partial class MemberJson : JsonSerializerContext;

@@ -3,12 +3,16 @@ using AkkaKv.Api.Overview;
 
 namespace AkkaKv.Serving.Overview;
 
-/// <summary>A request between nodes: for the versions of a key, for an action, or without either for a sample.</summary>
-internal sealed record MemberRequest(EntryKey? Key = null, MemberAction? Action = null);
+/// <summary>A request between nodes: for the versions of a key, for an action, for the last minutes, or else for a sample.</summary>
+internal sealed record MemberRequest(EntryKey? Key = null, MemberAction? Action = null, bool WantsPast = false);
 
 /// <summary>It has the part that was requested, or the reason for the failure.</summary>
 internal sealed record MemberResponse(
-    MemberSample? Sample = null, HeldObject? Held = null, ActionReceipt? Receipt = null, string? Failure = null);
+    MemberSample? Sample = null,
+    HeldObject? Held = null,
+    ActionReceipt? Receipt = null,
+    string? Failure = null,
+    IReadOnlyList<MemberPast>? Past = null);
 
 /// <summary>One member's share of an overview.</summary>
 internal sealed record MemberSample(

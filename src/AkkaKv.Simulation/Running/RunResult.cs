@@ -23,7 +23,8 @@ public sealed record RunResult(
     IReadOnlyList<string> Transcript,
     StrongCounts Strong = default,
     StrongCounts Ordered = default,
-    WatchCounts Watches = default);
+    WatchCounts Watches = default,
+    BucketCounts Buckets = default);
 
 /// <summary>The outcomes of the operations and other counts.</summary>
 public sealed record RunCounts(long Operations, long Succeeded, long NotAttempted, long Indeterminate, long NewThenOld, long SessionMisses,

@@ -45,7 +45,7 @@ internal sealed class ScanInspection(SimWorld world)
     [
         .. world.Members.SelectMany(node =>
             node.Life!.Store.KeysOf(StoreSpace.Objects).Where(key => world.Ring.Owns(node.Id, world.Ring.PartitionOf(key))))
-            .Where(static key => key.Bucket != StrongNames.Prefix),
+            .Where(key => key.Bucket != StrongNames.Prefix && !world.Ring.Buckets.IsRetired(key)).Select(static key => key.In(0)),
     ];
 
     private KeyPage? Ask(SimNode node, ulong cursor)

@@ -35,6 +35,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Whether further clients send commands and conditional puts.</summary>
     public bool Ordered { get; init; }
 
+    /// <summary>Whether further clients use buckets that are emptied.</summary>
+    public bool Buckets { get; init; }
+
     /// <summary>Whether operators change N as well as the members.</summary>
     public bool Resize { get; init; }
 
@@ -73,6 +76,8 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
                 command += " --expiry";
             if (Ordered)
                 command += NoWatches ? " --ordered --no-watches" : " --ordered";
+            if (Buckets)
+                command += " --buckets";
             if (Resize)
                 command += " --resize";
             if (Encryption)

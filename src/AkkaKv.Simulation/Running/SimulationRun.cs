@@ -29,6 +29,7 @@ public sealed class SimulationRun
     private readonly OperatorSession[] _operators;
     private readonly HealedCluster _healed;
     private readonly WatchWorkload? _watches;
+    private readonly BucketWorkload? _buckets;
     private readonly BackupDrill _backups;
     private readonly IdSession[] _idSessions;
     private readonly StructureWorkload? _structures;
@@ -62,6 +63,7 @@ public sealed class SimulationRun
         _operators = shape.Changes ? [new OperatorSession(_world, _network, 0), new OperatorSession(_world, _network, 1)] : [];
         _healed = new HealedCluster(_world, _network, _checkers.Reachability, _plan, _clients, _history);
         _watches = shape.Watches ? new WatchWorkload(_world) : null;
+        _buckets = options.Buckets ? new BucketWorkload(_world, _network, _plan.FaultTicks) : null;
         _backups = new BackupDrill(_world);
         _structures = options.Structures ? new StructureWorkload(_world, _plan.FaultTicks, isVaried: options.Seed % 2 == 1) : null;
         _strong = options.Strong ? new StrongWorkload(_world, _plan.FaultTicks) : null;
@@ -77,6 +79,7 @@ public sealed class SimulationRun
         bool changes = random.Chance(0.5);
         if (options.Resize || options.Changes == Occurrence.Always || (options.Changes == Occurrence.Sometimes && changes))
             shape = WithChanges(shape, random, streams);
+        options = options.Buckets && !options.Ordered ? options with { Ordered = true, NoWatches = true } : options;
         return shape with
         {
             Watches = options is { Ordered: true, NoWatches: false },
@@ -122,6 +125,7 @@ public sealed class SimulationRun
                     break;
             }
 
+            _buckets?.Check();
             _watches?.Check();
             _structures?.Check();
             _strong?.Check();
@@ -174,6 +178,7 @@ public sealed class SimulationRun
             one.Start();
         foreach (IdSession session in _idSessions)
             session.Start();
+        _buckets?.Start();
         _watches?.Start();
         _structures?.Start();
         _strong?.Start();
@@ -181,7 +186,7 @@ public sealed class SimulationRun
         long end = _world.Now + _plan.FaultTicks;
         long deadline = end + (3_600 * Second);
         bool areOver = _world.RunUntil(
-            () => Array.TrueForAll(_sessions, session => session.IsOver)
+            () => Array.TrueForAll(_sessions, session => session.IsOver) && _buckets?.IsOver is not false
                 && _structures?.IsOver is not false && _strong?.IsOver is not false
                 && _ordered?.IsOver is not false,
             deadline);
@@ -230,6 +235,6 @@ public sealed class SimulationRun
         return new RunResult(
             _options, _world.Violation, _world.Shape.ToString(), _world.Trace.Hash, _world.Trace.Events, _world.Now, counts,
                 _faults.Injected, planned, _world.Counted, transcript, _strong?.Counts ?? default,
-            _ordered?.Counts ?? default, _watches?.Counts ?? default);
+            _ordered?.Counts ?? default, _watches?.Counts ?? default, _buckets?.Counts ?? default);
     }
 }

@@ -37,6 +37,7 @@ internal sealed class SweepArguments
 
     private readonly Option<bool> _structures = CheckedOption.Flag("--structures", "Further clients update structured values.");
 
+    private readonly Option<bool> _buckets = CheckedOption.Flag("--buckets", "Buckets are emptied while members are away.");
     private readonly Option<bool> _resize = CheckedOption.Flag("--resize", "Operators change N as well as the members.");
     private readonly Option<bool> _strong = CheckedOption.Flag("--strong", "Further clients use strong keys and a lock.");
 
@@ -72,7 +73,7 @@ internal sealed class SweepArguments
     {
         Option[] all =
         [
-            _seeds, _resize, _noWatches,
+            _seeds, _buckets, _resize, _noWatches,
             _first, _minutes, _processorMinutes, _soak, _nodes, _operations, _faults, _changes, _ids, _structures, _without,
             _workers, _twiceEvery, _noShrink, _replay, _tell, _strong, _expiry, _ordered, _encryption, _formats,
         ];
@@ -104,6 +105,7 @@ internal sealed class SweepArguments
         var run = new SimulationOptions(0, (int)parse.GetValue(_nodes), (int)parse.GetValue(_operations))
         {
             Changes = parse.GetValue(_changes) ?? Occurrence.Sometimes,
+            Buckets = parse.GetValue(_buckets),
             Resize = parse.GetValue(_resize),
             Ids = parse.GetValue(_ids) ?? Occurrence.Sometimes,
             Structures = parse.GetValue(_structures),

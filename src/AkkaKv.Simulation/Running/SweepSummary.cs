@@ -26,6 +26,7 @@ internal sealed class SweepSummary
     private double _virtualSeconds;
     private ulong _hash;
     private WatchCounts _watches;
+    private BucketCounts _buckets;
     private StrongCounts _strong;
     private StrongCounts _ordered;
 
@@ -55,6 +56,7 @@ internal sealed class SweepSummary
         _compactions += result.Counts.Compactions;
         _events += result.Events;
         _virtualSeconds += result.VirtualTicks / (double)TimeSpan.TicksPerSecond;
+        _buckets = new(_buckets.Emptyings + result.Buckets.Emptyings, _buckets.Kept + result.Buckets.Kept);
         _watches = new(_watches.Delivered + result.Watches.Delivered, _watches.Losses + result.Watches.Losses);
         _hash ^= result.TraceHash;
         (_strong, _ordered) = (_strong.Plus(result.Strong), _ordered.Plus(result.Ordered));
@@ -86,6 +88,8 @@ internal sealed class SweepSummary
             $"{_events} events; {_lostDisks} disks lost; {_orders} orders of operators taken, {_changes} changes of members ended, " +
             $"{_livingDead} nodes declared dead that lived; {_compactions} compactions; {RunTwice} seeds run twice; " +
             $"trace hash {_hash:x16}");
+        if (_buckets != default)
+            text.AppendLine($"buckets: {_buckets.Emptyings} emptyings; {_buckets.Kept} later writes found at the end");
         if (_watches != default)
             text.AppendLine($"watches: {_watches.Delivered} acknowledged writes delivered; {_watches.Losses} losses reported");
         if (_strong.Registers > 0)

@@ -1,6 +1,7 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Node;
 using AkkaKv.Core.Registers;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 using AkkaKv.Storage.Disk;
@@ -15,6 +16,12 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
 {
     private readonly List<StoreCopy> _nodes = [];
 
+    // The newest of all copies. A node that was away still has the keys of buckets that were emptied.
+    private BucketCatalog _buckets = BucketCatalog.Empty;
+
+    /// <summary>The buckets that have agreed settings.</summary>
+    public IEnumerable<(string Bucket, int? R, int? W, bool? LastWriteWins, TimeSpan? DefaultTtl)> Settings => _buckets.Settings;
+
     private IEnumerable<(StoreCopy Node, StoreSpace Space)> Sources =>
         _nodes.SelectMany(static node => new[] { (node, StoreSpace.Objects), (node, StoreSpace.Hints) });
 
@@ -24,21 +31,26 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     public void Add(string directory) => Add(new ReadOnlyDisk(directory));
 
     /// <inheritdoc cref="Add(string)"/>
-    public void Add(IStoreDisk disk) => _nodes.Add(new StoreCopy(disk, keys));
+    public void Add(IStoreDisk disk)
+    {
+        _nodes.Add(new StoreCopy(disk, keys));
+        if (StoredNumbers.BucketsOf(_nodes[^1].FactOf) is var known && known.Epoch > _buckets.Epoch)
+            _buckets = known;
+    }
 
     public bool HasBucket(string bucket) => Sources.Any(source => source.Node.Keys(source.Space).Any(key => key.Bucket == bucket));
 
     /// <summary>Every key once, including deleted ones. The same copies give the same order.</summary>
     public IEnumerable<(string Bucket, ReadOnlyMemory<byte> Name)> Keys() => Sources.SelectMany((source, earlier) =>
         source.Node.Keys(source.Space)
-            .Where(key => !Sources.Take(earlier).Any(other => other.Node.Has(key, other.Space)))
+            .Where(key => _buckets.IsCurrent(key) && !Sources.Take(earlier).Any(other => other.Node.Has(key, other.Space)))
             .SelectMany(key => key.IsStrong ? RegisterOf(key).Names.Select(name => (key.Bucket, name)) : [(key.Bucket, key.Name)]));
 
     /// <summary>The concurrent values of a key, including expired ones; none when it is deleted or absent.</summary>
     /// <exception cref="IOException">A record cannot be read.</exception>
     public IReadOnlyList<CopiedValue> ValuesOf(string bucket, ReadOnlySpan<byte> name)
     {
-        StoreKey key = StoreKey.Holding(bucket, name);
+        StoreKey key = _buckets.Current(StoreKey.Holding(bucket, name));
         if (key.IsStrong)
             return RegisterOf(key).KeyOf(name.ToArray()) is { } entry ? [CopyOf(entry.Render()) with { Token = entry.FencingToken }] : [];
         SiblingSet merged = MergedOf(key);

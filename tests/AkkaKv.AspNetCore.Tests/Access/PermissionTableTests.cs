@@ -20,7 +20,7 @@ public sealed class PermissionTableTests
     private const string Served = "served";
 
     private static readonly string[] ForAnyUser =
-        ["/", "/alive", "/ready", "/cluster/routing", "/security/login", "/security/session", "/security/whoami", "/ui/{**path}"];
+        ["/", "/alive", "/ready", "/buckets", "/cluster/routing", "/security/login", "/security/session", "/security/whoami", "/ui/{**path}"];
     private static readonly Permissions[] Each = Enum.GetValues<Permissions>()[1..];
 
     [Theory]
@@ -50,7 +50,7 @@ public sealed class PermissionTableTests
             }
 
             // Either read or operator permits it.
-            if (route.EndsWith("/placement", StringComparison.Ordinal))
+            if (route.EndsWith("/placement", StringComparison.Ordinal) || route == "/buckets/{bucket}")
                 needed.Add(Permissions.Read);
             string without = await SendAsAnnAsync([], ann[0]);
             without.ShouldBe(ForAnyUser.Contains(route) ? Served : "403", $"{method} {route} must need a permission");

@@ -17,6 +17,9 @@ public sealed class BrowserTests(ITestOutputHelper output)
     [ToolFact(Tools)]
     public Task Users_log_in_and_edit_hostile_and_typed_values_within_their_permissions() => RunAsync("users.mjs");
 
+    [ToolFact(Tools)]
+    public Task Buckets_keys_and_large_values_are_browsed_page_by_page() => RunAsync("keys.mjs");
+
     private async Task RunAsync(string script)
     {
         using var work = new TempDirectory();

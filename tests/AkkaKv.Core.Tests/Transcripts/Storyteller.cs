@@ -75,7 +75,8 @@ internal sealed class Storyteller
 
     // The actors of all partitions receive the same messages; show only the gateway's.
     private static bool IsTwin(Address to) =>
-        to.Role is ActorRole.Hints or ActorRole.Reaper or ActorRole.AntiEntropy or ActorRole.Transfer or ActorRole.Topology or ActorRole.Buckets;
+        to.Role is ActorRole.Hints or ActorRole.Reaper or ActorRole.AntiEntropy or ActorRole.Transfer or ActorRole.Topology
+            or ActorRole.Buckets or ActorRole.Purge;
 
     private void Carry(string[] words)
     {

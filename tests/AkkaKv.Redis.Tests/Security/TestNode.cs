@@ -70,6 +70,8 @@ internal sealed class TestNode : TimeProvider, IServiceProvider
     {
         if (method.Name != "get_Limits")
             Calls.Enqueue(method.Name);
+        if (method.Name == "get_Buckets")
+            return new DeletingBuckets(Store, Calls);
 
         // The scans of the fake have no last page.
         object? result = method.Invoke(Store, arguments);

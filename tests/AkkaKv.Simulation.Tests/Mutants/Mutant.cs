@@ -157,6 +157,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         OfStructure("overwrites a structured set", StructureChecker.Additions, () => ChangesUpdates.Overwrites("/set", "$set")),
         OfStructure("removes a structured member before it has arrived", StructureChecker.Removals, ChangesUpdates.IgnoresContexts),
         OfStructure("pushes a structured element before the earlier one has arrived", StructureChecker.Order, ChangesUpdates.IgnoresContexts),
+        .. BucketMutants.All,
         .. WatchMutants.All,
         .. OrderMutants.All,
         .. PipelineMutants.All,

@@ -1,5 +1,5 @@
 import { sum } from './format.js';
-import { subscribe } from './http.js';
+import { call, subscribe } from './http.js';
 import { refresh, state } from './state.js';
 
 const historyMillis = 600_000;
@@ -27,8 +27,32 @@ function receive(overview, isFirst) {
     gossip: new Map(members.map(({ member, details }) => [member.name, details?.load?.gossipPerSecond])),
     hints: new Map(members.flatMap(({ member, details }) =>
       details?.report.hints.map(({ target, keys }) => [`${member.name} ${target}`, keys]) ?? [])),
-    operations: new Map(operations.map(row => [`${row.protocol} ${row.operation}`, row])),
+    operations: byName(operations),
   };
   const earlier = state.samples.filter(({ at }) => at < sample.at && at > sample.at - historyMillis);
   refresh({ overview, samples: [...earlier, sample].slice(-samplesMax), failure: undefined });
+  if (isFirst) fillGap(earlier.at(-1)?.at ?? 0, sample);
+}
+
+const byName = operations => new Map(operations.map(row => [`${row.protocol} ${row.operation}`, row]));
+
+// The members remember the last minutes. Without them the charts only have a gap, so a failure is not shown.
+async function fillGap(start, end) {
+  const { samples = [] } = await call('GET', 'cluster/history').catch(() => ({}));
+  const past = samples.map(({ at, requests, errors, operations, gossip, phi = {} }) => ({
+    at: Date.parse(at),
+    requests,
+    errors,
+    phi: new Map(Object.entries(phi)),
+    gossip: new Map(Object.entries(gossip)),
+    hints: new Map(),
+    operations: byName(operations),
+  })).filter(({ at }) => at > start && at < end.at);
+  if (past.length === 0 || !state.samples.includes(end)) return;
+  past[0].followsGap = Date.parse(samples[0].at) > start;
+
+  // The members begin their finer measurements with the first overview, so that one has no rates.
+  const { requests, errors, gossip, operations } = end.requests === undefined ? past.at(-1) : end;
+  Object.assign(end, { requests, errors, gossip, operations, followsGap: false });
+  refresh({ samples: [...state.samples, ...past].sort((one, other) => one.at - other.at).slice(-samplesMax) });
 }

@@ -3,26 +3,35 @@ import { h } from '../core/dom.js';
 import { bytes, count, date, time, unknown } from '../core/format.js';
 import { state } from '../core/state.js';
 import { button, checkbox } from '../parts/controls.js';
-import { badge, banner, card, columns, empty, nodeName, note, row, table } from '../parts/layout.js';
+import { badge, banner, card, columns, empty, link, nodeName, note, row, table } from '../parts/layout.js';
+import { pageButtons } from '../parts/pager.js';
 import { ringPicture } from '../parts/ring.js';
+import { bucketLink } from './buckets.js';
 import { editorCard, updateCard } from './editor.js';
 
 const previewLettersMax = 1000;
+const previewLinesMax = 30;
+const valuesMax = 5;
 const tones = { current: 'good', reachable: 'good', empty: 'info', behind: 'warning' };
 
 export function entryDetails(entry) {
   const { values, placement, failure } = entry;
   return [
-    h('div.row.spread', h('h2', `${entry.bucket} / ${keyText(entry.key)}`), button('Read again', () => entry.read())),
+    h('div.row.spread',
+      h('h2', link('keys', 'Buckets'), ' / ', bucketLink(entry.bucket), ` / ${keyText(entry.key)}`),
+      button('Read again', () => entry.read())),
     failure && h('div', { role: 'alert' }, banner('error', 'The key could not be read.', failure)),
     placement ? columns(
-      values && h('div.stack', valuesCard(entry), editorCard(entry), values.length === 1 && updateCard(entry)),
+      values && h('div.stack', valuesCard(entry), entry.items?.view(), editorCard(entry), values.length === 1 && updateCard(entry)),
       h('div.stack', placementCard(entry), watchCard(entry))) : !failure && empty('Reading…'),
   ];
 }
 
 function valuesCard(entry) {
   const { values } = entry;
+  const first = entry.firstValue < values.length ? entry.firstValue : 0;
+  const end = Math.min(first + valuesMax, values.length);
+  const turnTo = firstValue => () => Object.assign(entry, { firstValue });
   function choose(value) {
     entry.edit(value);
     document.querySelector('textarea').focus();
@@ -31,12 +40,24 @@ function valuesCard(entry) {
   return card('Values',
     values.length === 0 && empty('This key has no value. Enter one below.'),
     values.length > 1 && banner('warning', `Conflict: ${values.length} concurrent values.`, 'Choose one or merge them, then resolve.'),
-    values.map((value, index) => h('div.value', { key: value.tag },
+    values.slice(first, end).map((value, index) => h('div.value', { key: value.tag },
       h('div.row.spread',
-        row(badge('info', value.type), h('code', value.tag), value.expiresAt && badge('warning', `expires ${date(value.expiresAt)}`)),
-        values.length > 1 && button(`Choose value ${index + 1}`, () => choose(value))),
-      h('pre', value.text.slice(0, previewLettersMax).replace(/[^\n\t]+/g, visible), value.text.length > previewLettersMax && '…'),
-      h('small', `${bytes(value.data.length)}, ${value.contentType ?? 'no content type'}, written ${date(value.writtenAt)}`))));
+        row(badge('info', value.data ? value.type : 'structured'), h('code', value.tag),
+          value.expiresAt && badge('warning', `expires ${date(value.expiresAt)}`)),
+        values.length > 1 && value.data && button(`Choose value ${first + index + 1}`, () => choose(value))),
+      !value.isPaged && preview(value),
+      h('small', value.data && `${bytes(value.data.length)}, `, value.contentType ?? 'no content type', `, written ${date(value.writtenAt)}`))),
+    pageButtons('values', `${first + 1} to ${end} of ${values.length}`,
+      first > 0 && turnTo(first - valuesMax), end < values.length && turnTo(end)));
+}
+
+function preview(value) {
+  const { shown, isWhole } = value;
+  const text = isWhole ? shown : shown.slice(0, previewLettersMax).split('\n', previewLinesMax).join('\n');
+  return [
+    h('pre', text.replace(/[^\n\t]+/g, visible), text !== shown && '…'),
+    (isWhole || text !== shown) && row(button(isWhole ? 'Show less' : 'Show all', () => Object.assign(value, { isWhole: !isWhole }))),
+  ];
 }
 
 const heldBy = ({ versions = [], entries }) => versions.length === 0 && !entries ? unknown : [

@@ -22,6 +22,8 @@ const operations = {
 export function editorCard(entry) {
   const { draft, values } = entry;
   const refused = refusal('write', entry);
+  const deletion = button('Delete', () => remove(entry), { style: 'danger', refusal: refusal('delete', entry) });
+  if (draft.base.isPaged && !draft.base.data) return card('Edit', note('This value is too large to edit as text.'), row(deletion));
   const canConflict = values.length > 0 && !entry.isStrong && types[draft.type].contentType !== structuredType;
   return card('Edit', form(() => save(entry, draft.context),
     draft.context !== entry.context && banner('warning', 'The key has changed since you began to edit.',
@@ -36,7 +38,7 @@ export function editorCard(entry) {
     row(
       submit(values.length > 1 ? 'Resolve with this value' : 'Save', refused),
       canConflict && button('Save as a conflict', () => save(entry), { refusal: refused }),
-      values.length > 0 && button('Delete', () => remove(entry), { style: 'danger', refusal: refusal('delete', entry) })),
+      values.length > 0 && deletion),
     canConflict && note('"Save as a conflict" writes like a client that has not read the key. By default, both values stay.')));
 }
 

@@ -1,10 +1,21 @@
 import { fromBase64, toBase64, toPercent } from '../core/bytes.js';
 import { call, delay, request, subscribe } from '../core/http.js';
 import { refresh } from '../core/state.js';
-import { decode } from './types.js';
+import { Items } from './items.js';
+import { indented } from './json.js';
+import { decode, structuredType } from './types.js';
 
 const writesMax = 10;
 const rereadMillis = 500;
+const unpagedBytesMax = 400;
+
+// A large structured value comes without its data.
+function described(value) {
+  if (!value.data) return { ...value, type: 'document', text: '', isPaged: true };
+  const { type, text } = decode(value);
+  const shown = ['JSON', 'document', 'text'].includes(type) && /^\s*[{[]/.test(text) ? indented(text) : text;
+  return { ...value, type, text, shown, isPaged: value.contentType === structuredType && value.data.length > unpagedBytesMax };
+}
 
 /**
  * The key that is open in the explorer.
@@ -12,6 +23,7 @@ const rereadMillis = 500;
  */
 export class Entry {
   writes = [];
+  firstValue = 0;
   operation = { op: 'increment', path: '', argument: '', ttl: '' };
   #reads = 0;
   #stopWatch;
@@ -54,12 +66,15 @@ export class Entry {
       // The replicas come first, because reading the value repairs them.
       found.placement = await this.#readPlacement();
       const { context, siblings } = await this.#readValues();
-      Object.assign(found, { context, values: siblings.map(value => ({ ...value, ...decode(value) })) });
+      Object.assign(found, { context, values: siblings.map(described) });
     } catch (error) {
       found.failure = error.message;
     }
     if (number !== this.#reads) return;
     Object.assign(this, found);
+    if (!this.values?.some(value => value.isPaged)) this.items = undefined;
+    else if (this.items) this.items.read();
+    else this.items = new Items(`kv/${this.bucket}${this.query}`);
     if (!found.failure && !this.#keepsDraft()) this.edit();
     refresh();
   }
@@ -84,23 +99,12 @@ export class Entry {
 
   // A batch reports an absent key without an error status, but refuses large values.
   async #readValues() {
-    const withData = ({ context, siblings }) =>
-      ({ context, siblings: siblings.map(({ value, valueBase64, ...rest }) => ({ ...rest, data: fromBase64(valueBase64 ?? value) })) });
+    const withData = ({ valueBase64, ...rest }) => ({ ...rest, data: valueBase64 === undefined ? undefined : fromBase64(valueBase64) });
     const [result] = await call('POST', 'batch/get', { json: [{ bucket: this.bucket, keyBase64: toBase64(this.key) }] });
-    if (!result.error) return withData(result);
-    if (!result.error.type.endsWith(':object-too-large')) throw new Error(result.error.detail);
-
-    const response = await request('GET', `kv/${this.bucket}${this.query}`, { headers: { Accept: 'application/json' } });
-    if (response.status === 300) return withData(await response.json());
-    const header = name => response.headers.get(name) ?? undefined;
-    const value = {
-      tag: header('ETag')?.replaceAll('"', ''),
-      contentType: header('Content-Type'),
-      writtenAt: header('X-AkkaKv-Written-At'),
-      expiresAt: header('X-AkkaKv-Expires'),
-      data: new Uint8Array(await response.arrayBuffer()),
-    };
-    return { context: header('X-AkkaKv-Context'), siblings: [value] };
+    if (!result.error) return { context: result.context, siblings: result.siblings.map(withData) };
+    if (!result.error.type.endsWith('-too-large')) throw new Error(result.error.detail);
+    const response = await request('GET', `kv/${this.bucket}${this.query}&limit=0&values=true`);
+    return { context: response.headers.get('X-AkkaKv-Context') ?? undefined, siblings: (await response.json()).siblings.map(withData) };
   }
 
   // A hot key has more events than the page can draw, so they share their reads.

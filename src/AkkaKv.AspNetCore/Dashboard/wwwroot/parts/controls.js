@@ -25,6 +25,7 @@ const handler = (action, refusal) => async event => {
 // A refused button stays focusable, so that the keyboard reaches its reason too.
 const refused = refusal => ({ 'aria-disabled': Boolean(refusal), title: refusal });
 
+/** @type {(text: string, action: unknown, options?: { refusal?: string, style?: string, label?: string }) => unknown} */
 export const button = (text, action, { refusal, style, label } = {}) =>
   h('button', { type: 'button', class: style, 'aria-label': label, onclick: handler(action, refusal), ...refused(refusal) }, text);
 

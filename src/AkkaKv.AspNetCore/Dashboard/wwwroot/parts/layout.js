@@ -29,7 +29,12 @@ export function nodeTone(name) {
   return index < 0 ? 'absent' : seriesTone(index);
 }
 
-/** `cells` maps each heading to a function of a row. Rows with controls need `keyOf`, so that the focus stays with its row. */
+/**
+ * @template Row
+ * @param {Row[]} rows
+ * @param {Record<string, (row: Row) => unknown>} cells The content of each column, by its heading.
+ * @param {{ whenEmpty?: string, keyOf?: (row: Row) => unknown }} [options] Rows with controls need `keyOf`, so that they keep the focus.
+ */
 export function table(rows, cells, { whenEmpty = 'None.', keyOf } = {}) {
   if (rows.length === 0) return empty(whenEmpty);
   const [[, header], ...others] = Object.entries(cells);

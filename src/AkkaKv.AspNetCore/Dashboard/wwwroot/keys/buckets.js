@@ -1,0 +1,43 @@
+import { h } from '../core/dom.js';
+import { bytes, count, duration, number } from '../core/format.js';
+import { call } from '../core/http.js';
+import { card, table } from '../parts/layout.js';
+import { Pager } from '../parts/pager.js';
+
+/**
+ * @typedef {{ name: string, keys?: number, bytes?: number, n: number, r: number, w: number, lastWriteWins: boolean,
+ *   settings?: { defaultTtl?: string } }} Bucket
+ */
+
+const rowsMax = 100;
+
+/** @param {string} name */
+export const bucketLink = name => h('a.prose', { href: `#/keys/${name}` }, name);
+
+/** @type {Record<string, (bucket: Bucket) => string>} */
+export const bucketFigures = {
+  Keys: bucket => number(bucket.keys),
+  Size: bucket => bytes(bucket.bytes),
+  'N / R / W': ({ n, r, w }) => `${n} / ${r} / ${w}`,
+  Conflicts: ({ name, lastWriteWins }) => name.startsWith('strong:') ? 'none' : lastWriteWins ? 'last wins' : 'kept',
+  'Default expiry': ({ settings }) => settings?.defaultTtl ? duration(settings.defaultTtl) : 'none',
+};
+
+/** The buckets that the user may see. */
+export class BucketList {
+  #pager = new Pager(async (from = '') => {
+    /** @type {{ buckets: Bucket[] }} */
+    const { buckets } = await call('GET', 'buckets');
+    const rest = buckets.filter(({ name }) => name >= from);
+    return { rows: rest.slice(0, rowsMax), total: buckets.length, next: rest.at(rowsMax)?.name };
+  });
+
+  view() {
+    const whenEmpty = 'No bucket has keys yet. Open any key to give it a first value: a bucket needs no setup.';
+    const nameOf = (/** @type {Bucket} */ { name }) => name;
+    return card('Buckets', this.#pager.view(({ rows, total }) => [
+      table(rows, { Bucket: (/** @type {Bucket} */ { name }) => bucketLink(name), ...bucketFigures }, { whenEmpty, keyOf: nameOf }),
+      total > 0 && h('small', `${count(total, 'bucket')}. A size is that of one replica.`),
+    ]));
+  }
+}

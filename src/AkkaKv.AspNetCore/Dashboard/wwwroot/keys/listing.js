@@ -1,0 +1,91 @@
+import { fromText, toPercent, visible } from '../core/bytes.js';
+import { h } from '../core/dom.js';
+import { bytes, count, date, millis, sum, unknown } from '../core/format.js';
+import { call } from '../core/http.js';
+import { refusal } from '../core/session.js';
+import { confirmByName } from '../parts/confirm.js';
+import { button } from '../parts/controls.js';
+import { badge, card, link, row, table, tiles } from '../parts/layout.js';
+import { Pager } from '../parts/pager.js';
+import { keyLink, nameOf } from './address.js';
+import { bucketFigures } from './buckets.js';
+import { structuredType } from './types.js';
+
+/**
+ * @typedef {{ contentType?: string, expiresAt?: string, valueBytes?: number }} Sibling
+ * @typedef {{ key?: string, keyBase64?: string, kind?: string, count?: number, siblings: Sibling[], failure?: string }} Row
+ */
+
+const rowsMax = 50;
+const collections = ['map', 'list', 'set', 'sorted-set'];
+
+/** @type {Record<string, (row: Row) => unknown>} */
+const cells = {
+  Type: ({ kind = '', siblings, failure }) => h('span.prose', failure ?? [...new Set(siblings.map(({ contentType = 'untyped' }) =>
+    contentType === structuredType ? kind.replace('-', ' ') : contentType.split(';')[0]))].join(', ')),
+  Size: ({ kind = '', count: items = 0, siblings }) =>
+    collections.includes(kind) ? count(items, 'item') : bytes(sum(siblings.map(({ valueBytes }) => valueBytes)) || undefined),
+  Expires({ siblings }) {
+    // The key lives as long as its longest-lived value.
+    const end = Math.max(...siblings.map(({ expiresAt }) => expiresAt ? Date.parse(expiresAt) : Infinity));
+    return Number.isFinite(end) ? h('span', { title: date(end) }, end > Date.now() ? `in ${millis(end - Date.now())}` : 'expired') : unknown;
+  },
+  Conflicts: ({ kind, count: inner = 1, siblings }) => {
+    const values = siblings.length + (kind === 'conflict' ? inner - 1 : 0);
+    return values > 1 ? badge('warning', count(values, 'value')) : unknown;
+  },
+};
+
+/** The keys of one bucket in the order of their bytes. */
+export class KeyListing {
+  #pager;
+
+  /** @param {{ bucket: string, prefix: string }} address */
+  constructor({ bucket, prefix }) {
+    this.bucket = bucket;
+    this.prefix = prefix;
+    this.#pager = new Pager(cursor => this.#readPage(cursor));
+  }
+
+  read() {
+    return this.#pager.read();
+  }
+
+  view() {
+    const { bucket, prefix } = this;
+    const info = this.#pager.page?.info;
+    const options = { whenEmpty: 'No keys found.', keyOf: (/** @type {Row} */ key) => toPercent(nameOf(key)) };
+    return [
+      h('div.row.spread', h('h2', link('keys', 'Buckets'), ` / ${bucket}`), row(
+        button('Read again', () => this.read()),
+        button('Empty the bucket', () => this.#empty(), { style: 'danger', refusal: refusal('delete', { bucket, key: [] }) }))),
+      info && tiles(Object.fromEntries(Object.entries(bucketFigures).map(([name, of]) => [name, of(info)]))),
+      card(prefix ? `Keys that begin with ${visible(prefix)}` : 'All keys',
+        this.#pager.view(({ rows }) => table(rows, { Key: (/** @type {Row} */ key) => keyLink(bucket, key), ...cells }, options))),
+    ];
+  }
+
+  /** @param {string | undefined} cursor */
+  async #readPage(cursor) {
+    const { bucket, prefix } = this;
+    const range = `${prefix && `&prefix=${toPercent(fromText(prefix))}`}${cursor ? `&cursor=${cursor}` : ''}`;
+    const [page, info] = await Promise.all([
+      call('GET', `keys/${bucket}?sorted=true&limit=${rowsMax}${range}`),
+      refusal('read', { bucket, key: [] }) ? undefined : call('GET', `buckets/${bucket}`),
+    ]);
+    const rows = await Promise.all(page.keys.map(async (/** @type {Row} */ key) => ({
+      ...key,
+      ...await call('GET', `kv/${bucket}?key=${toPercent(nameOf(key))}&limit=0`).catch(error => ({ siblings: [], failure: error.message })),
+    })));
+    return { rows, info, next: page.nextCursor };
+  }
+
+  async #empty() {
+    const { bucket } = this;
+    const content = () => `This deletes all keys of ${bucket}${this.prefix && ', not only the listed ones'}. It cannot be undone.`;
+    if (!await confirmByName({ title: `Empty ${bucket}`, name: bucket, content })) return undefined;
+    await call('DELETE', `buckets/${bucket}/keys`);
+    await this.#pager.read([undefined]);
+    return 'Emptied.';
+  }
+}

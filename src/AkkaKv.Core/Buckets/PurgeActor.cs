@@ -1,0 +1,105 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Buckets;
+
+/// <summary>Removes the retired keys of the partitions on one event loop. Nothing but space depends on it, so it asks no peer.</summary>
+public sealed class PurgeActor(int loops) : Actor
+{
+    // A step shares one sync. Its replicas read each record, and take a few milliseconds of the loop for all.
+    private const int KeysPerStep = 256;
+    private const int BytesPerStep = 4 << 20;
+    private const int PartitionsPerStep = 64;
+
+    private static readonly TimeSpan StepPause = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan RestMin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RestMax = TimeSpan.FromMinutes(1);
+    private static readonly IndexQuery AllBuckets = new(IndexView.Sums, Limit: 0) { WithDeleted = true };
+    private static readonly IndexQuery FirstKeys = new(IndexView.ByName, KeysPerStep) { WithDeleted = true };
+
+    private RingSnapshot? _ring;
+    private TimerId? _rest;
+    private TimeSpan _restTime = RestMin;
+    private int _partition;
+    private int _open;
+    private bool _sweepsAgain;
+
+    public override void Start(IActorContext context)
+    {
+        _partition = (int)context.Self.Number;
+        context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), new RingSubscribe(context.Self));
+    }
+
+    public override void Receive(IActorContext context, Message message)
+    {
+        switch (message)
+        {
+            case RingChanged changed: OnRing(context, changed.Ring); break;
+            case StepDue: Step(context); break;
+            case ReplicaForgetResponse done: OnRemoved(context, done.IsForgotten); break;
+            default: throw new InvariantException($"the purge does not handle {message.GetType().Name}");
+        }
+    }
+
+    private void OnRing(IActorContext context, RingSnapshot ring)
+    {
+        long known = _ring?.Buckets.LastGeneration ?? 0;
+        _ring = ring;
+        if (ring.Buckets.LastGeneration == known)
+            return;
+        (_restTime, _sweepsAgain) = (RestMin, known != 0 && _rest is null);
+        if (_rest is { } rest)
+            context.CancelTimer(rest);
+        if (!_sweepsAgain)
+            Step(context);
+    }
+
+    private void Step(IActorContext context)
+    {
+        (_rest, long bytes) = (null, 0);
+        for (int left = PartitionsPerStep; left > 0 && _partition < _ring!.Partitions && HasRoom(); left--, _partition += loops)
+        {
+            var replica = new Address(context.Self.Node, ActorRole.Replica, (ulong)_partition);
+            foreach (IndexedKey one in RetiredKeys(context).TakeWhile(_ => HasRoom()))
+            {
+                (_open, bytes) = (_open + 1, bytes + one.Bytes);
+                context.Send(replica, new ReplicaForgetRequest(one.Key, Version: 0, context.Self));
+            }
+        }
+
+        if (_open == 0)
+            Continue(context);
+
+        bool HasRoom() => _open < KeysPerStep && bytes < BytesPerStep;
+    }
+
+    private IEnumerable<IndexedKey> RetiredKeys(IActorContext context)
+    {
+        ulong first = Token.FirstOf(_partition, _ring!.Partitions).Value;
+        return context.Store.Query(bucket: "", first, AllBuckets).Buckets
+            .Where(one => _ring.Buckets.IsRetired(one.Bucket))
+            .SelectMany(one => context.Store.Query(one.Bucket, first, FirstKeys).Keys);
+    }
+
+    private void OnRemoved(IActorContext context, bool isRemoved)
+    {
+        _sweepsAgain |= isRemoved;
+        if (--_open == 0)
+            Continue(context);
+    }
+
+    // Sweeps never end: the store may have refused a removal, and a write that was staged before the emptying may become durable later.
+    private void Continue(IActorContext context)
+    {
+        bool isAtEnd = _partition >= _ring!.Partitions;
+        if (isAtEnd && !_sweepsAgain)
+            (_rest, _restTime) = (context.StartTimer(_restTime, new StepDue()), _restTime * 2 < RestMax ? _restTime * 2 : RestMax);
+        else
+            context.StartTimer(StepPause, new StepDue());
+        if (isAtEnd)
+            (_partition, _sweepsAgain) = ((int)context.Self.Number, false);
+    }
+
+    private sealed record StepDue : Message;
+}

@@ -1,0 +1,129 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Security;
+using AkkaKv.Core.Buckets;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Topology;
+
+namespace AkkaKv.Node.Services;
+
+/// <inheritdoc/>
+internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId self, GatewayOptions own) : IBucketAdmin
+{
+    private IBucketCounter Counter => node;
+
+    public async ValueTask<KvResult<IReadOnlyList<BucketInfo>>> ListAsync(CancellationToken cancellationToken)
+    {
+        if (!(await Counter.UsageAsync(bucket: null, cancellationToken)).TryGetValue(out var usage, out KvError? error)
+            || !(await ConfigurationAsync(cancellationToken)).TryGetValue(out ClusterConfiguration? known, out error))
+            return error;
+
+        // The reply has arrived on an event loop.
+        await Task.Yield();
+        var used = usage.ToDictionary(static one => one.Bucket, StringComparer.Ordinal);
+        IEnumerable<string> agreed = known.Buckets.Entries.Where(static one => one.Settings is not null).Select(static one => one.Name);
+        return used.Keys.Union(agreed).Union(own.Buckets.Keys).Except([Principal.ReservedBucket]).Order(StringComparer.Ordinal)
+            .Select(name => Counted(Describe(name, known), used.GetValueOrDefault(name))).ToArray();
+    }
+
+    public async ValueTask<KvResult<BucketInfo>> GetAsync(string bucket, CancellationToken cancellationToken)
+    {
+        if (RefusalOf(bucket) is { } invalid)
+            return invalid;
+        if (!(await ConfigurationAsync(cancellationToken)).TryGetValue(out ClusterConfiguration? known, out KvError? error))
+            return error;
+
+        // An operator needs the settings most when their quorum cannot be reached.
+        BucketInfo info = Describe(bucket, known);
+        return (await Counter.UsageAsync(bucket, cancellationToken)).ValueOrDefault is { } usage
+            ? Counted(info, usage.SingleOrDefault())
+            : info;
+    }
+
+    public async ValueTask<KvResult<BucketReceipt>> ConfigureAsync(
+        string bucket, BucketSettings? settings, CancellationToken cancellationToken)
+    {
+        if (RefusalOf(bucket) is { } invalid)
+            return invalid;
+        if (!(await ConfigurationAsync(cancellationToken)).TryGetValue(out ClusterConfiguration? known, out KvError? error))
+            return error;
+        return RefusalOf(bucket, settings, Math.Min(Describe(bucket, known).N, known.Members.Count))
+            ?? await EditAsync(new BucketEdit([bucket], Empties: false, settings), RequestOptions.Default, cancellationToken);
+    }
+
+    public ValueTask<KvResult<BucketReceipt>> EmptyAsync(string bucket, RequestOptions? options, CancellationToken cancellationToken) =>
+        RefusalOf(bucket) is { } invalid ? new(invalid) : EmptyAsync([bucket], options ?? RequestOptions.Default, cancellationToken);
+
+    async ValueTask<KvError?> IBucketAdmin.EmptyAllAsync(
+        IReadOnlyList<string> buckets, RequestOptions options, CancellationToken cancellation) =>
+        (await EmptyAsync(buckets, options, cancellation)).Error;
+
+    private static KvError? RefusalOf(string bucket)
+    {
+        ArgumentNullException.ThrowIfNull(bucket);
+        return bucket == Principal.ReservedBucket
+            ? new KvError(KvErrorCode.InvalidBucket, $"{bucket} holds the cluster's users and leases. It is not a bucket of clients.")
+            : RequestChecks.CheckBucket(bucket);
+    }
+
+    private static KvError? RefusalOf(string bucket, BucketSettings? settings, int n) => settings switch
+    {
+        { R: not null } or { W: not null } or { LastWriteWins: not null } when StrongNames.IsStrong(bucket) =>
+            new(KvErrorCode.InvalidQuorum, "A strong bucket always uses majorities, and has no conflicts. Set only its default lifetime."),
+        { R: { } r } when r < 1 || r > n => RequestErrors.QuorumSize("R", r, n),
+        { W: { } w } when w < 1 || w > n => RequestErrors.QuorumSize("W", w, n),
+        { DefaultTtl: { } ttl } when ttl.TotalMilliseconds < 1 || ttl > BucketSettings.TtlMax =>
+            new(KvErrorCode.InvalidMetadata, $"The default lifetime must be 1 ms to {BucketSettings.TtlMax.Days} days; found {ttl}."),
+        _ => null,
+    };
+
+    private static BucketInfo Counted(BucketInfo info, BucketUsage? usage) =>
+        info with { Keys = usage?.Keys ?? 0, Bytes = usage?.Bytes ?? 0 };
+
+    private BucketInfo Describe(string bucket, ClusterConfiguration known)
+    {
+        (GatewayOptions options, int n) = (own.With(known.Buckets), known.Ring.ReplicaCount);
+        Quorum quorum = options.QuorumOf(bucket, RequestOptions.Default, n);
+        BucketInfo info = StrongNames.IsStrong(bucket)
+            ? new(bucket, n, (n / 2) + 1, (n / 2) + 1, LastWriteWins: false)
+            : new(bucket, quorum.N, quorum.R, quorum.W, options.DefaultsOf(bucket).LastWriteWins);
+        return info with { Settings = known.Buckets.Find(bucket)?.Settings };
+    }
+
+    // Buckets that cannot begin a generation lose their keys one by one. That never removes a write which it has not seen.
+    private async ValueTask<KvResult<BucketReceipt>> EmptyAsync(
+        IReadOnlyList<string> buckets, RequestOptions options, CancellationToken cancellation)
+    {
+        if (!(await ConfigurationAsync(cancellation)).TryGetValue(out ClusterConfiguration? known, out KvError? error))
+            return error;
+        if (QuorumRules.Check(options, own.QuorumOf(buckets[0], options, known.ReplicaCount), known.Members.Count) is { } invalid)
+            return invalid;
+
+        string[] ordinary = [.. buckets.Where(static bucket => !StrongNames.IsStrong(bucket))];
+        KvResult<BucketReceipt> retired = ordinary is [] ? default : await EditAsync(new(ordinary, Empties: true), options, cancellation);
+        string[] left = [.. retired.IsSuccess ? buckets.Except(ordinary) : buckets];
+        if (left is [] || retired.Error is { Outcome: KvOutcome.Indeterminate })
+            return retired;
+        return await new KeyDeletion(node, Counter, options, hasBegun: retired.IsSuccess).RunAsync(left, cancellation);
+    }
+
+    private async ValueTask<KvResult<BucketReceipt>> EditAsync(BucketEdit edit, RequestOptions clients, CancellationToken cancellation)
+    {
+        var actor = new Address(self, ActorRole.Buckets, 0);
+        return await calls.AskAsync<BucketEditResponse>(actor, to => new BucketEditRequest(edit, clients, to), cancellation) switch
+        {
+            null => calls.Busy() with { Outcome = KvOutcome.Indeterminate },
+            { Outcome: BucketEditOutcome.Done } done => new BucketReceipt(done.Unconfirmed),
+            { Outcome: BucketEditOutcome.Refused } refused => RequestErrors.ChangeRefused(refused.Problem.Text),
+            var unknown => new KvError(KvErrorCode.QuorumNotReached, unknown.Problem.Text, KvOutcome.Indeterminate, Retryable: true),
+        };
+    }
+
+    private async ValueTask<KvResult<ClusterConfiguration>> ConfigurationAsync(CancellationToken cancellation)
+    {
+        var topology = new Address(self, ActorRole.Topology, 0);
+        var known = await calls.AskAsync<ConfigurationResponse>(topology, static to => new ConfigurationRequest(to), cancellation);
+        return known is null ? calls.Busy() : known.Configuration;
+    }
+}

@@ -1,0 +1,196 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json.Nodes;
+using AkkaKv.Api;
+using AkkaKv.Api.Structures;
+using AkkaKv.Core.Buckets;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Topology;
+using AkkaKv.Simulation.Checkers;
+using AkkaKv.Simulation.Network;
+using AkkaKv.Simulation.Seeds;
+using AkkaKv.Simulation.Workload;
+using AkkaKv.Simulation.World;
+
+namespace AkkaKv.Simulation.Running;
+
+/// <summary>Empties buckets while members are cut off, and uses them through these members before, meanwhile and on their return.</summary>
+internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long durationTicks)
+{
+    public const string Purged = "the keys of an emptied bucket leave every store";
+
+    private const long Second = TimeSpan.TicksPerSecond;
+    private const int Rounds = 3;
+    private const int TriesMax = 200;
+    private const string Prefix = "emptied-";
+    private const string OrderedKey = "commands";
+
+    private static readonly string[] Keys = [OrderedKey, "updates-1", "updates-2"];
+
+    private readonly RandomSource _random = world.Streams.Of("buckets");
+    private readonly EmptyingChecker[] _buckets = [new(world, Prefix + 1), new(world, Prefix + 2)];
+    private int _open;
+    private int _numbers;
+    private long _kept;
+
+    public bool IsOver => _open == 0;
+
+    public BucketCounts Counts => new(_buckets.Sum(static one => one.Emptyings), _kept);
+
+    // A node that has lost its disk, or was declared dead, is one more that does not know of an emptying.
+    private bool IsIntact => world.Disks.Losses.Count == 0 && world.LivingDead.Count == 0;
+
+    public static bool Uses(StoreKey key) => key.Bucket.StartsWith(Prefix, StringComparison.Ordinal);
+
+    public void Start()
+    {
+        for (int round = 0; round < Rounds; round++)
+        {
+            EmptyingChecker bucket = _buckets[round % _buckets.Length];
+            Later(round * durationTicks / Rounds, () => RunRound(bucket));
+        }
+    }
+
+    public void Check()
+    {
+        for (int tries = 1; world.Violation is null && RetiredKey() is { } left; tries++)
+        {
+            if (tries == TriesMax)
+                world.Fail(Purged, $"{left} is still stored");
+            world.RunUntil(static () => false, world.Now + (Second / 2));
+        }
+
+        // A cluster whose members have all lost their configurations is founded again.
+        foreach (EmptyingChecker bucket in _buckets.Where(one => world.Ring.Buckets.GenerationOf(one.Bucket) > 0 || IsIntact))
+            Array.ForEach(Keys, key => CheckAtEnd(bucket, key));
+    }
+
+    private void RunRound(EmptyingChecker bucket)
+    {
+        SimNode[] away = [.. Enumerable.Range(0, _random.Of(0, 1, 1, 1, 2)).Select(_ => AnyMember())];
+        long absence = _random.Micros(300_000, 2_000_000);
+        Use(bucket, away, after: 0, within: Second / 10);
+        Later(Second / 10, () => CutOff(away, absence));
+        Use(bucket, away, after: Second / 10, within: Second / 5);
+        Later(Second / 4, () => Empty(bucket, away));
+        Use(bucket, away, after: (Second / 10) + absence, within: Second / 5);
+    }
+
+    // The members that are away still reach each other.
+    private void CutOff(SimNode[] away, long ticks)
+    {
+        foreach (SimLink link in network.Links.Where(link => IsAway(link.From) != IsAway(link.To)))
+        {
+            network.Block(link, ticks);
+            if (link.IsConnected && _random.Chance(0.5))
+                network.Reset(link);
+        }
+
+        bool IsAway(int node) => Array.Exists(away, one => one.Index == node);
+    }
+
+    private void Empty(EmptyingChecker bucket, SimNode[] away)
+    {
+        (SimNode node, long invoked, var edit) = (AnyMember(), world.Now, new BucketEdit([bucket.Bucket], Empties: true));
+        if (!node.IsUp)
+            return;
+        _open++;
+        var actor = new Address(node.Id, ActorRole.Buckets, 0);
+        world.Calls.Ask(node, actor, to => new BucketEditRequest(edit, RequestOptions.Default, to), 5 * Second, reply =>
+        {
+            _open--;
+            bucket.NoteEmptying(invoked, (reply as BucketEditResponse)?.Outcome ?? BucketEditOutcome.Unknown);
+            Use(bucket, away, after: 0, within: _random.Of(Second / 1000, Second / 10));
+        });
+    }
+
+    private void Use(EmptyingChecker bucket, SimNode[] away, long after, long within)
+    {
+        foreach (string key in Keys)
+        {
+            SimNode node = away.Length > 0 && _random.Chance(0.6) ? _random.Of(away) : AnyMember();
+            Later(after + 1 + (long)(_random.NextDouble() * within), () =>
+            {
+                long invoked = world.Now;
+                if (_random.Chance(0.75))
+                    Add(bucket, key, node);
+                else
+                    Read(bucket, key, node, RequestOptions.Default, found => bucket.CheckGone(invoked, IsIntact ? found : []));
+            });
+        }
+    }
+
+    private void Add(EmptyingChecker bucket, string name, SimNode node)
+    {
+        (EntryKey key, int number, long invoked) = (EntryKey.FromText(bucket.Bucket, name), ++_numbers, world.Now);
+        var options = new RequestOptions(W: name != OrderedKey && _random.Chance(0.2) ? 1 : null, Timeout: TimeSpan.FromSeconds(1.5));
+        var command = new CommandOperation([.. $"sadd {name} {number}".Split(' ').Select(Encoding.ASCII.GetBytes)], IsResp3: false);
+        Ask(node, key, RequestOf, reply =>
+        {
+            if (reply is PutResponse { Result.IsSuccess: true } or GatewayOperationResponse { Result.IsSuccess: true })
+                bucket.Additions.Add(new Addition(name, number, invoked, world.Now, HasQuorum: options.W is null));
+        });
+
+        Message RequestOf(Address to) => name == OrderedKey
+            ? new GatewayOperationRequest(key, command, options, to)
+            : new GatewayPutRequest(key, new Update().Include("", $"{number}").ToPut(), options, to);
+    }
+
+    private void Read(EmptyingChecker bucket, string name, SimNode node, RequestOptions options, Action<HashSet<int>> found)
+    {
+        EntryKey key = EntryKey.FromText(bucket.Bucket, name);
+        Ask(node, key, to => new GatewayGetRequest(key, options, to), reply =>
+        {
+            if ((reply as GetResponse)?.Result.ValueOrDefault is { } entry)
+            {
+                found([.. entry.Siblings.SelectMany(static value => JsonNode.Parse(value.Value.Span)!["$set"]!.AsArray())
+                    .Select(static member => int.Parse((string)member!, CultureInfo.InvariantCulture))]);
+            }
+        });
+    }
+
+    private void CheckAtEnd(EmptyingChecker bucket, string key)
+    {
+        var all = new RequestOptions(R: world.Ring.OwnersPerPartition, Mode: QuorumMode.Strict);
+        StoreKey stored = world.Ring.Buckets.Current(StoreKey.Of(bucket.Bucket, Encoding.ASCII.GetBytes(key)));
+        Read(bucket, key, AnyMember(), all, found =>
+        {
+            bucket.CheckGone(world.Now, found);
+            _kept += IsIntact && world.Damaged.HowMany(stored, 0, world.Now) == 0 ? bucket.CheckKept(key, found) : 0;
+        });
+        world.RunUntil(() => IsOver, long.MaxValue);
+    }
+
+    private string? RetiredKey() => world.Members
+        .SelectMany(node => (node.Life?.Store.KeysOf(StoreSpace.Objects) ?? []).Where(world.Ring.Buckets.IsRetired)
+            .Select(key => $"{key} on {node.Id}"))
+        .FirstOrDefault();
+
+    private SimNode AnyMember() => _random.Of<SimNode>([.. world.Members]);
+
+    private void Ask(SimNode node, EntryKey key, Func<Address, Message> request, Action<Message?> answered)
+    {
+        _open++;
+        StructureSession.Ask(world, node, key, request, reply =>
+        {
+            _open--;
+            answered(reply);
+        });
+    }
+
+    private void Later(long ticks, Action step)
+    {
+        _open++;
+        world.After(ticks, () =>
+        {
+            _open--;
+            step();
+        });
+    }
+}
+
+/// <summary>The confirmed emptyings, and the later writes that were found at the end.</summary>
+public readonly record struct BucketCounts(long Emptyings, long Kept);

@@ -1,0 +1,71 @@
+using System.Text.Json.Nodes;
+using AkkaKv.Api;
+using AkkaKv.Cli.Tests.Shell;
+using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Core.Ring;
+using AkkaKv.Tests.Shared;
+
+namespace AkkaKv.Server.Tests.Backups;
+
+public sealed class BucketTests
+{
+    [Fact]
+    public async Task Settings_and_emptyings_survive_a_restart_and_a_restore()
+    {
+        using var files = new ScratchDirectory();
+        await using LocalCluster old = await LocalCluster.StartAsync();
+        await using LocalCluster fresh = await LocalCluster.StartAsync();
+        await old.RedisAsync("set gone 1", "set kept 1");
+        (await old.TryAsync("bucket", "empty", "db0")).Error.ShouldContain("all keys of db0 (2)");
+        (await old.RunAsync("bucket", "empty", "db0", "--yes")).Trim().ShouldBe("emptied db0");
+        await old.RedisAsync("set kept 2");
+        await old.RunAsync("bucket", "set", "db0", "--ttl", "90m");
+        await old.RunAsync("bucket", "set", "db0", "--lww", "true");
+        await old.RunAsync("bucket", "set", "unused");
+
+        await old.RunAsync("backup", "create", "--to", files.File("backups"));
+        await old.RestartAsync();
+        await fresh.RunAsync("restore", files.File("backups"));
+
+        foreach (LocalCluster cluster in new[] { old, fresh })
+        {
+            (await cluster.RedisAsync("get gone", "get kept", "ttl kept", "keys *")).ShouldBe("$-1 $1 2 :-1 *1 $4 kept +OK ");
+            (await cluster.RunAsync("bucket", "list")).ShouldMatch(@"db0 +1 +\S+ B +1 +1 +1 +last write wins +90m\s+unused +0");
+            await cluster.RunAsync("bucket", "reset", "db0");
+            JsonNode.Parse(await cluster.RunAsync("bucket", "show", "db0", "-o", "json"))!["settings"].ShouldBeNull();
+        }
+    }
+
+    [Theory]
+    [InlineData(FormatLevel.Baseline)]
+    [InlineData(FormatLevels.Newest)]
+    public async Task Each_flush_empties_its_databases_at_either_format_level(FormatLevel formats)
+    {
+        await using LocalCluster cluster = await LocalCluster.StartAsync(formats: formats);
+        await cluster.RedisAsync("set a 1", "select 1", "rpush a 1");
+        (await cluster.Node.PutAsync(EntryKey.FromText("strong:db16", "a"), new PutRequest("1"u8.ToArray()))).Error.ShouldBeNull();
+
+        (await cluster.RedisAsync("flushdb", "dbsize", "incr a", "select 1", "llen a", "flushall")).ShouldBe("+OK :0 :1 +OK :1 +OK +OK ");
+        (await cluster.MemcachedAsync("set m 0 0 1", "x", "flush_all", "get m")).ShouldBe("STORED OK END ");
+
+        (await cluster.Node.Buckets.ListAsync()).Value.ShouldBeEmpty();
+        cluster.Node.Ring!.Buckets.IsRetired("db15").ShouldBe(formats == FormatLevels.Newest);
+    }
+
+    [Theory]
+    [InlineData("b --w 2", "W")]
+    [InlineData("strong:b --r 1", "majorities")]
+    [InlineData("b~1", "must consist of")]
+    [InlineData("..", "bucket")]
+    [InlineData("b --ttl 0.1ms", "1 ms")]
+    [InlineData("strong:_akkakv", "_akkakv")]
+    public async Task Invalid_settings_are_refused_with_their_cause(string arguments, string cause)
+    {
+        await using LocalCluster cluster = await LocalCluster.StartAsync();
+
+        CliRun run = await cluster.TryAsync(["bucket", "set", .. arguments.Split(' ')]);
+
+        run.Error.ShouldContain(cause, Case.Sensitive);
+        (await cluster.Node.Buckets.ListAsync()).Value.ShouldBeEmpty();
+    }
+}
