@@ -15,6 +15,8 @@ internal sealed class StoreReader(
 
     public bool HasRoomFor(int bytes) => HasRoom(bytes);
 
+    public bool HasPages => index.Of(StoreSpace.Pages).Count > 0;
+
     public StoreOutcome Read(StoreKey key, StoreSpace space, out ReadOnlyMemory<byte> stored)
     {
         stored = default;

@@ -19,12 +19,13 @@ public sealed class CoreRoomTests
         ["Ring"] = [],
         ["Membership"] = [],
         ["Topology"] = ["Agreement", "Ring", "Membership"],
+        ["Pages"] = ["Structures", "Versions"],
         ["Trees"] = ["Versions"],
-        ["Registers"] = ["Operations", "Structures", "Versions", "Ring"],
+        ["Registers"] = ["Pages", "Operations", "Structures", "Versions", "Ring"],
         ["Recovery"] = ["Versions", "Registers", "Replica", "Membership", "Ring"],
-        ["Replica"] = ["Registers", "Trees", "Structures", "Versions", "Ring"],
+        ["Replica"] = ["Pages", "Registers", "Trees", "Structures", "Versions", "Ring"],
         ["Hints"] = ["Replica", "Versions", "Membership", "Ring"],
-        ["Reaping"] = ["Registers", "Replica", "Structures", "Versions", "Membership", "Ring"],
+        ["Reaping"] = ["Pages", "Registers", "Replica", "Structures", "Versions", "Membership", "Ring"],
         ["AntiEntropy"] = ["Replica", "Trees", "Versions", "Membership", "Ring"],
         ["Transfer"] = ["Topology", "AntiEntropy", "Reaping", "Hints", "Replica", "Versions", "Membership", "Ring"],
         ["Legacy"] = [],
@@ -32,13 +33,13 @@ public sealed class CoreRoomTests
         ["Ids"] = [],
         ["Buckets"] = ["Gateway", "Coordination", "Replica", "Topology", "Membership", "Ring"],
         ["Expiry"] = ["Gateway", "Coordination", "Reaping", "Replica", "Registers", "Ring"],
-        ["Coordination"] = ["Replica", "Ring", "Structures", "Versions", "Hints"],
+        ["Coordination"] = ["Pages", "Replica", "Ring", "Structures", "Versions", "Hints"],
         ["Operations"] = ["Versions"],
         ["Runs"] = ["Ordering", "Gateway", "Operations", "Coordination", "Replica", "Trees", "Versions", "Membership", "Ring"],
         ["Ordering"] =
-            ["Gateway", "Operations", "Coordination", "Hints", "Replica", "Registers", "Trees", "Structures", "Versions", "Membership", "Ring"],
+            ["Pages", "Gateway", "Operations", "Coordination", "Hints", "Replica", "Registers", "Trees", "Structures", "Versions", "Membership", "Ring"],
         ["Gateway"] = ["Operations", "Registers", "Coordination", "Ring", "Membership", "Versions", "Hints", "AntiEntropy", "Reaping", "Topology"],
-        ["Node"] = ["Buckets", "Expiry", "Registers", "Watching", "Runs", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
+        ["Node"] = ["Pages", "Buckets", "Expiry", "Registers", "Watching", "Runs", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
     };
 
     private static readonly string[] BannedTypes =

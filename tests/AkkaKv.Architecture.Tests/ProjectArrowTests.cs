@@ -15,7 +15,7 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Commands"] = ["AkkaKv.Api"],
         ["AkkaKv.Core"] = ["AkkaKv.Api", "AkkaKv.Commands", "AkkaKv.Ids"],
         ["AkkaKv.Wire"] = ["AkkaKv.Api", "AkkaKv.Core", "AkkaKv.Ids"],
-        ["AkkaKv.Storage"] = ["AkkaKv.Core"],
+        ["AkkaKv.Storage"] = ["AkkaKv.Api", "AkkaKv.Core"],
         ["AkkaKv.Simulation"] = ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.Core", "AkkaKv.Ids", "AkkaKv.Storage", "AkkaKv.Wire"],
         ["AkkaKv.Security"] = ["AkkaKv.Api"],
         ["AkkaKv.Serving"] = ["AkkaKv.Api"],

@@ -76,10 +76,10 @@ internal sealed class ExchangeMoves(
     private void OnRead(IActorContext context, KeyMove move, bool ours, Message answer)
     {
         move.Pending--;
-        SiblingSet set = SiblingSet.Empty;
+        ObjectHead set = ObjectHead.Empty;
         if (answer is not ReplicaReadResponse { Outcome: ReplicaOutcome.Done } done)
             Note(move, ours, (answer as ReplicaReadResponse)?.Outcome);
-        else if (!SiblingSetCodec.TryDecode(done.Object, out set))
+        else if (!ObjectHead.TryDecode(done.Object, out set))
             Note(move, ours, ReplicaOutcome.Corrupt);
         else
             Hold(move, ours, set, done.Object);
@@ -91,7 +91,7 @@ internal sealed class ExchangeMoves(
             End(context, move);
     }
 
-    private void Hold(KeyMove move, bool ours, SiblingSet set, ReadOnlyMemory<byte> bytes)
+    private void Hold(KeyMove move, bool ours, ObjectHead set, ReadOnlyMemory<byte> bytes)
     {
         if (ours)
             (move.Ours, move.OurBytes) = (set, bytes);
@@ -116,7 +116,10 @@ internal sealed class ExchangeMoves(
     {
         move.Pending++;
         ulong ticket = requests.For((at, answer) => OnMerged(at, move, ours, bytes.Length, answer));
-        context.Send(ReplicaOf(context, ours), new ReplicaMergeRequest(move.Key, bytes, ticket, context.Self, ringEpoch()));
+        context.Send(ReplicaOf(context, ours), new ReplicaMergeRequest(move.Key, bytes, ticket, context.Self, ringEpoch())
+        {
+            Source = ours ? state.Pair.Peer : null,
+        });
     }
 
     private void OnMerged(IActorContext context, KeyMove move, bool ours, int bytes, Message answer)
@@ -165,9 +168,9 @@ internal sealed class ExchangeMoves(
     {
         public StoreKey Key => key;
 
-        public SiblingSet Ours { get; set; } = SiblingSet.Empty;
+        public ObjectHead Ours { get; set; } = ObjectHead.Empty;
 
-        public SiblingSet Theirs { get; set; } = SiblingSet.Empty;
+        public ObjectHead Theirs { get; set; } = ObjectHead.Empty;
 
         public ReadOnlyMemory<byte> OurBytes { get; set; }
 

@@ -1,4 +1,8 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
+using AkkaKv.Core.Replica;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 
@@ -7,16 +11,34 @@ namespace AkkaKv.Core.Coordination;
 /// <summary>The reply to a client for a sibling set.</summary>
 internal static class ClientView
 {
-    public static EntrySnapshot Of(SiblingSet set, RequestPlan plan, QuorumReport report, DateTimeOffset now, ReadPolicy policy)
+    /// <param name="wholeBytesMax">A larger paged value is read only in parts.</param>
+    public static KvResult<EntrySnapshot> Of(IActorContext context, StoreKey key, SiblingSet set, ValueQuery query, long wholeBytesMax)
     {
-        if (set.Seen.IsEmpty)
-            return new EntrySnapshot([], null, report);
-        CausalContext? context = policy.WithoutContext ? null : plan.Seal.Seal(plan.Key, set.Seen);
-        return new EntrySnapshot(SiblingsOf(set, now.ToUnixTimeMilliseconds(), policy.WithoutValues, policy.ForCommands), context, report);
+        long now = context.ClusterNow.ToUnixTimeMilliseconds();
+        if (!set.IsPaged && query.Part is null)
+            return new EntrySnapshot(SiblingsOf(set, now, query.WithoutValues, query.ForCommands), null, null);
+        long bytes = query.Part is null ? StructuredValue.VisibleOf(set, now).Summary.LiveBytes : 0;
+        bool isOutline = query.Part is not null || bytes > wholeBytesMax;
+        if (bytes > wholeBytesMax && !query.WithoutValues)
+            return PartErrors.TooLarge(bytes);
+        bytes += set.StoredPlain.Sum(static value => value.Content.Payload.Length);
+        if (!query.WithoutValues && query.ObjectBytesMax > 0 && bytes > query.ObjectBytesMax)
+            return RequestErrors.ObjectTooLarge(bytes, query.ObjectBytesMax);
+        SiblingSet shown = query.WithoutValues ? set.WithoutPayloads() : set;
+        Sibling[] siblings = SiblingsOf(shown, now, query.WithoutValues || isOutline, query.ForCommands && !isOutline, isOutline);
+        KvResult<ValuePart>? part = query.Part is null ? default(KvResult<ValuePart>?) : PartSnapshots.Read(context, key, set, query.Part, now);
+        return part?.Error is { } error ? error : new EntrySnapshot(siblings, null, null) { Part = part?.Value };
     }
 
+    public static KvResult<EntrySnapshot> WithContext(
+        KvResult<EntrySnapshot> read, VersionVector seen, RequestPlan plan, ReadPolicy policy, QuorumReport report) =>
+        read.ValueOrDefault is { } entry
+            ? entry with { Context = seen.IsEmpty || policy.WithoutContext ? null : plan.Seal.Seal(plan.Key, seen), Quorum = report }
+            : read;
+
     /// <summary>The visible plain values, and then the structured one.</summary>
-    public static Sibling[] SiblingsOf(SiblingSet set, long nowMillis, bool withoutValues, bool forCommands = false)
+    /// <param name="isOutline">A paged value is not read, so its size is that of its entries.</param>
+    public static Sibling[] SiblingsOf(SiblingSet set, long nowMillis, bool withoutValues, bool forCommands = false, bool isOutline = false)
     {
         SiblingSet plain = set.WithoutEntries().WithoutHidden(nowMillis);
         DotView? root = set.HasPaths && StructuredValue.VisibleOf(set, nowMillis) is { Exists: true } visible ? visible : null;
@@ -28,18 +50,19 @@ internal static class ClientView
         }
 
         if (root is { } structure)
-            siblings[^1] = forCommands ? ForCommands(set, structure) : AsJson(set, structure, withoutValues);
+            siblings[^1] = forCommands ? ForCommands(set, structure) : AsJson(set, structure, withoutValues, isOutline);
         return siblings;
     }
 
-    private static Sibling AsJson(SiblingSet set, DotView root, bool withoutValues)
+    private static Sibling AsJson(SiblingSet set, DotView root, bool withoutValues, bool isOutline)
     {
-        ValueContent value = StructuredValue.ContentOf(root, ValueReader.Read(root));
-        ValueContent shown = withoutValues ? value with { Payload = default, OmittedBytes = value.Payload.Length } : value;
-        return Show(StructuredValue.TagOf(value), Layers.Ranked(set, shown));
+        ValueContent value = StructuredValue.ContentOf(root, isOutline && set.IsPaged ? default : ValueReader.Read(root));
+        int bytes = value.Payload.IsEmpty ? (int)root.Summary.LiveBytes : value.Payload.Length;
+        ValueContent shown = withoutValues ? value with { Payload = default, OmittedBytes = bytes } : value;
+        return Show(set.IsPaged ? $"s-{root.Tree.Digest:x16}" : StructuredValue.TagOf(value), Layers.Ranked(set, shown));
     }
 
-    // The entries are immutable, so a reader may decode them outside the event loop.
+    // Unless they are paged, a reader may decode the entries outside the event loop.
     private static Sibling ForCommands(SiblingSet set, DotView root) =>
         Show(tag: "", Layers.Ranked(set, StructuredValue.ContentOf(root, payload: default))) with
         {

@@ -29,6 +29,7 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
     private int _silentOwners;
     private int _repairsUnderWay;
     private DigestReplies? _digests;
+    private PagedRead? _paged;
 
     // True until an owner replies with anything but a digest, or the first one is late. Digests are not compared before that.
     private bool _awaitsObject;
@@ -36,13 +37,17 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
     public override void Start(IActorContext context)
     {
         _startedAt = context.Now;
-        Begin(context);
+        if (policy.Part?.Snapshot is null)
+            Begin(context);
+        else
+            Answer(context);
     }
 
     public override void Receive(IActorContext context, Message message)
     {
         switch (message)
         {
+            case not RingChanged when _paged is not null: OnPaged(context, message); break;
             case ReplicaReadResponse done: OnReadDone(context, done); break;
             case ReplicaMergeResponse: OnRepairDone(context); break;
             case RingChanged changed: OnRing(context, changed.Ring); break;
@@ -96,7 +101,7 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
     {
         var read = new ReplicaReadRequest(_plan.Key, _firstTicket + (ulong)rank, context.Self, _plan.Epoch)
         {
-            ObjectBytesMax = policy.ObjectBytesMax,
+            ObjectBytesMax = policy.ReplicaBytesMax,
             WithoutValues = policy.WithoutValues,
             DigestAboveBytes = digestAboveBytes,
         };
@@ -106,9 +111,9 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
     private void AskFallback(IActorContext context, NodeId node)
     {
         _silent++;
-        var read = new HintReadRequest(_plan.Key, _firstTicket + (ulong)_tally.AskFallback(), context.Self)
+        var read = new HintReadRequest(_plan.Key, _firstTicket + (ulong)_tally.AskFallback(node), context.Self)
         {
-            ObjectBytesMax = policy.ObjectBytesMax,
+            ObjectBytesMax = policy.ReplicaBytesMax,
             WithoutValues = policy.WithoutValues,
         };
         context.Send(_plan.HintsOf(node), read);
@@ -245,8 +250,17 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
 
     private void Answer(IActorContext context)
     {
+        if (_tally.Paged is { HasNews: true } || policy.Part?.Snapshot is not null)
+        {
+            _paged = new PagedRead(_plan, policy, _tally, _firstTicket);
+            _paged.Begin(context, _silent);
+            WaitForDeadline(context);
+            return;
+        }
+
+        var view = ClientView.Of(context, _plan.Key, _tally.Merged, policy.Query, long.MaxValue);
         QuorumReport report = _plan.Report(_plan.Quorum.R, _tally.Got, context.Self.Node);
-        context.Send(_plan.ReplyTo, new GetResponse(ClientView.Of(_tally.Merged, _plan, report, context.ClusterNow, policy)));
+        context.Send(_plan.ReplyTo, new GetResponse(ClientView.WithContext(view, _tally.Merged.Seen, _plan, policy, report)));
         _latency = context.Now - _startedAt;
         if (policy.WithoutValues)
         {
@@ -262,6 +276,18 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
             WaitForDeadline(context);
         else
             Repair(context);
+    }
+
+    private void OnPaged(IActorContext context, Message message)
+    {
+        _paged!.Receive(context, message);
+        _phase = _paged.HasAnswered ? CoordinationPhase.Repairing : _phase;
+        if (_paged is { NewerRingAt: { } owner, HasAnswered: false })
+            _newerRing.Ask(context, _plan, owner);
+        if (_paged.HasAnswered && (_paged.IsOver || message is CoordinatorTimeout))
+            Finish(context);
+        else if (message is CoordinatorTimeout || (_paged.HasFailed && !_newerRing.IsPending))
+            Fail(context, _paged.Failure(context));
     }
 
     private void RepairWhenAllReplied(IActorContext context)
@@ -364,7 +390,7 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
         _tally = new ReadTally(_plan.Quorum.R, _plan.Owners.Count, policy.WithoutValues);
         _fallbacks = new FallbackWalk(_plan);
         _asked = new bool[_plan.Owners.Count];
-        _digests = null;
+        (_digests, _paged) = (null, null);
         _silent = 0;
         _silentOwners = 0;
         _phase = CoordinationPhase.Speculating;

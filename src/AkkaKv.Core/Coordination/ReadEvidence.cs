@@ -23,6 +23,7 @@ internal readonly struct ReadEvidence(RequestPlan plan, ReadTally tally, ReadPol
         bool hasRingOwners = plan.Quorum.Strict
             ? heard.ProveAbsence(RingOwners, reachable)
             : heard.AreCertain(RingOwners) || heard.Include(RingOwners.Ranks & reachable);
-        return tally.Merged.VisibleAt(now.ToUnixTimeMilliseconds()) > 0 || (hasRingOwners && heard.ProveAbsence(Owners, reachable));
+        return tally.Merged.VisibleAt(now.ToUnixTimeMilliseconds()) > 0 || tally.Paged is { HasValue: true }
+            || (hasRingOwners && heard.ProveAbsence(Owners, reachable));
     }
 }

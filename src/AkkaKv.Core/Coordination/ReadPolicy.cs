@@ -1,3 +1,6 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Replica;
+
 namespace AkkaKv.Core.Coordination;
 
 /// <summary>How a read chooses the replicas that it asks, and when.</summary>
@@ -14,6 +17,14 @@ public readonly record struct ReadPolicy(
 {
     /// <summary>As in <see cref="Api.RequestOptions"/>.</summary>
     internal bool ForCommands { get; init; }
+
+    /// <summary>As in <see cref="RequestOptions"/>.</summary>
+    internal PartQuery? Part { get; init; }
+
+    internal ValueQuery Query => new(ObjectBytesMax, WithoutValues, ForCommands, Part);
+
+    /// <summary>The limit for the replicas. A part may lie in a large value that is not paged yet.</summary>
+    internal long ReplicaBytesMax => Part is null ? ObjectBytesMax : 0;
 
     /// <summary>A read that finds no value considers that the key may have been written with a smaller N.</summary>
     internal bool ProvesAbsence { get; init; }

@@ -43,6 +43,7 @@ public sealed class ReadTally
         Corrupt = 3,
         Behind = 4,
         OfFallback = 5,
+        Paged = 6,
     }
 
     /// <summary>The number of slots; valid slot numbers are below it.</summary>
@@ -63,13 +64,19 @@ public sealed class ReadTally
     public ReadOnlyMemory<byte> MergedBytes => _mergedBytes;
 
     /// <summary>True when no reply so far had an object, not even that of a deleted key.</summary>
-    public bool IsNothing => _mergedBytes.IsEmpty;
+    public bool IsNothing => _mergedBytes.IsEmpty && Paged is not { HasNews: true };
+
+    /// <summary>The replies that are not in <see cref="Merged"/>; null for none.</summary>
+    internal PagedReplies? Paged { get; private set; }
 
     /// <summary>True when at least one reply or object was corrupt.</summary>
     public bool SawCorruption { get; private set; }
 
     /// <summary>True when some replies lack values that others have.</summary>
     public bool SawDifference { get; private set; }
+
+    /// <summary>In the order of their slots.</summary>
+    internal NodeId[] Fallbacks { get; private set; } = [];
 
     internal Witnesses Witnesses { get; private set; }
 
@@ -78,8 +85,9 @@ public sealed class ReadTally
 
     /// <summary>Adds a slot for a fallback.</summary>
     /// <returns>Its slot.</returns>
-    public int AskFallback()
+    public int AskFallback(NodeId node = default)
     {
+        Fallbacks = [.. Fallbacks, node];
         _answers.Add(Answer.None);
         return _answers.Count - 1;
     }
@@ -94,6 +102,12 @@ public sealed class ReadTally
     {
         if (!IsNew(slot))
             return;
+
+        if (ObjectHead.NeedsPages(encoded) && (Paged ??= new PagedReplies(this)).TryAdd(slot, encoded))
+        {
+            Count(slot, Answer.Paged);
+            return;
+        }
 
         // A replica of an earlier release sends the values.
         if (_withoutValues)
@@ -136,10 +150,11 @@ public sealed class ReadTally
     }
 
     /// <summary>True when the owner replied and lacks something of <see cref="Merged"/>.</summary>
-    public bool IsBehind(int rank) => _answers[rank] == Answer.Behind;
+    public bool IsBehind(int rank) =>
+        _answers[rank] == Answer.Behind || (_answers[rank] == Answer.Paged && !Paged!.SeenBy(rank).Covers(_merged.Seen));
 
     /// <summary>True when the slot's node replied with its object.</summary>
-    public bool HasAnswered(int slot) => _answers[slot] is Answer.Same or Answer.Behind or Answer.OfFallback;
+    public bool HasAnswered(int slot) => _answers[slot] is Answer.Same or Answer.Behind or Answer.OfFallback or Answer.Paged;
 
     /// <summary>True when the slot's node replied that it cannot answer, or with a damaged object.</summary>
     public bool HasRefused(int slot) => _answers[slot] is Answer.Failed or Answer.Corrupt;

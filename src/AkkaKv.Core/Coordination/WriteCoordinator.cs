@@ -2,6 +2,7 @@ using System.Numerics;
 using AkkaKv.Api;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
@@ -185,7 +186,7 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
     private void StandInFor(IActorContext context, int rank)
     {
         bool isOther = _fallbacks.TryTake(out NodeId node);
-        if (isOther && !_plan.Quorum.Strict)
+        if (isOther && !_plan.Quorum.Strict && !IsHeadEnough(rank))
         {
             AskStandIn(context, node, rank);
             return;
@@ -202,7 +203,14 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
     }
 
     private void SendHint(IActorContext context, NodeId node, int rank, ulong slot) =>
-        context.Send(_plan.HintsOf(node), new HintStoreRequest(_plan.Targets[rank], _plan.Key, _put!.Object, slot, context.Self));
+        context.Send(_plan.HintsOf(node), new HintStoreRequest(_plan.Targets[rank], _plan.Key, HintOf(context, slot), slot, context.Self));
+
+    // A hint that does not count needs only the head of a paged value, which leads its owner to all changes.
+    private ReadOnlyMemory<byte> HintOf(IActorContext context, ulong slot) =>
+        slot == NoSlot ? ObjectHead.WithoutEdit(_put!.Object) : PageStore.ForFallback(context, _plan.Key, _put!.Object);
+
+    private bool IsHeadEnough(int rank) => ObjectHead.NeedsPages(_put!.Object)
+        && (_answered || (!_plan.IsReachable(rank) && _tally.Quorum.IsReachedBy(_plan.ReachableRanks())));
 
     // A slow owner is handled like one that is down: fallbacks replace as many of the silent owners as the quorum still needs.
     // A fallback may be silent, too; then the next timer replaces it.

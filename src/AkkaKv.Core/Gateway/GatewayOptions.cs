@@ -115,6 +115,7 @@ public sealed record GatewayOptions
         late, ReadsAskAllOneIn, read.ObjectBytesMax, read.WithoutValues, read.WithoutContext, read.WithoutValues ? 0 : DigestAboveBytes)
     {
         ForCommands = read.ForCommands,
+        Part = read.Part,
         ProvesAbsence = Votes,
     };
 }

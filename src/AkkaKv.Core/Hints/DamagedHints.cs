@@ -42,16 +42,18 @@ internal sealed class DamagedHints(HintOptions options)
     }
 
     /// <summary>A hint of this object for all owners; empty when none of them has the key.</summary>
-    public HintRecord ForOwners(IActorContext context, SiblingSet merged)
+    public HintRecord ForOwners(IActorContext context, ReplicaHealResponse owners)
     {
         HintRecord record = HintRecord.Empty;
-        if (merged.Seen.IsEmpty)
+        var merged = ObjectBundle.Of(owners.Merged, SiblingSetCodec.Encode(owners.Merged));
+        foreach ((_, ObjectHead head) in owners.Paged)
+            merged = merged.Merge(ObjectBundle.Of(head));
+        if (merged.IsEmpty)
             return record;
-        ReadOnlyMemory<byte> encoded = SiblingSetCodec.Encode(merged);
         foreach (NodeId owner in Owners(context))
         {
             if (owner != context.Self.Node)
-                record = record.With(owner, merged, encoded, context.WallNow.ToUnixTimeMilliseconds());
+                record = record.With(owner, merged, context.WallNow.ToUnixTimeMilliseconds());
         }
 
         return record;

@@ -80,13 +80,13 @@ public sealed class HintActor : Actor
 
     private void OnStore(IActorContext context, HintStoreRequest store)
     {
-        bool isReadable = SiblingSetCodec.TryDecode(store.Object, out SiblingSet set);
-        if (!IsHere(store.Key) || !isReadable || set.Seen.IsEmpty || !IsTarget(context, store.Target))
+        bool isReadable = ObjectBundle.TryDecode(store.Object, out ObjectBundle bundle);
+        if (!IsHere(store.Key) || !isReadable || bundle.IsEmpty || !IsTarget(context, store.Target))
             context.Send(store.ReplyTo, new ReplicaMergeResponse(store.Ticket, ReplicaOutcome.Corrupt));
         else if (_buckets.IsRetired(store.Key))
             context.Send(store.ReplyTo, new ReplicaMergeResponse(store.Ticket, ReplicaOutcome.OlderRing));
         else if (_bound.TryEnter())
-            _table.Change(context, new HintAddition(store, set, context.WallNow.ToUnixTimeMilliseconds(), OnStored));
+            _table.Change(context, new HintAddition(store, bundle, context.WallNow.ToUnixTimeMilliseconds(), OnStored));
         else
             Refuse(context, store);
     }

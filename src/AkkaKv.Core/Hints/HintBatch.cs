@@ -39,7 +39,7 @@ internal sealed class HintDelivery(HintBatch batch, HintMark mark)
     public int Bytes { get; } = mark.Entry.ObjectBytes;
 
     /// <summary>The object that was sent to the destinations; null before.</summary>
-    public SiblingSet? Sent { get; set; }
+    public ObjectBundle? Sent { get; set; }
 
     /// <summary>The nodes that it was sent to.</summary>
     public NodeId[] Destinations { get; set; } = [];

@@ -24,7 +24,7 @@ internal abstract class HintChange(StoreKey key)
 
 /// <summary>Adds an object to the record.</summary>
 internal sealed class HintAddition(
-    HintStoreRequest store, SiblingSet set, long nowMillis, Action<IActorContext, HintAddition, ReplicaOutcome> finish)
+    HintStoreRequest store, ObjectBundle added, long nowMillis, Action<IActorContext, HintAddition, ReplicaOutcome> finish)
     : HintChange(store.Key)
 {
     public HintStoreRequest Store { get; } = store;
@@ -37,14 +37,16 @@ internal sealed class HintAddition(
 
     public override bool AwaitsDurable => !IsUnreadable;
 
+    public bool AddsChanges => added.HasChanges;
+
     public override bool PassesBound => Store.IsHandedOver;
 
     public override HintRecord Apply(HintRecord record)
     {
-        IsUnreadable = !record.Set.Seen.Join(set.Seen).IsReadable;
+        IsUnreadable = !record.Set.Seen.Join(added.Set.Seen).IsReadable;
         if (IsUnreadable)
             return record;
-        HintRecord kept = record.With(Store.Target, set, Store.Object, nowMillis);
+        HintRecord kept = record.With(Store.Target, added, nowMillis);
         IsNews = !ReferenceEquals(kept, record);
         return kept;
     }
@@ -69,7 +71,7 @@ internal sealed class HintDelivered(HintDelivery delivery, Action<IActorContext,
 {
     // An object that was added during the delivery must still be sent.
     public override HintRecord Apply(HintRecord record) =>
-        delivery.Sent!.Includes(record.Set) ? record.Without(delivery.Mark.Queue.Target) : record;
+        delivery.Sent!.Includes(record.Bundle) ? record.Without(delivery.Mark.Queue.Target) : record;
 
     public override void Finish(IActorContext context, ReplicaOutcome outcome) => finish(context, delivery, outcome);
 }

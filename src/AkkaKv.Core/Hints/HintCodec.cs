@@ -59,9 +59,9 @@ public static class HintCodec
         }
 
         ReadOnlyMemory<byte> encoded = reader.Take(reader.Left);
-        if (encoded.IsEmpty || !SiblingSetCodec.TryDecode(encoded, out SiblingSet set))
+        if (encoded.IsEmpty || !ObjectBundle.TryDecode(encoded, out ObjectBundle bundle))
             return false;
-        record = new HintRecord(targets, set, encoded);
+        record = new HintRecord(targets, bundle);
         return true;
     }
 

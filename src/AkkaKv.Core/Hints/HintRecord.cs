@@ -17,23 +17,21 @@ public readonly record struct HintTarget(NodeId Node, long KeptAtMillis);
 public sealed class HintRecord
 {
     /// <summary>No hint.</summary>
-    public static readonly HintRecord Empty = new([], SiblingSet.Empty, default);
+    public static readonly HintRecord Empty = new([], ObjectBundle.Empty);
 
     private readonly HintTarget[] _targets;
 
-    internal HintRecord(HintTarget[] targets, SiblingSet set, ReadOnlyMemory<byte> encoded)
-    {
-        _targets = targets;
-        Set = set;
-        Object = encoded;
-    }
+    internal HintRecord(HintTarget[] targets, ObjectBundle bundle) => (_targets, Bundle) = (targets, bundle);
 
     public ReadOnlySpan<HintTarget> Targets => _targets;
 
-    public SiblingSet Set { get; }
+    public ObjectBundle Bundle { get; }
 
-    /// <summary>The set, encoded.</summary>
-    public ReadOnlyMemory<byte> Object { get; }
+    /// <summary>The merge of the objects that are not paged.</summary>
+    public SiblingSet Set => Bundle.Set;
+
+    /// <summary>The bundle, encoded.</summary>
+    public ReadOnlyMemory<byte> Object => Bundle.Bytes;
 
     public bool IsEmpty => _targets.Length == 0;
 
@@ -44,22 +42,21 @@ public sealed class HintRecord
 
     /// <summary>Adds an object for a target.</summary>
     /// <returns>This record itself when it has all of it already.</returns>
-    public HintRecord With(NodeId target, SiblingSet set, ReadOnlyMemory<byte> encoded, long nowMillis)
+    public HintRecord With(NodeId target, SiblingSet set, ReadOnlyMemory<byte> encoded, long nowMillis) =>
+        With(target, ObjectBundle.Of(set, encoded), nowMillis);
+
+    /// <summary>The same for objects that may be paged.</summary>
+    public HintRecord With(NodeId target, ObjectBundle added, long nowMillis)
     {
         bool hasTarget = IsFor(target);
-        bool hasObject = Set.Includes(set);
+        bool hasObject = Bundle.Includes(added);
         if (hasTarget && hasObject)
             return this;
 
         // An object that replaces the whole record counts from now; a merged one keeps the age of its oldest part.
-        bool replacesAll = set.Includes(Set);
+        bool replacesAll = added.Includes(Bundle);
         HintTarget[] targets = Stamped(target, hasTarget && !replacesAll ? KeptAtMillisOf(target)!.Value : nowMillis);
-        if (hasObject)
-            return new HintRecord(targets, Set, Object);
-        if (replacesAll)
-            return new HintRecord(targets, set, encoded);
-        SiblingSet merged = Set.Merge(set);
-        return new HintRecord(targets, merged, SiblingSetCodec.Encode(merged));
+        return new HintRecord(targets, hasObject ? Bundle : replacesAll ? added : Bundle.Merge(added));
     }
 
     /// <returns>This record itself when it is not for the target; the empty one when that was the last target.</returns>
@@ -68,7 +65,7 @@ public sealed class HintRecord
         int place = PlaceOf(target);
         if (place < 0)
             return this;
-        return _targets.Length == 1 ? Empty : new HintRecord([.. _targets[..place], .. _targets[(place + 1)..]], Set, Object);
+        return _targets.Length == 1 ? Empty : new HintRecord([.. _targets[..place], .. _targets[(place + 1)..]], Bundle);
     }
 
     private HintTarget[] Stamped(NodeId target, long keptAtMillis)

@@ -67,12 +67,12 @@ internal sealed class HintTable : IRecordRules<HintRecord, HintChange>
             return;
         }
 
-        HintRecord record = _damaged.ForOwners(context, done.Merged);
+        HintRecord record = _damaged.ForOwners(context, done);
         _records.Replace(context, work, record, Encode(record), new HintLookup(work.Key, static (_, _, _) => { }));
         Measure(work);
     }
 
-    bool IRecordRules<HintRecord, HintChange>.TryDecode(ReadOnlyMemory<byte> bytes, out HintRecord record) =>
+    bool IRecordRules<HintRecord, HintChange>.TryDecode(StoreKey key, ReadOnlyMemory<byte> bytes, out HintRecord record) =>
         HintCodec.TryDecode(bytes, out record);
 
     ReadOnlyMemory<byte> IRecordRules<HintRecord, HintChange>.Encode(HintRecord record) => Encode(record);
@@ -143,6 +143,7 @@ internal sealed class HintTable : IRecordRules<HintRecord, HintChange>
         long others = _ledger.Bytes + _growth - was;
         return becomes > was
             && ((!change.PassesBound && others > 0 && others + becomes > _partition.BytesMax)
+                || (change is HintAddition { AddsChanges: true, PassesBound: false } && was > _options.ChangesBytesMax)
                 || changed.Object.Length > _options.ObjectBytesMax
                 || changed.Targets.Length > HintCodec.TargetsMax);
     }

@@ -31,6 +31,8 @@ public sealed class ActorCell : TimerOwner, IActorContext
 
     public ClusterClock Clock => _table.Host.Clock;
 
+    public SharedObjects Shared => _table.Shared;
+
     public IStoreReader Store => _table.Host.Store ?? throw new InvariantException("this host has no store");
 
     public RandomSource Random => _table.Host.Random;

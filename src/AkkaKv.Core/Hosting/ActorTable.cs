@@ -40,6 +40,8 @@ public sealed class ActorTable(NodeId node, int loop, ActorNumbers numbers, Time
     /// <summary>The message that the running handler got; null between handlers.</summary>
     public Message? CurrentMessage { get; private set; }
 
+    internal SharedObjects Shared => field ??= new SharedObjects(Host.Store);
+
     internal IActorHost Host { get; } = host;
 
     /// <summary>The number of actors with a role.</summary>

@@ -39,6 +39,9 @@ public interface IActorContext
     /// <summary>The store of the actor's event loop. Unlike the context, it stays valid after the call.</summary>
     IStoreReader Store => throw new InvariantException("this host has no store");
 
+    /// <summary>The caches of the actor's event loop.</summary>
+    SharedObjects Shared => throw new InvariantException("this host has no caches");
+
     /// <summary>The time at which values are written and by which they expire. It may jump too.</summary>
     DateTimeOffset ClusterNow => Clock.At(WallNow, Now);
 

@@ -78,6 +78,9 @@ public enum ActorRole : byte
     /// <summary>Carries calls between the facades of nodes. Its number is always 0.</summary>
     PeerCalls = 32,
 
+    /// <summary>Background work on the pages of one value. Its number is drawn by the host.</summary>
+    Pages = 33,
+
     /// <summary>Empties buckets and changes their settings. Its number is always 0.</summary>
     Buckets = 37,
 
@@ -98,6 +101,7 @@ public readonly record struct Address(NodeId Node, ActorRole Role, ulong Number)
         ActorRole.EventLog => "event-log",
         ActorRole.EventFeed => "event-feed",
         ActorRole.PeerCalls => "peer-calls",
+        ActorRole.Pages => "pages",
         ActorRole.Recovery => "recovery",
         ActorRole.Order => "order",
         ActorRole.Runs => "runs",

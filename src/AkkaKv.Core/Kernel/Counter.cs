@@ -107,4 +107,10 @@ public enum Counter : byte
 
     /// <summary>Keys removed because the memory store needed their space.</summary>
     KeysEvicted,
+
+    /// <summary>Times that a replica has lacked the base of a change of a paged value, and has asked other nodes.</summary>
+    PageFetches,
+
+    /// <summary>Bytes of entries and digests sent to such replicas.</summary>
+    PageBytesSent,
 }

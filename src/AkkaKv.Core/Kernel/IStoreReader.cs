@@ -1,11 +1,10 @@
 namespace AkkaKv.Core.Kernel;
 
 /// <summary>Reads the durable records of one event loop without a message. Only that loop's thread may use it.</summary>
-public interface IStoreReader
+public interface IStoreReader : IRecordReader
 {
-    /// <summary>Reads an object, and waits for the disk if it must.</summary>
-    /// <param name="stored">Empty when there is none, or when the outcome is not <see cref="StoreOutcome.Done"/>.</param>
-    StoreOutcome Read(StoreKey key, StoreSpace space, out ReadOnlyMemory<byte> stored);
+    /// <summary>True when the event loop has any record in <see cref="StoreSpace.Pages"/>.</summary>
+    bool HasPages { get; }
 
     /// <summary>Reads a small object of a replica if that needs no wait.</summary>
     /// <param name="isUse">As <see cref="StoreReadRequest.IsUse"/>.</param>
@@ -23,4 +22,12 @@ public interface IStoreReader
     /// <param name="bucket">As the keys have it; empty for all buckets.</param>
     /// <param name="firstHash">A hash of the partition. <see cref="IndexView.ByHash"/> begins there.</param>
     IndexPart Query(string bucket, ulong firstHash, IndexQuery query);
+}
+
+/// <summary>Reads the records of a store, or of its copy.</summary>
+public interface IRecordReader
+{
+    /// <summary>Reads an object, and waits for the disk if it must.</summary>
+    /// <param name="stored">Empty when there is none, or when the outcome is not <see cref="StoreOutcome.Done"/>.</param>
+    StoreOutcome Read(StoreKey key, StoreSpace space, out ReadOnlyMemory<byte> stored);
 }

@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Core.Agreement;
 using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Buckets;
+using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Expiry;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
@@ -147,7 +148,11 @@ public static class NodeBuilder
         new(ActorRole.Replica, (ulong)partition, () =>
         {
             Completeness initial = options.Votes ? Completeness.Refilling : Completeness.Complete;
-            var replica = new ReplicaActor(options.Replica, trees) { Completeness = initial };
+            var replica = new ReplicaActor(options.Replica, trees)
+            {
+                Completeness = initial,
+                MakeView = (request, self) => new ViewCoordinator(request, self, options.Replica.ShareBytesMax),
+            };
             loop.Add(partition, replica.Acceptor);
             return replica;
         });

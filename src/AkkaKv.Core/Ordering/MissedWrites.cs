@@ -3,6 +3,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Ordering;
 
@@ -58,7 +59,7 @@ internal sealed class MissedWrites(PartitionView view)
         for (int rank = 0; rank < owners.Count; rank++)
         {
             if ((ranks & (1u << rank)) != 0)
-                context.Send(hints, new HintStoreRequest(owners[rank], write.Key, write.Object, 0, context.Self));
+                context.Send(hints, new HintStoreRequest(owners[rank], write.Key, ObjectHead.WithoutEdit(write.Object), 0, context.Self));
         }
     }
 

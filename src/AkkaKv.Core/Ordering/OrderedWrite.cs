@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
@@ -64,9 +65,14 @@ internal sealed class OrderedWrite(
     public void OnVote(IActorContext context, OrderVoteResponse vote)
     {
         int rank = PartitionView.RankOf(vote.Ticket);
-        if (rank >= view.Owners.Count || (Round.Granted & (1u << rank)) != 0
-            || !SiblingSetCodec.TryDecode(vote.Object, out SiblingSet held))
+        if (rank >= view.Owners.Count || (Round.Granted & (1u << rank)) != 0)
             return;
+        if (!PageStore.TryOpen(context, queue.Key, vote.Object, out SiblingSet held))
+        {
+            CatchUp(context, view.Owners[rank], vote);
+            return;
+        }
+
         Round.Count(context, rank, vote);
         if (vote.Outcome == RegisterOutcome.Outbid)
             election.OnOutbid(context, vote.Promised);
@@ -117,6 +123,12 @@ internal sealed class OrderedWrite(
             sequencer.Answer(context, request, error);
         sequencer.End(context, queue);
     }
+
+    // The vote counts when it arrives again, with the own replica's merge in place of its object.
+    private void CatchUp(IActorContext context, NodeId owner, OrderVoteResponse vote) =>
+        MergeCoordinator.CatchUp(context, queue.Key, vote.Object, owner, view.Ring.Epoch, merged => merged is { } bytes
+            ? vote with { Object = bytes }
+            : new OrderVoteResponse(vote.Ticket, RegisterOutcome.Unsure, vote.Promised));
 
     private void Learn(SiblingSet held, bool isOwn)
     {
@@ -269,11 +281,9 @@ internal sealed class OrderedWrite(
         else
         {
             _hasChanged |= _batch.IsChanged;
-            Open(context, VoteKind.Accept, SiblingSetCodec.Encode(_written), _start.IsPaged ? 0 : VersionHash.Of(_start));
-            if (_written.IsPaged)
-                Round.AskSelf(context);
-            else
-                Round.AskAll(context, _written);
+            ReadOnlyMemory<byte> change = PageStore.Propose(context, queue.Key, _start, _written);
+            Open(context, VoteKind.Accept, change, _start.IsPaged ? 0 : VersionHash.Of(_start));
+            Round.AskAll(context, _written);
             _hasOverlapped |= Round.Overlaps;
         }
     }

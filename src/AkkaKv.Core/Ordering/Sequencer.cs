@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Versions;
@@ -82,7 +83,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
     {
         if (_byRound.TryGetValue(PartitionView.RoundOf(vote.Ticket), out OrderedWrite? write))
         {
-            write.OnVote(context, vote);
+            Run(context, write, vote, static (write, context, vote) => write.OnVote(context, vote));
             return;
         }
 
@@ -104,7 +105,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
     public void OnView(IActorContext context, bool isNewRing)
     {
         foreach (KeyQueue queue in _queues.Values.ToArray())
-            queue.Write?.OnView(context, isNewRing);
+            Run(context, queue.Write, isNewRing, static (write, context, isNew) => write.OnView(context, isNew));
     }
 
     public void OnTick(IActorContext context)
@@ -118,7 +119,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
                 && (context.Now >= queue.HeldUntil || IsClosing(context) || !view.Reachability.IsReachable(route.Via ?? route.Origin)))
                 queue.Release();
             if (queue.Write is { } write)
-                write.OnTick(context);
+                Run(context, write, 0, static (write, context, _) => write.OnTick(context));
             else
                 Continue(context, queue);
         }
@@ -152,7 +153,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
     public void Spread(IActorContext context, VoteRound round, SiblingSet written)
     {
         SiblingSet committed = Layers.Committed(written);
-        ReadOnlyMemory<byte> bytes = committed == written ? round.Request.Object : SiblingSetCodec.Encode(committed);
+        ReadOnlyMemory<byte> bytes = committed == written ? round.Request.Object : ObjectHead.EncodeChange(written, committed);
         if (committed != written)
             view.Ask(context, view.All, round.Request with { Object = bytes, Ticket = view.NextRound(context) });
         _missed.Add(context, round, bytes);
@@ -190,6 +191,21 @@ internal sealed class Sequencer(PartitionView view, Election election)
 
     private bool Leads(ulong term) => term > 0 && term == election.Term && !election.IsHandingOver;
 
+    // Any step of a write may meet a damaged page.
+    private static void Run<T>(IActorContext context, OrderedWrite? write, T input, Action<OrderedWrite, IActorContext, T> step)
+    {
+        try
+        {
+            if (write is not null)
+                step(write, context, input);
+        }
+        catch (PageUnavailableException failure)
+        {
+            PageStore.Report(context, failure);
+            write!.Fail(context, StrongErrors.CannotVote(context.Self.Node.Name));
+        }
+    }
+
     private bool IsClosing(IActorContext context) => view.OwnRank < 0 || context.Now - election.HandsOverSince > HoldPatience;
 
     private void Continue(IActorContext context, KeyQueue queue)
@@ -200,6 +216,6 @@ internal sealed class Sequencer(PartitionView view, Election election)
             || queue.TakeBatch(election.IsHandingOver) is not { } batch)
             return;
         queue.Write = new OrderedWrite(view, election, this, queue, batch);
-        queue.Write.Begin(context);
+        Run(context, queue.Write, 0, static (write, context, _) => write.Begin(context));
     }
 }

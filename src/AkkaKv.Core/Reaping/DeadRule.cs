@@ -42,5 +42,8 @@ internal static class DeadRule
         : !set.HasPaths ? options.ShortGrace
         : new TimeSpan(Math.Clamp(Update.IdLifetime.Ticks, options.ShortGrace.Ticks, options.Grace.Ticks));
 
-    public static ulong VersionOf(ReadOnlyMemory<byte> encoded) => StableHash.Of(encoded.Span);
+    public static (bool IsDead, TimeSpan? ShortGrace) Judge(SiblingSet set, DateTimeOffset now, ReapOptions options) =>
+        IsDead(set, now, options.Grace) && IsMortal(set) ? (true, ShortGraceOf(set, options)) : default;
+
+    public static ulong VersionOf(ReadOnlyMemory<byte> encoded) => StableHash.Of(ObjectHead.Shared(encoded).Span);
 }

@@ -1,6 +1,7 @@
 using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
@@ -189,13 +190,13 @@ public sealed class ReapActor(ReapOptions options, bool isSettled) : Actor
 
     private void Judge(IActorContext context, StoreKey key, StoreReadResponse done)
     {
-        if (done.Outcome != StoreOutcome.Done || !SiblingSetCodec.TryDecode(done.Object, out SiblingSet set) || !DeadRule.IsMortal(set))
-            return;
-        if (!DeadRule.IsDead(set, context.WallNow, options.Grace))
+        (bool isDead, TimeSpan? shortGrace) = done.Outcome != StoreOutcome.Done ? default : PageStore.Examine(
+            context, key, done.Object, set => DeadRule.Judge(set, context.WallNow, options), unreadable: default);
+        if (!isDead)
             return;
         _sweep!.Dead++;
         var dead = new DeadKey(key, DeadRule.VersionOf(done.Object));
-        if (_agreed.IsWaiting(dead, context.Now, _sweep.ShortGrace is null ? null : DeadRule.ShortGraceOf(set, options)))
+        if (_agreed.IsWaiting(dead, context.Now, _sweep.ShortGrace is null ? null : shortGrace))
             _sweep.Waits(ReapReasons.Grace);
         else
             _sweep.Batch.Add(dead);

@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
@@ -66,8 +67,13 @@ internal sealed class ReapInquiry(ReapCheckRequest check, bool owns, TimeSpan gr
             return ReapVerdict.Differs;
         if (done.Object.IsEmpty)
             return owns ? ReapVerdict.Differs : ReapVerdict.Agreed;
-        if (DeadRule.VersionOf(done.Object) != key.Version || !SiblingSetCodec.TryDecode(done.Object, out SiblingSet set))
-            return ReapVerdict.Differs;
+        return DeadRule.VersionOf(done.Object) == key.Version
+            ? PageStore.Examine(context, key.Key, done.Object, set => OfSet(context, key, set), ReapVerdict.Differs)
+            : ReapVerdict.Differs;
+    }
+
+    private ReapVerdict OfSet(IActorContext context, DeadKey key, SiblingSet set)
+    {
         if (!DeadRule.IsDead(set, context.WallNow, grace))
             return ReapVerdict.StillAlive;
         return key.Key.IsStrong ? OfRegister(RegisterState.Of(set)) : ReapVerdict.Agreed;

@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 
@@ -9,7 +10,11 @@ namespace AkkaKv.Core.Replica;
 /// </summary>
 /// <param name="IsComplete">False when one of them did not answer, or their merge cannot be stored.</param>
 /// <param name="Merged">The merge of their objects; empty when none has the key.</param>
-public sealed record ReplicaHealResponse(StoreKey Key, bool IsComplete, SiblingSet Merged) : Message;
+public sealed record ReplicaHealResponse(StoreKey Key, bool IsComplete, SiblingSet Merged) : Message
+{
+    /// <summary>The objects that are not in the merge because they are paged, and their nodes.</summary>
+    internal IReadOnlyList<(NodeId Node, ObjectHead Head)> Paged { get; init; } = [];
+}
 
 /// <summary>
 /// Reads a key from all other owners, once, for a replica whose own record is damaged.
@@ -24,6 +29,7 @@ public sealed record ReplicaHealResponse(StoreKey Key, bool IsComplete, SiblingS
 public sealed class HealCoordinator(StoreKey key, Address[] others, RingSnapshot ring, TimeSpan timeout, Address replyTo) : Actor
 {
     private readonly bool[] _hasAnswered = new bool[others.Length];
+    private readonly List<(NodeId, ObjectHead)> _paged = [];
     private SiblingSet _merged = SiblingSet.Empty;
     private int _answers;
 
@@ -61,8 +67,13 @@ public sealed class HealCoordinator(StoreKey key, Address[] others, RingSnapshot
         if (done.Outcome == ReplicaOutcome.Done)
         {
             // An object that cannot be decoded is one of a newer release, and counts for something.
-            hasFailed = !SiblingSetCodec.TryDecode(done.Object, out SiblingSet set);
-            _merged = _merged.Merge(set);
+            hasFailed = !ObjectHead.TryDecode(done.Object, out ObjectHead head);
+            if (!head.IsPaged)
+                _merged = _merged.Merge(head.Set);
+            else if (others[done.Ticket] != replyTo)
+                _paged.Add((others[done.Ticket].Node, head));
+            else
+                hasFailed |= PageStore.Of(context).TryRead(context, key) is not null; // The fault has passed, as the next attempt finds.
         }
 
         if (hasFailed || _answers == others.Length)
@@ -72,7 +83,7 @@ public sealed class HealCoordinator(StoreKey key, Address[] others, RingSnapshot
     private void End(IActorContext context, SiblingSet? merged)
     {
         bool isComplete = merged is { Seen.IsReadable: true };
-        context.Send(replyTo, new ReplicaHealResponse(key, isComplete, isComplete ? merged! : SiblingSet.Empty));
+        context.Send(replyTo, new ReplicaHealResponse(key, isComplete, isComplete ? merged! : SiblingSet.Empty) { Paged = _paged });
         context.Stop();
     }
 

@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
@@ -11,7 +12,8 @@ namespace AkkaKv.Core.Replica;
 /// write for which this replica's vote counts in an older one.
 /// </remarks>
 internal sealed class OrderAcceptor(
-    StagedRecords<SiblingSet, ReplicaChange> records, DamagedRecords damaged, RingFence fence, RequestBound bound, int partitions)
+    StagedRecords<SiblingSet, ReplicaChange> records, DamagedRecords damaged, ReplicaPages pages,
+    RingFence fence, RequestBound bound, int partitions)
 {
     /// <summary>For this time after its last request, a primary is named to other candidates.</summary>
     public static readonly TimeSpan FollowTime = TimeSpan.FromSeconds(2);
@@ -54,12 +56,15 @@ internal sealed class OrderAcceptor(
     /// <summary>The object with which a read in this term would be granted, if that takes no wait; else null.</summary>
     public SiblingSet? Peek(IActorContext context, StoreKey key, ulong term, long epoch) =>
         TermOfCopy(key, epoch) == term && IsAtRest(key) && context.Store.TryRead(key, isUse: false, out ReadOnlyMemory<byte> stored)
-        && SiblingSetCodec.TryDecode(stored, out SiblingSet set) && OrderBallot.TermOf(set.Ballot) <= term
+        && !pages.IsDamaged(key) && PageStore.Examine<SiblingSet?>(context, key, stored, static own => own, null) is { } set
+        && OrderBallot.TermOf(set.Ballot) <= term
             ? set
             : null;
 
     /// <summary>True when the store has taken this very object, and has not synced it yet.</summary>
-    public bool IsStaging(StoreKey key, SiblingSet set) => records.WorkOf(key)?.Staged == set;
+    public bool IsStaging(StoreKey key, SiblingSet set) => records.WorkOf(key) is { Staged: { } staged } work
+        && (staged == set || (set.IsPaged && work is { WritesUnderWay: 1, Newest.Changes: [ReplicaChange.OrderVote { HasRoom: true }] }
+            && staged.Seen.Equals(set.Seen)));
 
     /// <summary>An owner that has lost its copies may be looking for them.</summary>
     /// <param name="key">Null for any key.</param>
@@ -96,13 +101,12 @@ internal sealed class OrderAcceptor(
             vote.Reported = vote.Version == request.KnownVersion ? default : SiblingSetCodec.Encode(staged);
             records.FinishWhenDurable(context, work, vote);
         }
-        else if (SiblingSetCodec.TryDecode(request.Object, out SiblingSet incoming) && incoming.Seen.Join(staged.Seen).IsReadable)
+        else if (pages.Resolve(context, work, vote, request.Object, request.Via ?? request.ReplyTo.Node, out _) is { } incoming)
         {
-            Merge(context, work, vote, incoming, request.Object);
-        }
-        else
-        {
-            Finish(context, vote, ReplicaOutcome.Corrupt);
+            if (incoming.Seen.Join(staged.Seen).IsReadable)
+                Merge(context, work, vote, incoming, request.Object);
+            else
+                Finish(context, vote, ReplicaOutcome.Corrupt);
         }
     }
 
@@ -162,6 +166,8 @@ internal sealed class OrderAcceptor(
     private bool TryVoteUnread(IActorContext context, ReplicaChange.OrderVote vote)
     {
         OrderVoteRequest request = vote.Request;
+        if (ObjectHead.NeedsPages(request.Object))
+            return TryAcceptChange(context, vote);
         if (!IsAtRest(request.Key) || context.Store.VersionOf(request.Key) != request.KnownVersion)
             return false;
         if (request.Kind == VoteKind.Read)
@@ -175,6 +181,16 @@ internal sealed class OrderAcceptor(
         if (incoming is not { Ballot: > 0, IsPaged: false } || !context.Store.HasRoomFor(request.Object.Length))
             return false;
         records.Write(context, records.BeginUnread(request.Key, request.KnownVersion, SiblingSet.Empty), incoming, request.Object, vote);
+        return true;
+    }
+
+    // A change needs its base, but a hot head takes no wait.
+    private bool TryAcceptChange(IActorContext context, ReplicaChange.OrderVote vote)
+    {
+        if (!IsAtRest(vote.Request.Key) || !context.Store.TryRead(vote.Request.Key, isUse: false, out ReadOnlyMemory<byte> stored))
+            return false;
+        vote.HasRoom = context.Store.HasRoomFor(stored.Length + vote.Request.Object.Length);
+        records.Change(context, vote.Request.Key, vote, stored);
         return true;
     }
 

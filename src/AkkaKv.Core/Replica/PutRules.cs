@@ -24,11 +24,12 @@ internal static class PutRules
     /// <summary>The set after a write that <see cref="RefusalOf"/> has not refused.</summary>
     /// <param name="visible">The replica's set without tombstones and expired values.</param>
     /// <param name="nowMillis">The wall clock, Unix milliseconds.</param>
+    /// <param name="mayPage">All members read paged values, as they do wherever writes are ordered.</param>
     public static WriteEffect EffectOf(
-        SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long nowMillis, ReplicaOptions options)
+        SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long nowMillis, ReplicaOptions options, bool mayPage = true)
     {
         bool replacesAll = ReplacesAll(visible, put);
-        WriteEffect effect = VisibleEffectOf(staged, visible, put, dot, nowMillis, options, replacesAll);
+        WriteEffect effect = VisibleEffectOf(staged, visible, put, dot, nowMillis, options, mayPage);
         if (effect.Refusal is not null)
             return effect;
         if (dot.Writer == OrderBallot.Writer)
@@ -39,13 +40,15 @@ internal static class PutRules
     }
 
     private static WriteEffect VisibleEffectOf(
-        SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long nowMillis, ReplicaOptions options, bool replacesAll)
+        SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long nowMillis, ReplicaOptions options, bool mayPage)
     {
+        bool replacesAll = ReplacesAll(visible, put);
         if (StructuredWrite.Concerns(staged, put.Content))
         {
             return new StructuredWrite(put.Content, put.Context, replacesAll, dot, nowMillis)
             {
                 Changes = put.Changes,
+                AllowsLarge = mayPage,
                 IsClockAhead = put.IsClockAhead,
                 UpdatedBytesMax = options.StructureBytesMax,
                 WrittenBytesMax = options.ShareBytesMax,

@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Trees;
@@ -44,6 +45,11 @@ public sealed class ReplicaActor : Actor
 
     internal OrderAcceptor Acceptor => _writes.Order;
 
+    /// <summary>Makes the actor that answers a read of a paged value for this replica.</summary>
+    internal Func<ReplicaViewRequest, Address, Actor>? MakeView { get; init; }
+
+    public override void Start(IActorContext context) => _writes.Pages.Start(context);
+
     public override void Receive(IActorContext context, Message message)
     {
         switch (message)
@@ -71,6 +77,8 @@ public sealed class ReplicaActor : Actor
             case StoreReserveDotsResponse reserved: _writes.OnDotsReserved(context, reserved); break;
             case FactReadResponse done: _dots.OnRead(context, done); break;
             case FactWriteResponse done: _dots.OnWritten(context, done); break;
+            case PageNews or PageFetchRequest or StoreRecordDamaged { Space: StoreSpace.Pages }: _writes.Pages.Receive(context, message); break;
+            case ReplicaViewRequest view: OnView(context, view); break;
             case StoreRecordDamaged damaged: _writes.Verify(context, damaged.Key); break;
             case ReplicaHealResponse done: _writes.OnHealed(context, done); break;
             case HealDue: _writes.OnHealDue(context); break;
@@ -85,6 +93,7 @@ public sealed class ReplicaActor : Actor
     {
         _clearing.Adopt(ring);
         _writes.Adopt(ring);
+        _writes.Pages.Adopt(context, ring);
         _writes.Space.Adopt(ring);
         _proposer.Adopt(ring);
         _fence.Adopt(context, ring);
@@ -103,9 +112,18 @@ public sealed class ReplicaActor : Actor
         ulong ticket = _writes.TakeTicket();
         _reads.Add(ticket, read);
         _writes.Order.OnLookup(read.Key);
+        long bytesMax = _writes.Pages.IsOpen(read.Key) ? 0 : read.ObjectBytesMax;
         bool isUse = !read.WithoutValues;
-        var request = new StoreReadRequest(read.Key, ticket, context.Self) { ObjectBytesMax = read.ObjectBytesMax, IsUse = isUse };
+        var request = new StoreReadRequest(read.Key, ticket, context.Self) { ObjectBytesMax = bytesMax, IsUse = isUse };
         context.Send(new Address(context.Self.Node, ActorRole.Store, 0), request);
+    }
+
+    private void OnView(IActorContext context, ReplicaViewRequest view)
+    {
+        if (view.Query.Part?.Snapshot is not null || (_fence.Takes(view.Epoch) && !_fence.Buckets.IsRetired(view.Key)))
+            context.Spawn(ActorRole.Request, MakeView!(view, context.Self));
+        else
+            context.Send(view.ReplyTo, new ReplicaViewResponse(view.Ticket, ReplicaOutcome.OlderRing, default));
     }
 
     private void OnPut(IActorContext context, ReplicaPutRequest put)
@@ -124,7 +142,9 @@ public sealed class ReplicaActor : Actor
     {
         if (_fence.Refuses(context, merge))
             return;
-        if (_bound.TryEnter())
+        if (merge.Object.Span is [ObjectBundle.Format, ..] && ObjectBundle.TryDecode(merge.Object, out ObjectBundle bundle))
+            MergeCoordinator.MergeBundle(context, merge, bundle);
+        else if (_bound.TryEnter())
             _writes.Merge(context, merge);
         else
             context.Send(merge.ReplyTo, new ReplicaMergeResponse(merge.Ticket, ReplicaOutcome.Busy));
@@ -177,6 +197,13 @@ public sealed class ReplicaActor : Actor
         }
 
         _bound.Leave();
+        if (ObjectHead.NeedsPages(done.Object))
+        {
+            done = _writes.Pages.IsDamaged(read.Key)
+                ? new StoreReadResponse(done.Ticket, StoreOutcome.Corrupt, default)
+                : done with { Object = ObjectHead.Shared(done.Object) };
+        }
+
         ReadOnlyMemory<byte> found = read.WithoutValues ? SiblingSetCodec.Summarize(done.Object) : done.Object;
         bool sendsDigest = read.DigestAboveBytes > 0 && found.Length > read.DigestAboveBytes;
         context.Send(read.ReplyTo, new ReplicaReadResponse(read.Ticket, ReplicaOutcomes.Of(done.Outcome), sendsDigest ? default : found)

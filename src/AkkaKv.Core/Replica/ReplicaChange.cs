@@ -1,4 +1,6 @@
+using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Replica;
 
@@ -8,6 +10,9 @@ internal abstract record ReplicaChange
     private ReplicaChange()
     {
     }
+
+    /// <summary>How often the replica has tried to catch up for it.</summary>
+    public int Fetches { get; set; }
 
     /// <summary>A client's write.</summary>
     public sealed record Put(ReplicaPutRequest Request) : ReplicaChange
@@ -56,6 +61,9 @@ internal abstract record ReplicaChange
         /// <summary>See <see cref="OrderVoteResponse.Object"/>.</summary>
         public ReadOnlyMemory<byte> Reported { get; set; }
 
+        /// <summary>For a paged change: the store is not near a limit, so it will take the write.</summary>
+        public bool HasRoom { get; set; }
+
         /// <summary>See <see cref="OrderVoteResponse.Version"/>.</summary>
         public ulong Version { get; set; }
 
@@ -68,5 +76,14 @@ internal abstract record ReplicaChange
     {
         /// <summary>The state that the response reports.</summary>
         public RegisterState State { get; set; }
+    }
+
+    /// <summary>The merge of another node's paged value with the version that the replica had before the fetch.</summary>
+    public sealed record Fetched(StoreKey Key, SiblingSet Merged, ObjectHead Held) : ReplicaChange;
+
+    /// <summary>Writes the same set again, so that its head names the pages of a fold. It has no reply.</summary>
+    public sealed record NewBase : ReplicaChange
+    {
+        public static readonly NewBase Instance = new();
     }
 }

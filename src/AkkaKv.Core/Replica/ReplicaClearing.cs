@@ -124,7 +124,8 @@ internal sealed class ReplicaClearing(int keysMax)
     /// <summary>The store has answered a write or a removal, whether or not it reached the disk.</summary>
     public void Note(StagedWrite<SiblingSet, ReplicaChange> write)
     {
-        if (_clearedFor == 0 || write.Changes is [ReplicaChange.Forget, ..] or [ReplicaChange.Expire or ReplicaChange.Evict])
+        if (_clearedFor == 0
+            || write.Changes is [ReplicaChange.Forget, ..] or [ReplicaChange.Expire or ReplicaChange.Evict or ReplicaChange.NewBase])
             return;
         bool isMeant = write.Changes.Exists(IsMeant);
 
@@ -147,7 +148,8 @@ internal sealed class ReplicaClearing(int keysMax)
         _ => false,
     };
 
-    private bool IsMeant(ReplicaMergeRequest merge) => merge.Epoch >= _clearedFor && merge.ReplyTo.Role == ActorRole.Request;
+    private bool IsMeant(ReplicaMergeRequest merge) =>
+        merge.Epoch >= _clearedFor && merge is { ReplyTo.Role: ActorRole.Request, IsRelayed: false };
 
     private void Remember(HashSet<ulong> keys, StoreKey key)
     {

@@ -50,6 +50,9 @@ public enum ReplicaOutcome : byte
 
     /// <summary>Refused, with the reason in <see cref="ReplicaPutResponse.Refusal"/>. Only client writes get this outcome.</summary>
     StructureRefused = 12,
+
+    /// <summary>Not merged: neither the sender nor an owner has the pages of the object, or the base of the change.</summary>
+    PagesMissing = 13,
 }
 
 /// <summary>Reads the durable object of a key. Answered by <see cref="ReplicaReadResponse"/>.</summary>
@@ -141,6 +144,15 @@ public sealed record ReplicaMergeRequest(StoreKey Key, ReadOnlyMemory<byte> Obje
     /// nothing is merged, and the outcome is Done.
     /// </summary>
     public bool IfHeld { get; init; }
+
+    /// <summary>The node that has the pages of a paged object; null for the sender.</summary>
+    public NodeId? Source { get; init; }
+
+    /// <summary>The replica does not catch up for this object.</summary>
+    internal bool IsOptional { get; init; }
+
+    /// <summary>The sender passes it on for a hint, and is no client's request.</summary>
+    internal bool IsRelayed { get; init; }
 }
 
 public sealed record ReplicaMergeResponse(ulong Ticket, ReplicaOutcome Outcome) : Message

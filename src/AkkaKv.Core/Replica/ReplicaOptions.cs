@@ -1,3 +1,4 @@
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Trees;
 
 namespace AkkaKv.Core.Replica;
@@ -37,4 +38,7 @@ public sealed record ReplicaOptions(int SiblingsMax = 100, int UnderWayMax = 16_
 
     /// <summary>The settings of its Merkle tree.</summary>
     public TreeOptions Tree { get; init; } = new();
+
+    /// <summary>The settings of large structured values.</summary>
+    public PageOptions Pages { get; init; } = new();
 }

@@ -1,6 +1,6 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Ring;
-using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Replica;
 
@@ -48,8 +48,8 @@ internal sealed class ReplicaQueries(int partitions, Func<ulong> takeTicket)
     public void OnRead(IActorContext context, StoreReadResponse done)
     {
         _reads.Remove(done.Ticket, out StoreKey? key);
-        IndexState state = done.Outcome == StoreOutcome.Done && SiblingSetCodec.TryDecode(done.Object, out SiblingSet set)
-            ? IndexStates.Of(key!, set)
+        IndexState state = done.Outcome == StoreOutcome.Done
+            ? PageStore.Examine(context, key!, done.Object, set => IndexStates.Of(key!, set), IndexState.Damaged)
             : IndexState.Damaged;
         context.Send(StoreOf(context), new StoreKeyDescribed(key!, state));
         while (_reads.Count == 0 && _waiting.TryDequeue(out ReplicaScanRequest? scan))

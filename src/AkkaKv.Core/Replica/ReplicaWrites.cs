@@ -42,15 +42,18 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         _votes = votes;
         _fence = fence;
         _records = new StagedRecords<SiblingSet, ReplicaChange>(this, StoreSpace.Objects);
+        Pages = new ReplicaPages(options.Pages, _records);
         Space = new ReplicaSpace(_records);
         _damaged = new DamagedRecords(options, dots)
         {
             GaveUp = (context, work) => _records.GiveUp(context, work, ReplicaOutcome.Corrupt),
         };
-        Order = new OrderAcceptor(_records, _damaged, fence, bound, partitions);
+        Order = new OrderAcceptor(_records, _damaged, Pages, fence, bound, partitions);
     }
 
     public OrderAcceptor Order { get; }
+
+    public ReplicaPages Pages { get; }
 
     public ReplicaSpace Space { get; }
 
@@ -99,8 +102,9 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
 
     public void OnHealed(IActorContext context, ReplicaHealResponse done)
     {
-        if (_damaged.End(context, done, out SiblingSet merged) is not { } work)
+        if (Pages.CatchUps.Complete(context, done) is not { } whole || _damaged.End(context, whole, out SiblingSet merged) is not { } work)
             return;
+        Pages.Rebase(work.Key, merged);
         ReadOnlyMemory<byte> bytes = merged.Seen.IsEmpty ? default : SiblingSetCodec.Encode(merged);
         _records.Replace(context, work, merged, bytes, ReplicaChange.Heal.Instance);
     }
@@ -130,8 +134,12 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         }
     }
 
-    bool IRecordRules<SiblingSet, ReplicaChange>.TryDecode(ReadOnlyMemory<byte> bytes, out SiblingSet record) =>
-        SiblingSetCodec.TryDecode(bytes, out record);
+    bool IRecordRules<SiblingSet, ReplicaChange>.TryDecode(StoreKey key, ReadOnlyMemory<byte> bytes, out SiblingSet record) =>
+        Pages.TryLoad(key, bytes, out record);
+
+    (SiblingSet, ReadOnlyMemory<byte>) IRecordRules<SiblingSet, ReplicaChange>.Stage(
+        IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, SiblingSet record, ReadOnlyMemory<byte> bytes) =>
+        Pages.Stage(context, work, record, bytes);
 
     ReadOnlyMemory<byte> IRecordRules<SiblingSet, ReplicaChange>.Encode(SiblingSet record) => SiblingSetCodec.Encode(record);
 
@@ -157,6 +165,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     void IRecordRules<SiblingSet, ReplicaChange>.Apply(
         IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange change)
     {
+        if (!Pages.Admits(context, work, change))
+            return;
         switch (change)
         {
             case ReplicaChange.Put put: Apply(context, work, put); break;
@@ -166,6 +176,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             case ReplicaChange.OrderVote vote: Order.Apply(context, work, vote); break;
             case ReplicaChange.Expire expire: Space.Apply(context, work, expire); break;
             case ReplicaChange.Evict evict: Space.Apply(context, work, evict); break;
+            case ReplicaChange.Fetched fetched: Pages.Apply(context, work, fetched); break;
+            case ReplicaChange.NewBase fold: Pages.Apply(context, work, fold); break;
             case ReplicaChange.Heal: Apply(work); break;
             default: throw new InvariantException($"A replica applies puts, merges and removals; found {change.GetType().Name}");
         }
@@ -186,6 +198,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             _tree.Changed(write.Work.Key, before, write.Version);
             _damaged.Remove(context, write.Work.Key);
             Order.OnDurable(write.Work.Key, write.Record);
+            Pages.OnDurable(context, write);
         }
 
         _clearing.Note(write);
@@ -206,14 +219,13 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             case ReplicaChange.OrderVote vote: Order.Finish(context, vote, outcome); break;
             case ReplicaChange.Expire expire: ReplicaSpace.Finish(context, expire, outcome == ReplicaOutcome.Done); break;
             case ReplicaChange.Evict: context.Count(Counter.KeysEvicted, outcome == ReplicaOutcome.Done ? 1 : 0); break;
-            case ReplicaChange.Heal: break;
+            case ReplicaChange.Fetched fetched: Pages.CatchUps.End(context, fetched.Key, outcome); break;
+            case ReplicaChange.Heal or ReplicaChange.NewBase: break;
             default: throw new InvariantException($"A replica finishes puts, merges and removals; found {change.GetType().Name}");
         }
     }
 
-    void IRecordRules<SiblingSet, ReplicaChange>.OnForgotten(StoreKey key)
-    {
-    }
+    void IRecordRules<SiblingSet, ReplicaChange>.OnForgotten(StoreKey key) => Pages.OnForgotten(key);
 
     // The record was damaged after it was read for a write, which replaces it. The tree counts the key as damaged now.
     private void Apply(StagedWork<SiblingSet, ReplicaChange> work)
@@ -245,7 +257,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         long now = context.ClusterNow.ToUnixTimeMilliseconds();
         SiblingSet visible = staged.WithoutHidden(put.IsClockAhead ? 0 : now);
         (SiblingSet changed, int siblings, ReadOnlyMemory<byte> results, KvError? error) =
-            PutRules.EffectOf(staged, visible, put, dot, now, _options);
+            PutRules.EffectOf(staged, visible, put, dot, now, _options, Pages.MayPage);
         if (error is not null)
         {
             _bound.Leave();
@@ -254,7 +266,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         }
 
         bool tooMany = siblings > _options.SiblingsMax || (siblings > 1 && changed.BytesOf(dot.Writer) > _options.ShareBytesMax);
-        ReadOnlyMemory<byte> encoded = tooMany ? default : SiblingSetCodec.Encode(changed);
+        ReadOnlyMemory<byte> encoded = tooMany ? default : ObjectHead.EncodeChange(staged, changed);
         if (tooMany || (siblings > 1 && encoded.Length > _options.ObjectBytesMax))
         {
             Refuse(context, put, ReplicaOutcome.TooManySiblings, visible.WithoutEntries().Count + (visible.HasPaths ? 1 : 0));
@@ -276,20 +288,16 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     {
         ReplicaMergeRequest merge = change.Request;
         SiblingSet staged = work.Staged!;
-        if (!SiblingSetCodec.TryDecode(merge.Object, out SiblingSet incoming))
-        {
-            Finish(context, change, ReplicaOutcome.Corrupt);
-            return;
-        }
-
         if (merge.IfHeld && staged.Seen.IsEmpty)
         {
             Finish(context, change, ReplicaOutcome.Done);
             return;
         }
 
+        if (Pages.Resolve(context, work, change, merge.Object, merge.Source ?? merge.ReplyTo.Node, out bool isExact) is not { } incoming)
+            return;
         bool replacesAll = incoming.Includes(staged);
-        change.HeldNothingElse = replacesAll && Completeness != Completeness.Refilling;
+        change.HeldNothingElse = replacesAll && isExact && Completeness != Completeness.Refilling;
         if (staged.Includes(incoming))
         {
             _clearing.Note(work.Key, merge);

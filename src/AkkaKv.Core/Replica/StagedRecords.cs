@@ -1,4 +1,6 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Replica;
 
@@ -9,7 +11,7 @@ internal interface IRecordRules<TRecord, TChange>
     where TRecord : class
 {
     /// <returns>False for bytes that are no record. Empty bytes are the empty record.</returns>
-    bool TryDecode(ReadOnlyMemory<byte> bytes, out TRecord record);
+    bool TryDecode(StoreKey key, ReadOnlyMemory<byte> bytes, out TRecord record);
 
     /// <returns>Empty to remove the key.</returns>
     ReadOnlyMemory<byte> Encode(TRecord record);
@@ -25,6 +27,10 @@ internal interface IRecordRules<TRecord, TChange>
 
     /// <summary>Stages the change, finishes it, or makes it wait for a write of the key.</summary>
     void Apply(IActorContext context, StagedWork<TRecord, TChange> work, TChange change);
+
+    /// <summary>The record and the bytes that are written in place of these.</summary>
+    (TRecord, ReadOnlyMemory<byte>) Stage(IActorContext context, StagedWork<TRecord, TChange> work, TRecord record, ReadOnlyMemory<byte> bytes) =>
+        (record, bytes);
 
     /// <summary>What the store must know of a write that is about to be staged.</summary>
     WriteTraits TraitsOf(IActorContext context, StagedWrite<TRecord, TChange> write);
@@ -60,7 +66,8 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
     public ulong TakeTicket() => _nextTicket++;
 
     /// <summary>Applies a change in its turn, after reading the record if no work is under way for the key.</summary>
-    public void Change(IActorContext context, StoreKey key, TChange change)
+    /// <param name="stored">The record, if the caller has just read it; else empty.</param>
+    public void Change(IActorContext context, StoreKey key, TChange change, ReadOnlyMemory<byte> stored = default)
     {
         if (_works.TryGetValue(key, out StagedWork<TRecord, TChange>? work))
         {
@@ -76,7 +83,10 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
         _works.Add(key, work);
         ulong ticket = TakeTicket();
         _loads.Add(ticket, work);
-        context.Send(StoreOf(context), new StoreReadRequest(key, ticket, context.Self, space));
+        if (stored.IsEmpty)
+            context.Send(StoreOf(context), new StoreReadRequest(key, ticket, context.Self, space));
+        else
+            OnRead(context, new StoreReadResponse(ticket, StoreOutcome.Done, stored));
     }
 
     /// <summary>The work under way for a key; null when the store has all its changes.</summary>
@@ -96,7 +106,7 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
     {
         bool known = _loads.Remove(done.Ticket, out StagedWork<TRecord, TChange>? work);
         Invariant.Require(known, "the store replies only to requests of this actor", done.Ticket);
-        if (done.Outcome != StoreOutcome.Done || !rules.TryDecode(done.Object, out TRecord stored))
+        if (done.Outcome != StoreOutcome.Done || Decode(context, work!.Key, ref done) is not { } stored)
         {
             ReplicaOutcome outcome = done.Outcome == StoreOutcome.Done ? ReplicaOutcome.Corrupt : ReplicaOutcomes.Of(done.Outcome);
 
@@ -139,6 +149,7 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
     /// <param name="bytes">The encoded record; empty to remove the key.</param>
     public void Write(IActorContext context, StagedWork<TRecord, TChange> work, TRecord record, ReadOnlyMemory<byte> bytes, TChange change)
     {
+        (record, bytes) = rules.Stage(context, work, record, bytes);
         var write = new StagedWrite<TRecord, TChange>(work, record, change);
         (bool frees, bool isCopy, RecordLife life) = rules.TraitsOf(context, write);
         work.Staged = record;
@@ -168,7 +179,17 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
     /// <param name="cause">Finished when the record is durable.</param>
     public void Replace(IActorContext context, StagedWork<TRecord, TChange> work, TRecord record, ReadOnlyMemory<byte> bytes, TChange cause)
     {
-        Write(context, work, record, bytes, cause);
+        try
+        {
+            Write(context, work, record, bytes, cause);
+        }
+        catch (PageUnavailableException failure)
+        {
+            PageStore.Report(context, failure);
+            GiveUp(context, work, ReplicaOutcome.Corrupt);
+            rules.OnForgotten(work.Key);
+        }
+
         while (work.Waiting.TryDequeue(out TChange? change))
             Apply(context, work, change);
     }
@@ -181,9 +202,36 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
             rules.Finish(context, change, outcome);
     }
 
+    /// <summary>Finishes a change that writes nothing.</summary>
+    public void Refuse(IActorContext context, TChange change, ReplicaOutcome outcome) => rules.Finish(context, change, outcome);
+
+    // A record whose pages are damaged is damaged itself.
+    private TRecord? Decode(IActorContext context, StoreKey key, ref StoreReadResponse done)
+    {
+        try
+        {
+            return rules.TryDecode(key, done.Object, out TRecord record) ? record : null;
+        }
+        catch (PageUnavailableException failure)
+        {
+            PageStore.Report(context, failure);
+            done = done with { Outcome = StoreOutcome.Corrupt };
+            return null;
+        }
+    }
+
     private void Apply(IActorContext context, StagedWork<TRecord, TChange> work, TChange change)
     {
-        rules.Apply(context, work, change);
+        try
+        {
+            rules.Apply(context, work, change);
+        }
+        catch (PageUnavailableException failure)
+        {
+            PageStore.Report(context, failure);
+            rules.Finish(context, change, ReplicaOutcome.Corrupt);
+        }
+
         Forget(work);
     }
 

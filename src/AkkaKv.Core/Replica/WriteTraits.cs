@@ -30,13 +30,20 @@ internal readonly record struct WriteTraits(bool FreesSpace, bool IsCopy = false
     public static RecordLife LifeOf(SiblingSet set, long afterMillis)
     {
         (long due, bool isDead) = (long.MaxValue, set.Count > 0);
-        foreach (VersionedValue value in set.Stored)
+        foreach (VersionedValue value in set.IsPaged ? set.StoredPlain : set.Stored)
         {
             // The expiry of a structured value is a tombstone with a path.
             ValueContent content = value.Content;
             isDead &= content.IsTombstone;
             if (content.ExpiresAtMillis != 0 && content.ExpiresAtMillis > afterMillis && !(content.IsTombstone && value.Path.IsEmpty))
                 due = Math.Min(due, content.ExpiresAtMillis);
+        }
+
+        // Pages know only their first expiry. If the value has outlived that, it is examined from time to time.
+        if (set is { IsPaged: true, StoredEntries.Summary: { FirstExpiryMillis: var first, Live: var live } })
+        {
+            isDead &= live == 0;
+            due = first == 0 ? due : Math.Min(due, first > afterMillis ? first : afterMillis + TimeSpan.MillisecondsPerMinute);
         }
 
         return new RecordLife(isDead || due == long.MaxValue ? 0 : due, isDead);

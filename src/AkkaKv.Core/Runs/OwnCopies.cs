@@ -16,7 +16,7 @@ internal static class OwnCopies
         ulong? version = store.VersionOf(key);
         ReadOnlyMemory<byte> stored = default;
         if ((query.WithObject || version is null) && store.TryRead(key, query.WithObject, out stored) && version is null)
-            version = SiblingSetCodec.TryDecode(stored, out SiblingSet set) ? VersionHash.Of(set) : null;
+            version = ObjectHead.TryDecode(stored, out ObjectHead head) ? VersionHash.Of(head) : null;
         bool leads = sequencer.Confirms(key, term) && !partitions.IsReserved(key);
         return version is { } known ? new KeyCopy((uint)term, leads, known, query.WithObject ? stored : default) : default;
     }

@@ -58,7 +58,7 @@ internal sealed class ClearingStep(ClearStepRequest step, PartitionRange range, 
     /// <returns>True when it has sent its response.</returns>
     public bool OnRead(IActorContext context, StoreReadResponse done)
     {
-        bool isRead = done.Outcome == StoreOutcome.Done && SiblingSetCodec.TryDecode(done.Object, out _);
+        bool isRead = done.Outcome == StoreOutcome.Done && ObjectHead.TryDecode(done.Object, out _);
         _damaged += isRead || done.Outcome is not (StoreOutcome.Done or StoreOutcome.Corrupt) ? 0 : 1;
         return ReadNext(context);
     }

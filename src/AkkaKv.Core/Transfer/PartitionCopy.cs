@@ -157,7 +157,8 @@ internal sealed class PartitionCopy(PartitionFetch fetch, CopyDependencies means
         while (_underWay < means.Options.MergesMax && _waiting.TryDequeue(out TransferredObject moved))
         {
             _underWay++;
-            context.Send(replica, new ReplicaMergeRequest(moved.Key, moved.Object, means.Calls.Ask(OnMerged), context.Self));
+            ulong ticket = means.Calls.Ask(OnMerged);
+            context.Send(replica, new ReplicaMergeRequest(moved.Key, moved.Object, ticket, context.Self) { Source = _source });
         }
 
         if (_underWay == 0)

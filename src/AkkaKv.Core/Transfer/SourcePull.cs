@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Transfer;
 
@@ -40,6 +41,7 @@ internal sealed class SourcePull(TransferPullRequest pull, PartitionRange range,
     /// <returns>True when it has sent its response.</returns>
     public bool OnRead(IActorContext context, StoreReadResponse done)
     {
+        done = done with { Object = ObjectHead.Shared(done.Object) };
         StoreKey key = _part.Peek();
         int bytes = key.Bytes.Length + done.Object.Length + KeyOverheadBytes;
         if (done.Outcome != StoreOutcome.Done)

@@ -72,8 +72,8 @@ internal sealed class TreeScan(TreeScanPlan plan, TreeOptions options, TreeTicke
     {
         _underWay--;
         _met++;
-        SiblingSet stored = SiblingSet.Empty;
-        bool whole = done.Outcome == StoreOutcome.Done && SiblingSetCodec.TryDecode(done.Object, out stored);
+        ObjectHead stored = ObjectHead.Empty;
+        bool whole = done.Outcome == StoreOutcome.Done && ObjectHead.TryDecode(done.Object, out stored);
         plan.Met(context, key, whole ? VersionHash.Of(stored) : VersionHash.Damaged);
         if (_underWay > 0)
             return;

@@ -21,16 +21,19 @@ public static class VersionHash
     /// <summary>XXH64 over the number of writers, the vector's dots and the values' dots. The hash of the paths is its seed.</summary>
     public static ulong Of(SiblingSet set)
     {
-        if (set.Seen.IsEmpty && set.Stored.Length == 0)
+        if (set.IsPaged)
+            return Of(ObjectHead.Of(set));
+        ReadOnlySpan<VersionedValue> values = set.Stored;
+        if (set.Seen.IsEmpty && values.IsEmpty)
             return Absent;
-        int length = 8 + ((set.Seen.Newest.Length + set.Stored.Length) * DotBytes);
+        int length = 8 + ((set.Seen.Newest.Length + values.Length) * DotBytes);
         Span<byte> bytes = length <= 1024 ? stackalloc byte[length] : new byte[length];
         BinaryPrimitives.WriteInt64LittleEndian(bytes, set.Seen.Newest.Length);
         int at = 8;
         foreach (Dot dot in set.Seen.Newest)
             Write(bytes, ref at, dot);
         ulong paths = 0;
-        foreach (VersionedValue value in set.Stored)
+        foreach (VersionedValue value in values)
         {
             Write(bytes, ref at, value.Dot);
             paths = value.Path.IsEmpty ? paths : StableHash.Of(value.Path.Span, paths);
@@ -39,6 +42,9 @@ public static class VersionHash
         ulong hash = StableHash.Of(bytes, paths);
         return hash is Absent or Damaged ? hash + 2 : hash;
     }
+
+    /// <summary>The digest of paged entries takes the place of their dots.</summary>
+    public static ulong Of(ObjectHead head) => head.IsPaged ? Math.Max(Of(head.Set) ^ head.Digest, Damaged + 1) : Of(head.Set);
 
     private static void Write(Span<byte> bytes, ref int at, Dot dot)
     {

@@ -1,3 +1,5 @@
+using AkkaKv.Core.Kernel;
+
 namespace AkkaKv.Core.Versions;
 
 /// <summary>The sizes of pages. They are small, because a random change rewrites a leaf and most of its ancestors.</summary>
@@ -20,7 +22,7 @@ internal interface IPageSource
 }
 
 /// <summary>A page of a value is damaged, or belongs to an old version and was freed. Any use of a paged tree may throw it.</summary>
-public sealed class PageUnavailableException(ulong page) : Exception($"page {page:x}")
+public sealed class PageUnavailableException(StoreKey page) : Exception
 {
-    public ulong Page => page;
+    public StoreKey Page => page;
 }

@@ -142,7 +142,7 @@ public sealed class SiblingSet
     /// <summary>True when merging the other set would not change this one, except by markers of expired values.</summary>
     public bool Includes(SiblingSet other)
     {
-        if (!Seen.Covers(other.Seen) || BecomesPagedBy(other))
+        if (!Seen.Covers(other.Seen) || (BecomesPagedBy(other) && other.Seen.Covers(Seen)))
             return false;
 
         // The merge would drop a value that the other set has seen overwritten.

@@ -42,8 +42,12 @@ public static class SiblingSetCodec
     private const byte YieldsFlag = 32;
     private const byte StoredFlags = TombstoneFlag | ExpiryFlag | ContentTypeFlag | PathFlag | YieldsFlag;
 
-    /// <summary>The canonical bytes of a set.</summary>
-    public static ReadOnlyMemory<byte> Encode(SiblingSet set)
+    /// <summary>The canonical bytes of a set. For a paged one that is its <see cref="ObjectHead"/>.</summary>
+    public static ReadOnlyMemory<byte> Encode(SiblingSet set) =>
+        set.IsPaged ? ObjectHead.Of(set).Begin(ObjectHead.HeadFormat, restBytes: 0).Written : EncodeWhole(set);
+
+    /// <summary>A set with all its entries, paged or not.</summary>
+    public static ReadOnlyMemory<byte> EncodeWhole(SiblingSet set)
     {
         ReadOnlySpan<VersionedValue> values = set.Stored;
         int payload = 0;

@@ -38,6 +38,8 @@ internal static class MetricCatalog
         Counter("tombstones_reaped", "Deleted and expired keys whose tombstones were removed."),
         Counter("keys_expired", "Keys whose expired values this node has freed."),
         Counter("keys_evicted", "Keys removed because the memory store needed their space."),
+        Counter("page_fetches", "Times that a replica has caught up on a large collection."),
+        Counter("page_bytes_sent", "Bytes of large collections sent to replicas that catch up."),
         Counter("transfer_keys", "Objects fetched because this node becomes their owner."),
         Counter("transfer_bytes", "Bytes of those objects."),
         Counter("transfer_batches", "Batches of fetched objects."),

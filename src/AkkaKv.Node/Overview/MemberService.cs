@@ -84,6 +84,8 @@ internal sealed class MemberService(NodeService node, NodePlan plan, INodeStore 
             replica, replyTo => new ReplicaReadRequest(key, Ticket: 0, replyTo) { WithoutValues = true }, CancellationToken.None);
         await Task.Yield();
         SiblingSet set = SiblingSet.Empty;
+        if (ObjectHead.TryDecode(read?.Object ?? default, out ObjectHead head) && head.IsPaged)
+            read = read! with { Object = SiblingSetCodec.Encode(head.Set) };
         if (read?.Outcome != ReplicaOutcome.Done || !(read.Object.IsEmpty || SiblingSetCodec.TryDecodeSummary(read.Object, out set)))
             return new(Failure: "It is busy, or its record is damaged.");
         HeldVersion[] versions = Array.ConvertAll(set.WithoutEntries().Values.ToArray(), static value => new HeldVersion(
@@ -94,7 +96,7 @@ internal sealed class MemberService(NodeService node, NodePlan plan, INodeStore 
             value.Content.ExpiryTime(),
             value.Content.IsTombstone));
         var seen = set.Seen.Newest.ToArray().ToDictionary(static dot => dot.Writer, static dot => dot.Counter);
-        return new(Held: new HeldObject(seen, set.Count - versions.Length, versions));
+        return new(Held: new HeldObject(seen, head.PagedEntries + set.Count - versions.Length, versions));
     }
 
     private async Task<MemberResponse> RepairAsync() => (await node.StartRepairAsync()).TryGetValue(out var repair, out KvError? error)

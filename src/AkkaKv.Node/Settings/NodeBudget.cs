@@ -52,6 +52,9 @@ public sealed record NodeBudget(long MemoryBytes, long Files)
     public long DataBytes =>
         Math.Max(MemoryBytes / 8, (MemoryBytes - RequestBytes - ResponseBytes - StoreBytes - (3 * PeerBytes) - BytesOfIdleNode) / 5 * 3);
 
+    /// <summary>Bytes of decoded pages of large collections, and of their changes that are not in pages yet.</summary>
+    internal long PageBytes => Math.Min(512L << 20, MemoryBytes / 8);
+
     /// <summary>Dead keys whose grace runs at a time. Each takes about 100 bytes.</summary>
     internal long KeysInGrace => MemoryBytes / 1024;
 

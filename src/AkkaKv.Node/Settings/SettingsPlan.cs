@@ -5,6 +5,7 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Node;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
@@ -173,7 +174,7 @@ internal static class SettingsPlan
             CommandsNeedMajority = settings.Node.CommandsNeedMajority,
         };
         var actors = new NodeOptions(
-            self, new RingTopology(1, cluster.Partitions, cluster.N, members), gateway, ReplicaOf(settings.Limits))
+            self, new RingTopology(1, cluster.Partitions, cluster.N, members), gateway, ReplicaOf(settings.Limits, loops))
         {
             ExpiryInterval = TimeSpan.FromSeconds(5),
             TopologyOptions = new TopologyOptions { FormatsMax = (FormatLevel?)cluster.FormatLevelMax ?? FormatLevels.Newest },
@@ -183,9 +184,10 @@ internal static class SettingsPlan
     }
 
     // Two of the largest values can always be concurrent.
-    private static ReplicaOptions ReplicaOf(LimitsOptions limits) => new(limits.SiblingsMax)
+    private static ReplicaOptions ReplicaOf(LimitsOptions limits, int loops) => new(limits.SiblingsMax)
     {
         StructureBytesMax = limits.ValueBytesMax,
+        Pages = new PageOptions { CacheBytes = NodeBudget.OfProcess.PageBytes / loops },
         ShareBytesMax = ObjectBounds.ShareOf(limits.ValueBytesMax),
         ObjectBytesMax = Math.Max((limits.ValueBytesMax * 2) + (64 << 10), NodeBudget.OfProcess.ObjectBytes),
     };

@@ -37,23 +37,23 @@ internal sealed class HintKeepingChecker(SimWorld world) : IWorldObserver
     // In a long run the hint may have expired in the meantime.
     private void Check(SimNode holder, HintStoreRequest hint)
     {
-        if (world.Shape.IsLong || !SiblingSetCodec.TryDecode(hint.Object, out SiblingSet set))
+        if (world.Shape.IsLong || !ObjectBundle.TryDecode(hint.Object, out ObjectBundle set))
             return;
         if (IsKept(holder, hint, set) || IsDelivered(hint, set))
             return;
-        world.Fail(Promise, $"{holder.Id} acknowledged a hint with {set} of {hint.Key} for {hint.Target}, but does not hold it");
+        world.Fail(Promise, $"{holder.Id} acknowledged a hint with {set.Set} of {hint.Key} for {hint.Target}, but does not hold it");
     }
 
-    private static bool IsKept(SimNode holder, HintStoreRequest hint, SiblingSet set)
+    private static bool IsKept(SimNode holder, HintStoreRequest hint, ObjectBundle set)
     {
         StoreReadResponse found = holder.Life!.Store.Look(hint.Key, StoreSpace.Hints);
-        return HintCodec.TryDecode(found.Object, out HintRecord record) && record.IsFor(hint.Target) && record.Set.Includes(set);
+        return HintCodec.TryDecode(found.Object, out HintRecord record) && record.IsFor(hint.Target) && record.Bundle.Includes(set);
     }
 
-    private bool IsDelivered(HintStoreRequest hint, SiblingSet set)
+    private bool IsDelivered(HintStoreRequest hint, ObjectBundle set)
     {
         if (world.Nodes[SimNode.IndexOf(hint.Target)].Life is not { } target)
             return true;
-        return SiblingSetCodec.TryDecode(target.Store.Look(hint.Key).Object, out SiblingSet held) && held.Includes(set);
+        return target.Store.WholeSetOf(hint.Key) is { } held && held.Includes(set.Set) && set.Paged.All(head => held.Seen.Covers(head.Seen));
     }
 }

@@ -83,7 +83,7 @@ internal sealed class StoreChecker(SimWorld world) : IWorldObserver
     private HashSet<Place> Scanned(SimNode node, NodeStore store, Twin twin)
     {
         var told = new HashSet<Place>();
-        foreach (StoreSpace space in (ReadOnlySpan<StoreSpace>)[StoreSpace.Objects, StoreSpace.Hints])
+        foreach (StoreSpace space in Enum.GetValues<StoreSpace>())
         {
             foreach (StoreKey key in store.KeysOf(space))
             {

@@ -23,10 +23,15 @@ internal sealed class StructureChecker(SimWorld world, EntryKey key, IReadOnlyLi
     /// <summary>The object of all owners; null while they differ.</summary>
     public SiblingSet? AgreedObject()
     {
-        ReadOnlyMemory<byte>[] found = [.. world.Ring.OwnersOf(world.Ring.PartitionOf(_stored), world.Ring.ReplicaCount)
-            .Select(owner => world.Nodes[SimNode.IndexOf(owner)].Life!.Store.Look(_stored).Object)];
-        bool areSame = Array.TrueForAll(found, one => one.Span.SequenceEqual(found[0].Span));
-        return areSame && SiblingSetCodec.TryDecode(found[0], out SiblingSet set) ? set : null;
+        NodeStore[] stores = [.. world.Ring.OwnersOf(world.Ring.PartitionOf(_stored), world.Ring.ReplicaCount)
+            .Select(owner => world.Nodes[SimNode.IndexOf(owner)].Life!.Store)];
+        ReadOnlyMemory<byte>[] found = Array.ConvertAll(stores, store => ObjectHead.Shared(store.Look(_stored).Object));
+        if (!Array.TrueForAll(found, one => one.Span.SequenceEqual(found[0].Span)))
+            return null;
+
+        // The only copy of a key cannot be healed, so a damaged page loses it as a damaged record does.
+        bool isLost = found[0].IsEmpty || (stores.Length == 1 && world.Damaged.HowMany(_stored, 0, long.MaxValue) > 0);
+        return stores[0].WholeSetOf(_stored) ?? (isLost ? SiblingSet.Empty : null);
     }
 
     public void Check(SiblingSet agreed)

@@ -281,7 +281,7 @@ internal sealed class HealedCluster(
                 continue;
             if (key is not null && OwnersOf(key, Math.Max(LargestN(key), world.Ring.ReplicaCount)).Contains(node.Id))
                 continue;
-            SiblingSetCodec.TryDecode(node.Life.Store.Look(held).Object, out SiblingSet set);
+            SiblingSet set = node.Life.Store.WholeSetOf(held) ?? SiblingSet.Empty;
             strays.Add(new StrayObject(node.Id, key?.Index ?? -1, set));
         }
     }

@@ -26,6 +26,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Whether further clients update structured values.</summary>
     public bool Structures { get; init; }
 
+    /// <summary>Whether pages are so small that the structured values of all clients have many.</summary>
+    public bool Pages { get; init; }
+
     /// <summary>Whether further clients use strong keys and a lock.</summary>
     public bool Strong { get; init; }
 
@@ -70,6 +73,8 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
                 command += $" --formats {Formats.ToString().ToLowerInvariant()}";
             if (Structures)
                 command += " --structures";
+            if (Pages)
+                command += " --pages";
             if (Strong)
                 command += " --strong";
             if (Expiry)

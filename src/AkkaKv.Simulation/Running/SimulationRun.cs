@@ -83,10 +83,11 @@ public sealed class SimulationRun
         return shape with
         {
             Watches = options is { Ordered: true, NoWatches: false },
+            HasTinyPages = options.Pages,
             FreesExpired = options.Expiry,
             Ids = IdShape.Draw(streams.Of("ids"), shape, options.Ids),
             Strong = options.Strong || options.Ordered,
-            Formats = (options.Ordered || options.Expiry) && options.Formats == FormatScenario.Held
+            Formats = (options.Ordered || options.Pages || options.Expiry) && options.Formats == FormatScenario.Held
                 ? FormatScenario.Newest : options.Formats,
         };
     }
@@ -130,6 +131,8 @@ public sealed class SimulationRun
             _structures?.Check();
             _strong?.Check();
             _ordered?.Check();
+            if (_options.Pages)
+                new PageChecker(_world).Check();
             if (!_world.Shape.Strong)
                 RunDrills();
         }

@@ -38,6 +38,8 @@ internal sealed class SweepArguments
     private readonly Option<bool> _structures = CheckedOption.Flag("--structures", "Further clients update structured values.");
 
     private readonly Option<bool> _buckets = CheckedOption.Flag("--buckets", "Buckets are emptied while members are away.");
+    private readonly Option<bool> _pages = CheckedOption.Flag("--pages", "Structured values have tiny pages.");
+
     private readonly Option<bool> _resize = CheckedOption.Flag("--resize", "Operators change N as well as the members.");
     private readonly Option<bool> _strong = CheckedOption.Flag("--strong", "Further clients use strong keys and a lock.");
 
@@ -73,7 +75,7 @@ internal sealed class SweepArguments
     {
         Option[] all =
         [
-            _seeds, _buckets, _resize, _noWatches,
+            _seeds, _buckets, _pages, _resize, _noWatches,
             _first, _minutes, _processorMinutes, _soak, _nodes, _operations, _faults, _changes, _ids, _structures, _without,
             _workers, _twiceEvery, _noShrink, _replay, _tell, _strong, _expiry, _ordered, _encryption, _formats,
         ];
@@ -108,6 +110,7 @@ internal sealed class SweepArguments
             Buckets = parse.GetValue(_buckets),
             Resize = parse.GetValue(_resize),
             Ids = parse.GetValue(_ids) ?? Occurrence.Sometimes,
+            Pages = parse.GetValue(_pages),
             Structures = parse.GetValue(_structures),
             Strong = parse.GetValue(_strong),
             Expiry = parse.GetValue(_expiry),

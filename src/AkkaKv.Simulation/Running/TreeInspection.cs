@@ -24,8 +24,8 @@ internal sealed class TreeInspection(SimWorld world)
                 twins[partition] = new MerkleTree(shape);
             foreach (StoreKey key in node.Life!.Store.KeysOf(StoreSpace.Objects))
             {
-                SiblingSetCodec.TryDecode(node.Life.Store.Look(key).Object, out SiblingSet set);
-                twins[shape.PartitionOf(key.Hash)].Change(key.Hash, VersionHash.Absent, VersionHash.Of(set));
+                ObjectHead.TryDecode(node.Life.Store.Look(key).Object, out ObjectHead head);
+                twins[shape.PartitionOf(key.Hash)].Change(key.Hash, VersionHash.Absent, VersionHash.Of(head));
             }
 
             foreach (int partition in world.Ring.PartitionsOf(node.Id))

@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
 using AkkaKv.Storage.Inspection;
 
 namespace AkkaKv.Simulation.World;
@@ -17,11 +18,12 @@ internal sealed class DamagedRecords(SimWorld world)
     public bool Find(SimNode node)
     {
         int before = _all.Count;
-        foreach (StoreSpace space in (ReadOnlySpan<StoreSpace>)[StoreSpace.Objects, StoreSpace.Hints])
+        foreach (StoreSpace space in Enum.GetValues<StoreSpace>())
         {
-            foreach (StoreKey key in node.Life!.Store.KeysOf(space))
+            foreach (StoreKey stored in node.Life!.Store.KeysOf(space))
             {
-                if (!IsWhole(node, space, key)
+                StoreKey key = space == StoreSpace.Pages ? PageKeys.OwnerOf(stored) : stored;
+                if (!IsWhole(node, space, stored)
                     && !_all.Exists(known => known.Node == node && known.Disk == node.Disks && known.Key.Equals(key)))
                     _all.Add(new DamagedRecord(world.Now, node, node.Disks, space, key));
             }

@@ -1,4 +1,6 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
+using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Disk;
 using AkkaKv.Simulation.Seeds;
 using AkkaKv.Storage;
@@ -73,6 +75,20 @@ internal sealed class NodeStore
         var read = new StoreReadRequest(key, 0, default, space);
         _ports[_life.LoopOfHash(key.Hash)].Submit(read, (_, message) => found = (StoreReadResponse)message);
         return found!;
+    }
+
+    /// <summary>Reads an object with all its pages, for checkers; null when one cannot be read.</summary>
+    public SiblingSet? WholeSetOf(StoreKey key)
+    {
+        try
+        {
+            SiblingSet set = new PageStore(ReaderOf(_life.LoopOfHash(key.Hash)), new PageOptions()).Read(key);
+            return SiblingSetCodec.TryDecode(SiblingSetCodec.EncodeWhole(set), out SiblingSet whole) ? whole : null;
+        }
+        catch (PageUnavailableException)
+        {
+            return null;
+        }
     }
 
     /// <summary>Lists all keys of a space, for checkers. Unordered.</summary>

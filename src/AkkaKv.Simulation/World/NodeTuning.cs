@@ -5,13 +5,16 @@ using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Node;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Topology;
 using AkkaKv.Core.Transfer;
 using AkkaKv.Core.Trees;
+using AkkaKv.Core.Versions;
 using AkkaKv.Core.Watching;
 using AkkaKv.Simulation.Seeds;
+using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Simulation.World;
 
@@ -37,6 +40,7 @@ internal static class NodeTuning
             },
             new ReplicaOptions(shape.SiblingsMax, shape.UnderWayMax)
             {
+                Pages = shape.HasTinyPages ? TinyPages(shape, world.Streams.Of("pages")) : new PageOptions(),
                 Tree = new TreeOptions { Leaves = shape.TreeLeaves, SliceKeys = 4, PageKeys = 4,
                     ReservationTime = TimeSpan.FromSeconds(1) },
             })
@@ -56,6 +60,23 @@ internal static class NodeTuning
                 new TimeSpan(shape.Grace), TimeSpan.FromSeconds(1), BatchKeysMax: 3) { AnswerTimeout = TimeSpan.FromSeconds(1) },
         };
     }
+
+    private static PageOptions TinyPages(WorldShape shape, RandomSource random) => new()
+    {
+        Shape = new PageShape(InlineBytesMax: random.Of(40, 120, 400), LeafBytesMax: random.Of(200, 600), ChildrenMax: random.Of(4, 6)),
+        CacheBytes = random.Of(16 << 10, 1 << 20, 1 << 24),
+        HeadBytesMax = random.Of(1, 300),
+        JournalPlacesMax = random.Of(4, 20, 200),
+        JournalBytesMax = 1 << 18,
+        StepPages = random.Of(2, 16),
+        FetchBytes = random.Of(1 << 10, 1 << 14),
+        FetchTimeout = TimeSpan.FromMilliseconds(100),
+        UpkeepInterval = TimeSpan.FromMilliseconds(300),
+        Grace = TimeSpan.FromMilliseconds(random.Of(10, 1000)),
+
+        // A change at a fallback is a copy only while its base is not lost.
+        WholeHintBytesMax = shape is { LostDisksMax: 0, DeclaresLiving: false, Durability: Durability.Always } ? 0 : int.MaxValue,
+    };
 
     // The smallest log holds about four events.
     private static WatchOptions WatchesOf(RandomSource random) => new(random.Of(10_000, 50_000, 1 << 22), TimeSpan.FromMilliseconds(500))

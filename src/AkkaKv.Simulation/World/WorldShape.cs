@@ -95,6 +95,9 @@ internal sealed record WorldShape
     /// <summary>Values expire by the cluster's time, and markers replace them.</summary>
     public bool FreesExpired { get; init; }
 
+    /// <summary>Structured values have tiny pages.</summary>
+    public bool HasTinyPages { get; init; }
+
     /// <summary>The nodes vote on strong keys.</summary>
     public bool Strong { get; init; }
 

@@ -1,8 +1,9 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Node;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
-using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Encryption;
@@ -52,19 +53,20 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     {
         StoreKey key = _buckets.Current(StoreKey.Holding(bucket, name));
         if (key.IsStrong)
-            return RegisterOf(key).KeyOf(name.ToArray()) is { } entry ? [CopyOf(entry.Render()) with { Token = entry.FencingToken }] : [];
+            return RegisterOf(key).KeyOf(name.ToArray()) is { } entry ? [CopyOf(entry) with { Token = entry.FencingToken }] : [];
         SiblingSet merged = MergedOf(key);
         List<ValueContent> values = [.. merged.WithoutEntries().Values.ToArray().Select(static value => value.Content)];
-        if (merged.HasPaths && StructuredValue.Read(merged, LastWriteOf(merged)) is { } structured)
-            values.Add(structured);
-        return [.. values.Where(static content => !content.IsTombstone).Select(content => CopyOf(Layers.Ranked(merged, content)))];
+        List<CopiedValue> copies = [.. values.Where(static one => !one.IsTombstone).Select(content => CopyOf(Layers.Ranked(merged, content)))];
+        if (CopiedSets.StructureOf(merged) is (var structure, var readPart))
+            copies.Add(CopyOf(Layers.Ranked(merged, structure)) with { ReadPart = readPart });
+        return copies;
     }
 
     /// <summary>The highest round of a register, bound of a counter, and timestamp of a Snowflake id; 0 for none.</summary>
     public (long Round, long Counter, long Millis) HighestNumbers()
     {
         NumberFloors highest = _nodes.SelectMany(static node => node.Keys(StoreSpace.Objects).Where(static key => key.IsStrong)
-                .Select(key => StoredNumbers.OfStrongKey(key, node.Read(key, StoreSpace.Objects)))
+                .Select(key => StoredNumbers.OfStrongKey(key, node.Read(key)))
                 .Append(StoredNumbers.OfFacts(node.FactOf)))
             .Aggregate(NumberFloors.None, static (all, one) => all.Merge(one));
         return ((long)highest.Round, highest.Counter, highest.Millis);
@@ -73,14 +75,13 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     public void Dispose() => _nodes.ForEach(static node => node.Dispose());
 
     private SiblingSet MergedOf(StoreKey key) =>
-        Sources.Aggregate(SiblingSet.Empty, (set, source) => set.Merge(source.Node.Read(key, source.Space)));
+        CopiedSets.Merge(_nodes.Select(node => node.Read(key)), [.. _nodes.Select(node => node.ReadHint(key))]);
 
     private RegisterContent RegisterOf(StoreKey key) => RegisterState.Of(MergedOf(key)).Decode()
         ?? throw new IOException($"A newer release wrote {key}. Restore the backup with that release.");
 
-    // A structured value is read at this time, because the copy does not know the time of the restore.
-    private static long LastWriteOf(SiblingSet set) =>
-        set.Values.ToArray().Max(static value => value.Content.IsTombstone ? 0 : value.Content.WrittenAtMillis);
+    private static CopiedValue CopyOf(KeyEntry entry) =>
+        entry.StructureBytes > CopiedSets.WholeBytesMax ? CopyOf(entry.Value) with { ReadPart = entry.ReadPart } : CopyOf(entry.Render());
 
     private static CopiedValue CopyOf(ValueContent content) => new(content.Payload, content.ContentType, content.ExpiryTime())
     {
@@ -98,4 +99,7 @@ public sealed record CopiedValue(ReadOnlyMemory<byte> Value, string? ContentType
 
     /// <summary>The largest fencing token with which a strong key was written; 0 for none.</summary>
     public long Token { get; init; }
+
+    /// <summary>Reads a structured value that is too large for <see cref="Value"/>; else null. For one thread at a time.</summary>
+    public Func<PartQuery, KvResult<ValuePart>>? ReadPart { get; init; }
 }

@@ -19,6 +19,7 @@ internal static class MessageRegistry
         All =
         [
             .. ReplicaMessages.All,
+            .. PageMessages.All,
             .. GatewayMessages.All,
             .. HintMessages.All,
             .. ReapMessages.All,

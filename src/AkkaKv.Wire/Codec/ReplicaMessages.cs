@@ -55,7 +55,7 @@ internal static class ReplicaMessages
         },
     ];
 
-    private const ReplicaOutcome OutcomeMax = ReplicaOutcome.StructureRefused;
+    private const ReplicaOutcome OutcomeMax = ReplicaOutcome.PagesMissing;
 
     public static V1.ReplicaReadRequest ToProto(ReplicaReadRequest read, NodeId sender) => new()
     {
@@ -110,6 +110,7 @@ internal static class ReplicaMessages
         ReplyTo = Fields.ToProto(merge.ReplyTo, sender),
         Epoch = merge.Epoch,
         IfHeld = merge.IfHeld,
+        Source = merge.Source?.Name ?? "",
     };
 
     public static ReplicaMergeRequest FromProto(V1.ReplicaMergeRequest merge, NodeId sender) =>
@@ -121,6 +122,7 @@ internal static class ReplicaMessages
             Fields.EpochOf(merge.Epoch))
         {
             IfHeld = merge.IfHeld,
+            Source = merge.Source.Length == 0 ? null : new NodeId(Fields.NodeNameOf(merge.Source)),
         };
 
     public static V1.ReplicaMergeResponse ToProto(ReplicaMergeResponse done) => new()

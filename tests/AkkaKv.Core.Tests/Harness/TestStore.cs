@@ -73,6 +73,8 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
     /// <summary>Loses all writes that are not durable, like a crash of the process.</summary>
     public void Crash() => _held.Clear();
 
+    public bool HasPages => Keys(StoreSpace.Pages) > 0;
+
     public StoreOutcome Read(StoreKey key, StoreSpace space, out ReadOnlyMemory<byte> stored)
     {
         stored = IsDamaged(key, space) ? default : Object(key, space);

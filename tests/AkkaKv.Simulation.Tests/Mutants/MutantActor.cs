@@ -36,6 +36,8 @@ internal sealed class MutantActor(Actor inner, Mutation mutation, Func<Actor, Mu
 
         public ClusterClock Clock => host.Clock;
 
+        public SharedObjects Shared => host.Shared;
+
         public IStoreReader Store => host.Store;
 
         public RandomSource Random => host.Random;

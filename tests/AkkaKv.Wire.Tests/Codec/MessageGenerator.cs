@@ -10,6 +10,7 @@ using AkkaKv.Core.Legacy;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
@@ -38,7 +39,19 @@ internal sealed class MessageGenerator(ulong seed)
             Completeness = (Completeness)g.Random.Next(3),
             ObjectBytes = g.Random.Next(1 << 30), Digest = g.Flip() ? (ulong)g.Random.Next(2) * g.Random.NextUInt64() : null,
         },
-        g => new ReplicaMergeRequest(g.Key(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { IfHeld = g.Flip() },
+        g => new ReplicaMergeRequest(g.Key(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { IfHeld = g.Flip(), Source = g.Flip() ? null : Sender },
+        g => new PageFetchRequest(g.Key(), g.Random.NextUInt64(), g.Random.NextUInt64(), g.Reply())
+        {
+            OfIndex = g.Flip(), Start = g.Random.Next(1 << 30), Count = g.Random.Next(1 << 30), BytesMax = g.Random.Next(1 << 30),
+        },
+        g => new PageFetchResponse(g.Random.NextUInt64(), g.Flip()) { Snapshot = g.Random.NextUInt64(), Content = g.Bytes(3000), Digests = g.Bytes(300) },
+        g => new ReplicaViewRequest(
+            g.Key(), new(g.Epoch(), g.Flip(), g.Flip(), g.Maybe(() => new PartQuery("/a"))), [Sender], [new(g.Name())], g.Random.NextUInt64(), g.Reply(), g.Epoch()),
+        g => new ReplicaViewResponse(g.Random.NextUInt64(), g.Outcome(), g.Bytes(300))
+        {
+            Siblings = [new(g.Text(20), g.Bytes(300), "text/plain", DateTimeOffset.UnixEpoch, g.Instant()) { OmittedBytes = g.Random.Next(9) }],
+            Part = g.Maybe(() => new ValuePart(PartKind.Map, g.Epoch())), Error = g.Maybe(g.Error),
+        },
         g => new ReplicaMergeResponse(g.Random.NextUInt64(), g.Outcome()) { HeldNothingElse = g.Flip() },
         g => new GatewayForwardedPutRequest(g.Key(), g.Vector(), g.Content(), g.Flip(), 1 + g.Random.Next(15), g.Random.Next(16), 1 + g.Random.Next(15), g.Flip(), g.Random.Next(60_001), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { ReplacesOlder = g.Flip(), Named = g.Flip() ? new NamedQuorum((byte)g.Random.Next(16), (byte)g.Random.Next(16)) : null },
         g => new PutResponse(g.Flip() ? g.Error() : new WriteReceipt(

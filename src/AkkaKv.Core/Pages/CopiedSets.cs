@@ -1,0 +1,42 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Structures;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Pages;
+
+/// <summary>Reads one key from the copies of several stores, as in a backup.</summary>
+public static class CopiedSets
+{
+    /// <summary>The JSON of so many bytes of entries fits a put with the default limits.</summary>
+    public const int WholeBytesMax = 512 << 10;
+
+    public static SiblingSet Merge(IEnumerable<SiblingSet> objects, IReadOnlyList<ObjectBundle> hints)
+    {
+        SiblingSet merged = objects.Concat(hints.Select(static hint => hint.Set)).Aggregate(
+            SiblingSet.Empty, static (all, one) => all.IsPaged && ObjectHead.Of(all).Includes(ObjectHead.Of(one)) ? all : all.Merge(one));
+
+        // The base of a change may be in another node's hint.
+        for (VersionVector? before = null; !merged.Seen.Equals(before);)
+        {
+            before = merged.Seen;
+            foreach (ObjectHead change in hints.SelectMany(static hint => hint.Paged))
+                merged = merged.Merge(Deltas.Resolve(merged, change, out _) ?? SiblingSet.Empty);
+        }
+
+        return merged;
+    }
+
+    /// <summary>The structured value at the time of the last write, because a copy does not know the time of its restore.</summary>
+    /// <returns>Null for none. A large one has a reader instead of a payload.</returns>
+    public static (ValueContent Content, Func<PartQuery, KvResult<ValuePart>>? ReadPart)? StructureOf(SiblingSet set)
+    {
+        long millis = set.Entries.Summary.WrittenAtMillis;
+        foreach (VersionedValue value in set.Plain)
+            millis = value.Content.IsTombstone ? millis : Math.Max(millis, value.Content.WrittenAtMillis);
+        if (!set.HasPaths || StructuredValue.VisibleOf(set, millis) is not { Exists: true } root)
+            return null;
+        return root.Summary.LiveBytes <= WholeBytesMax
+            ? (StructuredValue.ContentOf(root, ValueReader.Read(root)), null)
+            : (StructuredValue.ContentOf(root, payload: default), query => PartReader.Read(root, query));
+    }
+}

@@ -1,0 +1,204 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Pages;
+
+/// <param name="Merged">The merge of the held set with a source's, with all its pages saved; null when none was fetched.</param>
+/// <param name="HasHeardAll">Without a merge: all sources have answered, so none has the wanted version.</param>
+internal sealed record FetchEnded(StoreKey Key, Address Fetch, SiblingSet? Merged, bool HasHeardAll, long WrittenBytes) : PageNews;
+
+/// <summary>Ends a fetch early.</summary>
+internal sealed record FetchCancelled : Message;
+
+/// <summary>Catches up with the first source that has seen the wanted writes: copies its version, and merges the held one into it.</summary>
+/// <remarks>The result is saved while it grows, so its size does not matter. No head names it before the replica takes it.</remarks>
+internal sealed class FetchCoordinator(PageStore pages, PageSource source, SiblingSet held, VersionVector wanted, NodeId[] nodes, Address replica)
+    : Actor
+{
+    // A source that has begun to answer gets more time, because another one would start again.
+    private const int TriesMax = 5;
+
+    // Where few entries differ, digests are cheaper than entries down to this share of a full response.
+    private const int SparseShare = 32;
+
+    private readonly PageWriter _writer = new(pages, source);
+    private readonly List<TreeCopy> _copies = [];
+    private (EntryTree[] Trees, Action<IActorContext> Then) _saving;
+    private PageFetchRequest? _request;
+    private ObjectHead _offer = ObjectHead.Empty;
+    private TimerId _timer;
+    private ulong _snapshot;
+    private ulong _ticket;
+    private long _unsavedBytes;
+    private int _node = -1;
+    private int _tries;
+    private bool _hasHeardAll = true;
+
+    private PageOptions Options => pages.Options;
+
+    public override void Start(IActorContext context) => AskNextNode(context);
+
+    public override void Receive(IActorContext context, Message message)
+    {
+        try
+        {
+            switch (message)
+            {
+                case PageFetchResponse response when response.Ticket == _request?.Ticket: OnResponse(context, response); break;
+                case ResponseLate when _snapshot != 0 && _tries < TriesMax: Send(context); break;
+                case ResponseLate: GiveUpNode(context); break;
+                case StoreWriteResponse done when _writer.OnWritten(context, done): OnSaved(context); break;
+                case SaveDue: OnSaved(context); break;
+                case FetchCancelled: Fail(context); break;
+                default: break; // Reply to a different request; ignore.
+            }
+        }
+        catch (PageUnavailableException failure)
+        {
+            PageStore.Report(context, failure);
+            Fail(context);
+        }
+    }
+
+    private void AskNextNode(IActorContext context)
+    {
+        EndSnapshot(context);
+        if (++_node < nodes.Length)
+            Ask(context, new PageFetchRequest(source.Key, Snapshot: 0, ++_ticket, context.Self));
+        else
+            End(context, merged: null);
+    }
+
+    private void GiveUpNode(IActorContext context)
+    {
+        _hasHeardAll = false;
+        AskNextNode(context);
+    }
+
+    private void Ask(IActorContext context, PageFetchRequest request)
+    {
+        (_request, _tries) = (request, 0);
+        Send(context);
+    }
+
+    private void Send(IActorContext context)
+    {
+        context.Send(replica with { Node = nodes[_node] }, _request!);
+        _timer = context.StartTimer(Options.FetchTimeout * ++_tries, new ResponseLate());
+    }
+
+    private void OnResponse(IActorContext context, PageFetchResponse response)
+    {
+        (PageFetchRequest request, _request) = (_request!, null);
+        context.CancelTimer(_timer);
+        if (response.IsDone && request.Snapshot == 0)
+            OnOffer(context, response);
+        else if (!response.IsDone || !_copies[request.OfIndex ? 1 : 0].TryTake(response))
+            GiveUpNode(context);
+        else if ((_unsavedBytes += response.Content.Length) > Options.FetchBytes)
+            Save(context, [_copies[0].Tree, _copies[1].Tree], Copy);
+        else
+            Copy(context);
+    }
+
+    private void OnOffer(IActorContext context, PageFetchResponse response)
+    {
+        _snapshot = response.Snapshot;
+        List<RangeDigest> roots = RangeDigest.Decode(response.Digests);
+        if (!ObjectHead.TryDecode(response.Content, out _offer) || (_offer.IsPaged && (roots.Count != 2 || _snapshot == 0))
+            || !_offer.Seen.Join(held.Seen).IsReadable)
+        {
+            GiveUpNode(context);
+        }
+        else if (!_offer.Seen.Covers(wanted) || ObjectHead.Of(held).Includes(_offer))
+        {
+            AskNextNode(context);
+        }
+        else if (!_offer.IsPaged)
+        {
+            Finish(context, new SetMerge(held, _offer.Set).Finish());
+        }
+        else
+        {
+            // The entries that an earlier source has sent are probably this one's too.
+            EntryTree own = held.IsPaged ? held.StoredEntries : source.EmptyTree;
+            EntryTree[] starts = _copies.Count > 0 ? [_copies[0].Tree, _copies[1].Tree] : [own, own.Index];
+            _copies.Clear();
+            _copies.AddRange(starts.Zip(roots, (start, root) => new TreeCopy(new EntryTree(start.Root, source), root)));
+            Copy(context);
+        }
+    }
+
+    // The index is copied too: built here, it would be written in random order.
+    private void Copy(IActorContext context)
+    {
+        foreach (TreeCopy copy in _copies)
+        {
+            if (copy.FindDifference() is not (var count, var isDense))
+                continue;
+            Ask(context, new PageFetchRequest(source.Key, _snapshot, ++_ticket, context.Self)
+            {
+                OfIndex = copy == _copies[1],
+                Start = copy.Copied,
+                Count = count,
+                BytesMax = Options.FetchBytes / (isDense ? 1 : SparseShare),
+            });
+            return;
+        }
+
+        var entries = new EntryTree(_copies[0].Tree.Root, source, _copies[1].Tree);
+        if (_copies[1].IsEqual && _offer.Describes(entries) && Deltas.Complete(_offer, entries) is { } theirs)
+            Merge(context, new SetMerge(theirs, held));
+        else
+            GiveUpNode(context);
+    }
+
+    private void Merge(IActorContext context, SetMerge merge)
+    {
+        merge.Step(Options.JournalPlacesMax, Options.FetchBytes);
+        if (merge.IsComplete || !merge.Entries.IsPaged)
+            Finish(context, merge.Finish());
+        else
+            Save(context, [merge.Entries, merge.Entries.Index], then => Merge(then, merge));
+    }
+
+    private void Finish(IActorContext context, SiblingSet merged) =>
+        Save(context, merged.IsPaged ? [merged.StoredEntries, merged.StoredEntries.Index] : [], then => End(then, merged));
+
+    private void Save(IActorContext context, EntryTree[] trees, Action<IActorContext> then)
+    {
+        (_saving, _unsavedBytes) = ((trees, then), 0);
+        if (!_writer.TryBeginStep(context, 4 * Options.StepPages, trees))
+            then(context);
+    }
+
+    private void OnSaved(IActorContext context)
+    {
+        if (_writer.HasFailed)
+            Fail(context);
+        else
+            Save(context, _saving.Trees, _saving.Then);
+    }
+
+    private void EndSnapshot(IActorContext context)
+    {
+        if (_snapshot != 0)
+            context.Send(replica with { Node = nodes[_node] }, new PageFetchRequest(source.Key, _snapshot, ++_ticket, context.Self));
+        _snapshot = 0;
+    }
+
+    private void Fail(IActorContext context)
+    {
+        _hasHeardAll = false;
+        End(context, merged: null);
+    }
+
+    private void End(IActorContext context, SiblingSet? merged)
+    {
+        EndSnapshot(context);
+        context.Send(replica, new FetchEnded(source.Key, context.Self, merged, _hasHeardAll, _writer.WrittenBytes));
+        context.Stop();
+    }
+
+    private sealed record ResponseLate : Message;
+}

@@ -1,0 +1,117 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Pages;
+
+/// <summary>Asks a replica about its version of a paged value. Answered by <see cref="PageFetchResponse"/>.</summary>
+/// <param name="Snapshot">0 asks for the durable object, and for a snapshot of it.</param>
+public sealed record PageFetchRequest(StoreKey Key, ulong Snapshot, ulong Ticket, Address ReplyTo) : Message
+{
+    /// <summary>The range lies in the index of the entries.</summary>
+    public bool OfIndex { get; init; }
+
+    /// <summary>The rank of the first entry of the range.</summary>
+    public int Start { get; init; }
+
+    /// <summary>The entries of the range. 0 ends the snapshot, and has no response.</summary>
+    public int Count { get; init; }
+
+    /// <summary>For a larger range of several entries, the response has the digests of its parts instead.</summary>
+    public int BytesMax { get; init; }
+}
+
+/// <param name="IsDone">False when the snapshot has ended, or a record cannot be read.</param>
+public sealed record PageFetchResponse(ulong Ticket, bool IsDone) : Message
+{
+    public ulong Snapshot { get; init; }
+
+    /// <summary>The object, or the entries of the range as a page.</summary>
+    public ReadOnlyMemory<byte> Content { get; init; }
+
+    /// <summary>Encoded <see cref="RangeDigest"/>s: of the parts of the range, or of all entries and of the index of a paged object.</summary>
+    public ReadOnlyMemory<byte> Digests { get; init; }
+}
+
+/// <summary>Describes the next entries of a tree.</summary>
+internal readonly record struct RangeDigest(int Count, ulong Digest, EntryName Last)
+{
+    public static ReadOnlyMemory<byte> Encode(params IEnumerable<(EntryTree Tree, RankRange Range)> ranges)
+    {
+        var output = new ByteWriter(256);
+        foreach ((EntryTree tree, RankRange range) in ranges)
+        {
+            output.VarInt((ulong)range.Count);
+            output.UInt64(tree.Measure(range).Digest);
+            (range.End == tree.Count ? tree.Root.Last : EntryName.Of(tree[range.End - 1])).Write(ref output);
+        }
+
+        return output.Written;
+    }
+
+    /// <returns>None for other bytes.</returns>
+    public static List<RangeDigest> Decode(ReadOnlyMemory<byte> bytes)
+    {
+        (var input, List<RangeDigest> all) = (new ByteReader(bytes), []);
+        while (input is { Left: > 0, Failed: false })
+            all.Add(new RangeDigest(input.Count(int.MaxValue), input.UInt64(), EntryName.Read(ref input)));
+        return input.Failed ? [] : all;
+    }
+}
+
+/// <summary>A replica as the source of a fetch.</summary>
+internal static class FetchResponder
+{
+    private const int PartsMax = 16;
+
+    public static void Answer(IActorContext context, PageFetchRequest request)
+    {
+        (var pages, var response) = (PageStore.Of(context), new PageFetchResponse(request.Ticket, IsDone: false));
+        if (request is { Snapshot: not 0, Count: 0 })
+        {
+            pages.Snapshots.End(request.Snapshot);
+            return;
+        }
+
+        try
+        {
+            if (request.Snapshot == 0 && !pages.IsDamaged(request.Key))
+                response = Open(context, pages, request);
+            else if (pages.Snapshots.Use(context, request.Key, request.Snapshot)?.Set.StoredEntries is { } entries)
+                response = Describe(request.OfIndex ? entries.Index : entries, request, pages.Options) ?? response;
+        }
+        catch (PageUnavailableException failure)
+        {
+            PageStore.Report(context, failure);
+        }
+
+        context.Count(Counter.PageBytesSent, response.Content.Length + response.Digests.Length);
+        context.Send(request.ReplyTo, response);
+    }
+
+    private static PageFetchResponse Open(IActorContext context, PageStore pages, PageFetchRequest request)
+    {
+        SiblingSet set = pages.Read(request.Key);
+        EntryTree entries = set.StoredEntries;
+        return new PageFetchResponse(request.Ticket, IsDone: true)
+        {
+            Content = SiblingSetCodec.Encode(set),
+            Snapshot = set.IsPaged ? pages.Snapshots.Begin(context, request.Key, set) : 0,
+            Digests = set.IsPaged ? RangeDigest.Encode((entries, entries.All), (entries.Index, entries.Index.All)) : default,
+        };
+    }
+
+    private static PageFetchResponse? Describe(EntryTree tree, PageFetchRequest request, PageOptions options)
+    {
+        if ((long)request.Start + request.Count > tree.Count)
+            return null;
+        var range = new RankRange(request.Start, request.Start + request.Count);
+        long wanted = (tree.Measure(range).Bytes / Math.Clamp(request.BytesMax, 1, options.FetchBytes)) + 1;
+        int parts = (int)Math.Min(wanted, Math.Min(PartsMax, range.Count));
+        var response = new PageFetchResponse(request.Ticket, IsDone: true);
+        return parts == 1
+            ? response with { Content = PageCodec.Encode(tree.ToArray([range])) }
+            : response with { Digests = RangeDigest.Encode(Enumerable.Range(0, parts).Select(at => (tree, new RankRange(At(at), At(at + 1))))) };
+
+        int At(int part) => range.Start + (int)((long)range.Count * part / parts);
+    }
+}

@@ -1,0 +1,72 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Pages;
+
+/// <summary>A message of the background work on pages for its replica.</summary>
+internal abstract record PageNews : Message;
+
+/// <param name="UnusedBytes">About the bytes of the pages that are no longer needed.</param>
+internal sealed record FoldEnded(StoreKey Key, bool IsDurable, long UnusedBytes) : PageNews;
+
+/// <summary>Saves the newest entries of a journal as its next base. Writes continue meanwhile.</summary>
+internal sealed class FoldCoordinator(PageStore pages, Journal journal, Address replica) : Actor
+{
+    private readonly JournalMark _folded = journal.Newest;
+    private readonly PageWriter _writer = new(pages, journal.Source) { FreesSpace = journal.Newest.Tree.Bytes < journal.Base.Tree.Bytes };
+
+    public override void Start(IActorContext context)
+    {
+        journal.Folding = _folded;
+        context.Send(context.Self, new SaveDue());
+    }
+
+    public override void Receive(IActorContext context, Message message)
+    {
+        if (message is SaveDue || (message is StoreWriteResponse done && _writer.OnWritten(context, done)))
+            Continue(context);
+    }
+
+    // The steps grow with the changes that have come since, so that the fold keeps up with them.
+    private void Continue(IActorContext context)
+    {
+        bool mayContinue = !_writer.HasFailed && pages.Values.Find(journal.Source.Key)?.Journal == journal;
+        int step = (int)Math.Clamp(journal.Newest.Places - _folded.Places, pages.Options.StepPages, 16L * pages.Options.StepPages);
+        if (mayContinue && _writer.TryBeginStep(context, step, _folded.Tree, _folded.Tree.Index))
+            return;
+        long unused = _writer.WrittenBytes + journal.Bytes + Math.Max(0, journal.Base.Tree.Bytes - _folded.Tree.Bytes);
+        journal.EndFold(isDurable: mayContinue);
+        context.Send(replica, new FoldEnded(journal.Source.Key, mayContinue, unused));
+        context.Stop();
+    }
+}
+
+/// <summary>Writes the edits in a journal's heads to a page, so that later heads need not repeat them.</summary>
+internal sealed class SpillCoordinator(Journal journal, ulong page) : Actor
+{
+    private readonly long _lastEdit = journal.Newest.Edits;
+    private ReadOnlyMemory<byte> _bytes;
+    private int _tries;
+
+    public override void Start(IActorContext context)
+    {
+        _bytes = journal.BeginSpill(page);
+        context.Send(context.Self, new SaveDue());
+    }
+
+    public override void Receive(IActorContext context, Message message)
+    {
+        if (message is not StoreWriteResponse done)
+        {
+            // Removals must work on a full disk too.
+            var write = new StoreWriteRequest(PageKeys.Of(journal.Source.Key, page), _bytes, page, context.Self, StoreSpace.Pages);
+            bool frees = journal.Newest.Tree.Bytes <= journal.Base.Tree.Bytes;
+            context.Send(PageWriter.StoreOf(context), write with { IsCopy = true, FreesSpace = frees });
+        }
+        else if (!SaveDue.TryLater(context, done.Outcome, ++_tries))
+        {
+            journal.EndSpill(_lastEdit, done.Outcome == StoreOutcome.Done);
+            context.Stop();
+        }
+    }
+}

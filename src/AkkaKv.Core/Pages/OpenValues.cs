@@ -1,0 +1,74 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Pages;
+
+/// <summary>A paged value in memory. Without work under way it is only a cache of the store.</summary>
+internal sealed class OpenValue(StoreKey key)
+{
+    public StoreKey Key => key;
+
+    /// <summary>Null when the newest write is not paged.</summary>
+    public Journal? Journal { get; set; }
+
+    /// <summary>The durable version, and those that are being written.</summary>
+    public List<StoredVersion> Versions { get; } = [];
+
+    /// <summary>The entries that this node has last asked its own replica to accept, which need not be computed twice.</summary>
+    public EntryTree? Proposed { get; set; }
+
+    /// <summary>The replica has work under way for the key.</summary>
+    public bool IsInUse { get; set; }
+
+    /// <summary>The store has not confirmed the last write.</summary>
+    public bool IsAhead { get; set; }
+
+    public long CountedBytes { get; set; }
+}
+
+/// <summary>The open values of one event loop. Past their share of the memory, the least recently used ones are closed.</summary>
+internal sealed class OpenValues(long bytesMax)
+{
+    private const int ValueBytes = 2048;
+
+    private readonly Dictionary<StoreKey, LinkedListNode<OpenValue>> _byKey = [];
+    private readonly LinkedList<OpenValue> _byUse = new();
+
+    public long Bytes { get; private set; }
+
+    /// <summary>Journals should be folded now, because one that is closed must be repeated when it is opened again.</summary>
+    public bool IsNearlyFull => Bytes > bytesMax / 2;
+
+    public OpenValue? Find(StoreKey key) => _byKey.GetValueOrDefault(key)?.Value;
+
+    public OpenValue Use(StoreKey key)
+    {
+        if (_byKey.TryGetValue(key, out LinkedListNode<OpenValue>? node))
+            _byUse.Remove(node);
+        else
+            _byKey.Add(key = StoreKey.OfStored(key.Bytes.ToArray()), node = new(new OpenValue(key)));
+        _byUse.AddLast(node);
+        return node.Value;
+    }
+
+    /// <summary>Counts the memory of a value again.</summary>
+    public void Measure(OpenValue value)
+    {
+        Bytes -= value.CountedBytes;
+        Bytes += value.CountedBytes = ValueBytes + (value.Journal?.MemoryBytes ?? 0);
+        for (LinkedListNode<OpenValue>? node = _byUse.First; node is not null && Bytes > bytesMax;)
+        {
+            (OpenValue oldest, node) = (node.Value, node.Next);
+            if (oldest != value && oldest is { IsInUse: false, Journal: null or { Folding: null } })
+                Close(oldest.Key);
+        }
+    }
+
+    public void Close(StoreKey key)
+    {
+        if (!_byKey.Remove(key, out LinkedListNode<OpenValue>? node))
+            return;
+        _byUse.Remove(node);
+        Bytes -= node.Value.CountedBytes;
+    }
+}

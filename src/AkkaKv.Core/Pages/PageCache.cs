@@ -1,0 +1,63 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Pages;
+
+/// <summary>Bounds the memory of the decoded pages of one event loop, by the clock algorithm.</summary>
+internal sealed class PageCache(long bytesMax)
+{
+    // The objects of a decoded entry, and of a reference to a child.
+    private const int EntryBytes = 144;
+    private const int ChildBytes = 440;
+
+    private readonly Queue<(EntryNode Node, long Bytes)> _loaded = new();
+
+    public long Bytes { get; private set; }
+
+    /// <summary>Counts a node that was just decoded, and unloads others.</summary>
+    public void Add(EntryNode node)
+    {
+        long bytes = node.Height == 0
+            ? node.Bytes + ((long)node.Count * EntryBytes)
+            : node.Children.Length * (ChildBytes + (3L * node.Last.Path.Length));
+        for (Bytes += bytes; Bytes > bytesMax && _loaded.TryDequeue(out (EntryNode Node, long Bytes) oldest);)
+        {
+            if (oldest.Node.WasUsed)
+            {
+                oldest.Node.WasUsed = false;
+                _loaded.Enqueue(oldest);
+                continue;
+            }
+
+            // A node that was unloaded when it was saved is in the queue already.
+            if (oldest.Node != node)
+                oldest.Node.Unload();
+            Bytes -= oldest.Bytes;
+        }
+
+        _loaded.Enqueue((node, bytes));
+    }
+}
+
+/// <summary>The pages of one key in a store.</summary>
+internal sealed class PageSource(StoreKey key, IRecordReader store, PageCache cache, PageShape shape) : IPageSource
+{
+    public StoreKey Key => key;
+
+    public PageShape Shape => shape;
+
+    public EntryTree EmptyTree => new(EntryTree.Empty.Root, this, EntryTree.Empty);
+
+    /// <returns>No bytes for a page that is missing or damaged.</returns>
+    public ReadOnlyMemory<byte> Read(ulong page) =>
+        store.Read(PageKeys.Of(key, page), StoreSpace.Pages, out ReadOnlyMemory<byte> bytes) == StoreOutcome.Done ? bytes : default;
+
+    public PageUnavailableException Unavailable(ulong page) => new(PageKeys.Of(key, page));
+
+    public void Load(EntryNode node)
+    {
+        if (!node.Decode(node.IsSaved ? Read(node.Page) : node.Packed))
+            throw Unavailable(node.Page);
+        cache.Add(node);
+    }
+}

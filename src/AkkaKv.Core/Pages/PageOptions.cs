@@ -1,0 +1,39 @@
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Pages;
+
+/// <summary>The bounds of paged values. See ADR 93.</summary>
+public sealed record PageOptions
+{
+    public PageShape Shape { get; init; } = PageShape.Default;
+
+    /// <summary>The memory of one event loop: half for decoded pages, half for changes that are not folded into pages yet.</summary>
+    public long CacheBytes { get; init; } = 64 << 20;
+
+    /// <summary>Every write repeats the changes in the head. Past this size they move to a page of the journal.</summary>
+    public int HeadBytesMax { get; init; } = 256;
+
+    /// <summary>A journal is folded when it has changed this many places. More share more of the upper pages, but open slower.</summary>
+    public int JournalPlacesMax { get; init; } = 2048;
+
+    /// <summary>A journal is folded at this size, or at that of its value.</summary>
+    public int JournalBytesMax { get; init; } = 1 << 20;
+
+    /// <summary>The pages that background work reads or writes at a time, so that requests run in between.</summary>
+    public int StepPages { get; init; } = 64;
+
+    /// <summary>The entries of one response to a replica that catches up.</summary>
+    public int FetchBytes { get; init; } = 256 << 10;
+
+    /// <summary>The wait for such a response.</summary>
+    public TimeSpan FetchTimeout { get; init; } = TimeSpan.FromMilliseconds(400);
+
+    /// <summary>The time between two looks at the values that have journals or unused pages.</summary>
+    public TimeSpan UpkeepInterval { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>Unused pages stay this long, for the requests that still read an older version.</summary>
+    public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>A fallback that counts for a quorum gets a value up to this size whole. A change is lost if its base is.</summary>
+    public int WholeHintBytesMax { get; init; } = 1 << 20;
+}

@@ -1,0 +1,144 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Pages;
+
+/// <summary>The paged values in a store, for one thread. The actors of an event loop share one: see <see cref="Of"/>.</summary>
+public sealed class PageStore(IRecordReader store, PageOptions options)
+{
+    private readonly PageCache _cache = new(options.CacheBytes / 2);
+    private readonly Dictionary<StoreKey, StoreKey> _damagedPages = [];
+    private ulong? _nextNumber;
+
+    /// <summary>About the memory of its pages and open values.</summary>
+    public long MemoryBytes => _cache.Bytes + Values.Bytes;
+
+    internal PageOptions Options => options;
+
+    internal OpenValues Values { get; } = new(options.CacheBytes / 2);
+
+    internal Snapshots Snapshots { get; } = new();
+
+    /// <summary>The store of the actor's event loop.</summary>
+    /// <param name="options">The first replica gives them when it starts.</param>
+    public static PageStore Of(IActorContext context, PageOptions? options = null) =>
+        context.Shared.Find<PageStore>() ?? context.Shared.Add(new PageStore(context.Shared.Store!, options ?? new PageOptions()));
+
+    /// <summary>Has the replica find out whether the page is still in use, and heal its value if so.</summary>
+    public static void Report(IActorContext context, PageUnavailableException failure) =>
+        context.Send(new Address(context.Self.Node, ActorRole.Gateway, 0), new StoreRecordDamaged(failure.Page, StoreSpace.Pages));
+
+    /// <summary>As <see cref="ObjectHead.EncodeChange"/>, for a change that this node's replica gets too.</summary>
+    public static ReadOnlyMemory<byte> Propose(IActorContext context, StoreKey key, SiblingSet from, SiblingSet set)
+    {
+        if (set.IsPaged && Of(context).Values.Find(key) is { } value)
+            value.Proposed = set.StoredEntries;
+        return ObjectHead.EncodeChange(from, set);
+    }
+
+    /// <summary>A copy of this node's write for a node without its base: the whole value, or the change of a very large one.</summary>
+    public static ReadOnlyMemory<byte> ForFallback(IActorContext context, StoreKey key, ReadOnlyMemory<byte> written)
+    {
+        return ObjectHead.NeedsPages(written) ? Examine(context, key, written, CopyOf, written) : written;
+
+        ReadOnlyMemory<byte> CopyOf(SiblingSet set) =>
+            set.StoredEntries.Bytes <= Of(context).Options.WholeHintBytesMax ? SiblingSetCodec.EncodeWhole(set) : written;
+    }
+
+    /// <summary>The set of an object, or a later one that this node has instead of its pages.</summary>
+    /// <returns>False for other bytes, and for a paged object that this node's replica must merge first.</returns>
+    /// <exception cref="PageUnavailableException">A record cannot be read.</exception>
+    public static bool TryOpen(IActorContext context, StoreKey key, ReadOnlyMemory<byte> bytes, out SiblingSet set)
+    {
+        if (SiblingSetCodec.TryDecode(bytes, out set))
+            return true;
+        if (!ObjectHead.TryDecode(bytes, out ObjectHead head))
+            return false;
+        PageStore pages = Of(context);
+        set = (pages.KnownVersionOf(key, head) is { } known ? Deltas.Complete(head, known.Tree) : null) ?? pages.Read(key);
+        return ObjectHead.Of(set).Includes(head);
+    }
+
+    /// <summary>The durable set of a key, paged or not.</summary>
+    /// <exception cref="PageUnavailableException">A record cannot be read.</exception>
+    public SiblingSet Read(StoreKey key) => Attach(key, ReadHead(key));
+
+    /// <summary>As <see cref="Read"/>; null after reporting a damaged page.</summary>
+    internal SiblingSet? TryRead(IActorContext context, StoreKey key)
+    {
+        try
+        {
+            return Read(key);
+        }
+        catch (PageUnavailableException failure)
+        {
+            Report(context, failure);
+            return null;
+        }
+    }
+
+    /// <summary>Looks at a record that the store has just returned.</summary>
+    /// <param name="unreadable">The result for other bytes, for damaged pages, and for a paged version that is gone.</param>
+    internal static T Examine<T>(IActorContext context, StoreKey key, ReadOnlyMemory<byte> stored, Func<SiblingSet, T> examine, T unreadable)
+    {
+        try
+        {
+            return TryOpen(context, key, stored, out SiblingSet set) ? examine(set) : unreadable;
+        }
+        catch (PageUnavailableException failure)
+        {
+            Report(context, failure);
+            return unreadable;
+        }
+    }
+
+    internal ObjectHead ReadHead(StoreKey key) =>
+        store.Read(key, StoreSpace.Objects, out ReadOnlyMemory<byte> stored) == StoreOutcome.Done && ObjectHead.TryDecode(stored, out var head)
+            ? head
+            : throw SourceOf(key).Unavailable(0);
+
+    /// <param name="stored">The key's present record.</param>
+    internal SiblingSet Attach(StoreKey key, ObjectHead stored) => stored.IsPaged ? stored.Set.With(VersionOf(key, stored).Tree) : stored.Set;
+
+    /// <inheritdoc cref="Attach"/>
+    internal StoredVersion VersionOf(StoreKey key, ObjectHead stored)
+    {
+        if (KnownVersionOf(key, stored) is { } known)
+            return known;
+        (StoredVersion version, OpenValue value) = (Journal.Open(SourceOf(key), stored).Version, Values.Use(key));
+        value.Journal = value.IsInUse ? value.Journal : version.Journal;
+        value.Versions.Insert(0, version);
+        Values.Measure(value);
+        return version;
+    }
+
+    // The key may be a view of a message.
+    internal PageSource SourceOf(StoreKey key) => new(StoreKey.OfStored(key.Bytes.ToArray()), store, _cache, options.Shape);
+
+    /// <summary>The same set with pages, if its entries are too large for its record.</summary>
+    internal SiblingSet Paged(StoreKey key, SiblingSet set) =>
+        set.IsPaged || key.IsStrong || set.StoredEntries.Bytes <= options.Shape.InlineBytesMax ? set : set.With(set.StoredEntries.CopyTo(SourceOf(key)));
+
+    /// <summary>A number for a page. They begin at random, so that those of earlier processes need not be known.</summary>
+    internal ulong TakeNumber(IActorContext context) => (_nextNumber = (_nextNumber ?? (context.Random.NextUInt64() >> 1)) + 1).Value;
+
+    /// <summary>A page that the key's durable version needs cannot be read; null when that version has been replaced.</summary>
+    internal void NoteDamage(StoreKey key, StoreKey? page)
+    {
+        if (page is null)
+            _damagedPages.Remove(key);
+        else
+            _damagedPages[key] = page;
+    }
+
+    /// <summary>Reads the damaged page again, because the fault of a disk may pass.</summary>
+    internal bool IsDamaged(StoreKey key)
+    {
+        if (_damagedPages.TryGetValue(key, out StoreKey? page) && !SourceOf(key).Read(PageKeys.NumberOf(page)).IsEmpty)
+            _damagedPages.Remove(key);
+        return _damagedPages.ContainsKey(key);
+    }
+
+    private StoredVersion? KnownVersionOf(StoreKey key, ObjectHead head) =>
+        Values.Find(key) is null ? null : Values.Use(key).Versions.FindLast(version => head.Describes(version.Tree));
+}

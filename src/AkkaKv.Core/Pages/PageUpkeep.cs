@@ -1,0 +1,135 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Pages;
+
+/// <summary>Timer: folds idle journals, and begins the sweeps that are due.</summary>
+internal sealed record UpkeepDue : PageNews;
+
+/// <summary>Decides when the journals of one partition are spilled and folded, and when their unused pages are freed.</summary>
+/// <param name="isFetching">True while a fetch of the key has pages that no version names.</param>
+internal sealed class PageUpkeep(PageOptions options, Func<StoreKey, bool> isFetching)
+{
+    // A shorter journal opens fast enough, and its fold would write the upper pages for too few changes.
+    private const int ShortJournalShare = 64;
+
+    // A sweep costs as much as its value is large, so it waits for this share of unused bytes.
+    private const int UnusedShare = 8;
+
+    private static readonly Comparer<StoreKey> ByHash = Comparer<StoreKey>.Create(StoreKey.CompareByHash);
+
+    // The keys with long journals, and whether they were written since the last look.
+    private readonly SortedDictionary<StoreKey, bool> _long = new(ByHash);
+    private readonly Dictionary<StoreKey, long> _unusedBytes = [];
+    private readonly Dictionary<StoreKey, StoreKey?> _suspects = [];
+    private readonly Queue<StoreKey> _sweeps = new();
+    private int _sweepsDue;
+    private bool _isSweeping;
+    private bool _hasTimer;
+    private bool _hasFoldFailed;
+
+    /// <summary>True when further writes must wait for the fold, which bounds their memory.</summary>
+    public bool IsOverrun(Journal? journal) =>
+        journal is { Folding: not null } && (journal.Places > 3L * options.JournalPlacesMax || journal.Bytes > 3L * options.JournalBytesMax);
+
+    public void OnAppended(IActorContext context, Journal journal)
+    {
+        var pages = PageStore.Of(context);
+        long valueBytes = journal.Newest.Tree.Bytes;
+        bool isDue = journal.Places >= options.JournalPlacesMax || valueBytes < journal.Base.Tree.Bytes / 2
+            || journal.Bytes >= Math.Clamp(valueBytes, options.JournalBytesMax / ShortJournalShare, options.JournalBytesMax)
+            || (IsLong(journal) && pages.Values.IsNearlyFull);
+        if (IsLong(journal))
+            Watch(context, journal.Source.Key);
+
+        // A value that is written once needs no second copy.
+        if (!(isDue && TryFold(context, journal)) && journal is { Spilling: null, Edits: > 1 } && journal.TailBytes > options.HeadBytesMax)
+            context.Spawn(ActorRole.Pages, new SpillCoordinator(journal, pages.TakeNumber(context)));
+    }
+
+    public void OnFolded(IActorContext context, FoldEnded fold)
+    {
+        _hasFoldFailed |= !fold.IsDurable;
+        Watch(context, fold.Key);
+        CountUnused(context, fold.Key, fold.UnusedBytes);
+    }
+
+    public void CountUnused(IActorContext context, StoreKey key, long bytes)
+    {
+        long valueBytes = PageStore.Of(context).Values.Find(key)?.Journal?.Newest.Tree.Bytes ?? 0;
+        if (bytes > 0 && (_unusedBytes[key] = _unusedBytes.GetValueOrDefault(key) + bytes) >= valueBytes / UnusedShare)
+            Sweep(context, key);
+    }
+
+    /// <param name="suspect">A page that could not be read.</param>
+    public void Sweep(IActorContext context, StoreKey key, StoreKey? suspect = null)
+    {
+        if (_suspects.TryAdd(key, suspect))
+            _sweeps.Enqueue(key);
+        _suspects[key] ??= suspect;
+        StartTimer(context);
+    }
+
+    public void OnMarked(IActorContext context, StoreKey key)
+    {
+        _isSweeping = false;
+        if (PageStore.Of(context).Values.Find(key)?.Journal is { } journal && IsLong(journal))
+            Watch(context, key);
+        SweepNext(context);
+    }
+
+    public void OnDue(IActorContext context)
+    {
+        (_hasTimer, _hasFoldFailed, _sweepsDue, int foldsLeft) = (false, false, _sweeps.Count, options.StepPages);
+        foreach ((StoreKey key, bool wasWritten) in _long.ToArray())
+        {
+            if (wasWritten || foldsLeft == 0)
+                _long[key] = false;
+            else if (_long.Remove(key) && PageStore.Of(context).Values.Find(key)?.Journal is { } journal && IsLong(journal))
+                foldsLeft -= TryFold(context, journal) ? 1 : 0;
+        }
+
+        SweepNext(context);
+        if (_long.Count + _sweeps.Count > 0)
+            StartTimer(context);
+    }
+
+    private bool IsLong(Journal journal) =>
+        journal.Places > options.JournalPlacesMax / ShortJournalShare || journal.Bytes > options.JournalBytesMax / ShortJournalShare;
+
+    private void Watch(IActorContext context, StoreKey key)
+    {
+        _long[key] = true;
+        StartTimer(context);
+    }
+
+    private bool TryFold(IActorContext context, Journal journal)
+    {
+        if (journal.Folding is not null || _hasFoldFailed)
+            return false;
+        context.Spawn(ActorRole.Pages, new FoldCoordinator(PageStore.Of(context), journal, context.Self));
+        return true;
+    }
+
+    private void SweepNext(IActorContext context)
+    {
+        for (; !_isSweeping && _sweepsDue > 0; _sweepsDue--)
+        {
+            StoreKey key = _sweeps.Dequeue();
+            _suspects.Remove(key, out StoreKey? suspect);
+            _unusedBytes.Remove(key);
+            _isSweeping = !isFetching(key);
+            if (_isSweeping)
+                context.Spawn(ActorRole.Pages, new SweepCoordinator(PageStore.Of(context), key, suspect, context.Self));
+            else
+                Sweep(context, key, suspect);
+        }
+    }
+
+    private void StartTimer(IActorContext context)
+    {
+        if (!_hasTimer)
+            context.StartTimer(options.UpkeepInterval, new UpkeepDue());
+        _hasTimer = true;
+    }
+}

@@ -1,0 +1,186 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Pages;
+
+/// <summary>A sweep knows the unused pages of its key, so the next one may begin.</summary>
+/// <param name="Damaged">A page that is in use and may be damaged; null for none.</param>
+internal sealed record SweepMarked(StoreKey Key, StoreKey? Damaged) : PageNews;
+
+/// <summary>These keys may have unused pages.</summary>
+internal sealed record SweepWanted(IReadOnlyList<StoreKey> Keys) : PageNews;
+
+/// <summary>Frees the pages of one key that no version needs: marks those in use, lists all, and removes the rest. It reads no leaf.</summary>
+/// <remarks>
+/// Every later version is made from one that is known at the start, so it has only marked pages and those with later numbers. A fetch has
+/// pages of its own, so none may run at the start.
+/// </remarks>
+/// <param name="suspect">A page that could not be read; null for none.</param>
+internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? suspect, Address replica) : Actor
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1);
+
+    private readonly Stack<EntryNode> _open = new();
+    private readonly HashSet<EntryNode> _unsaved = [];
+    private readonly Queue<ulong> _unused = new();
+    private HashSet<ulong> _marked = [];
+    private TimeSpan _pause;
+    private ulong _firstLater;
+    private int _underWay;
+    private bool _leavesPages;
+
+    public override void Start(IActorContext context) => Receive(context, new StepDue(Begin));
+
+    public override void Receive(IActorContext context, Message message)
+    {
+        try
+        {
+            switch (message)
+            {
+                case StepDue due: due.Step(context); break;
+                case StoreScanResponse done: OnListed(context, done); break;
+                case StoreWriteResponse done: OnRemoved(context, done); break;
+                default: break; // Reply to a different request; ignore.
+            }
+        }
+        catch (PageUnavailableException failure)
+        {
+            context.Send(replica, new SweepMarked(key, failure.Page));
+            context.Stop();
+        }
+    }
+
+    private void Begin(IActorContext context)
+    {
+        _firstLater = pages.TakeNumber(context);
+        if (pages.ReadHead(key) is { IsPaged: true } stored)
+            pages.VersionOf(key, stored);
+        OpenValue? value = pages.Values.Find(key);
+        value?.Versions.ForEach(Add);
+        if (value?.Journal is { } journal)
+        {
+            Add(journal.Version);
+            Add(journal.Folding?.Tree ?? EntryTree.Empty);
+            _marked.Add(journal.Spilling ?? 0);
+        }
+
+        EntryTree[] snapshots = pages.Snapshots.TreesOf(context, key);
+        Array.ForEach(snapshots, Add);
+        _leavesPages = snapshots.Length > 0 || value?.Versions.Exists(version => version.Base != value.Journal?.Base.Tree) is true;
+        Mark(context);
+    }
+
+    private void Add(StoredVersion version)
+    {
+        Add(version.Tree);
+        Add(version.Base);
+        _marked.UnionWith(version.Pages.Select(static one => one.Page));
+    }
+
+    private void Add(EntryTree tree)
+    {
+        Add(tree.Root);
+        Add(tree.Index.Root);
+    }
+
+    private void Add(EntryNode node)
+    {
+        if ((node.Page == 0 ? _unsaved.Add(node) : _marked.Add(node.Page)) && node.Height > 0)
+            _open.Push(node);
+    }
+
+    private void Mark(IActorContext context)
+    {
+        for (int left = pages.Options.StepPages; left > 0 && _open.TryPop(out EntryNode? node); left--)
+            Array.ForEach(node.Children, Add);
+        if (_open.Count > 0)
+            context.StartTimer(Pause, new StepDue(Mark));
+        else
+            List(context, cursor: 0);
+    }
+
+    private void List(IActorContext context, long cursor)
+    {
+        (ulong first, ulong last) = PageKeys.HashesOf(key);
+        context.Send(PageWriter.StoreOf(context), new StoreScanRequest(first, last, cursor, 0, context.Self, StoreSpace.Pages));
+    }
+
+    private void OnListed(IActorContext context, StoreScanResponse done)
+    {
+        ulong later = pages.TakeNumber(context) - _firstLater;
+        foreach (StoreKey page in done.Keys)
+        {
+            if (PageKeys.NumberOf(page) is var number && !_marked.Contains(number) && number - _firstLater > later
+                && PageKeys.OwnerOf(page).Equals(key))
+                _unused.Enqueue(number);
+        }
+
+        if (done.NextCursor >= 0)
+        {
+            context.StartTimer(Pause, new StepDue(then => List(then, done.NextCursor)));
+            return;
+        }
+
+        context.Send(replica, new SweepMarked(key, suspect is not null && _marked.Contains(PageKeys.NumberOf(suspect)) ? suspect : null));
+        _marked = [];
+        _unsaved.Clear();
+        context.StartTimer(_unused.Count > 0 || _leavesPages ? pages.Options.Grace : TimeSpan.Zero, new StepDue(Remove));
+    }
+
+    private void Remove(IActorContext context)
+    {
+        for (_pause = TimeSpan.Zero; _underWay < 8 * pages.Options.StepPages && _unused.TryDequeue(out ulong page); _underWay++)
+            context.Send(PageWriter.StoreOf(context), new StoreRemoveRequest(PageKeys.Of(key, page), page, context.Self, StoreSpace.Pages));
+        if (_underWay > 0)
+            return;
+        if (_leavesPages)
+            context.Send(replica, new SweepWanted([key]));
+        context.Stop();
+    }
+
+    private void OnRemoved(IActorContext context, StoreWriteResponse done)
+    {
+        if (done.Outcome == StoreOutcome.Busy)
+        {
+            _unused.Enqueue(done.Ticket);
+            _pause = 20 * Pause;
+        }
+        else if (done.Outcome != StoreOutcome.Done)
+        {
+            _leavesPages = true;
+            _unused.Clear();
+        }
+
+        if (--_underWay == 0)
+            context.StartTimer(_pause, new StepDue(Remove));
+    }
+
+    private sealed record StepDue(Action<IActorContext> Step) : Message;
+}
+
+/// <summary>Finds the keys with pages in a partition after a start, because the process before may have left unused ones.</summary>
+internal sealed class PageListCoordinator(ulong firstHash, ulong lastHash, Address replica) : Actor
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1);
+
+    private readonly SortedSet<StoreKey> _keys = new(Comparer<StoreKey>.Create(StoreKey.CompareByHash));
+
+    public override void Start(IActorContext context) => Receive(context, new StoreScanResponse(0, [], NextCursor: 0));
+
+    public override void Receive(IActorContext context, Message message)
+    {
+        if (message is StoreScanRequest due)
+            context.Send(PageWriter.StoreOf(context), due);
+        if (message is not StoreScanResponse done)
+            return;
+        _keys.UnionWith(done.Keys.Select(PageKeys.OwnerOf));
+        if (done.NextCursor >= 0)
+        {
+            context.StartTimer(Pause, new StoreScanRequest(firstHash, lastHash, done.NextCursor, 0, context.Self, StoreSpace.Pages));
+            return;
+        }
+
+        context.Send(replica, new SweepWanted([.. _keys]));
+        context.Stop();
+    }
+}

@@ -1,0 +1,236 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Versions;
+using Work = AkkaKv.Core.Replica.StagedWork<AkkaKv.Core.Versions.SiblingSet, AkkaKv.Core.Replica.ReplicaChange>;
+
+namespace AkkaKv.Core.Replica;
+
+/// <summary>Stores the large sets of one replica as heads and pages. The replica's other parts see only sets. See ADR 93.</summary>
+internal sealed class ReplicaPages
+{
+    // Refused writes stay in a journal until the next write undoes them. Past this size the journal is opened again instead.
+    private const int RefusedBytesMax = 16 << 10;
+
+    private readonly PageOptions _options;
+    private readonly StagedRecords<SiblingSet, ReplicaChange> _records;
+    private readonly PageUpkeep _upkeep;
+    private readonly CatchUps _catchUps;
+    private readonly Dictionary<StoreKey, List<ReplicaChange>> _deferred = [];
+    private PageStore? _store;
+    private bool _hasRing;
+
+    public ReplicaPages(PageOptions options, StagedRecords<SiblingSet, ReplicaChange> records)
+    {
+        (_options, _records, _catchUps) = (options, records, new CatchUps(records));
+        _upkeep = new PageUpkeep(options, _catchUps.IsFetching);
+    }
+
+    /// <summary>All members read paged objects.</summary>
+    public bool MayPage { get; private set; }
+
+    public CatchUps CatchUps => _catchUps;
+
+    private PageStore Store => _store!;
+
+    public void Start(IActorContext context) => _store = PageStore.Of(context, _options);
+
+    public void Adopt(IActorContext context, RingSnapshot ring)
+    {
+        (int partition, MayPage) = ((int)context.Self.Number, ring.Formats >= FormatLevel.OrderedWrites);
+        (ulong first, ulong last) = (Token.FirstOf(partition, ring.Partitions).Value, Token.LastOf(partition, ring.Partitions).Value);
+        if (!_hasRing && context.Shared.Store is { HasPages: true })
+            context.Spawn(ActorRole.Pages, new PageListCoordinator(first, last, context.Self));
+        _hasRing = true;
+        _catchUps.Adopt(context, ring);
+    }
+
+    public void Receive(IActorContext context, Message message)
+    {
+        switch (message)
+        {
+            case UpkeepDue: _upkeep.OnDue(context); break;
+            case FoldEnded fold: OnFolded(context, fold); break;
+            case SweepWanted wanted: wanted.Keys.ToList().ForEach(key => _upkeep.Sweep(context, key)); break;
+            case SweepMarked marked: OnMarked(context, marked); break;
+            case StoreRecordDamaged damaged: _upkeep.Sweep(context, PageKeys.OwnerOf(damaged.Key), damaged.Key); break;
+            case PageFetchRequest request: FetchResponder.Answer(context, request); break;
+            case CatchUpDue due: _catchUps.OnDue(context, due.Key); break;
+            case RetryDue due: _catchUps.OnRetryDue(context, due.Key); break;
+            case FetchEnded fetch: OnFetched(context, fetch); break;
+            default: throw new InvariantException($"the pages do not handle {message.GetType().Name}");
+        }
+    }
+
+    public bool IsDamaged(StoreKey key) => Store.IsDamaged(key);
+
+    /// <summary>True when the key's record is a head, whose size says nothing about a response.</summary>
+    public bool IsOpen(StoreKey key) => Store.Values.Find(key)?.Journal is not null;
+
+    /// <summary>Decodes the record that the work on a key begins with.</summary>
+    /// <exception cref="PageUnavailableException">Its pages are damaged.</exception>
+    public bool TryLoad(StoreKey key, ReadOnlyMemory<byte> stored, out SiblingSet set)
+    {
+        if (SiblingSetCodec.TryDecode(stored, out set))
+            return true;
+        if (!ObjectHead.TryDecode(stored, out ObjectHead head))
+            return false;
+        set = Store.IsDamaged(key) ? throw Store.SourceOf(key).Unavailable(0) : Store.Attach(key, head);
+        Store.Values.Use(key).IsInUse = true;
+        return true;
+    }
+
+    /// <returns>False when the change waits for a fold, or has failed.</returns>
+    public bool Admits(IActorContext context, Work work, ReplicaChange change)
+    {
+        if (!work.Staged!.IsPaged || change is ReplicaChange.Heal or ReplicaChange.Fetched)
+            return true;
+        if (Store.IsDamaged(work.Key))
+            _records.Refuse(context, change, ReplicaOutcome.Corrupt);
+        else if (!_upkeep.IsOverrun(Store.Values.Find(work.Key)?.Journal))
+            return true;
+        else if (!_deferred.TryAdd(work.Key, [change]))
+            _deferred[work.Key].Add(change);
+        return false;
+    }
+
+    /// <summary>The set to merge for another node's object. It is empty for a paged object that the replica includes.</summary>
+    /// <param name="sender">The node that most likely has the pages.</param>
+    /// <param name="isExact">The set is the sender's. Otherwise the replica has more.</param>
+    /// <returns>Null when the change has failed, or is applied again after the replica has caught up.</returns>
+    public SiblingSet? Resolve(IActorContext context, Work work, ReplicaChange change, ReadOnlyMemory<byte> bytes, NodeId sender, out bool isExact)
+    {
+        (SiblingSet held, isExact) = (work.Staged!, true);
+        if (SiblingSetCodec.TryDecode(bytes, out SiblingSet whole))
+            return MayPage || held.IsPaged ? Store.Paged(work.Key, whole) : whole;
+        if (!ObjectHead.TryDecode(bytes, out ObjectHead head))
+        {
+            _records.Refuse(context, change, ReplicaOutcome.Corrupt);
+            return null;
+        }
+
+        if (sender == context.Self.Node && Store.Values.Find(work.Key) is { Proposed: { } proposed } value && head.Describes(proposed))
+        {
+            value.Proposed = null;
+            return head.Set.With(proposed);
+        }
+
+        return Deltas.Resolve(held, head, out isExact) is { } resolved
+            ? Store.Paged(work.Key, resolved)
+            : _catchUps.Await(context, work, change, head, sender);
+    }
+
+    /// <summary>The set and the bytes to store in place of these.</summary>
+    public (SiblingSet Set, ReadOnlyMemory<byte> Bytes) Stage(IActorContext context, Work work, SiblingSet set, ReadOnlyMemory<byte> bytes)
+    {
+        // A fetch that outlived a removal could bring back a value whose tombstone is gone.
+        if (bytes.IsEmpty)
+            _catchUps.Cancel(context, work.Key);
+        set = MayPage ? Store.Paged(work.Key, set) : set;
+        bytes = !set.IsPaged && ObjectHead.NeedsPages(bytes) ? SiblingSetCodec.Encode(set) : bytes;
+        if (!set.IsPaged && Store.Values.Find(work.Key) is null)
+            return (set, bytes);
+        OpenValue value = BeginWrite(work.Key);
+        value.Journal = set.IsPaged ? value.Journal ?? new Journal(Store.SourceOf(work.Key), EntryTree.Empty) : null;
+        if (value.Journal is not { } journal)
+            return (set, bytes);
+        journal.Append(set.StoredEntries);
+        value.Versions.Add(journal.Version);
+        (set, bytes) = (set.With(journal.Newest.Tree), journal.EncodeHead(set));
+        Store.Values.Measure(value);
+        _upkeep.OnAppended(context, journal);
+        return (set, bytes);
+    }
+
+    /// <summary>The next write starts from these entries. If they are paged, all their pages are saved.</summary>
+    public void Rebase(StoreKey key, SiblingSet saved) =>
+        BeginWrite(key).Journal = saved.IsPaged ? new Journal(Store.SourceOf(key), saved.StoredEntries) : null;
+
+    public void OnDurable(IActorContext context, StagedWrite<SiblingSet, ReplicaChange> write)
+    {
+        (StoreKey key, SiblingSet? before) = (write.Work.Key, write.Work.Durable);
+        _catchUps.OnChanged(context, key);
+        if (Store.Values.Find(key) is not { } value)
+            return;
+        int at = value.Versions.FindIndex(version => version.Tree == write.Record.StoredEntries);
+        bool isReplaced = at < 0 || value.Versions[0].Journal != value.Versions[at].Journal;
+        value.Versions.RemoveRange(0, at >= 0 ? at : write.Work.WritesUnderWay == 0 ? value.Versions.Count : 0);
+        value.IsAhead = write.Work.Staged != write.Record;
+        if (isReplaced || before is null)
+            Store.NoteDamage(key, page: null);
+        if (before is null ? context.Store.HasPages : before.IsPaged && !write.Record.IsPaged)
+            _upkeep.Sweep(context, key);
+        else if (isReplaced && before is { IsPaged: true })
+            _upkeep.CountUnused(context, key, before.StoredEntries.Bytes - write.Record.StoredEntries.Bytes);
+    }
+
+    public void OnForgotten(StoreKey key)
+    {
+        if (Store.Values.Find(key) is not { } value)
+            return;
+        value.IsInUse = false;
+        if (value is not { Journal: { } journal, Versions: [var durable, ..] } || durable.Journal != journal
+            || (value.IsAhead && journal.TailBytes > RefusedBytesMax))
+            Store.Values.Close(key);
+        else
+            value.Versions.RemoveRange(1, value.Versions.Count - 1);
+    }
+
+    public void Apply(IActorContext context, Work work, ReplicaChange.NewBase change)
+    {
+        if (work.Staged!.IsPaged && Store.Values.Find(work.Key) is { Journal: { } journal, Versions: [.., var last] }
+            && last.Base != journal.Base.Tree)
+            _records.Write(context, work, work.Staged, SiblingSetCodec.Encode(work.Staged), change);
+    }
+
+    public void Apply(IActorContext context, Work work, ReplicaChange.Fetched change)
+    {
+        (SiblingSet held, SiblingSet fetched) = (work.Staged!, change.Merged);
+        if (!_catchUps.IsWanted(work.Key) || !held.Seen.Join(fetched.Seen).IsReadable || ObjectHead.Of(held).Includes(ObjectHead.Of(fetched)))
+        {
+            _records.Refuse(context, change, ReplicaOutcome.Done);
+            return;
+        }
+
+        SiblingSet merged = change.Held.Includes(ObjectHead.Of(held)) ? fetched : new SetMerge(fetched, held).Finish();
+        if (fetched.IsPaged)
+            Rebase(work.Key, fetched);
+        _records.Write(context, work, merged, SiblingSetCodec.Encode(merged), change);
+    }
+
+    private OpenValue BeginWrite(StoreKey key)
+    {
+        OpenValue value = Store.Values.Use(key);
+        (value.IsInUse, value.IsAhead) = (true, true);
+        return value;
+    }
+
+    private void OnFolded(IActorContext context, FoldEnded fold)
+    {
+        _upkeep.OnFolded(context, fold);
+        if (fold.IsDurable)
+            _records.Change(context, fold.Key, ReplicaChange.NewBase.Instance);
+        if (_deferred.Remove(fold.Key, out List<ReplicaChange>? waiting))
+            waiting.ForEach(change => _records.Change(context, fold.Key, change));
+    }
+
+    private void OnFetched(IActorContext context, FetchEnded fetch)
+    {
+        _upkeep.CountUnused(context, fetch.Key, fetch.WrittenBytes);
+        _catchUps.OnFetched(context, fetch);
+    }
+
+    // The sweep is repeated until the value is healed.
+    private void OnMarked(IActorContext context, SweepMarked marked)
+    {
+        _upkeep.OnMarked(context, marked.Key);
+        if (Store.Values.Find(marked.Key) is { Journal: { } journal, Versions: [.., var last] } && last.Base != journal.Base.Tree)
+            _records.Change(context, marked.Key, ReplicaChange.NewBase.Instance);
+        if (marked.Damaged is not { } page)
+            return;
+        if (PageKeys.NumberOf(page) != 0)
+            Store.NoteDamage(marked.Key, page);
+        _upkeep.Sweep(context, marked.Key, Store.IsDamaged(marked.Key) ? page : null);
+        context.Send(context.Self, new StoreRecordDamaged(marked.Key, StoreSpace.Objects));
+    }
+}
