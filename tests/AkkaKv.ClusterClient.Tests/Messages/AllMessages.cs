@@ -41,6 +41,25 @@ internal static class AllMessages
     {
         ["get"] = new KvGet("b", "k"),
         ["get with options"] = new KvGet("b", "ключ") { Options = Options, ValueBytesMax = 100_000 },
+        ["get of a part"] = new KvGet("b", "k")
+        {
+            Options = Options with
+            {
+                Part = new PartQuery("/ä")
+                {
+                    Limit = 7, Start = -2, Reverse = true, Cursor = "c", Member = "", From = "f", To = "t", MinScore = -0.5, MaxScore = 2,
+                    BeginsSnapshot = true, Snapshot = "s",
+                },
+            },
+        },
+        ["part"] = new KvGetResponse([], null, null)
+        {
+            Part = new ValuePart(PartKind.Map, 9)
+            {
+                Value = Key.Name, NextCursor = "c", Snapshot = "s", ExpiresAt = Time,
+                Items = [new(3, "n", Key.Name) { ExpiresAt = Time }, new(4, null, default) { IsOmitted = true }],
+            },
+        },
         ["put"] = new KvPut("b", "k", "v"u8.ToArray()),
         ["put with options"] = new KvPut(
             new EntryKey("b", new byte[] { 0, 255 }),
