@@ -69,9 +69,6 @@ public sealed record RequestOptions(int? N = null, int? R = null, int? W = null,
     /// </summary>
     public PartQuery? Part { get; init; }
 
-    /// <summary>For a write to a key that a transaction has reserved: the id of the hold; else 0.</summary>
-    internal ulong Hold { get; init; }
-
     /// <summary>The value of an unordered put ranks below a concurrent ordered write.</summary>
     internal bool Yields { get; init; }
 

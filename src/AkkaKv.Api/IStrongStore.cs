@@ -13,7 +13,7 @@ public interface IStrongStore
     ValueTask<KvResult<StrongResult>> ExecuteAsync(StrongRequest request, CancellationToken cancellationToken = default);
 }
 
-/// <summary>Steps on one key, or on keys with the same <c>{tag}</c>.</summary>
+/// <summary>Steps on keys of one bucket. Those with the same <c>{tag}</c> cost one write together; others are a transaction.</summary>
 /// <param name="Bucket">A name that starts with <c>strong:</c>.</param>
 /// <param name="Steps">1 to <see cref="StepsMax"/>. Each sees the effects of those before it.</param>
 public sealed record StrongRequest(string Bucket, IReadOnlyList<StrongStep> Steps)
@@ -38,9 +38,6 @@ public sealed record StrongRequest(string Bucket, IReadOnlyList<StrongStep> Step
 
     /// <summary>True when no step changes anything.</summary>
     public bool IsRead => Steps.All(static step => step.Kind is StepKind.Get or StepKind.Keys or StepKind.Inspect);
-
-    /// <summary>For the commit of a transaction: the id of the hold that it ends; else 0.</summary>
-    internal ulong Hold { get; init; }
 
     internal TimeSpan WaitTime => Steps is [{ } only] ? only.WaitTime : TimeSpan.Zero;
 

@@ -37,11 +37,8 @@ internal interface ICommandStore
     /// <returns>The number of commands with an outcome, at least 1. The later ones have had no effect.</returns>
     ValueTask<int> RunAllAsync(string bucket, ArraySegment<PipelinedCommand> commands, bool isResp3, RequestOptions options);
 
-    /// <summary>Lets the key's other ordered writes wait for those with <see cref="RequestOptions.Hold"/>.</summary>
-    ValueTask<KvError?> HoldAsync(EntryKey key, bool holdsOthers, RequestOptions options);
-
-    /// <summary>Ends a hold. If that fails, it ends after two request timeouts.</summary>
-    ValueTask ReleaseAsync(EntryKey key, RequestOptions options);
+    /// <summary>Begins a transaction on keys whose buckets it <see cref="Orders"/>.</summary>
+    ICommandTransaction Begin(AttemptOptions attempt);
 }
 
 /// <summary>The peers of a node in this process. The node's public type would make its users reference this assembly.</summary>

@@ -21,13 +21,15 @@ public sealed class CoreRoomTests
         ["Topology"] = ["Agreement", "Ring", "Membership"],
         ["Pages"] = ["Structures", "Versions"],
         ["Trees"] = ["Versions"],
-        ["Registers"] = ["Pages", "Operations", "Structures", "Versions", "Ring"],
+        ["Registers"] = ["Holds", "Pages", "Operations", "Structures", "Versions", "Ring"],
         ["Recovery"] = ["Versions", "Registers", "Replica", "Membership", "Ring"],
-        ["Replica"] = ["Pages", "Registers", "Trees", "Structures", "Versions", "Ring"],
+        ["Replica"] = ["Holds", "Pages", "Registers", "Trees", "Structures", "Versions", "Ring"],
         ["Hints"] = ["Replica", "Versions", "Membership", "Ring"],
         ["Reaping"] = ["Pages", "Registers", "Replica", "Structures", "Versions", "Membership", "Ring"],
         ["AntiEntropy"] = ["Replica", "Trees", "Versions", "Membership", "Ring"],
         ["Transfer"] = ["Topology", "AntiEntropy", "Reaping", "Hints", "Replica", "Versions", "Membership", "Ring"],
+        ["Holds"] = ["Pages", "Operations", "Versions"],
+        ["Transactions"] = ["Holds", "Gateway", "Coordination", "Registers", "Operations", "Ring"],
         ["Legacy"] = [],
         ["Watching"] = ["Legacy", "Topology", "Membership", "Ring"],
         ["Ids"] = [],
@@ -37,9 +39,9 @@ public sealed class CoreRoomTests
         ["Operations"] = ["Versions"],
         ["Runs"] = ["Ordering", "Gateway", "Operations", "Coordination", "Replica", "Trees", "Versions", "Membership", "Ring"],
         ["Ordering"] =
-            ["Pages", "Gateway", "Operations", "Coordination", "Hints", "Replica", "Registers", "Trees", "Structures", "Versions", "Membership", "Ring"],
-        ["Gateway"] = ["Operations", "Registers", "Coordination", "Ring", "Membership", "Versions", "Hints", "AntiEntropy", "Reaping", "Topology"],
-        ["Node"] = ["Pages", "Buckets", "Expiry", "Registers", "Watching", "Runs", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
+            ["Holds", "Pages", "Gateway", "Operations", "Coordination", "Hints", "Replica", "Registers", "Trees", "Structures", "Versions", "Membership", "Ring"],
+        ["Gateway"] = ["Holds", "Operations", "Registers", "Coordination", "Ring", "Membership", "Versions", "Hints", "AntiEntropy", "Reaping", "Topology"],
+        ["Node"] = ["Transactions", "Pages", "Buckets", "Expiry", "Registers", "Watching", "Runs", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
     };
 
     private static readonly string[] BannedTypes =

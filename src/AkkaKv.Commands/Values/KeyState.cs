@@ -27,7 +27,7 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     public bool IsOrdered { get; init; }
 
     /// <summary>Draws a number below its argument.</summary>
-    public required Func<int, int> Draw { get; init; }
+    public required Func<int, int> Draw { get; set; }
 
     public long Now => now;
 

@@ -24,6 +24,8 @@ internal sealed class PagedRead(RequestPlan plan, ReadPolicy policy, ReadTally t
 
     public bool HasAnswered { get; private set; }
 
+    public bool HasMetIntent { get; private set; }
+
     public bool HasFailed => !HasAnswered && _refused.Count == _candidates.Count;
 
     public bool IsOver => HasAnswered && _silent <= 0;
@@ -102,6 +104,9 @@ internal sealed class PagedRead(RequestPlan plan, ReadPolicy policy, ReadTally t
             return;
         }
 
+        HasMetIntent = !head.Set.Intent.IsEmpty && policy.Resumes is null;
+        if (HasMetIntent)
+            return;
         KvResult<EntrySnapshot> found = view.Error is { } error ? error
             : policy.ForCommands && !head.IsPaged ? ClientView.Of(context, plan.Key, head.Set, policy.Query, long.MaxValue)
             : new EntrySnapshot(view.Siblings, null, null) { Part = view.Part };

@@ -14,7 +14,7 @@ namespace AkkaKv.Core.Coordination;
 /// <remarks>Source: Dynamo, DeCandia et al. 2007, sections 4.5, 4.6 and 5 (read repair). Digests: ADR 52.</remarks>
 public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
 {
-    private readonly long _beganUnder = plan.Epoch;
+    private readonly long _beganUnder = policy.Resumes ?? plan.Epoch;
     private RequestPlan _plan = plan;
     private ReadTally _tally = new(plan.Quorum.R, plan.Owners.Count, policy.WithoutValues);
     private FallbackWalk _fallbacks = new(plan);
@@ -258,6 +258,8 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
             return;
         }
 
+        if (TrySettle(context, hasIntent: !_tally.Merged.Intent.IsEmpty))
+            return;
         var view = ClientView.Of(context, _plan.Key, _tally.Merged, policy.Query, long.MaxValue);
         QuorumReport report = _plan.Report(_plan.Quorum.R, _tally.Got, context.Self.Node);
         context.Send(_plan.ReplyTo, new GetResponse(ClientView.WithContext(view, _tally.Merged.Seen, _plan, policy, report)));
@@ -278,9 +280,14 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
             Repair(context);
     }
 
+    private bool TrySettle(IActorContext context, bool hasIntent) =>
+        hasIntent && SettledRead.TryReplace(context, _plan, policy, _beganUnder, deadline: _startedAt + _plan.Quorum.Timeout);
+
     private void OnPaged(IActorContext context, Message message)
     {
         _paged!.Receive(context, message);
+        if (TrySettle(context, _paged.HasMetIntent))
+            return;
         _phase = _paged.HasAnswered ? CoordinationPhase.Repairing : _phase;
         if (_paged is { NewerRingAt: { } owner, HasAnswered: false })
             _newerRing.Ask(context, _plan, owner);

@@ -26,6 +26,9 @@ public readonly record struct ReadPolicy(
     /// <summary>The limit for the replicas. A part may lie in a large value that is not paged yet.</summary>
     internal long ReplicaBytesMax => Part is null ? ObjectBytesMax : 0;
 
+    /// <summary>For the second read of a <see cref="SettledRead"/>: the epoch in which its request began.</summary>
+    internal long? Resumes { get; init; }
+
     /// <summary>A read that finds no value considers that the key may have been written with a smaller N.</summary>
     internal bool ProvesAbsence { get; init; }
 }

@@ -79,14 +79,18 @@ public sealed class RequestPlan
     public bool CanStandIn(NodeId node) => IsReachable(node) && !Targets.IsAdded(node);
 
     /// <summary>The same request, planned by a newer ring.</summary>
-    public RequestPlan Under(RingSnapshot ring) => new(Key, Quorum, ring, _reachable)
+    public RequestPlan Under(RingSnapshot ring) => With(Quorum, ring, _before ?? _ring);
+
+    internal RequestPlan Within(TimeSpan timeout) => With(Quorum with { Timeout = timeout }, _ring, _before);
+
+    private RequestPlan With(Quorum quorum, RingSnapshot ring, RingSnapshot? before) => new(Key, quorum, ring, _reachable)
     {
         Seal = Seal,
         ReplyTo = ReplyTo,
         ReplyTicket = ReplyTicket,
         Gateway = Gateway,
         Full = Full,
-        _before = _before ?? _ring,
+        _before = before,
     };
 
     public int ReachableOwners => CountReachable(Owners);

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Operations;
@@ -190,7 +191,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
 
     private void OnOperation(IActorContext context, GatewayOperationRequest request)
     {
-        KvError? error = request.Operation is ReleaseOperation ? null : Shed(context);
+        KvError? error = Shed(context);
         if (error is null && TryResolve(request, out StoreKey? key, out Quorum quorum, out error))
             Order(context, new OrderedCall(request, request.Operation, PlanOf(context, key!, quorum, request.ReplyTo)));
         else
@@ -365,15 +366,18 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private bool TryResolve(IKeyRequest request, out StoreKey? key, out Quorum quorum, out KvError? error)
     {
         (key, quorum) = (null, default);
+        var step = (request as GatewayOperationRequest)?.Operation as TransactionOperation;
         bool stores = request is GatewayPutRequest or GatewayRunRequest
             or GatewayOperationRequest { Operation: CommandOperation { Deletes: false } };
 
         // Check the key first: an invalid key is invalid on every node, and a retry would not help.
-        error = RequestChecks.CheckKey(request.Key, options.Limits, stores) ?? NotReady() ?? NotMember();
+        error = (step?.Verb >= TransactionVerb.OpenRecord ? null : RequestChecks.CheckKey(request.Key, options.Limits, stores))
+            ?? NotReady() ?? NotMember();
         if (error is not null)
             return false;
         key = request.Hashed ?? StoreKey.Holding(request.Key.Bucket, request.Key.Name.Span);
         quorum = options.QuorumOf(request.Key.Bucket, request.Options, Ring.ReplicaCount);
+        quorum = step is null || IsOrdered(quorum) ? quorum : OrderedCall.MajorityOf(Ring, quorum.Timeout);
         error = QuorumRules.Check(request.Options, quorum, Ring.MembersInOrder.Count);
         return error is null;
     }

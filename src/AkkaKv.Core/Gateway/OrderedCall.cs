@@ -7,7 +7,7 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Gateway;
 
-/// <summary>A command or a hold, from a facade of this node. Answered by <see cref="GatewayOperationResponse"/>.</summary>
+/// <summary>A command, or a step of a transaction, from this node. Answered by <see cref="GatewayOperationResponse"/>.</summary>
 public sealed record GatewayOperationRequest(
     EntryKey Key, OrderedOperation Operation, RequestOptions Options, Address ReplyTo, StoreKey? Hashed = null) : Message, IKeyRequest;
 
@@ -21,10 +21,13 @@ public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation
     public static bool IsPossible(RingSnapshot ring, Quorum quorum) =>
         ring.Formats >= FormatLevel.OrderedWrites && quorum.N == ring.ReplicaCount && quorum.Overlapping;
 
+    /// <summary>The smallest quorum with an order.</summary>
+    internal static Quorum MajorityOf(RingSnapshot ring, TimeSpan timeout) =>
+        new(ring.ReplicaCount, (ring.ReplicaCount / 2) + 1, (ring.ReplicaCount / 2) + 1, Strict: true, timeout);
+
     /// <returns>Null for a write that asks for no order.</returns>
     internal static WriteOperation? OperationOf(RequestOptions options, ValueContent content, VersionVector seen) => options switch
     {
-        { Hold: > 0 } => new(content, seen, WriteRequirement.SameBallot) { Hold = options.Hold },
         { Order: WriteOrder.Replace } => new(content, VersionVector.Empty, WriteRequirement.None),
         { Order: WriteOrder.IfUnchanged } => new(content, seen, WriteRequirement.Unchanged),
         _ => null,

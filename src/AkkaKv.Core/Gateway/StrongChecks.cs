@@ -8,7 +8,7 @@ namespace AkkaKv.Core.Gateway;
 public static class StrongChecks
 {
     /// <returns>Null when the request is valid.</returns>
-    public static KvError? Check(StrongRequest request, KvLimits limits)
+    public static KvError? Check(StrongRequest request, KvLimits limits, bool spansTags = false)
     {
         if (!StrongNames.IsStrong(request.Bucket))
             return RequestChecks.CheckBucket(request.Bucket) ?? StrongErrors.NotStrong(request.Bucket);
@@ -23,7 +23,7 @@ public static class StrongChecks
         for (int index = 0; index < request.Steps.Count; index++)
         {
             bytes += request.Steps[index].Value.Length;
-            if (CheckStep(request, index, limits) is { } error)
+            if (CheckStep(request, index, limits, spansTags) is { } error)
                 return error;
         }
 
@@ -31,12 +31,12 @@ public static class StrongChecks
     }
 
     // An expiry in the past is valid: a repeated request must still find its id.
-    private static KvError? CheckStep(StrongRequest request, int index, KvLimits limits)
+    private static KvError? CheckStep(StrongRequest request, int index, KvLimits limits, bool spansTags)
     {
         StrongStep step = request.Steps[index];
         if (InvalidFieldOf(step) is { } field)
             return StrongErrors.Field(index, field);
-        if (!StrongNames.RegisterOf(step.Key.Span).SequenceEqual(StrongNames.RegisterOf(request.Steps[0].Key.Span)))
+        if (!spansTags && !StrongNames.RegisterOf(step.Key.Span).SequenceEqual(StrongNames.RegisterOf(request.Steps[0].Key.Span)))
             return StrongErrors.OtherTag(index);
         bool stores = step.Kind is StepKind.Put or StepKind.Acquire;
         return RequestChecks.CheckKey(new EntryKey(request.Bucket, step.Key), limits, stores) ?? step.Kind switch

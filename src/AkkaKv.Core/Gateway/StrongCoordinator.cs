@@ -133,11 +133,10 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
             TellOrder(context, new ProposerRequest(context.Self));
     }
 
-    // A request of a hold is silent while it waits for other holds.
     private void OnWatched(IActorContext context, IReadOnlySet<NodeId> reachable)
     {
         bool isGone = !reachable.Contains(plan.Owners[_primary]);
-        if (MayRunTwice && (isGone || (context.Now >= _silentAt && Operation is null)))
+        if (MayRunTwice && (isGone || context.Now >= _silentAt))
             LeavePrimary(context);
         else if (isGone)
             End(context, LastError());
@@ -197,7 +196,7 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
         StrongRequest timed = request.WaitingAtMost(runsAt - context.Now) with { Timeout = _deadline - runsAt };
 
         // A command makes its own times of expiry, which the gateway could not refuse.
-        bool isCorrected = isClockAhead && Operation is CommandOperation;
+        bool isCorrected = isClockAhead && Operation is not null;
         long now = (isCorrected ? context.WallNow - ClockAhead : context.ClusterNow).ToUnixTimeMilliseconds();
         context.Send(plan.ReplicaOf(rank), new RegisterRequest(plan.Key, timed, now, isClockAhead && !isCorrected, ++_ticket, context.Self)
         {

@@ -17,7 +17,7 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
 
     public override void Start(IActorContext context)
     {
-        if (call.Operation.Hold > 0)
+        if (call.Operation is not (CommandOperation or WriteOperation))
         {
             Fail(context, OrderErrors.NoMajority());
             return;

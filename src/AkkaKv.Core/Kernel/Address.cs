@@ -66,6 +66,9 @@ public enum ActorRole : byte
     /// <summary>Serves the batches of those coordinators. Its number is the event loop.</summary>
     Batches = 41,
 
+    /// <summary>Coordinates transactions. Its number is the event loop.</summary>
+    Transactions = 42,
+
     /// <summary>Frees the expired values of a partition. Its number is the partition.</summary>
     Expiry = 20,
 
@@ -106,6 +109,7 @@ public readonly record struct Address(NodeId Node, ActorRole Role, ulong Number)
         ActorRole.Order => "order",
         ActorRole.Runs => "runs",
         ActorRole.Batches => "batches",
+        ActorRole.Transactions => "transactions",
         ActorRole.Request => "request",
         ActorRole.Gateway => "gateway",
         ActorRole.Membership => "membership",

@@ -102,6 +102,15 @@ public enum Counter : byte
     /// <summary>Pipelines in which a command ran after a later one of another key.</summary>
     ReorderedRuns,
 
+    /// <summary>Transactions that this node has committed.</summary>
+    TransactionsCommitted,
+
+    /// <summary>Attempts of transactions that ended without an effect; most are repeated.</summary>
+    TransactionsAborted,
+
+    /// <summary>Attempts to finish a transaction on a key without its coordinator.</summary>
+    IntentsSettled,
+
     /// <summary>Objects whose expired values this node has freed.</summary>
     KeysExpired,
 

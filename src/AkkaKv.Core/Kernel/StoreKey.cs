@@ -21,6 +21,9 @@ public sealed class StoreKey : IEquatable<StoreKey>
     /// <summary>The maximum length in bytes: the length byte, a 64-byte bucket, its generation, a 1,024-byte key.</summary>
     public const int BytesMax = KeyHash.BytesMax + 1 + GenerationDigitsMax;
 
+    /// <summary>Has the outcomes of transactions. No client can name it.</summary>
+    public const string DecisionBucket = ".transactions";
+
     private const char GenerationMark = '~';
 
     // Enough for every epoch.
@@ -62,7 +65,9 @@ public sealed class StoreKey : IEquatable<StoreKey>
     public bool IsStrong => Bytes.Span.Slice(1, Bytes.Span[0]).StartsWith("strong:"u8);
 
     /// <summary>True for the cluster's own records: terms, floors, users and leases.</summary>
-    public bool IsSystem => IsStrong && (Bytes.Span[0] == StrongNames.Prefix.Length || IsIn(Principal.ReservedBucket));
+    public bool IsSystem => IsDecision || (IsStrong && (Bytes.Span[0] == StrongNames.Prefix.Length || IsIn(Principal.ReservedBucket)));
+
+    public bool IsDecision => Bytes.Span[1] == '.' && IsIn(DecisionBucket);
 
     /// <summary>The key of the object that holds a client's key. Strong keys with the same tag share one.</summary>
     public static StoreKey Holding(string bucket, ReadOnlySpan<byte> name) =>

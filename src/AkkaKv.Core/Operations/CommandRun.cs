@@ -46,6 +46,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
             KeyState state = _state ??= Read();
             (StoredValue? before, bool wasChanged) = (state.Value, state.IsChanged);
             Merges &= !IsUnordered || Merging.Allows(operation.Request, before);
+            state.Draw = operation.Seed == 0 ? state.Draw : new RandomSource(operation.Seed).Draw;
             state.Resp = new RespVersion(operation.IsResp3);
             Reply reply = command.Apply(state, operation.Request);
             _replies.Add((reply, state.IsChanged != wasChanged || !ReferenceEquals(before, state.Value)));

@@ -8,9 +8,6 @@ namespace AkkaKv.Core.Operations;
 /// <summary>A change of one key that its primary runs in turn.</summary>
 public abstract record OrderedOperation
 {
-    /// <summary>The id of the <see cref="HoldOperation"/> that it belongs to; 0 for none.</summary>
-    public ulong Hold { get; init; }
-
     /// <summary>The client's bytes in it.</summary>
     public virtual long Bytes => 0;
 
@@ -25,9 +22,6 @@ public enum WriteRequirement : byte
 
     /// <summary>No write has followed the read of the context.</summary>
     Unchanged = 1,
-
-    /// <summary>No ordered write has followed it. The write keeps the values that the context does not cover.</summary>
-    SameBallot = 2,
 }
 
 /// <summary>A put, an update or a delete.</summary>
@@ -66,19 +60,14 @@ public sealed record CommandOperation : OrderedOperation
     /// <summary>True for a delete without a condition.</summary>
     public bool Deletes => Command is not null && Merging.Deletes(Request);
 
+    /// <summary>Fixes its random choices, so that an intent can repeat them; 0 for any.</summary>
+    internal ulong Seed { get; init; }
+
     internal Request Request { get; }
 
     /// <summary>Null for a command of another release.</summary>
     internal KeyCommand? Command { get; }
 }
-
-/// <summary>Reserves the key for the operations of one hold, so that a transaction can read it and write it undisturbed.</summary>
-/// <remarks>A hold ends with its term. So it is no lock: a write that relies on it requires the ballot of its read.</remarks>
-/// <param name="HoldsOthers">Its client holds other keys already, so a primary that hands over still serves it.</param>
-public sealed record HoldOperation(bool HoldsOthers) : OrderedOperation;
-
-/// <summary>Ends a hold.</summary>
-public sealed record ReleaseOperation : OrderedOperation;
 
 /// <summary>The result of an operation that has run.</summary>
 /// <param name="Reply">A command's reply, or the results of an update.</param>

@@ -1,5 +1,4 @@
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Operations;
 
 namespace AkkaKv.Core.Ordering;
 
@@ -15,37 +14,17 @@ internal sealed class KeyQueue(StoreKey key)
     /// <summary>Null between two writes.</summary>
     public OrderedWrite? Write { get; set; }
 
-    /// <summary>The hold for which the key is reserved; null for none.</summary>
-    public OrderRequest? Holder { get; private set; }
-
-    public TimeSpan HeldUntil { get; private set; }
-
     /// <summary>It has taken a write of a pipeline.</summary>
     public bool IsPipelined { get; set; }
 
-    /// <summary>It has taken an operation of a hold, which overtakes others.</summary>
-    public bool HasHolds { get; set; }
-
-    public bool IsInUse => Write is not null || Holder is not null;
-
-    public void Reserve(OrderRequest hold, TimeSpan until) => (Holder, HeldUntil) = (hold, until);
-
-    public void Release() => Holder = null;
-
-    /// <summary>The operations of the next write; null when none may run.</summary>
-    /// <param name="isHandingOver">Only transactions that have begun may continue.</param>
-    public List<OrderRequest>? TakeBatch(bool isHandingOver)
+    /// <summary>The operations of the next write.</summary>
+    public List<OrderRequest> TakeBatch()
     {
-        int first = 0, count = 1;
-        while (first < Waiting.Count && !MayRun(Waiting[first].Operation, isHandingOver))
-            first++;
-        if (first == Waiting.Count)
-            return null;
-        while (Waiting[first].Operation.Hold == 0 && count < BatchOperationsMax && first + count < Waiting.Count
-            && Waiting[first + count] is { Operation.Hold: 0 } next && next.W == Waiting[first].W)
+        int count = 1;
+        while (count < BatchOperationsMax && count < Waiting.Count && Waiting[count].W == Waiting[0].W)
             count++;
-        List<OrderRequest> batch = Waiting.GetRange(first, count);
-        Waiting.RemoveRange(first, count);
+        List<OrderRequest> batch = Waiting.GetRange(0, count);
+        Waiting.RemoveRange(0, count);
         return batch;
     }
 
@@ -55,8 +34,4 @@ internal sealed class KeyQueue(StoreKey key)
         Waiting.InsertRange(0, batch[kept..]);
         batch.RemoveRange(kept, batch.Count - kept);
     }
-
-    private bool MayRun(OrderedOperation operation, bool isHandingOver) => Holder is not null
-        ? operation.Hold == Holder.Operation.Hold
-        : !isHandingOver || operation is { Hold: > 0 } and not HoldOperation { HoldsOthers: false };
 }

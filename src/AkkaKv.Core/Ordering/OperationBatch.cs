@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Replica;
@@ -14,7 +15,7 @@ namespace AkkaKv.Core.Ordering;
 /// <param name="nowMillis">The wall clock for all of them.</param>
 internal sealed class OperationBatch(PartitionView view, Election election, SiblingSet start, long nowMillis)
 {
-    private long _workBytes;
+    public long WorkBytes { get; private set; }
 
     /// <summary>The object after the operations.</summary>
     public SiblingSet Set { get; private set; } = start;
@@ -25,7 +26,7 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
     public List<KvResult<OperationResult>> Results { get; } = new(capacity: 1);
 
     /// <summary>Further operations would keep the event loop too long.</summary>
-    public bool IsFull => _workBytes >= CommandRun.WorkBytesMax;
+    public bool IsFull => WorkBytes >= CommandRun.WorkBytesMax;
 
     /// <summary>Runs the first operation that has no result yet, and the commands that can share its write.</summary>
     public void RunNext(IActorContext context, List<OrderRequest> requests)
@@ -33,10 +34,11 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
         OrderRequest next = requests[Results.Count];
         switch (next.Operation)
         {
+            case KeyAccess access: Results.Add(Access(context, next, access)); break;
+            case var _ when !Set.Intent.IsEmpty: Results.Add(TransactionErrors.Unsettled); break;
             case CommandOperation: RunCommands(context, requests, commandsMax: requests.Count - Results.Count); break;
-            case WriteOperation write when IsMet(write): Results.Add(Write(context, next.Key, write.Content, ContextOf(write))); break;
-            case WriteOperation: Results.Add(OrderErrors.Changed()); break;
-            default: Results.Add(OperationResult.Nothing); break;
+            case WriteOperation write when IsMet(write): Results.Add(Write(context, next.Key, write.Content, Set.Seen)); break;
+            default: Results.Add(OrderErrors.Changed()); break;
         }
     }
 
@@ -44,11 +46,18 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
     {
         WriteRequirement.None => true,
         WriteRequirement.Unchanged when write.Context.IsEmpty => !StructuredValue.HasAnyValue(Set, nowMillis),
-        _ => write.Context.CounterOf(OrderBallot.Writer) == Set.Ballot && Set.Seen.Covers(write.Context)
-            && (write.Requires == WriteRequirement.SameBallot || write.Context.Covers(Set.Seen)),
+        _ => Set.Seen.Covers(write.Context) && write.Context.Covers(Set.Seen),
     };
 
-    private VersionVector ContextOf(WriteOperation write) => write.Requires == WriteRequirement.SameBallot ? write.Context : Set.Seen;
+    private KvResult<OperationResult> Access(IActorContext context, OrderRequest request, KeyAccess access)
+    {
+        var value = new OrderedValue(view, election, request, Set) { Key = request.Key, NowMillis = nowMillis };
+        if (!access.Run(context, value).TryGetValue(out AccessResult? done, out KvError? error))
+            return error;
+        (var after, ReadOnlyMemory<byte> reply) = ((OrderedValue)done.Value, TransactionCodec.Encode(done.Reply));
+        (Set, IsChanged, WorkBytes) = (after.Set, IsChanged || after.Set != Set, WorkBytes + reply.Length);
+        return after.Written with { Reply = reply };
+    }
 
     private void RunCommands(IActorContext context, List<OrderRequest> requests, int commandsMax)
     {
@@ -62,7 +71,7 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
         }
         while (run.Count < commandsMax && run.TakesMore && requests[Results.Count + run.Count].Operation is CommandOperation);
 
-        _workBytes += run.WorkBytes;
+        WorkBytes += run.WorkBytes;
         KvResult<OperationResult> written = run.IsChanged ? Write(context, first.Key, run) : OperationResult.Nothing;
         if (written.Error is not null && run.Count > 1)
         {
@@ -93,7 +102,7 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
             && Layers.Overwritten(Set, ballot, content) is { } lone
             ? new WriteEffect(lone, 1)
             : EffectOf(context, new(key, replaces, content, LastWriteWins: false, Ticket: 0, context.Self) { Changes = changes }, ballot);
-        _workBytes += content.Payload.Length + (Set.Count * 32L);
+        WorkBytes += content.Payload.Length + (Set.Count * 32L);
         if (effect.Refusal is { } error)
             return error;
         (Set, IsChanged) = (effect.Set, true);

@@ -1,4 +1,5 @@
 using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Replica;
@@ -67,6 +68,7 @@ internal sealed class OrderActor : Actor
             case TermEnded ended: OnTermEnded(context, ended); break;
             case OwnVoteLost lost: _sequencer.OnVoteLost(context, lost.Key); break;
             case ReplicaMergeResponse: break; // Anti-entropy brings what a refused hint would have brought.
+            case HoldsDue due: _sequencer.Holds.OnDue(context, due); break;
             case Tick: OnTick(context); break;
             default: throw new InvariantException($"an order actor does not handle {message.GetType().Name}");
         }

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Pages;
@@ -141,8 +142,15 @@ internal sealed class OrderedWrite(
     // A write with a condition reads first: it could be refused in step 3, after readers have seen it.
     private bool TryWriteUnread(IActorContext context)
     {
+        if (requests.TrueForAll(static one => one.Operation is KeyAccess { Mode: AccessMode.OwnCopy }))
+        {
+            if (TryRun(context, isCurrent: true))
+                Complete(context);
+            return true;
+        }
+
         bool isCurrent = OrderBallot.TermOf(_start.Ballot) == election.Term;
-        if (requests.Exists(static one => one.Operation is not (CommandOperation or { Overwrites: true }))
+        if (requests.Exists(static one => one.Operation is not (CommandOperation or { Overwrites: true } or KeyAccess { Mode: < AccessMode.ReadFirst }))
             || !(isCurrent || requests[0].Operation.Overwrites))
             return false;
         if (!TryRun(context, isCurrent))
@@ -187,7 +195,6 @@ internal sealed class OrderedWrite(
 
         // An owner that has not answered may have the write of a deposed primary. It loses only against a ballot of this term.
         bool isFenced = Round.Granted == view.All || OrderBallot.TermOf(_start.Ballot) == election.Term
-            || requests[0].Operation is HoldOperation
             || requests.TrueForAll(static one => one.Operation is CommandOperation { IsRead: true });
         if (!_batch!.IsChanged && isFenced && Round.IsOnMajority(VersionHash.Of(_start)))
             Complete(context);
@@ -274,7 +281,7 @@ internal sealed class OrderedWrite(
         {
             Fail(context, election.IsHandingOver ? null : OrderErrors.NoMajority());
         }
-        else if (!Quorum.CanBeReachedWithout(view.Unreachable | view.RanksOf(full)) && _written.AddsValueTo(_start.Seen))
+        else if (!Quorum.CanBeReachedWithout(view.Unreachable | view.RanksOf(full)) && WriteTraits.NeedsSpace(queue.Key, _start, _written))
         {
             Fail(context, ReplicaErrors.InsufficientStorage([.. full.Order().Select(static node => node.Name)]));
         }
@@ -333,8 +340,6 @@ internal sealed class OrderedWrite(
 
     private void Complete(IActorContext context)
     {
-        if (requests[0].Operation is HoldOperation)
-            queue.Reserve(requests[0], context.Now + (2 * view.Gateway.Timeout));
         for (int index = 0; index < requests.Count; index++)
             sequencer.Answer(context, requests[index], _batch!.Results[index]);
         sequencer.End(context, queue);

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Pages;
@@ -12,12 +13,11 @@ namespace AkkaKv.Core.Ordering;
 /// <remarks>Invariant: all queues belong to the present term. It ends only when none of them is in use.</remarks>
 internal sealed class Sequencer(PartitionView view, Election election)
 {
-    // A primary that hands over waits this long for transactions.
-    private static readonly TimeSpan HoldPatience = TimeSpan.FromMilliseconds(500);
-
     private readonly OrderedDictionary<StoreKey, KeyQueue> _queues = [];
     private readonly Dictionary<ulong, OrderedWrite> _byRound = [];
     private readonly MissedWrites _missed = new(view);
+
+    public HoldTable Holds { get; } = new(view.Replica.UnderWayMax, view.Gateway.Limits.ValueBytesMax);
 
     /// <summary>The operations that have no response yet.</summary>
     public int UnderWay { get; private set; }
@@ -27,7 +27,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
     /// <summary>True when the operation would run before all that arrive later.</summary>
     public bool Admits(IActorContext context, OrderRequest request) =>
         Leads(request.Term) && context.Now < request.Deadline && UnderWay < view.Replica.UnderWayMax
-        && view.Ring.Buckets.IsCurrent(request.Key) && !(_queues.TryGetValue(request.Key, out KeyQueue? queue) && queue.HasHolds);
+        && view.Ring.Buckets.IsCurrent(request.Key) && !Holds.Has(request.Key);
 
     /// <summary>True when a read need not wait: no client can have seen what follows a waiting command of the key.</summary>
     public bool Confirms(StoreKey key, ulong term) => Leads(term) && !(_queues.TryGetValue(key, out KeyQueue? queue) && queue.IsPipelined);
@@ -47,21 +47,29 @@ internal sealed class Sequencer(PartitionView view, Election election)
             Continue(context, queue);
     }
 
-    private KeyQueue? Enqueue(IActorContext context, OrderRequest request)
+    /// <summary>Lets an operation run that has passed the <see cref="Holds"/>.</summary>
+    public void Submit(IActorContext context, OrderRequest request)
+    {
+        if (Enqueue(context, request, hasPassed: true) is { } queue)
+            Continue(context, queue);
+    }
+
+    private KeyQueue? Enqueue(IActorContext context, OrderRequest request, bool hasPassed = false)
     {
         UnderWay++;
-        if (view.Ring.Buckets.IsRetired(request.Key))
+        bool isRetired = view.Ring.Buckets.IsRetired(request.Key);
+        if (isRetired && !hasPassed)
             request = request with { Key = view.Ring.Buckets.Current(request.Key) };
         _queues.TryGetValue(request.Key, out KeyQueue? queue);
-        if (request.Operation is ReleaseOperation)
-        {
-            Answer(context, request, OperationResult.Nothing);
-            if (queue?.Holder?.Operation.Hold == request.Operation.Hold)
-                queue.Release();
-        }
-        else if (election.Term == 0 || request.Term != election.Term || context.Now >= request.Deadline)
+        if (election.Term == 0 || request.Term != election.Term || context.Now >= request.Deadline || (isRetired && hasPassed))
         {
             Answer(context, request, error: null);
+        }
+        else if (!hasPassed && (request.Operation is TransactionOperation || Holds.Has(request.Key)))
+        {
+            UnderWay--;
+            Holds.Add(context, new HeldOrderRequest(this, request));
+            return null;
         }
         else if (UnderWay > view.Replica.UnderWayMax)
         {
@@ -73,7 +81,6 @@ internal sealed class Sequencer(PartitionView view, Election election)
             if (queue is null)
                 _queues.Add(request.Key, queue = new KeyQueue(request.Key));
             queue.Waiting.Add(request);
-            queue.HasHolds |= request.Operation.Hold > 0;
         }
 
         return queue;
@@ -115,9 +122,6 @@ internal sealed class Sequencer(PartitionView view, Election election)
         {
             if (queue.Waiting.Count > 0)
                 DropLate(context, queue.Waiting);
-            if (queue.Holder is { Route: var route }
-                && (context.Now >= queue.HeldUntil || IsClosing(context) || !view.Reachability.IsReachable(route.Via ?? route.Origin)))
-                queue.Release();
             if (queue.Write is { } write)
                 Run(context, write, 0, static (write, context, _) => write.OnTick(context));
             else
@@ -134,11 +138,12 @@ internal sealed class Sequencer(PartitionView view, Election election)
     /// <summary>Sends the waiting operations to the next primary, once no key is in use.</summary>
     public bool TryClose(IActorContext context)
     {
-        if (_queues.Values.Any(static queue => queue.IsInUse))
+        if (_queues.Values.Any(static queue => queue.Write is not null))
             return false;
         foreach (OrderRequest request in _queues.Values.SelectMany(static queue => queue.Waiting))
             Answer(context, request, error: null);
         _queues.Clear();
+        Holds.Close(context);
         return true;
     }
 
@@ -178,7 +183,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
     public void Answer(IActorContext context, OrderRequest request, KvError? error)
     {
         UnderWay--;
-        request.Answer(context, error is null ? default(KvResult<OperationResult>?) : (KvResult<OperationResult>)error);
+        Respond(context, request, error is null ? default(KvResult<OperationResult>?) : (KvResult<OperationResult>)error);
     }
 
     public void Answer(IActorContext context, OrderRequest request, KvResult<OperationResult> result)
@@ -186,7 +191,18 @@ internal sealed class Sequencer(PartitionView view, Election election)
         UnderWay--;
         if (request.Operation is CommandOperation { IsRead: true } && result.ValueOrDefault?.Reply.Length > CommandOperation.ReadBytesMax)
             result = RequestErrors.ObjectTooLarge(result.Value.Reply.Length, CommandOperation.ReadBytesMax);
-        request.Answer(context, result);
+        Respond(context, request, result);
+    }
+
+    /// <param name="result">As in <see cref="OrderResponse"/>.</param>
+    public void Respond(IActorContext context, OrderRequest request, KvResult<OperationResult>? result)
+    {
+        if (request.Operation is KeyAccess access)
+            access.End(context, result);
+        else if (ReferenceEquals(result?.Error, TransactionErrors.Unsettled))
+            Holds.TakeBack(context, new HeldOrderRequest(this, request));
+        else
+            Holds.Respond(context, request.Key, request.Back(context.Self), new OrderResponse(request.Route, request.Ticket, result, context.Now));
     }
 
     private bool Leads(ulong term) => term > 0 && term == election.Term && !election.IsHandingOver;
@@ -206,16 +222,13 @@ internal sealed class Sequencer(PartitionView view, Election election)
         }
     }
 
-    private bool IsClosing(IActorContext context) => view.OwnRank < 0 || context.Now - election.HandsOverSince > HoldPatience;
-
     private void Continue(IActorContext context, KeyQueue queue)
     {
-        if (queue is { IsInUse: false, Waiting.Count: 0 })
+        if (queue is { Write: null, Waiting.Count: 0 })
             _queues.Remove(queue.Key);
-        if (queue is not { Write: null, Waiting.Count: > 0 } || IsClosing(context) || !election.TryUse(context)
-            || queue.TakeBatch(election.IsHandingOver) is not { } batch)
+        if (queue is not { Write: null, Waiting.Count: > 0 } || view.OwnRank < 0 || election.IsHandingOver || !election.TryUse(context))
             return;
-        queue.Write = new OrderedWrite(view, election, this, queue, batch);
+        queue.Write = new OrderedWrite(view, election, this, queue, queue.TakeBatch());
         Run(context, queue.Write, 0, static (write, context, _) => write.Begin(context));
     }
 }

@@ -11,7 +11,7 @@ internal static class DeadRule
     /// <summary>True when each value is a tombstone, or expired for longer than the grace period by this clock.</summary>
     public static bool IsDead(SiblingSet set, DateTimeOffset now, TimeSpan grace)
     {
-        if (set.Count == 0)
+        if (set.Count == 0 || !set.Intent.IsEmpty)
             return false;
         long nowMillis = now.ToUnixTimeMilliseconds();
         foreach (VersionedValue value in set.WithoutEntries().Values)

@@ -22,7 +22,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
     private static readonly Dot Scratch = new(1, 1);
     private static readonly VersionVector ScratchSeen = VersionVector.Of(Scratch);
 
-    private Dot Dot => new(OrderBallot.Writer, (ulong)Math.Max(1, version));
+    private Dot Dot => new(OrderBallot.Writer, (ulong)Math.Max(1, call.TransactionBallot ?? version));
 
     private long TrustedMillis => call.IsClockAhead ? 0 : call.NowMillis;
 

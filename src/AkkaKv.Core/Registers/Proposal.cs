@@ -274,7 +274,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
     }
 
     private RegisterContent Run(IActorContext context, RegisterContent content, ulong ballot) => batch.Run(
-        content, ballot, AdoptedIn(content), new LockRules(lease => proposer.Leases.AgeOf(key, lease, context.Now)), context.Random);
+        context, content, ballot, AdoptedIn(content), new LockRules(lease => proposer.Leases.AgeOf(key, lease, context.Now)));
 
     private ulong? AdoptedIn(RegisterContent content) =>
         content.Marks.Where(mark => mark.Node == proposer.Node).Select(static mark => (ulong?)mark.Attempt).FirstOrDefault();

@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Api;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ring;
@@ -33,7 +34,7 @@ internal sealed class Proposer(int requestsMax, int valueBytesMax, int partition
     /// <summary>New with each process, each ring and each lost record. The votes and rounds of an earlier one do not count.</summary>
     public ulong Incarnation { get; private set; }
 
-    private RegisterHolds Holds => field ??= new(this, requestsMax);
+    private HoldTable Holds => field ??= new(requestsMax, valueBytesMax);
 
     private RequestBound Bound => field ??= new(requestsMax);
 
@@ -48,7 +49,7 @@ internal sealed class Proposer(int requestsMax, int valueBytesMax, int partition
             case ProposalDue due: _proposals[due.Key].Begin(context); break;
             case RegisterDeadline deadline: _proposals[deadline.Request.Key].OnDeadline(context, deadline.Request); break;
             case LockWaitDue due: Waits.OnDue(context, due); break;
-            case HoldDue due: Holds.OnDue(context, due.Request); break;
+            case HoldsDue due: Holds.OnDue(context, due); break;
             default: throw new InvariantException($"a proposer does not handle {message.GetType().Name}");
         }
     }
@@ -84,18 +85,32 @@ internal sealed class Proposer(int requestsMax, int valueBytesMax, int partition
     {
         if (!Bound.TryEnter())
         {
-            context.Send(call.ReplyTo, new RegisterResponse(NodeErrors.Busy(context.Self.Node.Name), call.Ticket));
+            End(context, call, NodeErrors.Busy(context.Self.Node.Name), context.Now);
             return;
         }
 
         // One clock begins and ends the locks of all Redis clients, unless it is far ahead.
-        if (call.Operation is CommandOperation && context.ClusterNow.ToUnixTimeMilliseconds() is var now
+        if (call.Operation is not null && context.ClusterNow.ToUnixTimeMilliseconds() is var now
             && now - call.NowMillis < ClockAheadMillisMax)
             call = call with { NowMillis = now };
         if (!_proposals.TryGetValue(call.Key, out Proposal? proposal))
-            _proposals.Add(call.Key, proposal = new Proposal(this, call.Key, new RequestBatch(Bound, valueBytesMax)));
+            _proposals.Add(call.Key, proposal = new Proposal(this, call.Key, new RequestBatch(this, Bound, valueBytesMax)));
         proposal.Add(context, call);
     }
+
+    /// <summary>Takes the result of a request that was proposed at that time.</summary>
+    public void End(IActorContext context, RegisterRequest call, KvResult<StrongResult> result, TimeSpan since)
+    {
+        if (call.Operation is KeyAccess access)
+            access.End(context, result.Error ?? (KvResult<OperationResult>)new OperationResult(result.Value.Steps[0].Value));
+        else if (ReferenceEquals(result.Error, TransactionErrors.Unsettled) && !call.Yields)
+            Holds.TakeBack(context, new HeldRegisterRequest(this, call, since));
+        else
+            Respond(context, call, result);
+    }
+
+    public void Respond(IActorContext context, RegisterRequest call, KvResult<StrongResult> result) =>
+        Holds.Respond(context, call.Key, call.ReplyTo, new RegisterResponse(result, call.Ticket));
 
     private void OnAllowed(IActorContext context) =>
         (MayVote, Node, Incarnation) = (true, StableHash.Of(Encoding.UTF8.GetBytes(context.Self.Node.Name)), context.Random.NextUInt64());
@@ -106,7 +121,9 @@ internal sealed class Proposer(int requestsMax, int valueBytesMax, int partition
             context.Send(call.ReplyTo, new RegisterResponse(StrongErrors.Recovering(context.Self.Node.Name), call.Ticket));
         else if (call.StartBy != default && context.Now > call.StartBy)
             context.Send(call.ReplyTo, new RegisterResponse(OrderErrors.NotBegun(), call.Ticket));
+        else if (call.Operation is TransactionOperation || (Holds.Has(call.Key) && call.Request.WaitTime == TimeSpan.Zero))
+            Holds.Add(context, new HeldRegisterRequest(this, call, context.Now));
         else if (!Waits.TryAdd(context, call))
-            Holds.Add(context, call);
+            Propose(context, call);
     }
 }

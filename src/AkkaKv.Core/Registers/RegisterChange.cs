@@ -44,7 +44,7 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
     public KvResult<StrongResult> Run()
     {
         Expire();
-        if (call.Request is { Id: { } id, IsRead: false })
+        if (call.Request.Id is { } id && (!call.Request.IsRead || call.TransactionBallot is not null))
             return RunOnce(id, Steps.Aggregate(0UL, static (seed, step) => HashOf(step, seed)));
         if (!call.Request.IsRead && RecentIds() is var ids && ids.Length < Content.Ids.Length)
             Content = Content with { Ids = ids };

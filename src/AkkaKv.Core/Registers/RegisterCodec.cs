@@ -25,6 +25,10 @@ public static class RegisterCodec
     /// <summary>Whether further keys may be the entries of the register's set.</summary>
     public static bool AllowsTree(ValueContent value) => value.Payload.Span is [FormatWithTree, ..];
 
+    /// <summary>The <see cref="RegisterContent.Intent"/>. Most contents begin with the name of a key, and need no decoding.</summary>
+    public static ReadOnlyMemory<byte> IntentOf(ValueContent value) =>
+        value.Payload.Span is [_, 0, < 0x80, not 0, ..] ? default : Decode(value)?.Intent ?? default;
+
     public static ReadOnlyMemory<byte> Encode(RegisterContent content)
     {
         var output = new ByteWriter(128 + (int)content.Bytes);

@@ -38,7 +38,7 @@ internal sealed class RegisterCommands(
         int last = Array.FindLastIndex(results, static result => result.Change is not null);
 
         // One command may have made the value too large for all.
-        if (last >= 0 && Write(run, firstVersion + last) is { } error)
+        if (last >= 0 && Write(run, firstVersion + (read.TransactionBallot is null ? last : 0)) is { } error)
             return run.Count > 1 ? Run(random, commandsMax: 1) : [error];
         bool exists = Content.KeyOf(Key) is not null;
         return [.. results.Select((result, index) => ResultOf(result, exists && result.Change is not null ? firstVersion + index : 0))];

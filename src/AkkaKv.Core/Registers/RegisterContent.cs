@@ -28,10 +28,13 @@ public sealed record RegisterContent(
         Keys.Sum(static key => (long)OverheadBytes + key.Name.Length + key.Value.Payload.Length + (key.Value.ContentType?.Length ?? 0))
         + Locks.Sum(static entry => entry.Name.Length + entry.Leases.Sum(static lease => OverheadBytes + lease.Owner.Length));
 
+    /// <summary>The intent of a transaction, which is the first key and has no name; empty for none.</summary>
+    public ReadOnlyMemory<byte> Intent => Keys is [{ Name.IsEmpty: true } first, ..] ? first.Value.Payload : default;
+
     public IEnumerable<LockLease> Leases => Locks.SelectMany(static entry => entry.Leases);
 
     /// <summary>The names of all keys.</summary>
-    public IEnumerable<ReadOnlyMemory<byte>> Names => Keys.Select(static key => key.Name).Concat(Tree.Names());
+    public IEnumerable<ReadOnlyMemory<byte>> Names => Keys.Skip(Intent.IsEmpty ? 0 : 1).Select(static key => key.Name).Concat(Tree.Names());
 
     /// <summary>All members read a <see cref="Tree"/>. Once it is true, it is for all later contents.</summary>
     internal bool AllowsTree { get; init; }

@@ -13,7 +13,7 @@ namespace AkkaKv.Core.Registers;
 public sealed record RegisterRequest(StoreKey Key, StrongRequest Request, long NowMillis, bool IsClockAhead, ulong Ticket, Address ReplyTo)
     : Message
 {
-    /// <summary>Null for a plain request. A hold begins before the steps, and a release follows them.</summary>
+    /// <summary>Null for a plain request. For a transaction, the only step names the register.</summary>
     /// <remarks>
     /// A command replaces the only step, which names its key. Its result succeeds if it has written. The result's value is the reply, and
     /// its version is that of the write, or 0 for a delete.
@@ -26,6 +26,9 @@ public sealed record RegisterRequest(StoreKey Key, StrongRequest Request, long N
 
     /// <summary>For a read of this node: it is refused where it would disturb another proposer.</summary>
     internal bool Yields { get; init; }
+
+    /// <summary>For the work of a transaction: the ballot of its dots. All its keys get one version, which may be older.</summary>
+    internal long? TransactionBallot { get; init; }
 
     /// <summary>The kind of the step that a command replaces.</summary>
     public static StepKind StepOf(CommandOperation command) =>
@@ -101,6 +104,3 @@ internal sealed record RegisterDeadline(RegisterRequest Request) : Message;
 
 /// <summary>Timer: a request has waited long enough for a lock. Without a request: a lease has ended.</summary>
 internal sealed record LockWaitDue(StoreKey Key, RegisterRequest? Request) : Message;
-
-/// <summary>Timer: a hold, or the wait of a request behind it, is over.</summary>
-internal sealed record HoldDue(RegisterRequest Request) : Message;

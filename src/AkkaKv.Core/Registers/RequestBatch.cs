@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 
@@ -9,7 +10,7 @@ namespace AkkaKv.Core.Registers;
 /// An accept without a majority may still be adopted by another proposer. So the content names this node's latest attempt, and a request
 /// keeps its result of each attempt. Invariant: a request that was in one attempt is in all later ones, until it is answered.
 /// </remarks>
-internal sealed class RequestBatch(RequestBound bound, int valueBytesMax)
+internal sealed class RequestBatch(Proposer proposer, RequestBound bound, int valueBytesMax)
 {
     /// <summary>The requests of one attempt.</summary>
     public const int RequestsMax = 256;
@@ -42,7 +43,7 @@ internal sealed class RequestBatch(RequestBound bound, int valueBytesMax)
 
     /// <summary>Runs the oldest requests. Their versions follow the ballot.</summary>
     /// <param name="adopted">This node's latest attempt that the content includes; null for none.</param>
-    public RegisterContent Run(RegisterContent content, ulong ballot, ulong? adopted, LockRules locks, RandomSource random)
+    public RegisterContent Run(IActorContext context, RegisterContent content, ulong ballot, ulong? adopted, LockRules locks)
     {
         _requests.ForEach(static pending => pending.Result = null);
         long work = 0;
@@ -59,9 +60,21 @@ internal sealed class RequestBatch(RequestBound bound, int valueBytesMax)
                 continue;
             }
 
+            if (pending.Call.Operation is KeyAccess)
+            {
+                (pending.Result, content) = RegisterValue.Access(context, content, pending.Call, (long)ballot + Count + 1, locks, valueBytesMax);
+                continue;
+            }
+
+            if (!content.Intent.IsEmpty)
+            {
+                pending.Result = TransactionErrors.Unsettled;
+                continue;
+            }
+
             if (pending.Call.Operation is CommandOperation)
             {
-                content = RunCommands(content, (long)ballot + Count + 1, locks, random);
+                content = RunCommands(content, (long)ballot + Count + 1, locks, context.Random);
                 continue;
             }
 
@@ -122,7 +135,7 @@ internal sealed class RequestBatch(RequestBound bound, int valueBytesMax)
             return false;
         bound.Leave();
         context.CancelTimer(pending.Deadline);
-        context.Send(pending.Call.ReplyTo, new RegisterResponse(result, pending.Call.Ticket));
+        proposer.End(context, pending.Call, result, pending.ArrivedAt);
         return true;
     });
 

@@ -17,7 +17,7 @@ public static class IndexStates
     public static IndexState Of(StoreKey key, SiblingSet set)
     {
         IndexState state = key.IsSystem ? With(Presence.Deleted)
-            : !set.Intent.IsEmpty ? With(Presence.Unsure)
+            : !RegisterState.IntentOf(key, set).IsEmpty ? With(Presence.Unsure)
             : key.IsStrong ? OfRegister(key, set) : OfValues(set);
         return state with { Version = VersionHash.Of(set), PageBytes = set.IsPaged ? uint.CreateSaturating(set.StoredEntries.Bytes) : 0 };
     }

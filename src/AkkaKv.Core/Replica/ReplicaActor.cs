@@ -1,3 +1,4 @@
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
@@ -73,7 +74,7 @@ public sealed class ReplicaActor : Actor
             case OrderVoteRequest or PreVoteRequest or TermEnded: _writes.Order.Receive(context, message); break;
             case VotingAllowed: _proposer.Receive(context, message); _writes.Order.Receive(context, message); break;
             case RegisterRequest or RegisterVoteResponse: _proposer.Receive(context, message); break;
-            case ProposalDue or RegisterDeadline or LockWaitDue or HoldDue: _proposer.Receive(context, message); break;
+            case ProposalDue or RegisterDeadline or LockWaitDue or HoldsDue: _proposer.Receive(context, message); break;
             case StoreReserveDotsResponse reserved: _writes.OnDotsReserved(context, reserved); break;
             case FactReadResponse done: _dots.OnRead(context, done); break;
             case FactWriteResponse done: _dots.OnWritten(context, done); break;

@@ -1,3 +1,4 @@
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
@@ -31,14 +32,14 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
 
     public void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Evict change)
     {
-        if (_isOnlyCopy && !work.Key.IsStrong && work.WritesUnderWay == 0 && !work.Staged!.Seen.IsEmpty)
+        if (_isOnlyCopy && !work.Key.IsStrong && work.WritesUnderWay == 0 && work.Staged is { Seen.IsEmpty: false, Intent.IsEmpty: true })
             records.Write(context, work, SiblingSet.Empty, default, change);
     }
 
     public void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Expire change)
     {
         (SiblingSet held, long now) = (work.Staged!, change.Request.PassedMillis);
-        RecordLife life = WriteTraits.LifeOf(held, long.MinValue);
+        RecordLife life = WriteTraits.LifeOf(work.Key, held);
         SiblingSet marked = work.Key.IsStrong || work.WritesUnderWay > 0 ? held : held.WithExpiryMarkers(now);
         bool hasEnded = life.DueMillis != 0 && !StructuredValue.HasAnyValue(held, now);
         if (hasEnded && !work.Key.IsStrong)
@@ -46,6 +47,8 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
         var retry = new RecordLife(now + RetryMillis, IsDead: false);
         if (marked != held || work.WritesUnderWay > 0)
             life = retry; // The store may refuse the write.
+        else if (!RegisterState.IntentOf(work.Key, held).IsEmpty)
+            life = life.DueMillis > now ? life : Sweep(context, work.Key, retry);
         else if (!hasEnded)
             life = WriteTraits.LifeOf(held, now);
         else if (work.Key.IsStrong && RegisterState.Of(held).Decode()?.Names.Any() is not true)
@@ -63,4 +66,10 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
 
     public static void Finish(IActorContext context, ReplicaChange.Expire change, bool isFreed) =>
         context.Send(change.Request.ReplyTo, new ReplicaExpireResponse(change.Request.Key, isFreed, change.QuorumDueMillis));
+
+    private static RecordLife Sweep(IActorContext context, StoreKey key, RecordLife retry)
+    {
+        context.Send(new Address(context.Self.Node, ActorRole.Transactions, 0), new IntentDue(key));
+        return retry;
+    }
 }

@@ -324,7 +324,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     {
         ReplicaForgetRequest forget = change.Request;
         bool isAgreed = work.WritesUnderWay == 0
-            && work.Staged!.Count > 0
+            && work.Staged is { Count: > 0, Intent.IsEmpty: true }
             && !StructuredValue.HasAnyValue(work.Staged, context.ClusterNow.ToUnixTimeMilliseconds())
             && StableHash.Of(SiblingSetCodec.Encode(work.Staged).Span) == forget.Version;
         ClearVerdict verdict = isAgreed ? ClearVerdict.Goes : ClearVerdict.Waits;

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Versions;
@@ -12,10 +13,7 @@ internal readonly record struct WriteTraits(bool FreesSpace, bool IsCopy = false
     public static WriteTraits Of(NodeId self, StagedWrite<SiblingSet, ReplicaChange> write)
     {
         (StoreKey key, SiblingSet before) = (write.Work.Key, write.Work.Durable ?? SiblingSet.Empty);
-
-        // A tombstone may be larger than a small value, but it is reaped later. A delete keeps the siblings that its client has not seen.
-        // An operator who frees space must be able to log in.
-        bool frees = !write.Record.AddsValueTo(before.Seen) || key.IsSystem || (key.IsStrong && AddsNoEntry(before, write.Record));
+        bool frees = !NeedsSpace(key, before, write.Record);
         bool isCopy = write.Changes[0] switch
         {
             ReplicaChange.Put => false,
@@ -23,8 +21,26 @@ internal readonly record struct WriteTraits(bool FreesSpace, bool IsCopy = false
             ReplicaChange.OrderVote vote => vote.Request.ReplyTo.Node != self,
             _ => true,
         };
-        return new WriteTraits(frees, isCopy, LifeOf(write.Record, long.MinValue) with { State = IndexStates.Of(key, write.Record) });
+        return new WriteTraits(frees, isCopy, LifeOf(key, write.Record) with { State = IndexStates.Of(key, write.Record) });
     }
+
+    /// <summary>True when a full store refuses the write.</summary>
+    /// <remarks>
+    /// A tombstone may be larger than a small value, but it is reaped later. A delete keeps the siblings that its client has not seen.
+    /// An operator who frees space must be able to log in. A transaction is refused by its intent, and never after its commit.
+    /// </remarks>
+    public static bool NeedsSpace(StoreKey key, SiblingSet before, SiblingSet after)
+    {
+        if (key.IsSystem || !RegisterState.IntentOf(key, before).IsEmpty)
+            return false;
+        return RegisterState.IntentOf(key, after) is { IsEmpty: false } intent
+            ? Intent.NeedsSpace(intent)
+            : after.AddsValueTo(before.Seen) && !(key.IsStrong && AddsNoEntry(before, after));
+    }
+
+    public static RecordLife LifeOf(StoreKey key, SiblingSet set) => RegisterState.IntentOf(key, set) is { IsEmpty: false } intent
+        ? new RecordLife(Intent.DueMillisOf(intent), IsDead: false)
+        : LifeOf(set, long.MinValue);
 
     /// <param name="afterMillis">Expiries up to this time have been handled.</param>
     public static RecordLife LifeOf(SiblingSet set, long afterMillis)

@@ -88,7 +88,7 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
 
     // Pages and intents need the primary.
     private static bool CanAnswer(ReadOnlyMemory<byte> stored, out SiblingSet set) =>
-        SiblingSetCodec.TryDecode(stored, out set) && stored.Span is [] or [<= SiblingSetCodec.FormatWithOrder, ..];
+        SiblingSetCodec.TryDecode(stored, out set) && set.Intent.IsEmpty && stored.Span is [] or [<= SiblingSetCodec.FormatWithOrder, ..];
 
     private void AskOthers(IActorContext context, Run run, int index)
     {

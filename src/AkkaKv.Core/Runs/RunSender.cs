@@ -116,8 +116,7 @@ internal sealed class RunSender(RouteTable routes)
             decides |= step.State == StepState.Offered && (isLost || isLate);
             if (step.State == StepState.Offered || !isLost)
                 continue;
-            bool mayAppear = step.Operation is not (HoldOperation or ReleaseOperation);
-            run.Fail(context, at, mayAppear ? OrderErrors.NotConfirmed(route.Way.Owner.Name) : OrderErrors.NotBegun());
+            run.Fail(context, at, OrderErrors.NotConfirmed(route.Way.Owner.Name));
             run.Awaited--;
         }
 

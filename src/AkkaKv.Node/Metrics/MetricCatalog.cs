@@ -54,6 +54,9 @@ internal static class MetricCatalog
         Counter("terms_won", "Times that this node has become the primary of a partition."),
         Counter("unordered_writes", "Writes that asked for an order, and were made without one."),
         Counter("reordered_runs", "Pipelines in which a command ran after a later one of another key."),
+        Counter("transactions_committed", "Transactions that this node has committed."),
+        Counter("transactions_aborted", "Attempts of transactions that ended without an effect; most are repeated."),
+        Counter("intents_settled", "Attempts to finish a transaction on a key without its coordinator."),
     ];
 
     private static MetricText Counter(string name, string meaning) => new(name, name, meaning);

@@ -76,6 +76,8 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IAsyncDispo
         });
     }
 
+    private protected override bool HasTransactions => Ring?.Formats >= FormatLevel.OrderedWrites;
+
     /// <summary>Calls between a facade of this node and those of other nodes.</summary>
     [Obsolete("Send messages between your programs with Akka.NET, or watch a key with IKeyWatcher.")]
     public INodeRelay Relay => _relay;

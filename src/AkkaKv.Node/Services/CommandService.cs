@@ -4,6 +4,7 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Transactions;
 using AkkaKv.Node.Callers;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Tracing;
@@ -79,11 +80,22 @@ internal sealed class CommandService(
         return done.Results.Length;
     }
 
-    public async ValueTask<KvError?> HoldAsync(EntryKey key, bool holdsOthers, RequestOptions options) =>
-        (await AskAsync(key, new HoldOperation(holdsOthers) { Hold = options.Hold }, options)).Result.Error;
+    public ICommandTransaction Begin(AttemptOptions attempt) =>
+        new NodeTransaction(runtime, gateways, attempt with { Options = attempt.Options with { WithoutContext = !events.IsActive } }, Observe);
 
-    public async ValueTask ReleaseAsync(EntryKey key, RequestOptions options) =>
-        await AskAsync(key, new ReleaseOperation { Hold = options.Hold }, options);
+    private void Observe(TransactionResponse commit)
+    {
+        foreach ((EntryKey key, KeyEventKind kind, WriteReceipt? receipt, long version) in commit.Changes)
+        {
+            traffic.Keys?.Add(key, kind == KeyEventKind.Delete ? 0 : null);
+            if (!events.IsActive)
+                continue;
+            WriteReceipt written = version > 0
+                ? StrongKeys.ReceiptOf(key, new StepResult(kind == KeyEventKind.Delete ? 0 : version))
+                : receipt ?? new WriteReceipt(Tag: null, Context: null, kind == KeyEventKind.Delete ? 0 : 1, Quorum: null);
+            events.Record(kind, key, commit.Error is { } error ? error : written);
+        }
+    }
 
     private static RunCommand[] RunOf(string bucket, ReadOnlySpan<PipelinedCommand> commands, bool isResp3, out EntryKey longest)
     {
@@ -113,19 +125,18 @@ internal sealed class CommandService(
             : operation.Overwrites ? operation.Parts.Skip(2).Max(static part => part.Length) : null);
     }
 
-    private ValueTask<GatewayOperationResponse> AskAsync(EntryKey key, OrderedOperation operation, RequestOptions options) =>
+    private ValueTask<GatewayOperationResponse> AskAsync(EntryKey key, CommandOperation operation, RequestOptions options) =>
         RequestSpan.IsWanted ? TracedSendAsync(key, operation, options) : SendAsync(key, operation, options);
 
-    private async ValueTask<GatewayOperationResponse> TracedSendAsync(EntryKey key, OrderedOperation operation, RequestOptions options)
+    private async ValueTask<GatewayOperationResponse> TracedSendAsync(EntryKey key, CommandOperation operation, RequestOptions options)
     {
-        string name = operation switch { HoldOperation => "hold", ReleaseOperation => "release", _ => "command" };
-        using var span = RequestSpan.Start(name, key);
+        using var span = RequestSpan.Start("command", key);
         GatewayOperationResponse done = await SendAsync(key, operation, options);
         span.End(done.Result);
         return done;
     }
 
-    private async ValueTask<GatewayOperationResponse> SendAsync(EntryKey key, OrderedOperation operation, RequestOptions options)
+    private async ValueTask<GatewayOperationResponse> SendAsync(EntryKey key, CommandOperation operation, RequestOptions options)
     {
         if (StrongNames.IsStrong(key.Bucket))
             return await new RegisterCalls(runtime, gateways).RunAsync(key, operation, options);
@@ -143,7 +154,7 @@ internal sealed class CommandService(
         }
         catch (NodeStoppedException)
         {
-            return new(gateways.Stopped(operation is CommandOperation ? KvOutcome.Indeterminate : KvOutcome.NotAttempted));
+            return new(gateways.Stopped(KvOutcome.Indeterminate));
         }
     }
 }

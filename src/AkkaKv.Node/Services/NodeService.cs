@@ -55,7 +55,7 @@ public abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
         _gateway = new GatewayCalls(runtime, self, store.Partitions, plan.Loops);
         _reports = new ReportService(runtime, plan, _store, _gateway, clock);
         Traffic = new TrafficMeter(clock);
-        _strong = new StrongService(runtime, _gateway, Events, Traffic, clock);
+        _strong = new StrongService(runtime, _gateway, Events, Traffic, clock) { Limits = Limits, HasTransactions = () => HasTransactions };
         Ids = new IdService(runtime, _strong, _gateway, self, plan.Actors.Ids, Limits, clock);
         Buckets = new BucketService(this, _gateway, self, plan.Actors.Gateway);
         _checkpoints = new CheckpointService(_store, clock);
@@ -71,6 +71,8 @@ public abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
 
     /// <inheritdoc/>
     public IBucketAdmin Buckets { get; }
+
+    private protected virtual bool HasTransactions => false;
 
     TimeProvider IKeyValueStore.Clock => _clock;
 

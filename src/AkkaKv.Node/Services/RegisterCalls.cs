@@ -31,11 +31,10 @@ internal sealed class RegisterCalls(INodeRuntime runtime, GatewayCalls gateways)
         }
     }
 
-    /// <summary>Runs a command, a hold or a release, and responds as for an ordinary key.</summary>
-    public async ValueTask<GatewayOperationResponse> RunAsync(EntryKey key, OrderedOperation operation, RequestOptions options)
+    /// <summary>Runs a command, and responds as for an ordinary key.</summary>
+    public async ValueTask<GatewayOperationResponse> RunAsync(EntryKey key, CommandOperation operation, RequestOptions options)
     {
-        // The step of a hold only names the register, and Inspect has the smallest result.
-        StepKind kind = operation is not CommandOperation command ? StepKind.Inspect : RegisterRequest.StepOf(command);
+        StepKind kind = RegisterRequest.StepOf(operation);
         if (!StrongKeys.RequestOf(key, new StrongStep(kind, key.Name), context: null, options).TryGetValue(out var request, out var error)
             || !(await AskAsync(request, operation)).TryGetValue(out StrongResult? done, out error))
             return new(error);

@@ -1,6 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
-using AkkaKv.Core.Operations;
+using AkkaKv.Core.Gateway;
 using AkkaKv.Node.Callers;
 using AkkaKv.Node.Listings;
 using AkkaKv.Node.Tracing;
@@ -17,6 +17,11 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
     private const int PageKeysMax = 4096;
 
     private static readonly byte[] LeasesKey = [.. "worker-leases"u8];
+
+    public required KvLimits Limits { get; init; }
+
+    /// <summary>False until all members are upgraded.</summary>
+    public required Func<bool> HasTransactions { get; init; }
 
     public ValueTask<KvResult<StrongResult>> ExecuteAsync(StrongRequest request, CancellationToken cancellationToken = default)
     {
@@ -95,8 +100,9 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
     {
         var key = new EntryKey(request.Bucket, request.Steps[0].Key);
         using RequestSpan? span = RequestSpan.IsWanted && !IsReserved(key) ? RequestSpan.Start("execute", key) : null;
-        ReleaseOperation? release = request.Hold == 0 ? null : new ReleaseOperation { Hold = request.Hold };
-        KvResult<StrongResult> result = await new RegisterCalls(runtime, gateways).AskAsync(request, release);
+        KvResult<StrongResult> result = StrongTransaction.IsNeededBy(request) && HasTransactions()
+            ? StrongChecks.Check(request, Limits, spansTags: true) ?? await new StrongTransaction(runtime, gateways, request).RunAsync(Limits, clock)
+            : await new RegisterCalls(runtime, gateways).AskAsync(request, operation: null);
         if (events.IsActive && !IsReserved(key) && result.ValueOrDefault is not { Succeeded: false })
             Record(request, result);
         if (traffic.Keys is { } keys && !IsReserved(key) && result.ValueOrDefault is { } done)

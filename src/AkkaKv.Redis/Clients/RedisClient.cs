@@ -70,6 +70,9 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
     /// <summary>Its running command may wait without a limit.</summary>
     public bool IsBlocked { get; set; }
 
+    /// <summary>That command has its place among the blocked clients of its keys.</summary>
+    public bool IsWaiting { get; set; }
+
     /// <summary>The connection ends after the present reply.</summary>
     public bool IsQuitting { get; set; }
 

@@ -25,6 +25,7 @@ internal sealed class RedisNode
         Store = new KeyStore(api, api, relay, gate.Responses, clock);
         _queues = new KeyQueues(Store, gate, clock);
         OrderedCommands? ordered = peers is ICommandHost host ? new(host.Commands, Store, gate) : null;
+        Commands = ordered?.Commands;
         Router = new OperationRunner(Store, ordered, new SlotRouter(_queues, relay, gate).RunAsync, gate);
         SlowLog = new SlowLog(clock);
         Peers = new PeerNodes(peers, Subscriptions, gate, clusterEndpoint) { Expired = new ExpiredKeys(clock) };
@@ -58,6 +59,9 @@ internal sealed class RedisNode
     public long StartedAt { get; }
 
     public KeyStore Store { get; }
+
+    /// <summary>Null for a store without primaries.</summary>
+    public ICommandStore? Commands { get; }
 
     public OperationRunner Router { get; }
 

@@ -4,14 +4,19 @@ using AkkaKv.Redis.Execution;
 
 namespace AkkaKv.Redis.Clients;
 
+/// <param name="Database">The one that the commands before it have selected.</param>
+internal readonly record struct QueuedCommand(Command Command, Request Request, int Database);
+
 /// <summary>The keys that a client watches, and the commands after its MULTI. Disposing it makes it ready for the next one.</summary>
 internal sealed class Transaction(RedisNode node) : IDisposable
 {
-    private const int RequestsMax = 1024;
+    private const int CommandsMax = 100_000;
+    private const int KeyOverheadBytes = 64;
 
     private readonly RequestMemory _memory = new(node.Gate, node.LastingBytes);
-    private List<UsedKey> _keys = [];
-    private List<Request> _requests = [];
+    private OrderedDictionary<EntryKey, UsedKey> _keys = [];
+    private List<QueuedCommand> _commands = [];
+    private long _commandBytes;
 
     public bool IsOpen { get; set; }
 
@@ -21,38 +26,38 @@ internal sealed class Transaction(RedisNode node) : IDisposable
     /// <summary>A client that pipelines does not see the error of its WATCH before its EXEC runs.</summary>
     public bool HasFailedWatch { get; set; }
 
-    public IReadOnlyList<UsedKey> Keys => _keys;
+    public IReadOnlyList<UsedKey> Keys => _keys.Values;
 
-    public IReadOnlyList<Request> Requests => _requests;
+    public IReadOnlyList<QueuedCommand> Commands => _commands;
 
-    public bool Has(EntryKey key) => _keys.Exists(used => used.Key == key);
+    public bool Has(EntryKey key) => _keys.ContainsKey(key);
 
     /// <summary>Adds a key, unless the transaction has it.</summary>
-    /// <exception cref="RedisException">The key is in another slot, too long, or one too many.</exception>
+    /// <exception cref="RedisException">The key is too long, one too many, or in another slot of a Redis Cluster.</exception>
     public void Use(EntryKey key, string? watched = null)
     {
         if (Has(key))
             return;
-        if (node.Router.SlotOf(key) != node.Router.SlotOf(_keys is [var first, ..] ? first.Key : key))
+        if (node.Router.SlotOf(key) != node.Router.SlotOf(Keys is [var first, ..] ? first.Key : key) && node.IsCluster)
             throw new RedisException("CROSSSLOT Keys in request don't hash to the same slot. "
                 + "Give them the same tag, as in {user}:a and {user}:b, or use a pipeline without MULTI.");
-        if (_keys.Count == KeyOperation.KeysMax)
-            throw new RedisException($"ERR a transaction must have at most {KeyOperation.KeysMax} keys");
-        _memory.Resize(_memory.Bytes + key.Name.Length + (sizeof(char) * (watched?.Length ?? 0)));
-        _keys.Add(new UsedKey(key, watched));
+        if (_keys.Count == TransactionErrors.KeysMax)
+            throw RedisException.Of(TransactionErrors.TooManyKeys());
+        _memory.Resize(_memory.Bytes + KeyOverheadBytes + key.Name.Length + (sizeof(char) * (watched?.Length ?? 0)));
+        _keys.Add(key, new UsedKey(key, watched));
     }
 
-    public void Add(Request request)
+    public void Add(QueuedCommand queued)
     {
-        if (_requests.Count == RequestsMax || _memory.Bytes + request.Bytes > node.RequestBytesMax)
-            throw new RedisException($"ERR a transaction must have at most {RequestsMax} commands and {node.RequestBytesMax} bytes");
-        _memory.Resize(_memory.Bytes + request.Bytes);
-        _requests.Add(request);
+        if (_commands.Count == CommandsMax || (_commandBytes += queued.Request.Bytes) > node.RequestBytesMax)
+            throw new RedisException($"ERR a transaction must have at most {CommandsMax} commands and {node.RequestBytesMax} bytes");
+        _memory.Resize(_memory.Bytes + queued.Request.Bytes);
+        _commands.Add(queued);
     }
 
     public void Dispose()
     {
         _memory.Dispose();
-        (_keys, _requests, IsOpen, HasFailed, HasFailedWatch) = ([], [], false, false, false);
+        (_keys, _commands, _commandBytes, IsOpen, HasFailed, HasFailedWatch) = ([], [], 0, false, false, false);
     }
 }

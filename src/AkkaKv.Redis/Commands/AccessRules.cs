@@ -51,7 +51,7 @@ internal static class AccessRules
         OnKeys(Delete).For("del unlink"),
         OnKeys(Read | Delete).For("getdel"),
         OnKeys(Read, others: Write).For("copy"),
-        OnKeys(Read | Delete, others: Write).For("rename renamenx"),
+        OnKeys(Read | Delete, others: Write).For("rename renamenx move"),
         OnKeys(Read | Write, others: Write).For("lmove blmove rpoplpush brpoplpush smove"),
         OnKeys(Write, others: Read).For("sunionstore sinterstore sdiffstore zunionstore zinterstore zdiffstore zrangestore pfmerge"),
     ];

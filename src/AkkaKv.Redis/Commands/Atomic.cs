@@ -3,7 +3,6 @@ using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
-using AkkaKv.Redis.Legacy;
 
 namespace AkkaKv.Redis.Commands;
 
@@ -13,28 +12,13 @@ internal static class Atomic
     /// <summary>Runs a body and commits its changes. Inside another transaction it joins that one.</summary>
     /// <param name="keys">The keys that the body will probably use.</param>
     /// <param name="body">Runs again after a conflict. It throws a <see cref="RedisException"/> to abort.</param>
-    public static async ValueTask<Reply> RunAsync(RedisClient client, IEnumerable<EntryKey> keys, Func<ValueTask<Reply>> body)
-    {
-        if (client.Running is not null)
-            return await body();
-        (RedisNode node, long began) = (client.Node, client.Node.Clock.GetTimestamp());
-        foreach (EntryKey key in keys)
-            _ = node.Router.SlotOf(key);
-        do
+    public static ValueTask<Reply> RunAsync(RedisClient client, IEnumerable<EntryKey> keys, Func<ValueTask<Reply>> body) =>
+        new Attempts(client, keys) { IsScript = true }.RunAsync(async transaction =>
         {
-            using var transaction = new SlotTransaction(node.Store, node.Router, node.Gate, client.Options) { Now = node.Store.Now };
-            try
-            {
-                return await AttemptAsync(client, transaction, body);
-            }
-            catch (RedisException conflict) when (conflict.Refusal == KvErrorCode.PreconditionFailed)
-            {
-                await Task.Yield();
-            }
-        }
-        while (node.Clock.GetElapsedTime(began) < 2 * node.Gate.Limits.RequestTimeout);
-        throw new RedisException("TRYAGAIN Other clients kept changing the keys. Nothing was changed.");
-    }
+            // This takes the keys, so that no thread of a script waits for them.
+            await transaction.RunAsync([]);
+            return await body();
+        });
 
     /// <summary>Runs a command in the client's running transaction. The caller has checked its permissions.</summary>
     /// <exception cref="RedisException">The transaction has ended. The error of the command itself is its reply.</exception>
@@ -59,28 +43,16 @@ internal static class Atomic
         }
     }
 
-    private static async ValueTask<Reply> AttemptAsync(RedisClient client, KeyTransaction transaction, Func<ValueTask<Reply>> body)
+    /// <summary>Runs a command after a commit. Its error is only its own reply.</summary>
+    public static async ValueTask<Reply> ReplyOfAsync(Func<ValueTask<Reply>> command)
     {
-        Reply reply;
         try
         {
-            client.Running = transaction;
-            reply = await body();
+            return await command();
         }
         catch (RedisException error)
         {
-            throw transaction.Fail(error);
+            return error.Reply;
         }
-        finally
-        {
-            client.Running = null;
-        }
-
-        if (transaction.Failure is { } failure)
-            throw failure;
-        await transaction.CommitAsync();
-        foreach (Func<ValueTask<Reply>> effect in transaction.Effects)
-            await effect();
-        return reply;
     }
 }

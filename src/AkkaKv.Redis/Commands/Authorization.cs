@@ -49,8 +49,11 @@ internal static class Authorization
                 throw Forbidden(client, exec, AccessScope.Keys, new Grant(Permissions.Read, used.Key.Bucket));
         }
 
-        foreach (Request queued in client.Transaction.Requests)
+        foreach ((_, Request queued, int database) in client.Transaction.Commands)
+        {
+            client.Database = database;
             Require(client, queued);
+        }
     }
 
     public static RedisException WithoutLogin(RedisClient client, Request request) =>
@@ -89,9 +92,14 @@ internal static class Authorization
 
     private static Grant? MissingOnKeys(RedisClient client, Principal user, AccessRule rule, Command command, Request request)
     {
-        string otherBucket = request.Name == "copy" ? MultiKeyCommands.CopyOptionsOf(client, request).Bucket : client.Bucket;
+        string otherBucket = request.Name switch
+        {
+            "copy" => MultiKeyCommands.CopyOptionsOf(client, request).Bucket,
+            "move" => MultiKeyCommands.BucketAt(request, 2),
+            _ => client.Bucket,
+        };
         (Permissions needed, string bucket) = (rule.NeededBy(request), client.Bucket);
-        foreach (byte[] key in command.KeysOf(request))
+        foreach (byte[] key in request.Name == "move" ? [request[1], request[1]] : command.KeysOf(request))
         {
             if (!user.Has(needed, bucket, key))
                 return new Grant(needed, bucket);

@@ -3,24 +3,28 @@ using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Redis.Commands;
 
-/// <summary>Runs the <see cref="PopCommands"/> outside of a transaction: key by key, and again until there is an element.</summary>
+/// <summary>Lets a command wait for an element. The primary of each key serves the clients of all nodes in their order.</summary>
 internal static class BlockingCommands
 {
-    // The queue, the poll and the place in the index of one key.
+    // The wait for one key, here and at its primary.
     private const int KeyOverheadBytes = 2048;
 
     private static readonly TimeSpan InputCheck = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ErrorPause = TimeSpan.FromMilliseconds(20);
 
+    /// <summary>Runs one of the <see cref="PopCommands"/> outside of a transaction.</summary>
     public static async ValueTask<Reply> RunAsync(RedisClient client, KeyCommand command, Request request)
     {
         TimeSpan timeout = command.TimeoutOf(request);
-        _ = client.OperationOnAllOf(request);
-        KeyOperation[] attempts = [.. command.Attempts!(request).Select(client.OperationOnAllOf)];
-        Reply first = await FirstOfAsync(client, attempts);
-        return first.IsNull && command.TimeoutIndex != 0 ? await WaitAsync(client, request, command.Attempts(request), timeout) : first;
+
+        // An element that is taken for a client that has left is lost.
+        client.Closed.ThrowIfCancellationRequested();
+        Reply first = await MultiKeyCommands.RunAsync(client, command, request);
+        return first.IsNull && command.TimeoutIndex != 0 ? await WaitAsync(client, request, command.Attempts!(request), timeout) : first;
     }
 
     /// <summary>Waits until one of some commands has a reply that is not null. A transaction never waits.</summary>
@@ -29,45 +33,82 @@ internal static class BlockingCommands
     {
         if (client.Running is not null)
             return client.Resp.NullArray;
-        KeyOperation[] attempts = [.. requests.Select(client.OperationOnAllOf)];
+        Request[] attempts = [.. requests];
         using var memory = new RequestMemory(client.Node.Gate, client.Node.LastingBytes);
         memory.Resize((attempts.Length * KeyOverheadBytes) + client.BatchBytes);
         using ITimer check = client.Node.Clock.CreateTimer(_ => client.AbortIfInputIsPaused(), null, InputCheck, InputCheck);
         using var timer = new CancellationTokenSource(timeout, client.Node.Clock);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, client.Closed, client.Node.Stopping);
-        EntryKey[] keys = [.. attempts.Select(static attempt => attempt.Key).Distinct()];
-        if (await client.Node.Blocked.WaitAsync(keys, () => AgainAsync(client, request, attempts), ended.Token) is { } reply)
-            return reply;
+        EntryKey[] keys = [.. attempts.Select(attempt => KeysOf(client, attempt)[0]).Distinct()];
+        bool areOrdered = Attempts.AreOrdered(client, keys);
+        client.IsWaiting = !areOrdered;
+        Reply? reply = areOrdered
+            ? await WaitAtPrimariesAsync(client, request, attempts, ended.Token)
+            : await client.Node.Blocked.WaitAsync(keys, () => FirstOfAsync(client, request, attempts, offered: null), ended.Token);
 
         // The client has left, or the node stops: the commands after this one must not run as if it had timed out.
-        return timer.IsCancellationRequested ? client.Resp.NullArray : throw new OperationCanceledException();
+        return reply ?? (timer.IsCancellationRequested ? client.Resp.NullArray : throw new OperationCanceledException());
     }
 
-    private static async ValueTask<Reply> FirstOfAsync(RedisClient client, KeyOperation[] attempts)
+    private static EntryKey[] KeysOf(RedisClient client, Request attempt) =>
+        [.. KeyCommand.ByName[attempt.Name].KeysOf(attempt).Select(client.KeyOf)];
+
+    private static async Task<Reply?> WaitAtPrimariesAsync(RedisClient client, Request request, Request[] attempts, CancellationToken ended)
     {
-        Reply reply = default;
-        foreach (KeyOperation attempt in attempts)
+        (TimeProvider clock, long began) = (client.Node.Clock, client.Node.Clock.GetTimestamp());
+        CommandStep[] probes = [.. attempts.Select(attempt => ProbeOf(KeysOf(client, attempt), attempt))];
+        try
         {
-            // An element that is taken for a client that has left is lost.
-            client.Closed.ThrowIfCancellationRequested();
-            if (!(reply = await client.Node.Router.RunAsync(attempt)).IsNull)
-                break;
+            while (true)
+            {
+                using (ICommandTransaction wait = client.Node.Commands!.Begin(Attempts.OptionsOf(client) with { IsRepeated = true }))
+                {
+                    client.IsWaiting = await wait.BlockAsync(probes, clock.GetElapsedTime(began), ended) is null;
+                    if (client.IsWaiting && await wait.AwaitAsync(ended) is { } ready
+                        && await FirstOfAsync(client, request, [attempts[ready]], wait) is { } reply)
+                        return reply;
+                }
+
+                await Task.Delay(ErrorPause, clock, ended);
+            }
+        }
+        catch (OperationCanceledException) when (ended.IsCancellationRequested)
+        {
+            return null;
         }
 
-        return reply;
+        // A move waits for its source.
+        static CommandStep ProbeOf(EntryKey[] keys, Request attempt) =>
+            new(keys[0], (keys.Length == 1 ? attempt : Request.Of("lindex", attempt[1], Request.Digits(0))).Parts);
     }
 
     // After an error without an effect, the command keeps waiting.
-    private static async ValueTask<Reply?> AgainAsync(RedisClient client, Request request, KeyOperation[] attempts)
+    private static async ValueTask<Reply?> FirstOfAsync(RedisClient client, Request request, Request[] attempts, ICommandTransaction? offered)
     {
         Authorization.Require(client, request);
         try
         {
-            return await FirstOfAsync(client, attempts) is { IsNull: false } reply ? reply : default(Reply?);
+            foreach (Request attempt in attempts)
+            {
+                client.Closed.ThrowIfCancellationRequested();
+                if (await TakeAsync(client, attempt, offered) is { IsNull: false } reply)
+                    return reply;
+            }
         }
         catch (RedisException error) when (error.Message.Split(' ', 2)[0] is "BUSY" or "TRYAGAIN" or "LOADING")
         {
             return null;
         }
+
+        return null;
+    }
+
+    private static ValueTask<Reply> TakeAsync(RedisClient client, Request attempt, ICommandTransaction? offered)
+    {
+        EntryKey[] keys = KeysOf(client, attempt);
+        return new Attempts(client, keys) { Offered = offered, Unordered = () => client.Node.Router.RunAsync(client.OperationOnAllOf(attempt)) }
+            .RunAsync(async transaction => keys is [var only]
+                ? (await transaction.RunLastAsync([new KeyStep(only, attempt, client.Resp)]))[0]
+                : await Atomic.CallAsync(client, attempt));
     }
 }

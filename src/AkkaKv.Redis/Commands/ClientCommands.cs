@@ -91,7 +91,7 @@ internal static class ClientCommands
 
     private static string LineOf(RedisClient client)
     {
-        int queued = client.Transaction.IsOpen ? client.Transaction.Requests.Count : -1;
+        int queued = client.Transaction.IsOpen ? client.Transaction.Commands.Count : -1;
         return $"id={client.Id} addr={client.Address} laddr={client.LocalAddress} name={client.Name} age={Since(client.ConnectedAt)} "
             + $"idle={Since(client.UsedAt)} flags={(client.Channels.Count > 0 ? 'P' : 'N')} db={client.Database} "
             + $"sub={Count(TopicKind.Channel)} psub={Count(TopicKind.Pattern)} ssub={Count(TopicKind.Shard)} "

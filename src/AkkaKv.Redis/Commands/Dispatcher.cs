@@ -12,8 +12,6 @@ namespace AkkaKv.Redis.Commands;
 /// <summary>Runs the requests of one client, and sends the replies of a pipeline together.</summary>
 internal sealed class Dispatcher(RedisClient client)
 {
-    private static readonly Reply Queued = Reply.Status("QUEUED");
-
     private readonly ReplyBatch _replies = new(client.Output);
     private readonly CommandMetrics _metrics = new(client, "redis", CommandTable.ByName.ContainsKey);
 
@@ -87,7 +85,7 @@ internal sealed class Dispatcher(RedisClient client)
         bool hadEffect = request.Name is "exec" || ChannelCommands.IsUnsubscribe(request) || command is { Writes: true };
         // The wait of a blocked command is not for the slow log or the metrics.
         if (client.IsBlocked)
-            (startedAt, client.IsBlocked) = (client.Node.Clock.GetTimestamp(), false);
+            (startedAt, client.IsBlocked, client.IsWaiting) = (client.Node.Clock.GetTimestamp(), false, false);
         await ReplyAsync(request, client.Node.Router.Hold(alone, lease, hadEffect), startedAt);
     }
 
@@ -109,7 +107,7 @@ internal sealed class Dispatcher(RedisClient client)
             Authorization.Require(client, request);
             Command command = CommandTable.Find(request);
             if (isQueued)
-                return Queue(command, request);
+                return TransactionCommands.Queue(client, command, request);
             if (client.IsOnlySubscriber && !ChannelCommands.IsForSubscribers(request))
                 return Reply.Error($"ERR Can't execute '{request.Name}': only (P)(UN)SUBSCRIBE / PING / QUIT / RESET are allowed now");
             // The others may take long or wait for a lock, and this may be an event loop or the thread that polls all sockets.
@@ -122,10 +120,9 @@ internal sealed class Dispatcher(RedisClient client)
             return await (command switch
             {
                 KeyCommand { Attempts: not null } pop => BlockingCommands.RunAsync(client, pop, request),
-                KeyCommand { Run: null } => client.Node.Router.RunAsync(client.OperationOnAllOf(request)),
                 // The user has gained the permission between the two checks.
                 KeyCommand one when one.HasOneKey(request) => client.Node.Router.RunAsync(client.OperationOf(request)),
-                KeyCommand each => MultiKeyCommands.RunForEachKeyAsync(client, each, request),
+                KeyCommand each => MultiKeyCommands.RunAsync(client, each, request),
                 _ => ((NodeCommand)command).RunAsync(client, request),
             });
         }
@@ -134,18 +131,6 @@ internal sealed class Dispatcher(RedisClient client)
             client.Transaction.HasFailed |= isQueued;
             return error.Reply;
         }
-    }
-
-    private Reply Queue(Command command, Request request)
-    {
-        if (command is not KeyCommand)
-            throw new RedisException($"ERR '{request.Name}' is not allowed inside a transaction of AkkaKv. Send it before or after.");
-        if (command is KeyCommand { Run: null })
-            _ = client.OperationOnAllOf(request);
-        foreach (byte[] name in command.KeysOf(request).Distinct(BytesComparer.Instance))
-            client.Transaction.Use(client.KeyOf(name));
-        client.Transaction.Add(request);
-        return Queued;
     }
 
     private ValueTask ReplyAsync(Request request, Reply reply, long startedAt)

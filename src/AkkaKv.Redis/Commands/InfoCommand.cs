@@ -16,7 +16,7 @@ internal static class InfoCommand
     [
         ("Server", true, ServerOf),
         ("Clients", false, static client => [
-            $"connected_clients:{client.Node.Clients.Count}", $"blocked_clients:{client.Node.Clients.Count(one => one.Value.IsBlocked)}"]),
+            $"connected_clients:{client.Node.Clients.Count}", $"blocked_clients:{client.Node.Clients.Count(one => one.Value.IsWaiting)}"]),
         ("Memory", false, static client => MemoryOf(client.Node)),
         ("Persistence", true, static _ => ["loading:0", "rdb_bgsave_in_progress:0", "aof_enabled:1", "aof_rewrite_in_progress:0"]),
         ("Stats", false, static client => StatsOf(client.Node)),

@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
@@ -6,37 +7,30 @@ using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Commands;
 
-/// <summary>Commands with several keys. They work key by key, so other clients may see them half done.</summary>
+/// <summary>Commands with several keys. Each is a transaction, or a part of the running one.</summary>
 internal static class MultiKeyCommands
 {
+    private static readonly Reply SameObject = Reply.Error("ERR source and destination objects are the same");
+
     public static NodeCommand[] All =>
     [
-        new("rename", 3, RenameAsync) { Keys = (1, 2, 1), Writes = true },
-        new("renamenx", 3, RenameAsync) { Keys = (1, 2, 1), Writes = true },
-        new("copy", -3, CopyAsync) { Keys = (1, 2, 1), Writes = true },
-        new("msetnx", -3, SetIfAllAbsentAsync) { Keys = (1, -1, 2), Writes = true },
-        new("lcs", -3, CompareAsync) { Keys = (1, 2, 1) },
+        Write("rename", 3, RenameAsync, (1, 2, 1)),
+        Write("renamenx", 3, RenameAsync, (1, 2, 1)),
+        Write("copy", -3, CopyAsync, (1, 2, 1)),
+        Write("move", 3, MoveAsync, (1, 1, 1)),
+        Write("msetnx", -3, SetIfAllAbsentAsync, (1, -1, 2)),
+        Write("lcs", -3, CompareAsync, (1, 2, 1)) with { Writes = false },
     ];
 
-    public static ValueTask<Reply> RunForEachKeyAsync(RedisClient client, KeyCommand command, Request request)
+    /// <summary>Runs a command that is defined on several keys.</summary>
+    public static ValueTask<Reply> RunAsync(RedisClient client, KeyCommand command, Request request)
     {
-        return command.Writes ? InStepsAsync(RunAsync) : RunAsync();
+        EntryKey[] keys = [.. command.KeysOf(request).Select(client.KeyOf)];
+        return keys.Length == 1 || (keys.Length > TransactionErrors.KeysMax && command.Run is not null)
+            ? KeyByKeyAsync()
+            : new Attempts(client, keys) { OnlyReads = !command.Writes, Unordered = KeyByKeyAsync }.RunAsync(_ => Atomic.CallAsync(client, request));
 
-        async ValueTask<Reply> RunAsync() =>
-            command.Combine(await client.Node.Router.CollectAsync(command.Split(request).Select(part => client.OperationOf(part))));
-    }
-
-    /// <summary>Runs several writes. See <see cref="RedisException.OfStep"/>.</summary>
-    public static async ValueTask<Reply> InStepsAsync(Func<ValueTask<Reply>> steps)
-    {
-        try
-        {
-            return await steps();
-        }
-        catch (RedisException error)
-        {
-            return RedisException.OfStep(error).Reply;
-        }
+        ValueTask<Reply> KeyByKeyAsync() => KeyByKeyCommands.RunAsync(client, command, request);
     }
 
     /// <exception cref="RedisException">An option of COPY is malformed.</exception>
@@ -47,7 +41,7 @@ internal static class MultiKeyCommands
         {
             switch (request.Keyword(at))
             {
-                case "db": bucket = RedisClient.Buckets[RedisClient.DatabaseOf(request.Integer(++at))]; break;
+                case "db": bucket = BucketAt(request, ++at); break;
                 case "replace": replaces = true; break;
                 default: throw RedisException.Syntax;
             }
@@ -56,64 +50,86 @@ internal static class MultiKeyCommands
         return (bucket, replaces);
     }
 
-    // The new key is written first, so a failure leaves both keys rather than none. The old key stays if it has changed meanwhile.
+    /// <exception cref="RedisException">The argument is not the number of a database.</exception>
+    public static string BucketAt(Request request, int index) => RedisClient.Buckets[RedisClient.DatabaseOf(request.Integer(index))];
+
+    private static NodeCommand Write(string name, int arity, Func<RedisClient, Request, ValueTask<Reply>> run, (int, int, int) keys) =>
+        new(name, arity, run) { Keys = keys, Writes = true, JoinsTransaction = true };
+
     private static async ValueTask<Reply> RenameAsync(RedisClient client, Request request)
     {
-        bool replaces = request.Name == "rename";
-        using ResponseLease lease = client.Node.Gate.Responses.Open();
-        KeyReading source = await ReadAsync(client, request[1], lease);
-        if (source.State.Value is not { } value)
-            return Reply.Error("ERR no such key");
-        if (request[1].SequenceEqual(request[2]))
-            return replaces ? Reply.Ok : 0;
-        if ((await client.Node.Router.RunAsync(client.OperationOf(GenericCommands.StoreRequest(request[2], value, replaces)))).Number == 0)
-            return 0;
-        return await InStepsAsync(async () =>
-        {
-            KeyOperation delete = client.TransactionOf([new(client.KeyOf(request[1]), source.Version)], [Request.Of("del", request[1])]);
-            if ((await client.Node.Router.RunAsync(delete)).Bytes.Span.SequenceEqual(client.Resp.NullArray.Bytes.Span))
-                throw new RedisException("the old key was changed after it was copied, so it was not deleted.");
-            return replaces ? Reply.Ok : 1;
-        });
+        var rename = new KeyCopying(client.KeyOf(request[1]), client.KeyOf(request[2]), request.Name == "rename", RemovesSource: true);
+        Reply reply = await RunAsync(client, rename);
+        return reply.IsNull ? Reply.Error("ERR no such key") : rename.Replaces && !reply.IsError ? Reply.Ok : reply;
     }
 
-    private static async ValueTask<Reply> CopyAsync(RedisClient client, Request request)
+    private static ValueTask<Reply> CopyAsync(RedisClient client, Request request)
     {
         (string bucket, bool replaces) = CopyOptionsOf(client, request);
-        if (bucket == client.Bucket && request[1].SequenceEqual(request[2]))
-            return Reply.Error("ERR source and destination objects are the same");
-        using ResponseLease lease = client.Node.Gate.Responses.Open();
-        return (await ReadAsync(client, request[1], lease)).State.Value is { } value
-            ? await client.Node.Router.RunAsync(client.OperationOf(GenericCommands.StoreRequest(request[2], value, replaces), bucket))
-            : 0;
+        return CountAsync(client, new KeyCopying(client.KeyOf(request[1]), new EntryKey(bucket, request[2]), replaces, RemovesSource: false));
     }
 
-    private static async ValueTask<Reply> SetIfAllAbsentAsync(RedisClient client, Request request)
+    private static ValueTask<Reply> MoveAsync(RedisClient client, Request request) => CountAsync(
+        client, new KeyCopying(client.KeyOf(request[1]), new EntryKey(BucketAt(request, 2), request[1]), Replaces: false, RemovesSource: true));
+
+    private static async ValueTask<Reply> CountAsync(RedisClient client, KeyCopying copying) =>
+        copying.Source == copying.Target ? SameObject : await RunAsync(client, copying) is { IsNull: false } reply ? reply : 0;
+
+    /// <returns>Null without the source, and else the number of written keys.</returns>
+    private static ValueTask<Reply> RunAsync(RedisClient client, KeyCopying copying) =>
+        new Attempts(client, [copying.Source, copying.Target]) { Unordered = () => KeyByKeyCommands.CopyAsync(client, copying) }
+            .RunAsync(async transaction =>
+            {
+                if ((await transaction.ReadAsync(copying.Source)).Value is not { } value)
+                    return client.Resp.Null;
+                Reply stored = copying.Source == copying.Target ? 0 : await transaction.RunAsync(copying.Target, copying.StoreOf(value));
+                if (copying.RemovesSource && stored is { IsError: false, Number: 1 })
+                    transaction.RequireAll([await transaction.RunAsync(copying.Source, KeyTransaction.WriteOf(copying.Source, null))]);
+                return stored;
+            });
+
+    private static ValueTask<Reply> SetIfAllAbsentAsync(RedisClient client, Request request)
     {
         byte[][][] pairs = [.. request.Parts.Skip(1).Chunk(2).Reverse().DistinctBy(static pair => pair[0], BytesComparer.Instance)];
-        if ((await CollectAsync(client, "exists", pairs.Select(static pair => pair[..1]))).Any(static exists => exists.Number > 0))
-            return 0;
-        return await InStepsAsync(async () => (await CollectAsync(client, "setnx", pairs)).Sum(static set => set.Number) switch
+        return pairs.Length > TransactionErrors.KeysMax && client.Running is null
+            ? KeyByKeyAsync()
+            : new Attempts(client, pairs.Select(pair => client.KeyOf(pair[0]))) { Unordered = KeyByKeyAsync }.RunAsync(SetAsync);
+
+        ValueTask<Reply> KeyByKeyAsync() => KeyByKeyCommands.SetIfAllAbsentAsync(client, pairs);
+
+        async ValueTask<Reply> SetAsync(KeyTransaction transaction)
         {
-            0 => 0,
-            var count when count == pairs.Length => 1,
-            _ => throw new RedisException("another client has set one of the keys meanwhile."),
-        });
+            if (transaction.RequireAll(await transaction.RunAsync(StepsOf("exists", parts: 1))).Any(static exists => exists.Number > 0))
+                return 0;
+            transaction.RequireAll(await transaction.RunAsync(StepsOf("set", parts: 2)));
+            return 1;
+        }
+
+        KeyStep[] StepsOf(string name, int parts) => [.. pairs.Select(pair => new KeyStep(client.KeyOf(pair[0]), Request.Of(name, pair[..parts])))];
     }
 
     private static async ValueTask<Reply> CompareAsync(RedisClient client, Request request)
     {
-        using ResponseLease leftLease = client.Node.Gate.Responses.Open(), rightLease = client.Node.Gate.Responses.Open();
-        KeyState left = (await ReadAsync(client, request[1], leftLease)).State;
-        KeyState right = (await ReadAsync(client, request[2], rightLease)).State;
-        if (left.Value is { IsString: false } || right.Value is { IsString: false })
+        EntryKey[] keys = [client.KeyOf(request[1]), client.KeyOf(request[2])];
+        using ResponseLease left = client.Node.Gate.Responses.Open(), right = client.Node.Gate.Responses.Open();
+        KeyState[] both = [];
+        await new Attempts(client, keys) { OnlyReads = true, Unordered = () => ReadAsync(null) }.RunAsync(ReadAsync);
+        if (Array.Exists(both, static key => key.Value is { IsString: false }))
             return Reply.Error("ERR The specified keys must contain string values");
-        return await Task.Run(() => CommonSubsequence.Of(left.String, right.String, request, client.Resp), CancellationToken.None);
+        return await Task.Run(() => CommonSubsequence.Of(both[0].String, both[1].String, request, client.Resp), CancellationToken.None);
+
+        async ValueTask<Reply> ReadAsync(KeyTransaction? transaction)
+        {
+            both = transaction is null
+                ? [(await client.ReadAsync(keys[0], left)).State, (await client.ReadAsync(keys[1], right)).State]
+                : await transaction.ReadAsync(keys);
+            return Reply.None;
+        }
     }
+}
 
-    private static ValueTask<KeyReading> ReadAsync(RedisClient client, byte[] name, ResponseLease lease) =>
-        client.ReadAsync(client.KeyOf(name), lease);
-
-    private static ValueTask<IReadOnlyList<Reply>> CollectAsync(RedisClient client, string command, IEnumerable<byte[][]> arguments) =>
-        client.Node.Router.CollectAsync(arguments.Select(each => client.OperationOf(Request.Of(command, each))));
+/// <summary>A RENAME, a COPY or a MOVE.</summary>
+internal sealed record KeyCopying(EntryKey Source, EntryKey Target, bool Replaces, bool RemovesSource)
+{
+    public Request StoreOf(StoredValue value) => GenericCommands.StoreRequest(Target.Name.ToArray(), value, Replaces);
 }

@@ -1,14 +1,15 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
-using AkkaKv.Redis.Execution;
 using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Commands;
 
-/// <summary>Transactions on the keys of one slot. Its primary applies all their commands, and writes each key once.</summary>
+/// <summary>MULTI and WATCH. <see cref="ExecRun"/> runs the queued commands.</summary>
 internal static class TransactionCommands
 {
+    private static readonly Reply Queued = Reply.Status("QUEUED");
+
     public static NodeCommand[] All =>
     [
         NodeCommand.Immediate("multi", 1, Begin),
@@ -18,6 +19,26 @@ internal static class TransactionCommands
         new("watch", -2, WatchAsync) { Keys = (1, -1, 1) },
         NodeCommand.Immediate("unwatch", 1, static (client, _) => End(client)),
     ];
+
+    /// <exception cref="RedisException">The command is refused, and with it the transaction.</exception>
+    public static Reply Queue(RedisClient client, Command command, Request request)
+    {
+        // The first two have no single reply to put into that of EXEC. The others work on siblings, outside of the order.
+        if (request.Name.EndsWith("subscribe", StringComparison.Ordinal) || (request.Name == "client" && request.Keyword(1) == "reply")
+            || request.Name is "kv.get" or "kv.set")
+            throw new RedisException($"ERR '{request.Name}' is not allowed inside a transaction of AkkaKv. Send it before or after.");
+
+        // Scripts declare empty names for keys that they do not use.
+        IEnumerable<byte[]> names = command is NodeCommand { JoinsTransaction: false } ? [] : command.KeysOf(request);
+        foreach (byte[] name in names.Where(name => name.Length > 0 || command is not NodeCommand))
+            client.Transaction.Use(client.KeyOf(name));
+        client.Transaction.Add(new QueuedCommand(command, request, client.Database));
+
+        // The keys and permissions of the next commands belong to that database. The end of the transaction undoes this.
+        if (request.Name == "select" && Request.TryParseInteger(request[1], out long next) && next >= 0 && next < RedisClient.Buckets.Count)
+            client.Database = (int)next;
+        return Queued;
+    }
 
     private static Reply Begin(RedisClient client, Request request)
     {
@@ -29,44 +50,71 @@ internal static class TransactionCommands
 
     private static Reply End(RedisClient client)
     {
+        client.Database = client.Transaction.Commands is [var first, ..] ? first.Database : client.Database;
         client.Transaction.Dispose();
         return Reply.Ok;
     }
 
     private static async ValueTask<Reply> WatchAsync(RedisClient client, Request request)
     {
-        Transaction transaction = client.Transaction;
-        if (transaction.IsOpen)
+        Transaction watching = client.Transaction;
+        if (watching.IsOpen)
             return Reply.Error("ERR WATCH inside MULTI is not allowed");
+        EntryKey[] keys = [.. request.Parts.Skip(1).Select(client.KeyOf).Distinct().Where(key => !watching.Has(key))];
+        string[] versions = new string[keys.Length];
         try
         {
-            using ResponseLease lease = client.Node.Gate.Responses.Open();
-            // Repetitions are removed before the first read, which ends on an event loop. Use refuses the key past the limit.
-            EntryKey[] keys = [.. request.Parts.Skip(1).Select(client.KeyOf).Distinct().Take(KeyOperation.KeysMax + 1)];
-            foreach (EntryKey key in keys.Where(key => !transaction.Has(key)))
-                transaction.Use(key, (await client.ReadAsync(key, lease)).Version);
+            if (keys.Length > TransactionErrors.KeysMax)
+                throw RedisException.Of(TransactionErrors.TooManyKeys());
+            await new Attempts(client, keys) { OnlyReads = true, Unordered = ReadEachAsync }.RunAsync(async transaction =>
+            {
+                versions = await transaction.VersionsAsync(keys, isLast: true);
+                return Reply.Ok;
+            });
+            foreach ((EntryKey key, string version) in keys.Zip(versions))
+                watching.Use(key, version);
+            return Reply.Ok;
         }
         catch (RedisException error)
         {
-            transaction.HasFailedWatch = true;
+            watching.HasFailedWatch = true;
             return error.Reply;
         }
 
-        return Reply.Ok;
+        async ValueTask<Reply> ReadEachAsync()
+        {
+            using ResponseLease lease = client.Node.Gate.Responses.Open();
+            foreach ((int index, EntryKey key) in keys.Index())
+                versions[index] = (await client.ReadAsync(key, lease)).Version;
+            return Reply.Ok;
+        }
     }
 
     private static async ValueTask<Reply> ExecuteAsync(RedisClient client, Request request)
     {
-        if (!client.Transaction.IsOpen)
+        (Transaction transaction, int selected) = (client.Transaction, client.Database);
+        if (!transaction.IsOpen)
             return Reply.Error("ERR EXEC without MULTI");
-        using Transaction transaction = client.Transaction;
-        if (transaction.HasFailed)
-            return Reply.Error("EXECABORT Transaction discarded because of previous errors.");
-        if (transaction.HasFailedWatch)
-            return client.Resp.NullArray;
-        Authorization.RequireTransaction(client, request);
-        return transaction.Keys.Count == 0
-            ? Reply.Array()
-            : await client.Node.Router.RunAsync(client.TransactionOf(transaction.Keys, transaction.Requests));
+        Reply reply;
+        try
+        {
+            if (transaction.HasFailed)
+                return Reply.Error("EXECABORT Transaction discarded because of previous errors.");
+            if (transaction.HasFailedWatch)
+                return client.Resp.NullArray;
+
+            // This may be an event loop, or the thread that polls all sockets.
+            if (transaction.Commands.Count + transaction.Keys.Count > 64 || transaction.Commands.Any(static one => one.Command is NodeCommand))
+                await Task.Yield();
+            Authorization.RequireTransaction(client, request);
+            reply = await new ExecRun(client, transaction.Keys, transaction.Commands).RunAsync();
+        }
+        finally
+        {
+            End(client);
+        }
+
+        client.Database = reply.IsNull ? client.Database : selected;
+        return reply;
     }
 }

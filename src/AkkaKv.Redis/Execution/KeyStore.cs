@@ -51,8 +51,10 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
 
     public TimeProvider Clock => clock;
 
+    public DateTimeOffset Time => clock.GetUtcNow() + ((store as ILocalNode)?.ClockCorrection ?? default);
+
     /// <summary>Unix milliseconds.</summary>
-    public long Now => (clock.GetUtcNow() + ((store as ILocalNode)?.ClockCorrection ?? default)).ToUnixTimeMilliseconds();
+    public long Now => Time.ToUnixTimeMilliseconds();
 
     public void CountReplaced(int siblings) => Interlocked.Add(ref _siblingsReplaced, siblings);
 
@@ -130,11 +132,10 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
     }
 
     /// <summary>Writes strong keys in one step, if none of them has changed since it was read.</summary>
-    /// <param name="hold">The hold that this ends; 0 for none.</param>
-    public async ValueTask CommitAsync(UsedKey[] keys, IEnumerable<KeyReading> readings, ulong hold)
+    public async ValueTask CommitAsync(UsedKey[] keys, IEnumerable<KeyReading> readings)
     {
         RequireOneRegister(keys);
-        var commit = new StrongRequest(keys[0].Key.Bucket, [.. keys.Zip(readings, StepOf)]) { Hold = hold };
+        var commit = new StrongRequest(keys[0].Key.Bucket, [.. keys.Zip(readings, StepOf)]);
         if (!RedisException.Unless(await strong.ExecuteAsync(commit)).Succeeded)
             throw RedisException.Of(RequestErrors.PreconditionFailed([]));
 

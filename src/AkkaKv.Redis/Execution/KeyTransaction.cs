@@ -14,7 +14,7 @@ internal readonly record struct KeyStep(EntryKey Key, Request Request, RespVersi
 /// </remarks>
 internal abstract class KeyTransaction : IDisposable
 {
-    /// <summary>The time of all its commands, in Unix milliseconds.</summary>
+    /// <summary>The time at which it began, in Unix milliseconds.</summary>
     public required long Now { get; init; }
 
     /// <summary>They run after the commit, in their order.</summary>
@@ -23,8 +23,17 @@ internal abstract class KeyTransaction : IDisposable
     /// <summary>The error that has ended the attempt, also if its caller has caught it.</summary>
     public RedisException? Failure { get; private set; }
 
+    /// <summary>The keys of its commands so far.</summary>
+    public abstract IEnumerable<EntryKey> Keys { get; }
+
     /// <summary>Runs commands: those of one key in their order, and those of different keys concurrently.</summary>
     public abstract ValueTask<Reply[]> RunAsync(IReadOnlyList<KeyStep> steps);
+
+    /// <summary>The same for its last commands, which it may commit at once.</summary>
+    public virtual ValueTask<Reply[]> RunLastAsync(IReadOnlyList<KeyStep> steps) => RunAsync(steps);
+
+    /// <summary>For each key a text that changes with each write, and when the value expires.</summary>
+    public abstract ValueTask<string[]> VersionsAsync(IReadOnlyList<EntryKey> keys, bool isLast);
 
     /// <summary>Brings whole values to this node. A change of these states has no effect.</summary>
     public abstract ValueTask<KeyState[]> ReadAsync(IReadOnlyList<EntryKey> keys);
@@ -41,6 +50,11 @@ internal abstract class KeyTransaction : IDisposable
 
     /// <summary>Ends the attempt, and returns the error to throw.</summary>
     public RedisException Fail(RedisException error) => Failure ??= error;
+
+    /// <summary>Ends the attempt if one of the parts of a command has failed.</summary>
+    public Reply[] RequireAll(Reply[] replies) => Array.FindIndex(replies, static reply => reply.IsError) is >= 0 and var index
+        ? throw Fail(new RedisException(replies[index].Text))
+        : replies;
 
     /// <summary>The command that gives a key this value, or deletes it.</summary>
     public static Request WriteOf(EntryKey key, StoredValue? value) =>

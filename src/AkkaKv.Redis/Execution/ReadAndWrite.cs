@@ -32,7 +32,7 @@ internal sealed class ReadAndWrite(KeyStore store, RequestGate gate)
                 throw RedisException.Of(gate.Responses.Busy());
             check(readings);
             if (Array.Exists(keys, static used => StrongNames.IsStrong(used.Key.Bucket)))
-                await store.CommitAsync(keys, readings, options.Hold);
+                await store.CommitAsync(keys, readings);
             else
                 await store.WriteAllAsync(ChangedOf(keys, readings), options, isMove: !operation.IsTransaction);
             return reply;

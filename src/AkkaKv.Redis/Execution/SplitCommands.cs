@@ -23,7 +23,7 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
 
     /// <summary>The reply of a command from those of its <see cref="StepsOf"/>.</summary>
     public Reply Combine(KeyCommand command, Request request, Reply[] replies) =>
-        command.Run is null || command.HasOneKey(request) ? replies[0] : command.Combine(RequireAll(replies));
+        command.Run is null || command.HasOneKey(request) ? replies[0] : command.Combine(transaction.RequireAll(replies));
 
     public async ValueTask<Reply> RunAsync(KeyCommand command, Request request)
     {
@@ -40,11 +40,7 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
     }
 
     /// <summary>Runs writes that belong together. If one is refused, as for its size, the transaction ends.</summary>
-    public async ValueTask WriteAsync(params KeyStep[] steps) => RequireAll(await transaction.RunAsync(steps));
-
-    private Reply[] RequireAll(Reply[] replies) => Array.FindIndex(replies, static reply => reply.IsError) is >= 0 and var index
-        ? throw transaction.Fail(new RedisException(replies[index].Text))
-        : replies;
+    public async ValueTask WriteAsync(params KeyStep[] steps) => transaction.RequireAll(await transaction.RunAsync(steps));
 
     private EntryKey KeyOf(byte[] name) => new(bucket, name);
 

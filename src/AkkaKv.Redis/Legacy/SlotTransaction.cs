@@ -12,6 +12,22 @@ internal sealed class SlotTransaction(KeyStore store, OperationRunner router, Re
     private readonly OrderedDictionary<EntryKey, KeyReading> _readings = [];
     private readonly List<ResponseLease> _leases = [];
 
+    public override IEnumerable<EntryKey> Keys => _readings.Keys;
+
+    /// <summary>Null when the node of one slot can order all these keys.</summary>
+    public static RedisException? RefusalOf(IReadOnlyList<EntryKey> keys) =>
+        keys.Count <= KeyOperation.KeysMax && keys.All(key => HashSlot.Of(key.Name.Span) == HashSlot.Of(keys[0].Name.Span)) ? null : Scattered;
+
+    private static RedisException Scattered => new(
+        $"CROSSSLOT Until all nodes are upgraded, and unless R + W > N, a transaction must have at most {KeyOperation.KeysMax} keys, in "
+        + "one database and one slot. Give them the same tag, as in {user}:a and {user}:b, or use a pipeline without MULTI.");
+
+    public override async ValueTask<string[]> VersionsAsync(IReadOnlyList<EntryKey> keys, bool isLast)
+    {
+        await ReadAsync(keys);
+        return [.. keys.Select(key => _readings[key].Version)];
+    }
+
     public override async ValueTask<Reply[]> RunAsync(IReadOnlyList<KeyStep> steps)
     {
         var replies = new Reply[steps.Count];
@@ -50,6 +66,8 @@ internal sealed class SlotTransaction(KeyStore store, OperationRunner router, Re
     {
         if (_readings.TryGetValue(key, out KeyReading? known))
             return known.State;
+        if (RefusalOf([.. Keys, key]) is not null || Keys.Any(other => other.Bucket != key.Bucket))
+            throw Fail(Scattered);
         try
         {
             _leases.Add(gate.Responses.Open());

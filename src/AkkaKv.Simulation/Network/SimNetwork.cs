@@ -163,6 +163,17 @@ internal sealed class SimNetwork : INodeNetwork
         }
     }
 
+    /// <summary>Ends the connections of some links, and blocks them for a time.</summary>
+    public void Cut(Func<SimLink, bool> isMeant, long ticks)
+    {
+        foreach (SimLink link in Links.Where(isMeant))
+        {
+            Block(link, ticks);
+            if (link.IsConnected)
+                Reset(link);
+        }
+    }
+
     /// <summary>Blocks the link for a duration. Frames in transit wait; a long block ends the connection.</summary>
     public void Block(SimLink link, long duration)
     {

@@ -97,17 +97,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
     private void IsolateOne()
     {
         int node = _random.Of<SimNode>([.. world.Members]).Index;
-        Cut(link => link.From == node != (link.To == node), durationTicks / Bursts);
-    }
-
-    private void Cut(Func<SimLink, bool> isMeant, long ticks)
-    {
-        foreach (SimLink link in network.Links.Where(isMeant))
-        {
-            network.Block(link, ticks);
-            if (link.IsConnected)
-                network.Reset(link);
-        }
+        network.Cut(link => link.From == node != (link.To == node), durationTicks / Bursts);
     }
 
     // Their votes must then pass through the other nodes.
@@ -115,7 +105,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
     {
         int[] owners = [.. world.Ring.OwnersOf(world.Ring.PartitionOf(calls.Key)).Select(SimNode.IndexOf)];
         if (world.Members.Count > owners.Length)
-            Cut(link => owners.Contains(link.From) && owners.Contains(link.To), Math.Min(_end - world.Now, durationTicks / 3));
+            network.Cut(link => owners.Contains(link.From) && owners.Contains(link.To), Math.Min(_end - world.Now, durationTicks / 3));
     }
 
     private void Swap(Action next) => _swapped.Read(read =>

@@ -23,6 +23,7 @@ public sealed record RunResult(
     IReadOnlyList<string> Transcript,
     StrongCounts Strong = default,
     StrongCounts Ordered = default,
+    StrongCounts Transfers = default,
     WatchCounts Watches = default,
     BucketCounts Buckets = default);
 

@@ -35,6 +35,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Whether values expire by the cluster's time, and are freed before they are reaped.</summary>
     public bool Expiry { get; init; }
 
+    /// <summary>Further clients move money between keys, in transactions.</summary>
+    public bool Transfers { get; init; }
+
     /// <summary>Whether further clients send commands and conditional puts.</summary>
     public bool Ordered { get; init; }
 
@@ -77,6 +80,8 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
                 command += " --pages";
             if (Strong)
                 command += " --strong";
+            if (Transfers)
+                command += " --transfers";
             if (Expiry)
                 command += " --expiry";
             if (Ordered)

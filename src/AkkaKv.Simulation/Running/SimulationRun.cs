@@ -34,6 +34,7 @@ public sealed class SimulationRun
     private readonly IdSession[] _idSessions;
     private readonly StructureWorkload? _structures;
     private readonly StrongWorkload? _strong;
+    private readonly TransferWorkload? _transfers;
     private readonly OrderedWorkload? _ordered;
 
     private SimulationRun(SimulationOptions options, WorldSeams seams)
@@ -66,6 +67,7 @@ public sealed class SimulationRun
         _buckets = options.Buckets ? new BucketWorkload(_world, _network, _plan.FaultTicks) : null;
         _backups = new BackupDrill(_world);
         _structures = options.Structures ? new StructureWorkload(_world, _plan.FaultTicks, isVaried: options.Seed % 2 == 1) : null;
+        _transfers = options.Transfers ? new TransferWorkload(_world, _network, _plan.FaultTicks) : null;
         _strong = options.Strong ? new StrongWorkload(_world, _plan.FaultTicks) : null;
         _ordered = options.Ordered ? new OrderedWorkload(_world, _network, _plan.FaultTicks, isolates: options.Seed % 2 == 1) : null;
         _idSessions =
@@ -86,8 +88,8 @@ public sealed class SimulationRun
             HasTinyPages = options.Pages,
             FreesExpired = options.Expiry,
             Ids = IdShape.Draw(streams.Of("ids"), shape, options.Ids),
-            Strong = options.Strong || options.Ordered,
-            Formats = (options.Ordered || options.Pages || options.Expiry) && options.Formats == FormatScenario.Held
+            Strong = options.Strong || options.Transfers || options.Ordered,
+            Formats = (options.Ordered || options.Transfers || options.Pages || options.Expiry) && options.Formats == FormatScenario.Held
                 ? FormatScenario.Newest : options.Formats,
         };
     }
@@ -130,6 +132,7 @@ public sealed class SimulationRun
             _watches?.Check();
             _structures?.Check();
             _strong?.Check();
+            _transfers?.Check();
             _ordered?.Check();
             if (_options.Pages)
                 new PageChecker(_world).Check();
@@ -185,12 +188,13 @@ public sealed class SimulationRun
         _watches?.Start();
         _structures?.Start();
         _strong?.Start();
+        _transfers?.Start();
         _ordered?.Start();
         long end = _world.Now + _plan.FaultTicks;
         long deadline = end + (3_600 * Second);
         bool areOver = _world.RunUntil(
             () => Array.TrueForAll(_sessions, session => session.IsOver) && _buckets?.IsOver is not false
-                && _structures?.IsOver is not false && _strong?.IsOver is not false
+                && _structures?.IsOver is not false && _strong?.IsOver is not false && _transfers?.IsOver is not false
                 && _ordered?.IsOver is not false,
             deadline);
         Require(areOver, "every session ends", "clients were still at work after an hour");
@@ -238,6 +242,6 @@ public sealed class SimulationRun
         return new RunResult(
             _options, _world.Violation, _world.Shape.ToString(), _world.Trace.Hash, _world.Trace.Events, _world.Now, counts,
                 _faults.Injected, planned, _world.Counted, transcript, _strong?.Counts ?? default,
-            _ordered?.Counts ?? default, _watches?.Counts ?? default, _buckets?.Counts ?? default);
+            _ordered?.Counts ?? default, _transfers?.Counts ?? default, _watches?.Counts ?? default, _buckets?.Counts ?? default);
     }
 }

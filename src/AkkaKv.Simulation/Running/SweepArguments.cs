@@ -47,6 +47,8 @@ internal sealed class SweepArguments
 
     private readonly Option<bool> _ordered = CheckedOption.Flag("--ordered", "Further clients send commands and conditional puts.");
 
+    private readonly Option<bool> _transfers = CheckedOption.Flag("--transfers", "Further clients move money in transactions.");
+
     private readonly Option<bool> _noWatches = CheckedOption.Flag("--no-watches", "Leaves out the watchers that --ordered adds.");
 
     private readonly Option<bool> _encryption = CheckedOption.Flag("--encryption", "Nodes encrypt their values and rotate their keys.");
@@ -77,7 +79,7 @@ internal sealed class SweepArguments
         [
             _seeds, _buckets, _pages, _resize, _noWatches,
             _first, _minutes, _processorMinutes, _soak, _nodes, _operations, _faults, _changes, _ids, _structures, _without,
-            _workers, _twiceEvery, _noShrink, _replay, _tell, _strong, _expiry, _ordered, _encryption, _formats,
+            _workers, _twiceEvery, _noShrink, _replay, _tell, _strong, _transfers, _expiry, _ordered, _encryption, _formats,
         ];
         foreach (Option option in all)
             command.Options.Add(option);
@@ -113,6 +115,7 @@ internal sealed class SweepArguments
             Pages = parse.GetValue(_pages),
             Structures = parse.GetValue(_structures),
             Strong = parse.GetValue(_strong),
+            Transfers = parse.GetValue(_transfers),
             Expiry = parse.GetValue(_expiry),
             Ordered = parse.GetValue(_ordered),
             NoWatches = parse.GetValue(_noWatches),

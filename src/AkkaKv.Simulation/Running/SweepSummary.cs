@@ -29,6 +29,7 @@ internal sealed class SweepSummary
     private BucketCounts _buckets;
     private StrongCounts _strong;
     private StrongCounts _ordered;
+    private StrongCounts _transfers;
 
     public long RunTwice { get; set; }
 
@@ -60,6 +61,7 @@ internal sealed class SweepSummary
         _watches = new(_watches.Delivered + result.Watches.Delivered, _watches.Losses + result.Watches.Losses);
         _hash ^= result.TraceHash;
         (_strong, _ordered) = (_strong.Plus(result.Strong), _ordered.Plus(result.Ordered));
+        _transfers = _transfers.Plus(result.Transfers);
         for (int kind = 0; kind < _faults.Length; kind++)
             _faults[kind] += result.Injected[kind];
         for (int counter = 0; counter < _counted.Length; counter++)
@@ -94,6 +96,8 @@ internal sealed class SweepSummary
             text.AppendLine($"watches: {_watches.Delivered} acknowledged writes delivered; {_watches.Losses} losses reported");
         if (_strong.Registers > 0)
             text.AppendLine($"strong: {_strong.Results} results checked; {_strong.Intact} of {_strong.Registers} registers to their end");
+        if (_transfers.Registers > 0)
+            text.AppendLine($"transfers: {_transfers.Results} commits checked; {_transfers.Intact} of {_transfers.Registers} runs to their end");
         if (_ordered.Registers > 0)
             text.AppendLine($"ordered: {_ordered.Results} results checked; {_ordered.Intact} of {_ordered.Registers} keys to their end");
         foreach (FaultKind kind in Enum.GetValues<FaultKind>())

@@ -32,14 +32,12 @@ internal sealed class StrongSession(SimWorld world, StrongCalls calls, bool isLo
             world.After((_random.Chance(0.5) ? 0 : period - (world.Now % period)) + _random.Micros(10, 20_000), isLock ? UseLock : UseKeys);
     }
 
-    // Until the format level has risen, the nodes refuse commands, holds and waits.
+    // Until the format level has risen, the nodes refuse commands and waits.
     private bool UsesNewest(double share) => world.Shape.Formats != FormatScenario.Held && _random.Chance(share);
 
     private void UseKeys()
     {
-        if (UsesNewest(0.1))
-            RunTransaction();
-        else if (calls.Keys.Count == 1 && UsesNewest(0.3))
+        if (calls.Keys.Count == 1 && UsesNewest(0.3))
             RunCommand();
         else
             RunStep();
@@ -52,22 +50,6 @@ internal sealed class StrongSession(SimWorld world, StrongCalls calls, bool isLo
         StrongStep put = NextPut();
         var command = new CommandOperation([[.. "getset"u8], calls.Keys[0], put.Value.ToArray()], IsResp3: false);
         calls.Send(put, id: null, tries: 1, _random, OnKeys, command);
-    }
-
-    private void RunTransaction()
-    {
-        var hold = new HoldOperation(HoldsOthers: false) { Hold = _random.NextUInt64() };
-        calls.Send(new StrongStep(StepKind.Get, default), id: null, tries: 1, _random, Commit, hold);
-
-        // Some clients die with their hold.
-        void Commit(StrongResult? read)
-        {
-            var release = new ReleaseOperation { Hold = hold.Hold };
-            if (read is null || _random.Chance(0.1))
-                Continue();
-            else
-                calls.Send(NextPut() with { IfVersion = read.Steps[0].Version }, id: null, tries: 1, _random, OnKeys, release);
-        }
     }
 
     private void RunStep()

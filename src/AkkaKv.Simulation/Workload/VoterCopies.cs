@@ -17,6 +17,8 @@ internal sealed class VoterCopies(SimWorld world, params StoreKey[] records)
     /// <summary>For records that a weaker durability does not sync: the node has lost its last writes.</summary>
     public void NoteLoss(SimNode node) => _unsynced.Add(node.Id);
 
+    public void Add(StoreKey record) => records = [.. records, record];
+
     public void Observe(Message message)
     {
         if (message is not RingChanged { Ring: var ring } || ring.Epoch <= _ring?.Epoch)

@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
@@ -93,8 +94,9 @@ internal static class OrderMessages
         var parts = new byte[reader.Length()][];
         for (int at = 0; at < parts.Length; at++)
             parts[at] = reader.Bytes();
-        OrderedOperation operation =
-            parts.Length > 0 ? new CommandOperation(parts, reader.Flag()) : OperationOf(reader.Proto(V1.OrderedOperation.Parser));
+        OrderedOperation operation = parts.Length > 0
+            ? new CommandOperation(parts, reader.Flag())
+            : OperationOf(reader.Proto(V1.OrderedOperation.Parser), key, route.Origin);
         int w = reader.Count(1, QuorumRules.ReplicasMax, "W is 1 to 15");
         return new(route, key, operation, w, reader.Number32(), new TimeSpan((long)reader.Fixed()), reader.Fixed());
     }
@@ -109,34 +111,20 @@ internal static class OrderMessages
 
     private static V1.OrderedOperation OperationOf(OrderRequest request)
     {
-        var proto = new V1.OrderedOperation { Hold = request.Operation.Hold };
-        switch (request.Operation)
-        {
-            case WriteOperation write:
-                proto.Write = new() { Content = GatewayMessages.ToProto(write.Content), Requires = (uint)write.Requires };
-                Fields.AddVector(write.Context, proto.Write.Context);
-                break;
-            case HoldOperation hold: proto.HoldsOthers = hold.HoldsOthers; break;
-            default: proto.Releases = true; break;
-        }
-
-        return proto;
+        if (request.Operation is not WriteOperation write)
+            return new() { Transaction = TransactionMessages.ToProto((TransactionOperation)request.Operation, request.Route.Origin) };
+        var proto = new V1.WriteOperation { Content = GatewayMessages.ToProto(write.Content), Requires = (uint)write.Requires };
+        Fields.AddVector(write.Context, proto.Context);
+        return new() { Write = proto };
     }
 
-    private static OrderedOperation OperationOf(V1.OrderedOperation request)
+    private static OrderedOperation OperationOf(V1.OrderedOperation request, StoreKey key, NodeId origin)
     {
-        if (request.Write is { Content: not null } write)
-        {
-            var requires = (WriteRequirement)Fields.IntOf(write.Requires, 0, (int)WriteRequirement.SameBallot, "a requirement is known");
-            return new WriteOperation(GatewayMessages.FromProto(write.Content), Fields.VectorOf(write.Context), requires)
-            {
-                Hold = request.Hold,
-            };
-        }
-
-        Fields.Require(request.Hold > 0 && (request.Releases || request.HasHoldsOthers), "an operation is complete", request.OperationCase);
-        OrderedOperation hold = request.Releases ? new ReleaseOperation() : new HoldOperation(request.HoldsOthers);
-        return hold with { Hold = request.Hold };
+        if (request.Transaction is { } step)
+            return TransactionMessages.FromProto(step, key, origin);
+        Fields.Require(request.Write?.Content is not null, "an operation is complete", request.OperationCase);
+        var requires = (WriteRequirement)Fields.IntOf(request.Write!.Requires, 0, (int)WriteRequirement.Unchanged, "a requirement is known");
+        return new WriteOperation(GatewayMessages.FromProto(request.Write.Content!), Fields.VectorOf(request.Write.Context), requires);
     }
 
     private static void Pack(ref PackedWriter writer, OrderResponse response)

@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
@@ -23,7 +24,7 @@ internal static class RegisterMessages
                 int.CreateSaturating(call.Request.Steps.Sum(static step => step.Value.Length) + (call.Operation?.Bytes ?? 0))),
             Response = new(typeof(RegisterResponse), call => call.ReplyTo),
             PartitionKey = call => call.Key,
-            ToProto = (envelope, call, sender) => envelope.RegisterRequest = With(call.Operation, ToProto(call, sender)),
+            ToProto = (envelope, call, sender) => envelope.RegisterRequest = With(call.Operation, ToProto(call, sender), sender),
             FromProto = (envelope, sender) => FromProto(envelope.RegisterRequest, sender),
         },
         new MessageRegistration<RegisterResponse>
@@ -91,30 +92,25 @@ internal static class RegisterMessages
         StoreKey key = StoreKey.Holding(request.Bucket, request.Steps[0].Key.Span);
         return new(key, request, MillisOf(call.NowMillis), call.IsClockAhead, call.Ticket, Fields.FromProto(call.ReplyTo, sender))
         {
-            Operation = OperationOf(call, request),
+            Operation = OperationOf(call, request, key, sender),
             StartBy = ElectionMessages.TimeOf(call.StartByTicks),
         };
     }
 
-    private static V1.RegisterRequest With(OrderedOperation? operation, V1.RegisterRequest call)
+    private static V1.RegisterRequest With(OrderedOperation? operation, V1.RegisterRequest call, NodeId sender)
     {
         if (operation is CommandOperation command)
-            call.Command = new() { IsResp3 = command.IsResp3, Parts = { command.Parts.Select(static part => Fields.Opaque(part)) } };
-        else if (operation is HoldOperation)
-            call.Hold = operation.Hold;
-        else if (operation is ReleaseOperation)
-            call.Release = operation.Hold;
+            call.Command = TransactionMessages.ToProto(command);
+        else if (operation is TransactionOperation step)
+            call.Transaction = TransactionMessages.ToProto(step, sender);
         return call;
     }
 
-    private static OrderedOperation? OperationOf(V1.RegisterRequest call, StrongRequest request)
+    private static OrderedOperation? OperationOf(V1.RegisterRequest call, StrongRequest request, StoreKey key, NodeId sender)
     {
-        if (call.HasHold)
-            return new HoldOperation(HoldsOthers: false) { Hold = call.Hold };
         if (call.Command is not { } command)
-            return call.HasRelease ? new ReleaseOperation { Hold = call.Release } : null;
-        Fields.Require(command.Parts.Count > 0, "a command has a name; parts", command.Parts.Count);
-        var operation = new CommandOperation([.. command.Parts.Select(static part => part.ToByteArray())], command.IsResp3);
+            return call.Transaction is { } step ? TransactionMessages.FromProto(step, key, sender) : null;
+        CommandOperation operation = TransactionMessages.FromProto(command);
         Fields.Require(request is { Steps.Count: 1, Id: null }, "a command replaces one step; steps", request.Steps.Count);
         bool isRead = RegisterRequest.StepOf(operation) == StepKind.Get;
         Fields.Require(isRead || !request.IsRead, "a command that writes replaces a write", request.Steps[0].Kind);

@@ -338,21 +338,6 @@ public sealed class OrderedWriteTests
         _world.Run(Other, "incr k").ShouldBe("1");
     }
 
-    [Fact]
-    public void Commands_wait_for_a_hold_and_then_share_one_write()
-    {
-        _world.Finish(_world.Start(Other, new HoldOperation(HoldsOthers: false) { Hold = 7 }));
-        ulong[] calls = [.. Enumerable.Range(0, 3).Select(_ => _world.Start(Second, OrderWorld.CommandOf("incr k")))];
-        var ten = new ValueContent("10"u8.ToArray(), null, 0);
-        _world.Start(Other, new WriteOperation(ten, VersionVector.Empty, WriteRequirement.SameBallot) { Hold = 7 });
-        _world.Trace.Clear();
-
-        _world.Start(Other, new ReleaseOperation { Hold = 7 });
-
-        calls.Select(_world.Finish).ToArray().ShouldBe(["11", "12", "13"]);
-        _world.Trace.Count(sent => sent.Message is StoreWriteRequest).ShouldBe(3);
-    }
-
     private void Cut(Func<NodeId, NodeId, bool> isCut)
     {
         _world.Loses = (from, to, _) => from.Node != to.Node && isCut(from.Node, to.Node);

@@ -140,32 +140,6 @@ public sealed class PrimaryProposerTests
     }
 
     [Fact]
-    public void Commands_of_all_nodes_wait_for_a_transaction_and_then_share_one_round()
-    {
-        long version = _world.Await(Hold(1)).Value.Steps[0].Version;
-        ulong[] increments = [.. Enumerable.Range(0, 200).Select(number => Command(number % 4, "incr key"))];
-        ulong next = Hold(2);
-        _world.Read(_nodes[2]).ShouldBe("0");
-
-        ulong commit = _world.Start(_nodes[3], Put("1000") with { IfVersion = version }, new ReleaseOperation { Hold = 1 });
-
-        _world.Await(commit).Value.Succeeded.ShouldBeTrue();
-        increments.Select(call => _world.Await(call).Text()).ShouldBe(Enumerable.Range(1001, 200).Select(number => $":{number}\r\n"));
-        _world.Await(next).Text().ShouldContain("1200");
-        _world.Rounds().ShouldBe((1, 3));
-    }
-
-    [Fact]
-    public void An_abandoned_hold_fails_no_write()
-    {
-        Hold(1);
-
-        _world.Execute(_nodes[2], Put("1")).Value.Succeeded.ShouldBeTrue();
-
-        PutAtOnce(_nodes);
-    }
-
-    [Fact]
     public void A_command_that_changes_nothing_writes_nothing()
     {
         _world.Await(Command(0, "set key 1 nx")).Text().ShouldBe("$-1\r\n");
@@ -184,8 +158,6 @@ public sealed class PrimaryProposerTests
 
         (_world.Await(first).Text(), _world.Await(third).Text()).ShouldBe((":1\r\n", ":3\r\n"));
     }
-
-    private ulong Hold(ulong id) => _world.Start(_nodes[3], Step(StepKind.Get), new HoldOperation(HoldsOthers: false) { Hold = id });
 
     private ulong Command(int node, string line) => _world.Start(node, Step(StepKind.Put), OrderWorld.CommandOf(line));
 

@@ -160,6 +160,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         .. BucketMutants.All,
         .. WatchMutants.All,
         .. OrderMutants.All,
+        .. TransactionMutants.All,
         .. PipelineMutants.All,
         OfStrong("forgets a promise", StrongChecker.Linearizable, () => new ForgetsPromises()),
         OfStrong("votes after losing its disk", StrongChecker.Linearizable, ChangesInput.VotesAtOnce) with { Scenario = StrongTests.WithLostVoter },

@@ -4,6 +4,7 @@ using AkkaKv.Core.Agreement;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Legacy;
@@ -120,6 +121,7 @@ internal sealed class MessageGenerator(ulong seed)
         g => new OrderVoteResponse(g.Random.NextUInt64(), (RegisterOutcome)g.Random.Next(6), g.Term()) { Object = g.Bytes(3000), Version = g.Random.NextUInt64(), IsRefilling = g.Flip() },
         g => new BatchRequest([.. Enumerable.Range(0, 1 + g.Random.Next(3)).Select(_ => new OrderRequest(new(Sender, new("b")), g.Key(), g.Operation(), 2, g.Term(), new TimeSpan(g.Epoch()), g.Random.NextUInt64()))], g.Flip()),
         g => new BatchResponse(g.Random.NextUInt64(), g.Random.Next(257)),
+        g => new HoldNotice(g.Holder(), g.Key(), (HoldEvent)g.Random.Next(3), g.Random.Next(9)),
         g => new BatchDecided(g.Random.NextUInt64(), g.Random.Next(257)),
         g => new CopiesRequest([new(g.Key(), g.Flip()), new(g.Key(), g.Flip())], g.Epoch(), g.Random.NextUInt64(), g.Reply()),
         g => new CopiesResponse(g.Reply().Node, g.Random.NextUInt64(), 1 + g.Random.Next(256), [new((uint)g.Term(), g.Flip(), g.Random.NextUInt64(), g.Bytes(300)), default]),
@@ -170,8 +172,7 @@ internal sealed class MessageGenerator(ulong seed)
     {
         Operation = call.Request is { Steps: [{ Kind: StepKind.Put }], Id: null } ? new CommandOperation([Bytes(9), Bytes(30)], Flip())
             : Flip() ? null
-            : Flip() ? new HoldOperation(HoldsOthers: false) { Hold = Random.NextUInt64() }
-            : new ReleaseOperation { Hold = Random.NextUInt64() },
+            : Transaction(),
     };
 
     private StepResult Step() => new(Epoch())
@@ -186,12 +187,19 @@ internal sealed class MessageGenerator(ulong seed)
 
     private OrderRoute Route() => new(Reply().Node, Reply().Node, Flip() ? null : Reply().Node);
 
+    private TransactionId Holder() => new(Reply() with { Role = ActorRole.Transactions }, Random.NextUInt64(), Epoch());
+
+    private TransactionOperation Transaction() => new((TransactionVerb)Random.Next((int)TransactionVerb.OpenRecord), Holder())
+    {
+        Commands = [new CommandOperation([Bytes(9), Bytes(30)], Flip())], ReadsMajority = Flip(), Version = Random.NextUInt64(),
+        Decision = new(Random.NextUInt64(), Term()), Keys = [Key(), Register], Waited = new TimeSpan(Epoch()),
+    };
+
     private OrderedOperation Operation() => Random.Next(4) switch
     {
-        0 => new WriteOperation(Content() with { Yields = Flip() }, Vector(), (WriteRequirement)Random.Next(3)) { Hold = (ulong)Epoch() },
+        0 => new WriteOperation(Content() with { Yields = Flip() }, Vector(), (WriteRequirement)Random.Next(2)),
         1 => new CommandOperation([Bytes(9), Bytes(30)], Flip()),
-        2 => new HoldOperation(Flip()) { Hold = Term() },
-        _ => new ReleaseOperation { Hold = Term() },
+        _ => Transaction(),
     };
 
     private KvResult<OperationResult> Result() => Flip() ? Error() : new OperationResult(Bytes(300))

@@ -8,6 +8,7 @@ using AkkaKv.Core.Buckets;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Legacy;
@@ -19,6 +20,7 @@ using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
+using AkkaKv.Core.Transactions;
 using AkkaKv.Core.Transfer;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
@@ -35,6 +37,7 @@ public sealed class WireCodecTests(ITestOutputHelper output)
     private static readonly HashSet<Type> NodeLocal =
     [
         typeof(StoreReadRequest), typeof(StoreReadResponse), typeof(StoreWriteRequest), typeof(StoreWriteResponse), typeof(StoreReserveDotsRequest), typeof(StoreReserveDotsResponse),
+        typeof(TransactionRequest), typeof(TransactionResponse), typeof(TransactionAborted), typeof(IntentAbandoned), typeof(IntentDue), typeof(SettleRequest), typeof(SettleResponse),
         typeof(StoreRemoveRequest), typeof(StoreScanRequest), typeof(StoreScanResponse),
         typeof(HintsStatusRequest), typeof(HintsStatusResponse), typeof(ReapStatusRequest), typeof(ReapStatusResponse), typeof(ReplicaForgetRequest), typeof(ReplicaForgetResponse),
         typeof(RequestEnded), typeof(DiskWasFull), typeof(WriteHandBack), typeof(RingNewer), typeof(RingConfirmed), typeof(RingAdoptedByAll),

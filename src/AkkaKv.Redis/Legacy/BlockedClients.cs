@@ -1,9 +1,10 @@
 using System.Threading.Channels;
 using AkkaKv.Api;
 
-namespace AkkaKv.Redis.Clients;
+namespace AkkaKv.Redis.Legacy;
 
 /// <summary>The commands of this node's clients that wait for an element. A write of a key wakes the one that has waited longest.</summary>
+/// <remarks>It serves keys without primaries.</remarks>
 internal sealed class BlockedClients(IKeyWatcher watcher, TimeProvider clock)
 {
     // A repair or a hint can bring an element without an event.

@@ -1,0 +1,40 @@
+namespace AkkaKv.Api;
+
+/// <summary>The failures of transactions on several keys.</summary>
+internal static class TransactionErrors
+{
+    /// <summary>The keys of one transaction. Each has a hold at its primary, and two writes.</summary>
+    public const int KeysMax = 10_000;
+
+    /// <summary>One instance, by which a primary recognizes the requests that have met an intent.</summary>
+    public static KvError Unsettled { get; } =
+        new(KvErrorCode.Busy, "A transaction is using the key, and did not end in time. Nothing was changed. Retry.", Retryable: true);
+
+    /// <summary>The caller runs the transaction again.</summary>
+    public static KvError Conflict { get; } =
+        new(KvErrorCode.PreconditionFailed, "The transaction has lost one of its keys to another client. Nothing was changed.");
+
+    public static KvError Contended() =>
+        new(KvErrorCode.QuorumNotReached, "Other clients kept changing the keys. Nothing was changed.", Retryable: true);
+
+    public static KvError Undecided() => new(
+        KvErrorCode.QuorumNotReached,
+        "The commit of the transaction was not confirmed. It takes effect on all its keys or on none. Read one of them before you retry.",
+        KvOutcome.Indeterminate,
+        Retryable: true);
+
+    public static KvError TooManyKeys() => new(KvErrorCode.InvalidCount, $"a transaction must have at most {KeysMax} keys");
+
+    public static KvError TooLarge(long bytesMax) => new(
+        KvErrorCode.ValueTooLarge,
+        $"The changes or the replies of a transaction must have at most {bytesMax} bytes for one key. Nothing was changed.");
+
+    public static KvError TooMuchWork() =>
+        new(KvErrorCode.ValueTooLarge, "the transaction has too many commands for a value of this size, so nothing was changed");
+
+    public static KvError Refused(string reason) =>
+        new(KvErrorCode.ValueTooLarge, $"A key has refused a change of the transaction, so nothing was changed: {reason}");
+
+    public static KvError Unreadable() =>
+        new(KvErrorCode.DataCorrupt, "A record or a message of a transaction has an unknown format. Run the same release on all nodes.");
+}

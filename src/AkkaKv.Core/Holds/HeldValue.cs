@@ -1,0 +1,49 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+
+namespace AkkaKv.Core.Holds;
+
+/// <summary>An ordinary key or a register, as transactions see it. It is immutable, so a change costs nothing until it is stored.</summary>
+internal abstract record HeldValue
+{
+    /// <summary>The bytes of values that the commands of one step may go through, on an event loop.</summary>
+    protected const long WorkBytesMax = 256 << 20;
+
+    public required StoreKey Key { get; init; }
+
+    /// <summary>The primary's wall clock when it read the value. All commands run at this time.</summary>
+    public required long NowMillis { get; init; }
+
+    /// <summary>Equal versions have equal values.</summary>
+    public abstract ulong Version { get; }
+
+    /// <summary>Like the version, but it also differs when the key has returned to an earlier value.</summary>
+    public virtual ulong History => Version;
+
+    /// <summary>An encoded <see cref="Holds.Intent"/> or <see cref="DecisionRecord"/>; empty for none.</summary>
+    public abstract ReadOnlyMemory<byte> Intent { get; }
+
+    /// <summary>What a later <see cref="Replay"/> must know of this value.</summary>
+    public abstract ReadOnlyMemory<byte> Basis { get; }
+
+    /// <summary>The version that strong keys get from a write now; 0 for an ordinary key.</summary>
+    public virtual ulong WriteVersion => 0;
+
+    /// <summary>Commands have added to it.</summary>
+    public abstract bool HasGrown { get; }
+
+    /// <param name="results">Gets one for each command.</param>
+    public abstract KvResult<HeldValue> Run(IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results);
+
+    public abstract HeldValue WithIntent(IActorContext context, ReadOnlyMemory<byte> intent);
+
+    /// <summary>The value after commands that have run before. They may have committed, so their work has no limit.</summary>
+    public abstract HeldValue Replay(IActorContext context, Intent intent);
+
+    /// <summary>The commands for an intent, given those that have led to this value.</summary>
+    public virtual IReadOnlyList<CommandOperation> Condense(IReadOnlyList<CommandOperation> commands) => commands;
+
+    protected static ulong Mix(ulong hash, ulong next) => StableHash.Of(MemoryMarshal.AsBytes(new ReadOnlySpan<ulong>(in next)), hash);
+}

@@ -1,0 +1,93 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
+
+namespace AkkaKv.Core.Holds;
+
+/// <summary>The keys of a partition that transactions or blocked clients use. Requests for other keys pass it by one lookup.</summary>
+/// <param name="waitingMax">Bounds the waiting requests of a key, and its blocked clients.</param>
+internal sealed class HoldTable(int waitingMax, int valueBytesMax)
+{
+    private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(50);
+
+    private readonly SortedDictionary<StoreKey, KeyGate> _gates = new(Comparer<StoreKey>.Create(StoreKey.CompareByHash));
+    private readonly Queue<KeyGate> _due = new();
+    private bool _isTicking;
+
+    public int WaitingMax => waitingMax;
+
+    /// <summary>Bounds the changes of a transaction to one key, and the replies of one step. The largest request of a client fits.</summary>
+    public long BytesMax => (2L * valueBytesMax) + (14 << 20);
+
+    public bool Has(StoreKey key) => _gates.Count > 0 && _gates.ContainsKey(key);
+
+    /// <summary>Takes a step of a transaction, or a request for a key that the table <see cref="Has"/>.</summary>
+    public void Add(IActorContext context, KeyRequest request)
+    {
+        KeyGate gate = GateOf(context, request);
+        gate.Add(context, request);
+        Continue(context, gate);
+    }
+
+    /// <summary>Takes back a request whose result was <see cref="TransactionErrors.Unsettled"/>.</summary>
+    public void TakeBack(IActorContext context, KeyRequest request) => GateOf(context, request).TakeBack(context, request);
+
+    /// <summary>Sends the response to a request, after the blocked clients that it may have woken are served.</summary>
+    public void Respond(IActorContext context, StoreKey key, Address to, Message response)
+    {
+        if (Has(key))
+            _gates[key].Respond(context, to, response);
+        else
+            context.Send(to, response);
+    }
+
+    /// <summary>Lets a gate continue after the present handler, which may be going through the queue of its key.</summary>
+    public void Schedule(IActorContext context, KeyGate gate)
+    {
+        if (_due.Count == 0)
+            context.Send(context.Self, new HoldsDue(IsTimer: false));
+        _due.Enqueue(gate);
+    }
+
+    public void OnDue(IActorContext context, HoldsDue due)
+    {
+        while (_due.TryDequeue(out KeyGate? gate))
+            Continue(context, gate);
+        if (!due.IsTimer)
+            return;
+        foreach (KeyGate gate in _gates.Values.ToArray())
+        {
+            gate.OnTick(context);
+            Continue(context, gate);
+        }
+
+        _isTicking = _gates.Count > 0;
+        if (_isTicking)
+            context.StartTimer(TickPeriod, due);
+    }
+
+    /// <summary>The term has ended, and with it all holds.</summary>
+    public void Close(IActorContext context)
+    {
+        foreach (KeyGate gate in _gates.Values)
+            gate.Close(context);
+        _gates.Clear();
+        _due.Clear();
+    }
+
+    private KeyGate GateOf(IActorContext context, KeyRequest request)
+    {
+        if (!_gates.TryGetValue(request.Key, out KeyGate? gate))
+            _gates.Add(request.Key, gate = new KeyGate(this, request));
+        if (!_isTicking)
+            context.StartTimer(TickPeriod, new HoldsDue(IsTimer: true));
+        _isTicking = true;
+        return gate;
+    }
+
+    private void Continue(IActorContext context, KeyGate gate)
+    {
+        gate.Continue(context);
+        if (gate.IsIdle && _gates.GetValueOrDefault(gate.Key) == gate)
+            _gates.Remove(gate.Key);
+    }
+}

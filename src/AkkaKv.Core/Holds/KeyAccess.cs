@@ -1,0 +1,66 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+
+namespace AkkaKv.Core.Holds;
+
+/// <summary>What an access must know of the other owners. Registers always read a majority.</summary>
+internal enum AccessMode
+{
+    /// <summary>It reads the primary's own copy, and a later access confirms that.</summary>
+    OwnCopy,
+
+    /// <summary>Like a command: it runs again if an owner has a write that the primary has missed.</summary>
+    Repeatable,
+
+    /// <summary>It reads a majority first, because a second run could refuse what readers have seen.</summary>
+    ReadFirst,
+}
+
+/// <param name="Value">The same instance as before when nothing has changed.</param>
+internal sealed record AccessResult(HeldValue Value, TransactionReply Reply);
+
+/// <summary>A read or a change of a key for its <see cref="KeyGate"/>. It takes its turn like any operation, and never leaves the node.</summary>
+/// <param name="Run">May run more than once.</param>
+/// <param name="End">Gets null when the node is the primary no longer, and nothing has changed.</param>
+internal sealed record KeyAccess(
+    AccessMode Mode, Func<IActorContext, HeldValue, KvResult<AccessResult>> Run, Action<IActorContext, KvResult<OperationResult>?> End)
+    : OrderedOperation;
+
+/// <summary>A request at the primary of an ordinary key, or at the proposer of a register.</summary>
+internal abstract class KeyRequest
+{
+    public abstract StoreKey Key { get; }
+
+    /// <summary>Null for a request outside of a transaction.</summary>
+    public abstract TransactionOperation? Step { get; }
+
+    /// <summary>The end of its wait for the key, on the monotonic clock.</summary>
+    public abstract TimeSpan Deadline { get; }
+
+    public abstract bool Writes { get; }
+
+    /// <summary>False when it may overtake a hold.</summary>
+    public virtual bool KeepsOrder => true;
+
+    /// <summary>The third node on the way to its sender.</summary>
+    public virtual NodeId? Via => null;
+
+    /// <summary>Lets it run.</summary>
+    public abstract void Submit(IActorContext context);
+
+    /// <summary>Lets an access run in its place.</summary>
+    /// <param name="timeout">Null for the time that the request has left.</param>
+    public abstract void Submit(IActorContext context, KeyAccess access, TimeSpan? timeout = null);
+
+    /// <param name="result">Null sends it to the next primary.</param>
+    public abstract void Answer(IActorContext context, KvResult<OperationResult>? result);
+
+    /// <summary>Ends a wait that has taken too long.</summary>
+    public abstract void TimeOut(IActorContext context);
+
+    public void Fail(IActorContext context, KvError error) => Answer(context, (KvResult<OperationResult>)error);
+
+    public void Reply(IActorContext context, KvResult<TransactionReply> reply) =>
+        Answer(context, reply.Error ?? (KvResult<OperationResult>)new OperationResult(TransactionCodec.Encode(reply.Value)));
+}

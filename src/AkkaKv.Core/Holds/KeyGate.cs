@@ -1,0 +1,304 @@
+using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+
+namespace AkkaKv.Core.Holds;
+
+/// <summary>Decides which request of a key runs next: that of its holder, then a blocked client, then the others. See ADR 99.</summary>
+/// <remarks>Invariant: submitted requests run in their order. So a hold begins after all earlier writes.</remarks>
+/// <param name="latest">The gate's own reads use the quorum of the latest request.</param>
+internal sealed class KeyGate(HoldTable table, KeyRequest latest)
+{
+    private static readonly TimeSpan InspectionTimeout = TimeSpan.FromSeconds(1);
+
+    // A writer waits this long for the blocked clients that it has woken.
+    private static readonly TimeSpan WithheldTimeMax = TimeSpan.FromMilliseconds(250);
+
+    private readonly List<KeyRequest> _waiting = [];
+    private readonly KeyWaiters _waiters = new();
+    private readonly Queue<(Address To, Message Response, TimeSpan Since)> _withheld = new();
+    private KeyHold? _hold;
+
+    // The read that must come before the next request: for the blocked clients, or to find an intent.
+    private AccessMode? _inspection;
+    private bool _isInspecting;
+    private TimeSpan _inspectedAt;
+
+    // Requests wait for the next tick, or until the intent is settled.
+    private bool _isPaused;
+    private DecisionId? _unsettled;
+    private int _takenBack;
+
+    public StoreKey Key => latest.Key;
+
+    public bool IsIdle => _hold is null && !_isInspecting && _waiting.Count + _waiters.Count + _withheld.Count == 0;
+
+    private bool IsServing => _hold?.IsOffer ?? (_waiters.Count > 0 && (_isInspecting || _inspection is not null));
+
+    public void Add(IActorContext context, KeyRequest request)
+    {
+        latest = request;
+        KeyHold? own = _hold is not null && _hold.Id == request.Step?.Id ? _hold : null;
+        own?.Renew(context.Now);
+        switch (request.Step?.Verb)
+        {
+            case null when !request.KeepsOrder: request.Submit(context); break;
+            case TransactionVerb.Hold when own is { HasRead: false }: Read(context, request, own); break;
+            case TransactionVerb.Hold: Drop(own); Enqueue(context, request); break;
+            case TransactionVerb.Execute when own is not null: Access(context, request, own); break;
+            case null or TransactionVerb.Execute or TransactionVerb.Peek or TransactionVerb.Validate: Enqueue(context, request); break;
+            case TransactionVerb.Await: Await(context, request, isOffered: own is not null); break;
+            case TransactionVerb.Renew: request.Reply(context, TransactionReply.Empty); break;
+            case TransactionVerb.Release: Release(context, request, own); break;
+            case TransactionVerb.Apply or TransactionVerb.Discard or >= TransactionVerb.OpenRecord:
+                Access(context, request, _hold?.Decision == request.Step.Decision ? _hold : own);
+                break;
+            case var _ when own is not { HasRead: true, Decision: null }: request.Fail(context, TransactionErrors.Conflict); break;
+            case TransactionVerb.Run: request.Reply(context, own.Run(context, request.Step.Commands, table.BytesMax)); break;
+            default: Finish(context, request, own); break;
+        }
+    }
+
+    public void TakeBack(IActorContext context, KeyRequest request)
+    {
+        _waiting.Insert(Math.Min(_takenBack++, _waiting.Count), request);
+        _inspection = AccessMode.ReadFirst;
+        table.Schedule(context, this);
+    }
+
+    public void Respond(IActorContext context, Address to, Message response)
+    {
+        if (IsServing && _hold is null)
+            _withheld.Enqueue((to, response, context.Now));
+        else
+            context.Send(to, response);
+    }
+
+    public void Continue(IActorContext context)
+    {
+        if (!IsServing)
+            SendWithheld(context, before: TimeSpan.MaxValue);
+        while (_hold is null && !_isInspecting && !_isPaused && _waiting.Count + (_inspection is null ? 0 : _waiters.Count) > 0)
+        {
+            if (_inspection is { } mode)
+                Inspect(context, mode);
+            else
+                Start(context, TakeNext());
+        }
+
+        if (_hold is { HasRead: true, IsWanted: false, Decision: null } hold
+            && _waiting.Exists(request => request.Step is { Verb: TransactionVerb.Hold } step && step.Id.IsOlderThan(hold.Id)))
+            hold.Notify(context, Key, HoldEvent.Wanted);
+    }
+
+    public void OnTick(IActorContext context)
+    {
+        _isPaused = false;
+        _waiters.Expire(context.Now);
+        SendWithheld(context, before: context.Now - WithheldTimeMax);
+        Remove(request => context.Now >= request.Deadline).ForEach(late => late.TimeOut(context));
+        if (_hold is not { } hold || hold.TryKeep(context, Key, othersWait: _waiting.Count + _waiters.Count > 0))
+            return;
+
+        // Its node is probably down, and each of its further requests would hold the key as long.
+        NodeId node = hold.Id.Coordinator.Node;
+        _waiters.RemoveAllOf(node);
+        Remove(request => request.Step?.Id.Coordinator.Node == node).ForEach(other => other.Fail(context, TransactionErrors.Conflict));
+        Abandon(context, hold);
+    }
+
+    public void Close(IActorContext context)
+    {
+        Remove(static _ => true).ForEach(request => request.Answer(context, result: null));
+        SendWithheld(context, before: TimeSpan.MaxValue);
+    }
+
+    private void Enqueue(IActorContext context, KeyRequest request)
+    {
+        if (_waiting.Count < table.WaitingMax)
+            _waiting.Add(request);
+        else
+            request.Fail(context, NodeErrors.Busy(context.Self.Node.Name));
+    }
+
+    // Transactions take all their keys in the order of their ages, so they rarely wait for each other in a cycle.
+    private KeyRequest TakeNext()
+    {
+        int next = 0;
+        for (int at = 1; at < _waiting.Count && _waiting[0].Step?.Verb == TransactionVerb.Hold; at++)
+            next = _waiting[at].Step is { Verb: TransactionVerb.Hold } step && step.Id.IsOlderThan(_waiting[next].Step!.Id) ? at : next;
+        KeyRequest request = _waiting[next];
+        _waiting[next] = _waiting[0];
+        _waiting.RemoveAt(0);
+        _takenBack = 0;
+        return request;
+    }
+
+    private void Start(IActorContext context, KeyRequest request)
+    {
+        if (request.Step is { Verb: TransactionVerb.Hold, Id: var id })
+        {
+            Read(context, request, _hold = new KeyHold(id, request.Via, context.Now));
+            return;
+        }
+
+        if (request.Writes)
+            WakeWaiters();
+        if (request.Step is null)
+            request.Submit(context);
+        else
+            Access(context, request, ends: null);
+    }
+
+    private void Read(IActorContext context, KeyRequest request, KeyHold hold)
+    {
+        HeldValue? found = null;
+        request.Submit(context, new KeyAccess(AccessRules.ModeOf(request.Step!), (_, value) => AccessRules.Unchanged(found = value), OnRead));
+
+        void OnRead(IActorContext then, KvResult<OperationResult>? result)
+        {
+            if (result is not { IsSuccess: true })
+            {
+                End(then, request, hold, result);
+            }
+            else if (_hold != hold || !found!.Intent.IsEmpty)
+            {
+                // An intent in the own copy may be old.
+                bool waits = _hold == hold && request.Step!.ReadsMajority;
+                End(then, request, hold, (KvResult<OperationResult>)(waits ? TransactionErrors.Unsettled : TransactionErrors.Conflict));
+            }
+            else
+            {
+                hold.Begin(found);
+                request.Reply(then, hold.Run(then, request.Step!.Commands, table.BytesMax));
+                Resume(then);
+            }
+        }
+    }
+
+    /// <param name="ends">The hold that ends with the request.</param>
+    private void Access(IActorContext context, KeyRequest request, KeyHold? ends) => request.Submit(context, new KeyAccess(
+        AccessRules.ModeOf(request.Step!),
+        (then, value) => AccessRules.Apply(then, value, request.Step!, table.BytesMax),
+        (then, result) => End(then, request, ends, result)));
+
+    private void Finish(IActorContext context, KeyRequest request, KeyHold hold)
+    {
+        TransactionOperation step = request.Step!;
+        KvResult<TransactionReply> last = hold.Run(context, step.Commands, table.BytesMax);
+        Reply? refusal = last.ValueOrDefault?.Results.Select(static one => new Reply(one.Reply)).FirstOrDefault(static one => one.IsError);
+        if (refusal is not { IsError: false })
+        {
+            request.Fail(context, last.Error ?? TransactionErrors.Refused(refusal!.Value.Text));
+            return;
+        }
+
+        hold.Decision = step.Verb == TransactionVerb.Prepare ? step.Decision : null;
+        request.Submit(context, new KeyAccess(
+            AccessRules.ModeOf(step),
+            (then, value) => AccessRules.Finish(then, value, hold, step.Verb, last.Value),
+            (then, result) => End(then, request, step.Verb is TransactionVerb.Prepare or TransactionVerb.Confirm ? null : hold, result)));
+    }
+
+    private void End(IActorContext context, KeyRequest request, KeyHold? hold, KvResult<OperationResult>? result)
+    {
+        _isPaused &= request.Step!.Verb is not (TransactionVerb.Apply or TransactionVerb.Discard);
+        if (request.Step.Verb == TransactionVerb.Apply)
+            WakeWaiters();
+
+        // A blocked client does not wait for those after it.
+        if (hold is { IsOffer: false })
+            Drop(hold);
+        if (ReferenceEquals(result?.Error, TransactionErrors.Unsettled))
+            table.TakeBack(context, request);
+        else
+            request.Answer(context, result);
+        Drop(hold);
+        Resume(context);
+    }
+
+    private void Resume(IActorContext context)
+    {
+        if (_hold is null || _waiting.Count > 0)
+            table.Schedule(context, this);
+    }
+
+    private void Await(IActorContext context, KeyRequest request, bool isOffered)
+    {
+        bool fits = _waiters.Count < table.WaitingMax;
+        request.Reply(context, fits ? TransactionReply.Empty : NodeErrors.Busy(context.Self.Node.Name));
+
+        // A repair or a write without an order can bring an element too.
+        if (fits && !isOffered && (_waiters.Add(request, context.Now) || context.Now - _inspectedAt > KeyWaiters.RenewalPeriod / 2))
+            _inspection = AccessMode.ReadFirst;
+    }
+
+    private void Release(IActorContext context, KeyRequest request, KeyHold? own)
+    {
+        TransactionId id = request.Step!.Id;
+        request.Reply(context, TransactionReply.Empty);
+        _waiters.Remove(id);
+        Remove(other => other.Step?.Id == id).ForEach(other => other.Fail(context, TransactionErrors.Conflict));
+        if (own is not null)
+            Abandon(context, own);
+    }
+
+    private void Abandon(IActorContext context, KeyHold hold)
+    {
+        if (hold.Decision is { } decision)
+            Settle(context, decision);
+        Drop(hold);
+    }
+
+    private void Drop(KeyHold? hold)
+    {
+        if (hold is null || hold != _hold)
+            return;
+        _hold = null;
+        WakeWaiters();
+    }
+
+    private void WakeWaiters() => _inspection ??= _waiters.Count > 0 ? AccessMode.OwnCopy : null;
+
+    private void Inspect(IActorContext context, AccessMode mode)
+    {
+        HeldValue? found = null;
+        (_inspection, _isInspecting, _inspectedAt) = (null, true, mode == AccessMode.OwnCopy ? _inspectedAt : context.Now);
+        latest.Submit(context, new KeyAccess(mode, (_, value) => AccessRules.Unchanged(found = value), OnInspected), InspectionTimeout);
+
+        void OnInspected(IActorContext then, KvResult<OperationResult>? result)
+        {
+            _isInspecting = false;
+            if (result is { IsSuccess: true } && found!.Intent.IsEmpty)
+                _hold = _waiters.Offer(then, Key, found);
+            else if (result is { IsSuccess: true })
+                Pause(then, Intent.Decode(found!.Intent)?.Decision);
+            table.Schedule(then, this);
+        }
+    }
+
+    // The coordinator may be alive, and work through another proposer. So it gets one tick to finish.
+    private void Pause(IActorContext context, DecisionId? decision)
+    {
+        if (decision is { } known && known == _unsettled)
+            Settle(context, known);
+        (_unsettled, _isPaused, _inspection) = (decision, true, AccessMode.ReadFirst);
+    }
+
+    private void Settle(IActorContext context, DecisionId decision) =>
+        context.Send(new Address(context.Self.Node, ActorRole.Transactions, 0), new IntentAbandoned(Key, decision));
+
+    private List<KeyRequest> Remove(Predicate<KeyRequest> isMeant)
+    {
+        List<KeyRequest> removed = _waiting.FindAll(isMeant);
+        _waiting.RemoveAll(isMeant);
+        return removed;
+    }
+
+    private void SendWithheld(IActorContext context, TimeSpan before)
+    {
+        while (_withheld.TryPeek(out var first) && first.Since < before)
+            context.Send(first.To, _withheld.Dequeue().Response);
+    }
+}

@@ -1,0 +1,64 @@
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+
+namespace AkkaKv.Core.Holds;
+
+/// <summary>The blocked clients of one key, from all nodes. The one that has waited longest is first.</summary>
+internal sealed class KeyWaiters
+{
+    /// <summary>A coordinator repeats its wait this often, so a new primary learns of it.</summary>
+    public static readonly TimeSpan RenewalPeriod = TimeSpan.FromSeconds(1);
+
+    private readonly List<Waiter> _waiters = [];
+
+    public int Count => _waiters.Count;
+
+    /// <returns>False for a renewal.</returns>
+    public bool Add(KeyRequest request, TimeSpan now)
+    {
+        TransactionOperation wait = request.Step!;
+        int known = _waiters.FindIndex(waiter => waiter.Wait.Id == wait.Id);
+        var added = new Waiter(wait, request.Via, known < 0 ? now - wait.Waited : _waiters[known].Since, now + (3 * RenewalPeriod));
+        if (known < 0)
+            _waiters.Insert(_waiters.FindLastIndex(waiter => waiter.Since <= added.Since) + 1, added);
+        else
+            _waiters[known] = added;
+        return known < 0;
+    }
+
+    public void Remove(TransactionId id) => _waiters.RemoveAll(waiter => waiter.Wait.Id == id);
+
+    public void RemoveAllOf(NodeId node) => _waiters.RemoveAll(waiter => waiter.Wait.Id.Coordinator.Node == node);
+
+    public void Expire(TimeSpan now) => _waiters.RemoveAll(waiter => now >= waiter.Until);
+
+    /// <summary>Holds the key for the first client that would get a reply, and tells its coordinator.</summary>
+    /// <remarks>The client takes its element itself, so none is lost to a client that has left.</remarks>
+    public KeyHold? Offer(IActorContext context, StoreKey key, HeldValue value)
+    {
+        CommandOperation? tried = null;
+        foreach ((TransactionOperation wait, NodeId? via, _, _) in _waiters)
+        {
+            foreach ((int index, CommandOperation command) in wait.Commands.Index())
+            {
+                // The workers of a queue all send the same command.
+                if (tried?.Parts.SequenceEqual(command.Parts, BytesComparer.Instance) is true || !HasReply(context, value, tried = command))
+                    continue;
+                Remove(wait.Id);
+                var hold = new KeyHold(wait.Id, via, context.Now) { IsOffer = true };
+                hold.Notify(context, key, HoldEvent.Offered, index);
+                return hold;
+            }
+        }
+
+        return null;
+    }
+
+    // As in Redis, a value of another type wakes no client.
+    private static bool HasReply(IActorContext context, HeldValue value, CommandOperation command) =>
+        AccessRules.Run(context, value, [command], long.MaxValue).ValueOrDefault is { Reply.Results: [{ Reply: var reply }] }
+        && !new Reply(reply).IsNull && !reply.Span.StartsWith("-WRONGTYPE"u8);
+
+    private sealed record Waiter(TransactionOperation Wait, NodeId? Via, TimeSpan Since, TimeSpan Until);
+}

@@ -1,0 +1,112 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+
+namespace AkkaKv.Core.Holds;
+
+/// <summary>One attempt of a transaction.</summary>
+/// <param name="BeganTicks">The wall clock at its first attempt. It decides only which transaction waits.</param>
+public readonly record struct TransactionId(Address Coordinator, ulong Number, long BeganTicks)
+{
+    public bool IsOlderThan(TransactionId other) => (BeganTicks, Number).CompareTo((other.BeganTicks, other.Number)) < 0;
+}
+
+/// <summary>Names the outcome of a transaction: its <see cref="DecisionRecord"/>, and its turn there.</summary>
+public readonly record struct DecisionId(ulong Record, ulong Sequence);
+
+/// <summary>What a transaction asks of a key's primary. The numbers travel between nodes.</summary>
+public enum TransactionVerb : byte
+{
+    /// <summary>Runs commands and commits them, for a transaction with one key.</summary>
+    Execute = 0,
+
+    /// <summary>Runs reads on the primary's own copy, without a hold.</summary>
+    Peek = 1,
+
+    /// <summary>Succeeds if a majority has the version of a peek.</summary>
+    Validate = 2,
+
+    /// <summary>Waits for the key, holds it, and runs commands. A holder that repeats it lets the others go first.</summary>
+    Hold = 3,
+
+    /// <summary>Runs further commands on a held key.</summary>
+    Run = 4,
+
+    /// <summary>Succeeds if a majority has the version of the held key.</summary>
+    Confirm = 5,
+
+    /// <summary>Confirms, and ends the hold.</summary>
+    ConfirmAndRelease = 6,
+
+    /// <summary>Writes the changes of the only written key.</summary>
+    Commit = 7,
+
+    /// <summary>Stores the changes as an <see cref="Intent"/>.</summary>
+    Prepare = 8,
+
+    /// <summary>Turns an intent into the value.</summary>
+    Apply = 9,
+
+    /// <summary>Removes an intent.</summary>
+    Discard = 10,
+
+    /// <summary>Ends a hold or a wait.</summary>
+    Release = 11,
+
+    /// <summary>Tells that the holder is alive.</summary>
+    Renew = 12,
+
+    /// <summary>Begins or prolongs the wait of a blocked client, until one of the commands would have a reply.</summary>
+    Await = 13,
+
+    /// <summary>Creates a decision record.</summary>
+    OpenRecord = 14,
+
+    /// <summary>Records a commit, unless there is an outcome.</summary>
+    DecideCommit = 15,
+
+    /// <summary>Records an abort, unless there is an outcome.</summary>
+    DecideAbort = 16,
+
+    /// <summary>Removes a decision record whose last transaction is settled.</summary>
+    RemoveRecord = 17,
+}
+
+/// <summary>A step of a transaction on one key, or on one register. Its reply is an encoded <see cref="TransactionReply"/>.</summary>
+public sealed record TransactionOperation(TransactionVerb Verb, TransactionId Id) : OrderedOperation
+{
+    public IReadOnlyList<CommandOperation> Commands { get; init; } = [];
+
+    /// <summary>For a hold: it begins with a read of a majority, because the primary's own copy may be old.</summary>
+    public bool ReadsMajority { get; init; }
+
+    /// <summary>For a validation.</summary>
+    public ulong Version { get; init; }
+
+    public DecisionId Decision { get; init; }
+
+    /// <summary>For the record of a commit: the keys with intents.</summary>
+    public IReadOnlyList<StoreKey> Keys { get; init; } = [];
+
+    /// <summary>For a wait: how long its client has been blocked.</summary>
+    public TimeSpan Waited { get; init; }
+
+    internal bool Writes => Commands.Any(static command => command.Command is { Writes: true });
+
+    public override long Bytes => Commands.Sum(static command => command.Bytes) + Keys.Sum(static key => key.Bytes.Length);
+
+    public override string ToString() => $"{Verb} {Id.Number:x} {Decision.Record:x}/{Decision.Sequence}, {Commands.Count} commands";
+}
+
+/// <param name="Change">The kind of its write; null when it has changed nothing.</param>
+public readonly record struct CommandResult(ReadOnlyMemory<byte> Reply, KeyEventKind? Change = null);
+
+/// <param name="Results">One for each command. For a decision record: its bytes.</param>
+/// <param name="Version">After a peek: the version to validate. After a write of strong keys: their version.</param>
+public sealed record TransactionReply(IReadOnlyList<CommandResult> Results, ulong Version = 0)
+{
+    public static TransactionReply Empty { get; } = new([]);
+
+    /// <summary>After commands: the generation of the key's bucket.</summary>
+    public long Generation { get; init; }
+}

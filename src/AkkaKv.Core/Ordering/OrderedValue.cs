@@ -1,0 +1,112 @@
+using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Holds;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Structures;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Ordering;
+
+/// <summary>An ordinary key at its primary, for transactions.</summary>
+/// <param name="Origin">The request that has read it.</param>
+internal sealed record OrderedValue(PartitionView View, Election Election, OrderRequest Origin, SiblingSet Set) : HeldValue
+{
+    private readonly VersionVector _seenAtStart = Set.Seen;
+
+    /// <summary>Describes the latest write of its commands.</summary>
+    public OperationResult Written { get; private init; } = OperationResult.Nothing;
+
+    // Each change leaves a new dot. A later ballot alone is no change, and neither is the tombstone that carries it for an absent key.
+    public override ulong Version
+    {
+        get
+        {
+            ulong hash = Set.Entries.Digest;
+            foreach (VersionedValue value in Set.Plain)
+            {
+                if (value is not { IsOrdered: true, Content: { IsTombstone: true, Yields: true } })
+                    hash = Mix(Mix(hash, value.Dot.Writer), value.Dot.Counter);
+            }
+
+            return hash;
+        }
+    }
+
+    public override ReadOnlyMemory<byte> Intent => Set.Intent;
+
+    public override ReadOnlyMemory<byte> Basis
+    {
+        get
+        {
+            var output = new ByteWriter(16);
+            SiblingSetCodec.WriteVector(ref output, Set.Seen.Without(OrderBallot.Writer));
+            return output.Written;
+        }
+    }
+
+    public override bool HasGrown => Set.AddsValueTo(_seenAtStart);
+
+    public override KvResult<HeldValue> Run(IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results) =>
+        Run(context, commands, results, WorkBytesMax) is { } after ? after : TransactionErrors.TooMuchWork();
+
+    public override HeldValue WithIntent(IActorContext context, ReadOnlyMemory<byte> intent)
+    {
+        var tombstone = new ValueContent(default, null, NowMillis, IsTombstone: true) { Yields = true };
+        return this with { Set = Layers.WrittenBack(Set, Election.NextBallot(context), tombstone).WithIntent(intent) };
+    }
+
+    // Writes without an order may have arrived since the prepare. They are concurrent: a pop must not take one of their elements.
+    public override HeldValue Replay(IActorContext context, Intent intent)
+    {
+        var input = new ByteReader(intent.Basis);
+        VersionVector known = SiblingSetCodec.TryReadVector(ref input, out VersionVector unordered)
+            ? unordered.With(new Dot(OrderBallot.Writer, Set.Ballot))
+            : Set.Seen;
+        SiblingSet prepared = known.Covers(Set.Seen) ? Set : Within(known);
+        OrderedValue after = (this with { Set = prepared, NowMillis = intent.NowMillis }).Run(context, intent.Commands, [], long.MaxValue)!;
+        return prepared == Set ? after : after with { Set = Layers.WithUnorderedOf(after.Set, Set) };
+    }
+
+    // A replica frees a plain value when it expires, so a later APPEND or PERSIST could find nothing.
+    public override IReadOnlyList<CommandOperation> Condense(IReadOnlyList<CommandOperation> commands)
+    {
+        if (commands is [] or [{ Overwrites: true }] || StructuredValue.ExistsAt(Set, NowMillis))
+            return commands;
+        StoredValue? value = StoredValue.Of(ClientView.SiblingsOf(Set, NowMillis, withoutValues: false, forCommands: true));
+        Request write = value is null ? Request.Of("del", [[]]) : GenericCommands.StoreRequest([], value, replaces: true);
+        return [new CommandOperation(write.Parts, IsResp3: false)];
+    }
+
+    private SiblingSet Within(VersionVector known)
+    {
+        EntryTree entries = Set.StoredEntries;
+        return new SiblingSet(
+            known,
+            Array.FindAll(Set.StoredPlain, value => known.Covers(value.Dot)),
+            entries.Splice(entries.Select([entries.All], new DotFilter(known, IsCovered: false)), []));
+    }
+
+    private OrderedValue? Run(IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results, long workBytesMax)
+    {
+        if (commands.Count == 0)
+            return this;
+        List<OrderRequest> requests = [.. commands.Select(command => Origin with { Operation = command })];
+        var batch = new OperationBatch(View, Election, Set, NowMillis);
+        while (batch.Results.Count < requests.Count && batch.WorkBytes <= workBytesMax)
+        {
+            if (commands[batch.Results.Count].Request.Name == TransactionSteps.VersionName)
+                batch.Results.Add(new OperationResult(Reply.Status($"{Version:x}{StructuredValue.HasAnyValue(Set, NowMillis)}").Bytes));
+            else
+                batch.RunNext(context, requests);
+        }
+
+        results.AddRange(batch.Results.Select(static result => result.Error is { } error
+            ? new CommandResult(RedisException.Of(error).Reply.Bytes)
+            : new CommandResult(result.Value.Reply, result.Value.Change)));
+        OperationResult? written = batch.Results.FindLast(static result => result.ValueOrDefault?.Change is not null).ValueOrDefault;
+        return batch.Results.Count < requests.Count ? null : written is null ? this : this with { Set = batch.Set, Written = written };
+    }
+}

@@ -1,0 +1,144 @@
+using System.Text;
+using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
+using AkkaKv.Core.Holds;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Registers;
+
+/// <summary>A register at its proposer, for transactions. Its intent is a key without a name, which no client can use.</summary>
+/// <param name="Origin">The request that has read it.</param>
+/// <param name="Ballot">The version of that request.</param>
+internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Origin, long Ballot, int ValueBytesMax) : HeldValue
+{
+    // Leases have ended before the value was read, so a replay finds the same ones.
+    private static readonly LockRules Frozen = new(static _ => TimeSpan.Zero);
+
+    private readonly long _bytesAtStart = Content.Bytes + Content.Tree.Entries.Bytes;
+
+    public override ulong Version => Content.Keys.Select(static key => StableHash.Of(key.Name.Span, (ulong)key.Version))
+        .Concat(Content.Leases.Select(static lease => (ulong)lease.Version))
+        .Concat(Content.Ids.TakeLast(1).Select(static id => StableHash.Of(Encoding.ASCII.GetBytes(id.Id))))
+        .Aggregate(Content.Tree.Entries.Digest, Mix);
+
+    public override ulong History => Mix(Version, Content.Marks is [.., var last] ? last.Attempt : 0);
+
+    public override ReadOnlyMemory<byte> Intent => Content.Intent;
+
+    // The client has its versions from the prepare.
+    public override ReadOnlyMemory<byte> Basis
+    {
+        get
+        {
+            var output = new ByteWriter(sizeof(ulong));
+            output.UInt64(WriteVersion);
+            return output.Written;
+        }
+    }
+
+    public override ulong WriteVersion => (ulong)Ballot;
+
+    public override bool HasGrown => Content.Bytes + Content.Tree.Entries.Bytes > _bytesAtStart;
+
+    /// <summary>Runs an access in its turn among the requests of a register.</summary>
+    public static (KvResult<StrongResult> Result, RegisterContent Content) Access(
+        IActorContext context, RegisterContent content, RegisterRequest call, long version, LockRules locks, int valueBytesMax)
+    {
+        if (content.Intent.IsEmpty)
+        {
+            var expiry = new RegisterChange(content, call with { Request = call.Request with { Steps = [] } }, version, locks, valueBytesMax);
+            _ = expiry.Run();
+            content = expiry.Content;
+        }
+
+        var value = new RegisterValue(content, call with { Operation = null }, version, valueBytesMax) { Key = call.Key, NowMillis = call.NowMillis };
+        return ((KeyAccess)call.Operation!).Run(context, value).TryGetValue(out AccessResult? done, out KvError? error)
+            ? (HeldRegisterRequest.ResultOf(TransactionCodec.Encode(done.Reply)), ((RegisterValue)done.Value).Content)
+            : (error, content);
+    }
+
+    public override KvResult<HeldValue> Run(IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results) =>
+        Run(context, commands, results, preparedVersion: null);
+
+    public override HeldValue WithIntent(IActorContext context, ReadOnlyMemory<byte> intent)
+    {
+        var others = Content.Keys.RemoveAll(static key => key.Name.IsEmpty);
+        var entry = new KeyEntry(Name: default, Version: 0, FencingToken: 0, new ValueContent(intent, null, NowMillis));
+        return this with { Content = Content with { Keys = intent.IsEmpty ? others : others.Insert(0, entry) } };
+    }
+
+    // The commands have run on this very content, so only a faulty peer's intent can fail.
+    public override HeldValue Replay(IActorContext context, Intent intent) => (this with { NowMillis = intent.NowMillis })
+        .Run(context, intent.Commands, [], (long)new ByteReader(intent.Basis).UInt64()).ValueOrDefault ?? this;
+
+    private static ReadOnlyMemory<byte> NameOf(CommandOperation command)
+    {
+        try
+        {
+            return command.Command is { } known ? known.KeysOf(command.Request).FirstOrDefault() : command.Parts.ElementAtOrDefault(1);
+        }
+        catch (RedisException)
+        {
+            return default;
+        }
+    }
+
+    private static StrongStep DescriptionOf(StrongStep step) =>
+        new(step.Kind switch { < StepKind.Keys => StepKind.Get, StepKind.Keys => StepKind.Keys, _ => StepKind.Inspect }, step.Key) { Owner = step.Owner };
+
+    private KvResult<HeldValue> Run(IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results, long? preparedVersion)
+    {
+        (RegisterContent content, long workBytes) = (Content, 0);
+        while (results.Count < commands.Count)
+        {
+            CommandOperation next = commands[results.Count];
+            if ((workBytes += content.Bytes) > WorkBytesMax && preparedVersion is null)
+                return TransactionErrors.TooMuchWork();
+            if (NameOf(next).IsEmpty)
+                return TransactionErrors.Unreadable();
+            if (next.Request.Name == TransactionSteps.VersionName)
+                results.Add(new CommandResult(Reply.Status($"{content.KeyOf(NameOf(next))?.Version}").Bytes));
+            else if (next.Request.Name != RegisterSteps.CommandName)
+                content = RunCommands(context, content, commands, results, preparedVersion ?? Ballot);
+            else if (RunSteps(ref content, next, results, preparedVersion ?? RegisterSteps.PendingVersion) is { } error)
+                return error;
+        }
+
+        return ReferenceEquals(content, Content) ? this : this with { Content = content };
+    }
+
+    private RegisterContent RunCommands(
+        IActorContext context, RegisterContent content, IReadOnlyList<CommandOperation> commands, List<CommandResult> results, long version)
+    {
+        ReadOnlyMemory<byte> name = NameOf(commands[results.Count]);
+        RegisterRequest call = CallOf(new StrongRequest(Key.Bucket, [new StrongStep(StepKind.Put, name)]));
+        RegisterRequest[] calls = [.. commands.Skip(results.Count).Take(RequestBatch.RequestsMax)
+            .TakeWhile(next => NameOf(next).Span.SequenceEqual(name.Span)).Select(next => call with { Operation = next })];
+        var run = new RegisterCommands(content, calls, version, Frozen, ValueBytesMax);
+        results.AddRange(run.Run(context.Random, calls.Length).Select(static result => result.ValueOrDefault is { Steps: [var step] } done
+            ? new CommandResult(step.Value, !done.Succeeded ? null : step.Version == 0 ? KeyEventKind.Delete : KeyEventKind.Put)
+            : new CommandResult(RedisException.Of(result.Error!).Reply.Bytes)));
+        return run.Content;
+    }
+
+    private KvError? RunSteps(ref RegisterContent content, CommandOperation command, List<CommandResult> results, long version)
+    {
+        if (RegisterSteps.Decode(command, Key.Bucket, out StepsMode mode) is not { } request)
+            return TransactionErrors.Unreadable();
+        if (mode == StepsMode.Describe)
+            request = new StrongRequest(Key.Bucket, [.. request.Steps.Select(DescriptionOf)]);
+        var change = new RegisterChange(content, CallOf(request), version, Frozen, ValueBytesMax);
+        if (!change.Run().TryGetValue(out StrongResult? result, out KvError? error))
+            return error;
+        bool changes = mode == StepsMode.Run && !ReferenceEquals(change.Content, content);
+        var outcome = new StepsOutcome(result, IsRepeated: content.Ids.Any(known => known.Id == request.Id));
+        results.Add(new CommandResult(RegisterSteps.Encode(outcome), changes ? KeyEventKind.Put : null));
+        content = changes ? change.Content : content;
+        return null;
+    }
+
+    private RegisterRequest CallOf(StrongRequest request) => Origin with { Request = request, NowMillis = NowMillis, TransactionBallot = Ballot };
+}

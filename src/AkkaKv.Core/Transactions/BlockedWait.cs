@@ -1,0 +1,36 @@
+using AkkaKv.Core.Holds;
+using AkkaKv.Core.Kernel;
+
+namespace AkkaKv.Core.Transactions;
+
+/// <summary>Keeps the place of a blocked client at the primaries of its keys. After an error it keeps waiting, as for an element.</summary>
+/// <param name="since">When the client was first blocked.</param>
+internal sealed class BlockedWait(TransactionId id, TransactionAttempt attempt, KeyCalls calls, Participant[] keys, TimeSpan since)
+{
+    private TimeSpan _renewAt;
+
+    /// <summary>The position of the step whose key was offered; null while the client waits.</summary>
+    public int? Ready { get; set; }
+
+    /// <param name="answered">Is called when all primaries have answered, unless an offer has come.</param>
+    public void Announce(IActorContext context, Action<IActorContext>? answered)
+    {
+        (_renewAt, int open) = (context.Now + KeyWaiters.RenewalPeriod, keys.Length);
+        foreach (Participant one in keys)
+        {
+            one.NeedsRelease = true;
+            var wait = new TransactionOperation(TransactionVerb.Await, id) { Commands = one.Commands, Waited = context.Now - since };
+            calls.Send(context, one.Key, wait, attempt.Options, (then, _) =>
+            {
+                if (--open == 0 && Ready is null)
+                    answered?.Invoke(then);
+            });
+        }
+    }
+
+    public void OnTick(IActorContext context)
+    {
+        if (Ready is null && context.Now >= _renewAt)
+            Announce(context, answered: null);
+    }
+}

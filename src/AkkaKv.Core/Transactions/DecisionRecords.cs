@@ -1,0 +1,34 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Holds;
+using AkkaKv.Core.Kernel;
+
+namespace AkkaKv.Core.Transactions;
+
+/// <summary>The decision records that one actor has opened, and that no transaction uses now.</summary>
+internal sealed class DecisionRecords(KeyCalls calls)
+{
+    // The latest comes first, so the records of a past peak stay unused and are removed.
+    private readonly Stack<(DecisionId Last, TimeSpan Since)> _free = new();
+
+    /// <param name="near">A new record has the owners of this key, so it needs no further nodes.</param>
+    public void Take(IActorContext context, TransactionId id, StoreKey near, Action<IActorContext, DecisionId, KvError?> taken)
+    {
+        if (_free.TryPop(out var free) && context.Now - free.Since < DecisionRecord.Lifetime / 2)
+        {
+            taken(context, free.Last with { Sequence = free.Last.Sequence + 1 }, null);
+            return;
+        }
+
+        Clear();
+        ulong record = context.Random.NextUInt64();
+        while (calls.PartitionOf(DecisionRecord.KeyOf(record)) != calls.PartitionOf(near))
+            record++;
+        var open = new TransactionOperation(TransactionVerb.OpenRecord, id) { Decision = new DecisionId(record, Sequence: 1) };
+        calls.Send(context, DecisionRecord.KeyOf(record), open, KeyCalls.Majority, (then, call) => taken(then, open.Decision, call.Result.Error));
+    }
+
+    /// <summary>The transaction can never commit, or all its intents are applied.</summary>
+    public void Return(IActorContext context, DecisionId used) => _free.Push((used, context.Now));
+
+    public void Clear() => _free.Clear();
+}

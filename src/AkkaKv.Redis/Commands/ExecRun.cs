@@ -1,0 +1,125 @@
+using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
+using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Execution;
+using AkkaKv.Redis.Legacy;
+
+namespace AkkaKv.Redis.Commands;
+
+/// <summary>Runs the queued commands of an EXEC as one transaction. Consecutive commands on single keys share one round.</summary>
+/// <remarks>
+/// A command that uses no key, such as PUBLISH, runs after the commit, because an attempt may be repeated or fail. A listing runs before
+/// the transaction if no write precedes it.
+/// </remarks>
+internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, IReadOnlyList<QueuedCommand> commands)
+{
+    private readonly Reply[] _replies = new Reply[commands.Count];
+    private readonly List<KeyStep> _steps = [];
+    private readonly List<(int Index, Range Steps)> _gathered = [];
+
+    public async ValueTask<Reply> RunAsync()
+    {
+        bool onlyKeyCommands = commands.All(static queued => queued.Command is KeyCommand);
+        var attempts = new Attempts(client, keys.Select(static used => used.Key))
+        {
+            OnlyReads = onlyKeyCommands && !commands.Any(static queued => queued.Command.Writes),
+            IsScript = commands.Any(IsScript),
+            Unordered = onlyKeyCommands && keys.Count > 0 ? RunAtSlotAsync : null,
+        };
+        return await attempts.RunAsync(AttemptAsync) is { Bytes.IsEmpty: false } whole ? whole : Reply.Array(_replies);
+    }
+
+    private static bool IsScript(QueuedCommand queued) => queued.Request.Name.StartsWith("eval", StringComparison.Ordinal);
+
+    private ValueTask<Reply> RunAtSlotAsync()
+    {
+        EntryKey[] all = [.. keys.Select(static used => used.Key)];
+        if (SlotTransaction.RefusalOf(all) is { } refusal)
+            throw Attempts.AreOrdered(client, all) ? RedisException.Of(OrderErrors.NoMajority()) : refusal;
+        return client.Node.Router.RunAsync(client.TransactionOf(keys, commands.Select(static queued => queued.Request)));
+    }
+
+    /// <returns>No reply when the commands have run.</returns>
+    private async ValueTask<Reply> AttemptAsync(KeyTransaction transaction)
+    {
+        UsedKey[] watched = [.. keys.Where(static used => used.Watched is not null)];
+        string[] versions = await transaction.VersionsAsync([.. watched.Select(static used => used.Key)], isLast: false);
+        if (!versions.SequenceEqual(watched.Select(static used => used.Watched)))
+            return client.Resp.NullArray;
+        _steps.Clear();
+        _gathered.Clear();
+        (bool hasWritten, long replyBytes) = (false, 0);
+        foreach ((int index, QueuedCommand queued) in commands.Index())
+        {
+            (Command command, Request request, client.Database) = queued;
+            hasWritten |= command.Writes || IsScript(queued);
+            if (command is KeyCommand each && SplitCommands.StepsOf(each, request, client.Bucket, client.Resp) is { } steps)
+            {
+                _gathered.Add((index, _steps.Count..(_steps.Count + steps.Length)));
+                _steps.AddRange(steps);
+            }
+            else if (RunsInPlace(command, hasWritten))
+            {
+                replyBytes += await RunGatheredAsync(transaction, isLast: false);
+                _replies[index] = await (request.Name is "flushdb" or "flushall" ? FlushAsync(transaction, request) : Atomic.CallAsync(client, request));
+                if ((replyBytes += _replies[index].Bytes.Length) > client.Node.RequestBytesMax)
+                    throw RedisException.TooMuchWork($"the reply would exceed {client.Node.RequestBytesMax} bytes, so nothing was changed.");
+            }
+            else
+            {
+                transaction.Effects.Add(async () => _replies[index] = await Atomic.ReplyOfAsync(() => RunAfterCommitAsync(queued)));
+            }
+        }
+
+        // A command on several keys must still be able to abort.
+        await RunGatheredAsync(transaction, isLast: _steps.Count == _gathered.Count);
+        return Reply.None;
+    }
+
+    private static bool RunsInPlace(Command command, bool followsWrite) =>
+        command is KeyCommand or NodeCommand { JoinsTransaction: true } or { Name: "script" or "flushdb" or "flushall" }
+        || (!followsWrite && command.Name is "keys" or "scan" or "dbsize" or "randomkey");
+
+    private async ValueTask<Reply> RunAfterCommitAsync(QueuedCommand queued)
+    {
+        // The commit has ended on an event loop.
+        await Task.Yield();
+        client.Database = queued.Database;
+        return queued.Request.Name == "unwatch" ? Reply.Ok : await ((NodeCommand)queued.Command).RunAsync(client, queued.Request);
+    }
+
+    /// <returns>The bytes of their replies.</returns>
+    private async ValueTask<long> RunGatheredAsync(KeyTransaction transaction, bool isLast)
+    {
+        Reply[] replies = await (isLast ? transaction.RunLastAsync(_steps) : transaction.RunAsync(_steps));
+        var split = new SplitCommands(transaction, client.Bucket, client.Resp);
+        foreach ((int index, Range steps) in _gathered)
+            _replies[index] = split.Combine((KeyCommand)commands[index].Command, commands[index].Request, replies[steps]);
+        _steps.Clear();
+        _gathered.Clear();
+        return replies.Sum(static reply => (long)reply.Bytes.Length);
+    }
+
+    // Emptying a bucket cannot be undone, so the transaction deletes the keys that a scan finds, and its own.
+    private async ValueTask<Reply> FlushAsync(KeyTransaction transaction, Request request)
+    {
+        if (request.Count > 2 || (request.Count == 2 && request.Keyword(1) is not ("sync" or "async")))
+            return RedisException.Syntax.Reply;
+        IReadOnlyList<string> buckets = request.Name == "flushdb" ? [client.Bucket] : RedisClient.Buckets;
+        HashSet<EntryKey> found = [.. transaction.Keys.Where(key => buckets.Contains(key.Bucket))];
+        foreach (string bucket in buckets)
+        {
+            for (ulong? cursor = 0; cursor is { } from && found.Count <= TransactionErrors.KeysMax;)
+            {
+                KeyPage page = RedisException.Unless(await client.Node.Api.ScanAsync(bucket, from, client.Closed));
+                found.UnionWith(page.IsComplete ? page.Keys : throw RedisException.Of(OrderErrors.NoMajority()));
+                cursor = page.NextCursor;
+            }
+        }
+
+        client.Login.AuditChange(AccessRules.ActionOf(request), $"Deletes all keys of {string.Join(' ', buckets)}.");
+        transaction.RequireAll(await transaction.RunAsync([.. found.Select(static key => new KeyStep(key, KeyTransaction.WriteOf(key, null)))]));
+        return Reply.Ok;
+    }
+}

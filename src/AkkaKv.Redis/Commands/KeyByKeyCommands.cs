@@ -1,0 +1,75 @@
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
+using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Execution;
+using AkkaKv.Serving.Budget;
+
+namespace AkkaKv.Redis.Commands;
+
+/// <summary>Commands with several keys where no transaction is possible. Other clients may see them half done.</summary>
+/// <remarks>That is during a rolling upgrade, with quorums that allow no order, without a majority, and past the limit of keys.</remarks>
+internal static class KeyByKeyCommands
+{
+    public static async ValueTask<Reply> RunAsync(RedisClient client, KeyCommand command, Request request)
+    {
+        if (command.Run is not null)
+            return await (command.Writes ? InStepsAsync(EachAsync) : EachAsync());
+        _ = client.OperationOnAllOf(request);
+        Reply reply = default;
+        foreach (Request attempt in command.Attempts?.Invoke(request) ?? [request])
+        {
+            if (!(reply = await client.Node.Router.RunAsync(client.OperationOnAllOf(attempt))).IsNull)
+                break;
+        }
+
+        return reply;
+
+        async ValueTask<Reply> EachAsync() =>
+            command.Combine(await client.Node.Router.CollectAsync(command.Split(request).Select(part => client.OperationOf(part))));
+    }
+
+    /// <summary>Runs several writes. See <see cref="RedisException.OfStep"/>.</summary>
+    public static async ValueTask<Reply> InStepsAsync(Func<ValueTask<Reply>> steps)
+    {
+        try
+        {
+            return await steps();
+        }
+        catch (RedisException error)
+        {
+            return RedisException.OfStep(error).Reply;
+        }
+    }
+
+    // The new key is written first, so a failure leaves both keys rather than none. The old key stays if it has changed meanwhile.
+    public static async ValueTask<Reply> CopyAsync(RedisClient client, KeyCopying copying)
+    {
+        using ResponseLease lease = client.Node.Gate.Responses.Open();
+        KeyReading source = await client.ReadAsync(copying.Source, lease);
+        if (source.State.Value is not { } value)
+            return client.Resp.Null;
+        if (copying.Source == copying.Target
+            || (await client.Node.Router.RunAsync(client.OperationOf(copying.StoreOf(value), copying.Target.Bucket))).Number == 0)
+            return 0;
+        KeyOperation delete = client.TransactionOf([new(copying.Source, source.Version)], [KeyTransaction.WriteOf(copying.Source, null)]);
+        return !copying.RemovesSource ? 1 : await InStepsAsync(async () => (await client.Node.Router.RunAsync(delete)).IsNull
+            ? throw new RedisException("the old key was changed after it was copied, so it was not deleted.")
+            : 1);
+    }
+
+    /// <param name="pairs">Distinct keys, each with its value.</param>
+    public static async ValueTask<Reply> SetIfAllAbsentAsync(RedisClient client, byte[][][] pairs)
+    {
+        if ((await CollectAsync(client, "exists", pairs.Select(static pair => pair[..1]))).Any(static exists => exists.Number > 0))
+            return 0;
+        return await InStepsAsync(async () => (await CollectAsync(client, "setnx", pairs)).Sum(static set => set.Number) switch
+        {
+            0 => 0,
+            var count when count == pairs.Length => 1,
+            _ => throw new RedisException("another client has set one of the keys meanwhile."),
+        });
+    }
+
+    private static ValueTask<IReadOnlyList<Reply>> CollectAsync(RedisClient client, string command, IEnumerable<byte[][]> arguments) =>
+        client.Node.Router.CollectAsync(arguments.Select(each => client.OperationOf(Request.Of(command, each))));
+}

@@ -1,0 +1,52 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Tests.Harness;
+using AkkaKv.Core.Tests.Ordering;
+using AkkaKv.Core.Transactions;
+
+namespace AkkaKv.Core.Tests.Transactions;
+
+/// <summary>One attempt in a <see cref="TestWorld"/>. The second word of a command is its key; a later attempt is younger.</summary>
+internal sealed class TestTransaction(TestWorld world, NodeId node, string bucket, ulong number)
+{
+    private readonly TransactionAttempt _attempt = new(number, (long)number, RequestOptions.Default) { IsRepeated = true };
+    private ulong? _call;
+
+    public bool HasResponse => world.Reply<TransactionResponse>(_call!.Value) is not null;
+
+    public TestTransaction Start(TransactionAction action, params string[] lines)
+    {
+        TransactionStep[] steps = [.. lines.Select(line => new TransactionStep(EntryKey.FromText(bucket, line.Split(' ')[1]), OrderWorld.CommandOf(line)))];
+        bool isFirst = _call is null;
+        _call = world.Ask(new Address(node, ActorRole.Transactions, 0), to => new TransactionRequest(_attempt, action, steps, isFirst, to));
+        return this;
+    }
+
+    /// <summary>The replies with commas between them, or the code of the failure.</summary>
+    public string Finish() => world.Wait<TransactionResponse>(_call!.Value) switch
+    {
+        { Error: { } error } => $"{error.Code}",
+        var done => string.Join(',', done.Replies.Select(reply => OrderWorld.TextOf(new OperationResult(reply)))),
+    };
+
+    public string Run(params string[] lines) => Start(TransactionAction.Run, lines).Finish();
+
+    public string Execute(params string[] lines) => Start(TransactionAction.Execute, lines).Finish();
+
+    /// <summary>Runs commands, and requires that they commit.</summary>
+    public string Commit(params string[] lines)
+    {
+        string replies = Run(lines);
+        Start(TransactionAction.Commit).Finish().ShouldBe("");
+        return replies;
+    }
+
+    public TestTransaction Block(string line)
+    {
+        Start(TransactionAction.Block, line).Finish().ShouldBe("");
+        return Start(TransactionAction.Await);
+    }
+
+    public void Abort() => world.Post(new Address(node, ActorRole.Transactions, 0), new TransactionAborted(number));
+}

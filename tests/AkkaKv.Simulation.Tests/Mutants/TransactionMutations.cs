@@ -1,0 +1,68 @@
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Holds;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Simulation.Checkers;
+using AkkaKv.Simulation.Running;
+using AkkaKv.Simulation.World;
+
+namespace AkkaKv.Simulation.Tests.Mutants;
+
+internal static class TransactionMutants
+{
+    public static Mutant[] All =>
+    [
+        Of("commits without a decision", TransactionChecker.Total, () => new SkipsDecision()),
+        Of("applies abandoned intents", TransactionChecker.Total, Rewriting(static step =>
+            step is { Verb: TransactionVerb.Discard, Id.BeganTicks: 0 } ? step with { Verb = TransactionVerb.Apply } : step)),
+        Of("discards abandoned intents", TransactionChecker.Total, Rewriting(static step =>
+            step is { Verb: TransactionVerb.Apply, Id.BeganTicks: 0 } ? step with { Verb = TransactionVerb.Discard } : step)),
+        Of("settles without recording the abort", TransactionChecker.Total, Rewriting(static step =>
+            step.Verb == TransactionVerb.DecideAbort ? step with { Decision = step.Decision with { Sequence = 0 } } : step)),
+        Of("does not validate a read without holds", TransactionChecker.Total, Rewriting(static step =>
+            step.Verb == TransactionVerb.Validate ? step with { Verb = TransactionVerb.Release } : step)),
+        Of("does not confirm the keys that it has only read", TransactionChecker.Once, Rewriting(static step =>
+            step.Verb is TransactionVerb.Confirm or TransactionVerb.ConfirmAndRelease ? step with { Verb = TransactionVerb.Release } : step)),
+        Of("never settles", TransferWorkload.Unblocked, Dropping<IntentAbandoned>, ActorRole.Transactions),
+        Of("never sweeps", TransferWorkload.Swept, Dropping<IntentDue>, ActorRole.Transactions),
+        Of("reads past an intent", TransferWorkload.Whole, () => new ChangesInput(AnswerAtOnce), ActorRole.Transactions),
+    ];
+
+    private static Mutant Of(string name, string promise, Func<Mutation> make, ActorRole role = ActorRole.Gateway) =>
+        new($"transfers: {name}", promise, Mutant.Changing(role, make) with { Shape = static shape => shape with { Replicas = 3 } })
+        {
+            Changes = Occurrence.Never,
+            Scenario = options => options with { Transfers = true, Expiry = promise == TransferWorkload.Swept, Operations = 20, Ids = Occurrence.Never },
+        };
+
+    private static Func<Mutation> Rewriting(Func<TransactionOperation, TransactionOperation> change) => () => new ChangesInput((_, message) => message switch
+    {
+        GatewayOperationRequest { Operation: TransactionOperation step } request => request with { Operation = change(step) },
+        GatewayStrongRequest { Operation: TransactionOperation step } request => request with { Operation = change(step) },
+        _ => message,
+    });
+
+    private static ChangesInput Dropping<T>() => new(static (_, message) => message is T ? null : message);
+
+    private static Message? AnswerAtOnce(IActorContext context, Message message)
+    {
+        if (message is not SettleRequest read)
+            return message;
+        context.Send(read.ReplyTo, new SettleResponse(Error: null));
+        return null;
+    }
+}
+
+/// <summary>Tells the coordinator that its commit is recorded, and writes nothing.</summary>
+internal sealed class SkipsDecision : Mutation
+{
+    public override Message? In(IActorContext context, Message message)
+    {
+        if (message is not GatewayOperationRequest { Operation: TransactionOperation { Verb: TransactionVerb.DecideCommit } step } request)
+            return message;
+        var record = new DecisionRecord(step.Decision.Sequence, IsCommitted: true, 0, []);
+        context.Send(request.ReplyTo, new GatewayOperationResponse(new OperationResult(TransactionCodec.Encode(new([new(record.Encode())])))));
+        return null;
+    }
+}
