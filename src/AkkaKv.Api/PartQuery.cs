@@ -56,4 +56,7 @@ public sealed record PartQuery(string Path = "")
     /// Reads a kept version instead of the current one. If it is gone, the error is <see cref="KvErrorCode.PreconditionFailed"/>.
     /// </summary>
     public string? Snapshot { get; init; }
+
+    /// <summary>Takes the place of all else. The result is the <see cref="ValuePart.Effect"/>.</summary>
+    internal Structures.CommandQuery? Command { get; init; }
 }

@@ -60,6 +60,15 @@ public sealed record ValuePart(PartKind Kind, long Count = 0)
     /// <summary>True when no page follows and no item is left out.</summary>
     public bool IsComplete => NextCursor is null && !Items.Any(static item => item.IsOmitted);
 
+    /// <summary>The result of a <see cref="PartQuery.Command"/>.</summary>
+    internal Structures.CommandEffect? Effect { get; init; }
+
+    /// <summary>The entries of a strong key that become a snapshot once a majority has agreed. They never leave their node.</summary>
+    internal object? Entries { get; init; }
+
+    /// <summary>For a strong key: about the size of its whole structured value.</summary>
+    internal int WholeBytes { get; init; }
+
     /// <summary>About the size of its names and values.</summary>
     internal long Bytes => Value.Length + Items.Sum(static item => (long)item.Value.Length + (item.Name?.Length ?? 0));
 }

@@ -19,7 +19,13 @@ internal static class StrongKeys
         var step = new StrongStep(StepKind.Get, key.Name) { Part = options.Part };
         if (!RequestOf(key, step, null, options).TryGetValue(out var request, out KvError? error)
             || !(await store.ExecuteAsync(request, cancellation).ConfigureAwait(false)).TryGetValue(out StrongResult? result, out error))
-            return await PartReads.CompleteAsync(error, store, key, options, cancellation).ConfigureAwait(false);
+        {
+            // A read of no items tells all about a large value but its bytes.
+            return error.Code == KvErrorCode.CollectionTooLarge && options is { WithoutValues: true, Part: null, ForCommands: false }
+                ? await GetAsync(store, key, options with { Part = new PartQuery { Limit = 0 } }, cancellation).ConfigureAwait(false)
+                : await PartReads.CompleteAsync(error, store, key, options, cancellation).ConfigureAwait(false);
+        }
+
         StepResult found = result.Steps[0];
         return new EntrySnapshot(ValuesOf(found, options.WithoutValues), ContextOf(key, found.Version), Quorum: null) { Part = found.Part };
     }
@@ -78,8 +84,11 @@ internal static class StrongKeys
 
     public static Sibling[] ValuesOf(StepResult found, bool withoutValues = false)
     {
-        var value = new Sibling(TagOf(found), found.Value, found.ContentType, found.WrittenAt, found.ExpiresAt);
-        return found.Version == 0 ? [] : [withoutValues ? value with { Value = default, OmittedBytes = found.Value.Length } : value];
+        var value = new Sibling(TagOf(found), found.Value, found.ContentType, found.WrittenAt, found.ExpiresAt)
+        {
+            OmittedBytes = found.Part?.WholeBytes ?? 0,
+        };
+        return found.Version == 0 ? [] : [withoutValues ? value with { Value = default, OmittedBytes = value.ValueBytes } : value];
     }
 
     private static string TagOf(StepResult result) => result.Version.ToString(CultureInfo.InvariantCulture);

@@ -13,10 +13,11 @@ internal static class PartCodec
         writer.Write(query.BeginsSnapshot);
         WriteScore(writer, query.MinScore);
         WriteScore(writer, query.MaxScore);
+        WriteCommand(writer, query.Command);
     });
 
     /// <returns>Null for malformed bytes. The query still needs <see cref="PartErrors.RefusalOf"/>.</returns>
-    public static PartQuery? DecodeQuery(byte[] bytes) => Read(bytes, static reader => new PartQuery(ReadText(reader) ?? "")
+    public static PartQuery? DecodeQuery(byte[] bytes) => Read(bytes, reader => new PartQuery(ReadText(reader) ?? "")
     {
         Cursor = ReadText(reader),
         Member = ReadText(reader),
@@ -29,6 +30,7 @@ internal static class PartCodec
         BeginsSnapshot = reader.ReadBoolean(),
         MinScore = reader.ReadBoolean() ? reader.ReadDouble() : null,
         MaxScore = reader.ReadBoolean() ? reader.ReadDouble() : null,
+        Command = ReadCommand(reader, bytes),
     });
 
     public static byte[] Encode(ValuePart part) => Write(writer =>
@@ -38,6 +40,8 @@ internal static class PartCodec
         WriteValue(writer, part.Value, part.ExpiresAt);
         WriteText(writer, part.NextCursor);
         WriteText(writer, part.Snapshot);
+        writer.Write7BitEncodedInt(part.WholeBytes);
+        WriteEffect(writer, part.Effect);
         writer.Write7BitEncodedInt(part.Items.Count);
         foreach (PartItem item in part.Items)
         {
@@ -58,6 +62,8 @@ internal static class PartCodec
             ExpiresAt = ReadTime(reader),
             NextCursor = ReadText(reader),
             Snapshot = ReadText(reader),
+            WholeBytes = Math.Max(0, reader.Read7BitEncodedInt()),
+            Effect = reader.ReadBoolean() ? ReadEffect(reader, bytes) : null,
             Items = items,
         };
         for (int left = reader.Read7BitEncodedInt(); left > 0; left--)
@@ -94,6 +100,56 @@ internal static class PartCodec
         }
     }
 
+    private static void WriteCommand(BinaryWriter writer, CommandQuery? command)
+    {
+        writer.Write7BitEncodedInt(command?.Parts.Length ?? 0);
+        if (command is null)
+            return;
+        Array.ForEach(command.Parts, part => WriteBytes(writer, part));
+        writer.Write(command.IsResp3);
+        writer.Write(command.ValueBytesMax);
+        writer.Write(command.Seed);
+    }
+
+    private static CommandQuery? ReadCommand(BinaryReader reader, byte[] all)
+    {
+        var parts = new List<byte[]>();
+        for (int left = reader.Read7BitEncodedInt(); left > 0; left--)
+            parts.Add(ReadBytes(reader, all).ToArray());
+        return parts.Count == 0 ? null : new CommandQuery([.. parts], reader.ReadBoolean(), reader.ReadInt32(), reader.ReadUInt64());
+    }
+
+    private static void WriteEffect(BinaryWriter writer, CommandEffect? effect)
+    {
+        writer.Write(effect is not null);
+        if (effect is null)
+            return;
+        WriteBytes(writer, effect.Reply.Span);
+        writer.Write(effect.Merges);
+        writer.Write(effect.IsChanged);
+        writer.Write(effect.Put is not null);
+        if (effect.Put is { } put)
+        {
+            WriteValue(writer, put.Value, put.ExpiresAt);
+            WriteText(writer, put.ContentType);
+        }
+
+        writer.Write7BitEncodedInt(effect.SiblingsReplaced);
+    }
+
+    private static CommandEffect ReadEffect(BinaryReader reader, byte[] all) => new(
+        ReadBytes(reader, all),
+        reader.ReadBoolean(),
+        reader.ReadBoolean(),
+        reader.ReadBoolean() ? new PutRequest(ReadBytes(reader, all), ExpiresAt: ReadTime(reader), ContentType: ReadText(reader)) : null,
+        reader.Read7BitEncodedInt());
+
+    private static void WriteBytes(BinaryWriter writer, ReadOnlySpan<byte> bytes)
+    {
+        writer.Write7BitEncodedInt(bytes.Length);
+        writer.Write(bytes);
+    }
+
     private static void WriteText(BinaryWriter writer, string? text)
     {
         writer.Write(text is not null);
@@ -110,8 +166,7 @@ internal static class PartCodec
 
     private static void WriteValue(BinaryWriter writer, ReadOnlyMemory<byte> value, DateTimeOffset? expiry)
     {
-        writer.Write7BitEncodedInt(value.Length);
-        writer.Write(value.Span);
+        WriteBytes(writer, value.Span);
         writer.Write7BitEncodedInt64(expiry?.ToUnixTimeMilliseconds() ?? 0);
     }
 

@@ -61,7 +61,8 @@ internal static class Parts
     {
         Order = (WriteOrder)options.Order,
         WithoutValues = options.WithoutValues,
-        Part = options.HasPart ? PartCodec.DecodeQuery(options.Part.ToByteArray()) ?? throw MalformedPart() : null,
+        Part = !options.HasPart ? null
+            : PartCodec.DecodeQuery(options.Part.ToByteArray()) is { Command: null } query ? query : throw MalformedPart(),
     };
 
     public static SerializationException MalformedPart() => new("The part of a value, or its query, does not parse.");

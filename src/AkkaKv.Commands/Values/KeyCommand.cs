@@ -15,6 +15,11 @@ internal sealed record KeyCommand(string Name, int Arity, Func<KeyState, Request
     // The longest time of a timer.
     private const double TimeoutSecondsMax = 4_000_000;
 
+    private static readonly FrozenSet<string> StringNames = new[]
+    {
+        StringCommands.All, BitCommands.All, HyperLogLogCommands.All, ItemCommands.All,
+    }.SelectMany(static group => group).Select(static command => command.Name).ToFrozenSet(StringComparer.Ordinal);
+
     public static FrozenDictionary<string, KeyCommand> ByName { get; } = new[]
     {
         StringCommands.All, NumberCommands.All, BitCommands.All, GenericCommands.All, ExpiryCommands.All, HashCommands.All,
@@ -62,6 +67,9 @@ internal sealed record KeyCommand(string Name, int Arity, Func<KeyState, Request
 
     public static KeyCommand Write(string name, int arity, Func<KeyLookup, Request, Reply> run, (int, int, int) keys) =>
         Read(name, arity, run, keys) with { Writes = true };
+
+    /// <summary>True for a command that needs a plain value, which is always read whole.</summary>
+    public static bool ReadsString(Request request) => StringNames.Contains(request.Name);
 
     public bool HasOneKey(Request request) => Run is not null && (Keys.Last > 0 || request.Count == 1 + Keys.Step);
 

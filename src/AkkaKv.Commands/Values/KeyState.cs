@@ -7,7 +7,8 @@ namespace AkkaKv.Commands.Values;
 /// <param name="now">Unix milliseconds.</param>
 internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
 {
-    private const int BulkBytesMin = 6;
+    /// <summary>The reply with an empty string.</summary>
+    public const int BulkBytesMin = 6;
 
     /// <summary>The value before all commands.</summary>
     public StoredValue? Read { get; } = read;
@@ -34,7 +35,10 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     public int ValueBytesMax => valueBytesMax;
 
     /// <summary>The limit of replies that may repeat a value.</summary>
-    public long ReplyBytesMax => (2L * valueBytesMax) + (1 << 20);
+    public long ReplyBytesMax => ReadBytesMax ?? ((2L * valueBytesMax) + (1 << 20));
+
+    /// <summary>A lower limit for the command that runs, whose reader has other ways to get a large reply.</summary>
+    public long? ReadBytesMax { get; set; }
 
     /// <summary>The write of a structured value checks its size, whose limit is above that of a plain one.</summary>
     public bool HasLargeStructures { get; init; }

@@ -52,7 +52,7 @@ internal static class SamplingCommands
         Collection collection = key.As(type);
         int wanted = int.CreateSaturating(Int128.Abs(count));
         bool repeats = count < 0 && collection.Count > 0;
-        key.RequireReplySize((long)(repeats ? wanted : Math.Min(wanted, collection.Count)) * Reply.Bulk(default).Bytes.Length);
+        key.RequireReplySize((long)(repeats ? wanted : Math.Min(wanted, collection.Count)) * KeyState.BulkBytesMin);
         IEnumerable<Member> drawn = repeats
             ? Enumerable.Range(0, wanted).SelectMany(_ => collection.AsStored.Range(key.Draw(collection.Count), 1))
             : key.Sample(collection, wanted);

@@ -47,13 +47,12 @@ internal sealed record SortedRange(RangeKind? Kind, bool? IsReversed)
     }
 
     /// <param name="at">The position of the first of the two bounds.</param>
-    public IEnumerable<Scored> Select(KeyState key, Request request, int at)
-    {
-        (int start, int count) = RanksOf(key, request, at);
-        return MembersOf(key).Range(start, count, IsReversed is true).Select(static one => new Scored(one.Name, one.Item.Score));
-    }
+    public IEnumerable<Scored> Select(KeyState key, Request request, int at) => Select(key, RanksOf(key, request, at));
 
-    /// <inheritdoc cref="Select"/>
+    public IEnumerable<Scored> Select(KeyState key, (int Start, int Count) ranks) =>
+        MembersOf(key).Range(ranks.Start, ranks.Count, IsReversed is true).Select(static one => new Scored(one.Name, one.Item.Score));
+
+    /// <param name="at">The position of the first of the two bounds.</param>
     public (int Start, int Count) RanksOf(KeyState key, Request request, int at)
     {
         bool isReversed = IsReversed is true;

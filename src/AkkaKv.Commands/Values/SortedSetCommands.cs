@@ -69,7 +69,9 @@ internal static class SortedSetCommands
     private static KeyCommand Range(string name, SortedRange form) => KeyCommand.Read(name, -4, (key, request) =>
     {
         SortedRange range = form.WithOptions(request, first: 4);
-        return Show(key, range.Select(key, request, 2), range.HasScores);
+        (int Start, int Count) ranks = range.RanksOf(key, request, 2);
+        key.RequireReplySize((long)ranks.Count * KeyState.BulkBytesMin);
+        return Show(key, range.Select(key, ranks), range.HasScores);
     });
 
     private static KeyCommand Remove(string name, RangeKind kind) => KeyCommand.Write(name, 4, (key, request) =>

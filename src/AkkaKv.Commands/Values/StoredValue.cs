@@ -103,9 +103,12 @@ internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentTy
     }
 
     /// <summary>The bytes and the content type that write all of it.</summary>
+    /// <exception cref="RedisException">It is too large for that.</exception>
     public (ReadOnlyMemory<byte> Bytes, string? ContentType) AsWhole() => this switch
     {
         { Counter: { } counter } => (Notation.Write(json => CollectionWriter.WriteItem(json, counter)), ContentTypes.Structured),
+        { IsStructured: true, Bytes.IsEmpty: true, Size: > StructureLimits.WalkedBytesMax } =>
+            throw RedisException.Of(UpdateErrors.WalksTooMuch(Size)),
         { Render: { } render } => (render(), ContentType),
         { Collection: { } changed, Bytes.IsEmpty: true } => (Notation.Write(json => CollectionWriter.Write(json, changed)), ContentType),
         _ => (Bytes, ContentType),

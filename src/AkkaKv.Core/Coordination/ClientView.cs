@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Structures;
@@ -17,6 +18,13 @@ internal static class ClientView
         long now = context.ClusterNow.ToUnixTimeMilliseconds();
         if (!set.IsPaged && query.Part is null)
             return new EntrySnapshot(SiblingsOf(set, now, query.WithoutValues, query.ForCommands), null, null);
+        if (query.Part?.Command is { } command)
+        {
+            Sibling[] found = SiblingsOf(set, now, withoutValues: false, forCommands: true);
+            KvResult<ValuePart> effect = CommandQueries.Run(command, found, !set.Seen.IsEmpty, now, query.ObjectBytesMax);
+            return effect.Error is { } refusal ? refusal : new EntrySnapshot([], null, null) { Part = effect.Value };
+        }
+
         long bytes = query.Part is null ? StructuredValue.VisibleOf(set, now).Summary.LiveBytes : 0;
         bool isOutline = query.Part is not null || bytes > wholeBytesMax;
         if (bytes > wholeBytesMax && !query.WithoutValues)

@@ -47,6 +47,8 @@ public static class StrongChecks
             StepKind.Acquire when step.Lease.TotalMilliseconds < 1 || step.Lease > StrongStep.LeaseMax => StrongErrors.Lease(step.Lease),
             StepKind.Inspect when step.Owner is not null && !IsName(step.Owner) => StrongErrors.Owner(index),
             StepKind.Inspect when step.WaitTime > (request.Steps.Count > 1 ? default : StrongStep.WaiterLeaseMax) => StrongErrors.Wait(),
+            _ when request.Steps.Count > 1 && step.Part is { BeginsSnapshot: true } or { Snapshot: not null } =>
+                StrongErrors.Field(index, nameof(step.Part)),
             _ => step.Part is { } query ? PartErrors.RefusalOf(query) : null,
         };
     }

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
@@ -67,6 +68,8 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
         context.StartTimer(wait + plan.Quorum.Timeout + Grace, new CoordinatorTimeout(CoordinationPhase.Gathering));
         if (!UsesPrimary && (wait > TimeSpan.Zero || Operation is not null))
             End(context, StrongErrors.NeedsUpgrade());
+        else if (RegisterSnapshots.NodeOf(request) is { } node)
+            ReadSnapshot(context, plan.Owners.RankOf(node));
         else if (plan.Shortage(plan.Targets.Majorities.First.Needed) is { } shortage)
             End(context, StrongErrors.NoMajority(mayAppear: false, shortage.Nodes ?? []) with { Code = shortage.Code });
         else if (!UsesPrimary)
@@ -96,6 +99,14 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
     private static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
 
     private bool IsCandidate(int rank) => rank >= 0 && plan.IsReachable(rank) && (_refused & (1u << rank)) == 0;
+
+    private void ReadSnapshot(IActorContext context, int rank)
+    {
+        if (IsCandidate(rank))
+            Send(context, rank);
+        else
+            End(context, PartErrors.SnapshotGone());
+    }
 
     private void ReadHere(IActorContext context)
     {

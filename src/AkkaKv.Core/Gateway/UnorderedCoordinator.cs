@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
@@ -12,7 +13,7 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
 {
     private static readonly TimeSpan TimeoutMin = TimeSpan.FromMilliseconds(1);
 
-    private CommandRun? _run;
+    private CommandEffect? _effect;
     private KeyEventKind _change;
 
     public override void Start(IActorContext context)
@@ -27,7 +28,8 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
         {
             WithoutContext = false,
             WithoutValues = call.Operation is WriteOperation || call.Operation.Overwrites,
-            ForCommands = true,
+            ForCommands = call.Operation is not CommandOperation { Overwrites: false },
+            Part = call.Operation is CommandOperation { Overwrites: false } reads ? new PartQuery { Command = QueryOf(reads) } : null,
             ObjectBytesMax = 0,
         };
         switch (call.Request)
@@ -59,19 +61,23 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
         }
 
         long now = context.ClusterNow.ToUnixTimeMilliseconds();
-        _run = new CommandRun(command.Overwrites ? null : entry.Siblings, now, valueBytesMax, context.Random) { IsUnordered = true };
-        _run.Run(command);
-        if (!_run.Merges)
-            Fail(context, OrderErrors.NoMajority());
-        else if (_run.IsChanged)
-            Write(context, _run.ToPut(wasWritten: entry.Context is not null), entry.Context);
+        KvResult<ValuePart> run = command.Overwrites
+            ? CommandQueries.Run(QueryOf(command), found: [], entry.Context is not null, now, reservedBytes: 0)
+            : entry.Part ?? ValuePart.Absent;
+        _effect = run.ValueOrDefault?.Effect;
+        if (_effect is not { Merges: true })
+            Fail(context, run.Error ?? OrderErrors.NoMajority());
+        else if (_effect.IsChanged)
+            Write(context, _effect.Put, entry.Context);
         else
-            End(context, new GatewayOperationResponse(_run.ResultOf(0, OperationResult.Nothing)));
+            End(context, new GatewayOperationResponse(new OperationResult(_effect.Reply)));
     }
+
+    private CommandQuery QueryOf(CommandOperation command) => new(command.Parts, command.IsResp3, valueBytesMax, (ulong)deadline.Ticks);
 
     private void Write(IActorContext context, PutRequest? put, CausalContext? read)
     {
-        (EntryKey key, RequestOptions options) = (call.Request.Key, OptionsOf(context) with { Yields = _run is not null });
+        (EntryKey key, RequestOptions options) = (call.Request.Key, OptionsOf(context) with { Yields = _effect is not null });
         _change = CommandRun.KindOf(put is null, put?.ContentType);
         context.Count(Counter.UnorderedWrites);
         if (put is not null)
@@ -82,9 +88,10 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
             OnWritten(context, new WriteReceipt(Tag: null, Context: null, Siblings: 0, Quorum: null));
     }
 
-    private void OnWritten(IActorContext context, WriteReceipt receipt) => End(context, _run is null
+    private void OnWritten(IActorContext context, WriteReceipt receipt) => End(context, _effect is null
         ? new PutResponse(receipt)
-        : new GatewayOperationResponse(_run.ResultOf(0, OperationResult.Nothing with { Change = _change }), receipt));
+        : new GatewayOperationResponse(
+            new OperationResult(_effect.Reply) { Change = _change, SiblingsReplaced = _effect.SiblingsReplaced }, receipt));
 
     private RequestOptions OptionsOf(IActorContext context) => call.Request.Options with
     {

@@ -25,6 +25,9 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     /// <summary>No primary runs the commands, so their write may be concurrent with others.</summary>
     public bool IsUnordered { get; init; }
 
+    /// <summary>A command that only reads gives up at a reply of this size; null for the limit of all replies.</summary>
+    public long? ReadBytesMax { get; init; }
+
     public int Count => _replies.Count;
 
     public long WorkBytes { get; private set; }
@@ -47,7 +50,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
             (StoredValue? before, bool wasChanged) = (state.Value, state.IsChanged);
             Merges &= !IsUnordered || Merging.Allows(operation.Request, before);
             state.Draw = operation.Seed == 0 ? state.Draw : new RandomSource(operation.Seed).Draw;
-            state.Resp = new RespVersion(operation.IsResp3);
+            (state.Resp, state.ReadBytesMax) = (new RespVersion(operation.IsResp3), command.Writes ? null : ReadBytesMax);
             Reply reply = command.Apply(state, operation.Request);
             _replies.Add((reply, state.IsChanged != wasChanged || !ReferenceEquals(before, state.Value)));
             WorkBytes += reply.Bytes.Length + (state.Value is { Collection: null } plain ? plain.Bytes.Length : operation.Bytes);

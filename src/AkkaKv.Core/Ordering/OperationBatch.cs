@@ -20,6 +20,9 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
     /// <summary>The object after the operations.</summary>
     public SiblingSet Set { get; private set; } = start;
 
+    /// <inheritdoc cref="CommandRun.ReadBytesMax"/>
+    public long? ReadBytesMax { get; init; }
+
     public bool IsChanged { get; private set; }
 
     /// <summary>One for each operation that has run.</summary>
@@ -64,7 +67,7 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
         OrderRequest first = requests[Results.Count];
         Sibling[]? found =
             first.Operation.Overwrites ? null : ClientView.SiblingsOf(Set, nowMillis, withoutValues: false, forCommands: true);
-        var run = new CommandRun(found, nowMillis, view.Gateway.Limits.ValueBytesMax, context.Random);
+        var run = new CommandRun(found, nowMillis, view.Gateway.Limits.ValueBytesMax, context.Random) { ReadBytesMax = ReadBytesMax };
         do
         {
             run.Run((CommandOperation)requests[Results.Count + run.Count].Operation);

@@ -243,7 +243,7 @@ internal sealed class OrderedWrite(
         if (!TryDropLate(context))
             return false;
         _nowMillis = _accepts == 0 ? context.ClusterNow.ToUnixTimeMilliseconds() : _nowMillis;
-        _batch = new OperationBatch(view, election, _start, _nowMillis);
+        _batch = new OperationBatch(view, election, _start, _nowMillis) { ReadBytesMax = CommandOperation.ReadBytesMax };
         while (_batch.Results.Count < requests.Count && (_accepts > 0 || !_batch.IsFull)
             && (isCurrent || _batch.IsChanged || requests[_batch.Results.Count].Operation.Overwrites))
             _batch.RunNext(context, requests);

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
@@ -189,8 +190,9 @@ internal sealed class Sequencer(PartitionView view, Election election)
     public void Answer(IActorContext context, OrderRequest request, KvResult<OperationResult> result)
     {
         UnderWay--;
-        if (request.Operation is CommandOperation { IsRead: true } && result.ValueOrDefault?.Reply.Length > CommandOperation.ReadBytesMax)
-            result = RequestErrors.ObjectTooLarge(result.Value.Reply.Length, CommandOperation.ReadBytesMax);
+        if (request.Operation is CommandOperation { IsRead: true } && result.ValueOrDefault is { Reply: var reply }
+            && (reply.Length > CommandOperation.ReadBytesMax || RedisException.IsAboutSize(new Reply(reply))))
+            result = RequestErrors.ObjectTooLarge(Math.Max(reply.Length, CommandOperation.ReadBytesMax + 1), CommandOperation.ReadBytesMax);
         Respond(context, request, result);
     }
 

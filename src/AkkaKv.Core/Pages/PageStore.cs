@@ -117,7 +117,7 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
 
     /// <summary>The same set with pages, if its entries are too large for its record.</summary>
     internal SiblingSet Paged(StoreKey key, SiblingSet set) =>
-        set.IsPaged || key.IsStrong || set.StoredEntries.Bytes <= options.Shape.InlineBytesMax ? set : set.With(set.StoredEntries.CopyTo(SourceOf(key)));
+        set.IsPaged || set.StoredEntries.Bytes <= options.Shape.InlineBytesMax ? set : set.With(set.StoredEntries.CopyTo(SourceOf(key)));
 
     /// <summary>A number for a page. They begin at random, so that those of earlier processes need not be known.</summary>
     internal ulong TakeNumber(IActorContext context) => (_nextNumber = (_nextNumber ?? (context.Random.NextUInt64() >> 1)) + 1).Value;

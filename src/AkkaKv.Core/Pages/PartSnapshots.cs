@@ -20,16 +20,24 @@ internal static class PartSnapshots
         KvResult<ValuePart> read = PartReader.Read(set, query, nowMillis);
         if (!query.BeginsSnapshot || read.ValueOrDefault is not { IsComplete: false } part)
             return read;
-        return part with { Snapshot = $"{PageStore.Of(context).Snapshots.Begin(context, key, set, nowMillis):x16}{context.Self.Node.Name}" };
+        return part with { Snapshot = Begin(context, key, set, nowMillis) };
     }
+
+    /// <returns>The name of the new snapshot.</returns>
+    public static string Begin(IActorContext context, StoreKey key, SiblingSet set, long nowMillis) =>
+        $"{PageStore.Of(context).Snapshots.Begin(context, key, set, nowMillis):x16}{context.Self.Node.Name}";
+
+    /// <returns>Null when the query's snapshot is gone.</returns>
+    public static Snapshot? Find(IActorContext context, StoreKey key, PartQuery query) => query.Snapshot is { Length: > IdChars } name
+        && ulong.TryParse(name.AsSpan(0, IdChars), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong id)
+            ? PageStore.Of(context).Snapshots.Use(context, key, id)
+            : null;
 
     public static KvResult<ValuePart> ReadKept(IActorContext context, StoreKey key, PartQuery query)
     {
-        if (query.Snapshot is not { Length: > IdChars } name
-            || !ulong.TryParse(name.AsSpan(0, IdChars), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong id)
-            || PageStore.Of(context).Snapshots.Use(context, key, id) is not { } kept)
+        if (Find(context, key, query) is not { } kept)
             return PartErrors.SnapshotGone();
         KvResult<ValuePart> read = PartReader.Read(kept.Set, query, kept.NowMillis);
-        return read.ValueOrDefault is { } part ? part with { Snapshot = name } : read;
+        return read.ValueOrDefault is { } part ? part with { Snapshot = query.Snapshot } : read;
     }
 }

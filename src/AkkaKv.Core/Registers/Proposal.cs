@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 
@@ -97,11 +98,24 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
 
     public void OnVote(IActorContext context, RegisterVoteResponse vote)
     {
+        try
+        {
+            Count(context, vote);
+        }
+        catch (PageUnavailableException failure)
+        {
+            PageStore.Report(context, failure);
+            Refuse(context, StrongErrors.CannotVote(context.Self.Node.Name));
+        }
+    }
+
+    private void Count(IActorContext context, RegisterVoteResponse vote)
+    {
         int rank = (int)(vote.Ticket % JointQuorum.RanksMax);
         if (rank >= _owners.Count)
             return;
         if (_stage != Stage.LoadingFloor && vote.Outcome == RegisterOutcome.Granted && vote.Accepted > _state.Accepted
-            && !TryLearn(context, vote))
+            && !TryLearn(context, vote, _owners[rank]))
             return;
         _highestRound = Math.Max(_highestRound, vote.Promised);
         _responsive |= vote.Outcome is RegisterOutcome.Granted or RegisterOutcome.Outbid ? 1u << rank : 0;
@@ -121,16 +135,18 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
             AskOthers(context, _stage == Stage.Accepting ? _request.Ballot - 1 : _state.Accepted);
     }
 
-    // A vote whose value cannot be read must not count.
-    private bool TryLearn(IActorContext context, RegisterVoteResponse vote)
+    // A vote counts only with its own value. The own replica may have a later one by now, and then the attempt begins again.
+    private bool TryLearn(IActorContext context, RegisterVoteResponse vote, NodeId owner)
     {
-        if (!SiblingSetCodec.TryDecode(vote.Object, out SiblingSet held))
-            return false;
-        if (vote.Value is { } value)
-            _state = new RegisterState(vote.Promised, vote.Accepted, value);
-        else if (!vote.Object.IsEmpty)
-            _state = RegisterState.Of(held);
-        return true;
+        if (vote.Object.IsEmpty)
+            _state = vote.Value is { } value ? new RegisterState(vote.Promised, vote.Accepted, value) : _state;
+        else if (PageStore.TryOpen(context, key, vote.Object, out SiblingSet held) && RegisterState.Of(held).Accepted == vote.Accepted)
+            _state = RegisterState.Of(held) with { Promised = vote.Promised };
+        else if (owner != context.Self.Node && RegisterState.Of(held).Accepted < vote.Accepted)
+            proposer.CatchUp(context, _request, vote, owner);
+        else
+            BackOff(context);
+        return vote.Object.IsEmpty || _state.Accepted == vote.Accepted;
     }
 
     private void OnLoaded(IActorContext context)
@@ -205,7 +221,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         var next = new RegisterState(RegisterState.RoundOf(accept.Ballot), accept.Ballot, value) { Entries = changed.Tree.Entries };
         AskSelf(context, Stage.Accepting, changed.Tree.IsEmpty
             ? accept with { Value = value }
-            : accept with { Object = SiblingSetCodec.Encode(next.ToSet()) });
+            : accept with { Object = PageStore.Propose(context, key, _state.ToBase(), next.ToSet()) });
     }
 
     private void Tally(IActorContext context, int rank, RegisterVoteResponse vote)

@@ -23,6 +23,9 @@ internal sealed class Proposer(int requestsMax, int valueBytesMax, int partition
 
     public LockWaits Waits => field ??= new(this, requestsMax);
 
+    /// <summary>Has the own replica fetch the pages of another owner's vote, which then arrives again.</summary>
+    public required Action<IActorContext, RegisterVoteRequest, RegisterVoteResponse, NodeId> CatchUp { get; init; }
+
     /// <summary>False until the replica has caught up.</summary>
     public bool MayVote { get; private set; }
 
@@ -117,7 +120,9 @@ internal sealed class Proposer(int requestsMax, int valueBytesMax, int partition
 
     private void OnRequest(IActorContext context, RegisterRequest call)
     {
-        if (!MayVote)
+        if (RegisterSnapshots.NodeOf(call.Request) is not null)
+            context.Send(call.ReplyTo, new RegisterResponse(RegisterSnapshots.Read(context, call), call.Ticket));
+        else if (!MayVote)
             context.Send(call.ReplyTo, new RegisterResponse(StrongErrors.Recovering(context.Self.Node.Name), call.Ticket));
         else if (call.StartBy != default && context.Now > call.StartBy)
             context.Send(call.ReplyTo, new RegisterResponse(OrderErrors.NotBegun(), call.Ticket));

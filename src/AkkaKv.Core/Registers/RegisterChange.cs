@@ -5,6 +5,7 @@ using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 
@@ -200,9 +201,23 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         // A member of an earlier release could not read the recorded result.
         if (!Content.AllowsTree && call.Request is { Id: not null, IsRead: false })
             return PartErrors.Unsupported();
-        if (!PartReader.Read(_keys.StructureOf(Content, key), query).TryGetValue(out ValuePart? part, out KvError? error))
+        if (query.Command is { } command)
+        {
+            var effect = CommandQueries.Run(command, RegisterCommands.ValuesOf(key), true, call.NowMillis, call.Request.ObjectBytesMax);
+            return effect.Error is { } refusal ? refusal : new StepResult(0) { Part = effect.Value };
+        }
+
+        DotView root = _keys.StructureOf(Content with { AllowsTree = true }, key);
+        if (!PartReader.Read(root, query).TryGetValue(out ValuePart? part, out KvError? error))
             return error;
-        return Describe(key, key is { Value.ContentType: not ContentTypes.Structured } ? key.Value.Payload : default) with { Part = part };
+        return Describe(key, root.Count == 0 ? key?.Value.Payload ?? default : default) with
+        {
+            Part = part with
+            {
+                WholeBytes = (int)root.Summary.LiveBytes,
+                Entries = query.BeginsSnapshot && !part.IsComplete && Steps.Count == 1 ? root.Tree : null,
+            },
+        };
     }
 
     // With a query, it returns a page of the tree's keys. The cursor is the last name.
@@ -244,9 +259,11 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
 
     private KvResult<StrongResult> Bounded(StrongResult result)
     {
-        long bytes = result.Steps.Sum(static step => (long)step.Value.Length + step.Keys.Sum(static key => key.Length)
-            + (step.Part?.Value.Length ?? 0) + (step.Part?.Items.Sum(static item => item.Value.Length + (item.Name?.Length ?? 0)) ?? 0));
-        if (bytes > 2L * BytesMax)
+        long bytes = result.Steps.Sum(static step => (long)step.Value.Length + step.Keys.Sum(static key => key.Length));
+        long partBytes = result.Steps.Sum(static step => step.Part is { } part
+            ? part.Value.Length + part.Items.Sum(static item => (long)item.Value.Length + (item.Name?.Length ?? 0))
+            : 0);
+        if (bytes + partBytes > 2L * BytesMax)
             return StrongErrors.ResultTooLarge(2 * BytesMax);
         return call.Request is { ObjectBytesMax: > 0 and var max, IsRead: true } && bytes > max
             ? RequestErrors.ObjectTooLarge((int)bytes, max)

@@ -20,13 +20,15 @@ internal sealed class RegisterCommands(
     public static bool ShareKey(RegisterRequest one, RegisterRequest other) =>
         other.Operation is CommandOperation && one.Request.Steps[0].Key.Span.SequenceEqual(other.Request.Steps[0].Key.Span);
 
+    /// <summary>A key as commands read it.</summary>
+    public static Sibling[] ValuesOf(KeyEntry? key) => key is null ? [] : [SiblingOf(key)];
+
     /// <returns>The results of the first commands, at least one, as in <see cref="RegisterRequest.Operation"/>.</returns>
     public KvResult<StrongResult>[] Run(RandomSource random, int commandsMax)
     {
         RegisterRequest read = calls[^1] with { Request = calls[0].Request };
         Content = new KeyWrites(read, firstVersion, valueBytesMax).Expire(Content);
-        Sibling[] values = Content.KeyOf(Key) is { } found ? [SiblingOf(found)] : [];
-        var run = new CommandRun(values, calls[^1].NowMillis, valueBytesMax, random);
+        var run = new CommandRun(ValuesOf(Content.KeyOf(Key)), calls[^1].NowMillis, valueBytesMax, random);
         do
         {
             run.Run((CommandOperation)calls[run.Count].Operation!);

@@ -84,6 +84,9 @@ public readonly record struct RegisterState(ulong Promised, ulong Accepted, Valu
             : new SiblingSet(VersionVector.Of(promise, dot), [new VersionedValue(dot, Value)]);
     }
 
+    /// <summary>The set to which the change of a later accept refers. Every acceptor with this value covers it.</summary>
+    internal SiblingSet ToBase() => Entries.IsPaged ? (this with { Promised = RoundOf(Accepted) }).ToSet() : SiblingSet.Empty;
+
     /// <returns>Null for the content of a newer release.</returns>
     public RegisterContent? Decode() => RegisterCodec.Decode(Value) is var head && head is { AllowsTree: true } && Entries.Count > 0
         ? head with { Tree = new KeyTree(Entries) }

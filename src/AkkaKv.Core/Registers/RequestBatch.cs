@@ -96,7 +96,8 @@ internal sealed class RequestBatch(Proposer proposer, RequestBound bound, int va
     public void Withdraw(ulong attempt) => _requests.ForEach(pending => pending.Attempts.RemoveAll(one => one.Number == attempt));
 
     /// <summary>A majority has agreed to the latest run.</summary>
-    public void Complete(IActorContext context) => Answer(context, static pending => pending.Result);
+    public void Complete(IActorContext context) => Answer(context, pending =>
+        pending.Result is { } result ? RegisterSnapshots.Begin(context, pending.Call.Key, result) : pending.Result);
 
     /// <summary>Refuses the requests that cannot have had an effect, so that another owner may run them.</summary>
     public void Refuse(IActorContext context, KvError error) => Fail(context, pending => pending.MayAppear ? null : error);

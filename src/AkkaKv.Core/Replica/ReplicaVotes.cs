@@ -19,8 +19,8 @@ internal sealed class ReplicaVotes(Proposer proposer, RingFence fence, RequestBo
 
     public void OnRecordLost() => proposer.OnRecordLost();
 
-    /// <returns>The record that must be durable before the vote is finished; null when it has been answered.</returns>
-    public SiblingSet? Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Vote vote)
+    /// <returns>The record that must be durable before the vote is finished; null when it is answered, or waits.</returns>
+    public SiblingSet? Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Vote vote, ReplicaPages pages)
     {
         if (vote.Request.Kind == VoteKind.Read)
         {
@@ -31,7 +31,12 @@ internal sealed class ReplicaVotes(Proposer proposer, RingFence fence, RequestBo
 
         var staged = RegisterState.Of(work.Staged!);
         if (staged.After(vote.Request) is { } after)
-            return vote.Request.Object.IsEmpty ? (vote.State = after).ToSet() : AcceptTree(context, vote, after);
+            return vote.Request.Object.IsEmpty ? (vote.State = after).ToSet() : AcceptTree(context, work, vote, pages);
+
+        // The fetch of a change's base may have brought the change too. A ballot has one value, because its proposer stores that first.
+        if (vote.Request is { Object.IsEmpty: false } accept && accept.ReplyTo.Node != context.Self.Node
+            && staged.IsCurrent && staged.Accepted == accept.Ballot)
+            return (vote.State = staged).ToSet();
         Answer(context, vote.Request, new RegisterVoteResponse(vote.Request.Ticket, RegisterOutcome.Outbid, staged.Promised));
         return null;
     }
@@ -65,10 +70,19 @@ internal sealed class ReplicaVotes(Proposer proposer, RingFence fence, RequestBo
         _ => RegisterOutcome.Unsure,
     };
 
-    private SiblingSet? AcceptTree(IActorContext context, ReplicaChange.Vote vote, RegisterState ballot)
+    /// <inheritdoc cref="Proposer.CatchUp"/>
+    public static void CatchUp(IActorContext context, RegisterVoteRequest request, RegisterVoteResponse vote, NodeId owner) =>
+        MergeCoordinator.CatchUp(context, request.Key, vote.Object, owner, request.Epoch, merged => merged is { } bytes
+            ? vote with { Object = bytes }
+            : new RegisterVoteResponse(vote.Ticket, RegisterOutcome.Unsure, vote.Promised));
+
+    private SiblingSet? AcceptTree(
+        IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Vote vote, ReplicaPages pages)
     {
-        if (SiblingSetCodec.TryDecode(vote.Request.Object, out SiblingSet proposed)
-            && (vote.State = RegisterState.Of(proposed)).Accepted == ballot.Accepted && vote.State.Promised == ballot.Promised)
+        if (pages.Resolve(context, work, vote, vote.Request.Object, vote.Request.ReplyTo.Node, out _) is not { } proposed)
+            return null;
+        vote.State = RegisterState.Of(proposed);
+        if (vote.State.IsCurrent && vote.State.Accepted == vote.Request.Ballot)
             return proposed;
         Answer(context, vote.Request, new RegisterVoteResponse(vote.Request.Ticket, RegisterOutcome.Unable));
         return null;

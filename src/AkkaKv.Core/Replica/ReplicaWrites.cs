@@ -314,7 +314,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
 
     private void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Vote vote)
     {
-        if (_votes.Apply(context, work, vote) is { } voted)
+        if (_votes.Apply(context, work, vote, Pages) is { } voted)
             _records.Write(context, work, voted, SiblingSetCodec.Encode(voted), vote);
     }
 

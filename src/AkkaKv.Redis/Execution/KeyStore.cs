@@ -78,6 +78,27 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
         return new KeyReading(StateOf(value, Now, hasRemains: value is null && newest is not null), entry);
     }
 
+    /// <summary>Runs a command that only reads where its value is, so that it costs what it returns.</summary>
+    /// <returns>No reply when it must run on this node: the reply is too large, or an earlier release has answered.</returns>
+    public async ValueTask<Reply> TryRunAtOwnerAsync(KeyOperation read, ResponseLease lease)
+    {
+        var command = new CommandQuery(read.Requests[0].Parts, read.Resp.IsThree, store.Limits.ValueBytesMax, (ulong)Random.Shared.Next());
+        RequestOptions options = read.Options with
+        {
+            ObjectBytesMax = ResponseBudget.SmallBytes,
+            WithoutContext = true,
+            WithoutValues = false,
+            Part = new PartQuery { Command = command },
+        };
+        KvResult<EntrySnapshot> result = await store.GetAsync(read.Key, options);
+        if (result.Error is { Code: KvErrorCode.ObjectTooLarge } large)
+            result = await _largeReads.ReadAsync(read.Key, options, large.ObjectBytes, lease, CancellationToken.None);
+        var reply = new Reply(result.Error?.Code == KvErrorCode.ObjectTooLarge
+            ? default
+            : RedisException.Unless(result).Part?.Effect?.Reply ?? default);
+        return RedisException.IsAboutSize(reply) ? Reply.None : reply;
+    }
+
     /// <summary>A key that was not read, for a command that overwrites it.</summary>
     public KeyReading Unread() => new(StateOf(null, Now), NoEntry);
 

@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Execution;
@@ -134,10 +135,7 @@ internal sealed class OperationRunner(
         {
             if (operation.Writes || operation.Keys.Length > 1)
                 return Hold(await RunAtPrimaryAsync(operation, isPipelined), lease, operation.Writes);
-            KeyReading reading = await store.ReadAsync(operation.Key, operation.Options, lease, withoutContext: !operation.IsTransaction);
-            if (operation.MayTakeLong)
-                await Task.Yield();
-            return Hold(operation.Apply(reading), lease, hadEffect: false);
+            return Hold(await ReadAsync(operation, lease), lease, hadEffect: false);
         }
         catch (RedisException error)
         {
@@ -146,6 +144,25 @@ internal sealed class OperationRunner(
         finally
         {
             gate.Leave();
+        }
+    }
+
+    private async ValueTask<Reply> ReadAsync(KeyOperation operation, ResponseLease lease)
+    {
+        bool readsPart = !operation.IsTransaction && !KeyCommand.ReadsString(operation.Requests[0]);
+        if (readsPart && await store.TryRunAtOwnerAsync(operation, lease) is { Bytes.IsEmpty: false } reply)
+            return reply;
+        try
+        {
+            KeyReading reading = await store.ReadAsync(operation.Key, operation.Options, lease, withoutContext: !operation.IsTransaction);
+            if (operation.MayTakeLong)
+                await Task.Yield();
+            return operation.Apply(reading);
+        }
+        catch (RedisException error) when (error.Refusal == KvErrorCode.CollectionTooLarge && !readsPart && !operation.IsTransaction)
+        {
+            // The command decides what a value of another type means.
+            return await store.TryRunAtOwnerAsync(operation, lease) is { Bytes.IsEmpty: false } typed ? typed : error.Reply;
         }
     }
 

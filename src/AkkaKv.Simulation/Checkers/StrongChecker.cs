@@ -1,3 +1,4 @@
+using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
@@ -9,6 +10,7 @@ internal sealed class StrongChecker(SimWorld world, StrongCalls calls)
 {
     public const string Linearizable = "a strong key is linearizable";
     public const string Atomic = "the keys of one request change together";
+    public const string Appended = "a strong list has each acknowledged element once, at the index of its response";
     public const string Versions = "a later write has a larger version";
     public const string Exclusive = "a lock has one holder until its lease ends";
     public const string Tokens = "a later holder has a larger fencing token";
@@ -29,6 +31,21 @@ internal sealed class StrongChecker(SimWorld world, StrongCalls calls)
             world.Fail(Linearizable, $"no order of the calls on {calls.Register} explains {impossible}");
         List<StrongCall> puts = _history.FindAll(static call => Wrote(call) && call.Step.Kind == StepKind.Put);
         RequireOfPairs(puts, Versions, IsOrdered);
+    }
+
+    /// <param name="json">The list after all calls. Each has appended its own number.</param>
+    public void CheckList(ReadOnlySpan<byte> json)
+    {
+        int[] list = json.IsEmpty ? [] : JsonSerializer.Deserialize<int[]>(json)!;
+        foreach ((int number, StrongCall call) in calls.History.Index())
+        {
+            int at = Array.IndexOf(list, number);
+            if (at != Array.LastIndexOf(list, number) || (call.IsRefused && at >= 0)
+                || (Wrote(call) && JsonSerializer.Deserialize<int[]>(call.Result!.Steps[0].Value.Span)![0] != at + 1))
+                world.Fail(Appended, $"[{string.Join(", ", list)}] does not explain call {number}, the {call}");
+        }
+
+        RequireOfPairs(_history.FindAll(Wrote), Versions, IsOrdered);
     }
 
     public void CheckLock()

@@ -23,6 +23,8 @@ internal sealed class StrongWorkload
     private readonly StrongCalls _lock;
     private readonly StrongCalls _abandoned;
     private readonly StrongSession[] _sessions;
+    private readonly StrongCalls? _list;
+    private readonly StrongListSession[] _appenders;
 
     public StrongWorkload(SimWorld world, long durationTicks)
     {
@@ -31,16 +33,22 @@ internal sealed class StrongWorkload
         (_lock, _abandoned) = (Register([.. "lock"u8]), Register([.. "abandoned"u8]));
         StrongCalls[] used = [_keys[0], _keys[0], _keys[0], _keys[1], _keys[1], _lock, _lock];
         _sessions = [.. used.Select((calls, number) => new StrongSession(world, calls, calls == _lock, number, durationTicks))];
+        _list = world.Shape.HasTinyPages ? Register([.. "list"u8]) : null;
+        _appenders = _list is null ? [] : [new(world, _list, 0, durationTicks), new(world, _list, 1, durationTicks)];
     }
 
-    public bool IsOver => Array.TrueForAll(_sessions, static session => session.IsOver);
+    public bool IsOver => _sessions.All(static session => session.IsOver) && _appenders.All(static session => session.IsOver);
 
     public StrongCounts Counts => new(
         _keys.Append(_lock).Sum(static calls => calls.History.Count(static call => call.Result is not null)),
         _keys.Length + 1,
         _keys.Append(_lock).Count(static calls => calls.IsIntact));
 
-    public void Start() => Array.ForEach(_sessions, static session => session.Start());
+    public void Start()
+    {
+        Array.ForEach(_sessions, static session => session.Start());
+        Array.ForEach(_appenders, static session => session.Start());
+    }
 
     public void Check()
     {
@@ -55,6 +63,8 @@ internal sealed class StrongWorkload
             new StrongChecker(_world, calls).CheckKeys();
         }
 
+        if (_list is not null && Call(_list, new StrongStep(StepKind.Get, default)) is { Steps: [var list] })
+            new StrongChecker(_world, _list).CheckList(list.Value.Span);
         new StrongChecker(_world, _lock).CheckLock();
         AbandonLock();
     }

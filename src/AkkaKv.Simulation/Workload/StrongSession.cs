@@ -55,10 +55,13 @@ internal sealed class StrongSession(SimWorld world, StrongCalls calls, bool isLo
     private void RunStep()
     {
         long value = calls.History.Count + 1;
+
+        // Two such values move the keys of a tag to its tree, until they are deleted.
+        int padding = world.Shape.HasTinyPages && calls.Keys.Count > 1 && value % 8 == 0 ? 1100 : 0;
         StepKind kind = _random.Chance(0.1) ? StepKind.Delete : _random.Of(StepKind.Get, StepKind.Put);
         var step = new StrongStep(kind, default)
         {
-            Value = kind == StepKind.Put ? BitConverter.GetBytes(value) : default,
+            Value = kind == StepKind.Put ? (byte[])[.. BitConverter.GetBytes(value), .. new byte[padding]] : default,
             IfVersion = kind != StepKind.Get && _random.Chance(0.6) ? _version : null,
         };
         string? id = _random.Chance(0.25) ? $"{value}" : null;

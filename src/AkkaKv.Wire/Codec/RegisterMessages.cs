@@ -112,8 +112,7 @@ internal static class RegisterMessages
             return call.Transaction is { } step ? TransactionMessages.FromProto(step, key, sender) : null;
         CommandOperation operation = TransactionMessages.FromProto(command);
         Fields.Require(request is { Steps.Count: 1, Id: null }, "a command replaces one step; steps", request.Steps.Count);
-        bool isRead = RegisterRequest.StepOf(operation) == StepKind.Get;
-        Fields.Require(isRead || !request.IsRead, "a command that writes replaces a write", request.Steps[0].Kind);
+        Fields.Require(operation.IsRead || !request.IsRead, "a command that writes replaces a write", request.Steps[0].Kind);
         return operation;
     }
 

@@ -166,6 +166,37 @@ public sealed class SameAsRedisTests(ITestOutputHelper output, SharedCluster sha
         }
     });
 
+    // Each collection is too large to be read whole. Database 16 is strong.
+    [Trait(Tier.Name, Tier.Full)]
+    [ToolFact("redis-server --version | grep v=7.0")]
+    public Task Large_collections_reply_as_those_of_Redis() => shared.RunAsync(output, async cluster =>
+    {
+        int port = FreePorts.Take(1)[0];
+        await using var server = ChildProcess.Start(["redis-server", "--bind", "127.0.0.1", "--port", $"{port}", "--databases", "17"], cluster.Work.Path);
+        await server.WaitForTextAsync("Ready to accept");
+        using RawClient redis = new(port), ours = new(cluster.Nodes[0].ClientPort());
+        string[] forms = """
+            hget h M, hset h M N, hdel h M, hincrby h N 2, hlen h, sadd s M, srem s M, sismember s M, scard s, zincrby z N M, zrank z M, zpopmin z,
+            zrevrangebyscore z N 0 limit 3 2, zcount z N N, zremrangebyscore z N 50, lpush l M M, rpop l, lindex l N, lset l N M, ltrim l 3 -2,
+            lrange l -3 -1, lmove l l left right, get h, mget h, type z, exists l s, expireat h 4000000000, expiretime h, multi;lpop l;hlen h;exec
+            """.Split(',', StringSplitOptions.TrimEntries);
+        string[] numbers = [.. Enumerable.Range(0, 12_000).Select(number => $"{number}")], names = [.. numbers.Select(number => number + new string('x', 280))];
+        foreach (int database in new[] { 0, 16 })
+        {
+            output.WriteLine($"seed {database}");
+            var random = new Random(database);
+            Compare([$"select {database}"], redis, ours);
+            foreach ((int Index, string Item)[] some in names.Index().Chunk(200))
+            {
+                (string list, string pairs) = (string.Join(' ', some.Select(one => one.Item)), string.Join(' ', some.Select(one => $"{one.Index} {one.Item}")));
+                Compare([$"rpush l {list}", $"sadd s {list}", $"hset h {list}", $"zadd z {pairs}"], redis, ours);
+            }
+
+            Compare([.. Enumerable.Range(0, 600).SelectMany(_ => Draw(random, forms, new() { ["N"] = numbers, ["M"] = names }).Split(';'))], redis, ours);
+            Compare(["lrange l 100 900", "lrange l 0 -1", "zrange z 0 -1", "smembers s", "ltrim l 9000 9001", "lrange l 0 -1", "del h s z l"], redis, ours);
+        }
+    });
+
     private static string EvalOf(string script) => $"eval \"{Regex.Replace(script, @"[""\\]", @"\$0")}\" 2 k1 k2 10 4";
 
     private static void Compare(string[] commands, RawClient redis, RawClient ours)

@@ -167,6 +167,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         OfStrong("commits with a majority of one ring only", StrongChecker.Linearizable, ChangesInput.UsesOneRing) with { Changes = Occurrence.Always },
         OfStrong("reuses a ballot", StrongChecker.Linearizable, () => new ReusesBallots()),
         OfStrong("runs a command twice", StrongChecker.Linearizable, ChangesInput.RunsCommandsTwice) with { Ordered = true },
+        OfStrong("counts a vote without its pages", StrongChecker.Appended, ChangesInput.IgnoresForeignPages) with { Scenario = static options => options with { Pages = true } },
         OfStrong("ignores ids", StrongChecker.Linearizable, ChangesInput.IgnoresIds),
         OfStrong("writes one key of two", StrongChecker.Atomic, ChangesInput.WritesOneKey),
         OfStrong("keeps no floor", StrongChecker.Versions, ChangesInput.KeepsNoFloor),

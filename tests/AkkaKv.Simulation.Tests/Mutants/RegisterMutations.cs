@@ -38,6 +38,12 @@ internal sealed class ChangesInput(Func<IActorContext, Message, Message?> change
         return call with { Ticket = 0 };
     });
 
+    // Without the value of another owner, the proposer builds on its own.
+    public static Mutation IgnoresForeignPages() => new ChangesInput(static (context, message) =>
+        message is RegisterVoteRequest { Kind: VoteKind.Prepare } vote && vote.ReplyTo != context.Self && vote.Key.Name.Span.SequenceEqual("list"u8)
+            ? vote with { Known = ulong.MaxValue }
+            : message);
+
     public static Mutation IgnoresIds() => OfRequests(static request => request with { Id = null });
 
     public static Mutation WritesOneKey() => OfRequests(static request =>
