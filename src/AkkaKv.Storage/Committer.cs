@@ -79,21 +79,8 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     }
 
     /// <summary>First half of a commit: writes the records of all batches without waiting for the disk.</summary>
-    public void Write(List<StoreCompletion> batches) => Guard("writing", () =>
-    {
-        if (!_hasWaitedForIdleWork)
-            StartTiming();
-        (_writing, _hasWaitedForIdleWork) = (options.Time.GetTimestamp(), false);
-        foreach (StoreCompletion batch in batches)
-        {
-            _mustSync |= batch.MustSync;
-            Append(batch.Operations);
-            if (batch.SealsSegment)
-                engine.Seal();
-        }
-
-        engine.Write();
-    });
+    public void Write(List<StoreCompletion> batches) =>
+        Guard("writing", (Self: this, batches), static call => call.Self.AppendAll(call.batches));
 
     /// <summary>
     /// Second half of a commit: syncs as the durability level requires and sets the outcome of every batch.
@@ -103,7 +90,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         long syncing = options.Time.GetTimestamp();
         bool syncs = _fault is null && (_mustSync || SyncIsDue());
         if (syncs)
-            Guard("syncing", Sync);
+            Guard("syncing", this, static self => self.Sync());
         Batches += batches.Count;
         CountCommit();
         foreach (StoreCompletion batch in batches)
@@ -112,11 +99,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
             batch.Sync = syncs ? (syncing, _lastCommit) : null;
         }
 
-        Guard("preparing", () =>
-        {
-            engine.Prepare(idle: false);
-            space.Measure();
-        });
+        Guard("preparing", this, static self => self.Prepare());
         if (_fault is null && Remaining(_floorSaved, options.MarkDelay) == TimeSpan.Zero)
             SaveFloor();
         NoteIfSlow(syncing);
@@ -149,6 +132,28 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         engine.Sync();
         SaveFloor();
     });
+
+    private void AppendAll(List<StoreCompletion> batches)
+    {
+        if (!_hasWaitedForIdleWork)
+            StartTiming();
+        (_writing, _hasWaitedForIdleWork) = (options.Time.GetTimestamp(), false);
+        foreach (StoreCompletion batch in batches)
+        {
+            _mustSync |= batch.MustSync;
+            Append(batch.Operations);
+            if (batch.SealsSegment)
+                engine.Seal();
+        }
+
+        engine.Write();
+    }
+
+    private void Prepare()
+    {
+        engine.Prepare(idle: false);
+        space.Measure();
+    }
 
     private void StartTiming() => (_began, _pausedBefore, _fullCollectionsBefore) =
         (options.Time.GetTimestamp(), GC.GetTotalPauseDuration(), GC.CollectionCount(GC.MaxGeneration));
@@ -300,13 +305,16 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         return remaining > TimeSpan.Zero ? remaining : TimeSpan.Zero;
     }
 
-    private void Guard(string what, Action work)
+    private void Guard(string what, Action work) => Guard(what, work, static run => run());
+
+    // With its argument apart, the work of a commit needs no closure.
+    private void Guard<T>(string what, T argument, Action<T> work)
     {
         if (_fault is not null)
             return;
         try
         {
-            work();
+            work(argument);
         }
         catch (IOException failure)
         {

@@ -149,7 +149,8 @@ internal sealed class DiskSpace(IStoreDisk disk, LogEngine engine, StoreOptions 
     private void Accept(long free)
     {
         bool isNew = _status.Shortage is not null;
-        _status = new DiskSpaceStatus(free, null);
+        if (isNew || free != _status.FreeBytes)
+            _status = new DiskSpaceStatus(free, null);
         if (isNew)
             options.HasSpaceAgain?.Invoke($"The disk has {Megabytes(free)} free. The node accepts all writes again.");
     }

@@ -37,6 +37,10 @@ public sealed class KeyRouteTests
 
     [Theory]
     [InlineData("/keys/b?cursor=12")]
+    [InlineData("/keys/b?sorted=yes")]
+    [InlineData("/keys/b?cursor=k61")]
+    [InlineData("/keys/b?sorted=true&cursor=k6")]
+    [InlineData("/keys/b?sorted=true&cursor=0000000000000001")]
     [InlineData("/keys/b?limit=-1")]
     [InlineData("/keys/b?prefix=%F")]
     [InlineData("/keys/b?prefix=a&prefix=b")]

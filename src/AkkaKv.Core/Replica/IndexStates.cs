@@ -73,7 +73,8 @@ public static class IndexStates
     private static IndexState OfRegister(StoreKey key, SiblingSet set) => RegisterCodec.Decode(RegisterState.Of(set).Value) switch
     {
         { Keys: [] } when !set.HasPaths => With(Presence.Deleted),
-        { Keys: [] } when StrongNames.TagOf(key.Name.Span).IsEmpty => With(Presence.Plain, set.Plain[0].Content.ExpiresAtMillis),
+        { Keys: [], Locks: [] } when StrongNames.TagOf(key.Name.Span).IsEmpty =>
+            With(Presence.Plain, set.Plain[0].Content.ExpiresAtMillis),
         { Keys: [var only] } when StrongNames.TagOf(key.Name.Span).IsEmpty => With(Presence.Plain, only.Value.ExpiresAtMillis),
         _ => With(Presence.Unsure),
     };

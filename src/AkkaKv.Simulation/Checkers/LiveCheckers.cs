@@ -16,6 +16,8 @@ internal sealed class LiveCheckers
         world.Observers.Add(new StoreChecker(world));
         world.Observers.Add(new PageChecker(world));
         world.Observers.Add(new FullDiskChecker(world));
+        if (world.Shape.Lists)
+            world.Observers.Add(new ListingChecker(world));
         world.Observers.Add(Reachability);
         world.Observers.Add(configurations);
         world.Observers.Add(new FormatChecker(world));

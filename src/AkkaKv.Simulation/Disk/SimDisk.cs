@@ -31,6 +31,9 @@ internal sealed class SimDisk(string directory, RandomSource random) : IStoreDis
     /// <summary>The number of next writes that fail.</summary>
     public int FailingWrites { get; set; }
 
+    /// <summary>Decides whether a read would wait for the disk; null for never.</summary>
+    public Func<bool>? MissesPageCache { get; set; }
+
     /// <summary>A write or a sync has failed since the process started.</summary>
     public bool HasFailed { get; set; }
 

@@ -59,6 +59,8 @@ internal sealed class SimFile(SimDisk disk) : IStoreFile
         return count;
     }
 
+    public int? ReadCached(long offset, Span<byte> buffer) => disk.MissesPageCache?.Invoke() == true ? null : ReadAt(offset, buffer);
+
     public void Sync()
     {
         if (disk.PowerGoesNow())

@@ -53,6 +53,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Whether the nodes encrypt their values, and their keys are rotated.</summary>
     public bool Encryption { get; init; }
 
+    /// <summary>Clients list and count keys; stores cache objects, and some reads wait for the disk.</summary>
+    public bool Listings { get; init; }
+
     /// <summary>The format levels that the nodes allow.</summary>
     public FormatScenario Formats { get; init; }
 
@@ -92,6 +95,8 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
                 command += " --resize";
             if (Encryption)
                 command += " --encryption";
+            if (Listings)
+                command += " --listings";
             return Without.Count == 0 ? command : $"{command} --without {string.Join(',', Without)}";
         }
     }

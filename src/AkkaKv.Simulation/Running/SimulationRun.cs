@@ -86,6 +86,7 @@ public sealed class SimulationRun
         {
             Watches = options is { Ordered: true, NoWatches: false },
             HasTinyPages = options.Pages,
+            Lists = options.Listings,
             FreesExpired = options.Expiry,
             Ids = IdShape.Draw(streams.Of("ids"), shape, options.Ids),
             Strong = options.Strong || options.Transfers || options.Ordered,
@@ -185,6 +186,8 @@ public sealed class SimulationRun
         foreach (IdSession session in _idSessions)
             session.Start();
         _buckets?.Start();
+        if (_world.Shape.Lists)
+            new ListingWorkload(_world).Start(_plan.FaultTicks);
         _watches?.Start();
         _structures?.Start();
         _strong?.Start();

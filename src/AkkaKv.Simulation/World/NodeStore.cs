@@ -20,10 +20,10 @@ internal sealed class NodeStore
     private readonly Queue<StoreCompletion> _completions = new();
     private readonly Action<Address, Message> _send;
     private readonly RandomSource _pauses;
+    private readonly Dictionary<(Address ReplyTo, ulong Ticket), StoreReadRequest> _reading = [];
     private LogStore? _store;
     private IStorePort[] _ports = [];
     private int _completing;
-    private StoreReadRequest? _reading;
     private bool _staged;
     private bool _committing;
     private bool _idling;
@@ -36,7 +36,7 @@ internal sealed class NodeStore
     }
 
     /// <summary>Whether no operation waits for the disk.</summary>
-    public bool IsIdle => !_staged && !_committing && _completing == 0;
+    public bool IsIdle => !_staged && !_committing && _completing == 0 && _reading.Count == 0;
 
     public LogStore Log => _store!;
 
@@ -46,6 +46,13 @@ internal sealed class NodeStore
     /// <exception cref="PowerCutException">The power went meanwhile.</exception>
     public void Open(StoreOptions options)
     {
+        if (World.Shape.Lists)
+        {
+            RandomSource reads = World.Streams.Of("reads-" + _life.Node.Index, _life.Node.Boots);
+            _life.Node.Disk.MissesPageCache = () => reads.Chance(0.3);
+            options = options with { CacheBytesMax = reads.Next(2) * 4096, ScheduleRead = read => Fetch(read, reads.Next(PauseTicksMax)) };
+        }
+
         _store = LogStore.OpenInline(World.Seams.Disk(_life.Node.Disk), options, _life.Loops, _life.LoopOfHash);
         _ports = new IStorePort[_life.Loops];
         for (int loop = 0; loop < _ports.Length; loop++)
@@ -64,17 +71,16 @@ internal sealed class NodeStore
             World.Observers.WriteStaged(_life.Node, this, write);
         else if (message is StoreRemoveRequest removal)
             World.Observers.RemovalStaged(_life.Node, this, removal);
-        _reading = message as StoreReadRequest;
+        else if (message is StoreReadRequest read)
+            _reading.Add((read.ReplyTo, read.Ticket), read);
         _ports[loop].Submit(message, _send);
     }
 
     /// <summary>Reads an object without a message, for checkers.</summary>
     public StoreReadResponse Look(StoreKey key, StoreSpace space = StoreSpace.Objects)
     {
-        StoreReadResponse? found = null;
-        var read = new StoreReadRequest(key, 0, default, space);
-        _ports[_life.LoopOfHash(key.Hash)].Submit(read, (_, message) => found = (StoreReadResponse)message);
-        return found!;
+        StoreOutcome outcome = ReaderOf(_life.LoopOfHash(key.Hash)).Read(key, space, out ReadOnlyMemory<byte> stored);
+        return new StoreReadResponse(0, outcome, stored);
     }
 
     /// <summary>Reads an object with all its pages, for checkers; null when one cannot be read.</summary>
@@ -135,6 +141,12 @@ internal sealed class NodeStore
         keys.AddRange(found!.Keys);
         return found.NextCursor;
     }
+
+    private void Fetch(Action read, int ticks) => World.After(1 + ticks, () => _life.When(() =>
+    {
+        read();
+        CompleteAll();
+    }));
 
     private void Write()
     {
@@ -212,8 +224,8 @@ internal sealed class NodeStore
 
     private void Answer(Address to, Message message)
     {
-        if (message is StoreReadResponse found)
-            World.Observers.ReadAnswered(_life.Node, _reading!, found);
+        if (message is StoreReadResponse found && _reading.Remove((to, found.Ticket), out StoreReadRequest? read))
+            World.Observers.ReadAnswered(_life.Node, read, found);
         else if (message is StoreWriteResponse done)
             World.Observers.WriteAnswered(_life.Node, to, done);
         _life.SendFromStore(to, message);

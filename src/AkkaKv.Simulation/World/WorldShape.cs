@@ -98,6 +98,9 @@ internal sealed record WorldShape
     /// <summary>Structured values have tiny pages.</summary>
     public bool HasTinyPages { get; init; }
 
+    /// <summary>Clients list and count keys; stores cache objects, and some reads wait for the disk.</summary>
+    public bool Lists { get; init; }
+
     /// <summary>The nodes vote on strong keys.</summary>
     public bool Strong { get; init; }
 

@@ -54,6 +54,23 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
+    public async Task A_large_restore_replaces_the_few_keys_of_its_cluster_and_is_listed_in_order()
+    {
+        await using LocalCluster old = await LocalCluster.StartAsync(), fresh = await LocalCluster.StartAsync();
+        string[] names = [.. Enumerable.Range(10_000, 4500).Select(number => $"k{number}")];
+        await File.WriteAllLinesAsync(_files.File("keys.jsonl"), names.Select(name => $$"""{"key":"{{name}}","value":"saved"}"""));
+        await old.RunAsync("load", _files.File("keys.jsonl"));
+        await old.RunAsync("backup", "create", "--to", Backups);
+        await fresh.RunAsync("put", names[7], "present");
+
+        await fresh.RunAsync("restore", Backups);
+
+        (await fresh.RunAsync("get", names[7])).ShouldNotContain("present");
+        (await fresh.RunAsync("keys", "--sorted")).Split('\n', StringSplitOptions.RemoveEmptyEntries).ShouldBe(names);
+        (await fresh.RunAsync("count", "--from", names[100], "--before", names[350])).Trim().ShouldBe("250");
+    }
+
+    [Fact]
     public async Task A_backup_without_users_restores_with_a_warning()
     {
         using TestAccess authority = await TestAccess.StartAsync();

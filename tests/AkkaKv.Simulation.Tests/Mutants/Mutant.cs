@@ -75,6 +75,9 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         OfActor("heals no damaged record", HealedCluster.DamagedRecordsHeal, ActorRole.Replica, () => new HealsNothing()),
         new("never scrubs", HealedCluster.DamageIsRemoved, new WorldSeams { Store = options => options with { ScrubDelay = TimeSpan.MaxValue } }),
         OfActor("leaves a key out of a scan", ScanInspection.Promise, ActorRole.Replica, () => new ListsOneKeyLess()),
+        OfListing("hides the end of a listing", () => new HidesTheEndOfItsListing()),
+        OfListing("lists unexamined keys as live", () => new TakesUnexaminedKeysForLive()),
+        OfListing("lists expired keys", () => new ListsExpiredKeys()),
         new("empties a replaced file that a backup still reads", BackupDrill.Promise, new WorldSeams { Disk = disk => new EmptiesDeletedFiles(disk) }),
         OfBackup("syncs no file of a backup", disk => new SyncsNoFile(disk)),
         OfBackup("does not sync the nodes' folders in a backup", disk => new SyncsOnlyTheTopFolder(disk)),
@@ -263,6 +266,9 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
 
     private static Mutant OfBackup(string name, Func<IStoreDisk, IStoreDisk> disk) =>
         new(name, BackupCrashDrill.Promise, new WorldSeams { BackupDisk = disk });
+
+    private static Mutant OfListing(string name, Func<Mutation> mutation) =>
+        new(name, ListingChecker.Promise, Changing(ActorRole.Replica, mutation) with { Shape = shape => shape with { Lists = true } });
 
     private static Mutant OfRead(string name, string promise, Func<Mutation> make) =>
         new(name, promise, Changing(ActorRole.Gateway, () => new Unchanged(), actor => actor is ReadCoordinator ? make() : null));

@@ -92,6 +92,9 @@ public sealed class FakeDisk : IStoreDisk
     /// <summary>Called before each read.</summary>
     public Action? OnRead { get; set; }
 
+    /// <summary>Each read would wait for the disk.</summary>
+    public bool MissesPageCache { get; set; }
+
     public IDisposable Lock()
     {
         if (_locked)
@@ -231,6 +234,8 @@ public sealed class FakeDisk : IStoreDisk
             if (cut)
                 throw new PowerCutException();
         }
+
+        public int? ReadCached(long offset, Span<byte> buffer) => disk.MissesPageCache ? null : ReadAt(offset, buffer);
 
         public int ReadAt(long offset, Span<byte> buffer)
         {

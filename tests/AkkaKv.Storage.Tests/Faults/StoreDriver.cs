@@ -27,6 +27,8 @@ public sealed class StoreDriver : IDisposable
 
     public int Loops { get; }
 
+    public StoreReadResponse? LastRead => _read;
+
     public FakeDisk Disk { get; }
 
     public ManualTime Time => (ManualTime)_options.Time;
