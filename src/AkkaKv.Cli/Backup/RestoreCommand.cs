@@ -113,7 +113,7 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
         entries = entries.Select(entry => Sequences.Advance(numbers ? entry : entry with { FencingToken = 0 }, gap));
         var writer = new EntryWriter(client, terminal, progress)
         {
-            IsClusterEmpty = copy.Keys().Skip(ScanKeysMin).Any() && await IsEmptyAsync(client, cancellation),
+            Present = copy.Keys().Skip(ScanKeysMin).Any() ? await PresentKeys.ScanAsync(client, bucket, cancellation) : null,
         };
         await writer.WriteAsync(entries, parse.GetValue(_resume), cancellation);
         long deleted = 0;
@@ -135,20 +135,6 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
         else
             await terminal.OutText.WriteLineAsync($"restored {writer.Summary}; {Shown.Count(deleted)} others were deleted");
         return writer.Exit;
-    }
-
-    // A scan also lists deleted keys. False in any doubt.
-    private static async Task<bool> IsEmptyAsync(AkkaKvClient client, CancellationToken cancellation)
-    {
-        for (ulong? cursor = 0; cursor is not null;)
-        {
-            KeyPage? page = (await client.ScanAsync(bucket: null, cursor.Value, cancellation)).ValueOrDefault;
-            if (page is not { IsComplete: true, Keys.Count: 0, MissingOwners.Count: 0 })
-                return false;
-            cursor = page.NextCursor;
-        }
-
-        return true;
     }
 
     /// <returns>Why the node's copy cannot be used; null when it was added.</returns>

@@ -14,17 +14,18 @@ internal sealed class EntryBatches(AkkaKvClient client, OwnerReads reads)
     private readonly BatchSize _size = new();
 
     /// <param name="entries">With different keys.</param>
-    /// <param name="areAbsent">A scan has found none of the keys, so they need no read.</param>
+    /// <param name="scanned">All keys of the cluster, if they are known. Others need no read.</param>
     /// <param name="done">Called for each finished entry, with false if the cluster has refused its value as expired.</param>
     /// <returns>The other entries. Each needs requests of its own, which also report its error.</returns>
     public async Task<IEnumerable<KeyValues>> WriteAsync(
-        IEnumerable<KeyValues> entries, bool areAbsent, Action<KeyValues, bool> done, CancellationToken cancellation)
+        IEnumerable<KeyValues> entries, IReadOnlySet<EntryKey>? scanned, Action<KeyValues, bool> done, CancellationToken cancellation)
     {
         var left = new ConcurrentQueue<KeyValues>();
         var atOnce = new ParallelOptions { MaxDegreeOfParallelism = BatchesAtOnce, CancellationToken = cancellation };
         await Parallel.ForEachAsync(Split(entries, left), atOnce, async (batch, stop) =>
         {
             var read = new List<(KeyValues Entry, EntrySummary? Present)>();
+            bool areAbsent = scanned is not null && !batch.Entries.Exists(entry => scanned.Contains(entry.Key));
             var heads = areAbsent ? null : await reads.HeadManyAsync([.. batch.Entries.Select(static entry => entry.Key)], stop);
             _size.Observe(heads ?? [], batch.Bytes);
             foreach ((int index, KeyValues entry) in batch.Entries.Index())

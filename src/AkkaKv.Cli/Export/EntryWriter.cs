@@ -34,8 +34,8 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
     private long _failed;
     private long _expired;
 
-    /// <summary>A scan has found no keys, and no entry is repeated.</summary>
-    public bool IsClusterEmpty { get; init; }
+    /// <summary>All keys that a scan has found in the cluster; null without one. No entry may be repeated then.</summary>
+    public IReadOnlySet<EntryKey>? Present { get; init; }
 
     /// <summary>The keys that were written.</summary>
     public long Written => Interlocked.Read(ref _written);
@@ -71,21 +71,40 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
         var batches = new EntryBatches(client, _reads);
         try
         {
-            foreach (IReadOnlyCollection<KeyValues> batch in Batches(remaining))
+            using IEnumerator<IReadOnlyCollection<KeyValues>> next = Batches(remaining).GetEnumerator();
+            for (bool hasNext = next.MoveNext(); hasNext;)
             {
-                await _reads.RefreshAsync(cancellation);
-                IEnumerable<KeyValues> left = await batches.WriteAsync(batch, IsClusterEmpty, Count, cancellation);
-                await Parallel.ForEachAsync(left, AtOnce(cancellation), WriteAsync);
-                foreach (KeyValues entry in batch)
-                    done.Add(entry);
-                position = done.PositionWith(Failed);
-                progress.Update($"wrote {Shown.Count(Written)} keys; position {position}");
+                // The next batch is read while the cluster writes this one.
+                Task writing = WriteBatchAsync(next.Current);
+                try
+                {
+                    if (next.Current.LastOrDefault()?.Pieces is not null)
+                        await writing;
+                    hasNext = next.MoveNext();
+                }
+                finally
+                {
+                    await writing;
+                }
             }
         }
         catch when (position is not null)
         {
             progress.Announce($"akkakv: the first {position.Keys} keys are done. Repeat the command with --resume {position}");
             throw;
+        }
+
+        async Task WriteBatchAsync(IReadOnlyCollection<KeyValues> batch)
+        {
+            bool reads = Present is null || batch.Any(entry => Present.Contains(entry.Key));
+            await (reads ? _reads.RefreshAsync(cancellation) : Task.CompletedTask);
+            IEnumerable<KeyValues> left = await batches.WriteAsync(batch, Present, Count, cancellation);
+            await (!reads && left.Any() ? _reads.RefreshAsync(cancellation) : Task.CompletedTask);
+            await Parallel.ForEachAsync(left, AtOnce(cancellation), WriteAsync);
+            foreach (KeyValues entry in batch)
+                done.Add(entry);
+            position = done.PositionWith(Failed);
+            progress.Update($"wrote {Shown.Count(Written)} keys; position {position}");
         }
     }
 

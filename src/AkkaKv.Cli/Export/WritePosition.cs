@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Security.Cryptography;
@@ -28,13 +29,21 @@ internal sealed record WritePosition(long Keys, long Failed, string Checksum)
 internal sealed class EntryChecksum : IDisposable
 {
     private const int ShownBytes = 6;
+    private const int PendingBytesMax = 16 << 10;
 
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+
+    // Each call of the hash leaves the runtime, which costs more than hashing a field.
+    private readonly ArrayBufferWriter<byte> _pending = new();
     private long _keys;
 
     public EntryChecksum(string clusterId) => Append(Encoding.UTF8.GetBytes(clusterId));
 
-    public WritePosition PositionWith(long failed) => new(_keys, failed, Convert.ToHexStringLower(_hash.GetCurrentHash(), 0, ShownBytes));
+    public WritePosition PositionWith(long failed)
+    {
+        Flush();
+        return new(_keys, failed, Convert.ToHexStringLower(_hash.GetCurrentHash(), 0, ShownBytes));
+    }
 
     public void Add(KeyValues entry)
     {
@@ -54,7 +63,15 @@ internal sealed class EntryChecksum : IDisposable
     {
         Span<byte> length = stackalloc byte[sizeof(int)];
         BinaryPrimitives.WriteInt32LittleEndian(length, field.Length);
-        _hash.AppendData(length);
-        _hash.AppendData(field);
+        _pending.Write<byte>(length);
+        _pending.Write(field);
+        if (_pending.WrittenCount > PendingBytesMax)
+            Flush();
+    }
+
+    private void Flush()
+    {
+        _hash.AppendData(_pending.WrittenSpan);
+        _pending.ResetWrittenCount();
     }
 }

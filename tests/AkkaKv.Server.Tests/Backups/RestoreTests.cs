@@ -59,7 +59,7 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
         await using LocalCluster old = await LocalCluster.StartAsync(), fresh = await LocalCluster.StartAsync();
         string[] names = [.. Enumerable.Range(10_000, 4500).Select(number => $"k{number}")];
         await File.WriteAllLinesAsync(_files.File("keys.jsonl"), names.Select(name => $$"""{"key":"{{name}}","value":"saved"}"""));
-        await old.RunAsync("load", _files.File("keys.jsonl"));
+        await old.RunAsync("load", _files.File("keys.jsonl"), "--key", "key");
         await old.RunAsync("backup", "create", "--to", Backups);
         await fresh.RunAsync("put", names[7], "present");
 

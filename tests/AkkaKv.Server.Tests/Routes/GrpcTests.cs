@@ -115,6 +115,18 @@ public sealed class GrpcTests(ServedNode node)
         }
         while (scan.Cursor.Length > 0);
         listed.ShouldBe(keys[20..30], ignoreOrder: true);
+
+        scan = new() { Bucket = "many", FromKey = keys[22].Name, BeforeKey = keys[27].Name, Sorted = true, Limit = 3 };
+        long counted = 0;
+        do
+        {
+            CountResponse part = await server.Kv.CountAsync(scan);
+            (counted, scan.Cursor) = (counted + part.Keys, part.NextCursor);
+        }
+        while (scan.Cursor.Length > 0);
+        counted.ShouldBe(5);
+        scan.Cursor = (await server.Kv.ScanAsync(scan)).NextCursor;
+        (await server.Kv.ScanAsync(scan)).Keys.ShouldBe(keys[25..27]);
     }
 
     [Fact]
