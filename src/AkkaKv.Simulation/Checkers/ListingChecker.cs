@@ -41,7 +41,7 @@ internal sealed class ListingChecker(SimWorld world) : IWorldObserver
     }
 
     private static bool HasValue(StoreKey key, SiblingSet set, long now) => key.IsStrong
-        ? RegisterCodec.Decode(RegisterState.Of(set).Value)!.Keys.Any(one => one.Value.IsVisibleAt(now))
+        ? RegisterState.Of(set).Decode() is { } content && content.Names.Any(name => content.KeyOf(name)!.Value.IsVisibleAt(now))
         : StructuredValue.HasAnyValue(set, now);
 
     private void Collect(Evidence evidence, NodeStore store, int partition)
@@ -50,7 +50,7 @@ internal sealed class ListingChecker(SimWorld world) : IWorldObserver
         {
             if (world.Ring.PartitionOf(key) != partition || !key.IsIn(evidence.Request.Bucket) || !evidence.Query.Includes(key.Name.Span))
                 continue;
-            if (store.Look(key) is { Outcome: StoreOutcome.Done } found && SiblingSetCodec.TryDecode(found.Object, out SiblingSet set))
+            if (store.Look(key).Outcome == StoreOutcome.Done && store.WholeSetOf(key) is { } set)
                 evidence.Merged[key] = evidence.Merged.GetValueOrDefault(key, SiblingSet.Empty).Merge(set);
             else
                 evidence.Damaged.Add(key);

@@ -23,8 +23,7 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     /// <summary>The buckets that have agreed settings.</summary>
     public IEnumerable<(string Bucket, int? R, int? W, bool? LastWriteWins, TimeSpan? DefaultTtl)> Settings => _buckets.Settings;
 
-    private IEnumerable<(StoreCopy Node, StoreSpace Space)> Sources =>
-        _nodes.SelectMany(static node => new[] { (node, StoreSpace.Objects), (node, StoreSpace.Hints) });
+    private List<(StoreCopy Node, StoreSpace Space)> Sources { get; } = [];
 
     /// <summary>Adds the copy of a node, and verifies every checksum in it. The directory is not changed.</summary>
     /// <exception cref="StoreOpenException">The copy is damaged, or has a newer format.</exception>
@@ -35,16 +34,17 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     public void Add(IStoreDisk disk)
     {
         _nodes.Add(new StoreCopy(disk, keys));
+        Sources.AddRange((_nodes[^1], StoreSpace.Objects), (_nodes[^1], StoreSpace.Hints));
         if (StoredNumbers.BucketsOf(_nodes[^1].FactOf) is var known && known.Epoch > _buckets.Epoch)
             _buckets = known;
     }
 
-    public bool HasBucket(string bucket) => Sources.Any(source => source.Node.Keys(source.Space).Any(key => key.Bucket == bucket));
+    public bool HasBucket(string bucket) => Sources.Exists(source => source.Node.Keys(source.Space).Any(key => key.Bucket == bucket));
 
     /// <summary>Every key once, including deleted ones. The same copies give the same order.</summary>
     public IEnumerable<(string Bucket, ReadOnlyMemory<byte> Name)> Keys() => Sources.SelectMany((source, earlier) =>
         source.Node.Keys(source.Space)
-            .Where(key => _buckets.IsCurrent(key) && !Sources.Take(earlier).Any(other => other.Node.Has(key, other.Space)))
+            .Where(key => _buckets.IsCurrent(key) && !IsInFirst(earlier, key))
             .SelectMany(key => key.IsStrong ? RegisterOf(key).Names.Select(name => (key.Bucket, name)) : [(key.Bucket, key.Name)]));
 
     /// <summary>The concurrent values of a key, including expired ones; none when it is deleted or absent.</summary>
@@ -55,8 +55,13 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
         if (key.IsStrong)
             return RegisterOf(key).KeyOf(name.ToArray()) is { } entry ? [CopyOf(entry) with { Token = entry.FencingToken }] : [];
         SiblingSet merged = MergedOf(key);
-        List<ValueContent> values = [.. merged.WithoutEntries().Values.ToArray().Select(static value => value.Content)];
-        List<CopiedValue> copies = [.. values.Where(static one => !one.IsTombstone).Select(content => CopyOf(Layers.Ranked(merged, content)))];
+        var copies = new List<CopiedValue>(merged.Plain.Length);
+        foreach (VersionedValue value in merged.Plain)
+        {
+            if (!value.Content.IsTombstone)
+                copies.Add(CopyOf(Layers.Ranked(merged, value.Content)));
+        }
+
         if (CopiedSets.StructureOf(merged) is (var structure, var readPart))
             copies.Add(CopyOf(Layers.Ranked(merged, structure)) with { ReadPart = readPart });
         return copies;
@@ -74,8 +79,34 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
 
     public void Dispose() => _nodes.ForEach(static node => node.Dispose());
 
+    private bool IsInFirst(int sources, StoreKey key)
+    {
+        while (sources-- > 0)
+        {
+            if (Sources[sources].Node.Has(key, Sources[sources].Space))
+                return true;
+        }
+
+        return false;
+    }
+
+    // Nearly all keys have equal copies and no hint, so they need no merge.
+    private SiblingSet? AgreedOf(StoreKey key)
+    {
+        ReadOnlyMemory<byte> first = default;
+        foreach (StoreCopy node in _nodes)
+        {
+            ReadOnlyMemory<byte> stored = node.BytesOf(key, StoreSpace.Objects);
+            first = first.IsEmpty ? stored : first;
+            if (node.Has(key, StoreSpace.Hints) || !(stored.IsEmpty || stored.Span.SequenceEqual(first.Span)))
+                return null;
+        }
+
+        return SiblingSetCodec.TryDecode(first, out SiblingSet set) ? set : null;
+    }
+
     private SiblingSet MergedOf(StoreKey key) =>
-        CopiedSets.Merge(_nodes.Select(node => node.Read(key)), [.. _nodes.Select(node => node.ReadHint(key))]);
+        AgreedOf(key) ?? CopiedSets.Merge(_nodes.Select(node => node.Read(key)), [.. _nodes.Select(node => node.ReadHint(key))]);
 
     private RegisterContent RegisterOf(StoreKey key) => RegisterState.Of(MergedOf(key)).Decode()
         ?? throw new IOException($"A newer release wrote {key}. Restore the backup with that release.");

@@ -78,7 +78,8 @@ internal sealed class StoreCopy : IRecordReader, IDisposable
         _files.Dispose();
     }
 
-    private ReadOnlyMemory<byte> BytesOf(StoreKey key, StoreSpace space)
+    /// <exception cref="IOException">The record cannot be read.</exception>
+    public ReadOnlyMemory<byte> BytesOf(StoreKey key, StoreSpace space)
     {
         if (!_index.Of(space).TryFind(key.Bytes.Span, key.Hash, out LogPosition at, out int recordBytes))
             return default;
