@@ -9,7 +9,12 @@ if (args is not [("rate" or "soak") and var mode, var version, var urls])
     return 2;
 }
 
-var options = new AkkaKvClientOptions { Endpoints = [.. urls.Split(',').Select(static url => new Uri(url))], UseHttp2 = version == "2" };
+var options = new AkkaKvClientOptions
+{
+    Endpoints = [.. urls.Split(',').Select(static url => new Uri(url))],
+    UseHttp2 = version == "2",
+    CombineCalls = version != "1.1, not combined",
+};
 using IWorkload workload = mode == "rate" ? new RateWorkload(options) : new SoakWorkload(options);
 
 // The main thread waits for the input, so that no thread of the pool does.

@@ -59,7 +59,7 @@ async def compare(options):
     print(f"Load before the run: {os.getloadavg()[0]:.1f}")
     async with three_nodes(options, pinned([own] if options.shared_core or not others else others)) as cluster:
         contenders = [LoadGenerator(options, cluster, pinned([own]))]
-        contenders += [ClientProcess(options, "rate", version, cluster, pinned([own])) for version in VERSIONS]
+        contenders += [ClientProcess(options, "rate", version, cluster, pinned([own])) for version in (*VERSIONS, "1.1, not combined")]
         for each in contenders:
             for operation in READ_SHARES:
                 await each.run(operation, options.warmup_millis)

@@ -40,8 +40,21 @@ internal sealed class BodyReader(RequestGate gate, TimeSpan timeout, TimeProvide
     }
 
     /// <summary>Reads a body that has its own limit, and announces its length in its first bytes.</summary>
-    public ValueTask<RequestBody> ReadMessageAsync(HttpContext context, int bytesMax, PrefixCheck check) =>
-        ReadSlowlyAsync(context, new Growing(announced: null, bytesMax) { Check = check });
+    public ValueTask<RequestBody> ReadMessageAsync(HttpContext context, int bytesMax, PrefixCheck check)
+    {
+        (PipeReader reader, int? length) = (context.Request.BodyReader, null);
+        if (reader.TryRead(out ReadResult first))
+        {
+            ProblemDocument? refusal = check(first.Buffer, ref length);
+            reader.AdvanceTo(refusal is null ? first.Buffer.Start : first.Buffer.End);
+            if (refusal is not null)
+                return Refused(refusal);
+        }
+
+        return length is { } known && TryReadAtOnce(reader, known, out RequestBody body)
+            ? new ValueTask<RequestBody>(body)
+            : ReadSlowlyAsync(context, new Growing(announced: null, bytesMax) { Check = check });
+    }
 
     private bool TryReadAtOnce(PipeReader reader, int length, out RequestBody body)
     {

@@ -108,7 +108,7 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
         await SiblingsWriter.WritePageAsync(context, entry, withValues: !options.WithoutValues);
     }
 
-    private static Task AnswerAsync(
+    private Task AnswerAsync(
         HttpContext context, EntryKey key, KvResult<EntrySnapshot> result, string? wanted, ValueSnapshot? streamed = null)
     {
         if (!result.TryGetValue(out EntrySnapshot? entry, out KvError? error))
@@ -140,7 +140,7 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
         headers[KvHeaders.Coordinator] = quorum.Coordinator;
     }
 
-    private static Task WriteValueAsync(HttpContext context, Sibling sibling, ValueSnapshot? streamed)
+    private Task WriteValueAsync(HttpContext context, Sibling sibling, ValueSnapshot? streamed)
     {
         var response = context.Response;
         var etag = EntityTags.Of(sibling.Tag);
@@ -156,7 +156,11 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
         response.ContentType = sibling.ContentType ?? KvHeaders.UnnamedContentType;
         response.Headers.ContentSecurityPolicy = Sandbox;
         bool isStreamed = ReferenceEquals(sibling, streamed?.Sibling);
-        response.ContentLength = isStreamed ? null : sibling.ValueBytes;
+
+        // The size of a structured value that is too large to render is an estimate, or unknown.
+        bool isUnmeasured = sibling is { ContentType: ContentTypes.Structured, Value.IsEmpty: true }
+            && (sibling.ValueBytes == 0 || sibling.ValueBytes > store.Limits.ValueBytesMax);
+        response.ContentLength = isStreamed || isUnmeasured ? null : sibling.ValueBytes;
         if (HttpMethods.IsHead(context.Request.Method))
             return Task.CompletedTask;
         if (isStreamed)
@@ -168,7 +172,7 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
             : ResponseBytes.WriteAsync(response.BodyWriter, sibling.Value, context.RequestAborted).AsTask();
     }
 
-    private static Task WriteWantedAsync(HttpContext context, EntrySnapshot entry, string tag, ValueSnapshot? streamed)
+    private Task WriteWantedAsync(HttpContext context, EntrySnapshot entry, string tag, ValueSnapshot? streamed)
     {
         var wanted = entry.Siblings.FirstOrDefault(sibling => sibling.Tag == tag);
         return wanted is null

@@ -1,3 +1,4 @@
+using System.IO.Pipelines;
 using AkkaKv.AspNetCore;
 using AkkaKv.Listeners.Connections;
 using Google.Protobuf.Reflection;
@@ -102,8 +103,9 @@ internal sealed partial class CallGate(RouteServices shared, ILogger<CallGate> l
             return;
 
         // The library leaves the response in the web server's buffer. The call keeps its reservations until the client has taken it.
-        await using ITimer deadline = ResponseBytes.AbortLate(context, call.ResponseBytes, shared.Clock);
-        await context.Response.BodyWriter.FlushAsync(context.RequestAborted);
+        ValueTask<FlushResult> flush = context.Response.BodyWriter.FlushAsync(context.RequestAborted);
+        await using ITimer? deadline = flush.IsCompleted ? null : ResponseBytes.AbortLate(context, call.ResponseBytes, shared.Clock);
+        await flush;
     }
 
     // At a deadline the library closes the response before it cancels the call, so a write may fail in between.

@@ -16,14 +16,15 @@ internal static class CallMetrics
     {
         if (OperationOf(method) is not { } operation)
             return next;
-        return async context =>
+        return context => RequestGate.Of(node.Value).Metrics.IsEnabled ? MeasureAsync(context) : next(context);
+
+        async Task MeasureAsync(HttpContext context)
         {
             long began = Stopwatch.GetTimestamp();
             await next(context);
             string name = CallState.Of(context).IsUpdate ? "update" : operation;
-            if (RequestGate.Of(node.Value).Metrics is { IsEnabled: true } metrics)
-                metrics.Record(Protocol, name, Stopwatch.GetElapsedTime(began), FailureOf(context));
-        };
+            RequestGate.Of(node.Value).Metrics.Record(Protocol, name, Stopwatch.GetElapsedTime(began), FailureOf(context));
+        }
     }
 
     /// <summary>Null for a call that has not reached the library.</summary>

@@ -14,7 +14,8 @@ internal sealed record KeyWrite(EntryKey Key, PutRequest? Put, CausalContext? Se
         string? id = Requests.IdempotencyKeyOf(idempotencyKey, Key);
         KvResult<WriteReceipt> written = StrongNames.IsStrong(Key.Bucket)
             ? await WriteStrongAsync(CallState.Of(context).Entries.Writes.Strong, id, Requests.OptionsOf(options, context))
-            : await WriteAsync(options, context);
+            : Condition is null ? await SendAsync(CallState.Of(context), Seen, Requests.OptionsOf(options, context))
+            : await WriteIfAsync(Condition, options, context);
         return Responses.Of(written.OrThrow());
     }
 
@@ -26,20 +27,18 @@ internal sealed record KeyWrite(EntryKey Key, PutRequest? Put, CausalContext? Se
         return result.Succeeded ? StrongKeys.ReceiptOf(Key, step) : RequestErrors.PreconditionFailed(StrongKeys.ValuesOf(step));
     }
 
-    private async Task<KvResult<WriteReceipt>> WriteAsync(V1.Options? given, ServerCallContext context)
+    private async Task<KvResult<WriteReceipt>> WriteIfAsync(WriteCondition condition, V1.Options? given, ServerCallContext context)
     {
         (CallState call, RequestOptions options) = (CallState.Of(context), Requests.OptionsOf(given, context));
-        if (Condition is null)
-            return await SendAsync(call, Seen, options);
 
         // Each step has the time that the ones before it have left.
         var reads = new LargeReads(call.Node, call.Gate.Responses);
-        return await Condition.WriteOf(Key, Seen, options, isDelete: Put is null).RunAsync(
+        return await condition.WriteOf(Key, Seen, options, isDelete: Put is null).RunAsync(
             () => reads.SummaryAsync(Key, Requests.OptionsOf(given, context), CancellationToken.None),
             (seen, order) => SendAsync(call, seen, Requests.OptionsOf(given, context) with { Order = order }));
     }
 
-    private async ValueTask<KvResult<WriteReceipt>> SendAsync(CallState call, CausalContext? seen, RequestOptions options) => Put is null
-        ? await call.Node.DeleteAsync(Key, seen, options, CancellationToken.None)
-        : await call.Entries.Writes.StoreAsync(Key, Put with { Context = seen }, options, CancellationToken.None);
+    private ValueTask<KvResult<WriteReceipt>> SendAsync(CallState call, CausalContext? seen, RequestOptions options) => Put is null
+        ? call.Node.DeleteAsync(Key, seen, options, CancellationToken.None)
+        : call.Entries.Writes.StoreAsync(Key, Put with { Context = seen }, options, CancellationToken.None);
 }

@@ -33,14 +33,14 @@ internal static class MessageCheck
     }
 
     // No request type contains itself, so the recursion is as deep as akkakv.proto.
-    private static ProblemDocument? ProblemOf(ArraySegment<byte> rest, MessageDescriptor type, ref int fields)
+    private static ProblemDocument? ProblemOf(ArraySegment<byte> message, MessageDescriptor type, ref int fields)
     {
         Span<bool> isSet = stackalloc bool[type.Fields.InDeclarationOrder().Count];
-        while (rest.Count > 0)
+        using var input = new CodedInputStream(message.Array, message.Offset, message.Count);
+        while (!input.IsAtEnd)
         {
             if (++fields > FieldsMax)
                 return Problems.Of(RequestErrors.BatchTooLong(null));
-            using var input = new CodedInputStream(rest.Array, rest.Offset, rest.Count);
             uint tag = input.ReadTag();
             if (type.FindFieldByNumber(WireFormat.GetTagFieldNumber(tag)) is not { } field)
                 return CallErrors.Invalid($"{type.Name} has no field {WireFormat.GetTagFieldNumber(tag)} in the release of this node.");
@@ -54,15 +54,18 @@ internal static class MessageCheck
             WireFormat.WireType scalar = field.FieldType == FieldType.Double ? WireFormat.WireType.Fixed64 : WireFormat.WireType.Varint;
             if (WireFormat.GetTagWireType(tag) != (hasLength ? WireFormat.WireType.LengthDelimited : scalar))
                 return Malformed(type);
-            ulong number = scalar == WireFormat.WireType.Fixed64 ? input.ReadFixed64() : input.ReadUInt64();
-            rest = rest[((int)input.Position - rest.Offset)..];
+            int start = (int)input.Position - message.Offset;
+            input.SkipLastField();
             if (!hasLength)
                 continue;
-            if (number > (ulong)rest.Count || (field.FieldType == FieldType.String && !Utf8.IsValid(rest[..(int)number])))
+
+            // The content follows the last byte of its length.
+            ArraySegment<byte> content = message[start..((int)input.Position - message.Offset)];
+            content = content[(content.AsSpan().IndexOfAnyInRange((byte)0, (byte)0x7F) + 1)..];
+            if (field.FieldType == FieldType.String && !Utf8.IsValid(content))
                 return Malformed(type);
-            if (field.FieldType == FieldType.Message && ProblemOf(rest[..(int)number], field.MessageType, ref fields) is { } problem)
+            if (field.FieldType == FieldType.Message && ProblemOf(content, field.MessageType, ref fields) is { } problem)
                 return problem;
-            rest = rest[(int)number..];
         }
 
         return null;

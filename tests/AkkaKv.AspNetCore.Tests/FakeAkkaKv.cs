@@ -85,10 +85,14 @@ internal sealed class FakeAkkaKv : IAkkaKvNode
 
     public RequestOptions? LastOptions { get; private set; }
 
+    public Func<PartQuery, KvResult<EntrySnapshot>>? ReadPart { get; init; }
+
     public async ValueTask<KvResult<EntrySnapshot>> GetAsync(EntryKey key, RequestOptions? options, CancellationToken cancellationToken)
     {
         if (await EnterAsync(key, options, cancellationToken) is { } error)
             return error;
+        if (options?.Part is { } part && ReadPart is not null)
+            return ReadPart(part);
         lock (turn)
         {
             LargestReads.Add(options!.ObjectBytesMax);

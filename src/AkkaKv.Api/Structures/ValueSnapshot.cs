@@ -58,6 +58,10 @@ public sealed class ValueSnapshot
             await destination.WriteAsync(piece, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>A value that never changes, such as one in a backup.</summary>
+    internal static ValueSnapshot Of(Func<PartQuery, KvResult<ValuePart>> read) => new(
+        new EntrySnapshot([], null, null) { Part = read(new PartQuery()).Value }, path: "", (query, _) => new(read(query).Value));
+
     /// <summary>The JSON in pieces of a page. Each is valid until the next one is requested.</summary>
     internal async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadJsonAsync([EnumeratorCancellation] CancellationToken cancellation)
     {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
+using AkkaKv.Api.Structures;
 using AkkaKv.Cli.Export;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
@@ -156,8 +157,20 @@ internal sealed class RestoreCommand(Terminal terminal, ConnectionFlags connecti
     private static KeyValues EntryOf(ClusterCopy copy, EntryKey key)
     {
         IReadOnlyList<CopiedValue> values = copy.ValuesOf(key.Bucket, key.Name.Span);
-        PutRequest[] puts =
-            [.. values.Select(static one => new PutRequest(one.Value, one.ContentType, null, one.ExpiresAt) { WrittenAt = one.WrittenAt })];
-        return new KeyValues(key, puts) { FencingToken = values is [var only] ? only.Token : 0 };
+        ValueSnapshot? large = values.FirstOrDefault(static one => one.ReadPart is not null) is { ReadPart: { } read }
+            ? ValueSnapshot.Of(read)
+            : null;
+        return new KeyValues(key, [.. values.Select(PutOf)])
+        {
+            FencingToken = values is [var only] ? only.Token : 0,
+            Pieces = large is null ? null : ValuePieces.UpdatesAsync(large, CancellationToken.None),
+        };
+
+        // The pages of a backup are read synchronously.
+        PutRequest PutOf(CopiedValue one) =>
+            new(one.ReadPart is null ? one.Value : ValuePieces.OutlineAsync(large!, default).AsTask().GetAwaiter().GetResult())
+            {
+                ContentType = one.ContentType, ExpiresAt = one.ExpiresAt, WrittenAt = one.WrittenAt,
+            };
     }
 }

@@ -15,7 +15,7 @@ internal sealed class ItemsCommand(Terminal terminal, ConnectionFlags connection
     private readonly Option<string?> _path = Of<string?>("--path", "POINTER", "The collection in the value, such as /items.");
     private readonly Option<bool> _count = new("--count") { Description = "Prints only the number of all its items." };
     private readonly Option<int?> _limit = Of<int?>("--limit", "N", $"The most items, up to {PartQuery.LimitMax}. Default: 100");
-    private readonly Option<long> _start = Of<long>("--start", "N", "The items to skip; -N begins N before the end.");
+    private readonly Option<long> _start = Of<long>("--start", "N", "The items to skip. --start=-N begins N before the end.");
     private readonly Option<string?> _cursor = Of<string?>("--cursor", "CURSOR", "Continues after an earlier page.");
     private readonly Option<bool> _reverse = new("--reverse") { Description = "From the last item to the first." };
     private readonly Option<string?> _member = Of<string?>("--member", "NAME", "Only this field or member, with its rank.");

@@ -31,6 +31,47 @@ public abstract class ClientContract(IAkkaKvClient client)
 
     private IStrongBucket Strong => client.StrongBucket(StrongNames.Prefix + _name);
 
+    [Theory]
+    [InlineData("")]
+    [InlineData(StrongNames.Prefix)]
+    public async Task A_set_is_read_in_parts_and_a_snapshot_outlasts_its_deletion(string prefix)
+    {
+        (EntryKey key, Bucket bucket) = (Key with { Bucket = prefix + _name }, client.Bucket(prefix + _name));
+        string[] members = [.. Enumerable.Range(0, 2100).Select(number => $"+ä{number:D4}")];
+        (await client.UpdateAsync(key, new Update().Include("", members))).Error.ShouldBeNull();
+        var range = new PartQuery { From = members[5], To = members[8], Reverse = true, Limit = 2 };
+
+        ValuePart page = (await client.GetPartAsync(key, range)).Value;
+        ValuePart last = (await client.GetPartAsync(key, range with { Cursor = page.NextCursor })).Value;
+        ValueSnapshot snapshot = (await client.OpenAsync(key)).Value;
+
+        page.Items.Concat(last.Items).Select(item => item.Rank).ShouldBe([7, 6, 5]);
+        (await bucket.Set("key").CountAsync()).Value.Value.ShouldBe(members.Length);
+        (await bucket.Set("key").ContainsAsync(members[9])).Value.Value.ShouldBeTrue();
+        (await bucket.List("key").CountAsync()).Error!.Code.ShouldBe(KvErrorCode.UpdateFailed);
+        (await bucket.Document("key").GetAtAsync("/none")).Value.Value.ShouldBeNull();
+        (await client.DeleteAsync(key, snapshot.Entry.Context)).Error.ShouldBeNull();
+        (await client.GetPartAsync(key, new PartQuery())).Value.Kind.ShouldBe(PartKind.Absent);
+        (await snapshot.ReadItemsAsync().Select(item => item.Name).ToArrayAsync()).ShouldBe(members);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(StrongNames.Prefix)]
+    public async Task Concurrent_calls_have_the_results_of_single_ones(string prefix)
+    {
+        EntryKey[] keys = [.. Enumerable.Range(0, 30).Select(number => EntryKey.FromText(prefix + _name, $"{number}"))];
+
+        var written = await Task.WhenAll(keys[..25].Select(key => client.PutAsync(key, new PutRequest(key.Name)).AsTask()));
+        var read = await Task.WhenAll(keys.Select(key => client.GetAsync(key).AsTask()));
+
+        read.SelectMany(one => one.Value.Siblings).Select(one => one.Tag).ShouldBe(written.Select(one => one.Value.Tag));
+        foreach ((EntryKey key, KvResult<EntrySnapshot> together) in keys.Zip(read))
+            TextOf(together.Value).ShouldBe(TextOf((await client.GetAsync(key)).Value));
+
+        static string TextOf(EntrySnapshot entry) => System.Text.Json.JsonSerializer.Serialize(entry with { Quorum = null });
+    }
+
     [Fact]
     public async Task Plain_puts_are_siblings_and_a_replace_leaves_one_value()
     {
