@@ -1,3 +1,4 @@
+using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
 
@@ -22,7 +23,9 @@ internal static class BucketAccess
         HttpContext context, IAkkaKvNode node, string bucket, BucketSettings? settings) => AuditedAsync(
         context,
         node,
-        settings is null ? $"remove the settings of {Shortened(bucket)}" : $"configure {Shortened(bucket)} with {settings}",
+        settings is null
+            ? $"remove the settings of {Shortened(bucket)}"
+            : $"configure {Shortened(bucket)} with {JsonSerializer.Serialize(settings, PlainJson.Bodies.BucketSettings)}",
         node.Buckets.ConfigureAsync(bucket, settings, context.RequestAborted));
 
     public static ValueTask<KvResult<BucketReceipt>> EmptyAsync(

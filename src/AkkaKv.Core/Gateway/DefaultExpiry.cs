@@ -5,11 +5,13 @@ using AkkaKv.Core.Ring;
 namespace AkkaKv.Core.Gateway;
 
 /// <summary>Gives the default lifetime of their bucket to puts that name no expiry.</summary>
+/// <remarks>Updates and commands may keep the expiry that their key has, so they get the default where they run.</remarks>
 internal static class DefaultExpiry
 {
     // A copy from a backup or an export names the time of its first write, and stays as it was.
     public static GatewayPutRequest AddTo(GatewayPutRequest put, BucketCatalog buckets, IActorContext context) =>
-        put.Put is { ExpiresAt: null, WrittenAt: null } && buckets.Find(put.Key.Bucket)?.Settings?.DefaultTtl is { } ttl
+        put.Put is { ExpiresAt: null, WrittenAt: null, ContentType: not ContentTypes.Update }
+        && buckets.Find(put.Key.Bucket)?.Settings?.DefaultTtl is { } ttl
             ? put with { Put = put.Put with { ExpiresAt = context.ClusterNow + ttl } }
             : put;
 
@@ -19,6 +21,8 @@ internal static class DefaultExpiry
     private static StrongRequest EndingAt(StrongRequest request, DateTimeOffset end) => request with
     {
         Steps = [.. request.Steps.Select(
-            step => step is { Kind: StepKind.Put, ExpiresAt: null, WrittenAt: null } ? step with { ExpiresAt = end } : step)],
+            step => step is { Kind: StepKind.Put, ExpiresAt: null, WrittenAt: null, ContentType: not ContentTypes.Update }
+                ? step with { ExpiresAt = end }
+                : step)],
     };
 }

@@ -28,6 +28,9 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     /// <summary>A command that only reads gives up at a reply of this size; null for the limit of all replies.</summary>
     public long? ReadBytesMax { get; init; }
 
+    /// <summary>For a value that a command changes and leaves without an expiry, in Unix milliseconds; 0 for none.</summary>
+    public long DefaultExpiryMillis { get; init; }
+
     public int Count => _replies.Count;
 
     public long WorkBytes { get; private set; }
@@ -52,6 +55,9 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
             state.Draw = operation.Seed == 0 ? state.Draw : new RandomSource(operation.Seed).Draw;
             (state.Resp, state.ReadBytesMax) = (new RespVersion(operation.IsResp3), command.Writes ? null : ReadBytesMax);
             Reply reply = command.Apply(state, operation.Request);
+            if (DefaultExpiryMillis != 0 && state.Value is { ExpiresAt: null } lasting && !ReferenceEquals(before, lasting)
+                && operation.Request.Name is not ("persist" or "getex"))
+                state.Set(lasting with { ExpiresAt = DefaultExpiryMillis });
             _replies.Add((reply, state.IsChanged != wasChanged || !ReferenceEquals(before, state.Value)));
             WorkBytes += reply.Bytes.Length + (state.Value is { Collection: null } plain ? plain.Bytes.Length : operation.Bytes);
         }

@@ -121,5 +121,5 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
     private WriteEffect EffectOf(IActorContext context, ReplicaPutRequest put, Dot ballot) =>
         PutRules.RefusalOf(Set, put, ballot) is { } refusal
             ? new WriteEffect(Set, 0) { Refusal = WriteRefusals.Of(ReplicaPutResponse.Refused(0, refusal), context.Self.Node) }
-            : PutRules.EffectOf(Set, Set.WithoutHidden(nowMillis), put, ballot, nowMillis, view.Replica);
+            : PutRules.EffectOf(Set, Set.WithoutHidden(nowMillis), put.In(view.Ring.Buckets), ballot, nowMillis, view.Replica);
 }

@@ -150,6 +150,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
             RootPath = root.Path,
             IsClockAhead = call.IsClockAhead,
             HasOneValue = true,
+            DefaultExpiryMillis = call.DefaultExpiryMillis,
             AllowsLarge = content.AllowsTree,
             UpdatedBytesMax = valueBytesMax,
             WrittenBytesMax = 3 * RegisterChange.BytesMaxOf(valueBytesMax),

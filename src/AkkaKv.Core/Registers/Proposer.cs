@@ -96,6 +96,8 @@ internal sealed class Proposer(int requestsMax, int valueBytesMax, int partition
         if (call.Operation is not null && context.ClusterNow.ToUnixTimeMilliseconds() is var now
             && now - call.NowMillis < ClockAheadMillisMax)
             call = call with { NowMillis = now };
+        if (Ring?.Buckets.DefaultExpiryOf(call.Key, call.NowMillis) is > 0 and long end)
+            call = call with { DefaultExpiryMillis = end };
         if (!_proposals.TryGetValue(call.Key, out Proposal? proposal))
             _proposals.Add(call.Key, proposal = new Proposal(this, call.Key, new RequestBatch(this, Bound, valueBytesMax)));
         proposal.Add(context, call);

@@ -28,7 +28,10 @@ internal sealed class RegisterCommands(
     {
         RegisterRequest read = calls[^1] with { Request = calls[0].Request };
         Content = new KeyWrites(read, firstVersion, valueBytesMax).Expire(Content);
-        var run = new CommandRun(ValuesOf(Content.KeyOf(Key)), calls[^1].NowMillis, valueBytesMax, random);
+        var run = new CommandRun(ValuesOf(Content.KeyOf(Key)), calls[^1].NowMillis, valueBytesMax, random)
+        {
+            DefaultExpiryMillis = calls[^1].DefaultExpiryMillis,
+        };
         do
         {
             run.Run((CommandOperation)calls[run.Count].Operation!);

@@ -48,6 +48,7 @@ internal static class PutRules
             return new StructuredWrite(put.Content, put.Context, replacesAll, dot, nowMillis)
             {
                 Changes = put.Changes,
+                DefaultExpiryMillis = put.DefaultExpiryMillis,
                 AllowsLarge = mayPage,
                 IsClockAhead = put.IsClockAhead,
                 UpdatedBytesMax = options.StructureBytesMax,

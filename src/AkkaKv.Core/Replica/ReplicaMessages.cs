@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Replica;
@@ -104,6 +105,13 @@ public sealed record ReplicaPutRequest(
 
     /// <summary>The changes of commands, in place of an update's JSON.</summary>
     internal IReadOnlyList<Change>? Changes { get; init; }
+
+    /// <summary>For an update of a value that has no expiry, in Unix milliseconds; 0 for none.</summary>
+    internal long DefaultExpiryMillis { get; private init; }
+
+    /// <summary>The same write with the default lifetime of its bucket.</summary>
+    internal ReplicaPutRequest In(BucketCatalog buckets) =>
+        buckets.DefaultExpiryOf(Key, Content.WrittenAtMillis) is > 0 and var end ? this with { DefaultExpiryMillis = end } : this;
 }
 
 /// <param name="Dot">The dot of the write; default when it was refused.</param>

@@ -257,7 +257,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         long now = context.ClusterNow.ToUnixTimeMilliseconds();
         SiblingSet visible = staged.WithoutHidden(put.IsClockAhead ? 0 : now);
         (SiblingSet changed, int siblings, ReadOnlyMemory<byte> results, KvError? error) =
-            PutRules.EffectOf(staged, visible, put, dot, now, _options, Pages.MayPage);
+            PutRules.EffectOf(staged, visible, put.In(_fence.Buckets), dot, now, _options, Pages.MayPage);
         if (error is not null)
         {
             _bound.Leave();

@@ -48,6 +48,9 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     /// <summary>The changes of commands that have read all of the object. They take the place of an update's JSON.</summary>
     internal IReadOnlyList<Change>? Changes { get; init; }
 
+    /// <summary>For a value that an update leaves without an expiry, in Unix milliseconds; 0 for none.</summary>
+    internal long DefaultExpiryMillis { get; init; }
+
     /// <summary>True when a write needs this class instead of <see cref="SiblingSet.Put"/>.</summary>
     public static bool Concerns(SiblingSet held, ValueContent content) => held.HasPaths || ContentTypes.IsStructured(content.ContentType);
 
@@ -197,6 +200,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
 
     private ReadOnlyMemory<byte> Run(Draft draft, JsonElement operations, Func<VersionedValue, bool> isSeen)
     {
+        bool takesDefault = DefaultExpiryMillis != 0 && !SetsOwnExpiry(operations);
         ReadOnlyMemory<byte> results = Notation.Write(json =>
         {
             var runner = new Operations(draft, isSeen, json);
@@ -219,15 +223,20 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         // With an id, the key would no longer be plain, and an owner that is behind would refuse writes with a context.
         if (!draft.UpdateId.IsEmpty && (draft.PlainExpiryMillis is null || draft.Root.Exists))
             draft.AddBookkeeping(draft.Root[Part.UpdateIds][draft.UpdateId.Span], results);
-        Finish(draft);
+        Finish(draft, takesDefault ? DefaultExpiryMillis : 0);
         return results;
     }
 
-    private void Finish(Draft draft)
+    private static bool SetsOwnExpiry(JsonElement operations) => operations.EnumerateArray().Any(static one =>
+        one.ValueKind == JsonValueKind.Object && one.TryGetProperty("op", out JsonElement name) && name.ToString() == "expire"
+        && (!one.TryGetProperty("path", out JsonElement path) || path.ToString().Length == 0));
+
+    private void Finish(Draft draft, long defaultExpiryMillis = 0)
     {
         draft.Commit();
-        if (Content.ExpiresAtMillis != 0 && draft.Root.Exists)
-            Slots.Expire(draft, draft.Root, Math.Max(Content.ExpiresAtMillis, draft.TrustedNowMillis));
+        bool isDefault = defaultExpiryMillis != 0 && Content.ExpiresAtMillis == 0 && Slots.ExpiryOf(draft.Root) == 0;
+        if ((isDefault ? defaultExpiryMillis : Content.ExpiresAtMillis) is not 0 and var end && draft.Root.Exists)
+            Slots.Expire(draft, draft.Root, Math.Max(end, draft.TrustedNowMillis));
         draft.Commit();
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using AkkaKv.Api;
+using AkkaKv.Api.Structures;
 using AkkaKv.Cli.Tests.Shell;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Core.Ring;
@@ -50,6 +51,46 @@ public sealed class BucketTests
 
         (await cluster.Node.Buckets.ListAsync()).Value.ShouldBeEmpty();
         cluster.Node.Ring!.Buckets.IsRetired("db15").ShouldBe(formats == FormatLevels.Newest);
+    }
+
+    [Theory]
+    [InlineData("db0", 0)]
+    [InlineData("strong:db16", 16)]
+    public async Task A_write_without_an_expiry_gets_the_default_and_an_update_keeps_a_named_one(string bucket, int database)
+    {
+        await using LocalCluster cluster = await LocalCluster.StartAsync();
+        await cluster.RunAsync("bucket", "set", bucket, "--ttl", "1h");
+        PutRequest update = new Update().Increment("/n", 1).ToPut();
+
+        await cluster.RedisAsync(
+            $"select {database}", "set set v", "hset hash f v", "set named 1 ex 7200", "incr named", "rpush lasting v", "persist lasting",
+            "mset one v other v");
+        await PutAsync("put", new PutRequest("v"u8.ToArray()));
+        await PutAsync("updated", update);
+        await PutAsync("kept", update with { ExpiresAt = DateTimeOffset.UtcNow.AddHours(3) });
+        await PutAsync("kept", update);
+        await PutAsync("freed", update);
+        await PutAsync("freed", new PutRequest("""[{"op":"expire","path":"","ttl":null}]"""u8.ToArray(), ContentTypes.Update));
+
+        string[] names = ["set", "hash", "one", "other", "put", "updated", "named", "kept", "lasting", "freed"];
+        var reads = await ((IAkkaKvNode)cluster.Node).GetManyAsync([.. names.Select(name => EntryKey.FromText(bucket, name))]);
+        reads.Select(read => (int)Math.Round((read.Value.Siblings[0].ExpiresAt - DateTimeOffset.UtcNow)?.TotalHours ?? -1))
+            .ShouldBe([1, 1, 1, 1, 1, 1, 2, 3, -1, -1]);
+
+        async Task PutAsync(string name, PutRequest put) => (await cluster.Node.PutAsync(EntryKey.FromText(bucket, name), put)).Error.ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task Commands_and_other_flushes_succeed_while_a_database_is_flushed()
+    {
+        await using LocalCluster cluster = await LocalCluster.StartAsync(nodes: 3);
+        Task<KvError?[][]> flushes = Task.WhenAll(cluster.Nodes.Select(async node =>
+            new[] { (await node.Buckets.EmptyAsync("db0")).Error, (await node.Buckets.EmptyAsync("db0")).Error }));
+
+        while (!flushes.IsCompleted)
+            (await cluster.RedisAsync("incr a", "get a", "mset b 1 c 1", "rpush d 1", "dbsize")).ShouldNotMatch("-[A-Z]");
+
+        (await flushes).SelectMany(errors => errors).ShouldAllBe(error => error == null);
     }
 
     [Theory]

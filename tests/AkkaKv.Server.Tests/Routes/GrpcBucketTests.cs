@@ -33,6 +33,6 @@ public sealed class GrpcBucketTests(ServedNode node)
 
         Bucket shown = await buckets.GetBucketAsync(new() { Bucket = "managed" }, ann);
         (shown.HasKeys, shown.Keys, shown.Settings).ShouldBe((true, 0, configure.Settings));
-        string.Join('|', test.Events.Select(one => $"{one.User} {one.Detail}")).ShouldMatch("^ann configure managed .*W = 1.*; done.ann empty managed; done$");
+        string.Join('|', test.Events.Select(one => $"{one.User} {one.Detail}")).ShouldMatch("^ann configure managed .*60000ms.*; done.ann empty managed; done$");
     }
 }

@@ -11,7 +11,7 @@ const names = title => card(title).locator('tbody th').allInnerTexts();
 
 await run({
   async 'Charts open with the requests from before'() {
-    node.start([`--node=${node.name}`, node.member]);
+    node.start([`--node=${node.name}`, node.member, '--Cluster:N=1', '--Cluster:R=1', '--Cluster:W=1']);
     await node.waitFor('/ready');
     await node.json('POST', '/batch/put', range(70).map(key => ({ bucket: 'shop', key: `order:${key}`, value: 'tea' })));
     await node.send('PUT', '/kv/shop/cart?ttl=2h', '{"id":12345678901234567890,"items":["a, b",{}]}', 'application/json');

@@ -12,7 +12,7 @@ import { bucketFigures } from './buckets.js';
 import { structuredType } from './types.js';
 
 /**
- * @typedef {{ contentType?: string, expiresAt?: string, valueBytes?: number }} Sibling
+ * @typedef {{ contentType: string | null, expiresAt: string | null, valueBytes?: number }} Sibling
  * @typedef {{ key?: string, keyBase64?: string, kind?: string, count?: number, siblings: Sibling[], failure?: string }} Row
  */
 
@@ -21,8 +21,8 @@ const collections = ['map', 'list', 'set', 'sorted-set'];
 
 /** @type {Record<string, (row: Row) => unknown>} */
 const cells = {
-  Type: ({ kind = '', siblings, failure }) => h('span.prose', failure ?? [...new Set(siblings.map(({ contentType = 'untyped' }) =>
-    contentType === structuredType ? kind.replace('-', ' ') : contentType.split(';')[0]))].join(', ')),
+  Type: ({ kind = '', siblings, failure }) => h('span.prose', failure ?? [...new Set(siblings.map(({ contentType }) =>
+    contentType === structuredType ? kind.replace('-', ' ') : contentType?.split(';')[0] ?? 'untyped'))].join(', ')),
   Size: ({ kind = '', count: items = 0, siblings }) =>
     collections.includes(kind) ? count(items, 'item') : bytes(sum(siblings.map(({ valueBytes }) => valueBytes)) || undefined),
   Expires({ siblings }) {
