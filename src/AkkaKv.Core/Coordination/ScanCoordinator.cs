@@ -48,6 +48,7 @@ public sealed class ScanCoordinator : Actor
     private uint _reachable;
     private uint _awaited;
     private bool _hasPlainScan;
+    private NodeId? _newerRingAt;
     private TimerId _timeout;
 
     public ScanCoordinator(ScanPlan plan)
@@ -84,7 +85,8 @@ public sealed class ScanCoordinator : Actor
         {
             case ReplicaScanResponse done when done.Ticket < (ulong)_owners.Length: OnListed(context, (int)done.Ticket, done); break;
             case QueryDue due: Ask(context, due.Rank); break;
-            case ScanTimeout: End(context); break;
+            case RingChanged changed when changed.Ring.Epoch == _plan.Ring.Epoch: Repeat(context, changed.Ring); break;
+            case ScanTimeout or RingChanged: End(context); break;
             default: break; // Reply to a different request; ignore.
         }
     }
@@ -116,8 +118,19 @@ public sealed class ScanCoordinator : Actor
             _witnesses = _witnesses.WithAnswer(rank).WithClaim(rank, done.Completeness);
         }
 
-        if (_awaited == 0)
+        if (done.Outcome == ReplicaOutcome.OlderRing && _plan.Ring.Formats >= FormatLevel.OrderedWrites)
+            _newerRingAt = _owners[rank];
+        if (_awaited == 0 && _newerRingAt is { } node)
+            context.Send(_plan.Gateway, new RingNewer(_plan.Ring.Revision, node, context.Self));
+        else if (_awaited == 0)
             End(context);
+    }
+
+    // The bucket was emptied, and the owners are the same.
+    private void Repeat(IActorContext context, RingSnapshot ring)
+    {
+        context.Spawn(ActorRole.Request, new ScanCoordinator(_plan with { Ring = ring }));
+        context.Stop();
     }
 
     // Otherwise a faulty owner could make a listing repeat one page without an end.

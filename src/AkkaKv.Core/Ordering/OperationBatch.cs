@@ -67,7 +67,11 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
         OrderRequest first = requests[Results.Count];
         Sibling[]? found =
             first.Operation.Overwrites ? null : ClientView.SiblingsOf(Set, nowMillis, withoutValues: false, forCommands: true);
-        var run = new CommandRun(found, nowMillis, view.Gateway.Limits.ValueBytesMax, context.Random) { ReadBytesMax = ReadBytesMax };
+        var run = new CommandRun(found, nowMillis, view.Gateway.Limits.ValueBytesMax, context.Random)
+        {
+            ReadBytesMax = ReadBytesMax,
+            DefaultExpiryMillis = view.Ring.Buckets.DefaultExpiryOf(first.Key, nowMillis),
+        };
         do
         {
             run.Run((CommandOperation)requests[Results.Count + run.Count].Operation);

@@ -46,7 +46,8 @@ function valuesCard(entry) {
           value.expiresAt && badge('warning', `expires ${date(value.expiresAt)}`)),
         values.length > 1 && value.data && button(`Choose value ${first + index + 1}`, () => choose(value))),
       !value.isPaged && preview(value),
-      h('small', value.data && `${bytes(value.data.length)}, `, value.contentType ?? 'no content type', `, written ${date(value.writtenAt)}`))),
+      h('small', value.data && `${bytes(value.data.length)}, `, value.contentType ?? 'no content type',
+        `, written ${date(value.writtenAt)}`))),
     pageButtons('values', `${first + 1} to ${end} of ${values.length}`,
       first > 0 && turnTo(first - valuesMax), end < values.length && turnTo(end)));
 }

@@ -28,7 +28,8 @@ const cells = {
   Expires({ siblings }) {
     // The key lives as long as its longest-lived value.
     const end = Math.max(...siblings.map(({ expiresAt }) => expiresAt ? Date.parse(expiresAt) : Infinity));
-    return Number.isFinite(end) ? h('span', { title: date(end) }, end > Date.now() ? `in ${millis(end - Date.now())}` : 'expired') : unknown;
+    const left = end - Date.now();
+    return Number.isFinite(end) ? h('span', { title: date(end) }, left > 0 ? `in ${millis(left)}` : 'expired') : unknown;
   },
   Conflicts: ({ kind, count: inner = 1, siblings }) => {
     const values = siblings.length + (kind === 'conflict' ? inner - 1 : 0);
