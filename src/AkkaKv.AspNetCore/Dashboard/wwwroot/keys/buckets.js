@@ -1,7 +1,8 @@
 import { h } from '../core/dom.js';
 import { bytes, count, duration, number } from '../core/format.js';
 import { call } from '../core/http.js';
-import { card, table } from '../parts/layout.js';
+import { button } from '../parts/controls.js';
+import { card, row, table } from '../parts/layout.js';
 import { Pager } from '../parts/pager.js';
 
 /**
@@ -38,6 +39,6 @@ export class BucketList {
     return card('Buckets', this.#pager.view(({ rows, total }) => [
       table(rows, { Bucket: (/** @type {Bucket} */ { name }) => bucketLink(name), ...bucketFigures }, { whenEmpty, keyOf: nameOf }),
       total > 0 && h('small', `${count(total, 'bucket')}. A size is that of one replica.`),
-    ]));
+    ]), row(button('Read again', () => this.#pager.read())));
   }
 }

@@ -50,7 +50,7 @@ export class Items {
     if (kind !== 'set') cells[kind === 'sorted-set' ? 'Score' : 'Value'] = item => this.#valueOf(kind, item);
     return [
       row(badge(kind === 'conflict' ? 'warning' : 'info', kind.replace('-', ' ')), count(total, 'item')),
-      table(items, cells, { keyOf: (/** @type {Item} */ { name, rank }) => name ?? rank }),
+      h('div.items', table(items, cells, { keyOf: (/** @type {Item} */ { name, rank }) => name ?? rank })),
     ];
   }
 

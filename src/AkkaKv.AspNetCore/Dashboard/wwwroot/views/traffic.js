@@ -32,7 +32,7 @@ export function trafficView({ operations, hotKeys, largeKeys }) {
     columns(
       card('Hot keys', note('An estimate, for the keys that you may read.'),
         keyTable(hotKeys, { 'Requests/s': key => number(key.perSecond) })),
-      card('Large keys', note('Values of 1 KiB or more that were read, written or listed while a dashboard was open.'),
+      card('Large keys', note('Values of 1 KiB or more that were read or written while a dashboard was open.'),
         keyTable(largeKeys, { Size: key => bytes(key.bytes) }))),
   ];
 }
