@@ -28,6 +28,9 @@ internal sealed class CommitQueue(long bytesMax)
 
     public long PendingBytes => Interlocked.Read(ref _pendingBytes);
 
+    /// <summary>A write was refused before it was staged.</summary>
+    public bool HasRefused { get; set; }
+
     public bool HasBatches
     {
         get

@@ -20,6 +20,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     private ulong _nextDot = dotsInUse + 1;
     private ulong _dotsReserved = dotsInUse;
     private bool _mustSync;
+    private bool _hasRefused;
     private bool _markWanted;
     private long _unsyncedSince;
     private bool _unsyncedWrites;
@@ -124,11 +125,13 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
     });
 
     /// <summary>Makes everything durable, then records a clean close in the log.</summary>
-    public void Close() => Guard("closing", () =>
+    /// <remarks>A write that the log lacks may have reached other owners, so then the next opening must find a crash.</remarks>
+    public void Close(CommitQueue queue) => Guard("closing", () =>
     {
         // Two syncs, in this order: the closed record must not become durable before the records that it vouches for.
         engine.Sync();
-        engine.TryAppend(RecordType.Closed, default, default, out _);
+        bool lacksWrites = options.Durability == Durability.Always && (_hasRefused || queue.HasRefused || queue.PendingBytes > 0);
+        engine.TryAppend(lacksWrites ? RecordType.Mark : RecordType.Closed, default, default, out _);
         engine.Sync();
         SaveFloor();
     });
@@ -224,6 +227,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
         operation.RecordBytes = RecordFormat.SizeOf(key.Length, value.Length);
         operation.IsRefused = !engine.TryAppend(type, key, value, out LogPosition at);
         operation.At = at;
+        _hasRefused |= operation.IsRefused;
         if (operation.IsRefused)
             return;
         Records++;

@@ -79,7 +79,7 @@ internal sealed class LogBackend(
     }
 
     public StoreReserveDotsResponse Dots(StoreOutcome outcome, ulong first) => outcome == StoreOutcome.Done
-        ? new StoreReserveDotsResponse(outcome, log.Identity.WriterId, first, committer.DotsPerBlock)
+        ? new StoreReserveDotsResponse(outcome, log.Identity.WriterId, first, committer.DotsPerBlock) { Session = log.SinceCrash }
         : new StoreReserveDotsResponse(outcome, log.Identity.WriterId, 0, 0);
 
     // A record that cannot be read and one that does not match have the same outcome. A compaction may close the file during a fetch.

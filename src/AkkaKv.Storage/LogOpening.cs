@@ -23,6 +23,7 @@ internal sealed class LogOpening : IDisposable
 {
     // Reserved for the store; actors use other names.
     private const string VoterFact = "store/voter";
+    private const string CrashesFact = "store/crashes";
 
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(1);
 
@@ -122,6 +123,7 @@ internal sealed class LogOpening : IDisposable
             AppendFact(engine, RecoveryActor.FactName, []);
         else if (hasVoted && renewedBecause is not null)
             AppendFact(engine, RecoveryActor.FactName, RecoveryActor.AfterUnsyncedWrites(caughtUp.Span));
+        ulong sinceCrash = CountCrash(engine);
         engine.Sync();
         OriginFile.Renew(_disk);
         var identity = new StoreIdentity(
@@ -134,6 +136,7 @@ internal sealed class LogOpening : IDisposable
         };
         return new OpenedLog(held, _disk, manifest, engine, identity, session, _indexes, _facts, _dotsInUse, tail.CutBytes)
         {
+            SinceCrash = _options.Durability == Durability.Always ? sinceCrash : 0,
             Encryption = keys is null ? null : new StoreEncryption(_disk, manifest, keys, _options.Encryption!),
         };
     }
@@ -291,6 +294,19 @@ internal sealed class LogOpening : IDisposable
         AppendFact(engine, VoterFact, voter);
     }
 
+    // Other owners may have writes of the last process that this store lacks.
+    private ulong CountCrash(LogEngine engine)
+    {
+        byte[] count = _facts.TryRead(CrashesFact, out ReadOnlyMemory<byte> stored) ? stored.ToArray() : new byte[sizeof(ulong)];
+        if (!_closedCleanly)
+        {
+            BinaryPrimitives.WriteUInt64LittleEndian(count, BinaryPrimitives.ReadUInt64LittleEndian(count) + 1);
+            AppendFact(engine, CrashesFact, count);
+        }
+
+        return StableHash.Of(count);
+    }
+
     private void NoteLoss(LogEngine engine, Completeness loss)
     {
         var record = RefillRecord.Decode(_facts.TryRead(RefillRecord.FactName, out ReadOnlyMemory<byte> stored) ? stored : default);
@@ -326,6 +342,9 @@ internal sealed record OpenedLog(
     ulong DotsInUse,
     long CutBytes)
 {
+    /// <inheritdoc cref="StoreReserveDotsResponse.Session"/>
+    public ulong SinceCrash { get; init; }
+
     /// <summary>Null without encryption. Its manifest is newer than that of the opening.</summary>
     public StoreEncryption? Encryption { get; init; }
 }

@@ -207,7 +207,7 @@ public sealed class LogStore : INodeStore
         {
             if (_written || WriteWaiting())
                 FinishCommit();
-            _committer.Close();
+            _committer.Close(_queue);
         }
 
         _log.Engine.Dispose();

@@ -185,11 +185,17 @@ internal sealed class StorePort(
         else if (operation.Kind == StagedKind.Remove && IsSurelyAbsent(operation.Space, key))
             send(operation.ReplyTo, new StoreWriteResponse(operation.Ticket, StoreOutcome.Done));
         else if (!hasSpace)
-            send(operation.ReplyTo, new StoreWriteResponse(operation.Ticket, StoreOutcome.InsufficientStorage));
+            Refuse(operation, StoreOutcome.InsufficientStorage, send);
         else if (!pending.TryReserve(bytes))
-            send(operation.ReplyTo, new StoreWriteResponse(operation.Ticket, StoreOutcome.Busy));
+            Refuse(operation, StoreOutcome.Busy, send);
         else
             Add(operation, bytes);
+    }
+
+    private void Refuse(in StagedOperation operation, StoreOutcome outcome, Action<Address, Message> send)
+    {
+        pending.HasRefused = true;
+        send(operation.ReplyTo, new StoreWriteResponse(operation.Ticket, outcome));
     }
 
     // The index shows only durable state. A staged write may still add the key, so the removal is then staged too and

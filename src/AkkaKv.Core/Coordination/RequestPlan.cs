@@ -51,6 +51,9 @@ public sealed class RequestPlan
     /// <summary>What another node needs to plan the request for another N; null when its N cannot change.</summary>
     internal NamedQuorum? Named => Quorum.Defaults is not null && _ring.Formats >= FormatLevel.OrderedWrites ? Quorum.Named : null;
 
+    /// <summary>An earlier release would not notice that it must end a writer id after a crash.</summary>
+    internal bool MayOverlapSyncs => Targets.Count > 1 && _ring.Formats >= FormatLevel.OrderedWrites;
+
     /// <summary>Nodes without disk space for the write. They are treated as unreachable.</summary>
     public IReadOnlySet<NodeId> Full { get; init; } = FrozenSet<NodeId>.Empty;
 

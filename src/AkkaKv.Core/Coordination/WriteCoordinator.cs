@@ -9,25 +9,6 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Coordination;
 
-/// <summary>The content of a write.</summary>
-/// <param name="IsForwarded">Another node forwarded it, and asks another owner if this one refuses.</param>
-/// <param name="PassedOnBy">The epoch of the ring by which that node chose this one; 0 when unknown.</param>
-public sealed record WriteContent(
-    VersionVector Context, ValueContent Value, bool LastWriteWins, bool IsForwarded = false, long PassedOnBy = 0)
-{
-    /// <summary>The node's wall clock is far ahead of every other member's.</summary>
-    public bool IsClockAhead { get; init; }
-
-    /// <summary>As in <see cref="RequestOptions"/>.</summary>
-    public bool WithoutContext { get; init; }
-
-    /// <summary>As in <see cref="RequestOptions"/>.</summary>
-    public bool ReplacesOlder { get; init; }
-
-    /// <summary>The write is an update or a structured value.</summary>
-    public bool IsStructured => ContentTypes.IsStructured(Value.ContentType);
-}
-
 /// <summary>
 /// Coordinates one write on a node that owns the key. The local replica makes the dot and stores the object; then the merged
 /// object goes to the other owners. The client gets its reply when W copies are durable. If an owner is down, refuses or is
@@ -35,8 +16,8 @@ public sealed record WriteContent(
 /// </summary>
 /// <remarks>
 /// A refusal before the local replica staged anything is <see cref="KvOutcome.NotAttempted"/>; a failure after that is
-/// <see cref="KvOutcome.Indeterminate"/>. The order matters: nothing leaves this node before the dot is durable here, because
-/// otherwise a crash could make the same dot again for another value.
+/// <see cref="KvOutcome.Indeterminate"/>. Nothing leaves this node before the dot is durable here, unless a crash ends its
+/// writer id (<see cref="DotAllocator.PeekEarly"/>).
 /// In a strict quorum hints are stored as well, but do not count.
 /// While the cluster's members change, the write goes to the owners of both halves of the ring, and the quorum is joint. A
 /// replica that knows a newer ring refuses; then the write is planned again by that ring, within its deadline.
@@ -57,6 +38,7 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
     private ulong _firstTicket;
     private readonly NewerRingWait _newerRing = new();
     private ReplicaPutResponse? _put;
+    private EarlyCopies? _early;
 
     // The ranks of the owners that hold the write and nothing that it does not include, as a set of bits.
     private uint _replaced;
@@ -87,6 +69,7 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
             {
                 IsClockAhead = write.IsClockAhead,
                 ReplacesOlder = write.ReplacesOlder,
+                MayLeaveEarly = _plan.MayOverlapSyncs && !write.IsStructured,
             });
     }
 
@@ -94,6 +77,8 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
     {
         switch (message)
         {
+            case ReplicaPutStaged staged: _early = new EarlyCopies(context, _plan, staged); break;
+            case ReplicaMergeResponse done when _early is not null: _early.Responses.Add(done); break;
             case ReplicaPutResponse done: OnPutDone(context, done); break;
             case ReplicaMergeResponse done: OnMergeDone(context, done); break;
             case RingChanged changed: OnRing(context, changed.Ring); break;
@@ -124,7 +109,14 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
         int own = _plan.Targets.RankOf(context.Self.Node);
         _tally.Acknowledge(own);
         _replaced = done.IsRefilling ? 0 : 1u << own;
+
+        // An owner may have stored its copy, lost it, and found none here. Then all get it again.
+        if (done.WasMissed)
+            (_early, _firstTicket) = (null, _firstTicket + (ulong)_tally.Slots);
         Distribute(context);
+        for (int at = 0; at < _early?.Responses.Count && !_tally.IsComplete; at++)
+            OnMergeDone(context, _early.Responses[at]);
+        _early = null;
     }
 
     private void Distribute(IActorContext context)
@@ -147,6 +139,8 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
     private void SendTo(IActorContext context, int rank)
     {
         _tally.AskOwner(rank);
+        if (_early is not null)
+            return;
         context.Send(_plan.ReplicaOf(rank), new ReplicaMergeRequest(_plan.Key, _put!.Object, TicketOf(rank), context.Self, _plan.Epoch));
     }
 

@@ -17,20 +17,13 @@ namespace AkkaKv.Core.Gateway;
 /// </summary>
 public sealed class GatewayActor(GatewayOptions options) : Actor
 {
-    /// <summary>Computing a percentile walks all buckets of the histogram, so it is not done for each request.</summary>
-    private const int RequestsPerOpinion = 64;
-
     private readonly ContextSeal _seal = new(options.ContextSecret.Span);
     private readonly RingAdoption _adoption = new(options.RequestsMax);
     private readonly PeerClocks _clocks = new();
     private readonly FullNodes _full = new();
     private ReachabilitySnapshot? _reachability;
-    private readonly LatencyTracker _reads = new();
-    private readonly LatencyTracker _writes = new();
+    private readonly RequestLatencies _late = new(options.Lateness);
     private readonly ForegroundReport _foreground = new();
-    private TimeSpan _readsLate = options.Lateness.Initial;
-    private TimeSpan _writesLate = options.Lateness.Initial;
-    private int _ended;
     private bool _isDraining;
 
     public override void Start(IActorContext context)
@@ -79,7 +72,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         else if (!TryResolve(get, out StoreKey? key, out Quorum quorum, out KvError? error))
             context.Send(get.ReplyTo, new GetResponse(error!));
         else
-            Begin(context, new ReadCoordinator(PlanOf(context, key!, quorum, get.ReplyTo), options.PolicyOf(get.Options, _readsLate)));
+            Begin(context, new ReadCoordinator(PlanOf(context, key!, quorum, get.ReplyTo), options.PolicyOf(get.Options, _late.ReadsLate)));
     }
 
     private void OnStrong(IActorContext context, GatewayStrongRequest strong)
@@ -97,9 +90,9 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         var all = new Quorum(Ring.ReplicaCount, Ring.ReplicaCount, Ring.ReplicaCount, Strict: true, request.Timeout ?? options.Timeout);
         StoreKey key = strong.Hashed ?? StoreKey.Holding(request.Bucket, request.Steps[0].Key.Span);
         RequestPlan plan = PlanOf(context, key, all, strong.ReplyTo);
-        Begin(context, new StrongCoordinator(plan, request, IsClockAhead(context, out TimeSpan ahead), options.Lateness.Initial)
+        Begin(context, new StrongCoordinator(plan, request, IsClockAhead(context, out _), options.Lateness.Initial)
         {
-            UsesPrimary = options.Votes && Ring.Formats >= FormatLevel.OrderedWrites, Operation = strong.Operation, ClockAhead = ahead,
+            UsesPrimary = options.Votes && Ring.Formats >= FormatLevel.OrderedWrites, Operation = strong.Operation,
         });
     }
 
@@ -229,7 +222,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         NodeId self = context.Self.Node;
         bool choosesOwner = write is { IsStructured: true, IsForwarded: false };
         if (choosesOwner ? !_isDraining && plan.IsFirstReachableOwner(self) : plan.Owners.Contains(self))
-            Begin(context, new WriteCoordinator(plan, write, _writesLate));
+            Begin(context, new WriteCoordinator(plan, write, _late.WritesLate));
         else if (write.IsForwarded)
             context.Send(plan.ReplyTo, NotOwner.Of(plan, write.PassedOnBy, self));
         else
@@ -330,16 +323,9 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private void OnEnded(IActorContext context, RequestEnded ended)
     {
         _adoption.End(context, ended.Epoch);
+        _late.Add(ended);
         if (ended.Latency is { } latency)
-        {
-            (ended.Kind == RequestKind.Read ? _reads : _writes).Record(latency);
             _foreground.Record(context, ended.Kind, latency);
-        }
-
-        if (++_ended % RequestsPerOpinion != 0)
-            return;
-        _readsLate = options.Lateness.Of(_reads);
-        _writesLate = options.Lateness.Of(_writes);
     }
 
     private KvError? Shed(IActorContext context)

@@ -53,9 +53,6 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
     /// <inheritdoc cref="RegisterRequest.Operation"/>
     internal OrderedOperation? Operation { get; init; }
 
-    /// <summary>By how much this node's wall clock is ahead of all others.</summary>
-    internal TimeSpan ClockAhead { get; init; }
-
     private TimeSpan Patience => Min(PatienceMax, plan.Quorum.Timeout / 4);
 
     // A late copy of a renewal only prolongs a lease. That of an acquisition could take the lock after its release.
@@ -206,10 +203,10 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
         (_sentTo, _silentAt) = (rank, runsAt + Min(SilenceMax, plan.Quorum.Timeout / 2));
         StrongRequest timed = request.WaitingAtMost(runsAt - context.Now) with { Timeout = _deadline - runsAt };
 
-        // A command makes its own times of expiry, which the gateway could not refuse.
-        bool isCorrected = isClockAhead && Operation is not null;
-        long now = (isCorrected ? context.WallNow - ClockAhead : context.ClusterNow).ToUnixTimeMilliseconds();
-        context.Send(plan.ReplicaOf(rank), new RegisterRequest(plan.Key, timed, now, isClockAhead && !isCorrected, ++_ticket, context.Self)
+        // A command makes its times of expiry by the cluster's clock.
+        bool isAhead = isClockAhead && Operation is null;
+        long now = context.ClusterNow.ToUnixTimeMilliseconds();
+        context.Send(plan.ReplicaOf(rank), new RegisterRequest(plan.Key, timed, now, isAhead, ++_ticket, context.Self)
         {
             Operation = Operation,
             StartBy = ownerNow == default ? default : ownerNow + (_deadline - context.Now),

@@ -112,7 +112,14 @@ public sealed record StoreReserveDotsRequest(Address ReplyTo) : Message;
 /// <param name="WriterId">The store's identity, the writer id of every dot made from the block.</param>
 /// <param name="First">The first counter of the block; greater than every counter handed out before.</param>
 /// <param name="Count">The number of counters; 0 when the outcome is not <see cref="StoreOutcome.Done"/>.</param>
-public sealed record StoreReserveDotsResponse(StoreOutcome Outcome, ulong WriterId, ulong First, int Count) : Message;
+public sealed record StoreReserveDotsResponse(StoreOutcome Outcome, ulong WriterId, ulong First, int Count) : Message
+{
+    /// <summary>
+    /// A number that changes at the next opening unless all writes of this process have become durable; 0 for a store whose writes wait
+    /// for no sync.
+    /// </summary>
+    public ulong Session { get; init; }
+}
 
 /// <summary>
 /// The store has found the newest record of a key damaged. It sends this to the first gateway, which passes it to the actor of the key, and

@@ -3,7 +3,7 @@ using AkkaKv.Core.Replica;
 
 namespace AkkaKv.Core.Ordering;
 
-/// <summary>Asks a partition of this node to search for its primary. Answered by <see cref="RouteResponse"/>, unless the time ends.</summary>
+/// <summary>Asks a partition of this node to find its primary. Answered by <see cref="RouteResponse"/>, unless the time ends.</summary>
 internal sealed record RouteRequest(TimeSpan Until, Address ReplyTo) : Message;
 
 /// <param name="Primary">Null when no owner has a majority.</param>

@@ -226,8 +226,9 @@ internal sealed class Sequencer(PartitionView view, Election election)
 
     private void Continue(IActorContext context, KeyQueue queue)
     {
-        if (queue is { Write: null, Waiting.Count: 0 })
-            _queues.Remove(queue.Key);
+        // A write may end within its first step, and the key may have a new queue by now.
+        if (queue is { Write: null, Waiting.Count: 0 } && _queues.TryGetValue(queue.Key, out KeyQueue? known, out int at) && known == queue)
+            _queues.RemoveAt(at);
         if (queue is not { Write: null, Waiting.Count: > 0 } || view.OwnRank < 0 || election.IsHandingOver || !election.TryUse(context))
             return;
         queue.Write = new OrderedWrite(view, election, this, queue, queue.TakeBatch());

@@ -22,12 +22,20 @@ namespace AkkaKv.Core.Replica;
 /// </remarks>
 internal sealed class DotAllocator
 {
+    // Each crash adds an early writer to the vectors of the keys that are written afterwards. A key with so many takes no further one.
+    private const int EarlyWritersMax = 12;
+
+    // The share of a writer does not count the values of this replica's other id, so these are few and small.
+    private const int EarlyBytesMax = 16 << 10;
+
     private readonly DotBlock _block = new();
     private readonly Queue<ReplicaPutRequest> _waiting = new();
     private readonly Queue<Action<IActorContext, bool>> _renewals = new();
     private DurableFact? _fact;
     private ulong _renewed;
     private ulong _store;
+    private ulong _session;
+    private bool _isEarlyRetired;
     private bool _isReserving;
     private bool _isUsed = true;
 
@@ -37,6 +45,20 @@ internal sealed class DotAllocator
     public int Waiting => _waiting.Count;
 
     public Dot Peek() => _block.Peek();
+
+    /// <summary>The next dot under the writer id whose writes may leave before their sync; null for other writes.</summary>
+    /// <remarks>That id may forget a write, so a crash or a failed write ends it. See ADR 98.</remarks>
+    public Dot? PeekEarly(SiblingSet held, ReplicaPutRequest put)
+    {
+        if (!put.MayLeaveEarly || _session == 0 || _isEarlyRetired || put.Content.Payload.Length > EarlyBytesMax
+            || held.StoredPlain.Length > 1 || held.StoredEntries.Count > 0)
+            return null;
+        Dot dot = Peek() with { Writer = Peek().Writer ^ _session };
+        return held.Seen.HasRoomFor(dot.Writer, EarlyWritersMax) ? dot : null;
+    }
+
+    /// <summary>The store ends that id when it opens again.</summary>
+    public void RetireEarlyWriter() => _isEarlyRetired = true;
 
     public Dot Take()
     {
@@ -76,7 +98,7 @@ internal sealed class DotAllocator
         _isReserving = false;
         if (reserved.Outcome != StoreOutcome.Done)
             return false;
-        _store = reserved.WriterId;
+        (_store, _session) = (reserved.WriterId, reserved.Session);
         _block.Refill(WriterId, reserved.First, reserved.Count);
         return true;
     }

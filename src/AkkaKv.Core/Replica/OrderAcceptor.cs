@@ -12,7 +12,7 @@ namespace AkkaKv.Core.Replica;
 /// write for which this replica's vote counts in an older one.
 /// </remarks>
 internal sealed class OrderAcceptor(
-    StagedRecords<SiblingSet, ReplicaChange> records, DamagedRecords damaged, ReplicaPages pages,
+    StagedRecords<SiblingSet, ReplicaChange> records, UnreadWrites unread, ReplicaPages pages,
     RingFence fence, RequestBound bound, int partitions)
 {
     /// <summary>For this time after its last request, a primary is named to other candidates.</summary>
@@ -30,7 +30,8 @@ internal sealed class OrderAcceptor(
     // The term of a prepare that is being written. A primary that was confirmed meanwhile would be deposed during its first write.
     private ulong _bid;
 
-    private uint _lookups;
+    /// <summary>Counts the reads and scans that may have missed a staged write.</summary>
+    public uint Lookups { get; private set; }
 
     public Completeness Completeness { get; set; }
 
@@ -55,7 +56,8 @@ internal sealed class OrderAcceptor(
 
     /// <summary>The object with which a read in this term would be granted, if that takes no wait; else null.</summary>
     public SiblingSet? Peek(IActorContext context, StoreKey key, ulong term, long epoch) =>
-        TermOfCopy(key, epoch) == term && IsAtRest(key) && context.Store.TryRead(key, isUse: false, out ReadOnlyMemory<byte> stored)
+        TermOfCopy(key, epoch) == term && unread.IsAtRest(key)
+        && context.Store.TryRead(key, isUse: false, out ReadOnlyMemory<byte> stored)
         && !pages.IsDamaged(key) && PageStore.Examine<SiblingSet?>(context, key, stored, static own => own, null) is { } set
         && OrderBallot.TermOf(set.Ballot) <= term
             ? set
@@ -68,7 +70,7 @@ internal sealed class OrderAcceptor(
 
     /// <summary>An owner that has lost its copies may be looking for them.</summary>
     /// <param name="key">Null for any key.</param>
-    public void OnLookup(StoreKey? key) => _lookups += key is null || records.WorkOf(key) is not null ? 1u : 0;
+    public void OnLookup(StoreKey? key) => Lookups += key is null || records.WorkOf(key) is not null ? 1u : 0;
 
     /// <summary>A record was read or written. Transfers and repairs raise the promise too.</summary>
     public void OnDurable(StoreKey key, SiblingSet record)
@@ -130,7 +132,7 @@ internal sealed class OrderAcceptor(
         {
             Object = vote.Reported,
             Version = vote.Version,
-            WasMissed = vote.Lookups != _lookups,
+            WasMissed = vote.Lookups != Lookups,
             IsRefilling = _allowed!.LacksOrderedKeys
                 || (Completeness == Completeness.Refilling && vote.Version == VersionHash.Of(SiblingSet.Empty)),
         });
@@ -157,44 +159,36 @@ internal sealed class OrderAcceptor(
         if (isNewBid || (!isPromising && vote.Term == _promised))
             Follow(context, vote.ReplyTo.Node, vote.Via);
         _termKey ??= RegisterState.TermKeyOf((int)context.Self.Number, partitions);
-        var change = new ReplicaChange.OrderVote(vote, isPromising) { Lookups = _lookups };
+        var change = new ReplicaChange.OrderVote(vote, isPromising) { Lookups = Lookups };
         if (isPromising || vote.Term != _promised || !TryVoteUnread(context, change))
             records.Change(context, isPromising ? _termKey : vote.Key, change);
     }
 
-    // The usual vote: the index shows that this owner has the primary's version. Near a limit, the store must know what a write frees.
+    // The usual vote: the index shows that this owner has the primary's version.
     private bool TryVoteUnread(IActorContext context, ReplicaChange.OrderVote vote)
     {
         OrderVoteRequest request = vote.Request;
         if (ObjectHead.NeedsPages(request.Object))
             return TryAcceptChange(context, vote);
-        if (!IsAtRest(request.Key) || context.Store.VersionOf(request.Key) != request.KnownVersion)
+        if (request.Kind == VoteKind.Accept)
+            return unread.TryWrite(context, request.Key, request.KnownVersion, request.Object, vote, request.Decoded);
+        if (!unread.Holds(context, request.Key, request.KnownVersion))
             return false;
-        if (request.Kind == VoteKind.Read)
-        {
-            vote.Version = request.KnownVersion;
-            Finish(context, vote, ReplicaOutcome.Done);
-            return true;
-        }
-
-        SiblingSet? incoming = request.Decoded ?? (SiblingSetCodec.TryDecode(request.Object, out SiblingSet set) ? set : null);
-        if (incoming is not { Ballot: > 0, IsPaged: false } || !context.Store.HasRoomFor(request.Object.Length))
-            return false;
-        records.Write(context, records.BeginUnread(request.Key, request.KnownVersion, SiblingSet.Empty), incoming, request.Object, vote);
+        vote.Version = request.KnownVersion;
+        Finish(context, vote, ReplicaOutcome.Done);
         return true;
     }
 
     // A change needs its base, but a hot head takes no wait.
     private bool TryAcceptChange(IActorContext context, ReplicaChange.OrderVote vote)
     {
-        if (!IsAtRest(vote.Request.Key) || !context.Store.TryRead(vote.Request.Key, isUse: false, out ReadOnlyMemory<byte> stored))
+        if (!unread.IsAtRest(vote.Request.Key)
+            || !context.Store.TryRead(vote.Request.Key, isUse: false, out ReadOnlyMemory<byte> stored))
             return false;
         vote.HasRoom = context.Store.HasRoomFor(stored.Length + vote.Request.Object.Length);
         records.Change(context, vote.Request.Key, vote, stored);
         return true;
     }
-
-    private bool IsAtRest(StoreKey key) => records.WorkOf(key) is null && !damaged.Contains(key);
 
     private void OnPreVote(IActorContext context, PreVoteRequest poll)
     {

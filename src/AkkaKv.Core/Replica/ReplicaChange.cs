@@ -19,6 +19,9 @@ internal abstract record ReplicaChange
     {
         /// <summary>The reply once the write is durable; null until a dot was made.</summary>
         public ReplicaPutResponse? Response { get; set; }
+
+        /// <summary>The replica's count of lookups when the object left before its sync; null if it did not.</summary>
+        public uint? LeftAtLookups { get; set; }
     }
 
     /// <summary>An object of another node.</summary>

@@ -103,6 +103,9 @@ public sealed record ReplicaPutRequest(
     /// <summary>As in <see cref="RequestOptions"/>.</summary>
     public bool ReplacesOlder { get; init; }
 
+    /// <summary>The sender takes a <see cref="ReplicaPutStaged"/>.</summary>
+    internal bool MayLeaveEarly { get; init; }
+
     /// <summary>The changes of commands, in place of an update's JSON.</summary>
     internal IReadOnlyList<Change>? Changes { get; init; }
 
@@ -113,6 +116,10 @@ public sealed record ReplicaPutRequest(
     internal ReplicaPutRequest In(BucketCatalog buckets) =>
         buckets.DefaultExpiryOf(Key, Content.WrittenAtMillis) is > 0 and var end ? this with { DefaultExpiryMillis = end } : this;
 }
+
+/// <summary>The object of a put may go to the other owners although it is not durable yet. Sent only within a node.</summary>
+/// <param name="Includes">The version from which it was made.</param>
+internal sealed record ReplicaPutStaged(ReadOnlyMemory<byte> Object, ulong Includes) : Message;
 
 /// <param name="Dot">The dot of the write; default when it was refused.</param>
 /// <param name="Object">The encoded set after the write, to be sent to the other replicas; empty when refused.</param>
@@ -135,6 +142,9 @@ public sealed record ReplicaPutResponse(
     /// <summary>The replica may lack earlier values of the key.</summary>
     public bool IsRefilling { get; init; }
 
+    /// <inheritdoc cref="OrderVoteResponse.WasMissed"/>
+    internal bool WasMissed { get; init; }
+
     /// <summary>The response to a write that was refused before a dot was made.</summary>
     public static ReplicaPutResponse Refused(ulong ticket, ReplicaOutcome outcome, int siblings = 0) =>
         new(ticket, outcome, default, default, VersionVector.Empty, siblings);
@@ -152,6 +162,9 @@ public sealed record ReplicaMergeRequest(StoreKey Key, ReadOnlyMemory<byte> Obje
     /// nothing is merged, and the outcome is Done.
     /// </summary>
     public bool IfHeld { get; init; }
+
+    /// <summary>The version of an object without pages that this one includes; 0 for none. A replica with it reads nothing.</summary>
+    public ulong Includes { get; init; }
 
     /// <summary>The node that has the pages of a paged object; null for the sender.</summary>
     public NodeId? Source { get; init; }

@@ -21,6 +21,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     private readonly ReplicaClearing _clearing;
     private readonly StagedRecords<SiblingSet, ReplicaChange> _records;
     private readonly DamagedRecords _damaged;
+    private readonly UnreadWrites _unread;
     private readonly ReplicaVotes _votes;
     private readonly RingFence _fence;
 
@@ -48,7 +49,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         {
             GaveUp = (context, work) => _records.GiveUp(context, work, ReplicaOutcome.Corrupt),
         };
-        Order = new OrderAcceptor(_records, _damaged, Pages, fence, bound, partitions);
+        _unread = new UnreadWrites(_records, _damaged);
+        Order = new OrderAcceptor(_records, _unread, Pages, fence, bound, partitions);
     }
 
     public OrderAcceptor Order { get; }
@@ -70,8 +72,13 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             _records.Change(context, put.Key, new ReplicaChange.Put(put));
     }
 
-    public void Merge(IActorContext context, ReplicaMergeRequest merge) =>
-        _records.Change(context, merge.Key, new ReplicaChange.Merge(merge));
+    public void Merge(IActorContext context, ReplicaMergeRequest merge)
+    {
+        if (merge.Includes == VersionHash.Absent || !_unread.TryWrite(context, merge.Key, merge.Includes, merge.Object, Replacing()))
+            _records.Change(context, merge.Key, new ReplicaChange.Merge(merge));
+
+        ReplicaChange.Merge Replacing() => new(merge) { HeldNothingElse = Completeness != Completeness.Refilling };
+    }
 
     public void Forget(IActorContext context, ReplicaForgetRequest forget) =>
         _records.Change(context, forget.Key, new ReplicaChange.Forget(forget));
@@ -210,7 +217,12 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         {
             case ReplicaChange.Put { Response: { } response } put when outcome == ReplicaOutcome.Done:
                 _bound.Leave();
-                context.Send(put.Request.ReplyTo, response);
+                bool wasMissed = put.LeftAtLookups is { } lookups && lookups != Order.Lookups;
+                context.Send(put.Request.ReplyTo, wasMissed ? response with { WasMissed = true } : response);
+                break;
+            case ReplicaChange.Put { LeftAtLookups: not null } put:
+                _dots.RetireEarlyWriter();
+                Refuse(context, put.Request, outcome == ReplicaOutcome.StoreFailed ? outcome : ReplicaOutcome.BusyUnsure);
                 break;
             case ReplicaChange.Put put: Refuse(context, put.Request, outcome); break;
             case ReplicaChange.Merge merge: Finish(context, merge, outcome); break;
@@ -245,7 +257,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             return;
         }
 
-        Dot dot = _dots.Peek();
+        Dot? early = _dots.PeekEarly(staged, put);
+        Dot dot = early ?? _dots.Peek();
         if (PutRules.RefusalOf(staged, put, dot) is { } refusal)
         {
             Refuse(context, put, refusal);
@@ -281,6 +294,12 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             Results = results,
             IsRefilling = Completeness == Completeness.Refilling,
         };
+        if (early is not null && work.WritesUnderWay == 0 && context.Store.HasRoomFor(encoded.Length))
+        {
+            change.LeftAtLookups = Order.Lookups;
+            context.Send(put.ReplyTo, new ReplicaPutStaged(encoded, VersionHash.Of(staged)));
+        }
+
         _records.Write(context, work, changed, encoded, change);
     }
 

@@ -52,7 +52,7 @@ public static class SiblingSetCodec
         ReadOnlySpan<VersionedValue> values = set.Stored;
         int payload = 0;
         foreach (VersionedValue value in values)
-            payload += value.Content.Payload.Length + (value.Path.IsEmpty ? 20 + (value.Content.ContentType?.Length ?? 0) : value.Path.Length + 20);
+            payload += value.Content.Payload.Length + value.Path.Length + (value.Content.ContentType?.Length ?? 0) + 20;
         var writer = new ByteWriter(16 + (set.Seen.Newest.Length * 18) + payload);
         writer.Byte(FormatOf(set.Seen, values));
         WriteVector(ref writer, set.Seen);

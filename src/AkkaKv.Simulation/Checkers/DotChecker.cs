@@ -14,12 +14,18 @@ namespace AkkaKv.Simulation.Checkers;
 /// </summary>
 internal sealed class DotChecker(SimWorld world) : IWorldObserver
 {
+    public const string Remembers = "a writer makes no dot after a crash has taken one that it had sent";
+
     private static readonly HashSet<Dot> NothingHidden = [];
 
     private readonly Dictionary<Address, Asked> _asked = [];
     private readonly Dictionary<(NodeId, StoreKey), List<Asked>> _waiting = [];
     private readonly Dictionary<Dot, MadeDot> _made = [];
     private readonly Dictionary<Dot, Asked> _guessed = [];
+
+    // The dots that have left their node before their sync had ended, and the writers that have died with such a dot.
+    private readonly List<Asked> _early = [];
+    private readonly HashSet<ulong> _ended = [];
     private readonly Dictionary<Address, int> _readers = [];
     private readonly Dictionary<int, long> _forgotten = [];
 
@@ -37,6 +43,10 @@ internal sealed class DotChecker(SimWorld world) : IWorldObserver
                 _waiting.Add((to.Node, put.Key), waiting = []);
             waiting.Add(asked);
         }
+        else if (message is ReplicaMergeRequest && _asked.TryGetValue(from, out Asked? staged) && !staged.IsAnswered)
+        {
+            _early.Add(staged);
+        }
         else if (message is ReplicaReadRequest read)
         {
             _readers[read.ReplyTo] = operation;
@@ -53,6 +63,9 @@ internal sealed class DotChecker(SimWorld world) : IWorldObserver
         {
             _waiting[(asked.Node, asked.Put.Key)].Remove(asked);
             TakeBackGuess(done.Dot, asked);
+            asked.IsAnswered = true;
+            if (_ended.Contains(done.Dot.Writer))
+                world.Fail(Remembers, $"{from} has made {done.Dot}");
             if (done.Outcome == ReplicaOutcome.Done && SiblingSetCodec.TryDecode(done.Object, out SiblingSet set))
                 Note(done.Dot, MadeDot.Of(asked.Operation, set, asked.AtMillis));
 
@@ -135,6 +148,9 @@ internal sealed class DotChecker(SimWorld world) : IWorldObserver
     /// <summary>A process died; the writes that it had not staged died with it.</summary>
     public void ProcessDied(SimNode node)
     {
+        foreach (Asked lost in _early.Where(one => one.Node == node.Id && one is { IsAnswered: false, Dot: not null }))
+            _ended.Add(lost.Dot!.Value.Writer);
+        _early.RemoveAll(one => one.Node == node.Id);
         foreach (((NodeId Node, StoreKey Key) place, List<Asked> waiting) in _waiting)
         {
             if (place.Node == node.Id)
@@ -193,6 +209,8 @@ internal sealed class DotChecker(SimWorld world) : IWorldObserver
     {
         /// <summary>The dot that its replica has staged for it; null before that.</summary>
         public Dot? Dot { get; set; }
+
+        public bool IsAnswered { get; set; }
 
         public bool IsTwinOf(Asked other) =>
             Node == other.Node && Put.Key.Equals(other.Put.Key) && Put.Content.IsTombstone && other.Put.Content.IsTombstone

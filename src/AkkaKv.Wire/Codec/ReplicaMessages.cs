@@ -110,6 +110,7 @@ internal static class ReplicaMessages
         ReplyTo = Fields.ToProto(merge.ReplyTo, sender),
         Epoch = merge.Epoch,
         IfHeld = merge.IfHeld,
+        Includes = merge.Includes,
         Source = merge.Source?.Name ?? "",
     };
 
@@ -122,6 +123,7 @@ internal static class ReplicaMessages
             Fields.EpochOf(merge.Epoch))
         {
             IfHeld = merge.IfHeld,
+            Includes = merge.Includes,
             Source = merge.Source.Length == 0 ? null : new NodeId(Fields.NodeNameOf(merge.Source)),
         };
 

@@ -27,6 +27,9 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
     /// <summary>The disk is nearly full: the store takes only writes that free space.</summary>
     public bool IsFull { get; set; }
 
+    /// <summary>Any number but 0 lets puts leave before their sync.</summary>
+    public ulong Session { get; set; }
+
     public int DotsPerBlock { get; set; } = 100;
 
     /// <summary>The number of keys of one scan response: few, so that scans have several parts.</summary>
@@ -157,7 +160,7 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
                 Hold(write);
                 break;
             case StoreReserveDotsRequest reserve:
-                Send(reserve.ReplyTo, new StoreReserveDotsResponse(StoreOutcome.Done, actorId, _nextDot, DotsPerBlock));
+                Send(reserve.ReplyTo, new StoreReserveDotsResponse(StoreOutcome.Done, actorId, _nextDot, DotsPerBlock) { Session = Session });
                 _nextDot += (ulong)DotsPerBlock;
                 break;
         }

@@ -4,6 +4,7 @@ using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Runs;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.World;
+using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Simulation.Tests.Mutants;
 
@@ -13,7 +14,20 @@ internal static class PipelineMutants
     [
         Of("acknowledges a whole batch of which a part was taken", PipelineChecker.Whole, () => new AcknowledgesWholeBatches()),
         Of("lets followers pass a command that waits", PipelineChecker.InOrder, () => new LetsFollowersPass()),
+        AfterCrash("reuses a dot", "a dot names exactly one value", () => new IgnoresCrashes(reusesCounters: true)),
+        AfterCrash("keeps its early writer id", DotChecker.Remembers, () => new IgnoresCrashes(reusesCounters: false)),
     ];
+
+    private static Mutant AfterCrash(string name, string promise, Func<Mutation> make) => new(
+        $"pipelines: {name} after a crash",
+        promise,
+        Mutant.Changing(ActorRole.Replica, make) with
+        {
+            Shape = static shape => shape with { Formats = FormatScenario.Newest, Durability = Durability.Always },
+        })
+    {
+        Changes = Occurrence.Never,
+    };
 
     private static Mutant Of(string name, string promise, Func<Mutation> make) =>
         new($"pipelines: {name}", promise, Mutant.Changing(ActorRole.Batches, make)) { Ordered = true, Changes = Occurrence.Never };
@@ -56,5 +70,20 @@ internal sealed class LetsFollowersPass : Mutation
             return message;
         context.StartTimer(TimeSpan.FromMilliseconds(30), new BatchRequest([first], Reserves: false));
         return new BatchRequest(requests[1..], Reserves: false);
+    }
+}
+
+/// <summary>Its writes leave before their sync under one writer id, whatever happens to the process.</summary>
+internal sealed class IgnoresCrashes(bool reusesCounters) : Mutation
+{
+    private ulong _used;
+
+    public override Message? In(IActorContext context, Message message)
+    {
+        if (message is not StoreReserveDotsResponse block)
+            return message;
+        ulong first = reusesCounters ? (context.Self.Number << 32) + _used + 1 : block.First;
+        _used += (ulong)block.Count;
+        return block with { Session = 1, First = first };
     }
 }

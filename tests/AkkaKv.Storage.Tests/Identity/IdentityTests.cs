@@ -15,7 +15,7 @@ public class IdentityTests
         var first = new StoreDriver(disk);
         StoreIdentity identity = first.Store.Identity;
         identity.WriterId.ShouldNotBe(0UL);
-        first.ReserveDots().ShouldBe(new StoreReserveDotsResponse(StoreOutcome.Done, identity.WriterId, 1, 10));
+        (first.ReserveDots() with { Session = 0 }).ShouldBe(new StoreReserveDotsResponse(StoreOutcome.Done, identity.WriterId, 1, 10));
         first.ReserveDots().First.ShouldBe(11UL);
         first.Dispose();
 
@@ -26,6 +26,24 @@ public class IdentityTests
         var third = new StoreDriver(disk.Restart(Survival.Nothing), StoreDriver.Options(3));
         third.Store.Identity.ShouldBe(identity);
         third.ReserveDots().First.ShouldBe(61UL);
+    }
+
+    [Fact]
+    public void The_session_of_dots_outlives_a_close_but_neither_a_crash_nor_a_write_that_the_log_lacks()
+    {
+        var disk = new FakeDisk();
+        var first = new StoreDriver(disk);
+        ulong original = first.ReserveDots().Session;
+        first.Dispose();
+        var closed = new StoreDriver(disk);
+        closed.ReserveDots().Session.ShouldBe(original);
+
+        closed.Stage("lost", [1]);
+        closed.Dispose();
+        ulong afterLoss = new StoreDriver(disk).ReserveDots().Session;
+        ulong afterCrash = new StoreDriver(disk.Restart(Survival.Nothing)).ReserveDots().Session;
+
+        new[] { 0UL, original, afterLoss, afterCrash }.ShouldBeUnique();
     }
 
     [Fact]

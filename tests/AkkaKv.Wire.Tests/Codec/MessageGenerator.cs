@@ -40,7 +40,7 @@ internal sealed class MessageGenerator(ulong seed)
             Completeness = (Completeness)g.Random.Next(3),
             ObjectBytes = g.Random.Next(1 << 30), Digest = g.Flip() ? (ulong)g.Random.Next(2) * g.Random.NextUInt64() : null,
         },
-        g => new ReplicaMergeRequest(g.Key(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { IfHeld = g.Flip(), Source = g.Flip() ? null : Sender },
+        g => new ReplicaMergeRequest(g.Key(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { IfHeld = g.Flip(), Includes = g.Random.NextUInt64(), Source = g.Flip() ? null : Sender },
         g => new PageFetchRequest(g.Key(), g.Random.NextUInt64(), g.Random.NextUInt64(), g.Reply())
         {
             OfIndex = g.Flip(), Start = g.Random.Next(1 << 30), Count = g.Random.Next(1 << 30), BytesMax = g.Random.Next(1 << 30),

@@ -1,0 +1,26 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Replica;
+
+/// <summary>The usual overwrite: the index shows the version from which the sender has made its object, so no record is read.</summary>
+internal sealed class UnreadWrites(StagedRecords<SiblingSet, ReplicaChange> records, DamagedRecords damaged)
+{
+    /// <summary>True when the store has all of the key's changes, and its record is not known to be damaged.</summary>
+    public bool IsAtRest(StoreKey key) => records.WorkOf(key) is null && !damaged.Contains(key);
+
+    public bool Holds(IActorContext context, StoreKey key, ulong version) => IsAtRest(key) && context.Store.VersionOf(key) == version;
+
+    /// <param name="includes">The version of an object without pages that the new one includes.</param>
+    /// <param name="decoded">The set of the bytes, if the caller has it.</param>
+    public bool TryWrite(
+        IActorContext context, StoreKey key, ulong includes, ReadOnlyMemory<byte> bytes, ReplicaChange change, SiblingSet? decoded = null)
+    {
+        // Near a limit, the store must know what a write frees.
+        if (!Holds(context, key, includes) || !context.Store.HasRoomFor(bytes.Length)
+            || (decoded is null && !SiblingSetCodec.TryDecode(bytes, out decoded)) || decoded.Seen.IsEmpty)
+            return false;
+        records.Write(context, records.BeginUnread(key, includes, SiblingSet.Empty), decoded, bytes, change);
+        return true;
+    }
+}

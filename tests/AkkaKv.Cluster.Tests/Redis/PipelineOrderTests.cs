@@ -1,0 +1,72 @@
+using System.Globalization;
+using AkkaKv.Cluster.Tests.Processes;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Cluster.Tests.Redis;
+
+[Trait(Tier.Name, Tier.Full)]
+public sealed class PipelineOrderTests(ITestOutputHelper output)
+{
+    private const int Rounds = 1000;
+    private const int Pairs = 20;
+
+    [Theory]
+    [InlineData(3, 1)]
+    [InlineData(5, 2)]
+    public Task The_writes_of_a_connection_become_visible_in_their_order(int nodes, int loops) => RunAsync(nodes, loops, cluster =>
+    {
+        RawClient[] clients = [.. cluster.Nodes.Select(node => new RawClient(node.ClientPort()))];
+        for (int round = 1; round <= Rounds; round++)
+        {
+            (RawClient writer, RawClient reader) = (clients[round % nodes], clients[(round + 1 + (round / nodes % (nodes - 1))) % nodes]);
+            (int pair, string value) = (round % Pairs, $"${round}");
+
+            writer.Send($"set job{round} x", $"lpush queue{pair} {round}");
+            Poll(() => reader.Pipeline($"rpop queue{pair}"), value);
+            reader.Ask($"get job{round}").ShouldBe("$x");
+            (writer.Read(), writer.Read()).ShouldBe(("+OK", ":1"));
+
+            writer.Send($"set data{pair} {round}", $"set version{pair} {round}");
+            Poll(() => reader.Pipeline($"get version{pair}", $"get data{pair}"), value)[1].ShouldBe(value);
+            (writer.Read(), writer.Read()).ShouldBe(("+OK", "+OK"));
+        }
+
+        Array.ForEach(clients, client => client.Dispose());
+    });
+
+    [Fact]
+    public Task Pipelined_commands_stay_within_their_allocations() => RunAsync(nodes: 3, loops: 1, cluster =>
+    {
+        RawClient[] clients = [.. cluster.Nodes.Select(node => new RawClient(node.ClientPort()))];
+        (long set, long get) = (BytesOf("set", new string('x', 100)), BytesOf("get"));
+
+        output.WriteLine($"bytes allocated by three nodes: {set} for a SET, {get} for a GET");
+        set.ShouldBeLessThan(7_000);
+        get.ShouldBeLessThan(1_000);
+        Array.ForEach(clients, client => client.Dispose());
+
+        // The least of some rounds has no election, and the fewest allocations of other work.
+        long BytesOf(string name, params string[] arguments) => Enumerable.Range(0, 4).Min(_ =>
+        {
+            const int Pipelines = 30;
+            string[] commands = [.. Enumerable.Range(0, 128).Select(key => Resp([name, $"key:{key}", .. arguments]))];
+            long before = clients.Sum(Allocated);
+            for (int at = 0; at < Pipelines; at++)
+                clients[at % clients.Length].Pipeline(commands).Count(reply => reply.Contains('-')).ShouldBe(0);
+            return (clients.Sum(Allocated) - before) / (Pipelines * commands.Length);
+        });
+    });
+
+    private static string Resp(string[] parts) => $"*{parts.Length}{string.Concat(parts.Select(part => $"\r\n${part.Length}\r\n{part}"))}";
+
+    private static long Allocated(RawClient client) =>
+        long.Parse(client.Ask("info memory").Split("akkakv_allocated_bytes:")[1].Split('\r')[0], CultureInfo.InvariantCulture);
+
+    private static string[] Poll(Func<string[]> ask, string first) =>
+        Enumerable.Range(0, 100_000).Select(_ => ask()).First(replies => replies[0] == first);
+
+    private Task RunAsync(int nodes, int loops, Action<ProcessCluster> test) => ProcessCluster.RunAsync(
+        output,
+        RedisCluster.Shape with { Nodes = nodes, Settings = [.. RedisCluster.Shape.Settings, $"--Node:Loops={loops}"] },
+        cluster => Task.Run(() => test(cluster)));
+}
