@@ -138,6 +138,10 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
         return new Reply(output.Written);
     }
 
+    /// <summary>Another key with the same limits, for a command that replaces it.</summary>
+    public KeyState Unread() =>
+        new(read: null, now, valueBytesMax) { HasRemains = true, HasLargeStructures = HasLargeStructures, Draw = Draw };
+
     /// <summary>Returns to an earlier value.</summary>
     public void Undo(StoredValue? value, bool wasChanged) => (Value, IsChanged) = (value, wasChanged);
 

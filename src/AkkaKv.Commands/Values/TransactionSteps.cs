@@ -14,7 +14,8 @@ internal static class TransactionSteps
     public static KeyCommand[] All => [KeyCommand.Read(DumpName, 3, Dump) with { IsInternal = true }];
 
     /// <summary>Its reply is null when the value is larger.</summary>
-    public static Request DumpRequest(ReadOnlyMemory<byte> key, long bytesMax) => Request.Of(DumpName, key.ToArray(), Request.Digits(bytesMax));
+    public static Request DumpRequest(ReadOnlyMemory<byte> key, long bytesMax) =>
+        Request.Of(DumpName, key.ToArray(), Request.Digits(bytesMax));
 
     /// <summary>The value in a dump, and the time at its primary.</summary>
     public static (StoredValue? Value, long Now) Load(Reply dump)

@@ -40,7 +40,8 @@ internal sealed class SettledRead(RequestPlan plan, ReadPolicy policy, long bega
             return; // Reply to a different request; ignore.
         if (context.Now < deadline && (error is null || (error.Code == KvErrorCode.NotEnoughReplicas && MayBeOld)))
         {
-            context.Spawn(ActorRole.Request, new ReadCoordinator(plan.Within(deadline - context.Now), policy with { Resumes = beganUnder }));
+            RequestPlan again = plan.Within(deadline - context.Now);
+            context.Spawn(ActorRole.Request, new ReadCoordinator(again, policy with { Resumes = beganUnder }));
         }
         else
         {

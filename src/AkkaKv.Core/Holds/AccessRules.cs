@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Pages;
@@ -9,6 +10,9 @@ namespace AkkaKv.Core.Holds;
 /// <summary>What each step of a transaction does to the stored value of a key. The safety of transactions rests on these rules.</summary>
 internal static class AccessRules
 {
+    // A replay groups commands into other writes than their steps did. Large ones could then pass a limit, so they are tried first.
+    private const int UntriedBytesMax = 256 << 10;
+
     public static AccessMode ModeOf(TransactionOperation step) => step.Verb switch
     {
         TransactionVerb.Peek or TransactionVerb.Hold when !step.ReadsMajority => AccessMode.OwnCopy,
@@ -35,16 +39,18 @@ internal static class AccessRules
     {
         if (!value.Intent.IsEmpty || value.Version != hold.Version)
             return TransactionErrors.Conflict;
-        HeldValue after = verb switch
-        {
-            TransactionVerb.Prepare => value.WithIntent(context, hold.IntentOn(value).Encode()),
-            TransactionVerb.Commit => value.Replay(context, hold.IntentOn(value)),
-            _ => value,
-        };
+        if (verb is not (TransactionVerb.Prepare or TransactionVerb.Commit))
+            return new AccessResult(value, reply);
+        Intent intent = hold.IntentOn(value);
+        if (intent.Commands.Count > 1 && intent.Commands.Sum(static command => command.Bytes) > UntriedBytesMax
+            && RefusalOf(Run(context, value with { NowMillis = intent.NowMillis }, intent.Commands, long.MaxValue)) is { } refusal)
+            return refusal;
+        HeldValue after = verb == TransactionVerb.Prepare ? value.WithIntent(context, intent.Encode()) : value.Replay(context, intent);
         return new AccessResult(after, reply with { Version = value.WriteVersion });
     }
 
-    public static KvResult<AccessResult> Run(IActorContext context, HeldValue value, IReadOnlyList<CommandOperation> commands, long bytesMax)
+    public static KvResult<AccessResult> Run(
+        IActorContext context, HeldValue value, IReadOnlyList<CommandOperation> commands, long bytesMax)
     {
         var results = new List<CommandResult>(commands.Count);
         try
@@ -62,7 +68,13 @@ internal static class AccessRules
         }
     }
 
+    /// <summary>The error of commands whose client has its replies already; null when all have succeeded.</summary>
+    public static KvError? RefusalOf(TransactionReply reply) => reply.Results.Select(static result => new Reply(result.Reply))
+        .Where(static one => one.IsError).Select(static error => TransactionErrors.Refused(error.Text)).FirstOrDefault();
+
     public static KvResult<AccessResult> Unchanged(HeldValue value) => new AccessResult(value, TransactionReply.Empty);
+
+    private static KvError? RefusalOf(KvResult<AccessResult> run) => run.Error ?? RefusalOf(run.Value.Reply);
 
     private static KvResult<AccessResult> Peek(IActorContext context, HeldValue value, TransactionOperation step, long bytesMax) =>
         Run(context, value, step.Commands, bytesMax).TryGetValue(out AccessResult? read, out KvError? error)

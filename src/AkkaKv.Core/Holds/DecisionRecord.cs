@@ -3,7 +3,7 @@ using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Holds;
 
-/// <summary>The outcome of the latest transaction that has used this record. It takes the place of the intent in a key of its own.</summary>
+/// <summary>The outcome of the latest transaction that has used this record. It is stored as the intent of its own key.</summary>
 /// <remarks>
 /// Invariants: a sequence number gets one outcome. A coordinator uses the next number, and a record is removed, only when no intent of a
 /// commit is left. Only its coordinator creates a record, once, before any intent names it. So an intent has committed exactly if the

@@ -32,8 +32,8 @@ public sealed record Intent(
         if (input.Byte() != Format)
             return null;
         (bool grows, long now) = (input.Count(1) == 1, ReadMillis(ref input));
-        var intent = new Intent(
-            new DecisionId(input.UInt64(), input.VarInt()), now, input.Block(int.MaxValue), TransactionCodec.ReadCommands(ref input), grows);
+        var decision = new DecisionId(input.UInt64(), input.VarInt());
+        var intent = new Intent(decision, now, input.Block(int.MaxValue), TransactionCodec.ReadCommands(ref input), grows);
         return input.IsComplete ? intent : null;
     }
 

@@ -20,7 +20,7 @@ internal enum AccessMode
 /// <param name="Value">The same instance as before when nothing has changed.</param>
 internal sealed record AccessResult(HeldValue Value, TransactionReply Reply);
 
-/// <summary>A read or a change of a key for its <see cref="KeyGate"/>. It takes its turn like any operation, and never leaves the node.</summary>
+/// <summary>A read or a change of a key for its <see cref="KeyGate"/>. It takes its turn, and never leaves the node.</summary>
 /// <param name="Run">May run more than once.</param>
 /// <param name="End">Gets null when the node is the primary no longer, and nothing has changed.</param>
 internal sealed record KeyAccess(

@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.Commands.Protocol;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 
@@ -154,7 +153,8 @@ internal sealed class KeyGate(HoldTable table, KeyRequest latest)
     private void Read(IActorContext context, KeyRequest request, KeyHold hold)
     {
         HeldValue? found = null;
-        request.Submit(context, new KeyAccess(AccessRules.ModeOf(request.Step!), (_, value) => AccessRules.Unchanged(found = value), OnRead));
+        AccessMode mode = AccessRules.ModeOf(request.Step!);
+        request.Submit(context, new KeyAccess(mode, (_, value) => AccessRules.Unchanged(found = value), OnRead));
 
         void OnRead(IActorContext then, KvResult<OperationResult>? result)
         {
@@ -187,10 +187,9 @@ internal sealed class KeyGate(HoldTable table, KeyRequest latest)
     {
         TransactionOperation step = request.Step!;
         KvResult<TransactionReply> last = hold.Run(context, step.Commands, table.BytesMax);
-        Reply? refusal = last.ValueOrDefault?.Results.Select(static one => new Reply(one.Reply)).FirstOrDefault(static one => one.IsError);
-        if (refusal is not { IsError: false })
+        if ((last.Error ?? AccessRules.RefusalOf(last.Value)) is { } refusal)
         {
-            request.Fail(context, last.Error ?? TransactionErrors.Refused(refusal!.Value.Text));
+            request.Fail(context, refusal);
             return;
         }
 

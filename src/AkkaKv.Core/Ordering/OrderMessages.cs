@@ -65,7 +65,9 @@ public sealed record OrderRequest(
 
     /// <param name="result">As in <see cref="OrderResponse"/>.</param>
     internal void Answer(IActorContext context, KvResult<OperationResult>? result) =>
-        context.Send(Back(context.Self), new OrderResponse(Route, Ticket, result, context.Now));
+        context.Send(Back(context.Self), ResponseOf(context, result));
+
+    internal OrderResponse ResponseOf(IActorContext context, KvResult<OperationResult>? result) => new(Route, Ticket, result, context.Now);
 }
 
 /// <param name="Result">Null when the operation has not run, and needs a new route.</param>

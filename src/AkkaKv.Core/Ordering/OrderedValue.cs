@@ -89,7 +89,8 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
             entries.Splice(entries.Select([entries.All], new DotFilter(known, IsCovered: false)), []));
     }
 
-    private OrderedValue? Run(IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results, long workBytesMax)
+    private OrderedValue? Run(
+        IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results, long workBytesMax)
     {
         if (commands.Count == 0)
             return this;

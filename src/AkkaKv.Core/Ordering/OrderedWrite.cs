@@ -150,7 +150,8 @@ internal sealed class OrderedWrite(
         }
 
         bool isCurrent = OrderBallot.TermOf(_start.Ballot) == election.Term;
-        if (requests.Exists(static one => one.Operation is not (CommandOperation or { Overwrites: true } or KeyAccess { Mode: < AccessMode.ReadFirst }))
+        if (requests.Exists(static one =>
+            one.Operation is not (CommandOperation or { Overwrites: true } or KeyAccess { Mode: < AccessMode.ReadFirst }))
             || !(isCurrent || requests[0].Operation.Overwrites))
             return false;
         if (!TryRun(context, isCurrent))

@@ -204,7 +204,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
         else if (ReferenceEquals(result?.Error, TransactionErrors.Unsettled))
             Holds.TakeBack(context, new HeldOrderRequest(this, request));
         else
-            Holds.Respond(context, request.Key, request.Back(context.Self), new OrderResponse(request.Route, request.Ticket, result, context.Now));
+            Holds.Respond(context, request.Key, request.Back(context.Self), request.ResponseOf(context, result));
     }
 
     private bool Leads(ulong term) => term > 0 && term == election.Term && !election.IsHandingOver;

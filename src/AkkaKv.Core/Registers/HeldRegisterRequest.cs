@@ -37,7 +37,8 @@ internal sealed class HeldRegisterRequest(Proposer proposer, RegisterRequest cal
     public override void Answer(IActorContext context, KvResult<OperationResult>? result) => proposer.Respond(
         context, call, result?.ValueOrDefault is { } done ? ResultOf(done.Reply) : result?.Error ?? TransactionErrors.Unsettled);
 
-    public override void TimeOut(IActorContext context) => Fail(context, Step is null ? TransactionErrors.Unsettled : TransactionErrors.Conflict);
+    public override void TimeOut(IActorContext context) =>
+        Fail(context, Step is null ? TransactionErrors.Unsettled : TransactionErrors.Conflict);
 
     private RegisterRequest At(TimeSpan now, TimeSpan? timeout)
     {

@@ -46,7 +46,8 @@ public readonly record struct RegisterState(ulong Promised, ulong Accepted, Valu
         };
 
     /// <summary>The intent or the decision in an object of either kind; empty for none.</summary>
-    public static ReadOnlyMemory<byte> IntentOf(StoreKey key, SiblingSet set) => key.IsStrong ? RegisterCodec.IntentOf(Of(set).Value) : set.Intent;
+    public static ReadOnlyMemory<byte> IntentOf(StoreKey key, SiblingSet set) =>
+        key.IsStrong ? RegisterCodec.IntentOf(Of(set).Value) : set.Intent;
 
     /// <summary>The key of a partition's floor: a round that no reaped register of the partition has exceeded.</summary>
     public static StoreKey FloorKeyOf(int partition, int partitions) => ReservedKeyOf(partition, partitions, sizeof(ulong));

@@ -21,7 +21,7 @@ public enum StepsMode : byte
 /// <param name="IsRepeated">The register knows the request's id, so this is the result of its first run.</param>
 public sealed record StepsOutcome(StrongResult Result, bool IsRepeated);
 
-/// <summary>The steps of a <see cref="StrongRequest"/> as a command, so that a transaction can run them and an intent can store them.</summary>
+/// <summary>The steps of a <see cref="StrongRequest"/> as a command, which a transaction can run and an intent can store.</summary>
 public static class RegisterSteps
 {
     /// <summary>The version of a written key until its transaction commits. No real version is as large.</summary>
@@ -56,7 +56,8 @@ public static class RegisterSteps
     public static StepsOutcome? OutcomeOf(ReadOnlyMemory<byte> reply) =>
         !reply.IsEmpty && RegisterCodec.DecodeResult(reply[1..]) is { } result ? new(result, reply.Span[0] == 1) : null;
 
-    internal static byte[] Encode(StepsOutcome outcome) => [outcome.IsRepeated ? (byte)1 : (byte)0, .. RegisterCodec.Encode(outcome.Result).Span];
+    internal static byte[] Encode(StepsOutcome outcome) =>
+        [outcome.IsRepeated ? (byte)1 : (byte)0, .. RegisterCodec.Encode(outcome.Result).Span];
 
     /// <returns>Null when the command is malformed.</returns>
     internal static StrongRequest? Decode(CommandOperation command, string bucket, out StepsMode mode)

@@ -49,12 +49,17 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
     {
         if (content.Intent.IsEmpty)
         {
-            var expiry = new RegisterChange(content, call with { Request = call.Request with { Steps = [] } }, version, locks, valueBytesMax);
+            RegisterRequest empty = call with { Request = call.Request with { Steps = [] } };
+            var expiry = new RegisterChange(content, empty, version, locks, valueBytesMax);
             _ = expiry.Run();
             content = expiry.Content;
         }
 
-        var value = new RegisterValue(content, call with { Operation = null }, version, valueBytesMax) { Key = call.Key, NowMillis = call.NowMillis };
+        var value = new RegisterValue(content, call with { Operation = null }, version, valueBytesMax)
+        {
+            Key = call.Key,
+            NowMillis = call.NowMillis,
+        };
         return ((KeyAccess)call.Operation!).Run(context, value).TryGetValue(out AccessResult? done, out KvError? error)
             ? (HeldRegisterRequest.ResultOf(TransactionCodec.Encode(done.Reply)), ((RegisterValue)done.Value).Content)
             : (error, content);
@@ -87,9 +92,10 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
     }
 
     private static StrongStep DescriptionOf(StrongStep step) =>
-        new(step.Kind switch { < StepKind.Keys => StepKind.Get, StepKind.Keys => StepKind.Keys, _ => StepKind.Inspect }, step.Key) { Owner = step.Owner };
+        new(step.Kind > StepKind.Keys ? StepKind.Inspect : step.Kind == StepKind.Keys ? step.Kind : StepKind.Get, step.Key);
 
-    private KvResult<HeldValue> Run(IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results, long? preparedVersion)
+    private KvResult<HeldValue> Run(
+        IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results, long? preparedVersion)
     {
         (RegisterContent content, long workBytes) = (Content, 0);
         while (results.Count < commands.Count)
@@ -140,5 +146,6 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
         return null;
     }
 
-    private RegisterRequest CallOf(StrongRequest request) => Origin with { Request = request, NowMillis = NowMillis, TransactionBallot = Ballot };
+    private RegisterRequest CallOf(StrongRequest request) =>
+        Origin with { Request = request, NowMillis = NowMillis, TransactionBallot = Ballot };
 }

@@ -62,7 +62,8 @@ internal sealed class RequestBatch(Proposer proposer, RequestBound bound, int va
 
             if (pending.Call.Operation is KeyAccess)
             {
-                (pending.Result, content) = RegisterValue.Access(context, content, pending.Call, (long)ballot + Count + 1, locks, valueBytesMax);
+                (pending.Result, content) =
+                    RegisterValue.Access(context, content, pending.Call, (long)ballot + Count + 1, locks, valueBytesMax);
                 continue;
             }
 

@@ -24,7 +24,8 @@ internal sealed class DecisionRecords(KeyCalls calls)
         while (calls.PartitionOf(DecisionRecord.KeyOf(record)) != calls.PartitionOf(near))
             record++;
         var open = new TransactionOperation(TransactionVerb.OpenRecord, id) { Decision = new DecisionId(record, Sequence: 1) };
-        calls.Send(context, DecisionRecord.KeyOf(record), open, KeyCalls.Majority, (then, call) => taken(then, open.Decision, call.Result.Error));
+        calls.Send(context, DecisionRecord.KeyOf(record), open, KeyCalls.Majority, (then, call) =>
+            taken(then, open.Decision, call.Result.Error));
     }
 
     /// <summary>The transaction can never commit, or all its intents are applied.</summary>

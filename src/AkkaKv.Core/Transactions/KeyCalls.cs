@@ -44,11 +44,11 @@ internal sealed class KeyCalls(GatewayOptions gateway, int partitions)
     public int PartitionOf(StoreKey key) => new Token(key.Hash).PartitionIn(partitions);
 
     public void Send(
-        IActorContext context, StoreKey key, TransactionOperation operation, RequestOptions options, Action<IActorContext, KeyCallEnded> ended)
+        IActorContext context, StoreKey key, TransactionOperation step, RequestOptions options, Action<IActorContext, KeyCallEnded> ended)
     {
         _open.Add(++_lastTicket, ended);
         var to = new Address(context.Self.Node, ActorRole.Gateway, (ulong)(PartitionOf(key) % gateway.Gateways));
-        context.Spawn(ActorRole.Request, new Call(key, operation, options, to, context.Self)
+        context.Spawn(ActorRole.Request, new Call(key, step, options, to, context.Self)
         {
             Ticket = _lastTicket,
             Patience = 2 * (options.Timeout ?? gateway.Timeout),
@@ -78,7 +78,7 @@ internal sealed class KeyCalls(GatewayOptions gateway, int partitions)
             context.StartTimer(Patience, new Overdue());
             if (!key.IsStrong)
             {
-                context.Send(gateway, new GatewayOperationRequest(new EntryKey(key.Bucket, key.Name), operation, options, context.Self, key));
+                context.Send(gateway, new GatewayOperationRequest(new(key.Bucket, key.Name), operation, options, context.Self, key));
                 return;
             }
 
@@ -92,7 +92,8 @@ internal sealed class KeyCalls(GatewayOptions gateway, int partitions)
             KeyCallEnded? ended = message switch
             {
                 GatewayOperationResponse done => new(Ticket, done.Result.Error ?? Decode(done.Result.Value.Reply), done.Receipt),
-                RegisterResponse done => new(Ticket, done.Result.Error ?? Decode(done.Result.Value.Steps is [var only] ? only.Value : default)),
+                RegisterResponse done =>
+                    new(Ticket, done.Result.Error ?? Decode(done.Result.Value.Steps is [var one] ? one.Value : default)),
                 Overdue => new(Ticket, TransactionErrors.Undecided()),
                 _ => null, // Reply to a different request; ignore.
             };
@@ -104,7 +105,8 @@ internal sealed class KeyCalls(GatewayOptions gateway, int partitions)
 
         private KvResult<TransactionReply> Decode(ReadOnlyMemory<byte> bytes)
         {
-            int results = operation.Verb switch { >= TransactionVerb.OpenRecord => 1, TransactionVerb.Await => 0, _ => operation.Commands.Count };
+            int results =
+                operation.Verb switch { >= TransactionVerb.OpenRecord => 1, TransactionVerb.Await => 0, _ => operation.Commands.Count };
             return TransactionCodec.DecodeReply(bytes) is { } reply && reply.Results.Count == results
                 ? reply
                 : TransactionErrors.Unreadable() with { Outcome = KvOutcome.Indeterminate };

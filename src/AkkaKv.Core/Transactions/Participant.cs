@@ -44,7 +44,8 @@ internal sealed class Participant(StoreKey key)
 
     /// <summary>One for each key. Commands without a reply count as writes.</summary>
     public IEnumerable<KeyChange> Changes => _changes
-        .Concat(Steps.Where(static one => one.Step.Command!.Command?.Writes is true).Select(static one => (one.Step.Key, Kind: KeyEventKind.Put)))
+        .Concat(Steps.Where(static one => one.Step.Command!.Command?.Writes is true)
+            .Select(static one => (one.Step.Key, Kind: KeyEventKind.Put)))
         .Reverse().DistinctBy(static one => one.Key).Reverse().Select(one => new KeyChange(one.Key, one.Kind, Receipt, (long)Version));
 
     /// <summary>Ends its part of the present request.</summary>

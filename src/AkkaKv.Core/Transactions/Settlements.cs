@@ -69,7 +69,8 @@ internal sealed class Settlements(KeyCalls calls)
 
     private Action<IActorContext, KeyCallEnded> End(StoreKey key) => (_, _) => _running.Remove(key);
 
-    private void Send(IActorContext context, StoreKey key, TransactionVerb verb, DecisionId decision, Action<IActorContext, KeyCallEnded> ended)
+    private void Send(
+        IActorContext context, StoreKey key, TransactionVerb verb, DecisionId decision, Action<IActorContext, KeyCallEnded> ended)
     {
         var id = new TransactionId(context.Self, context.Random.NextUInt64(), BeganTicks: 0);
         calls.Send(context, key, new TransactionOperation(verb, id) { Decision = decision }, KeyCalls.Majority, ended);

@@ -72,7 +72,8 @@ public sealed class TransactionActor : Actor
     private void OnSettle(IActorContext context, SettleRequest read)
     {
         var barrier = new TransactionOperation(TransactionVerb.Execute, new TransactionId(context.Self, context.Random.NextUInt64(), 0));
-        _calls.Send(context, read.Key, barrier, KeyCalls.Majority, (then, call) => then.Send(read.ReplyTo, new SettleResponse(call.Result.Error)));
+        _calls.Send(context, read.Key, barrier, KeyCalls.Majority, (then, call) =>
+            then.Send(read.ReplyTo, new SettleResponse(call.Result.Error)));
     }
 
     private void OnTick(IActorContext context)

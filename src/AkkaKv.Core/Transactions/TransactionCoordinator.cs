@@ -123,7 +123,8 @@ internal sealed class TransactionCoordinator(
     {
         if (_isOver)
             return false;
-        TransactionVerb verb = attempt.IsOptimistic ? TransactionVerb.Peek : participant.IsRead ? TransactionVerb.Run : TransactionVerb.Hold;
+        TransactionVerb verb = attempt.IsOptimistic ? TransactionVerb.Peek
+            : participant.IsRead ? TransactionVerb.Run : TransactionVerb.Hold;
         participant.NeedsRelease = !attempt.IsOptimistic;
         var step = new TransactionOperation(verb, id) { Commands = participant.Commands, ReadsMajority = attempt.IsRepeated };
         calls.Send(context, participant.Key, step, attempt.Options, (then, call) =>
@@ -222,7 +223,8 @@ internal sealed class TransactionCoordinator(
     {
         foreach (EntryKey key in used ?? [])
             _participants[StoreKey.Holding(key.Bucket, key.Name.Span)].IsUsed = true;
-        ILookup<bool, Participant> matter = _participants.Values.ToLookup(one => one.IsWritten || (one.IsRead && (used is null || one.IsUsed)));
+        ILookup<bool, Participant> matter =
+            _participants.Values.ToLookup(one => one.IsWritten || (one.IsRead && (used is null || one.IsUsed)));
         Release(context, matter[false]);
         new TwoPhaseCommit(id, attempt, calls, records, (then, error) => End(then, new TransactionResponse(error)))
             .Begin(context, [.. matter[true]]);
@@ -238,7 +240,7 @@ internal sealed class TransactionCoordinator(
         bool mayAppear = response.Error?.Outcome is not KvOutcome.NotAttempted;
         context.Count(Counter.TransactionsCommitted, response.Error is null ? 1 : 0);
         context.Count(Counter.TransactionsAborted, mayAppear || _wait is not null ? 0 : 1);
-        Respond(context, mayAppear ? response with { Changes = [.. _participants.Values.SelectMany(static one => one.Changes)] } : response);
+        Respond(context, response with { Changes = mayAppear ? [.. _participants.Values.SelectMany(static one => one.Changes)] : [] });
     }
 
     private void Release(IActorContext context, IEnumerable<Participant> participants)

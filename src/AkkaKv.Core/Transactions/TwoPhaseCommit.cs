@@ -78,7 +78,8 @@ internal sealed class TwoPhaseCommit(
             Decision = _decision,
             Keys = Array.ConvertAll(_written, static one => one.Key),
         };
-        calls.Send(context, DecisionRecord.KeyOf(_decision.Record), commit, KeyCalls.Majority, (then, call) => OnDecided(then, call, tries));
+        StoreKey record = DecisionRecord.KeyOf(_decision.Record);
+        calls.Send(context, record, commit, KeyCalls.Majority, (then, call) => OnDecided(then, call, tries));
     }
 
     private void OnDecided(IActorContext context, KeyCallEnded call, int tries)
@@ -124,7 +125,12 @@ internal sealed class TwoPhaseCommit(
         {
             if (_error is not null && !settles)
                 return false;
-            var step = new TransactionOperation(verb, id) { Commands = settles ? [] : one.Commands, Version = one.Version, Decision = _decision };
+            var step = new TransactionOperation(verb, id)
+            {
+                Commands = settles ? [] : one.Commands,
+                Version = one.Version,
+                Decision = _decision,
+            };
             calls.Send(now, one.Key, step, attempt.Options, (then, call) =>
             {
                 (_error, one.Receipt) = (_error ?? call.Result.Error, call.Receipt);

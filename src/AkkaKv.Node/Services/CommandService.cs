@@ -80,8 +80,8 @@ internal sealed class CommandService(
         return done.Results.Length;
     }
 
-    public ICommandTransaction Begin(AttemptOptions attempt) =>
-        new NodeTransaction(runtime, gateways, attempt with { Options = attempt.Options with { WithoutContext = !events.IsActive } }, Observe);
+    public ICommandTransaction Begin(AttemptOptions attempt) => new NodeTransaction(
+        runtime, gateways, attempt with { Options = attempt.Options with { WithoutContext = !events.IsActive } }, Observe);
 
     private void Observe(TransactionResponse commit)
     {

@@ -101,7 +101,8 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
         var key = new EntryKey(request.Bucket, request.Steps[0].Key);
         using RequestSpan? span = RequestSpan.IsWanted && !IsReserved(key) ? RequestSpan.Start("execute", key) : null;
         KvResult<StrongResult> result = StrongTransaction.IsNeededBy(request) && HasTransactions()
-            ? StrongChecks.Check(request, Limits, spansTags: true) ?? await new StrongTransaction(runtime, gateways, request).RunAsync(Limits, clock)
+            ? StrongChecks.Check(request, Limits, spansTags: true)
+                ?? await new StrongTransaction(runtime, gateways, request).RunAsync(Limits, clock)
             : await new RegisterCalls(runtime, gateways).AskAsync(request, operation: null);
         if (events.IsActive && !IsReserved(key) && result.ValueOrDefault is not { Succeeded: false })
             Record(request, result);

@@ -61,7 +61,8 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
             CopiesValues = IsScript,
         };
 
-    private SlotTransaction BeginAtSlot(AttemptOptions options) => new(Node.Store, Node.Router, Node.Gate, options.Options) { Now = Node.Store.Now };
+    private SlotTransaction BeginAtSlot(AttemptOptions options) =>
+        new(Node.Store, Node.Router, Node.Gate, options.Options) { Now = Node.Store.Now };
 
     private async ValueTask<Reply> RepeatAsync(Func<AttemptOptions, KeyTransaction> begin, Func<KeyTransaction, ValueTask<Reply>> body)
     {

@@ -83,7 +83,8 @@ internal static class BlockingCommands
     }
 
     // After an error without an effect, the command keeps waiting.
-    private static async ValueTask<Reply?> FirstOfAsync(RedisClient client, Request request, Request[] attempts, ICommandTransaction? offered)
+    private static async ValueTask<Reply?> FirstOfAsync(
+        RedisClient client, Request request, Request[] attempts, ICommandTransaction? offered)
     {
         Authorization.Require(client, request);
         try
@@ -106,7 +107,8 @@ internal static class BlockingCommands
     private static ValueTask<Reply> TakeAsync(RedisClient client, Request attempt, ICommandTransaction? offered)
     {
         EntryKey[] keys = KeysOf(client, attempt);
-        return new Attempts(client, keys) { Offered = offered, Unordered = () => client.Node.Router.RunAsync(client.OperationOnAllOf(attempt)) }
+        Func<ValueTask<Reply>> unordered = () => client.Node.Router.RunAsync(client.OperationOnAllOf(attempt));
+        return new Attempts(client, keys) { Offered = offered, Unordered = unordered }
             .RunAsync(async transaction => keys is [var only]
                 ? (await transaction.RunLastAsync([new KeyStep(only, attempt, client.Resp)]))[0]
                 : await Atomic.CallAsync(client, attempt));

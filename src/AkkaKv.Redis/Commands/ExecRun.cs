@@ -62,9 +62,10 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
             else if (RunsInPlace(command, hasWritten))
             {
                 replyBytes += await RunGatheredAsync(transaction, isLast: false);
-                _replies[index] = await (request.Name is "flushdb" or "flushall" ? FlushAsync(transaction, request) : Atomic.CallAsync(client, request));
+                bool flushes = request.Name is "flushdb" or "flushall";
+                _replies[index] = await (flushes ? FlushAsync(transaction, request) : Atomic.CallAsync(client, request));
                 if ((replyBytes += _replies[index].Bytes.Length) > client.Node.RequestBytesMax)
-                    throw RedisException.TooMuchWork($"the reply would exceed {client.Node.RequestBytesMax} bytes, so nothing was changed.");
+                    throw RedisException.TooMuchWork($"the reply would exceed {client.Node.RequestBytesMax} bytes. Nothing was changed.");
             }
             else
             {
@@ -119,7 +120,8 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
         }
 
         client.Login.AuditChange(AccessRules.ActionOf(request), $"Deletes all keys of {string.Join(' ', buckets)}.");
-        transaction.RequireAll(await transaction.RunAsync([.. found.Select(static key => new KeyStep(key, KeyTransaction.WriteOf(key, null)))]));
+        transaction.RequireAll(
+            await transaction.RunAsync([.. found.Select(static key => new KeyStep(key, KeyTransaction.WriteOf(key, null)))]));
         return Reply.Ok;
     }
 }

@@ -29,7 +29,7 @@ internal static class KeyByKeyCommands
     }
 
     /// <summary>Runs several writes. See <see cref="RedisException.OfStep"/>.</summary>
-    public static async ValueTask<Reply> InStepsAsync(Func<ValueTask<Reply>> steps)
+    private static async ValueTask<Reply> InStepsAsync(Func<ValueTask<Reply>> steps)
     {
         try
         {

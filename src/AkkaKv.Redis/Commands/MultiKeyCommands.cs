@@ -28,7 +28,8 @@ internal static class MultiKeyCommands
         EntryKey[] keys = [.. command.KeysOf(request).Select(client.KeyOf)];
         return keys.Length == 1 || (keys.Length > TransactionErrors.KeysMax && command.Run is not null)
             ? KeyByKeyAsync()
-            : new Attempts(client, keys) { OnlyReads = !command.Writes, Unordered = KeyByKeyAsync }.RunAsync(_ => Atomic.CallAsync(client, request));
+            : new Attempts(client, keys) { OnlyReads = !command.Writes, Unordered = KeyByKeyAsync }
+                .RunAsync(_ => Atomic.CallAsync(client, request));
 
         ValueTask<Reply> KeyByKeyAsync() => KeyByKeyCommands.RunAsync(client, command, request);
     }
@@ -66,11 +67,11 @@ internal static class MultiKeyCommands
     private static ValueTask<Reply> CopyAsync(RedisClient client, Request request)
     {
         (string bucket, bool replaces) = CopyOptionsOf(client, request);
-        return CountAsync(client, new KeyCopying(client.KeyOf(request[1]), new EntryKey(bucket, request[2]), replaces, RemovesSource: false));
+        return CountAsync(client, new KeyCopying(client.KeyOf(request[1]), new(bucket, request[2]), replaces, RemovesSource: false));
     }
 
     private static ValueTask<Reply> MoveAsync(RedisClient client, Request request) => CountAsync(
-        client, new KeyCopying(client.KeyOf(request[1]), new EntryKey(BucketAt(request, 2), request[1]), Replaces: false, RemovesSource: true));
+        client, new KeyCopying(client.KeyOf(request[1]), new(BucketAt(request, 2), request[1]), Replaces: false, RemovesSource: true));
 
     private static async ValueTask<Reply> CountAsync(RedisClient client, KeyCopying copying) =>
         copying.Source == copying.Target ? SameObject : await RunAsync(client, copying) is { IsNull: false } reply ? reply : 0;
@@ -105,7 +106,8 @@ internal static class MultiKeyCommands
             return 1;
         }
 
-        KeyStep[] StepsOf(string name, int parts) => [.. pairs.Select(pair => new KeyStep(client.KeyOf(pair[0]), Request.Of(name, pair[..parts])))];
+        KeyStep[] StepsOf(string name, int parts) =>
+            [.. pairs.Select(pair => new KeyStep(client.KeyOf(pair[0]), Request.Of(name, pair[..parts])))];
     }
 
     private static async ValueTask<Reply> CompareAsync(RedisClient client, Request request)

@@ -104,7 +104,8 @@ internal static class TransactionCommands
                 return client.Resp.NullArray;
 
             // This may be an event loop, or the thread that polls all sockets.
-            if (transaction.Commands.Count + transaction.Keys.Count > 64 || transaction.Commands.Any(static one => one.Command is NodeCommand))
+            if (transaction.Commands.Count + transaction.Keys.Count > 64
+                || transaction.Commands.Any(static one => one.Command is NodeCommand))
                 await Task.Yield();
             Authorization.RequireTransaction(client, request);
             reply = await new ExecRun(client, transaction.Keys, transaction.Commands).RunAsync();

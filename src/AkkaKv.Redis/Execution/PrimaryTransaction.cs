@@ -41,7 +41,8 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, HashSet<Entry
         Admit(steps);
         if (steps.Count == 0 && (_hasBegun || !CopiesValues || declared.Count == 0))
             return [];
-        if (steps is [var only] && _copies.GetValueOrDefault(only.Key) is { Unsent.Count: < UnsentCommandsMax } copy && RunsAlike(only.Request))
+        if (steps is [var only] && _copies.GetValueOrDefault(only.Key) is { Unsent.Count: < UnsentCommandsMax } copy
+            && RunsAlike(only.Request))
             return [copy.Run(only)];
 
         List<CommandStep> sent = [];
@@ -99,7 +100,8 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, HashSet<Entry
     private static CommandStep CommandOf(KeyStep step) => new(step.Key, step.Request.Parts, step.Resp.IsThree);
 
     private static bool SharesObject(EntryKey one, EntryKey other) => one == other || (one.Bucket == other.Bucket
-        && StrongNames.IsStrong(one.Bucket) && StrongNames.RegisterOf(one.Name.Span).SequenceEqual(StrongNames.RegisterOf(other.Name.Span)));
+        && StrongNames.IsStrong(one.Bucket)
+        && StrongNames.RegisterOf(one.Name.Span).SequenceEqual(StrongNames.RegisterOf(other.Name.Span)));
 
     // The others depend on chance, or on how the value is stored.
     private static bool RunsAlike(Request request) =>

@@ -88,7 +88,12 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
     {
         Func<byte[], EntryKey> keyOf = KeyOf;
         EntryKey[] keys = [.. command.KeysOf(request).Select(keyOf).Distinct()];
-        Dictionary<EntryKey, KeyState> states = keys.Zip(await transaction.ReadAsync(keys)).ToDictionary();
+
+        // A target that is no source is replaced unread.
+        bool stores = request.Name.EndsWith("store", StringComparison.Ordinal);
+        EntryKey[] read = [.. command.KeysOf(request).Skip(stores ? 1 : 0).Select(keyOf).Distinct()];
+        Dictionary<EntryKey, KeyState> states = read.Zip(await transaction.ReadAsync(read)).ToDictionary();
+        states.TryAdd(keys[0], states[read[0]].Unread());
         foreach (KeyState state in states.Values)
             state.Resp = resp;
         Reply reply = command.Apply(name => states[keyOf(name)], request);

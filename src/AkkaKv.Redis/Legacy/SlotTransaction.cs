@@ -15,8 +15,8 @@ internal sealed class SlotTransaction(KeyStore store, OperationRunner router, Re
     public override IEnumerable<EntryKey> Keys => _readings.Keys;
 
     /// <summary>Null when the node of one slot can order all these keys.</summary>
-    public static RedisException? RefusalOf(IReadOnlyList<EntryKey> keys) =>
-        keys.Count <= KeyOperation.KeysMax && keys.All(key => HashSlot.Of(key.Name.Span) == HashSlot.Of(keys[0].Name.Span)) ? null : Scattered;
+    public static RedisException? RefusalOf(IReadOnlyList<EntryKey> keys) => keys.Count <= KeyOperation.KeysMax
+        && keys.All(key => HashSlot.Of(key.Name.Span) == HashSlot.Of(keys[0].Name.Span)) ? null : Scattered;
 
     private static RedisException Scattered => new(
         $"CROSSSLOT Until all nodes are upgraded, and unless R + W > N, a transaction must have at most {KeyOperation.KeysMax} keys, in "

@@ -272,7 +272,8 @@ internal sealed class HealedCluster(
             if (world.Ring.Buckets.IsRetired(held) || (BucketWorkload.Uses(held) && world.Ring.Owns(node.Id, world.Ring.PartitionOf(held))))
                 continue;
             WorkloadKey? key = plan.Keys.FirstOrDefault(candidate => candidate.Store.Equals(held));
-            if ((held.Bucket is StructureSession.Bucket or OrderedCalls.Bucket || held.IsStrong || held.IsDecision || held.Bucket == Bank.Bucket)
+            if ((held.Bucket is StructureSession.Bucket or OrderedCalls.Bucket || held.IsStrong
+                || held.IsDecision || held.Bucket == Bank.Bucket)
                 && world.Ring.Owns(node.Id, world.Ring.PartitionOf(held)))
                 continue;
 

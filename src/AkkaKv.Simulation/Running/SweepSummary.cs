@@ -97,7 +97,7 @@ internal sealed class SweepSummary
         if (_strong.Registers > 0)
             text.AppendLine($"strong: {_strong.Results} results checked; {_strong.Intact} of {_strong.Registers} registers to their end");
         if (_transfers.Registers > 0)
-            text.AppendLine($"transfers: {_transfers.Results} commits checked; {_transfers.Intact} of {_transfers.Registers} runs to their end");
+            text.AppendLine($"transfers: {_transfers.Results} commits checked; {_transfers.Intact} of {_transfers.Registers} runs intact");
         if (_ordered.Registers > 0)
             text.AppendLine($"ordered: {_ordered.Results} results checked; {_ordered.Intact} of {_ordered.Registers} keys to their end");
         foreach (FaultKind kind in Enum.GetValues<FaultKind>())

@@ -11,7 +11,7 @@ using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Running;
 
-/// <summary>Clients that move money between keys of different partitions, beside the other clients; and their checks after healing.</summary>
+/// <summary>Clients that move money between keys of different partitions, and their checks after healing.</summary>
 internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long durationTicks)
 {
     public const string Whole = "a client that reads key by key sees no part of a transaction";
@@ -46,7 +46,8 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
         // Faults at random times would rarely meet the milliseconds of a commit.
         _bank.Sends = verb =>
         {
-            if (verb is TransactionVerb.Prepare or TransactionVerb.DecideCommit or TransactionVerb.Apply && world.Now < _end && _random.Chance(0.02))
+            if (verb is TransactionVerb.Prepare or TransactionVerb.DecideCommit or TransactionVerb.Apply
+                && world.Now < _end && _random.Chance(0.02))
                 world.After(_random.Micros(1, 2_000), Isolate);
         };
     }
@@ -122,12 +123,14 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
     {
         // A clock that was ahead during the faults has made its records due later.
         long now = world.Members.Max(static node => node.ClusterNow).ToUnixTimeMilliseconds();
-        for (int tries = 1; CanCommit && world.Members.Any(node => node.Life!.Store.KeysOf(StoreSpace.Objects).Any(key => IsLeft(node, key))); tries++)
+        for (int tries = 1; CanCommit && world.Members.Any(HasOne); tries++)
         {
             if (tries == 30)
                 world.Fail(Swept, "one is still stored after five minutes");
             Pause(10 * Second);
         }
+
+        bool HasOne(SimNode node) => node.Life!.Store.KeysOf(StoreSpace.Objects).Any(key => IsLeft(node, key));
 
         bool IsLeft(SimNode node, StoreKey key) => SiblingSetCodec.TryDecode(node.Life!.Store.Look(key).Object, out SiblingSet set)
             && RegisterState.IntentOf(key, set) is { IsEmpty: false } intent && Intent.DueMillisOf(intent) < now + 60_000;

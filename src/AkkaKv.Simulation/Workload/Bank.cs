@@ -23,7 +23,8 @@ internal sealed record Account(EntryKey Key, bool IsList)
 
     /// <summary>The amounts in a reply, in a plain value or in JSON.</summary>
     public static int[] StatementOf(ReadOnlyMemory<byte> text) =>
-        [.. Encoding.ASCII.GetString(text.Span).Split('(').Skip(1).Select(static one => int.Parse(one.Split(')')[0], CultureInfo.InvariantCulture))];
+        [.. Encoding.ASCII.GetString(text.Span).Split('(').Skip(1)
+            .Select(static one => int.Parse(one.Split(')')[0], CultureInfo.InvariantCulture))];
 
     public TransactionStep Book(int amount) => StepOf(IsList ? "rpush" : "append", $"({amount})");
 
@@ -94,7 +95,8 @@ internal sealed class Bank : IWorldObserver
     {
         foreach (VoterCopies copies in _copies)
             copies.Observe(message);
-        if (((message as GatewayOperationRequest)?.Operation ?? (message as GatewayStrongRequest)?.Operation) is not TransactionOperation step)
+        OrderedOperation? sent = (message as GatewayOperationRequest)?.Operation ?? (message as GatewayStrongRequest)?.Operation;
+        if (sent is not TransactionOperation step)
             return;
         Sends?.Invoke(step.Verb);
         if (step.Verb == TransactionVerb.OpenRecord)
@@ -168,7 +170,7 @@ internal sealed class Bank : IWorldObserver
         reply => done(reply switch
         {
             RegisterResponse { Result.ValueOrDefault.Steps: [var step] } => Account.StatementOf(step.Value),
-            GetResponse { Result.ValueOrDefault: { } entry } => [.. entry.Siblings.SelectMany(static one => Account.StatementOf(one.Value))],
+            GetResponse { Result.ValueOrDefault: { } read } => [.. read.Siblings.SelectMany(static one => Account.StatementOf(one.Value))],
             _ => null,
         }));
 

@@ -59,7 +59,7 @@ public sealed class StrongKeyTests(ITestOutputHelper output)
             ["+OK", "+OK", "$-1", "+OK", ":2", "$cd", "+OK"]);
         second.Pipeline("select 16", "multi", "set {t}a 1", "hset {t}b f 1", "exec")[^1].ShouldBe("*2 +OK :1");
         first.Pipeline("multi", "del {t}b", "exec", "hget {t}b f", "dbsize")[2..].ShouldBe(["*-1", "$1", ":3"]);
-        first.Ask("smove one two member").ShouldStartWith("-CROSSSLOT");
+        first.Pipeline("sadd one member", "smove one two member", "del one two").ShouldBe([":1", ":1", ":1"]);
 
         // Commands and the updates of other protocols change the same value.
         await using ConnectionMultiplexer redis = await RedisClientTests.ConnectAsync(cluster.Nodes[2], "resp3");
