@@ -210,7 +210,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
             Append(ref operation, type, operation.Key!.Bytes.Span);
 
             // A vote is a promise to other nodes, like a fact.
-            _mustSync |= operation.Key!.IsStrong && !operation.IsRefused;
+            _mustSync |= operation.Key is { IsStrong: true } or { IsDecision: true } && !operation.IsRefused;
         }
     }
 

@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
 using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Callers;
 using AkkaKv.Node.Listings;
 using AkkaKv.Node.Tracing;
@@ -78,7 +79,7 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
         return page with { Keys = keys };
     }
 
-    private static bool IsReserved(EntryKey key) => key.Bucket == Principal.ReservedBucket;
+    private static bool IsReserved(EntryKey key) => key.Bucket is Principal.ReservedBucket or StoreKey.DecisionBucket;
 
     private static bool IsTag(EntryKey key) => StrongNames.IsStrong(key.Bucket) && !StrongNames.TagOf(key.Name.Span).IsEmpty;
 

@@ -44,7 +44,7 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     /// <summary>Every key once, including deleted ones. The same copies give the same order.</summary>
     public IEnumerable<(string Bucket, ReadOnlyMemory<byte> Name)> Keys() => Sources.SelectMany((source, earlier) =>
         source.Node.Keys(source.Space)
-            .Where(key => _buckets.IsCurrent(key) && !IsInFirst(earlier, key))
+            .Where(key => !key.IsDecision && _buckets.IsCurrent(key) && !IsInFirst(earlier, key))
             .SelectMany(key => key.IsStrong ? RegisterOf(key).Names.Select(name => (key.Bucket, name)) : [(key.Bucket, key.Name)]));
 
     /// <summary>The concurrent values of a key, including expired ones; none when it is deleted or absent.</summary>

@@ -20,8 +20,9 @@ public sealed class TransactionsAsInRedisTests(ITestOutputHelper output, SharedC
         eval "return {redis.pcall('lmove', 'l1', 'l2', 'left', 'left'), redis.pcall('rename', 'b', 'a'), redis.pcall('get', 'a')}" 2 L K
         """.Split('|', '\n');
 
+    // Redis serves one key after the other, and primaries serve theirs at once. So no client waits for both keys of a move.
     private static readonly string[] Waits =
-        ["blpop Q 0", "brpop Q Q 0", "blmove Q out left right 0", "brpoplpush q1 q2 0", "blmpop 0 2 Q Q left count 2", "bzpopmin z 0"];
+        ["blpop Q 0", "brpop Q Q 0", "blmove Q out left right 0", "brpoplpush q1 q3 0", "blpop q3 0", "blmpop 0 2 Q Q left count 2", "bzpopmin z 0"];
 
     private static readonly string[] Pushes =
     [
@@ -74,7 +75,7 @@ public sealed class TransactionsAsInRedisTests(ITestOutputHelper output, SharedC
             blocked.RemoveWhere(one => !writer.Redis.Ask($"client list id {one.Id}").Contains("flags=b", StringComparison.Ordinal) && one.CompareReply());
             for (int node = 0; node < 3; node++)
                 AtomicCommandTests.AwaitBlocked(writers[node].Ours, workers.Where((one, at) => at % 3 == node && blocked.Contains(one)).Count());
-            writer.Compare("lrange q1 0 -1", "lrange q2 0 -1", "lpop out 9");
+            writer.Compare("lrange q1 0 -1", "lrange q2 0 -1", "lpop q3 9", "lpop out 9");
         }
 
         Array.ForEach([.. writers, .. workers], twin => twin.Dispose());
