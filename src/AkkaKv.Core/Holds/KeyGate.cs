@@ -50,6 +50,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest latest)
             case TransactionVerb.Await: Await(context, request, isOffered: own is not null); break;
             case TransactionVerb.Renew: request.Reply(context, TransactionReply.Empty); break;
             case TransactionVerb.Release: Release(context, request, own); break;
+            case TransactionVerb.Apply when own is not null && _waiters.Count == 0: ApplyAndPassOn(context, request, own); break;
             case TransactionVerb.Apply or TransactionVerb.Discard or >= TransactionVerb.OpenRecord:
                 Access(context, request, _hold?.Decision == request.Step.Decision ? _hold : own);
                 break;
@@ -170,8 +171,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest latest)
             }
             else
             {
-                hold.Begin(found);
-                request.Reply(then, hold.Run(then, request.Step!.Commands, table.BytesMax));
+                Grant(then, request, hold, found);
                 Resume(then);
             }
         }
@@ -182,6 +182,31 @@ internal sealed class KeyGate(HoldTable table, KeyRequest latest)
         AccessRules.ModeOf(request.Step!),
         (then, value) => AccessRules.Apply(then, value, request.Step!, table.BytesMax),
         (then, result) => End(then, request, ends, result)));
+
+    // The next transaction starts from the applied value while that is replicated. Like an own copy, its commit confirms it.
+    private void ApplyAndPassOn(IActorContext context, KeyRequest request, KeyHold hold)
+    {
+        HeldValue? applied = null;
+        request.Submit(context, new KeyAccess(AccessMode.Repeatable, Apply, (then, result) => End(then, request, hold, result)));
+        if (applied is not { Intent.IsEmpty: true } || _hold != hold || _waiting is not [{ Step.Verb: TransactionVerb.Hold }, ..]
+            || _waiting.Exists(static other => other.Step is { ReadsMajority: true }))
+            return;
+        KeyRequest next = TakeNext();
+        Grant(context, next, _hold = new KeyHold(next.Step!.Id, next.Via, context.Now), applied);
+
+        KvResult<AccessResult> Apply(IActorContext then, HeldValue value)
+        {
+            KvResult<AccessResult> done = AccessRules.Apply(then, value, request.Step!, table.BytesMax);
+            applied = done.Value.Value with { NowMillis = value.NowMillis };
+            return done;
+        }
+    }
+
+    private void Grant(IActorContext context, KeyRequest request, KeyHold hold, HeldValue value)
+    {
+        hold.Begin(value);
+        request.Reply(context, hold.Run(context, request.Step!.Commands, table.BytesMax));
+    }
 
     private void Finish(IActorContext context, KeyRequest request, KeyHold hold)
     {

@@ -48,6 +48,13 @@ internal sealed class Participant(StoreKey key)
             .Select(static one => (one.Step.Key, Kind: KeyEventKind.Put)))
         .Reverse().DistinctBy(static one => one.Key).Reverse().Select(one => new KeyChange(one.Key, one.Kind, Receipt, (long)Version));
 
+    public void Release(IActorContext context, KeyCalls calls, TransactionId id)
+    {
+        if (NeedsRelease)
+            calls.Tell(context, key, TransactionVerb.Release, id);
+        NeedsRelease = false;
+    }
+
     /// <summary>Ends its part of the present request.</summary>
     /// <param name="replies">Those of the request; null when the client needs none.</param>
     public void Take(TransactionReply reply, ReadOnlyMemory<byte>[]? replies)

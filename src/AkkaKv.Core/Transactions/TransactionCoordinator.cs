@@ -245,11 +245,8 @@ internal sealed class TransactionCoordinator(
 
     private void Release(IActorContext context, IEnumerable<Participant> participants)
     {
-        foreach (Participant participant in participants.Where(static one => one.NeedsRelease))
-        {
-            participant.NeedsRelease = false;
-            calls.Tell(context, participant.Key, TransactionVerb.Release, id);
-        }
+        foreach (Participant participant in participants)
+            participant.Release(context, calls, id);
     }
 
     private void Respond(IActorContext context, TransactionResponse response)

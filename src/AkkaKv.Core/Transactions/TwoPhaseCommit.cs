@@ -7,7 +7,7 @@ namespace AkkaKv.Core.Transactions;
 /// <summary>Commits a transaction whose steps have run. See ADR 99.</summary>
 /// <remarks>
 /// 1. Each written key stores an intent, if it still has the version that was read. From then on it cannot change.
-/// 2. Each other key confirms its version. So all keys had their versions between the two steps, and the transaction takes effect then.
+/// 2. Each other key confirms its version. Holds of ordinary keys are exclusive, so without registers this need not wait for 1.
 /// 3. One write of a <see cref="DecisionRecord"/> commits.
 /// 4. The written keys apply their intents. The client waits for that, so that listings and backups have what it was promised.
 /// A single written key is its own decision: the others confirm, and then it writes under its hold.
@@ -23,6 +23,7 @@ internal sealed class TwoPhaseCommit(
     private Participant[] _read = [];
     private DecisionId _decision;
     private KvError? _error;
+    private bool _locksRegisters;
     private bool _mayHaveCommitted;
 
     /// <summary>The error of a transaction that has certainly aborted, whatever the outcome of one of its steps was.</summary>
@@ -31,16 +32,18 @@ internal sealed class TwoPhaseCommit(
     public void Begin(IActorContext context, Participant[] all)
     {
         // Other proposers do not know the hold of a register, and its version may return. Only an intent keeps it unchanged.
-        bool locksRegisters = !attempt.IsOptimistic && all.Length > 1 && Array.Exists(all, static one => one.Key.IsStrong);
-        _written = Array.FindAll(all, one => one.IsWritten || (locksRegisters && one.Key.IsStrong));
+        _locksRegisters = !attempt.IsOptimistic && all.Length > 1 && Array.Exists(all, static one => one.Key.IsStrong);
+        _written = Array.FindAll(all, NeedsIntent);
         _read = [.. all.Except(_written)];
         if (_written.Length == 0)
             Ask(context, _read, attempt.IsOptimistic ? TransactionVerb.Validate : TransactionVerb.ConfirmAndRelease, EndWithoutEffect);
-        else if (_written.Length == 1 && !locksRegisters)
+        else if (_written.Length == 1 && !_locksRegisters)
             Ask(context, _read, TransactionVerb.Confirm, WriteOnlyKey);
         else
             records.Take(context, id, _written[0].Key, Prepare);
     }
+
+    private bool NeedsIntent(Participant one) => one.IsWritten || (_locksRegisters && one.Key.IsStrong);
 
     private void WriteOnlyKey(IActorContext context)
     {
@@ -53,10 +56,12 @@ internal sealed class TwoPhaseCommit(
     private void Prepare(IActorContext context, DecisionId decision, KvError? error)
     {
         (_decision, _error) = (decision, error);
-        if (error is null)
-            Ask(context, _written, TransactionVerb.Prepare, then => Ask(then, _read, TransactionVerb.ConfirmAndRelease, OnPrepared));
-        else
+        if (error is not null)
             EndWithoutEffect(context);
+        else if (_locksRegisters)
+            Ask(context, _written, TransactionVerb.Prepare, then => Ask(then, _read, TransactionVerb.Confirm, OnPrepared));
+        else
+            Ask(context, [.. _written, .. _read], TransactionVerb.Prepare, OnPrepared);
     }
 
     private void OnPrepared(IActorContext context)
@@ -64,6 +69,7 @@ internal sealed class TwoPhaseCommit(
         if (_error is null)
         {
             Decide(context, tries: 1);
+            Array.ForEach(_read, one => one.Release(context, calls, id));
             return;
         }
 
@@ -125,7 +131,8 @@ internal sealed class TwoPhaseCommit(
         {
             if (_error is not null && !settles)
                 return false;
-            var step = new TransactionOperation(verb, id)
+            bool confirms = verb == TransactionVerb.Prepare && !NeedsIntent(one);
+            var step = new TransactionOperation(confirms ? TransactionVerb.Confirm : verb, id)
             {
                 Commands = settles ? [] : one.Commands,
                 Version = one.Version,
