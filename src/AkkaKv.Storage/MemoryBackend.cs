@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
 using AkkaKv.Storage.Index;
 
 namespace AkkaKv.Storage;
@@ -17,6 +18,9 @@ internal sealed class MemoryBackend(
 
     // What the writes and evictions of this turn will add to the memory.
     private long _turnBytes;
+
+    // The size of a paged value is not known here, so a turn evicts only one.
+    private bool _hasEvictedPages;
 
     /// <summary>The replica that evicts the key with a hash; null when nothing is evicted.</summary>
     public Func<ulong, Address>? EvictorOfHash { get; init; }
@@ -55,13 +59,14 @@ internal sealed class MemoryBackend(
         long growth = write.Object.Length + (before is null ? write.Key.Bytes.Length + KeyOverheadBytes : -before.Length);
         _turnBytes = memory.IsFull ? 0 : _turnBytes + growth;
         long wanted = Math.Min(2 * growth, memory.ExcessBytes + _turnBytes);
-        for (int first = MemoryObjects.None; wanted > 0 && _objects.Oldest != first;)
+        for (int first = MemoryObjects.None; wanted > 0 && !_hasEvictedPages && _objects.Oldest != first;)
         {
             int number = _objects.Oldest;
             StoreKey key = index.Of(StoreSpace.Objects).KeyOf(number);
             long bytes = SizeOf(key, _objects[number]) + KeyOverheadBytes;
             (first, wanted, _turnBytes) = (first == MemoryObjects.None ? number : first, wanted - bytes, _turnBytes - bytes);
             _objects.Link(number);
+            _hasEvictedPages = PageStore.NamesPages(_objects[number]);
             send(EvictorOfHash(key.Hash), new StoreEvictionDue(key));
         }
     }
@@ -77,7 +82,7 @@ internal sealed class MemoryBackend(
         }
 
         batch.Outcome = StoreOutcome.Done;
-        _turnBytes = 0;
+        (_turnBytes, _hasEvictedPages) = (0, false);
         pending.Release(batch.Bytes);
         Volatile.Write(ref _batches, _batches + 1);
         batch.Completed(batch);

@@ -34,7 +34,8 @@ internal static class ClientView
             return RequestErrors.ObjectTooLarge(bytes, query.ObjectBytesMax);
         SiblingSet shown = query.WithoutValues ? set.WithoutPayloads() : set;
         Sibling[] siblings = SiblingsOf(shown, now, query.WithoutValues || isOutline, query.ForCommands && !isOutline, isOutline);
-        KvResult<ValuePart>? part = query.Part is null ? default(KvResult<ValuePart>?) : PartSnapshots.Read(context, key, set, query.Part, now);
+        KvResult<ValuePart>? part =
+            query.Part is null ? default(KvResult<ValuePart>?) : PartSnapshots.Read(context, key, set, query.Part, now);
         return part?.Error is { } error ? error : new EntrySnapshot(siblings, null, null) { Part = part?.Value };
     }
 

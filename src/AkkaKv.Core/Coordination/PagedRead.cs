@@ -7,7 +7,7 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Coordination;
 
-/// <summary>The end of a read whose quorum holds a paged value: an owner computes the client's view, and its head repairs the others.</summary>
+/// <summary>The end of a read of a paged value: an owner computes the client's view, and its head repairs the others.</summary>
 /// <remarks>The owner that lacks least is asked first, and the next one if it refuses or is late.</remarks>
 internal sealed class PagedRead(RequestPlan plan, ReadPolicy policy, ReadTally tally, ulong firstTicket)
 {
@@ -46,7 +46,8 @@ internal sealed class PagedRead(RequestPlan plan, ReadPolicy policy, ReadTally t
         {
             int[] ahead = Array.FindAll(answered, other => other != rank && !tally.Paged!.Includes(rank, other));
             NodeId[] owners = [.. ahead.Where(tally.IsOwner).Select(other => plan.Owners[other])];
-            Add(context, plan.Owners[rank], owners, [.. ahead.Skip(owners.Length).Select(slot => tally.Fallbacks[slot - plan.Owners.Count])]);
+            NodeId[] fallbacks = [.. ahead.Skip(owners.Length).Select(slot => tally.Fallbacks[slot - plan.Owners.Count])];
+            Add(context, plan.Owners[rank], owners, fallbacks);
         }
 
         NodeId self = context.Self.Node;
@@ -140,7 +141,8 @@ internal sealed class PagedRead(RequestPlan plan, ReadPolicy policy, ReadTally t
                 continue;
             (_repaired, _silent) = (_repaired | (1u << rank), _silent + 1);
             context.Count(Counter.ReadRepairs);
-            context.Send(plan.ReplicaOf(rank), new ReplicaMergeRequest(plan.Key, head.Bytes, 0, context.Self, plan.Epoch) { Source = source });
+            context.Send(
+                plan.ReplicaOf(rank), new ReplicaMergeRequest(plan.Key, head.Bytes, 0, context.Self, plan.Epoch) { Source = source });
         }
     }
 

@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
@@ -97,26 +96,13 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
         SendRead(context, rank, digestAboveBytes: _awaitsObject && _silentOwners > 1 ? policy.DigestAboveBytes : 0);
     }
 
-    private void SendRead(IActorContext context, int rank, int digestAboveBytes)
-    {
-        var read = new ReplicaReadRequest(_plan.Key, _firstTicket + (ulong)rank, context.Self, _plan.Epoch)
-        {
-            ObjectBytesMax = policy.ReplicaBytesMax,
-            WithoutValues = policy.WithoutValues,
-            DigestAboveBytes = digestAboveBytes,
-        };
-        context.Send(_plan.ReplicaOf(rank), read);
-    }
+    private void SendRead(IActorContext context, int rank, int digestAboveBytes) =>
+        context.Send(_plan.ReplicaOf(rank), ReadRequests.OfOwner(context, _plan, policy, _firstTicket + (ulong)rank, digestAboveBytes));
 
     private void AskFallback(IActorContext context, NodeId node)
     {
         _silent++;
-        var read = new HintReadRequest(_plan.Key, _firstTicket + (ulong)_tally.AskFallback(node), context.Self)
-        {
-            ObjectBytesMax = policy.ReplicaBytesMax,
-            WithoutValues = policy.WithoutValues,
-        };
-        context.Send(_plan.HintsOf(node), read);
+        context.Send(_plan.HintsOf(node), ReadRequests.OfFallback(context, _plan, policy, _firstTicket + (ulong)_tally.AskFallback(node)));
     }
 
     private void OnReadDone(IActorContext context, ReplicaReadResponse done)
@@ -360,20 +346,10 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
                 rank => !_tally.HasAnswered(rank)));
     }
 
-    // A repair is a merge like any other. If it fails, the next read repairs again.
     private void Repair(IActorContext context)
     {
         context.CancelTimer(_timer);
-        for (int rank = 0; rank < _plan.Owners.Count; rank++)
-        {
-            if (!_tally.IsBehind(rank))
-                continue;
-            _repairsUnderWay++;
-            var repair = new ReplicaMergeRequest(_plan.Key, _tally.MergedBytes, (ulong)rank, context.Self, _plan.Epoch);
-            context.Send(_plan.ReplicaOf(rank), repair);
-        }
-
-        context.Count(Counter.ReadRepairs, _repairsUnderWay);
+        _repairsUnderWay = ReadRequests.Repair(context, _plan, _tally);
         if (_repairsUnderWay == 0)
             Finish(context);
         else

@@ -32,12 +32,14 @@ internal sealed class ViewCoordinator(ReplicaViewRequest request, Address replic
     {
         switch (message)
         {
-            case ReplicaReadResponse done when done.Ticket < (ulong)_hasAnswered.Length && !_hasAnswered[done.Ticket]: OnRead(context, done); break;
+            case ReplicaReadResponse done when IsOpen(done.Ticket): OnRead(context, done); break;
             case ReplicaMergeResponse done: OnMerged(context, done.Ticket, done.Outcome); break;
             case CoordinatorTimeout: End(context, new ReplicaViewResponse(request.Ticket, ReplicaOutcome.Busy, default)); break;
             default: break; // Reply to a different request; ignore.
         }
     }
+
+    private bool IsOpen(ulong slot) => slot < (ulong)_hasAnswered.Length && !_hasAnswered[slot];
 
     private bool IsOwner(ulong slot) => slot < (ulong)request.Owners.Count;
 
@@ -91,7 +93,8 @@ internal sealed class ViewCoordinator(ReplicaViewRequest request, Address replic
 
         // Commands decode their value outside the event loop, so they need its entries.
         bool sendsEntries = view.ValueOrDefault?.Siblings is [.., { Decode: not null }];
-        return new ReplicaViewResponse(request.Ticket, ReplicaOutcome.Done, sendsEntries ? SiblingSetCodec.EncodeWhole(set) : SiblingSetCodec.Encode(set))
+        return new ReplicaViewResponse(
+            request.Ticket, ReplicaOutcome.Done, sendsEntries ? SiblingSetCodec.EncodeWhole(set) : SiblingSetCodec.Encode(set))
         {
             Siblings = sendsEntries ? [] : view.ValueOrDefault?.Siblings ?? [],
             Part = view.ValueOrDefault?.Part,

@@ -10,10 +10,10 @@ internal sealed record FetchEnded(StoreKey Key, Address Fetch, SiblingSet? Merge
 /// <summary>Ends a fetch early.</summary>
 internal sealed record FetchCancelled : Message;
 
-/// <summary>Catches up with the first source that has seen the wanted writes: copies its version, and merges the held one into it.</summary>
+/// <summary>Catches up with the first source that has seen the wanted writes: copies its version, and merges the held one.</summary>
 /// <remarks>The result is saved while it grows, so its size does not matter. No head names it before the replica takes it.</remarks>
-internal sealed class FetchCoordinator(PageStore pages, PageSource source, SiblingSet held, VersionVector wanted, NodeId[] nodes, Address replica)
-    : Actor
+internal sealed class FetchCoordinator(
+    PageStore pages, PageSource source, SiblingSet held, VersionVector wanted, NodeId[] nodes, Address replica) : Actor
 {
     // A source that has begun to answer gets more time, because another one would start again.
     private const int TriesMax = 5;

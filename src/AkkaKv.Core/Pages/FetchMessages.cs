@@ -28,7 +28,7 @@ public sealed record PageFetchResponse(ulong Ticket, bool IsDone) : Message
     /// <summary>The object, or the entries of the range as a page.</summary>
     public ReadOnlyMemory<byte> Content { get; init; }
 
-    /// <summary>Encoded <see cref="RangeDigest"/>s: of the parts of the range, or of all entries and of the index of a paged object.</summary>
+    /// <summary>Encoded <see cref="RangeDigest"/>s: of the parts of the range, or of the entries and index of a paged object.</summary>
     public ReadOnlyMemory<byte> Digests { get; init; }
 }
 
@@ -110,7 +110,9 @@ internal static class FetchResponder
         var response = new PageFetchResponse(request.Ticket, IsDone: true);
         return parts == 1
             ? response with { Content = PageCodec.Encode(tree.ToArray([range])) }
-            : response with { Digests = RangeDigest.Encode(Enumerable.Range(0, parts).Select(at => (tree, new RankRange(At(at), At(at + 1))))) };
+            : response with { Digests = RangeDigest.Encode(Enumerable.Range(0, parts).Select(PartAt)) };
+
+        (EntryTree, RankRange) PartAt(int part) => (tree, new RankRange(At(part), At(part + 1)));
 
         int At(int part) => range.Start + (int)((long)range.Count * part / parts);
     }

@@ -7,7 +7,7 @@ namespace AkkaKv.Core.Pages;
 internal abstract record PageNews : Message;
 
 /// <param name="UnusedBytes">About the bytes of the pages that are no longer needed.</param>
-internal sealed record FoldEnded(StoreKey Key, bool IsDurable, long UnusedBytes) : PageNews;
+internal sealed record FoldEnded(StoreKey Key, bool WasRefused, long UnusedBytes) : PageNews;
 
 /// <summary>Saves the newest entries of a journal as its next base. Writes continue meanwhile.</summary>
 internal sealed class FoldCoordinator(PageStore pages, Journal journal, Address replica) : Actor
@@ -36,13 +36,13 @@ internal sealed class FoldCoordinator(PageStore pages, Journal journal, Address 
             return;
         long unused = _writer.WrittenBytes + journal.Bytes + Math.Max(0, journal.Base.Tree.Bytes - _folded.Tree.Bytes);
         journal.EndFold(isDurable: mayContinue);
-        context.Send(replica, new FoldEnded(journal.Source.Key, mayContinue, unused));
+        context.Send(replica, new FoldEnded(journal.Source.Key, _writer.HasFailed, unused));
         context.Stop();
     }
 }
 
 /// <summary>Writes the edits in a journal's heads to a page, so that later heads need not repeat them.</summary>
-internal sealed class SpillCoordinator(Journal journal, ulong page) : Actor
+internal sealed class SpillCoordinator(Journal journal, ulong page, Address replica) : Actor
 {
     private readonly long _lastEdit = journal.Newest.Edits;
     private ReadOnlyMemory<byte> _bytes;
@@ -66,6 +66,8 @@ internal sealed class SpillCoordinator(Journal journal, ulong page) : Actor
         else if (!SaveDue.TryLater(context, done.Outcome, ++_tries))
         {
             journal.EndSpill(_lastEdit, done.Outcome == StoreOutcome.Done);
+            if (PageStore.Of(context).Values.Find(journal.Source.Key)?.Journal is null)
+                context.Send(replica, new SweepWanted([journal.Source.Key]));
             context.Stop();
         }
     }

@@ -15,8 +15,8 @@ internal sealed record StoredVersion(Journal Journal, EntryTree Tree, EntryTree 
 /// <remarks>
 /// Invariant: a head names only durable pages, and holds all other edits itself. So a write is one record, and a crash between pages leaves
 /// only unused ones. Layout after the shared part of a head: the roots of the entries and of their index, each 0, or 1 and a reference; the
-/// number of edits since; their places; their size; the newest page of the journal (8 bytes); the newest edits, each with its length. A page of the
-/// journal has the format byte, the number of the page before it, and edits.
+/// number of edits since; their places; their size; the newest page of the journal (8 bytes); the newest edits, each with its length.
+/// A page of the journal has the format byte, the number of the page before it, and edits.
 /// </remarks>
 internal sealed class Journal
 {

@@ -14,6 +14,9 @@ internal sealed class OpenValue(StoreKey key)
     /// <summary>The durable version, and those that are being written.</summary>
     public List<StoredVersion> Versions { get; } = [];
 
+    /// <summary>Null when the durable record is not paged, or is damaged.</summary>
+    public StoredVersion? Durable { get; set; }
+
     /// <summary>The entries that this node has last asked its own replica to accept, which need not be computed twice.</summary>
     public EntryTree? Proposed { get; set; }
 

@@ -32,7 +32,7 @@ public sealed record PageOptions
     public TimeSpan UpkeepInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Unused pages stay this long, for the requests that still read an older version.</summary>
-    public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>A fallback that counts for a quorum gets a value up to this size whole. A change is lost if its base is.</summary>
     public int WholeHintBytesMax { get; init; } = 1 << 20;

@@ -24,6 +24,10 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
     public static PageStore Of(IActorContext context, PageOptions? options = null) =>
         context.Shared.Find<PageStore>() ?? context.Shared.Add(new PageStore(context.Shared.Store!, options ?? new PageOptions()));
 
+    /// <summary>True for a stored head whose entries have been folded into pages, so that it is much smaller than its value.</summary>
+    public static bool NamesPages(ReadOnlyMemory<byte> stored) =>
+        ObjectHead.NeedsPages(stored) && ObjectHead.TryDecode(stored, out ObjectHead head) && head.Rest.Span is [not 0, ..];
+
     /// <summary>Has the replica find out whether the page is still in use, and heal its value if so.</summary>
     public static void Report(IActorContext context, PageUnavailableException failure) =>
         context.Send(new Address(context.Self.Node, ActorRole.Gateway, 0), new StoreRecordDamaged(failure.Page, StoreSpace.Pages));
@@ -79,7 +83,8 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
 
     /// <summary>Looks at a record that the store has just returned.</summary>
     /// <param name="unreadable">The result for other bytes, for damaged pages, and for a paged version that is gone.</param>
-    internal static T Examine<T>(IActorContext context, StoreKey key, ReadOnlyMemory<byte> stored, Func<SiblingSet, T> examine, T unreadable)
+    internal static T Examine<T>(
+        IActorContext context, StoreKey key, ReadOnlyMemory<byte> stored, Func<SiblingSet, T> examine, T unreadable)
     {
         try
         {
@@ -93,12 +98,14 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
     }
 
     internal ObjectHead ReadHead(StoreKey key) =>
-        store.Read(key, StoreSpace.Objects, out ReadOnlyMemory<byte> stored) == StoreOutcome.Done && ObjectHead.TryDecode(stored, out var head)
+        store.Read(key, StoreSpace.Objects, out ReadOnlyMemory<byte> stored) == StoreOutcome.Done
+            && ObjectHead.TryDecode(stored, out var head)
             ? head
             : throw SourceOf(key).Unavailable(0);
 
     /// <param name="stored">The key's present record.</param>
-    internal SiblingSet Attach(StoreKey key, ObjectHead stored) => stored.IsPaged ? stored.Set.With(VersionOf(key, stored).Tree) : stored.Set;
+    internal SiblingSet Attach(StoreKey key, ObjectHead stored) =>
+        stored.IsPaged ? stored.Set.With(VersionOf(key, stored).Tree) : stored.Set;
 
     /// <inheritdoc cref="Attach"/>
     internal StoredVersion VersionOf(StoreKey key, ObjectHead stored)
@@ -107,7 +114,7 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
             return known;
         (StoredVersion version, OpenValue value) = (Journal.Open(SourceOf(key), stored).Version, Values.Use(key));
         value.Journal = value.IsInUse ? value.Journal : version.Journal;
-        value.Versions.Insert(0, version);
+        value.Versions.Insert(0, value.Durable = version);
         Values.Measure(value);
         return version;
     }

@@ -24,13 +24,14 @@ internal sealed class PageUpkeep(PageOptions options, Func<StoreKey, bool> isFet
     private readonly Dictionary<StoreKey, StoreKey?> _suspects = [];
     private readonly Queue<StoreKey> _sweeps = new();
     private int _sweepsDue;
-    private bool _isSweeping;
+    private int _marking;
     private bool _hasTimer;
     private bool _hasFoldFailed;
 
     /// <summary>True when further writes must wait for the fold, which bounds their memory.</summary>
     public bool IsOverrun(Journal? journal) =>
-        journal is { Folding: not null } && (journal.Places > 3L * options.JournalPlacesMax || journal.Bytes > 3L * options.JournalBytesMax);
+        journal is { Folding: not null }
+            && (journal.Places > 3L * options.JournalPlacesMax || journal.Bytes > 3L * options.JournalBytesMax);
 
     public void OnAppended(IActorContext context, Journal journal)
     {
@@ -44,12 +45,12 @@ internal sealed class PageUpkeep(PageOptions options, Func<StoreKey, bool> isFet
 
         // A value that is written once needs no second copy.
         if (!(isDue && TryFold(context, journal)) && journal is { Spilling: null, Edits: > 1 } && journal.TailBytes > options.HeadBytesMax)
-            context.Spawn(ActorRole.Pages, new SpillCoordinator(journal, pages.TakeNumber(context)));
+            context.Spawn(ActorRole.Pages, new SpillCoordinator(journal, pages.TakeNumber(context), context.Self));
     }
 
     public void OnFolded(IActorContext context, FoldEnded fold)
     {
-        _hasFoldFailed |= !fold.IsDurable;
+        _hasFoldFailed |= fold.WasRefused;
         Watch(context, fold.Key);
         CountUnused(context, fold.Key, fold.UnusedBytes);
     }
@@ -70,9 +71,18 @@ internal sealed class PageUpkeep(PageOptions options, Func<StoreKey, bool> isFet
         StartTimer(context);
     }
 
+    /// <summary>Sweeps at once and without grace, because the store evicts other keys until the pages are gone.</summary>
+    public void Free(IActorContext context, StoreKey key)
+    {
+        if (isFetching(key))
+            Sweep(context, key);
+        else
+            BeginSweep(context, key, suspect: null, grace: TimeSpan.Zero);
+    }
+
     public void OnMarked(IActorContext context, StoreKey key)
     {
-        _isSweeping = false;
+        _marking--;
         if (PageStore.Of(context).Values.Find(key)?.Journal is { } journal && IsLong(journal))
             Watch(context, key);
         SweepNext(context);
@@ -113,17 +123,22 @@ internal sealed class PageUpkeep(PageOptions options, Func<StoreKey, bool> isFet
 
     private void SweepNext(IActorContext context)
     {
-        for (; !_isSweeping && _sweepsDue > 0; _sweepsDue--)
+        for (; _marking == 0 && _sweepsDue > 0; _sweepsDue--)
         {
             StoreKey key = _sweeps.Dequeue();
             _suspects.Remove(key, out StoreKey? suspect);
-            _unusedBytes.Remove(key);
-            _isSweeping = !isFetching(key);
-            if (_isSweeping)
-                context.Spawn(ActorRole.Pages, new SweepCoordinator(PageStore.Of(context), key, suspect, context.Self));
+            if (!isFetching(key))
+                BeginSweep(context, key, suspect, options.Grace);
             else
                 Sweep(context, key, suspect);
         }
+    }
+
+    private void BeginSweep(IActorContext context, StoreKey key, StoreKey? suspect, TimeSpan grace)
+    {
+        _marking++;
+        _unusedBytes.Remove(key);
+        context.Spawn(ActorRole.Pages, new SweepCoordinator(PageStore.Of(context), key, suspect, grace, context.Self));
     }
 
     private void StartTimer(IActorContext context)

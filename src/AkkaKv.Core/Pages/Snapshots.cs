@@ -8,7 +8,7 @@ namespace AkkaKv.Core.Pages;
 /// <param name="NowMillis">The time by which its entries expire for its reader.</param>
 internal sealed record Snapshot(StoreKey Key, SiblingSet Set, long NowMillis, TimeSpan UsedAt);
 
-/// <summary>The snapshots of one event loop. Their pages are not freed. When there are too many, the least recently used one ends.</summary>
+/// <summary>The snapshots of one event loop. Their pages are not freed. Of too many, the least recently used one ends.</summary>
 internal sealed class Snapshots
 {
     private const int SnapshotsMax = 256;
@@ -22,7 +22,8 @@ internal sealed class Snapshots
     public ulong Begin(IActorContext context, StoreKey key, SiblingSet set, long nowMillis = 0)
     {
         while (_byId.Count > 0 && _byId.MinBy(static one => one.Value.UsedAt) is var oldest && (_byId.Count >= SnapshotsMax
-            || HasEnded(oldest.Value, context) || _byId.Values.Sum(static one => one.Set.IsPaged ? 0 : one.Set.Entries.Bytes) > InlineBytesMax))
+            || HasEnded(oldest.Value, context)
+            || _byId.Values.Sum(static one => one.Set.IsPaged ? 0 : one.Set.Entries.Bytes) > InlineBytesMax))
             _byId.Remove(oldest.Key);
         ulong id = context.Random.NextUInt64() | 1;
         _byId[id] = new Snapshot(key, set, nowMillis, context.Now);
@@ -38,7 +39,8 @@ internal sealed class Snapshots
     public void End(ulong id) => _byId.Remove(id);
 
     public EntryTree[] TreesOf(IActorContext context, StoreKey key) =>
-        [.. _byId.Values.Where(one => one.Set.IsPaged && one.Key.Equals(key) && !HasEnded(one, context)).Select(static one => one.Set.StoredEntries)];
+        [.. _byId.Values.Where(one => one.Set.IsPaged && one.Key.Equals(key) && !HasEnded(one, context))
+            .Select(static one => one.Set.StoredEntries)];
 
     private static bool HasEnded(Snapshot snapshot, IActorContext context) => context.Now - snapshot.UsedAt > PartQuery.SnapshotLifetime;
 }

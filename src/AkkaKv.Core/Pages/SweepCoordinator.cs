@@ -10,13 +10,13 @@ internal sealed record SweepMarked(StoreKey Key, StoreKey? Damaged) : PageNews;
 /// <summary>These keys may have unused pages.</summary>
 internal sealed record SweepWanted(IReadOnlyList<StoreKey> Keys) : PageNews;
 
-/// <summary>Frees the pages of one key that no version needs: marks those in use, lists all, and removes the rest. It reads no leaf.</summary>
+/// <summary>Frees the unused pages of one key: marks those in use, lists all, and removes the rest. It reads no leaf.</summary>
 /// <remarks>
 /// Every later version is made from one that is known at the start, so it has only marked pages and those with later numbers. A fetch has
 /// pages of its own, so none may run at the start.
 /// </remarks>
 /// <param name="suspect">A page that could not be read; null for none.</param>
-internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? suspect, Address replica) : Actor
+internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? suspect, TimeSpan grace, Address replica) : Actor
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1);
 
@@ -66,7 +66,8 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
 
         EntryTree[] snapshots = pages.Snapshots.TreesOf(context, key);
         Array.ForEach(snapshots, Add);
-        _leavesPages = snapshots.Length > 0 || value?.Versions.Exists(version => version.Base != value.Journal?.Base.Tree) is true;
+        _leavesPages = snapshots.Length > 0 || value is { Journal: not null, Durable: null }
+            || value?.Versions.Exists(version => version.Base != value.Journal?.Base.Tree) is true;
         Mark(context);
     }
 
@@ -124,7 +125,7 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
         context.Send(replica, new SweepMarked(key, suspect is not null && _marked.Contains(PageKeys.NumberOf(suspect)) ? suspect : null));
         _marked = [];
         _unsaved.Clear();
-        context.StartTimer(_unused.Count > 0 || _leavesPages ? pages.Options.Grace : TimeSpan.Zero, new StepDue(Remove));
+        context.StartTimer(_unused.Count > 0 || _leavesPages ? grace : TimeSpan.Zero, new StepDue(Remove));
     }
 
     private void Remove(IActorContext context)

@@ -2,7 +2,7 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Pages;
 
-/// <summary>Turns a tree into a copy of another node's, from the first entry to the last. Only ranges whose digests differ travel.</summary>
+/// <summary>Turns a tree into a copy of another node's, from left to right. Only ranges whose digests differ travel.</summary>
 /// <remarks>
 /// Digests are sums, so the two trees need not have the same shape. Source: Meyer, "Range-Based Set Reconciliation", 2023.
 /// Invariant: the first <see cref="Copied"/> entries are the source's.
@@ -51,7 +51,8 @@ internal sealed class TreeCopy(EntryTree own, RangeDigest source)
             hasMatch = hasMatch || Matches(range = OwnRangeOf(range.End, part), part);
         for (int at = parts.Count - 1; at >= 0; at--)
             _open.Push((parts[at], !hasMatch && (isDense || parts.Count >= DenseParts)));
-        return parts.Count > 1 && parts.TrueForAll(static part => part.Count > 0) && parts.Sum(static part => (long)part.Count) == asked.Count;
+        return parts.Count > 1 && parts.TrueForAll(static part => part.Count > 0)
+            && parts.Sum(static part => (long)part.Count) == asked.Count;
     }
 
     private RankRange OwnRangeOf(int start, RangeDigest theirs) => new(start, Math.Max(start, Tree.RankAfter(theirs.Last)));

@@ -75,10 +75,11 @@ internal sealed class RecoveryCoordinator(RingSnapshot ring, int partition, Node
         if (_request.Message is not ReplicaReadRequest)
             return;
         StoreKey key = _keys.Dequeue();
+        var merge = new ReplicaMergeRequest(key, done.Object, ++_ticket, context.Self, ring.Epoch) { Source = others[_source] };
         if (refills && done.Object.Span is not [>= SiblingSetCodec.FormatWithOrder, ..])
             Continue(context);
         else
-            Ask(context, context.Self.Node, new ReplicaMergeRequest(key, done.Object, ++_ticket, context.Self, ring.Epoch) { Source = others[_source] });
+            Ask(context, context.Self.Node, merge);
     }
 
     private void Ask(IActorContext context, NodeId node, Message request)

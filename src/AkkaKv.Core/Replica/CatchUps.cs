@@ -62,7 +62,8 @@ internal sealed class CatchUps(StagedRecords<SiblingSet, ReplicaChange> records)
 
         // The newest changes are those that will follow the fetched version. The first request is that of the fetch.
         catchUp.Waiting.Add((change, head, sender));
-        for (catchUp.Bytes += head.Bytes.Length; catchUp.Waiting.Count > 2 && (catchUp.Waiting.Count > WaitingMax || catchUp.Bytes > WaitingBytesMax);)
+        catchUp.Bytes += head.Bytes.Length;
+        while (catchUp.Waiting.Count > 2 && (catchUp.Waiting.Count > WaitingMax || catchUp.Bytes > WaitingBytesMax))
         {
             catchUp.Bytes -= catchUp.Waiting[1].Head.Bytes.Length;
             records.Refuse(context, catchUp.Waiting[1].Change, ReplicaOutcome.Busy);

@@ -7,7 +7,8 @@ namespace AkkaKv.Core.Replica;
 /// <summary>Has a replica of this node merge some objects of one key in their order.</summary>
 /// <param name="ended">Gets the first refusal, or <see cref="ReplicaOutcome.Done"/>.</param>
 internal sealed class MergeCoordinator(
-    Address replica, ReplicaMergeRequest request, IEnumerable<ReadOnlyMemory<byte>> objects, Action<IActorContext, ReplicaOutcome> ended) : Actor
+    Address replica, ReplicaMergeRequest request, IEnumerable<ReadOnlyMemory<byte>> objects, Action<IActorContext, ReplicaOutcome> ended)
+    : Actor
 {
     // Changes that are written together repeat each other in their heads.
     private const int UnderWayMax = 32;
@@ -25,7 +26,8 @@ internal sealed class MergeCoordinator(
     /// <summary>For an actor of a partition that cannot open another node's object: its own replica catches up with that node.</summary>
     /// <param name="resume">Makes the actor's next message from an object that includes the given one; from null after a failure.</param>
     public static void CatchUp(
-        IActorContext context, StoreKey key, ReadOnlyMemory<byte> foreign, NodeId source, long epoch, Func<ReadOnlyMemory<byte>?, Message> resume)
+        IActorContext context, StoreKey key, ReadOnlyMemory<byte> foreign, NodeId source, long epoch,
+        Func<ReadOnlyMemory<byte>?, Message> resume)
     {
         (Address actor, var merge) = (context.Self, new ReplicaMergeRequest(key, foreign, 0, context.Self, epoch) { Source = source });
         context.Spawn(ActorRole.Request, new MergeCoordinator(actor with { Role = ActorRole.Replica }, merge, [foreign], (then, outcome) =>

@@ -98,7 +98,8 @@ internal sealed class ReplicaPages
     /// <param name="sender">The node that most likely has the pages.</param>
     /// <param name="isExact">The set is the sender's. Otherwise the replica has more.</param>
     /// <returns>Null when the change has failed, or is applied again after the replica has caught up.</returns>
-    public SiblingSet? Resolve(IActorContext context, Work work, ReplicaChange change, ReadOnlyMemory<byte> bytes, NodeId sender, out bool isExact)
+    public SiblingSet? Resolve(
+        IActorContext context, Work work, ReplicaChange change, ReadOnlyMemory<byte> bytes, NodeId sender, out bool isExact)
     {
         (SiblingSet held, isExact) = (work.Staged!, true);
         if (SiblingSetCodec.TryDecode(bytes, out SiblingSet whole))
@@ -153,15 +154,25 @@ internal sealed class ReplicaPages
         if (Store.Values.Find(key) is not { } value)
             return;
         int at = value.Versions.FindIndex(version => version.Tree == write.Record.StoredEntries);
-        bool isReplaced = at < 0 || value.Versions[0].Journal != value.Versions[at].Journal;
+        bool isReplaced = at < 0 || value.Durable?.Journal != value.Versions[at].Journal;
+        value.Durable = at < 0 ? null : value.Versions[at];
         value.Versions.RemoveRange(0, at >= 0 ? at : write.Work.WritesUnderWay == 0 ? value.Versions.Count : 0);
         value.IsAhead = write.Work.Staged != write.Record;
         if (isReplaced || before is null)
             Store.NoteDamage(key, page: null);
-        if (before is null ? context.Store.HasPages : before.IsPaged && !write.Record.IsPaged)
+        if (before is { IsPaged: true } && write.Changes is [ReplicaChange.Evict])
+            _upkeep.Free(context, key);
+        else if (before is null ? context.Store.HasPages : before.IsPaged && !write.Record.IsPaged)
             _upkeep.Sweep(context, key);
         else if (isReplaced && before is { IsPaged: true })
             _upkeep.CountUnused(context, key, before.StoredEntries.Bytes - write.Record.StoredEntries.Bytes);
+    }
+
+    // Pages may have been written for it.
+    public void OnRefused(IActorContext context, StagedWrite<SiblingSet, ReplicaChange> write)
+    {
+        if (write.Record.IsPaged && write.Work.Durable is not { IsPaged: true })
+            _upkeep.Sweep(context, write.Work.Key);
     }
 
     public void OnForgotten(StoreKey key)
@@ -169,11 +180,11 @@ internal sealed class ReplicaPages
         if (Store.Values.Find(key) is not { } value)
             return;
         value.IsInUse = false;
-        if (value is not { Journal: { } journal, Versions: [var durable, ..] } || durable.Journal != journal
+        if (value is not { Journal: { } journal, Durable: { } durable } || durable.Journal != journal
             || (value.IsAhead && journal.TailBytes > RefusedBytesMax))
             Store.Values.Close(key);
         else
-            value.Versions.RemoveRange(1, value.Versions.Count - 1);
+            value.Versions.RemoveAll(version => !ReferenceEquals(version, durable));
     }
 
     public void Apply(IActorContext context, Work work, ReplicaChange.NewBase change)
@@ -186,7 +197,8 @@ internal sealed class ReplicaPages
     public void Apply(IActorContext context, Work work, ReplicaChange.Fetched change)
     {
         (SiblingSet held, SiblingSet fetched) = (work.Staged!, change.Merged);
-        if (!_catchUps.IsWanted(work.Key) || !held.Seen.Join(fetched.Seen).IsReadable || ObjectHead.Of(held).Includes(ObjectHead.Of(fetched)))
+        if (!_catchUps.IsWanted(work.Key) || !held.Seen.Join(fetched.Seen).IsReadable
+            || ObjectHead.Of(held).Includes(ObjectHead.Of(fetched)))
         {
             _records.Refuse(context, change, ReplicaOutcome.Done);
             return;
@@ -208,7 +220,7 @@ internal sealed class ReplicaPages
     private void OnFolded(IActorContext context, FoldEnded fold)
     {
         _upkeep.OnFolded(context, fold);
-        if (fold.IsDurable)
+        if (!fold.WasRefused)
             _records.Change(context, fold.Key, ReplicaChange.NewBase.Instance);
         if (_deferred.Remove(fold.Key, out List<ReplicaChange>? waiting))
             waiting.ForEach(change => _records.Change(context, fold.Key, change));

@@ -197,8 +197,11 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     void IRecordRules<SiblingSet, ReplicaChange>.OnWritten(
         IActorContext context, StagedWrite<SiblingSet, ReplicaChange> write, StoreOutcome outcome)
     {
-        if (outcome == StoreOutcome.Failed)
+        // The tree may have counted a value with damaged pages by its head.
+        if (outcome == StoreOutcome.Failed || (write.Work.Durable is null && context.Store.HasPages))
             _tree.Forget();
+        if (outcome != StoreOutcome.Done)
+            Pages.OnRefused(context, write);
         if (outcome == StoreOutcome.Done)
         {
             ulong before = write.Work.DurableVersion ?? (write.Work.Durable is { } read ? VersionHash.Of(read) : VersionHash.Damaged);

@@ -29,7 +29,8 @@ internal interface IRecordRules<TRecord, TChange>
     void Apply(IActorContext context, StagedWork<TRecord, TChange> work, TChange change);
 
     /// <summary>The record and the bytes that are written in place of these.</summary>
-    (TRecord, ReadOnlyMemory<byte>) Stage(IActorContext context, StagedWork<TRecord, TChange> work, TRecord record, ReadOnlyMemory<byte> bytes) =>
+    (TRecord, ReadOnlyMemory<byte>) Stage(
+        IActorContext context, StagedWork<TRecord, TChange> work, TRecord record, ReadOnlyMemory<byte> bytes) =>
         (record, bytes);
 
     /// <summary>What the store must know of a write that is about to be staged.</summary>

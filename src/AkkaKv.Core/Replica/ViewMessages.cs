@@ -10,8 +10,8 @@ public readonly record struct ValueQuery(long ObjectBytesMax, bool WithoutValues
 /// <param name="Owners">The owners of the quorum that may have more. Their objects are merged first.</param>
 /// <param name="Fallbacks">The same for fallbacks. Their changes are merged if the owner has their base.</param>
 public sealed record ReplicaViewRequest(
-    StoreKey Key, ValueQuery Query, IReadOnlyList<NodeId> Owners, IReadOnlyList<NodeId> Fallbacks, ulong Ticket, Address ReplyTo, long Epoch)
-    : Message;
+    StoreKey Key, ValueQuery Query, IReadOnlyList<NodeId> Owners, IReadOnlyList<NodeId> Fallbacks,
+    ulong Ticket, Address ReplyTo, long Epoch) : Message;
 
 /// <param name="Object">The version that was read. For commands it is whole; else it is as the owner has it.</param>
 public sealed record ReplicaViewResponse(ulong Ticket, ReplicaOutcome Outcome, ReadOnlyMemory<byte> Object) : Message

@@ -19,7 +19,8 @@ internal static class Deltas
         if (held.Seen.Covers(incoming.Seen) && !incoming.Seen.Covers(held.Seen))
             return SiblingSet.Empty;
         if (incoming.Base is not (var seen, var digest) || !((isExact = digest == entries.Digest) || Commutes(held, incoming, seen))
-            || TreeEdit.Decode(incoming.Rest) is not { } edit || !Array.TrueForAll(edit.Added, one => SiblingSetCodec.Fits(one, incoming.Seen)))
+            || TreeEdit.Decode(incoming.Rest) is not { } edit
+            || !Array.TrueForAll(edit.Added, one => SiblingSetCodec.Fits(one, incoming.Seen)))
             return null;
         EntryTree edited = edit.ApplyTo(entries);
         if (isExact)

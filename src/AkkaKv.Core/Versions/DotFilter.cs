@@ -29,7 +29,8 @@ internal readonly record struct DotFilter(VersionVector Vector, bool IsCovered)
 
     public bool SkipsTombstones { get; init; }
 
-    public static DotFilter OrderedUpTo(ulong ballot) => new(VersionVector.Empty.With(new Dot(OrderBallot.Writer, ballot)), IsCovered: true);
+    public static DotFilter OrderedUpTo(ulong ballot) =>
+        new(VersionVector.Empty.With(new Dot(OrderBallot.Writer, ballot)), IsCovered: true);
 
     public bool Takes(VersionedValue value) => Vector.Covers(value.Dot) == IsCovered && !(SkipsTombstones && value.Content.IsTombstone);
 

@@ -188,7 +188,8 @@ internal sealed class EntryTree(EntryNode root, IPageSource? source, EntryTree? 
             for ((low, high) = (0, children.Length - 1); low < high;)
             {
                 int middle = (low + high) / 2;
-                (low, high) = search.IsBefore(children[middle].Last.Path.Span, children[middle].Last.Dot) ? (middle + 1, high) : (low, middle);
+                EntryName last = children[middle].Last;
+                (low, high) = search.IsBefore(last.Path.Span, last.Dot) ? (middle + 1, high) : (low, middle);
             }
 
             for (node = children[low]; low > 0;)
@@ -293,6 +294,7 @@ internal sealed class EntryTree(EntryNode root, IPageSource? source, EntryTree? 
     {
         private readonly ReadOnlySpan<byte> _prefix = prefix;
 
-        public bool IsBefore(ReadOnlySpan<byte> path, Dot dot) => path[..Math.Min(path.Length, _prefix.Length)].SequenceCompareTo(_prefix) <= 0;
+        public bool IsBefore(ReadOnlySpan<byte> path, Dot dot) =>
+            path[..Math.Min(path.Length, _prefix.Length)].SequenceCompareTo(_prefix) <= 0;
     }
 }

@@ -81,7 +81,8 @@ public static class Layers
 
     /// <summary>A set whose ballot a majority has accepted needs no masks: every later ordered layer follows from it.</summary>
     public static SiblingSet Committed(SiblingSet set) =>
-        set.StoredPlain.Length + set.StoredEntries.Count == set.Count ? set : new SiblingSet(set.Seen, [.. set.Plain], set.Entries, set.Intent);
+        set.StoredPlain.Length + set.StoredEntries.Count == set.Count ? set
+            : new SiblingSet(set.Seen, [.. set.Plain], set.Entries, set.Intent);
 
     /// <summary>Merges the unordered layer of another set, which leaves the ballot as it is.</summary>
     public static SiblingSet WithUnorderedOf(SiblingSet set, SiblingSet other) =>
@@ -117,8 +118,8 @@ public static class Layers
     internal static (VersionedValue[] Plain, EntryTree Entries) Unmasked(VersionedValue[] plain, EntryTree entries)
     {
         // The marker of an expired value is no delete.
-        if (plain.Length > 1
-            && Array.Exists(plain, static one => one is { IsOrdered: true, Content: { IsTombstone: true, Yields: false, ExpiresAtMillis: 0 } }))
+        if (plain.Length > 1 && Array.Exists(plain, static one =>
+            one is { IsOrdered: true, Content: { IsTombstone: true, Yields: false, ExpiresAtMillis: 0 } }))
             plain = Array.FindAll(plain, static value => !value.Content.Yields);
         return entries.Count == 0 || Masks.RangeIn(entries).Count == 0 ? (plain, entries)
             : Without(Masks.In(entries, DotFilter.Ordered), plain, entries);

@@ -25,8 +25,9 @@ internal sealed class Masks
             {
                 if (EntryName.Read(ref input) is { Dot.Counter: > 0 } name)
                     Add(name);
-                else if ((EntryName.Read(ref input), EntryName.Read(ref input)) is var run && SiblingSetCodec.TryReadVector(ref input, out var seen))
-                    _runs.Add((run.Item1, run.Item2, seen));
+                else if ((EntryName.Read(ref input), EntryName.Read(ref input)) is var (first, last)
+                    && SiblingSetCodec.TryReadVector(ref input, out var seen))
+                    _runs.Add((first, last, seen));
             }
         }
     }
@@ -43,7 +44,7 @@ internal sealed class Masks
 
     // The removed entry may be that of a deposed primary. The earlier one that it had replaced must not return then.
     public void Add(EntryName name) => _runs.Add(
-        (name is { Dot.Writer: OrderBallot.Writer, Path.IsEmpty: false } ? new(name.Path, name.Dot with { Counter = 0 }) : name, name, null));
+        (name is { Dot.Writer: OrderBallot.Writer, Path.IsEmpty: false } ? new(name.Path, new(OrderBallot.Writer, 0)) : name, name, null));
 
     public void Add(IEnumerable<VersionedValue> values)
     {

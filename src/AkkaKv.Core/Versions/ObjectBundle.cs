@@ -2,7 +2,7 @@ using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Versions;
 
-/// <summary>Objects of one key at a node that lacks their pages: the merge of the whole ones, and heads and changes in their order.</summary>
+/// <summary>Objects of one key at a node without their pages: the merge of the whole ones, and heads and changes in their order.</summary>
 /// <remarks>Layout: the format byte, and each object with its length. A bundle without paged objects is encoded as its set.</remarks>
 public sealed class ObjectBundle
 {
@@ -58,7 +58,8 @@ public sealed class ObjectBundle
     {
         ObjectHead[] news = [.. other.Paged.Where(head => !Includes(head))];
         var whole = ObjectHead.Of(Set.Merge(other.Set));
-        ObjectHead[] paged = [.. Paged.Where(old => !news.Any(next => Replaces(next, old))).Concat(news).Where(one => !whole.Includes(one))];
+        ObjectHead[] paged =
+            [.. Paged.Where(old => !news.Any(next => Replaces(next, old))).Concat(news).Where(one => !whole.Includes(one))];
         if (paged.Length == 0)
             return Of(whole.Set, SiblingSetCodec.Encode(whole.Set));
         var output = new ByteWriter(Bytes.Length + other.Bytes.Length + 16);

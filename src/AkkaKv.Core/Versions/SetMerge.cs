@@ -57,7 +57,8 @@ internal sealed class SetMerge
         (VersionVector seen, VersionedValue[] plain) = (_ours.Seen.Join(_theirs.Seen), MergePlain());
 
         // The old masks have been applied to the old ordered layer.
-        SiblingSet merged = _theirs.Ballot > _ours.Ballot ? Layers.WithoutRemoved(seen, plain, Entries, Masks.In(Entries, DotFilter.Unordered))
+        SiblingSet merged =
+            _theirs.Ballot > _ours.Ballot ? Layers.WithoutRemoved(seen, plain, Entries, Masks.In(Entries, DotFilter.Unordered))
             : _ours.Ballot > 0 ? Layers.WithoutRemoved(seen, plain, Entries, new Masks(_newMasks))
             : new SiblingSet(seen, plain, Entries);
         merged = merged.WithIntent(_theirs.Ballot > _ours.Ballot ? _theirs.Intent : _ours.Intent);
@@ -65,8 +66,8 @@ internal sealed class SetMerge
     }
 
     // The opposite of SiblingSet.Survives.
-    private static DotFilter Overwritten(SiblingSet set, SiblingSet other) =>
-        new(set.Ballot > other.Ballot ? other.Seen.Without(OrderBallot.Writer) : other.Seen.Join(DotFilter.Ordered.Vector), IsCovered: true);
+    private static DotFilter Overwritten(SiblingSet set, SiblingSet other) => new(
+        set.Ballot > other.Ballot ? other.Seen.Without(OrderBallot.Writer) : other.Seen.Join(DotFilter.Ordered.Vector), IsCovered: true);
 
     private VersionedValue[] MergePlain()
     {

@@ -31,7 +31,8 @@ public sealed class SiblingSet
     }
 
     private SiblingSet(VersionVector seen, VersionedValue[] values, int firstEntry)
-        : this(seen, firstEntry < 0 ? values : values[..firstEntry], firstEntry < 0 ? EntryTree.Empty : EntryTree.Of(values.AsSpan(firstEntry)))
+        : this(seen, firstEntry < 0 ? values : values[..firstEntry],
+            firstEntry < 0 ? EntryTree.Empty : EntryTree.Of(values.AsSpan(firstEntry)))
     {
     }
 
@@ -109,7 +110,9 @@ public sealed class SiblingSet
     /// <remarks>A marker is a tombstone with the value's dot and times. It is the same version, so no replica needs to be told.</remarks>
     public SiblingSet WithExpiryMarkers(long nowMillis)
     {
-        return Array.Exists(StoredPlain, HasExpired) ? new SiblingSet(Seen, Array.ConvertAll(StoredPlain, Marked), StoredEntries, Intent) : this;
+        return Array.Exists(StoredPlain, HasExpired)
+            ? new SiblingSet(Seen, Array.ConvertAll(StoredPlain, Marked), StoredEntries, Intent)
+            : this;
 
         bool HasExpired(VersionedValue one) => !one.Content.IsTombstone && !one.Content.IsVisibleAt(nowMillis);
 
@@ -192,7 +195,8 @@ public sealed class SiblingSet
     // Of two forms of the same entries the paged one wins, so that the replicas end with the same version.
     internal bool BecomesPagedBy(SiblingSet other) => !IsPaged && StoredEntries.Bytes > other.StoredEntries.Source?.Shape.InlineBytesMax;
 
-    internal VersionedValue? PlainWith(Dot dot) => StoredPlain.AsSpan().BinarySearch(new DotSearch(dot)) is >= 0 and var at ? StoredPlain[at] : null;
+    internal VersionedValue? PlainWith(Dot dot) =>
+        StoredPlain.AsSpan().BinarySearch(new DotSearch(dot)) is >= 0 and var at ? StoredPlain[at] : null;
 
     /// <summary>For a value of this set that the other one lacks.</summary>
     internal bool Survives(VersionedValue value, SiblingSet other) =>

@@ -10,8 +10,8 @@ internal sealed record TreeEdit((EntryName First, EntryName Last)[] Removed, Ver
 
     public static TreeEdit Between(EntryTree before, EntryTree after) => Of(TreeDiff.Of(before, after), before, after);
 
-    public static TreeEdit Of(TreeDiff diff, EntryTree before, EntryTree after) =>
-        new([.. diff.Removed.Select(run => (EntryName.Of(before[run.Start]), EntryName.Of(before[run.End - 1])))], after.ToArray(diff.Added));
+    public static TreeEdit Of(TreeDiff diff, EntryTree before, EntryTree after) => new(
+        [.. diff.Removed.Select(run => (EntryName.Of(before[run.Start]), EntryName.Of(before[run.End - 1])))], after.ToArray(diff.Added));
 
     /// <returns>Null for other bytes.</returns>
     public static TreeEdit? Decode(ReadOnlyMemory<byte> bytes)

@@ -52,7 +52,7 @@ internal ref struct TreeRewrite(IPageSource? source, ReadOnlySpan<RankRange> rem
         (var entries, int count, int at) = (new VersionedValue[old.Length + inside.Length], 0, 0);
         for (int next = 0; next <= inside.Length; next++)
         {
-            int found = next == inside.Length ? ~old.Length : Array.BinarySearch(old, at, old.Length - at, inside[next], VersionedValue.Order);
+            int found = next == inside.Length ? ~old.Length : Array.BinarySearch(old, inside[next], VersionedValue.Order);
             for (; at < (found < 0 ? ~found : found); at++)
             {
                 if (!IsRemoved(first + at))

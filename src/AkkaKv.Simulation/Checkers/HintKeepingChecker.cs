@@ -54,6 +54,7 @@ internal sealed class HintKeepingChecker(SimWorld world) : IWorldObserver
     {
         if (world.Nodes[SimNode.IndexOf(hint.Target)].Life is not { } target)
             return true;
-        return target.Store.WholeSetOf(hint.Key) is { } held && held.Includes(set.Set) && set.Paged.All(head => held.Seen.Covers(head.Seen));
+        return target.Store.WholeSetOf(hint.Key) is { } held && held.Includes(set.Set)
+            && set.Paged.All(head => held.Seen.Covers(head.Seen));
     }
 }

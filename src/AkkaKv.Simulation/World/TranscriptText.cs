@@ -109,7 +109,8 @@ internal static class TranscriptText
         if (bytes.IsEmpty)
             return "nothing";
         if (ObjectHead.NeedsPages(bytes) && ObjectBundle.TryDecode(bytes, out ObjectBundle bundle))
-            return string.Join(", ", bundle.Paged.Select(static head => $"{(head.Base is null ? "head" : "change")} {head.Set} {head.Digest:x}"));
+            return string.Join(
+                ", ", bundle.Paged.Select(static head => $"{(head.Base is null ? "head" : "change")} {head.Set} {head.Digest:x}"));
         if (!SiblingSetCodec.TryDecode(bytes, out SiblingSet set))
             return "damaged";
         var parts = new List<string>();

@@ -149,7 +149,8 @@ internal static class PageMessages
         {
             Siblings = view.Siblings.Select(FromProto).ToArray(),
             Part = part,
-            Error = view.Error is { } error ? GatewayMessages.FromProto(error) with { ObjectBytes = Fields.BytesOf(view.ObjectBytes) } : null,
+            Error =
+                view.Error is { } error ? GatewayMessages.FromProto(error) with { ObjectBytes = Fields.BytesOf(view.ObjectBytes) } : null,
         };
     }
 
@@ -158,7 +159,8 @@ internal static class PageMessages
         Tag = value.Tag,
         OmittedBytes = (uint)value.OmittedBytes,
         Content = GatewayMessages.ToProto(new ValueContent(
-            value.Value, value.ContentType, value.WrittenAt?.ToUnixTimeMilliseconds() ?? 0, value.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0)),
+            value.Value, value.ContentType,
+            value.WrittenAt?.ToUnixTimeMilliseconds() ?? 0, value.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0)),
     };
 
     private static Sibling FromProto(V1.ViewedValue value)

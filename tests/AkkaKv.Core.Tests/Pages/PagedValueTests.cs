@@ -178,6 +178,46 @@ public sealed class PagedValueTests(ITestOutputHelper output)
         entries.In(entries.All).Max(_ => pages.MemoryBytes).ShouldBeLessThan(64 << 10);
     }
 
+    // A fixture is never overwritten: a new format gets a new file.
+    [Fact]
+    public void The_first_format_of_heads_journals_pages_and_hints_opens()
+    {
+        if (Environment.GetEnvironmentVariable("AKKAKV_WRITE_PAGES") == "1" && !File.Exists(FixturePath()))
+            WriteFixture();
+        _world = WorldOf(3);
+        foreach (string[] record in File.ReadLines(FixturePath()).Select(static line => line.Split(' ')))
+        {
+            (var key, byte[] bytes) = (StoreKey.OfStored(Convert.FromBase64String(record[1])), Convert.FromBase64String(record[2]));
+            _world.Ask(new Address(Owners[0], ActorRole.Store, 0), caller => new StoreWriteRequest(key, bytes, 0, caller, Enum.Parse<StoreSpace>(record[0])));
+        }
+
+        SiblingSet stored = new PageStore(_world.Stores[Owners[0]], new PageOptions()).Read(Stored);
+        Core.Hints.HintCodec.TryDecode(_world.Stores[Owners[0]].Object(Stored, StoreSpace.Hints), out var hint).ShouldBeTrue();
+        ValuePart last = Core.Structures.PartReader.Read(CopiedSets.Merge([stored], [hint.Bundle]), new PartQuery { Start = -3 }, 0).Value;
+
+        last.Count.ShouldBe(402);
+        last.Items.Select(static item => item.Name).ShouldBe(["member8", "hinted1", "hinted2"]);
+    }
+
+    private static string FixturePath() => Path.Combine(AppContext.BaseDirectory, "..", "..", "..", "Pages", "pages-1.txt");
+
+    private void WriteFixture()
+    {
+        _world = WorldOf(4, new PageOptions { WholeHintBytesMax = 0 });
+        Fill(400, "zadd", "# member#");
+        for (int one = 0; one < 9; one++)
+            Run($"zincrby k 1000 member{one}");
+        _world.Split(Owners[1..]);
+        Update(Owners[0], new Update().Set("/$sorted/hinted1", 2001));
+        Update(Owners[0], new Update().Set("/$sorted/hinted2", 2002));
+        File.WriteAllLines(
+            FixturePath(),
+            from space in Enum.GetValues<StoreSpace>()
+            let store = _world.Stores[space == StoreSpace.Hints ? _world.Nodes.Except(Owners).Single() : Owners[1]]
+            from key in store.KeysIn(space)
+            select $"{space} {Convert.ToBase64String(key.Bytes.Span)} {Convert.ToBase64String(store.Object(key, space).Span)}");
+    }
+
     private static TestWorld WorldOf(int nodes, PageOptions? pages = null) =>
         Activate(new TestWorld(nodes, partitions: 1, votes: true, replica: new ReplicaOptions { Pages = pages ?? new() }));
 
