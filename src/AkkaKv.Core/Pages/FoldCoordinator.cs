@@ -31,7 +31,9 @@ internal sealed class FoldCoordinator(PageStore pages, Journal journal, Address 
     private void Continue(IActorContext context)
     {
         bool mayContinue = !_writer.HasFailed && pages.Values.Find(journal.Source.Key)?.Journal == journal;
-        int step = (int)Math.Clamp(journal.Newest.Places - _folded.Places, pages.Options.StepPages, 16L * pages.Options.StepPages);
+        long behind = journal.Newest.Places - _folded.Places
+            + (4 * (journal.Newest.Bytes - _folded.Bytes) / pages.Options.Shape.LeafBytesMax);
+        int step = (int)Math.Clamp(behind, pages.Options.StepPages, 16L * pages.Options.StepPages);
         if (mayContinue && _writer.TryBeginStep(context, step, _folded.Tree, _folded.Tree.Index))
             return;
         long unused = _writer.WrittenBytes + journal.Bytes + Math.Max(0, journal.Base.Tree.Bytes - _folded.Tree.Bytes);
