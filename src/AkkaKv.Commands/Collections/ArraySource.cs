@@ -14,6 +14,8 @@ internal sealed class ArraySource(Member[] members) : ICollectionSource
 
     public long Bytes { get; } = members.Sum(static member => Member.BytesOf(member.Name, member.Item));
 
+    public long ReadBytes => Bytes;
+
     public Item? Find(byte[] name) =>
         Search(MemberOrder.Name, BinaryText.EncodeToUtf8(name)) is >= 0 and var at ? In(MemberOrder.Name).Members[at].Item : null;
 

@@ -37,6 +37,9 @@ internal sealed class Collection(CollectionType type, ICollectionSource source)
     /// <summary>An estimate of its stored size.</summary>
     public long Bytes { get; private init; } = source.Bytes;
 
+    /// <inheritdoc cref="ICollectionSource.ReadBytes"/>
+    public long ReadBytes => source.ReadBytes;
+
     public int Count => source.Count + Growth;
 
     /// <summary>A list by position, and other collections by name.</summary>

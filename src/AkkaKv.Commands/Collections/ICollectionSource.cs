@@ -8,6 +8,9 @@ internal interface ICollectionSource
     /// <summary>At most its stored size.</summary>
     long Bytes { get; }
 
+    /// <summary>About the size of the members that it has decoded so far.</summary>
+    long ReadBytes { get; }
+
     /// <returns>The same instance for the same name; null for an absent one.</returns>
     Item? Find(byte[] name);
 

@@ -46,7 +46,7 @@ internal sealed class Sequence
     /// <summary>Reads members as they are enumerated. The range may reach past the end.</summary>
     /// <param name="start">The lowest rank, also of a reversed range.</param>
     public IEnumerable<Member> Range(int start, int count, bool isReversed = false) =>
-        isReversed ? Backward(start, Math.Min(count, Count - start)) : Forward(start, count);
+        isReversed && count > 1 ? Backward(start, Math.Min(count, Count - start)) : Forward(start, count);
 
     /// <summary>For a list.</summary>
     /// <param name="ranges">Ascending, in the ranks of this sequence.</param>
@@ -58,7 +58,8 @@ internal sealed class Sequence
         {
             Advance(at, keeps: true);
             Advance(at + removed, keeps: false);
-            result.Append(new Piece([.. added.Select(static item => new Member([], item))], 0, added.Count));
+            if (added.Count > 0)
+                result.Append(new Piece([.. added.Select(static item => new Member([], item))], 0, added.Count));
         }
 
         Advance(Count, keeps: true);

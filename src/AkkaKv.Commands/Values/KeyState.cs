@@ -10,6 +10,9 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     /// <summary>The reply with an empty string.</summary>
     public const int BulkBytesMin = 6;
 
+    /// <summary>The members that one command may remove one by one, because that keeps an event loop.</summary>
+    public const int RemovedMax = 100_000;
+
     /// <summary>The value before all commands.</summary>
     public StoredValue? Read { get; } = read;
 
@@ -88,6 +91,13 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     {
         Set(StoredValue.Of(collection, Value?.ExpiresAt));
         return collection.Count;
+    }
+
+    /// <exception cref="RedisException">There are more than <see cref="RemovedMax"/>.</exception>
+    public static void RequireRemovable(int members)
+    {
+        if (members > RemovedMax)
+            throw RedisException.TooMuchWork($"this command may remove {RemovedMax} members, so nothing was changed. Remove fewer.");
     }
 
     /// <summary>Removes members, and returns how many of them existed.</summary>

@@ -98,7 +98,8 @@ internal static class ListCommands
     {
         long count = request.Integer(2);
         Collection items = ListOf(key);
-        IEnumerable<int> removed = Matches(items, request[3], isReversed: count < 0, lengthMax: 0).Take(LimitOf(count));
+        int[] removed = [.. Matches(items, request[3], isReversed: count < 0, lengthMax: 0).Take(LimitOf(count))];
+        KeyState.RequireRemovable(removed.Length);
         return Keep(key, items.Splice([.. removed.Order().Select(static index => new ListRange(index, 1, []))]));
     }
 

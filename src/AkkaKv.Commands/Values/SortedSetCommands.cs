@@ -75,7 +75,18 @@ internal static class SortedSetCommands
     });
 
     private static KeyCommand Remove(string name, RangeKind kind) => KeyCommand.Write(name, 4, (key, request) =>
-        key.Remove(CollectionType.SortedSet, new SortedRange(kind, false).Select(key, request, 2).Select(static member => member.Name)));
+    {
+        var range = new SortedRange(kind, false);
+        (int Start, int Count) ranks = range.RanksOf(key, request, 2);
+        if (ranks.Count > 0 && ranks.Count == SetOf(key).Count)
+        {
+            key.Set(null);
+            return ranks.Count;
+        }
+
+        KeyState.RequireRemovable(ranks.Count);
+        return key.Remove(CollectionType.SortedSet, range.Select(key, ranks).Select(static member => member.Name));
+    });
 
     private static Reply StoreRange(KeyLookup keys, Request request)
     {

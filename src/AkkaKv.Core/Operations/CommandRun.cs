@@ -21,6 +21,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
 
     private readonly List<(Reply Reply, bool HasChanged)> _replies = new(capacity: 1);
     private KeyState? _state;
+    private long _handledBytes;
 
     /// <summary>No primary runs the commands, so their write may be concurrent with others.</summary>
     public bool IsUnordered { get; init; }
@@ -33,7 +34,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
 
     public int Count => _replies.Count;
 
-    public long WorkBytes { get; private set; }
+    public long WorkBytes => _handledBytes + (_state?.Read?.Collection?.ReadBytes ?? 0);
 
     public bool IsChanged => _state is { IsChanged: true };
 
@@ -59,7 +60,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
                 && operation.Request.Name is not ("persist" or "getex"))
                 state.Set(lasting with { ExpiresAt = DefaultExpiryMillis });
             _replies.Add((reply, state.IsChanged != wasChanged || !ReferenceEquals(before, state.Value)));
-            WorkBytes += reply.Bytes.Length + (state.Value is { Collection: null } plain ? plain.Bytes.Length : operation.Bytes);
+            _handledBytes += reply.Bytes.Length + (state.Value is { Collection: null } plain ? plain.Bytes.Length : operation.Bytes);
         }
         catch (RedisException error)
         {
@@ -81,7 +82,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
         if (_state!.Value is not { } value)
             return default;
         bool mayUpdate = value.IsStructured && found?.Count == (_state.Read is null ? 0 : 1);
-        IReadOnlyList<Change>? changes = isTyped && value is { IsStructured: true, Size: > WholeBytesMax }
+        IReadOnlyList<Change>? changes = isTyped && value.IsStructured && Math.Max(value.Size, _state.Read?.Size ?? 0) > WholeBytesMax
             ? value.ChangesFrom(_state.Read, wasWritten)
             : mayUpdate ? value.ChangesFrom(_state.Read, wasWritten, valueBytesMax) : null;
         return changes is not null

@@ -7,8 +7,11 @@ namespace AkkaKv.Core.Structures;
 /// <summary>A container as the collection of commands. It decodes only the members that they ask for.</summary>
 internal sealed class EntrySource(CollectionType type, DotView container, long bytes) : ICollectionSource
 {
+    private const int BlockElements = 32;
+
     private readonly StoredOrder _stored = new(container);
     private Dictionary<byte[], Item?>? _found;
+    private (int Start, Element[]? Elements) _block = (-1, null);
 
     public CollectionType Type => type;
 
@@ -17,6 +20,8 @@ internal sealed class EntrySource(CollectionType type, DotView container, long b
     public int Count => _stored.Count;
 
     public long Bytes => bytes;
+
+    public long ReadBytes { get; private set; }
 
     public IndexOrder ByScore => field ??=
         new IndexOrder(IndexKind.Score, container, static (key, _) => BinaryText.EncodeToUtf8(key[SortKey.ScoreBytes..].ToArray()));
@@ -40,19 +45,35 @@ internal sealed class EntrySource(CollectionType type, DotView container, long b
 
     public IEnumerable<Member> From(MemberOrder order, int rank) => order switch
     {
-        MemberOrder.Name => ByName.From(rank).Select(MemberOf),
+        MemberOrder.Name => NamedFrom(rank),
         MemberOrder.Score => ByScore.KeysFrom(rank).Select(static one => new Member(
             one.Key[SortKey.ScoreBytes..].ToArray(), new Item([]) { Score = one.Payload.IsEmpty ? SortKey.ScoreOf(one.Key.Span) : -0.0 })),
         _ => _stored.From(rank).Select(MemberOf),
     };
 
+    // Pops that wait together read neighbours. From the second one on they share a search.
+    private IEnumerable<Member> NamedFrom(int rank)
+    {
+        int start = rank - (rank % BlockElements);
+        Element[]? block = start != _block.Start ? null : _block.Elements ?? [.. ByName.From(start).Take(BlockElements)];
+        for (_block = (start, block); rank - start < block?.Length; rank++)
+            yield return MemberOf(block[rank - start]);
+        foreach (Element element in ByName.From(rank))
+            yield return MemberOf(element);
+    }
+
     private Member MemberOf(Element element) =>
         new(type == CollectionType.List ? [] : BinaryText.Decode(element.Key.ToArray()), ItemOf(element.Slot));
 
-    private Item ItemOf(DotView slot) => type switch
+    private Item ItemOf(DotView slot)
     {
-        CollectionType.Set => new Item([]),
-        CollectionType.SortedSet => new Item([]) { Score = Scalars.ScoreOf(slot) ?? throw RedisException.WrongType },
-        _ => CommandView.ItemOf(slot),
-    };
+        Item item = type switch
+        {
+            CollectionType.Set => new Item([]),
+            CollectionType.SortedSet => new Item([]) { Score = Scalars.ScoreOf(slot) ?? throw RedisException.WrongType },
+            _ => CommandView.ItemOf(slot),
+        };
+        ReadBytes += slot.Path.Length + item.Value.Length;
+        return item;
+    }
 }

@@ -143,7 +143,7 @@ internal static class PartReader
             ? PartErrors.Selection(kind)
             : null;
 
-    private static PartItem ItemOf(int rank, SlotValue value) => value is { IsCollection: true, View.Summary.LiveBytes: > PartQuery.PageBytes }
+    private static PartItem ItemOf(int rank, SlotValue value) => value.IsCollection && value.View.Summary.LiveBytes > PartQuery.PageBytes
         ? new PartItem(rank, null, default) { IsOmitted = true }
         : new PartItem(rank, null, ValueReader.Read(value));
 

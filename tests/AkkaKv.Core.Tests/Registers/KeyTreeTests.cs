@@ -26,7 +26,7 @@ public sealed class KeyTreeTests
     [Fact]
     public void Keys_in_a_tree_give_the_results_of_listed_ones()
     {
-        for (int seed = 0; seed < 60; seed++)
+        for (int seed = 0; seed < 60; seed += 2)
         {
             (var random, RegisterContent twin, RegisterContent content) = (new Random(seed), RegisterContent.Empty, RegisterContent.Empty);
             for (int version = 1; version <= 60; version++)

@@ -45,6 +45,16 @@ public sealed class ProportionalCostTests(ITestOutputHelper output)
     public void A_queue_keeps_nothing_of_a_million_elements() => PassThroughQueue(1_000_000);
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public void A_removal_of_scattered_members_has_a_limit_unless_it_takes_all()
+    {
+        PagedKey key = new PagedKey(PageShape.Default).Fill("zadd", "# m#", 100_002);
+
+        key.Send("zremrangebyrank k 1 -1").Single().ShouldStartWith("-ERR this command may remove 100000 members");
+        key.Send("zremrangebyrank k 0 -1").ShouldBe(["100002"]);
+    }
+
+    [Fact]
     public void A_trim_and_a_delete_with_an_old_context_do_not_read_what_they_remove()
     {
         PagedKey key = new PagedKey(PageShape.Default).Fill("rpush", "e#", 20_000);
