@@ -105,7 +105,7 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
         IActorContext context, StoreKey key, ValueContent content, VersionVector replaces, IReadOnlyList<Change>? changes = null)
     {
         Dot ballot = election.NextBallot(context);
-        WriteEffect effect = replaces == Set.Seen && !ContentTypes.IsStructured(content.ContentType)
+        WriteEffect effect = replaces.Equals(Set.Seen) && !ContentTypes.IsStructured(content.ContentType)
             && Layers.Overwritten(Set, ballot, content) is { } lone
             ? new WriteEffect(lone, 1)
             : EffectOf(context, new(key, replaces, content, LastWriteWins: false, Ticket: 0, context.Self) { Changes = changes }, ballot);
