@@ -22,7 +22,7 @@ BUCKET = "db0"
 FEW = 10
 BATCH_KEYS = 128
 ROUNDS = 3
-SECONDS = 1.5
+SECONDS = 3
 
 
 class Build(NamedTuple):

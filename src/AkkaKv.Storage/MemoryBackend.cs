@@ -9,7 +9,7 @@ internal sealed class MemoryBackend(
     LoopIndex index, CommitQueue pending, Func<ulong> takeDots, ulong writerId, int dotsPerBlock, MemorySpace memory) : IStoreBackend
 {
     // About what a key takes beside its name and its object.
-    private const int KeyOverheadBytes = 88;
+    private const int KeyOverheadBytes = 104;
 
     private readonly MemoryObjects _objects = new();
     private readonly MemoryObjects _hints = new();

@@ -58,6 +58,9 @@ internal sealed class FakeAkkaKv : IAkkaKvNode
 
     public ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken) => new(List(query));
 
+    public KvResult<KeyList> ListStored(KeyQuery query) =>
+        new KeyList([.. values.Keys.Where(key => key.Bucket == query.Bucket && query.Includes(key.Name.Span))], null);
+
     public ValueTask<KvResult<KeyPage>> ScanAsync(string? bucket, ulong cursor, CancellationToken cancellationToken) =>
         new(new KeyPage([.. values.Keys.Where(key => bucket is null || key.Bucket == bucket)], cursor + 1, IsComplete: true, []));
 

@@ -21,6 +21,7 @@ internal sealed class TestNode : TimeProvider, IServiceProvider
     public TestNode(IAccessControl? access)
     {
         Gate = new RequestGate(Store);
+        Store.List = Store.ListStored;
         Store.Poll = async (query, cancellation) =>
         {
             Watching.TrySetResult();
@@ -72,12 +73,7 @@ internal sealed class TestNode : TimeProvider, IServiceProvider
             Calls.Enqueue(method.Name);
         if (method.Name == "get_Buckets")
             return new DeletingBuckets(Store, Calls);
-
-        // The scans of the fake have no last page.
-        object? result = method.Invoke(Store, arguments);
-        return result is ValueTask<KvResult<KeyPage>> { Result.Value: var page }
-            ? new ValueTask<KvResult<KeyPage>>(page with { NextCursor = null })
-            : result;
+        return method.Invoke(Store, arguments);
     }
 
 #pragma warning disable CA1852 // DispatchProxy derives a class from it.
