@@ -114,5 +114,6 @@ internal sealed class MemoryBackend(
 
     private int NumberOf(StoreSpace space, StoreKey key) => index.Of(space).NumberOf(key.Bytes.Span, key.Hash);
 
-    private MemoryObjects ObjectsOf(StoreSpace space) => space == StoreSpace.Objects ? _objects : space == StoreSpace.Hints ? _hints : _pages;
+    private MemoryObjects ObjectsOf(StoreSpace space) =>
+        space == StoreSpace.Objects ? _objects : space == StoreSpace.Hints ? _hints : _pages;
 }

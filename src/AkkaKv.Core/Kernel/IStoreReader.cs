@@ -12,7 +12,7 @@ public interface IStoreReader : IRecordReader
     /// <returns>False when it takes a <see cref="StoreReadRequest"/>: the record is large, damaged, or only on the disk.</returns>
     bool TryRead(StoreKey key, bool isUse, out ReadOnlyMemory<byte> stored);
 
-    /// <summary>The <see cref="IndexState.Version"/> of an object; 0 when there is none, and null when the index does not know it.</summary>
+    /// <summary>The <see cref="IndexState.Version"/> of an object; 0 for none, and null when the index does not know it.</summary>
     ulong? VersionOf(StoreKey key);
 
     /// <summary>True while the store is so far from its limits that only a fault of the disk would fail a write of this size.</summary>

@@ -20,7 +20,7 @@ internal struct IndexEntry
     public Presence Presence;
     private EntryTraits _traits;
 
-    public readonly bool Has(EntryTraits trait) => (_traits & trait) != 0;
+    public readonly bool Has(EntryTraits trait) => (_traits & trait) != EntryTraits.None;
 
     public void Set(EntryTraits trait, bool has) => _traits = has ? _traits | trait : _traits & ~trait;
 }

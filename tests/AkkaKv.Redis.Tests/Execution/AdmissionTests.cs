@@ -130,7 +130,10 @@ public sealed class AdmissionTests
         _store.Before = _ => _release.Task;
         using var client = new RedisClient(1, _primary, new DefaultConnectionContext());
 
-        Task scan = ScanCommands.All.Single(one => one.Name == "randomkey").RunAsync(client, Request.Of("randomkey")).AsTask();
+        _store.List = _store.ListStored;
+        Request byType = Request.Of("scan", "0"u8.ToArray(), "type"u8.ToArray(), "string"u8.ToArray());
+
+        Task scan = ScanCommands.All.Single(one => one.Name == "scan").RunAsync(client, byType).AsTask();
 
         _primary.Gate.Responses.Bytes.ShouldBeGreaterThan(0);
         _release.SetResult();
