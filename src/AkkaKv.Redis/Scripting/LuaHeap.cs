@@ -1,13 +1,15 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using AkkaKv.Commands.Protocol;
+using KeraLua;
 
 namespace AkkaKv.Redis.Scripting;
 
 /// <summary>The allocator of one interpreter. All memory of a script passes through it.</summary>
 /// <param name="sharedBytes">What all interpreters of the node have beyond their <see cref="OwnBytes"/>.</param>
 /// <param name="isLate">Whether the script's time has ended.</param>
-internal sealed class LuaHeap(ScriptOptions options, StrongBox<long> sharedBytes, Func<bool> isLate)
+/// <param name="onLargeString">Gets its bytes.</param>
+internal sealed class LuaHeap(ScriptOptions options, StrongBox<long> sharedBytes, Func<bool> isLate, Action<long> onLargeString)
 {
     /// <summary>An ordinary script needs less, so other scripts cannot make it fail.</summary>
     public const long OwnBytes = 4 << 20;
@@ -49,6 +51,8 @@ internal sealed class LuaHeap(ScriptOptions options, StrongBox<long> sharedBytes
 
         if (_refused is { } refused && (refused.Block, refused.Size) == (block, newSize))
             _refused = null;
+        if (more > LargeBlockBytes && block == 0 && oldSize == (nuint)LuaType.String)
+            onLargeString(more);
         Count(more);
         return (nint)NativeMemory.Realloc((void*)block, newSize);
     }

@@ -17,6 +17,10 @@ internal sealed class LuaInterpreter : IDisposable
     // The table that the modules share stays at the bottom of the stack.
     private const int Host = 1;
 
+    private const int InstructionsPerCheckMax = 200;
+    private const int InstructionsPerCheckMin = 12;
+    private const long ComparedBytesPerCheck = 64 << 20;
+
     private static readonly (string Name, byte[] Source)[] Modules =
         [.. "sandbox base string table math bit struct cjson cmsgpack redis".Split(' ').Select(static name => (name, SourceOf(name)))];
 
@@ -35,7 +39,7 @@ internal sealed class LuaInterpreter : IDisposable
 
     public LuaInterpreter(ScriptOptions options, TimeProvider clock, StrongBox<long> sharedBytes)
     {
-        (_options, _clock, _heap) = (options, clock, new LuaHeap(options, sharedBytes, IsLate));
+        (_options, _clock, _heap) = (options, clock, new LuaHeap(options, sharedBytes, IsLate, CheckMoreOften));
         _startedAt = clock.GetTimestamp();
         LuaAlloc allocate = _heap.Resize;
         _callbacks.Add(allocate);
@@ -44,6 +48,8 @@ internal sealed class LuaInterpreter : IDisposable
         _lua.NewTable();
         _lua.PushLightUserData(0);
         _lua.SetField(Host, "null");
+        _lua.PushInteger(InstructionsPerCheckMin);
+        _lua.SetField(Host, "instructions_per_check");
         Register("check", static _ => { });
         Register("call", Call);
         Register("allows", Allows);
@@ -79,6 +85,7 @@ internal sealed class LuaInterpreter : IDisposable
     {
         Compile(run.Script).UnlessError();
         _run = run;
+        _lua.SetHookCount(InstructionsPerCheckMax);
         _lua.GetField(Host, "run");
         _lua.PushString(run.Script.Sha);
         PushList(run.Keys);
@@ -130,6 +137,13 @@ internal sealed class LuaInterpreter : IDisposable
         var writer = new LuaReplyWriter(_lua, resp, hasBooleans: _lua.ToInteger(-1) == 3, _options.MessageBytesMax, RequireLimits);
         _lua.Pop(1);
         return writer.Pop();
+    }
+
+    // One instruction can compare two strings. Coroutines always have the lowest count.
+    private void CheckMoreOften(long stringBytes)
+    {
+        if (Math.Max(InstructionsPerCheckMin, ComparedBytesPerCheck / stringBytes) is var count && count < _lua.HookCount)
+            _lua.SetHookCount((int)count);
     }
 
     private bool IsLate() => _clock.GetElapsedTime(_startedAt) > _options.Timeout;

@@ -5,7 +5,6 @@
 local host = ...
 local format, mathtype, modf, tointeger = string.format, math.type, math.modf, math.tointeger
 
-local INSTRUCTIONS_PER_CHECK = 200
 local FRAMES_SEARCHED_MAX = 20
 
 io, os, package, require, dofile, loadfile = nil
@@ -44,7 +43,7 @@ end
 host.require_limits = require_limits
 
 function host.limit(thread)
-  debug.sethook(thread, require_limits, "", INSTRUCTIONS_PER_CHECK)
+  debug.sethook(thread, require_limits, "", host.instructions_per_check)
   return thread
 end
 

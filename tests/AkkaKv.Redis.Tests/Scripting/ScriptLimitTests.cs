@@ -21,6 +21,7 @@ public sealed class ScriptLimitTests
     [InlineData("while true do redis.pcall('ping') end")]
     [InlineData("pcall(string.find, ('a'):rep(99), ('a*'):rep(30) .. 'b')")]
     [InlineData("('a'):rep(1e6):find(('a'):rep(5e5) .. 'b', 1, true)")]
+    [InlineData("local s = ('x'):rep(2e6) for i = 1, 2000 do local _ = s < s end")]
     [InlineData("table.insert({}, -2^60, 1)")]
     [InlineData("table.sort({1, 2}, function() while true do end end)")]
     [InlineData("loadstring('while true do end')()")]

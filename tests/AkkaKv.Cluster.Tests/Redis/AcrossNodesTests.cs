@@ -1,0 +1,104 @@
+using AkkaKv.Cluster.Tests.Processes;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Cluster.Tests.Redis;
+
+/// <summary>Scripts, streams and channels behave as in one Redis, whichever nodes their clients use.</summary>
+[Collection(nameof(SharedCluster))]
+[Trait(Tier.Name, Tier.Full)]
+public sealed class AcrossNodesTests(ITestOutputHelper output, SharedCluster shared)
+{
+    [Fact]
+    public Task A_script_of_one_node_runs_on_all_until_it_is_flushed() => RunAsync((first, second, third) =>
+    {
+        const string ShaOfOne = "e0e1f9fabfc9d4800c877a703b823ac0578ff8db";
+        string sha = first.Pipeline("script load 'return 2'", "eval 'return 1' 0")[0][1..];
+
+        second.Pipeline($"evalsha {sha} 0", $"evalsha {ShaOfOne} 0").ShouldBe([":2", ":1"]);
+
+        third.Ask("script flush").ShouldBe("+OK");
+        first.Ask($"script exists {sha} {ShaOfOne}").ShouldBe("*2 :0 :0");
+    });
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(16)]
+    public Task Racing_scripts_on_undeclared_keys_count_once_each(int database) => RunAsync((first, second, third) =>
+    {
+        const string Increment = "eval \"for _, k in ipairs(ARGV) do redis.call('set', k, (redis.call('get', k) or 0) + 1) end return 1\" 0";
+        (RawClient Client, string Keys)[] racers = [(first, "x y"), (second, "y x"), (third, "x y")];
+        foreach ((RawClient client, string keys) in racers)
+        {
+            client.Ask($"select {database}");
+            client.Send(Enumerable.Repeat($"{Increment} {keys}", 30));
+        }
+
+        racers.SelectMany(one => Enumerable.Range(0, 30).Select(_ => one.Client.Read())).ToArray().ShouldAllBe(reply => reply == ":1");
+        first.Pipeline("mget x y", "wait 1 0").ShouldBe(["*2 $90 $90", ":1"]);
+    });
+
+    [Fact]
+    public Task Stopped_scripts_change_nothing_and_other_clients_are_served() => shared.RunAsync(output, cluster =>
+    {
+        int port = cluster.Nodes[0].ClientPort();
+        using RawClient endless = new(port), greedy = new(port), other = new(port);
+        endless.Send("eval \"redis.call('set', 'endless', 1) while true do pcall(string.find, ('a'):rep(99), ('a*'):rep(30) .. 'b') end\" 0");
+        greedy.Send("eval \"redis.call('set', 'greedy', 1) local t = {} while true do t[#t + 1] = ('x'):rep(1e4) end\" 0");
+
+        other.Pipeline([.. Enumerable.Repeat("eval \"return redis.call('incr', 'served')\" 0", 20)])[^1].ShouldBe(":20");
+
+        greedy.Read().ShouldContain("of memory");
+        endless.Read().ShouldContain("ran for more than");
+        other.Ask("del endless greedy").ShouldBe(":0");
+        return Task.CompletedTask;
+    });
+
+    [Theory]
+    [InlineData("xread block 0 streams none s 0 0", "1-1", "1-1")]
+    [InlineData("xreadgroup group g c count 1 block 0 streams s >", "1-1", "1-2")]
+    public Task Waiting_readers_all_get_an_entry_and_consumers_of_a_group_one_each(string read, string oneId, string otherId) =>
+        shared.RunAsync(output, async cluster =>
+        {
+            int port = cluster.Nodes[0].ClientPort();
+            using RawClient one = new(port), other = new(port), observer = new(port), writer = new(cluster.Nodes[1].ClientPort());
+            writer.Pipeline("xgroup create s g $ mkstream", "xread block 1 streams s $").ShouldBe(["+OK", "*-1"]);
+            one.Send(read);
+            other.Send(read);
+            await Wait.UntilAsync("both wait", () => observer.Ask("info clients").Contains("blocked_clients:2", StringComparison.Ordinal));
+
+            writer.Pipeline($"xadd s {oneId} f v", $"xadd s {otherId} f v");
+
+            new[] { one.Read(), other.Read() }.ShouldBe(new[] { oneId, otherId }.Select(id => $"*1 *2 $s *1 *2 ${id} *2 $f $v"), ignoreOrder: true);
+        });
+
+    [Fact]
+    public Task Channels_have_the_subscribers_of_all_nodes() => RunAsync((first, second, third) =>
+    {
+        first.Pipeline("subscribe news", "psubscribe n*", "ssubscribe news")[2].ShouldBe("*3 $ssubscribe $news :1");
+        second.Pipeline("subscribe news", "psubscribe n*");
+
+        third.Pipeline("pubsub channels n*", "pubsub numsub news x", "pubsub numpat", "pubsub shardnumsub news", "spublish news 1")
+            .ShouldBe(["*1 $news", "*4 $news :2 $x :0", ":1", "*2 $news :1", ":1"]);
+
+        first.Read().ShouldBe("*3 $smessage $news $1");
+        first.Ask("sunsubscribe").ShouldBe("*3 $sunsubscribe $news :0");
+    });
+
+    [Fact]
+    public Task Each_expired_key_has_one_event() => RunAsync((first, second, _) =>
+    {
+        string[] keys = [.. Enumerable.Range(0, 20).Select(number => $"brief{number}")];
+        first.Pipeline("config set notify-keyspace-events Ex", "subscribe __keyevent@7__:expired");
+
+        second.Pipeline(["select 7", "set kept 1 px 900", "set kept 2", "sadd members 1", "pexpire members 900", .. keys.Select(key => $"set {key} 1 px 900")]);
+
+        Enumerable.Range(0, 21).Select(_ => first.Read().Split('$')[^1]).ToArray().ShouldBe([.. keys, "members"], ignoreOrder: true);
+    });
+
+    private Task RunAsync(Action<RawClient, RawClient, RawClient> test) => shared.RunAsync(output, cluster =>
+    {
+        using RawClient first = new(cluster.Nodes[0].ClientPort()), second = new(cluster.Nodes[1].ClientPort()), third = new(cluster.Nodes[2].ClientPort());
+        test(first, second, third);
+        return Task.CompletedTask;
+    });
+}
