@@ -43,7 +43,7 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
         SiblingSet marked = work.Key.IsStrong || work.WritesUnderWay > 0 ? held : held.WithExpiryMarkers(now);
         bool hasEnded = life.DueMillis != 0 && !StructuredValue.HasAnyValue(held, now);
         if (hasEnded && !work.Key.IsStrong)
-            context.Send(new Address(context.Self.Node, ActorRole.Network, 0), new KeyExpired(work.Key, life.DueMillis));
+            context.Send(new Address(context.Self.Node, ActorRole.EventLog, 0), new KeyExpired(work.Key, life.DueMillis));
         var retry = new RecordLife(now + RetryMillis, IsDead: false);
         if (marked != held || work.WritesUnderWay > 0)
             life = retry; // The store may refuse the write.
