@@ -20,9 +20,11 @@ public sealed partial class AkkaKvClient
         if (options?.Part is { } part)
             return PartErrors.RefusalOf(part) ?? await GetPageAsync(key, part, options, cancellationToken).ConfigureAwait(false);
         KvResult<EntrySnapshot> read = await _gets.SendAsync(key, key, options, cancellationToken).ConfigureAwait(false);
-        return read.Error is { Code: KvErrorCode.CollectionTooLarge }
-            ? await PartReads.AssembleAsync(this, key, "", options, _options.ResponseBytesMax, cancellationToken).ConfigureAwait(false)
-            : read;
+        if (read.Error is not { Code: KvErrorCode.CollectionTooLarge })
+            return read;
+        return options is { WithoutValues: true }
+            ? await GetPageAsync(key, new PartQuery { Limit = 0 }, options, cancellationToken).ConfigureAwait(false)
+            : await PartReads.AssembleAsync(this, key, "", options, _options.ResponseBytesMax, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Reads a key without its values: its context and the number of siblings.</summary>

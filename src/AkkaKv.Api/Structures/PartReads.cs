@@ -29,7 +29,8 @@ public static class PartReads
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(path);
-        return await OpenWithAsync((asked, stop) => store.GetAsync(key, asked, stop), path, options, cancellationToken).ConfigureAwait(false);
+        return await OpenWithAsync((asked, stop) => store.GetAsync(key, asked, stop), path, options, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>The same with the caller's way to read its key.</summary>

@@ -64,7 +64,7 @@ public sealed record AkkaKvClientOptions
     public bool RetryIndeterminate { get; init; }
 
     /// <summary>
-    /// The most calls in flight to one node, watches not counted. With HTTP/1.1 each has a connection. Further calls wait in the client.
+    /// The most requests in flight to one node, watches not counted. With HTTP/1.1 each has a connection. Further ones wait.
     /// </summary>
     public int ConnectionsPerEndpointMax { get; init; } = 64;
 

@@ -100,6 +100,7 @@ public sealed class PartRouteTests(ServedNode served)
     [Theory]
     [InlineData("b")]
     [InlineData("strong:b")]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task An_export_and_a_backup_carry_a_large_document_in_pieces(string bucket)
     {
         await using LocalCluster cluster = await LocalCluster.StartAsync();
@@ -122,6 +123,7 @@ public sealed class PartRouteTests(ServedNode served)
     [Theory]
     [InlineData(0)]
     [InlineData(16)]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Redis_lists_large_collections_before_the_next_command_runs(int database)
     {
         await using LocalCluster cluster = await LocalCluster.StartAsync();
