@@ -60,7 +60,8 @@ internal sealed class DistributedDataContender(string? directory) : IContender
     private static Config ConfigOf(string? directory, int node) => directory is null ? Config.Empty : ConfigurationFactory.ParseString($$"""
         akka.cluster.distributed-data.durable {
           keys = ["key-*"]
-          lmdb { dir = "{{directory.Replace('\\', '/')}}/lmdb-{{node}}", write-behind-interval = off }
+          lmdb { dir = "{{directory.Replace('\\', '/')}}/lmdb-{{node}}" }
+          store-actor-class = "{{typeof(LmdbStore).AssemblyQualifiedName}}"
         }
         """);
 

@@ -11,8 +11,8 @@ internal static class Systems
     private static readonly Config Quiet = ConfigurationFactory.ParseString("""
         akka {
           actor.provider = cluster
-          loglevel = ERROR
-          stdout-loglevel = ERROR
+          loglevel = OFF
+          stdout-loglevel = OFF
           log-dead-letters = off
           coordinated-shutdown.run-by-clr-shutdown-hook = off
           cluster.roles = [akkakv]

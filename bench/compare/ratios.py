@@ -178,7 +178,8 @@ def print_young(options: argparse.Namespace, data: str) -> None:
 def run_program(name: str, *arguments: object) -> None:
     print(flush=True)
     project = f"AkkaKv.{name}.Benchmarks"
-    subprocess.run(["dotnet", f"{ROOT}/bench/{project}/bin/Release/net10.0/{project}.dll", *map(str, arguments)], check=True)
+    program = f"{ROOT}/bench/{project}/bin/Release/net10.0/{project}.dll"
+    subprocess.run(["dotnet", program, *map(str, arguments)], check=True, timeout=600)
 
 
 def main() -> None:
