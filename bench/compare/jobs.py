@@ -9,11 +9,10 @@ import argparse
 import json
 import statistics
 import subprocess
-import tempfile
 from pathlib import Path
 
 import compare
-import ordered
+from servers import BUILT_SERVER, Cluster, scratch_directory
 
 ROOT = Path(__file__).resolve().parents[2]
 LOAD = ROOT / "tests/AkkaKv.Cluster.Tests/Redis/Scripts/jobs.js"
@@ -22,8 +21,8 @@ LOAD = ROOT / "tests/AkkaKv.Cluster.Tests/Redis/Scripts/jobs.js"
 def rate(system: compare.System, jobs: int) -> float:
     lines = subprocess.check_output(["node", str(LOAD), str(jobs), *map(str, (3 * system.ports)[:3])], text=True, timeout=600)
     result = json.loads(lines.splitlines()[-1])
-    if result["errors"]:
-        raise SystemExit(f"{system.name} has replied with errors: {result['errors']}")
+    if result["errors"] or result["failed"]:
+        raise SystemExit(f"{system.endpoints[0]} has replied with errors: {result}")
     return float(result["perSecond"])
 
 
@@ -31,19 +30,14 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--rounds", type=int, default=3, help="after one that warms up")
     parser.add_argument("--jobs", type=int, default=3000, help="in a round")
-    parser.set_defaults(root=ROOT)
     options = parser.parse_args()
-    systems: list[compare.System] = []
-    with tempfile.TemporaryDirectory(prefix="akkakv-jobs-") as data:
+    with scratch_directory() as data:
+        replicated = compare.start_redis(options, "redis-always", f"{data}/redis")[0]
         try:
-            for name, start in (("akkakv", compare.start_akkakv), ("redis-always", compare.start_redis)):
-                systems.append(start(options, name, f"{data}/{name}")[0])
-                for port in systems[-1].ports:
-                    ordered.seconds_until_served(port)
-            rates = [[rate(system, options.jobs) for system in systems] for _ in range(1 + options.rounds)]
+            with Cluster(BUILT_SERVER, f"{data}/akkakv") as cluster:
+                rates = [[rate(system, options.jobs) for system in (cluster.resp, replicated)] for _ in range(1 + options.rounds)]
         finally:
-            for system in systems:
-                system.stop()
+            replicated.stop()
     ours, redis = (statistics.median(each) for each in zip(*rates[1:], strict=True))
     print(f"| AkkaKv jobs/s | Redis jobs/s | AkkaKv ÷ Redis |\n|---:|---:|---:|\n| {ours:,.0f} | {redis:,.0f} | {ours / redis:.2f} |")
 
