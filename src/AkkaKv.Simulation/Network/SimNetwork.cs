@@ -239,24 +239,24 @@ internal sealed class SimNetwork : INodeNetwork
     {
         SimNode sender = _world.Nodes[link.From];
         NodeLifecycle target = frame.Target;
-        if (!TryDecode(sender, frame, out Received received))
-            _world.Fail("every message survives the wire", $"{sender.Id} sent {target.Node.Id} a malformed or unknown message");
+        if (FaultOf(sender, frame, out Received received) is { } fault)
+            _world.Fail("every message survives the wire", $"{sender.Id} to {target.Node.Id}: {fault}");
         else if (WireCodec.Instance.RefusalOf(received, _world.Shape.Partitions) is { } refusal)
             _world.Fail("nodes send each other only messages that the receiver accepts", $"{sender.Id} to {target.Node.Id}: {refusal}");
         else
             target.Post(new Address(target.Node.Id, received.Role, received.Number), received.Message, frame.Operation, frame.Hash);
     }
 
-    private static bool TryDecode(SimNode sender, Frame frame, out Received received)
+    private static string? FaultOf(SimNode sender, Frame frame, out Received received)
     {
         try
         {
-            return WireCodec.Instance.TryDecode(sender.Id, frame.Bytes, out received);
+            return WireCodec.Instance.TryDecode(sender.Id, frame.Bytes, out received) ? null : "the message is unknown";
         }
-        catch (WireFormatException)
+        catch (WireFormatException malformed)
         {
             received = default;
-            return false;
+            return malformed.Message;
         }
     }
 
