@@ -18,30 +18,26 @@ internal static class TransactionMutants
             step is { Verb: TransactionVerb.Discard, Id.BeganTicks: 0 } ? step with { Verb = TransactionVerb.Apply } : step)),
         Of("discards abandoned intents", TransactionChecker.Total, Rewriting(static step =>
             step is { Verb: TransactionVerb.Apply, Id.BeganTicks: 0 } ? step with { Verb = TransactionVerb.Discard } : step)),
-        Of("settles without recording the abort", TransactionChecker.Total, Rewriting(static step =>
-            step.Verb == TransactionVerb.DecideAbort ? step with { Decision = step.Decision with { Sequence = 0 } } : step)),
+        Of("settles without recording the abort", TransactionChecker.Once, Rewriting(static step =>
+            step.Verb == TransactionVerb.DecideAbort ? step with { Decision = step.Decision with { Sequence = 0 } } : step, stallsAt: TransactionVerb.DecideCommit)),
         Of("does not validate a read without holds", TransactionChecker.Total, Rewriting(static step =>
             step.Verb == TransactionVerb.Validate ? step with { Verb = TransactionVerb.Release } : step)),
-        Of("does not confirm the keys that it has only read", TransactionChecker.Once, Rewriting(static step =>
-            step.Verb is TransactionVerb.Confirm or TransactionVerb.ConfirmAndRelease ? step with { Verb = TransactionVerb.Release } : step)),
+        Of("does not confirm the keys that it has only read", TransactionChecker.Total, Rewriting(static step =>
+            step.Verb is TransactionVerb.Confirm or TransactionVerb.ConfirmAndRelease ? step with { Verb = TransactionVerb.Release } : step, stallsAt: TransactionVerb.Hold)),
         Of("never settles", TransferWorkload.Unblocked, Dropping<IntentAbandoned>, ActorRole.Transactions),
         Of("never sweeps", TransferWorkload.Swept, Dropping<IntentDue>, ActorRole.Transactions),
-        Of("reads past an intent", TransferWorkload.Whole, () => new ChangesInput(AnswerAtOnce), ActorRole.Transactions),
+        Of("reads past an intent", TransferWorkload.Whole, () => new ChangesInput(AnswerAtOnce), ActorRole.Transactions, static _ => new LosesApplies()),
     ];
 
-    private static Mutant Of(string name, string promise, Func<Mutation> make, ActorRole role = ActorRole.Gateway) =>
-        new($"transfers: {name}", promise, Mutant.Changing(role, make) with { Shape = static shape => shape with { Replicas = 3 } })
+    private static Mutant Of(string name, string promise, Func<Mutation> make, ActorRole role = ActorRole.Gateway, Func<Actor, Mutation?>? ofSpawned = null) =>
+        new($"transfers: {name}", promise, Mutant.Changing(role, make, ofSpawned) with { Shape = static shape => shape with { Replicas = 3 } })
         {
             Changes = Occurrence.Never,
             Scenario = options => options with { Transfers = true, Expiry = promise == TransferWorkload.Swept, Operations = 20, Ids = Occurrence.Never },
         };
 
-    private static Func<Mutation> Rewriting(Func<TransactionOperation, TransactionOperation> change) => () => new ChangesInput((_, message) => message switch
-    {
-        GatewayOperationRequest { Operation: TransactionOperation step } request => request with { Operation = change(step) },
-        GatewayStrongRequest { Operation: TransactionOperation step } request => request with { Operation = change(step) },
-        _ => message,
-    });
+    private static Func<Mutation> Rewriting(Func<TransactionOperation, TransactionOperation> change, TransactionVerb? stallsAt = null) =>
+        () => new RewritesSteps(change, stallsAt);
 
     private static ChangesInput Dropping<T>() => new(static (_, message) => message is T ? null : message);
 
@@ -65,4 +61,28 @@ internal sealed class SkipsDecision : Mutation
         context.Send(request.ReplyTo, new GatewayOperationResponse(new OperationResult(TransactionCodec.Encode(new([new(record.Encode())])))));
         return null;
     }
+}
+
+/// <param name="stallsAt">Some of these steps wait until the holds have lapsed. That alone breaks no promise, but shows a fault sooner.</param>
+internal sealed class RewritesSteps(Func<TransactionOperation, TransactionOperation> change, TransactionVerb? stallsAt) : Mutation
+{
+    public override Message? In(IActorContext context, Message message)
+    {
+        if (((message as GatewayOperationRequest)?.Operation ?? (message as GatewayStrongRequest)?.Operation) is not TransactionOperation step)
+            return message;
+        if (step.Verb == stallsAt && context.Random.Next(stallsAt == TransactionVerb.Hold ? 20 : 3) == 0)
+            context.StartTimer(TimeSpan.FromSeconds(2.5), message);
+        else if (stallsAt is null || step.Verb != TransactionVerb.Renew)
+            return message is GatewayOperationRequest request ? request with { Operation = change(step) } : (GatewayStrongRequest)message with { Operation = change(step) };
+        return null;
+    }
+}
+
+/// <summary>Leaves committed intents for readers to meet. That alone breaks no promise.</summary>
+internal sealed class LosesApplies : Mutation
+{
+    public override Message? Out(IActorContext context, Address to, Message message) =>
+        message is GatewayOperationRequest { Operation: TransactionOperation { Verb: TransactionVerb.Apply, Id.BeganTicks: > 0 } } && context.Random.Next(2) == 0
+            ? null
+            : message;
 }
