@@ -70,8 +70,13 @@ internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long du
 
     private void RunRound(EmptyingChecker bucket)
     {
-        SimNode[] away = [.. Enumerable.Range(0, _random.Of(0, 1, 1, 1, 2)).Select(_ => AnyMember())];
-        long absence = _random.Micros(300_000, 2_000_000);
+        int partition = world.Ring.PartitionOf(StoreKey.Of(bucket.Bucket, Encoding.ASCII.GetBytes(Keys[^1])));
+        SimNode owner = world.Nodes[SimNode.IndexOf(world.Ring.OwnersOf(partition)[0])];
+        SimNode[] away = [.. new[] { owner, AnyMember() }.Take(_random.Of(0, 1, 1, 1, 2))];
+        long absence = _random.Micros(500_000, 2_500_000);
+
+        // This write is made in the old generation, and reaches the other owners with the news of the return.
+        Later(absence + (Second / 20), () => Add(bucket, Keys[^1], owner));
         Use(bucket, away, after: 0, within: Second / 10);
         Later(Second / 10, () => CutOff(away, absence));
         Use(bucket, away, after: Second / 10, within: Second / 5);
@@ -82,10 +87,11 @@ internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long du
     // The members that are away still reach each other.
     private void CutOff(SimNode[] away, long ticks)
     {
+        double resetChance = _random.Of(0, 0, 0.5);
         foreach (SimLink link in network.Links.Where(link => IsAway(link.From) != IsAway(link.To)))
         {
             network.Block(link, ticks);
-            if (link.IsConnected && _random.Chance(0.5))
+            if (link.IsConnected && _random.Chance(resetChance))
                 network.Reset(link);
         }
 
