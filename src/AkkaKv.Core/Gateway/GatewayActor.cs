@@ -24,6 +24,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private ReachabilitySnapshot? _reachability;
     private readonly RequestLatencies _late = new(options.Lateness);
     private readonly ForegroundReport _foreground = new();
+    private GatewayOptions _options = options;
     private bool _isDraining;
 
     public override void Start(IActorContext context)
@@ -56,7 +57,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             case ForegroundDue: _foreground.OnDue(context); break;
             case GatewayMembersRequest or GatewayRingRequest or GatewayReportRequest: OnInquiry(context, message); break;
             case GatewayPlacementRequest placement: OnPlacement(context, placement); break;
-            case RingChanged changed: _adoption.Adopt(context, changed.Ring); options = options.With(Ring.Buckets); break;
+            case RingChanged changed: _adoption.Adopt(context, changed.Ring); _options = _options.With(Ring.Buckets); break;
             case RingNewer newer: _adoption.OnNewer(context, newer); break;
             case CatchUpDue: _adoption.OnCatchUpDue(context); break;
             case ReachabilityChanged changed: _reachability = changed.Snapshot; break;
@@ -72,14 +73,15 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         else if (!TryResolve(get, out StoreKey? key, out Quorum quorum, out KvError? error))
             context.Send(get.ReplyTo, new GetResponse(error!));
         else
-            Begin(context, new ReadCoordinator(PlanOf(context, key!, quorum, get.ReplyTo), options.PolicyOf(get.Options, _late.ReadsLate)));
+            Begin(
+                context, new ReadCoordinator(PlanOf(context, key!, quorum, get.ReplyTo), _options.PolicyOf(get.Options, _late.ReadsLate)));
     }
 
     private void OnStrong(IActorContext context, GatewayStrongRequest strong)
     {
         StrongRequest request = _isDraining ? strong.Request.WaitingAtMost(TimeSpan.Zero) : strong.Request;
-        request = DefaultExpiry.AddTo(request, options.Agreed, context);
-        KvError? error = StrongChecks.Check(request, options.Limits) ?? NotReady() ?? NotMember() ?? Shed(context)
+        request = DefaultExpiry.AddTo(request, _options.Agreed, context);
+        KvError? error = StrongChecks.Check(request, _options.Limits) ?? NotReady() ?? NotMember() ?? Shed(context)
             ?? CheckClock(context, request.Steps.Max(static step => step.ExpiresAt));
         if (error is not null)
         {
@@ -87,12 +89,12 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             return;
         }
 
-        var all = new Quorum(Ring.ReplicaCount, Ring.ReplicaCount, Ring.ReplicaCount, Strict: true, request.Timeout ?? options.Timeout);
+        var all = new Quorum(Ring.ReplicaCount, Ring.ReplicaCount, Ring.ReplicaCount, Strict: true, request.Timeout ?? _options.Timeout);
         StoreKey key = strong.Hashed ?? StoreKey.Holding(request.Bucket, request.Steps[0].Key.Span);
         RequestPlan plan = PlanOf(context, key, all, strong.ReplyTo);
-        Begin(context, new StrongCoordinator(plan, request, IsClockAhead(context, out _), options.Lateness.Initial)
+        Begin(context, new StrongCoordinator(plan, request, IsClockAhead(context, out _), _options.Lateness.Initial)
         {
-            UsesPrimary = options.Votes && Ring.Formats >= FormatLevel.OrderedWrites, Operation = strong.Operation,
+            UsesPrimary = _options.Votes && Ring.Formats >= FormatLevel.OrderedWrites, Operation = strong.Operation,
         });
     }
 
@@ -105,13 +107,13 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             return;
         }
 
-        Begin(context, new ScanCoordinator(options.PlanOf(scan, Ring, _reachability!.Reachable, context.Self)));
+        Begin(context, new ScanCoordinator(_options.PlanOf(scan, Ring, _reachability!.Reachable, context.Self)));
     }
 
     private void OnPut(IActorContext context, GatewayPutRequest put)
     {
-        put = DefaultExpiry.AddTo(put, options.Agreed, context);
-        if ((RequestChecks.CheckPut(put.Put, options.Limits, context.ClusterNow) ?? CheckClock(context, put.Put.ExpiresAt)) is { } fault)
+        put = DefaultExpiry.AddTo(put, _options.Agreed, context);
+        if ((RequestChecks.CheckPut(put.Put, _options.Limits, context.ClusterNow) ?? CheckClock(context, put.Put.ExpiresAt)) is { } fault)
         {
             context.Send(put.ReplyTo, new PutResponse(fault));
             return;
@@ -128,7 +130,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         // An update may remove all that the owner holds, unless its client has read the key.
         bool lastWriteWins = content.ContentType == ContentTypes.Update
             ? !ContextSeal.IsOfRead(put.Put.Context)
-            : put.Put.LastWriteWins ?? options.DefaultsOf(put.Key.Bucket).LastWriteWins;
+            : put.Put.LastWriteWins ?? _options.DefaultsOf(put.Key.Bucket).LastWriteWins;
         Write(context, put, put.Put.Context, content, lastWriteWins);
     }
 
@@ -139,7 +141,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private bool IsClockAhead(IActorContext context, out TimeSpan ahead)
     {
         ahead = TimeSpan.FromMilliseconds(_clocks.AheadOfAll(context.WallNow.ToUnixTimeMilliseconds(), context.Now));
-        return ahead > options.ClockAheadMax;
+        return ahead > _options.ClockAheadMax;
     }
 
     // A delete without a context would be concurrent with every value and remove none. So it is a last-write-wins write, which
@@ -147,7 +149,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private void OnDelete(IActorContext context, GatewayDeleteRequest delete)
     {
         var tombstone = new ValueContent(default, null, context.ClusterNow.ToUnixTimeMilliseconds(), IsTombstone: true);
-        bool lastWriteWins = delete.Context is null || (!delete.KeepsUnseen && options.DefaultsOf(delete.Key.Bucket).LastWriteWins);
+        bool lastWriteWins = delete.Context is null || (!delete.KeepsUnseen && _options.DefaultsOf(delete.Key.Bucket).LastWriteWins);
         Write(context, delete, delete.Context, tombstone, lastWriteWins);
     }
 
@@ -194,7 +196,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     // A command that runs alone gets the error that applies to it.
     private void OnRun(IActorContext context, GatewayRunRequest run)
     {
-        if (_adoption.UnderWay >= options.RequestsMax || !TryResolve(run, out _, out Quorum quorum, out _) || !IsOrdered(quorum))
+        if (_adoption.UnderWay >= _options.RequestsMax || !TryResolve(run, out _, out Quorum quorum, out _) || !IsOrdered(quorum))
         {
             context.Send(run.ReplyTo, new GatewayRunResponse([default]));
             return;
@@ -204,7 +206,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         context.Send(context.Self with { Role = ActorRole.Runs }, new OrderedRun(run, quorum, Ring.Epoch, _seal));
     }
 
-    private bool IsOrdered(Quorum quorum) => options.Votes && OrderedCall.IsPossible(Ring, quorum);
+    private bool IsOrdered(Quorum quorum) => _options.Votes && OrderedCall.IsPossible(Ring, quorum);
 
     private void Order(IActorContext context, OrderedCall call)
     {
@@ -213,7 +215,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         if (IsOrdered(call.Plan.Quorum))
             context.Send(context.Self with { Role = ActorRole.Runs }, call);
         else
-            context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, options.Limits.ValueBytesMax, deadline));
+            context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, _options.Limits.ValueBytesMax, deadline));
     }
 
     private void Route(IActorContext context, RequestPlan plan, WriteContent write)
@@ -241,7 +243,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
 
         // A second owner would run updates concurrently with the first, so a short pause of the first must not be enough.
         TimeSpan patience = TimeSpan.FromTicks(Math.Min(UpdatePatienceMax.Ticks, plan.Quorum.Timeout.Ticks / 4));
-        Begin(context, new ForwardCoordinator(plan, write, write.IsStructured ? patience : options.Lateness.Initial));
+        Begin(context, new ForwardCoordinator(plan, write, write.IsStructured ? patience : _options.Lateness.Initial));
     }
 
     private void OnHandBack(IActorContext context, WriteHandBack back)
@@ -274,7 +276,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
 
     private void Accept(IActorContext context, GatewayOfferRequest offer)
     {
-        if (NotReady() is null && _adoption.UnderWay < options.RequestsMax)
+        if (NotReady() is null && _adoption.UnderWay < _options.RequestsMax)
             context.Send(
                 offer.ReplyTo, new GatewayOfferResponse(offer.Ticket, Ring.Formats > FormatLevel.Baseline ? context.Now : default));
     }
@@ -294,14 +296,14 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         }
 
         // Other nodes know only gateway 0 of this node. Pass the write to the gateway on the partition's event loop.
-        ulong gateway = (ulong)(Ring.PartitionOf(forwarded.Key) % options.Gateways);
+        ulong gateway = (ulong)(Ring.PartitionOf(forwarded.Key) % _options.Gateways);
         if (context.Self.Number != gateway)
         {
             context.Send(context.Self with { Number = gateway }, forwarded);
             return;
         }
 
-        Quorum quorum = options.QuorumOf(forwarded);
+        Quorum quorum = _options.QuorumOf(forwarded);
         RequestPlan plan = PlanOf(context, forwarded.Key, quorum, forwarded.ReplyTo, forwarded.Ticket, forwarded.Content);
         if ((forwarded.Epoch > plan.Epoch && !plan.Owners.Contains(context.Self.Node)) || plan.Key.Generation > plan.Revision)
             Begin(context, new LateRingCoordinator(forwarded, context.Self, plan.Epoch));
@@ -330,7 +332,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
 
     private KvError? Shed(IActorContext context)
     {
-        if (_adoption.UnderWay < options.RequestsMax)
+        if (_adoption.UnderWay < _options.RequestsMax)
             return null;
         context.Count(Counter.ShedRequests);
         return NodeErrors.Busy(context.Self.Node.Name, _adoption.UnderWay);
@@ -357,12 +359,12 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             or GatewayOperationRequest { Operation: CommandOperation { Deletes: false } };
 
         // Check the key first: an invalid key is invalid on every node, and a retry would not help.
-        error = (step?.Verb >= TransactionVerb.OpenRecord ? null : RequestChecks.CheckKey(request.Key, options.Limits, stores))
+        error = (step?.Verb >= TransactionVerb.OpenRecord ? null : RequestChecks.CheckKey(request.Key, _options.Limits, stores))
             ?? NotReady() ?? NotMember();
         if (error is not null)
             return false;
         key = request.Hashed ?? StoreKey.Holding(request.Key.Bucket, request.Key.Name.Span);
-        quorum = options.QuorumOf(request.Key.Bucket, request.Options, Ring.ReplicaCount);
+        quorum = _options.QuorumOf(request.Key.Bucket, request.Options, Ring.ReplicaCount);
         quorum = step is null || IsOrdered(quorum) ? quorum : OrderedCall.MajorityOf(Ring, quorum.Timeout);
         error = QuorumRules.Check(request.Options, quorum, Ring.MembersInOrder.Count);
         return error is null;
@@ -383,13 +385,11 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             Full = content is null or { IsTombstone: true } ? FrozenSet<NodeId>.Empty : _full.At(context.Now),
         };
 
-    private ClusterView View(IActorContext context) => new(Ring, _reachability!, options.Places, context.Self.Node);
+    private ClusterView View(IActorContext context) => new(Ring, _reachability!, _options.Places, context.Self.Node);
 
     private RingSnapshot Ring => _adoption.Ring!;
 
-    private KvError? NotReady() => _adoption.Ring is not null && _reachability is not null
-        ? null
-        : NodeErrors.NoRing();
+    private KvError? NotReady() => _adoption.Ring is not null && _reachability is not null ? null : NodeErrors.NoRing();
 
     private KvError? NotMember()
     {

@@ -22,7 +22,9 @@ internal sealed class CommandService(
 {
     private static readonly RequestOptions WithoutContext = RequestOptions.Default with { WithoutContext = true };
 
-    public bool NeedsMajority => settings.CommandsNeedMajority;
+    private GatewayOptions _settings = settings;
+
+    public bool NeedsMajority => _settings.CommandsNeedMajority;
 
     public bool Orders(string bucket, RequestOptions options) => StrongNames.IsStrong(bucket)
         ? ring()?.Formats >= FormatLevel.OrderedWrites
@@ -33,7 +35,7 @@ internal sealed class CommandService(
         : SettingsOf(known).QuorumOf(bucket, options, known.ReplicaCount).W;
 
     // Kept, so that the options are copied only after a change of buckets.
-    private GatewayOptions SettingsOf(RingSnapshot known) => settings = settings.With(known.Buckets);
+    private GatewayOptions SettingsOf(RingSnapshot known) => _settings = _settings.With(known.Buckets);
 
     public async ValueTask<KvResult<CommandReply>> RunAsync(EntryKey key, byte[][] command, bool isResp3, RequestOptions options)
     {
