@@ -23,6 +23,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         ["ordered: a new primary sets on its own copy"] = 119,
         ["ordered: a new primary pops from its own copy"] = 41,
         ["ordered: accepts an old term"] = 21,
+        ["buckets: acknowledges a write of an old generation"] = 74,
         ["never scrubs"] = 81,
         ["watch: hides the overflow of a log"] = 12,
         ["watch: hides the end of a log"] = 23,

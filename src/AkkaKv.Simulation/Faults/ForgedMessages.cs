@@ -40,7 +40,8 @@ internal static class ForgedMessages
 
     private static (ActorRole Role, Message Message) Draw(SimWorld world, SimNode peer, ulong number)
     {
-        ClusterConfiguration newest = world.Line.Newest;
+        // The codec would refuse a later epoch that claims to have changed only buckets, and the forgery must reach the actor.
+        ClusterConfiguration newest = world.Line.Newest.Workers is null ? world.Line.Newest with { LeaseEpochs = 0 } : world.Line.Newest;
         string decision = ConfigurationDecisions.NameOf(newest.Epoch + 1);
         var unread = new Address(peer.Id, ActorRole.Request, 0);
         return (number % 4) switch
