@@ -13,8 +13,12 @@ namespace AkkaKv.Core.Topology;
 /// </remarks>
 internal sealed class AbandonedDecision(TimeSpan patience)
 {
+    // Voters that seem able may never decide, so the attempts become rarer.
+    private const int BackoffMax = 16;
+
     private long _epoch;
     private TimeSpan _since;
+    private int _backoff;
 
     /// <summary>Reads this node's vote on the next epoch.</summary>
     public static void Look(IActorContext context, ClusterConfiguration current)
@@ -28,12 +32,13 @@ internal sealed class AbandonedDecision(TimeSpan patience)
     /// <returns>A successor that changes nothing, whose proposal closes the decision one way or the other; null to wait.</returns>
     public ClusterConfiguration? CloserOf(FactReadResponse vote, ClusterConfiguration current, TimeSpan now)
     {
-        if (vote.Value.IsEmpty || vote.Ticket != (ulong)current.Epoch)
+        if (vote.Ticket != (ulong)current.Epoch)
             return null;
         if (_epoch != current.Epoch)
-            (_epoch, _since) = (current.Epoch, now);
-        return now - _since < patience
-            ? null
-            : BucketRules.Change(current, new BucketEdit([], Empties: false), changeId: 0, enteredByAll: 0).Configuration;
+            (_epoch, _since, _backoff) = (current.Epoch, now, 1);
+        if (now - _since < patience * _backoff)
+            return null;
+        (_since, _backoff) = (now, Math.Min(2 * _backoff, BackoffMax));
+        return BucketRules.Change(current, new BucketEdit([], Empties: false), changeId: 0, enteredByAll: 0).Configuration;
     }
 }

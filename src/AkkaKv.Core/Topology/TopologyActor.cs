@@ -257,7 +257,7 @@ public sealed class TopologyActor : Actor
 
     private void OnOwnVote(IActorContext context, FactReadResponse vote)
     {
-        if (_abandoned.CloserOf(vote, Current, context.Now) is { } closer && !IsBusy && MissingVotes(context).IsNone)
+        if (!vote.Value.IsEmpty && !IsBusy && MissingVotes(context).IsNone && _abandoned.CloserOf(vote, Current, context.Now) is { } closer)
             _proposing.Begin(context, Current, closer, null);
     }
 
