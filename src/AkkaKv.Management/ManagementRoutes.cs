@@ -14,7 +14,7 @@ internal sealed class ManagementRoutes(Cluster cluster, HealthCheckService check
     public const string Readiness = "ready";
     public const string SeedsPath = "/bootstrap/seed-nodes";
 
-    // docs/reference/permissions-akka.md shows which clients can call these.
+    // tests/Permissions/akka.md shows which clients can call these.
     private static readonly OrderedDictionary<string, Func<ManagementRoutes, HttpContext, Task>> Routes = new(StringComparer.Ordinal)
     {
         ["GET /alive"] = static (self, context) => self.CheckAsync(context, Liveness),

@@ -34,7 +34,7 @@ public sealed partial class ManagementTests
             rows.Add($"| TLS, `{route}` | {string.Join(" | ", responses.Select(CellOf))} |");
         }
 
-        rows.ShouldBe(SourceTree.Lines("docs/reference/permissions-akka.md").Where(line => line.StartsWith("| TLS,", StringComparison.Ordinal)));
+        rows.ShouldBe(SourceTree.Lines("tests/Permissions/akka.md").Where(line => line.StartsWith("| TLS,", StringComparison.Ordinal)));
         await Should.ThrowAsync<HttpRequestException>(() => _http.GetAsync(new Uri($"http://127.0.0.1:{_ports[0]}/alive")));
         await UntilAuditedAsync("is revoked");
         await UntilAuditedAsync("needs https");

@@ -141,7 +141,7 @@ public sealed partial class ManagementTests : IAsyncLifetime, IDisposable
         }
 
         (await SendAsync(Connect("127.0.0.1"), "GET /ready?x=1")).ShouldStartWith("HTTP/1.1 404");
-        rows.ShouldBe(SourceTree.Lines("docs/reference/permissions-akka.md").Where(line => line.StartsWith("| `GET", StringComparison.Ordinal)));
+        rows.ShouldBe(SourceTree.Lines("tests/Permissions/akka.md").Where(line => line.StartsWith("| `GET", StringComparison.Ordinal)));
     }
 
     [Fact]

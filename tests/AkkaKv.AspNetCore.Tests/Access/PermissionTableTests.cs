@@ -14,7 +14,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace AkkaKv.AspNetCore.Tests.Access;
 
-/// <summary>Sends each method of each route with each kind of credentials. The results are the table of docs/reference/permissions-http.md.</summary>
+/// <summary>Sends each method of each route with each kind of credentials. The results are the table of tests/Permissions/http.md.</summary>
 public sealed class PermissionTableTests
 {
     private const string Served = "served";
@@ -156,6 +156,6 @@ public sealed class PermissionTableTests
     };
 
     private static IEnumerable<string> DocumentedRows([CallerFilePath] string source = "") =>
-        File.ReadLines(Path.Combine(Path.GetDirectoryName(source)!, "../../../docs/reference/permissions-http.md"))
+        File.ReadLines(Path.Combine(Path.GetDirectoryName(source)!, "../../../tests/Permissions/http.md"))
             .Where(line => line.StartsWith("| `", StringComparison.Ordinal));
 }

@@ -59,7 +59,7 @@ public sealed class CommandHostTests : IDisposable
             rows.Add($"| `pbm {verb.Name}` | {new Grant(verb.Needs)} | {refused} | {await CellsAsync(test, verb, ann)} |");
         }
 
-        rows.SequenceEqual(SourceTree.Lines("docs/reference/permissions-akka.md").Where(line => line.StartsWith("| `pbm", StringComparison.Ordinal)))
+        rows.SequenceEqual(SourceTree.Lines("tests/Permissions/akka.md").Where(line => line.StartsWith("| `pbm", StringComparison.Ordinal)))
             .ShouldBeTrue($"Review these rows, and put them into the page:\n{string.Join('\n', rows)}");
     }
 

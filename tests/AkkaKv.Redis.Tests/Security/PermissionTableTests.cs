@@ -17,7 +17,7 @@ public sealed partial class PermissionTableTests : SecurityTest
         # Permissions of Redis and memcached commands
 
         `PermissionTableTests` sends every command with each kind of credentials, and compares the results with this page.
-        With `{RewriteVariable}=1` it writes the page. [redis.md](../using/redis.md#logins-and-permissions) explains the rules.
+        With `{RewriteVariable}=1` it writes the page. [redis.md](../../docs/using/redis.md#logins-and-permissions) explains the rules.
 
         The first key or channel of a command is `a`, and all others are `b`. The right user has only the listed grants. For each listed
         permission, another user lacks it on that key but has all other permissions. A refused command makes no call to the store,
@@ -37,7 +37,7 @@ public sealed partial class PermissionTableTests : SecurityTest
     [Fact]
     public async Task Every_command_with_every_kind_of_credentials_does_what_the_page_says()
     {
-        string path = Path.Combine(SourceTree.Root, "docs", "reference", "permissions-redis.md");
+        string path = Path.Combine(SourceTree.Root, "tests", "Permissions", "redis.md");
         string page = $"{Introduction}\n{await TableAsync("Redis", Sample.Redis)}{await TableAsync("memcached", Sample.Memcached)}";
         if (Environment.GetEnvironmentVariable(RewriteVariable) == "1")
             await File.WriteAllTextAsync(path, page);
