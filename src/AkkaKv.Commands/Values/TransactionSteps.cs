@@ -6,6 +6,9 @@ namespace AkkaKv.Commands.Values;
 /// <summary>The internal commands by which a transaction reads a key as a whole.</summary>
 internal static class TransactionSteps
 {
+    /// <summary>The bound of a dump on which a script runs its commands ahead of the primary.</summary>
+    public const int CopyBytesMax = 1 << 10;
+
     /// <summary>Its reply changes with each write of the key, and at its expiry. Only a transaction runs it.</summary>
     public const string VersionName = "kv.version";
 
@@ -16,6 +19,8 @@ internal static class TransactionSteps
     /// <summary>Its reply is null when the value is larger.</summary>
     public static Request DumpRequest(ReadOnlyMemory<byte> key, long bytesMax) =>
         Request.Of(DumpName, key.ToArray(), Request.Digits(bytesMax));
+
+    public static bool AsksForCopy(Request request) => request.Name == DumpName && request.Integer(2) == CopyBytesMax;
 
     /// <summary>The value in a dump, and the time at its primary.</summary>
     public static (StoredValue? Value, long Now) Load(Reply dump)

@@ -151,24 +151,25 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
             return; // No request with this ticket was sent by the present plan.
         int slot = (int)(done.Ticket - _firstTicket);
         int targets = _plan.Targets.Count;
+        NodeId sender = slot < targets ? _plan.Targets[slot] : _standIns[slot - targets];
         if (done.Outcome == ReplicaOutcome.InsufficientStorage)
-            context.Send(_plan.Gateway, new DiskWasFull(slot < targets ? _plan.Targets[slot] : _standIns[slot - targets]));
+            context.Send(_plan.Gateway, new DiskWasFull(sender));
         if (done is { Outcome: ReplicaOutcome.Done, HeldNothingElse: true } && slot < _plan.Owners.Count)
             _replaced |= 1u << slot;
         if (done.Outcome == ReplicaOutcome.Done)
             _tally.Acknowledge(slot);
         else if (_tally.Fail(slot))
-            Replace(context, rank, done.Outcome);
+            Replace(context, rank, sender, done.Outcome);
         Settle(context);
     }
 
     // A vector too long would still be too long when a hint arrived, so give up on this rank. Any other failure may have passed by
     // then, a damaged record included, because the replica heals it: leave a hint. If the ring was too old, the rank stays open: the
     // plan by the newer ring decides which node holds it.
-    private void Replace(IActorContext context, int rank, ReplicaOutcome outcome)
+    private void Replace(IActorContext context, int rank, NodeId sender, ReplicaOutcome outcome)
     {
         if (outcome == ReplicaOutcome.OlderRing)
-            _newerRing.Ask(context, _plan, _plan.Targets[rank]);
+            _newerRing.Ask(context, _plan, sender);
         else if (outcome == ReplicaOutcome.TooManyWriters)
             _tally.GiveUp(rank);
         else

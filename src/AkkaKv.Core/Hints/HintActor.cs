@@ -84,7 +84,8 @@ public sealed class HintActor : Actor
         if (!IsHere(store.Key) || !isReadable || bundle.IsEmpty || !IsTarget(context, store.Target))
             context.Send(store.ReplyTo, new ReplicaMergeResponse(store.Ticket, ReplicaOutcome.Corrupt));
         else if (_buckets.IsRetired(store.Key))
-            context.Send(store.ReplyTo, new ReplicaMergeResponse(store.Ticket, ReplicaOutcome.OlderRing));
+            context.Send(store.ReplyTo, new ReplicaMergeResponse(
+                store.Ticket, store.IsHandedOver ? ReplicaOutcome.Done : ReplicaOutcome.OlderRing));
         else if (_bound.TryEnter())
             _table.Change(context, new HintAddition(store, bundle, context.WallNow.ToUnixTimeMilliseconds(), OnStored));
         else

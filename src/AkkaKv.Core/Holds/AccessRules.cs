@@ -26,6 +26,8 @@ internal static class AccessRules
         {
             >= TransactionVerb.OpenRecord => Decide(context, value, step),
             TransactionVerb.Apply or TransactionVerb.Discard => Settle(context, value, step),
+            // The own copy may have missed the settlement. The next attempt holds the key, and reads a majority.
+            TransactionVerb.Peek when !step.ReadsMajority && !value.Intent.IsEmpty => TransactionErrors.Conflict,
             _ when !value.Intent.IsEmpty => TransactionErrors.Unsettled,
             TransactionVerb.Validate => value.History == step.Version ? Unchanged(value) : TransactionErrors.Conflict,
             TransactionVerb.Peek => Peek(context, value, step, bytesMax),

@@ -6,8 +6,8 @@ namespace AkkaKv.Core.Holds;
 
 /// <summary>Decides which request of a key runs next: that of its holder, then a blocked client, then the others. See ADR 99.</summary>
 /// <remarks>Invariant: submitted requests run in their order. So a hold begins after all earlier writes.</remarks>
-/// <param name="latest">The gate's own reads use the quorum of the latest request.</param>
-internal sealed class KeyGate(HoldTable table, KeyRequest latest)
+/// <param name="first">The gate's own reads use its quorum, and then that of the latest request.</param>
+internal sealed class KeyGate(HoldTable table, KeyRequest first)
 {
     private static readonly TimeSpan InspectionTimeout = TimeSpan.FromSeconds(1);
 
@@ -17,6 +17,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest latest)
     private readonly List<KeyRequest> _waiting = [];
     private readonly KeyWaiters _waiters = new();
     private readonly Queue<(Address To, Message Response, TimeSpan Since)> _withheld = new();
+    private KeyRequest _latest = first;
     private KeyHold? _hold;
 
     // The read that must come before the next request: for the blocked clients, or to find an intent.
@@ -29,7 +30,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest latest)
     private DecisionId? _unsettled;
     private int _takenBack;
 
-    public StoreKey Key => latest.Key;
+    public StoreKey Key => _latest.Key;
 
     public bool IsIdle => _hold is null && !_isInspecting && _waiting.Count + _waiters.Count + _withheld.Count == 0;
 
@@ -37,7 +38,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest latest)
 
     public void Add(IActorContext context, KeyRequest request)
     {
-        latest = request;
+        _latest = request;
         KeyHold? own = _hold is not null && _hold.Id == request.Step?.Id ? _hold : null;
         own?.Renew(context.Now);
         switch (request.Step?.Verb)
@@ -289,7 +290,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest latest)
     {
         HeldValue? found = null;
         (_inspection, _isInspecting, _inspectedAt) = (null, true, mode == AccessMode.OwnCopy ? _inspectedAt : context.Now);
-        latest.Submit(context, new KeyAccess(mode, (_, value) => AccessRules.Unchanged(found = value), OnInspected), InspectionTimeout);
+        _latest.Submit(context, new KeyAccess(mode, (_, value) => AccessRules.Unchanged(found = value), OnInspected), InspectionTimeout);
 
         void OnInspected(IActorContext then, KvResult<OperationResult>? result)
         {

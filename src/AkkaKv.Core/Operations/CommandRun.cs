@@ -55,7 +55,9 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
             Merges &= !IsUnordered || Merging.Allows(operation.Request, before);
             state.Draw = operation.Seed == 0 ? state.Draw : new RandomSource(operation.Seed).Draw;
             (state.Resp, state.ReadBytesMax) = (new RespVersion(operation.IsResp3), command.Writes ? null : ReadBytesMax);
-            Reply reply = command.Apply(state, operation.Request);
+            // A copy would not know the bucket's default lifetime.
+            bool refusesCopy = DefaultExpiryMillis != 0 && TransactionSteps.AsksForCopy(operation.Request);
+            Reply reply = refusesCopy ? state.Resp.Null : command.Apply(state, operation.Request);
             if (DefaultExpiryMillis != 0 && state.Value is { ExpiresAt: null } lasting && !ReferenceEquals(before, lasting)
                 && operation.Request.Name is not ("persist" or "getex"))
                 state.Set(lasting with { ExpiresAt = DefaultExpiryMillis });

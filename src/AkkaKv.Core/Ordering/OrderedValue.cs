@@ -77,7 +77,10 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
             return commands;
         StoredValue? value = StoredValue.Of(ClientView.SiblingsOf(Set, NowMillis, withoutValues: false, forCommands: true));
         Request write = value is null ? Request.Of("del", [[]]) : GenericCommands.StoreRequest([], value, replaces: true);
-        return [new CommandOperation(write.Parts, IsResp3: false)];
+        var store = new CommandOperation(write.Parts, IsResp3: false);
+        return value is { ExpiresAt: null } && View.Ring.Buckets.DefaultExpiryOf(Key, NowMillis) != 0
+            ? [store, new CommandOperation(Request.Of("persist", [[]]).Parts, IsResp3: false)]
+            : [store];
     }
 
     private SiblingSet Within(VersionVector known)

@@ -32,6 +32,7 @@ internal sealed class FetchCoordinator(
     private long _unsavedBytes;
     private int _node = -1;
     private int _tries;
+    private bool _isCancelled;
     private bool _hasHeardAll = true;
 
     private PageOptions Options => pages.Options;
@@ -49,6 +50,7 @@ internal sealed class FetchCoordinator(
                 case ResponseLate: GiveUpNode(context); break;
                 case StoreWriteResponse done when _writer.OnWritten(context, done): OnSaved(context); break;
                 case SaveDue: OnSaved(context); break;
+                case FetchCancelled when _writer.IsWriting: _isCancelled = true; break; // A sweep would miss these pages.
                 case FetchCancelled: Fail(context); break;
                 default: break; // Reply to a different request; ignore.
             }
@@ -174,7 +176,7 @@ internal sealed class FetchCoordinator(
 
     private void OnSaved(IActorContext context)
     {
-        if (_writer.HasFailed)
+        if (_writer.HasFailed || _isCancelled)
             Fail(context);
         else
             Save(context, _saving.Trees, _saving.Then);

@@ -138,6 +138,13 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
             _damagedPages[key] = page;
     }
 
+    /// <summary>No version uses this page any more.</summary>
+    internal void ForgetDamage(StoreKey key, StoreKey page)
+    {
+        if (page.Equals(_damagedPages.GetValueOrDefault(key)))
+            _damagedPages.Remove(key);
+    }
+
     /// <summary>Reads the damaged page again, because the fault of a disk may pass.</summary>
     internal bool IsDamaged(StoreKey key)
     {

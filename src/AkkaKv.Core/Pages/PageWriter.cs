@@ -35,6 +35,8 @@ internal sealed class PageWriter(PageStore pages, PageSource source)
 
     public bool HasFailed { get; private set; }
 
+    public bool IsWriting => _underWay > 0;
+
     /// <inheritdoc cref="StoreWriteRequest.FreesSpace"/>
     public bool FreesSpace { get; init; }
 

@@ -122,7 +122,10 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
             return;
         }
 
-        context.Send(replica, new SweepMarked(key, suspect is not null && _marked.Contains(PageKeys.NumberOf(suspect)) ? suspect : null));
+        bool isUnused = suspect is not null && !_marked.Contains(PageKeys.NumberOf(suspect));
+        if (isUnused)
+            pages.ForgetDamage(key, suspect!);
+        context.Send(replica, new SweepMarked(key, isUnused ? null : suspect));
         _marked = [];
         _unsaved.Clear();
         context.StartTimer(_unused.Count > 0 || _leavesPages ? grace : TimeSpan.Zero, new StepDue(Remove));

@@ -64,7 +64,8 @@ internal sealed class RecoveryCoordinator(RingSnapshot ring, int partition, Node
 
     private void OnListed(IActorContext context, ReplicaScanResponse done)
     {
-        _keys = new Queue<StoreKey>(done.Keys.Where(key => ring.PartitionOf(key) == partition && IsOwner(context)));
+        _keys = new Queue<StoreKey>(
+            done.Keys.Where(key => ring.PartitionOf(key) == partition && IsOwner(context) && !ring.Buckets.IsRetired(key)));
         _hasTerm |= _keys.Any(RegisterState.IsTermKey);
         _nextHash = done.LastHash < _lastHash ? done.LastHash + 1 : null;
         Continue(context);

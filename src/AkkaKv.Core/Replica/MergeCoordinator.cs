@@ -42,7 +42,10 @@ internal sealed class MergeCoordinator(
     {
         if (message is not ReplicaMergeResponse done)
             return;
-        (_underWay, _outcome) = (_underWay - 1, _outcome is ReplicaOutcome.Done ? done.Outcome : _outcome);
+        _underWay--;
+        // Missing pages let the sender drop its hint, so they must not hide a failure of the store.
+        if (done.Outcome != ReplicaOutcome.Done && _outcome is ReplicaOutcome.Done or ReplicaOutcome.PagesMissing)
+            _outcome = done.Outcome;
         Continue(context);
     }
 

@@ -167,7 +167,7 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
     /// <summary>Finishes a change that the staged record already includes as soon as that record is durable.</summary>
     public void FinishWhenDurable(IActorContext context, StagedWork<TRecord, TChange> work, TChange change)
     {
-        if (work.WritesUnderWay == 0)
+        if (work.WritesUnderWay == 0 && (work.Durable is null || ReferenceEquals(work.Staged, work.Durable)))
             rules.Finish(context, change, ReplicaOutcome.Done);
         else if (work.Newest is { } newest)
             newest.Changes.Add(change);

@@ -106,5 +106,5 @@ internal static class Slots
 
     // The entries whose removal leaves a reset.
     private static EntryKinds Kept(Draft draft) =>
-        EntryKinds.Reset | EntryKinds.UnorderedTotal | (draft.Dot.Writer == OrderBallot.Writer ? 0 : EntryKinds.OrderedTotal);
+        EntryKinds.Reset | EntryKinds.UnorderedTotal | (draft.Dot.Writer == OrderBallot.Writer ? EntryKinds.None : EntryKinds.OrderedTotal);
 }

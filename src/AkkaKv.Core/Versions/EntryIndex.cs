@@ -85,7 +85,7 @@ internal static class EntryIndex
         var path = new EntryPath(changed.Span);
         while (path.TryDescend())
         {
-            if (path.IsScore || (kinds & OfInnerSlots) != 0)
+            if (path.IsScore || (kinds & OfInnerSlots) != EntryKinds.None)
                 places.Add(changed[..path.SlotBytes]);
         }
 

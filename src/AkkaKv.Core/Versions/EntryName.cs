@@ -24,8 +24,8 @@ internal readonly struct EntryName(ReadOnlyMemory<byte> path, Dot dot)
         output.Block(path.Span);
     }
 
-    public int CompareTo(EntryName other) =>
+    public int Compare(EntryName other) =>
         path.Span.SequenceCompareTo(other.Path.Span) is not 0 and var order ? order : dot.CompareTo(other.Dot);
 
-    public int CompareTo(VersionedValue value) => CompareTo(Of(value));
+    public int Compare(VersionedValue value) => Compare(Of(value));
 }

@@ -73,7 +73,7 @@ internal sealed class Masks
         return [.. entries.Append(mask).Order(VersionedValue.Order)];
     }
 
-    public bool Cover(VersionedValue plain) => _runs.Exists(run => run.Last.CompareTo(plain) == 0);
+    public bool Cover(VersionedValue plain) => _runs.Exists(run => run.Last.Compare(plain) == 0);
 
     public List<RankRange> CoveredIn(EntryTree tree) => RankRange.Union(_runs.SelectMany(run => run.Covered is null
         ? [tree.RangeOf(run.First, run.Last)]

@@ -99,7 +99,7 @@ internal struct RangeSummary
     /// <summary>A copy that keeps no page in memory.</summary>
     public readonly RangeSummary Detached() => this with { _firstLive = _firstLive.ToArray(), _lastLive = _lastLive.ToArray() };
 
-    public readonly bool Has(EntryKinds any) => (Kinds & any) != 0;
+    public readonly bool Has(EntryKinds any) => (Kinds & any) != EntryKinds.None;
 
     public readonly bool HasExpiryBy(long millis) => FirstExpiryMillis != 0 && FirstExpiryMillis <= millis;
 

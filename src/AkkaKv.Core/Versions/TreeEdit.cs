@@ -22,7 +22,7 @@ internal sealed record TreeEdit((EntryName First, EntryName Last)[] Removed, Ver
         {
             var first = EntryName.Read(ref input);
             removed[at] = (first, input.Byte() == 0 ? first : EntryName.Read(ref input));
-            if (at > 0 && removed[at - 1].First.CompareTo(first) >= 0)
+            if (at > 0 && removed[at - 1].First.Compare(first) >= 0)
                 return null;
         }
 
@@ -34,7 +34,7 @@ internal sealed record TreeEdit((EntryName First, EntryName Last)[] Removed, Ver
         output.VarInt((ulong)Removed.Length);
         foreach ((EntryName first, EntryName last) in Removed)
         {
-            bool hasSeveral = first.CompareTo(last) != 0;
+            bool hasSeveral = first.Compare(last) != 0;
             first.Write(ref output);
             output.Byte(hasSeveral ? (byte)1 : (byte)0);
             if (hasSeveral)

@@ -54,7 +54,7 @@ internal static class ScriptCommands
     }
 
     // Libraries pass an empty name for a key that they do not need.
-    private static bool MayHold(RedisClient client, byte[] key) => key.Length is > 0 and <= EntryKey.StoredNameBytesMax
+    public static bool MayHold(RedisClient client, byte[] key) => key.Length is > 0 and <= EntryKey.StoredNameBytesMax
         && (client.Login.Allows(Permissions.Read, client.Bucket, key) || client.Login.Allows(Permissions.Write, client.Bucket, key));
 
     private static async ValueTask<Reply> ManageAsync(RedisClient client, Request request)

@@ -30,6 +30,8 @@ internal static class TransactionCommands
 
         // Scripts declare empty names for keys that they do not use.
         IEnumerable<byte[]> names = command is NodeCommand { JoinsTransaction: false } ? [] : command.KeysOf(request);
+        if (request.Name.StartsWith("eval", StringComparison.Ordinal))
+            names = names.Where(name => ScriptCommands.MayHold(client, name));
         foreach (byte[] name in names.Where(name => name.Length > 0 || command is not NodeCommand))
             client.Transaction.Use(client.KeyOf(name));
         client.Transaction.Add(new QueuedCommand(command, request, client.Database));

@@ -13,8 +13,9 @@ namespace AkkaKv.Redis.Execution;
 /// <param name="declared">The first step takes all of them. Further keys are added, for the next attempt.</param>
 internal sealed class PrimaryTransaction(ICommandTransaction core, HashSet<EntryKey> declared, int valueBytesMax) : KeyTransaction
 {
-    private const int CopyBytesMax = 1 << 10;
+    private const int CopyBytesMax = TransactionSteps.CopyBytesMax;
     private const int UnsentCommandsMax = 256;
+    private const int UnsentCommandBytesMax = 32 << 10;
 
     // The primaries keep the changes in memory until the commit.
     private const long WrittenBytesMax = 128 << 20;
@@ -42,7 +43,7 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, HashSet<Entry
         if (steps.Count == 0 && (_hasBegun || !CopiesValues || declared.Count == 0))
             return [];
         if (steps is [var only] && _copies.GetValueOrDefault(only.Key) is { Unsent.Count: < UnsentCommandsMax } copy
-            && RunsAlike(only.Request))
+            && only.Request.Bytes <= UnsentCommandBytesMax && RunsAlike(only.Request))
             return [copy.Run(only)];
 
         List<CommandStep> sent = [];

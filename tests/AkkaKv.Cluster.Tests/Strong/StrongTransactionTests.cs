@@ -10,10 +10,12 @@ namespace AkkaKv.Cluster.Tests.Strong;
 /// <summary>Requests on strong keys with different tags, by the .NET client over HTTP.</summary>
 [Collection(nameof(SharedCluster))]
 [Trait(Tier.Name, Tier.Full)]
-public sealed class StrongTransactionTests(ITestOutputHelper output, SharedCluster shared)
+public sealed class StrongTransactionTests(ITestOutputHelper output, SharedCluster shared) : IDisposable
 {
     private readonly string _bucket = $"strong:{Guid.NewGuid():N}";
     private AkkaKvClient _client = null!;
+
+    public void Dispose() => _client?.Dispose();
 
     [Fact]
     public Task All_steps_run_or_none_and_the_results_have_the_stored_versions() => RunAsync(async () =>

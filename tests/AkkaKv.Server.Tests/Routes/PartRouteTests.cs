@@ -190,7 +190,7 @@ public sealed class PartRouteTests(ServedNode served)
     private static async Task UpdateAsync(IKeyValueStore store, string bucket, Update update) =>
         (await store.UpdateAsync(EntryKey.FromText(bucket, "k"), update)).Error.ShouldBeNull();
 
-    private static async Task<string> ReadAsync(IKeyValueStore store, string bucket) =>
+    private static async Task<string> ReadAsync(AkkaKv.Node.Runtime.KvNode store, string bucket) =>
         TextOf((await store.GetAsync(EntryKey.FromText(bucket, "k"))).Value.Siblings.ShouldHaveSingleItem());
 
     private static string TextOf(Sibling sibling) => Encoding.UTF8.GetString(sibling.Value.Span);
