@@ -58,5 +58,5 @@ public sealed record PartQuery(string Path = "")
     public string? Snapshot { get; init; }
 
     /// <summary>Takes the place of all else. The result is the <see cref="ValuePart.Effect"/>.</summary>
-    internal Structures.CommandQuery? Command { get; init; }
+    internal CommandQuery? Command { get; init; }
 }

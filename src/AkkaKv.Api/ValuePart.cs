@@ -61,7 +61,7 @@ public sealed record ValuePart(PartKind Kind, long Count = 0)
     public bool IsComplete => NextCursor is null && !Items.Any(static item => item.IsOmitted);
 
     /// <summary>The result of a <see cref="PartQuery.Command"/>.</summary>
-    internal Structures.CommandEffect? Effect { get; init; }
+    internal CommandEffect? Effect { get; init; }
 
     /// <summary>The entries of a strong key that become a snapshot once a majority has agreed. They never leave their node.</summary>
     internal object? Entries { get; init; }

@@ -25,7 +25,7 @@ internal sealed class StreamGroup(StreamLog stream, string name)
     /// <summary>The last delivered id, and the number of entries up to it if that is known.</summary>
     public (UInt128 Id, long? Read) Position
     {
-        get => _rows.FindWords(Table + name, 2) is [var id, var read]
+        get => _rows.FindColumns(Table + name, 2) is [var id, var read]
             ? (StreamRows.NumberOf<UInt128>(id), read.Length == 0 ? null : StreamRows.NumberOf<long>(read))
             : throw StreamRows.Malformed;
         set => _rows.Set(Table + name, $"{value.Id} {value.Read}");
@@ -59,7 +59,8 @@ internal sealed class StreamGroup(StreamLog stream, string name)
             : throw new RedisException($"NOGROUP No such consumer group '{request.Shown(3)}' for key name '{request.Shown(2)}'");
 
     /// <summary>Null for an unknown consumer.</summary>
-    public long? SeenAt(string consumer) => _rows.FindWords(ConsumerTable + consumer, 1) is [var at] ? StreamRows.NumberOf<long>(at) : null;
+    public long? SeenAt(string consumer) =>
+        _rows.FindColumns(ConsumerTable + consumer, 1) is [var at] ? StreamRows.NumberOf<long>(at) : null;
 
     /// <summary>Creates a consumer, or notes that it is alive.</summary>
     public void Touch(string consumer) => _rows.Set(ConsumerTable + consumer, $"{stream.Key.Now}");
@@ -71,7 +72,7 @@ internal sealed class StreamGroup(StreamLog stream, string name)
     public IEnumerable<PendingEntry> Pending(string? consumer, UInt128 first, UInt128 last, long limit, bool isReversed = false) =>
         _rows.Range(PendingTable(consumer), first, last, limit, isReversed).Select(row => Find(row.Id) ?? throw StreamRows.Malformed);
 
-    public PendingEntry? Find(UInt128 id) => _rows.FindWords(RowOf(null, id), 3) is [var consumer, var at, var deliveries]
+    public PendingEntry? Find(UInt128 id) => _rows.FindColumns(RowOf(null, id), 3) is [var consumer, var at, var deliveries]
         ? new(id, consumer, StreamRows.NumberOf<long>(at), StreamRows.NumberOf<long>(deliveries))
         : null;
 

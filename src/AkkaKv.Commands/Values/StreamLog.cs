@@ -14,7 +14,7 @@ internal sealed class StreamLog
         (Key, Rows) = (key, new StreamRows(key));
         if (key.Value is null)
             return;
-        string[] head = Rows.FindWords(Head, 3) ?? throw StreamRows.Malformed;
+        string[] head = Rows.FindColumns(Head, 3) ?? throw StreamRows.Malformed;
         (LastId, HighestDeleted) = (StreamRows.NumberOf<UInt128>(head[0]), StreamRows.NumberOf<UInt128>(head[1]));
         Added = StreamRows.NumberOf<long>(head[2]);
     }

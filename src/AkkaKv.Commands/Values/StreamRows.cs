@@ -38,9 +38,9 @@ internal sealed class StreamRows(KeyState key)
 
     public byte[]? Find(string name) => _members[BytesOf(name)]?.Value;
 
-    /// <summary>A row of this many words; null when it is absent.</summary>
-    public string[]? FindWords(string name, int count) => Find(name) is not { } row ? null
-        : Encoding.Latin1.GetString(row).Split(' ') is var words && words.Length == count ? words
+    /// <summary>A row of this many columns; null when it is absent.</summary>
+    public string[]? FindColumns(string name, int count) => Find(name) is not { } row ? null
+        : Encoding.Latin1.GetString(row).Split(' ') is var columns && columns.Length == count ? columns
         : throw Malformed;
 
     public int Count(string table) => RankAfter(table) - RankOf(table);
@@ -59,7 +59,7 @@ internal sealed class StreamRows(KeyState key)
             .Select(member => (IdOf(member.Name.AsSpan(table.Length)), member.Item.Value));
     }
 
-    public void Set(string name, string words) => Set(name, BytesOf(words));
+    public void Set(string name, string columns) => Set(name, BytesOf(columns));
 
     public void Set(string name, byte[] row)
     {

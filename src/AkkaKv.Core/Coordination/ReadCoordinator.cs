@@ -226,12 +226,7 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
     {
         _silent--;
         _silentOwners -= _tally.IsOwner(slot) ? 1 : 0;
-        if (outcome == ReplicaOutcome.Done)
-            _tally.Add(slot, found);
-        else if (outcome == ReplicaOutcome.Corrupt)
-            _tally.FailCorrupt(slot);
-        else
-            _tally.Fail(slot);
+        _tally.Count(slot, outcome, found);
     }
 
     private void Answer(IActorContext context)

@@ -97,6 +97,16 @@ public sealed class ReadTally
 
     public bool IsOwner(int slot) => slot < _owners;
 
+    public void Count(int slot, ReplicaOutcome outcome, ReadOnlyMemory<byte> found)
+    {
+        if (outcome == ReplicaOutcome.Done)
+            Add(slot, found);
+        else if (outcome == ReplicaOutcome.Corrupt)
+            FailCorrupt(slot);
+        else
+            Fail(slot);
+    }
+
     /// <summary>Takes the reply of a slot; a second one of the same slot is ignored.</summary>
     public void Add(int slot, ReadOnlyMemory<byte> encoded)
     {

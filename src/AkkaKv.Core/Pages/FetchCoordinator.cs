@@ -5,7 +5,8 @@ namespace AkkaKv.Core.Pages;
 
 /// <param name="Merged">The merge of the held set with a source's, with all its pages saved; null when none was fetched.</param>
 /// <param name="HasHeardAll">Without a merge: all sources have answered, so none has the wanted version.</param>
-internal sealed record FetchEnded(StoreKey Key, Address Fetch, SiblingSet? Merged, bool HasHeardAll, long WrittenBytes) : PageNews;
+internal sealed record FetchEnded(StoreKey Key, Address Fetch, SiblingSet? Merged, bool HasHeardAll, long WrittenBytes)
+    : Message, IPageNews;
 
 /// <summary>Ends a fetch early.</summary>
 internal sealed record FetchCancelled : Message;

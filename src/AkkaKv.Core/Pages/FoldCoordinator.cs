@@ -4,10 +4,10 @@ using AkkaKv.Core.Versions;
 namespace AkkaKv.Core.Pages;
 
 /// <summary>A message of the background work on pages for its replica.</summary>
-internal abstract record PageNews : Message;
+internal interface IPageNews;
 
 /// <param name="UnusedBytes">About the bytes of the pages that are no longer needed.</param>
-internal sealed record FoldEnded(StoreKey Key, bool WasRefused, long UnusedBytes) : PageNews;
+internal sealed record FoldEnded(StoreKey Key, bool WasRefused, long UnusedBytes) : Message, IPageNews;
 
 /// <summary>Saves the newest entries of a journal as its next base. Writes continue meanwhile.</summary>
 internal sealed class FoldCoordinator(PageStore pages, Journal journal, Address replica) : Actor

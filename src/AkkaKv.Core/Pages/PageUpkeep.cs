@@ -4,7 +4,7 @@ using AkkaKv.Core.Versions;
 namespace AkkaKv.Core.Pages;
 
 /// <summary>Timer: folds idle journals, and begins the sweeps that are due.</summary>
-internal sealed record UpkeepDue : PageNews;
+internal sealed record UpkeepDue : Message, IPageNews;
 
 /// <summary>Decides when the journals of one partition are spilled and folded, and when their unused pages are freed.</summary>
 /// <param name="isFetching">True while a fetch of the key has pages that no version names.</param>

@@ -5,10 +5,10 @@ namespace AkkaKv.Core.Pages;
 
 /// <summary>A sweep knows the unused pages of its key, so the next one may begin.</summary>
 /// <param name="Damaged">A page that is in use and may be damaged; null for none.</param>
-internal sealed record SweepMarked(StoreKey Key, StoreKey? Damaged) : PageNews;
+internal sealed record SweepMarked(StoreKey Key, StoreKey? Damaged) : Message, IPageNews;
 
 /// <summary>These keys may have unused pages.</summary>
-internal sealed record SweepWanted(IReadOnlyList<StoreKey> Keys) : PageNews;
+internal sealed record SweepWanted(IReadOnlyList<StoreKey> Keys) : Message, IPageNews;
 
 /// <summary>Frees the unused pages of one key: marks those in use, lists all, and removes the rest. It reads no leaf.</summary>
 /// <remarks>

@@ -6,10 +6,10 @@ using AkkaKv.Core.Versions;
 namespace AkkaKv.Core.Replica;
 
 /// <summary>Timer: the changes of a key have waited long enough for those that they have overtaken.</summary>
-internal sealed record CatchUpDue(StoreKey Key) : PageNews;
+internal sealed record CatchUpDue(StoreKey Key) : Message, IPageNews;
 
 /// <summary>The key has changed, so its waiting requests are tried again.</summary>
-internal sealed record RetryDue(StoreKey Key) : PageNews;
+internal sealed record RetryDue(StoreKey Key) : Message, IPageNews;
 
 /// <summary>The requests of one replica whose paged objects it cannot merge yet, and the fetches that they wait for.</summary>
 /// <remarks>

@@ -33,45 +33,6 @@ namespace AkkaKv.Wire.Tests.Codec;
 
 public sealed class WireCodecTests(ITestOutputHelper output)
 {
-    /// <summary>Messages that never leave their node, each for a reason that its docstring gives.</summary>
-    private static readonly HashSet<Type> NodeLocal =
-    [
-        typeof(StoreReadRequest), typeof(StoreReadResponse), typeof(StoreWriteRequest), typeof(StoreWriteResponse), typeof(StoreReserveDotsRequest), typeof(StoreReserveDotsResponse),
-        typeof(TransactionRequest), typeof(TransactionResponse), typeof(TransactionAborted), typeof(IntentAbandoned), typeof(IntentDue), typeof(SettleRequest), typeof(SettleResponse),
-        typeof(StoreRemoveRequest), typeof(StoreScanRequest), typeof(StoreScanResponse),
-        typeof(HintsStatusRequest), typeof(HintsStatusResponse), typeof(ReapStatusRequest), typeof(ReapStatusResponse), typeof(ReplicaForgetRequest), typeof(ReplicaForgetResponse),
-        typeof(RequestEnded), typeof(DiskWasFull), typeof(WriteHandBack), typeof(RingNewer), typeof(RingConfirmed), typeof(RingAdoptedByAll),
-        typeof(ReplicaPutRequest), typeof(ReplicaPutResponse),
-        typeof(GatewayGetRequest), typeof(GetResponse), typeof(CoordinatorTimeout), typeof(GatewayPutRequest), typeof(GatewayDeleteRequest),
-        typeof(GatewayDrainRequest), typeof(GatewayDrainResponse),
-        typeof(GatewayMembersRequest), typeof(GatewayMembersResponse), typeof(GatewayRingRequest), typeof(GatewayRingResponse),
-        typeof(GatewayPlacementRequest), typeof(GatewayPlacementResponse), typeof(GatewayReportRequest), typeof(GatewayReportResponse),
-        typeof(PeerConnected), typeof(PeerDisconnected), typeof(ReachabilityChanged), typeof(SubscribeReachability),
-        typeof(EventPullFailed), typeof(EventsWanted), typeof(KeyExpired), typeof(KeyWritten), typeof(EventsDropped), typeof(WatchRequest), typeof(WatchResponse), typeof(WatchWaitEnded), typeof(RelayedPull),
-        typeof(PeerClocksChanged), typeof(SubscribePeerClocks),
-        typeof(MembershipStatusRequest), typeof(MembershipStatusResponse),
-        typeof(FactReadRequest), typeof(FactReadResponse), typeof(FactWriteRequest), typeof(FactWriteResponse), typeof(FactListRequest), typeof(FactListResponse), typeof(DecisionRulesChanged), typeof(AgreementDecided), typeof(AgreementUndecided),
-        typeof(WorkerGrantRequest), typeof(WorkerGrantResponse), typeof(WorkerLeaseRequest), typeof(WorkerLeaseResponse),
-        typeof(ReserveWorkersRequest), typeof(ConfigurationRequest), typeof(ConfigurationResponse),
-        typeof(MembersChanged), typeof(EpochEntered), typeof(EpochWorkRequest), typeof(EpochWorkResponse), typeof(TopologyCatchUp), typeof(PeersWanted),
-        typeof(TopologyViewRequest), typeof(TopologyViewResponse), typeof(TopologyStageRequest), typeof(TopologyPlanRequest), typeof(TopologyPlanResponse), typeof(TopologyCommitRequest),
-        typeof(RefoundRequest),
-        typeof(TopologyAbortRequest), typeof(TopologyChangeResponse), typeof(RingConfirmed), typeof(RingAdoptedByAll),
-        typeof(DirectoryChecked), typeof(CompletenessChanged), typeof(RefillStatusRequest), typeof(RefillStatusResponse),
-        typeof(RingSubscribe), typeof(RingTopologyAdopted), typeof(RingChanged),
-        typeof(CompareStartRequest), typeof(CompareResponse), typeof(ReplicaClearBeginRequest), typeof(ReplicaClearBeginResponse), typeof(ReplicaClearEnd), typeof(ReapingAllowed),
-        typeof(ClearStepRequest), typeof(ClearStepResponse), typeof(TreeDiscard), typeof(ReplicaHealResponse),
-        typeof(ForegroundLatency), typeof(RepairStartRequest), typeof(RepairStatusRequest), typeof(RepairStatusResponse), typeof(AntiEntropyStatusRequest), typeof(AntiEntropyStatusResponse),
-        typeof(ExchangeDelayed), typeof(StoreRecordDamaged), typeof(GatewayScanRequest), typeof(ScanResponse),
-        typeof(GatewayStrongRequest), typeof(VotingAllowed), typeof(RaiseFloorsRequest), typeof(FloorsRaised),
-        typeof(BucketEditRequest), typeof(BucketEditResponse),
-        typeof(StoreKeyDescribed), typeof(ListingResponse),
-        typeof(StoreDueRequest), typeof(StoreDueResponse), typeof(StoreRecordExamined), typeof(StoreEvictionDue), typeof(SpaceChanged),
-        typeof(ReplicaExpireRequest), typeof(ReplicaExpireResponse),
-        typeof(OrderedRun), typeof(GatewayRunRequest), typeof(GatewayRunResponse),
-        typeof(OrderedCall), typeof(GatewayOperationRequest), typeof(GatewayOperationResponse), typeof(OwnVoteLost), typeof(RecoveryStatusRequest), typeof(RecoveryStatusResponse),
-    ];
-
     [Fact]
     public void Every_message_of_the_protocol_is_registered_or_listed_as_local()
     {
@@ -83,7 +44,7 @@ public sealed class WireCodecTests(ITestOutputHelper output)
         foreach (Type kind in kinds)
         {
             bool isRegistered = MessageRegistry.Find(kind) is not null;
-            isRegistered.ShouldNotBe(NodeLocal.Contains(kind), $"{kind.Name}: register it, or list it here as local");
+            isRegistered.ShouldNotBe(NodeLocal.Messages.Contains(kind), $"{kind.Name}: register it, or list it here as local");
             generated.Contains(kind).ShouldBe(isRegistered, $"{kind.Name}: every registered message has a generator");
         }
     }

@@ -1,4 +1,4 @@
-namespace AkkaKv.Api.Structures;
+namespace AkkaKv.Api;
 
 /// <summary>A command of Redis that a read runs where its value is. The read stores nothing.</summary>
 /// <param name="Parts">Its name and its arguments.</param>
