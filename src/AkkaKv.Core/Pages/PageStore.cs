@@ -138,6 +138,9 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
             _damagedPages[key] = page;
     }
 
+    /// <summary>The keys whose unused pages a sweep has listed. A second one would remove the same pages again.</summary>
+    internal HashSet<StoreKey> BeingFreed { get; } = [];
+
     /// <summary>No version uses this page any more.</summary>
     internal void ForgetDamage(StoreKey key, StoreKey page)
     {

@@ -127,7 +127,7 @@ internal sealed class PageUpkeep(PageOptions options, Func<StoreKey, bool> isFet
         {
             StoreKey key = _sweeps.Dequeue();
             _suspects.Remove(key, out StoreKey? suspect);
-            if (!isFetching(key))
+            if (!isFetching(key) && (suspect is not null || !PageStore.Of(context).BeingFreed.Contains(key)))
                 BeginSweep(context, key, suspect, options.Grace);
             else
                 Sweep(context, key, suspect);

@@ -19,12 +19,14 @@ internal sealed record SweepWanted(IReadOnlyList<StoreKey> Keys) : Message, IPag
 internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? suspect, TimeSpan grace, Address replica) : Actor
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(50);
 
     private readonly Stack<EntryNode> _open = new();
     private readonly HashSet<EntryNode> _unsaved = [];
     private readonly Queue<ulong> _unused = new();
     private HashSet<ulong> _marked = [];
-    private TimeSpan _pause;
+    private int _window = pages.Options.StepPages;
+    private bool _wasBusy;
     private ulong _firstLater;
     private int _underWay;
     private bool _leavesPages;
@@ -126,6 +128,8 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
         if (isUnused)
             pages.ForgetDamage(key, suspect!);
         context.Send(replica, new SweepMarked(key, isUnused ? null : suspect));
+        if (_unused.Count > 0)
+            pages.BeingFreed.Add(key);
         _marked = [];
         _unsaved.Clear();
         context.StartTimer(_unused.Count > 0 || _leavesPages ? grace : TimeSpan.Zero, new StepDue(Remove));
@@ -133,10 +137,11 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
 
     private void Remove(IActorContext context)
     {
-        for (_pause = TimeSpan.Zero; _underWay < 8 * pages.Options.StepPages && _unused.TryDequeue(out ulong page); _underWay++)
+        for (_wasBusy = false; _underWay < _window && _unused.TryDequeue(out ulong page); _underWay++)
             context.Send(PageWriter.StoreOf(context), new StoreRemoveRequest(PageKeys.Of(key, page), page, context.Self, StoreSpace.Pages));
         if (_underWay > 0)
             return;
+        pages.BeingFreed.Remove(key);
         if (_leavesPages)
             context.Send(replica, new SweepWanted([key]));
         context.Stop();
@@ -147,7 +152,7 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
         if (done.Outcome == StoreOutcome.Busy)
         {
             _unused.Enqueue(done.Ticket);
-            _pause = 20 * Pause;
+            _wasBusy = true;
         }
         else if (done.Outcome != StoreOutcome.Done)
         {
@@ -155,8 +160,11 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
             _unused.Clear();
         }
 
-        if (--_underWay == 0)
-            context.StartTimer(_pause, new StepDue(Remove));
+        if (--_underWay > 0)
+            return;
+        // Removals share the store's queue with the writes of clients, so they yield when it is full.
+        _window = _wasBusy ? Math.Max(1, _window / 4) : Math.Min(_window + 1, 8 * pages.Options.StepPages);
+        context.StartTimer(_wasBusy ? BusyPause : TimeSpan.Zero, new StepDue(Remove));
     }
 
     private sealed record StepDue(Action<IActorContext> Step) : Message;
