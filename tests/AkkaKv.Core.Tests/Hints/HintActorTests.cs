@@ -1,6 +1,7 @@
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Tests.Hints;
@@ -22,6 +23,20 @@ public sealed class HintActorTests
         _hints.OutcomeOf(call).ShouldBe(ReplicaOutcome.Done);
         _hints.Read("k").Object.ToArray().ShouldBe(SiblingSetCodec.Encode(HintWorld.Set(1)).ToArray());
         _hints.Counted(Counter.HintsStored).ShouldBe(1);
+    }
+
+    [Theory]
+    [InlineData(true, ReplicaOutcome.Done)]
+    [InlineData(false, ReplicaOutcome.OlderRing)]
+    public void A_hint_of_a_retired_key_is_acknowledged_only_when_it_is_handed_over(bool isHandedOver, ReplicaOutcome expected)
+    {
+        _hints.Cut();
+        _hints.World.Adopt(_hints.World.Topology with { Epoch = 2, Buckets = new BucketCatalog(2, 1, [new("b", Generation: 2)]) });
+        StoreKey key = HintWorld.Key("k");
+        ulong call = _hints.World.Ask(_hints.HintsOf(_hints.Holder, key), to =>
+            new HintStoreRequest(_hints.Target, key, SiblingSetCodec.Encode(HintWorld.Set(1)), 1, to) { IsHandedOver = isHandedOver });
+        _hints.OutcomeOf(call).ShouldBe(expected);
+        _hints.Store.KeysIn(StoreSpace.Hints).Length.ShouldBe(0);
     }
 
     [Fact]

@@ -4,6 +4,7 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Core.Transactions;
@@ -181,6 +182,53 @@ public sealed class TransactionTests
         other.Encode().ToArray().ShouldBe(BytesOf(decision));
 
         static byte[] BytesOf(string hex) => Convert.FromHexString(hex);
+    }
+
+    [Fact]
+    public void A_PERSIST_in_a_transaction_of_two_keys_overrides_the_default_lifetime()
+    {
+        AdoptDefaultLifetime();
+        Begin().Execute("set a 1");
+
+        Begin().Commit("persist a", "incr b").ShouldBe("1,1");
+
+        Begin().Commit("get a", "ttl a").ShouldBe("1,-1");
+    }
+
+    [Fact]
+    public void A_bucket_with_a_default_lifetime_hands_out_no_copy()
+    {
+        AdoptDefaultLifetime();
+        Begin().Execute("set a small");
+
+        // Only a dump with the bound of 1024 bytes is a copy.
+        Begin().Commit("kv.dump a 1024").ShouldBe("");
+        Begin().Commit("kv.dump a 2048").ShouldContain("small");
+    }
+
+    [Fact]
+    public void A_peek_at_an_intent_whose_settlement_is_lost_ends_with_a_conflict()
+    {
+        Abandon(TransactionVerb.Apply, "set k new", "set b new");
+        Func<Address, Address, Message, bool> isCut = _world.Loses;
+        _world.Loses = (from, to, message) => isCut(from, to, message)
+            || message is GatewayOperationRequest { Operation: TransactionOperation { Verb: TransactionVerb.Apply } };
+        _world.Advance(TimeSpan.FromSeconds(6)); // The hold lapses.
+        var attempt = new TransactionAttempt(2, 2, RequestOptions.Default) { IsOptimistic = true };
+        TransactionStep[] steps = [new(OrderWorld.Key, OrderWorld.CommandOf("get k"))];
+
+        ulong call = _world.Ask(
+            new Address(Primary, ActorRole.Transactions, 0),
+            to => new TransactionRequest(attempt, TransactionAction.Run, steps, IsFirst: true, to));
+
+        _world.Wait<TransactionResponse>(call).Error.ShouldNotBeNull().Code.ShouldBe(KvErrorCode.PreconditionFailed);
+    }
+
+    private void AdoptDefaultLifetime()
+    {
+        var entry = new BucketEntry(_bucket, Settings: new BucketSettings { DefaultTtl = TimeSpan.FromHours(1) });
+        _world.Adopt(_world.Topology with { Epoch = 3, Formats = FormatLevel.OrderedWrites, Buckets = new BucketCatalog(3, 1, [entry]) });
+        _world.Advance(TimeSpan.FromSeconds(1));
     }
 
     private TestTransaction Begin(NodeId? node = null) => new(_world, node ?? Other, _bucket, ++_attempts);

@@ -54,6 +54,17 @@ public sealed class PermissionTests : SecurityTest
         (await Node.AskAsync($"{AsShop};eval \"return redis.{call}\" 0")).ShouldStartWith($"+OK {expected}");
 
     [Fact]
+    public async Task EVAL_in_MULTI_holds_no_key_without_a_permission()
+    {
+        // Each key that a transaction will hold counts against its limit of 10,000.
+        string scripts = string.Join(';', Enumerable.Range(0, 11_000).Select(number => $"b{number}").Chunk(1000)
+            .Select(keys => $"eval \"return 7\" 1000 {string.Join(' ', keys)}"));
+
+        (await Node.AskAsync($"{AsShop};multi;{scripts};exec")).ShouldMatch(@"\*11( :7){11}$");
+        (await Node.AskAsync($"{AsAdmin};multi;{scripts};exec")).ShouldContain("-EXECABORT");
+    }
+
+    [Fact]
     public async Task Pubsub_shows_only_the_channels_that_its_user_may_read()
     {
         await using TestConnection subscriber = Node.Connect();
