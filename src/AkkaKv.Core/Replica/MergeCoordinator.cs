@@ -13,8 +13,10 @@ internal sealed class MergeCoordinator(
     // Changes that are written together repeat each other in their heads.
     private const int UnderWayMax = 32;
 
-    private readonly Queue<ReadOnlyMemory<byte>> _objects = new(objects);
+    private readonly ReadOnlyMemory<byte>[] _objects = [.. objects];
     private ReplicaOutcome _outcome;
+    private int _window = UnderWayMax;
+    private int _next;
     private int _underWay;
 
     /// <summary>Answers a request with an <see cref="ObjectBundle"/>.</summary>
@@ -46,14 +48,18 @@ internal sealed class MergeCoordinator(
         // Missing pages let the sender drop its hint, so they must not hide a failure of the store.
         if (done.Outcome != ReplicaOutcome.Done && _outcome is ReplicaOutcome.Done or ReplicaOutcome.PagesMissing)
             _outcome = done.Outcome;
+        // The bundle alone may exceed the replica's bounds, and would then be refused each time.
+        if (_underWay == 0 && _outcome == ReplicaOutcome.Busy && _window > 1 && _objects.Length > 1)
+            (_outcome, _window, _next) = (ReplicaOutcome.Done, 1, 0);
         Continue(context);
     }
 
     // A change without its base does not concern those of other writers.
     private void Continue(IActorContext context)
     {
-        for (; _underWay < UnderWayMax && _objects.Count > 0 && _outcome is ReplicaOutcome.Done or ReplicaOutcome.PagesMissing; _underWay++)
-            context.Send(replica, request with { Object = _objects.Dequeue(), ReplyTo = context.Self, IsRelayed = true });
+        bool hasFailed = _outcome is not (ReplicaOutcome.Done or ReplicaOutcome.PagesMissing);
+        for (; _underWay < _window && _next < _objects.Length && !hasFailed; _underWay++)
+            context.Send(replica, request with { Object = _objects[_next++], ReplyTo = context.Self, IsRelayed = true });
         if (_underWay > 0)
             return;
         ended(context, _outcome);
