@@ -16,9 +16,10 @@ namespace AkkaKv.Core.Transactions;
 internal sealed class TwoPhaseCommit(
     TransactionId id, TransactionAttempt attempt, KeyCalls calls, DecisionRecords records, Action<IActorContext, KvError?> ended)
 {
-    // A new primary of the record is usually elected by then.
-    private const int DecisionTriesMax = 3;
+    // A new primary is usually elected by then.
+    private const int TriesMax = 3;
 
+    private readonly List<Participant> _unsettled = [];
     private Participant[] _written = [];
     private Participant[] _read = [];
     private DecisionId _decision;
@@ -94,7 +95,7 @@ internal sealed class TwoPhaseCommit(
         DecisionRecord? record = call.Result.ValueOrDefault is { } reply ? DecisionRecord.Decode(reply.Results[0].Reply) : null;
         if (record?.Commits(_decision) is true)
         {
-            Ask(context, _written, TransactionVerb.Apply, OnApplied);
+            Ask(context, _written, TransactionVerb.Apply, then => OnApplied(then, tries: 1));
             return;
         }
 
@@ -103,18 +104,24 @@ internal sealed class TwoPhaseCommit(
             records.Clear();
         if (record is not null || !_mayHaveCommitted)
             Discard(context, TransactionErrors.Conflict);
-        else if (call.Result.Error is not null && tries < DecisionTriesMax)
+        else if (call.Result.Error is not null && tries < TriesMax)
             Decide(context, tries + 1);
         else // Also without a record: it may have been removed after the commit.
             ended(context, TransactionErrors.Undecided());
     }
 
     // A key that has not applied its intent is released, and then its primary settles it by the record.
-    private void OnApplied(IActorContext context)
+    // A backup would miss that change, so the commit is not acknowledged.
+    private void OnApplied(IActorContext context, int tries)
     {
-        if (_error is null)
+        (Participant[] failed, _error) = ([.. _unsettled], null);
+        _unsettled.Clear();
+        if (failed.Length == 0)
             records.Return(context, _decision);
-        ended(context, null);
+        if (failed.Length > 0 && tries < TriesMax)
+            Ask(context, failed, TransactionVerb.Apply, then => OnApplied(then, tries + 1));
+        else
+            ended(context, failed.Length == 0 ? null : TransactionErrors.Undecided());
     }
 
     private void Discard(IActorContext context, KvError error) =>
@@ -144,6 +151,8 @@ internal sealed class TwoPhaseCommit(
                 one.NeedsRelease &= !call.Result.IsSuccess || verb is TransactionVerb.Prepare or TransactionVerb.Confirm;
                 if (!settles && call.Result.ValueOrDefault is { } reply)
                     one.Take(reply, replies: null);
+                if (settles && !call.Result.IsSuccess)
+                    _unsettled.Add(one);
                 next(then);
             });
             return true;

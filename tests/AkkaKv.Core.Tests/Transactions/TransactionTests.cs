@@ -4,6 +4,7 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Ordering;
@@ -89,6 +90,22 @@ public sealed class TransactionTests
         Abandon(lost, "incr a", "rpush b x y");
 
         Begin(Primary).Commit("get a", "lrange b 0 -1").ShouldBe(values);
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(int.MaxValue, false)]
+    public void A_commit_is_acknowledged_only_after_every_key_has_applied_it(int losses, bool isAcknowledged)
+    {
+        _world.Loses = (_, _, message) =>
+            message is OrderRequest { Operation: TransactionOperation { Verb: TransactionVerb.Apply } } && losses-- > 0;
+        TestTransaction transaction = Begin().Start(TransactionAction.Commit, "incr a", "incr b");
+        _world.Advance(TimeSpan.FromSeconds(20));
+
+        transaction.Finish().ShouldBe(isAcknowledged ? "1,1" : $"{TransactionErrors.Undecided().Code}");
+
+        losses = 0;
+        Begin().Commit("get a", "get b").ShouldBe("1,1");
     }
 
     [Fact]
