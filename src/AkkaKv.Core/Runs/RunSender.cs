@@ -104,12 +104,12 @@ internal sealed class RunSender(RouteTable routes)
     /// <summary>Gives up the steps whose primary is unreachable or too late.</summary>
     public void Review(IActorContext context, Run run)
     {
-        (TimeSpan now, bool decides) = (context.Now, false);
+        (TimeSpan now, TimeSpan deadline, bool decides) = (context.Now, run.Deadline, false);
         for (int at = 0; at < run.Steps.Length; at++)
         {
             if (run.Steps[at] is not { State: StepState.Offered or StepState.Sent, Route: { } route } step)
                 continue;
-            bool isLost = routes.IsCut(route) || now >= run.SentAt + run.Quorum.Timeout + Grace || now >= run.Deadline + Grace;
+            bool isLost = routes.IsCut(route) || now >= run.SentAt + run.Quorum.Timeout + Grace || now >= deadline + Grace;
             bool isLate = now - run.SentAt > SilenceMax;
             if (isLost || (isLate && now - route.HeardAt > SilenceMax))
                 routes.Forget(route);
@@ -118,6 +118,9 @@ internal sealed class RunSender(RouteTable routes)
                 continue;
             run.Fail(context, at, OrderErrors.NotConfirmed(route.Way.Owner.Name));
             run.Awaited--;
+
+            // The later steps have only waited for this one.
+            run.Deadline = now + run.Quorum.Timeout;
         }
 
         if (decides)
