@@ -27,7 +27,7 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     /// <summary>A node runs a release without structured values, so new hashes, lists and numbers are plain ones.</summary>
     public bool HasOlderPeer { get; init; }
 
-    /// <summary>The key's primary runs the commands, so a member that is added again needs no write to survive a removal.</summary>
+    /// <summary>All commands on the key pass its primary, so a member that is added again needs no write to survive a removal.</summary>
     public bool IsOrdered { get; init; }
 
     /// <summary>Draws a number below its argument.</summary>

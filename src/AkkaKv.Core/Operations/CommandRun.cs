@@ -26,6 +26,9 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     /// <summary>No primary runs the commands, so their write may be concurrent with others.</summary>
     public bool IsUnordered { get; init; }
 
+    /// <summary>An owner is unreachable, and may take writes without the primary.</summary>
+    public bool MissesOwner { get; init; }
+
     /// <summary>A command that only reads gives up at a reply of this size; null for the limit of all replies.</summary>
     public long? ReadBytesMax { get; init; }
 
@@ -119,7 +122,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
         return new KeyState(value, nowMillis, valueBytesMax)
         {
             HasRemains = value is null && found is { Count: > 0 },
-            IsOrdered = !IsUnordered,
+            IsOrdered = !IsUnordered && !MissesOwner,
             HasLargeStructures = true,
             Draw = random.Draw,
         };

@@ -70,6 +70,7 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
         var run = new CommandRun(found, nowMillis, view.Gateway.Limits.ValueBytesMax, context.Random)
         {
             ReadBytesMax = ReadBytesMax,
+            MissesOwner = view.Unreachable != 0,
             DefaultExpiryMillis = view.Ring.Buckets.DefaultExpiryOf(first.Key, nowMillis),
         };
         do
