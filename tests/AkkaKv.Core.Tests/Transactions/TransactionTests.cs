@@ -102,7 +102,7 @@ public sealed class TransactionTests
         TestTransaction transaction = Begin().Start(TransactionAction.Commit, "incr a", "incr b");
         _world.Advance(TimeSpan.FromSeconds(20));
 
-        transaction.Finish().ShouldBe(isAcknowledged ? "1,1" : $"{TransactionErrors.Undecided().Code}");
+        transaction.Finish().ShouldBe(isAcknowledged ? "1,1" : "QuorumNotReached");
 
         losses = 0;
         Begin().Commit("get a", "get b").ShouldBe("1,1");
