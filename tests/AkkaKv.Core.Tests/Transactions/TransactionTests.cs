@@ -99,10 +99,12 @@ public sealed class TransactionTests
     {
         _world.Loses = (_, _, message) =>
             message is OrderRequest { Operation: TransactionOperation { Verb: TransactionVerb.Apply } } && losses-- > 0;
-        TestTransaction transaction = Begin().Start(TransactionAction.Commit, "incr a", "incr b");
+        TestTransaction transaction = Begin();
+        transaction.Run("incr a", "incr b");
+        transaction.Start(TransactionAction.Commit);
         _world.Advance(TimeSpan.FromSeconds(20));
 
-        transaction.Finish().ShouldBe(isAcknowledged ? "1,1" : "QuorumNotReached");
+        transaction.Finish().ShouldBe(isAcknowledged ? "" : "QuorumNotReached");
 
         losses = 0;
         Begin().Commit("get a", "get b").ShouldBe("1,1");
