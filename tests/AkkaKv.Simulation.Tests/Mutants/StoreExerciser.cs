@@ -47,7 +47,8 @@ internal sealed class StoreExerciser : Actor
         switch (random.Next(8))
         {
             case < 3:
-                byte[] value = [.. Enumerable.Range(0, 1 + random.Next(100)).Select(_ => (byte)random.NextUInt64())];
+                // A random first byte could mark the head of a paged value.
+                byte[] value = [0, .. Enumerable.Range(0, random.Next(100)).Select(_ => (byte)random.NextUInt64())];
                 return new StoreWriteRequest(key, value, _ticket, context.Self, space);
             case < 6:
                 return new StoreRemoveRequest(key, _ticket, context.Self, space);
