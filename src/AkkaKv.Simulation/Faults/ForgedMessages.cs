@@ -59,11 +59,12 @@ internal static class ForgedMessages
     }
 
     // A faulty member is tolerated as long as more than half of the members are well and remember what was decided. A member that the node
-    // has not seen for a while cannot contradict.
+    // has not seen for a while cannot contradict. One that has not heard of the founding is like one that has lost its disk.
     private static bool MayBeContradicted(SimWorld world, Func<SimNode, bool> isSeen)
     {
         IReadOnlyList<RingMember> members = world.Line.Newest.Everyone;
-        SimNode[] witnesses = [.. world.Deployed.Where(node => node.Life is not null && isSeen(node))];
+        SimNode[] witnesses =
+            [.. world.Deployed.Where(node => node.Life is not null && isSeen(node) && world.Line.EnteredBy(node) is { ClusterId: not 0 })];
         return members.Count > 2 && members.All(member => member.StoreId != 0
             && Array.Exists(witnesses, node => node.Id == member.Node && node.StoreId == member.StoreId));
     }
