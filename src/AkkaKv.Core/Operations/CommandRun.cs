@@ -106,9 +106,17 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
             SiblingsReplaced = index == 0 && IsChanged && found is { Count: > 1 } ? found.Count - 1 : 0,
         };
 
-    /// <summary>Runs one read on a plain value, or on an absent key.</summary>
-    public static OperationResult Read(CommandOperation read, StoredValue? value, long nowMillis, int valueBytesMax, RandomSource random)
+    /// <summary>Runs one read on a plain value.</summary>
+    /// <param name="expiresAt">Unix milliseconds; 0 for never.</param>
+    public static OperationResult Read(
+        CommandOperation read, ReadOnlyMemory<byte> payload, long expiresAt, long nowMillis, int valueBytesMax, RandomSource random)
     {
+        bool isLive = expiresAt == 0 || nowMillis < expiresAt;
+
+        // The most frequent read saves the allocation of a state.
+        if (isLive && read.Request.Name == "get")
+            return new(Reply.Bulk(payload).Bytes);
+        StoredValue? value = isLive ? new StoredValue(payload, ContentType: null, expiresAt == 0 ? null : expiresAt) : null;
         var state = new KeyState(value, nowMillis, valueBytesMax) { Resp = new RespVersion(read.IsResp3), Draw = random.Draw };
         return new(read.Command!.Apply(state, read.Request).Bytes);
     }

@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.Commands.Values;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
@@ -216,8 +215,8 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
 
             if (SiblingSetCodec.TryReadLone(step.Object, out ReadOnlyMemory<byte> payload, out long end))
             {
-                StoredValue? value = end == 0 || now < end ? new StoredValue(payload, ContentType: null, end == 0 ? null : end) : null;
-                run.Finish(at, CommandRun.Read((CommandOperation)step.Operation, value, now, options.Limits.ValueBytesMax, context.Random));
+                var read = (CommandOperation)step.Operation;
+                run.Finish(at, CommandRun.Read(read, payload, end, now, options.Limits.ValueBytesMax, context.Random));
                 continue;
             }
 

@@ -45,8 +45,8 @@ public sealed class PipelineOrderTests(ITestOutputHelper output)
         get.ShouldBeLessThan(1_000);
         Array.ForEach(clients, client => client.Dispose());
 
-        // The least of some rounds has no election, and the fewest allocations of other work.
-        long BytesOf(string name, params string[] arguments) => Enumerable.Range(0, 4).Min(_ =>
+        // The least of many rounds has optimized code, no election, and the fewest allocations of other work.
+        long BytesOf(string name, params string[] arguments) => Enumerable.Range(0, 100).Min(_ =>
         {
             const int Pipelines = 30;
             string[] commands = [.. Enumerable.Range(0, 128).Select(key => Resp([name, $"key:{key}", .. arguments]))];
