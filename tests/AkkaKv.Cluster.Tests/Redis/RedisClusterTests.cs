@@ -33,9 +33,14 @@ public sealed class RedisClusterTests(ITestOutputHelper output, SharedCluster sh
             client.Pipeline([.. keys.Select(key => $"set {key} first")]).ShouldAllBe(reply => reply == "+OK");
             cluster.Nodes[2].Life.Signal(Signals.Stop);
             await Wait.UntilAsync("the node is paused", () => Signals.IsStopped(cluster.Nodes[2].Life.Id));
-            client.Pipeline([.. keys.Select(key => $"set {key} old")])
-                .ShouldAllBe(reply => reply == "+OK" || reply.StartsWith("-INDETERMINATE ", StringComparison.Ordinal));
+            string[] replies = client.Pipeline([.. keys.Select(key => $"set {key} old")]);
             await ProcessCluster.WaitReachableAsync(cluster.Nodes[0], 2);
+            foreach ((string key, string reply) in keys.Zip(replies))
+            {
+                $"{reply.Split(' ')[0]} {client.Ask($"get {key}")}"
+                    .ShouldBeOneOf("+OK $old", "-TRYAGAIN $first", "-INDETERMINATE $first", "-INDETERMINATE $old");
+            }
+
             client.Pipeline([.. keys.Select(key => $"set {key} new")]).ShouldAllBe(reply => reply == "+OK");
 
             cluster.Nodes[2].Life.Signal(Signals.Continue);
