@@ -137,7 +137,7 @@ internal sealed class PagedRead(RequestPlan plan, ReadPolicy policy, ReadTally t
         for (int rank = 0; rank < plan.Owners.Count && !policy.WithoutValues && _read is var (head, source); rank++)
         {
             if (!tally.HasAnswered(rank) || (_repaired & (1u << rank)) != 0 || plan.Owners[rank] == source
-                || tally.Paged?.SeenBy(rank).Covers(head.Seen) is not false)
+                || tally.Paged?.HeadOf(rank).Includes(head) is not false)
                 continue;
             (_repaired, _silent) = (_repaired | (1u << rank), _silent + 1);
             context.Count(Counter.ReadRepairs);

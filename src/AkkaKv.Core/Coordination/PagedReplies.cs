@@ -21,12 +21,10 @@ internal sealed class PagedReplies(ReadTally tally)
         ? Includes(HeadOf(rank), slot)
         : HeadOf(rank).Includes(ObjectHead.Of(tally.Merged));
 
-    public VersionVector SeenBy(int rank) => HeadOf(rank).Seen;
+    public ObjectHead HeadOf(int rank) => _bySlot.TryGetValue(rank, out ObjectBundle? own) ? own.Paged[0]
+        : tally.IsBehind(rank) ? ObjectHead.Empty : ObjectHead.Of(tally.Merged);
 
     // A head in a hint names a version that only owners have.
     private bool Includes(ObjectHead own, int slot) => own.Includes(ObjectHead.Of(_bySlot[slot].Set))
         && _bySlot[slot].Paged.All(head => own.Includes(head) || (head.Base is null && !tally.IsOwner(slot)));
-
-    private ObjectHead HeadOf(int rank) => _bySlot.TryGetValue(rank, out ObjectBundle? own) ? own.Paged[0]
-        : tally.IsBehind(rank) ? ObjectHead.Empty : ObjectHead.Of(tally.Merged);
 }

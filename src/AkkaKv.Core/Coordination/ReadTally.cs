@@ -161,7 +161,7 @@ public sealed class ReadTally
 
     /// <summary>True when the owner replied and lacks something of <see cref="Merged"/>.</summary>
     public bool IsBehind(int rank) =>
-        _answers[rank] == Answer.Behind || (_answers[rank] == Answer.Paged && !Paged!.SeenBy(rank).Covers(_merged.Seen));
+        _answers[rank] == Answer.Behind || (_answers[rank] == Answer.Paged && !Paged!.HeadOf(rank).Seen.Covers(_merged.Seen));
 
     /// <summary>True when the slot's node replied with its object.</summary>
     public bool HasAnswered(int slot) => _answers[slot] is Answer.Same or Answer.Behind or Answer.OfFallback or Answer.Paged;
