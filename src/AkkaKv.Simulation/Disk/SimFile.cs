@@ -55,7 +55,7 @@ internal sealed class SimFile(SimDisk disk) : IStoreFile
     public int ReadAt(long offset, Span<byte> buffer)
     {
         int count = (int)Math.Clamp(Length - offset, 0, buffer.Length);
-        _current.AsSpan((int)offset, count).CopyTo(buffer);
+        _current.AsSpan((int)Math.Min(offset, Length), count).CopyTo(buffer);
         return count;
     }
 

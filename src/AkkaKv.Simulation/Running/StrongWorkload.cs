@@ -69,7 +69,7 @@ internal sealed class StrongWorkload
         AbandonLock();
     }
 
-    private static bool HasCaughtUp(SimNode node) =>
+    public static bool HasCaughtUp(SimNode node) =>
         node.Life!.Store.Log.TryReadFact(RecoveryActor.FactName, out ReadOnlyMemory<byte> voter) && voter.Length == sizeof(ulong);
 
     private StrongCalls Register(byte[] key, params byte[][] others)

@@ -1,6 +1,8 @@
+using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
+using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Checkers;
@@ -97,8 +99,16 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
         network.Cut(link => link.From == node != (link.To == node), Math.Clamp(_end - world.Now, 1, _random.Micros(100_000, 3_000_000)));
     }
 
+    private static bool IsRefilled(SimNode node) => node.IsUp && StrongWorkload.HasCaughtUp(node)
+        && (!node.Life!.Store.Log.TryReadFact(RefillRecord.FactName, out ReadOnlyMemory<byte> record)
+            || RefillRecord.Decode(record).Completeness != Completeness.Refilling);
+
     private void KillCoordinator()
     {
+        // Beside a node that still refills its disk, the dead one would leave no majority.
+        for (int seconds = 0; seconds < 60 && world.Violation is null && !world.Members.All(IsRefilled); seconds++)
+            Pause(Second);
+        bool neverRefills = !world.Shape.RepairsItself && !world.Members.All(IsRefilled);
         (SimNode node, Account[] pair, bool isDue) = (AnyNode, Shuffled[..2], false);
         TransactionVerb last = _random.Of(TransactionVerb.Prepare, TransactionVerb.DecideCommit, TransactionVerb.Apply);
         _bank.Sends = verb => isDue |= verb == last;
@@ -109,7 +119,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
 
         // With fewer members than N, the clients' quorum may be all of them.
         bool sweeps = world.Shape is { FreesExpired: true, RepairsItself: true } && _random.Chance(0.1);
-        if (sweeps || Math.Min(world.Members.Count, world.Ring.ReplicaCount) <= (world.Ring.ReplicaCount / 2) + 1)
+        if (sweeps || neverRefills || Math.Min(world.Members.Count, world.Ring.ReplicaCount) <= (world.Ring.ReplicaCount / 2) + 1)
             world.Boot(node);
         if (sweeps)
             AwaitSweep();
