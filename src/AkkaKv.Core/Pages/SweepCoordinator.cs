@@ -26,6 +26,7 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
     private readonly Queue<ulong> _unused = new();
     private HashSet<ulong> _marked = [];
     private int _window = pages.Options.StepPages;
+    private int _windowMax = 8 * pages.Options.StepPages;
     private bool _wasBusy;
     private ulong _firstLater;
     private int _underWay;
@@ -162,8 +163,9 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
 
         if (--_underWay > 0)
             return;
-        // Removals share the store's queue with the writes of clients, so they yield when it is full.
-        _window = _wasBusy ? Math.Max(1, _window / 4) : Math.Min(_window + 1, 8 * pages.Options.StepPages);
+        // Removals share the store's queue with the writes of clients, so a window that has filled it is not tried again.
+        _windowMax = _wasBusy ? Math.Max(1, _window / 4) : _windowMax;
+        _window = Math.Min(_window + 1, _windowMax);
         context.StartTimer(_wasBusy ? BusyPause : TimeSpan.Zero, new StepDue(Remove));
     }
 
