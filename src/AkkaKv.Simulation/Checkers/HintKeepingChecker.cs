@@ -39,7 +39,9 @@ internal sealed class HintKeepingChecker(SimWorld world) : IWorldObserver
     {
         if (world.Shape.IsLong || !ObjectBundle.TryDecode(hint.Object, out ObjectBundle set))
             return;
-        if (IsKept(holder, hint, set) || IsDelivered(hint, set))
+
+        // The emptying of its bucket deletes a write wherever it is.
+        if ((hint.IsHandedOver && world.Ring.Buckets.IsRetired(hint.Key)) || IsKept(holder, hint, set) || IsDelivered(hint, set))
             return;
         world.Fail(Promise, $"{holder.Id} acknowledged a hint with {set.Set} of {hint.Key} for {hint.Target}, but does not hold it");
     }
