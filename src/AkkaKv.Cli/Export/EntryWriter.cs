@@ -197,14 +197,15 @@ internal sealed class EntryWriter(AkkaKvClient client, Terminal terminal, Progre
             }
 
             // The oldest is first, for a node that gives each value its own time: an older release, or one whose clock is behind.
+            var order = new SiblingOrder();
             foreach (PutRequest value in entry.Values.OrderBy(static value => value.WrittenAt))
             {
-                PutRequest exact = value with { HasStoredExpiry = true };
-                KvError? error = await client.PutSiblingsAsync(entry.Key, [exact], present.Context, cancellation);
-                if (error is not null && !RequestErrors.IsExpired(error))
+                PutRequest exact = value with { HasStoredExpiry = true, Context = present.Context, LastWriteWins = false };
+                KvResult<WriteReceipt> write = await client.PutAsync(entry.Key, exact, null, cancellation);
+                if ((write.Error ?? order.Add(value, write.Value)) is { } error && !RequestErrors.IsExpired(error))
                     return error;
-                isLive |= error is null;
-                hasOutline |= error is null && entry.Pieces is not null && value.ContentType == ContentTypes.Structured;
+                isLive |= write.IsSuccess;
+                hasOutline |= write.IsSuccess && entry.Pieces is not null && value.ContentType == ContentTypes.Structured;
             }
 
             return !isLive && present.Found ? (await client.DeleteAsync(entry.Key, present.Context, null, cancellation)).Error : null;

@@ -28,6 +28,9 @@ internal sealed class DotAllocator
     // The share of a writer does not count the values of this replica's other id, so these are few and small.
     private const int EarlyBytesMax = 16 << 10;
 
+    // Ids are random. Below the rare one that is smaller than this, too few remain to keep sessions apart.
+    private const ulong EarlyIdsMin = 1UL << 48;
+
     private readonly DotBlock _block = new();
     private readonly Queue<ReplicaPutRequest> _waiting = new();
     private readonly Queue<Action<IActorContext, bool>> _renewals = new();
@@ -53,7 +56,12 @@ internal sealed class DotAllocator
         if (!put.MayLeaveEarly || _session == 0 || _isEarlyRetired || put.Content.Payload.Length > EarlyBytesMax
             || held.StoredPlain.Length > 1 || held.StoredEntries.Count > 0)
             return null;
-        Dot dot = Peek() with { Writer = Peek().Writer ^ _session };
+
+        // Readers order the values of one millisecond by their dots. So the early id is the lower one, and never follows the other.
+        ulong usual = Peek().Writer;
+        if (held.StoredPlain is [var only] && only.Dot.Writer == usual && only.Content.WrittenAtMillis == put.Content.WrittenAtMillis)
+            return null;
+        Dot dot = Peek() with { Writer = unchecked(usual - (_session % Math.Max(usual, EarlyIdsMin))) };
         return held.Seen.HasRoomFor(dot.Writer, EarlyWritersMax) ? dot : null;
     }
 

@@ -14,7 +14,7 @@ public sealed class EarlyCopyTests
 
     public EarlyCopyTests()
     {
-        Own.Session = 100;
+        (Own.WriterId, Own.Session) = (1UL << 60, 100);
         Replace("first");
         _world.Trace.Clear();
     }
@@ -67,6 +67,21 @@ public sealed class EarlyCopyTests
 
         SiblingSetCodec.TryDecode(Own.Object(StoreKey.Of(Key.Bucket, Key.Name.Span)), out SiblingSet set).ShouldBeTrue();
         (set.Count, set.Seen.Newest.Length).ShouldBe((1, 13));
+    }
+
+    [Theory]
+    [InlineData(1, 2, 3, 4)]
+    [InlineData(20_000, 2, 3, 4)]
+    [InlineData(1, 20_000, 3, 4)]
+    public void Siblings_that_one_node_writes_in_one_millisecond_keep_their_order(params int[] sizes)
+    {
+        var key = EntryKey.FromText(Key.Bucket, "tied");
+        foreach (int size in sizes)
+            _world.Put(Node, key, new string('x', size));
+
+        IReadOnlyList<Sibling> siblings = _world.Get(Node, key).Value.Siblings;
+        siblings.DistinctBy(sibling => sibling.WrittenAt).Count().ShouldBe(1);
+        siblings.Select(sibling => sibling.Value.Length).ShouldBe(sizes);
     }
 
     private void Replace(string value) => _world.Put(Node, Key, value, _world.Get(Node, Key).Value.Context).IsSuccess.ShouldBeTrue();

@@ -30,6 +30,8 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
     /// <summary>Any number but 0 lets puts leave before their sync.</summary>
     public ulong Session { get; set; }
 
+    public ulong WriterId { get; set; } = actorId;
+
     public int DotsPerBlock { get; set; } = 100;
 
     /// <summary>The number of keys of one scan response: few, so that scans have several parts.</summary>
@@ -160,7 +162,7 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
                 Hold(write);
                 break;
             case StoreReserveDotsRequest reserve:
-                Send(reserve.ReplyTo, new StoreReserveDotsResponse(StoreOutcome.Done, actorId, _nextDot, DotsPerBlock) { Session = Session });
+                Send(reserve.ReplyTo, new StoreReserveDotsResponse(StoreOutcome.Done, WriterId, _nextDot, DotsPerBlock) { Session = Session });
                 _nextDot += (ulong)DotsPerBlock;
                 break;
         }

@@ -45,6 +45,8 @@ public sealed class RoundTripTests(ITestOutputHelper output)
     [Trait(Tier.Name, Tier.Full)]
     public async Task A_copy_on_three_nodes_reads_like_its_original()
     {
+        // This seed has three siblings of one millisecond.
+        await CheckAsync(seed: 1652368372, nodes: 3);
         for (int run = 0; run < 3; run++)
             await CheckAsync(Random.Shared.Next(), nodes: 3);
     }
