@@ -83,6 +83,10 @@ public sealed class LogStore : INodeStore
         Encryption = _compactor.Rotation?.Status,
     };
 
+    /// <summary>The part of <see cref="Status"/> that a host without a writer thread reads after each step.</summary>
+    public (long BytesWritten, long PendingBytes, long Compactions) Progress =>
+        (_log.Engine.BytesWritten, _queue.PendingBytes, _compactor.Status.Runs);
+
     /// <summary>
     /// For a host without a writer thread: the time until <see cref="RunIdle"/> has work; null when it has none.
     /// </summary>

@@ -69,8 +69,14 @@ internal sealed class StrongWorkload
         AbandonLock();
     }
 
-    public static bool HasCaughtUp(SimNode node) =>
-        node.Life!.Store.Log.TryReadFact(RecoveryActor.FactName, out ReadOnlyMemory<byte> voter) && voter.Length == sizeof(ulong);
+    public static void AwaitMembers(SimWorld world, Func<SimNode, bool> isReady, int secondsMax)
+    {
+        for (int seconds = 0; seconds < secondsMax && world.Violation is null && !world.Members.All(isReady); seconds++)
+            world.RunUntil(static () => false, world.Now + Second);
+    }
+
+    public static bool HasCaughtUp(SimNode node) => node.IsUp
+        && node.Life!.Store.Log.TryReadFact(RecoveryActor.FactName, out ReadOnlyMemory<byte> voter) && voter.Length == sizeof(ulong);
 
     private StrongCalls Register(byte[] key, params byte[][] others)
     {
@@ -96,8 +102,7 @@ internal sealed class StrongWorkload
     private void AbandonLock()
     {
         // So would one that does not vote yet.
-        for (int seconds = 0; seconds < 30 && !_world.Members.All(HasCaughtUp); seconds++)
-            _world.RunUntil(static () => false, _world.Now + Second);
+        AwaitMembers(_world, HasCaughtUp, secondsMax: 30);
         var acquire = new StrongStep(StepKind.Acquire, default) { Owner = "first", Lease = TimeSpan.FromSeconds(1) };
         if (_world.Shape.IsCrowded || Call(_abandoned, acquire) is null)
             return;

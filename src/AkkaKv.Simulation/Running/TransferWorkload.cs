@@ -99,15 +99,14 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
         network.Cut(link => link.From == node != (link.To == node), Math.Clamp(_end - world.Now, 1, _random.Micros(100_000, 3_000_000)));
     }
 
-    private static bool IsRefilled(SimNode node) => node.IsUp && StrongWorkload.HasCaughtUp(node)
+    private static bool IsRefilled(SimNode node) => StrongWorkload.HasCaughtUp(node)
         && (!node.Life!.Store.Log.TryReadFact(RefillRecord.FactName, out ReadOnlyMemory<byte> record)
             || RefillRecord.Decode(record).Completeness != Completeness.Refilling);
 
     private void KillCoordinator()
     {
         // Beside a node that still refills its disk, the dead one would leave no majority.
-        for (int seconds = 0; seconds < 60 && world.Violation is null && !world.Members.All(IsRefilled); seconds++)
-            Pause(Second);
+        StrongWorkload.AwaitMembers(world, world.Shape.RepairsItself ? IsRefilled : StrongWorkload.HasCaughtUp, secondsMax: 60);
         bool neverRefills = !world.Shape.RepairsItself && !world.Members.All(IsRefilled);
         (SimNode node, Account[] pair, bool isDue) = (AnyNode, Shuffled[..2], false);
         TransactionVerb last = _random.Of(TransactionVerb.Prepare, TransactionVerb.DecideCommit, TransactionVerb.Apply);

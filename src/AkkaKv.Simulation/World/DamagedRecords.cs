@@ -6,10 +6,14 @@ namespace AkkaKv.Simulation.World;
 
 /// <summary>A record that a disk has damaged under a running process.</summary>
 /// <param name="Disk">The number of the machine's disk at that time.</param>
-internal sealed record DamagedRecord(long At, SimNode Node, int Disk, StoreSpace Space, StoreKey Key);
+internal sealed record DamagedRecord(long At, SimNode Node, int Disk, StoreSpace Space, StoreKey Key)
+{
+    /// <summary>A value with a damaged page takes writes until its node notices. They go with that copy.</summary>
+    public long NoticedAt { get; set; } = At;
+}
 
 /// <summary>All records that were damaged so far. Each is one lost copy of its key.</summary>
-internal sealed class DamagedRecords(SimWorld world)
+internal sealed class DamagedRecords(SimWorld world) : IWorldObserver
 {
     private readonly List<DamagedRecord> _all = [];
 
@@ -32,11 +36,19 @@ internal sealed class DamagedRecords(SimWorld world)
         return _all.Count > before;
     }
 
+    public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
+    {
+        if (message is StoreRecordDamaged { Space: StoreSpace.Objects } notice
+            && _all.FindLast(known => known.Node == process.Node && known.Key.Equals(notice.Key)) is { Space: StoreSpace.Pages } record
+            && record.NoticedAt == record.At)
+            record.NoticedAt = world.Now;
+    }
+
     public bool Has(SimNode node, StoreKey key) => _all.Exists(record => record.Node == node && record.Key.Equals(key));
 
     /// <summary>How many copies of a key were damaged in an interval.</summary>
     public int HowMany(StoreKey key, long from, long to) =>
-        _all.Count(record => record.Key.Equals(key) && record.At >= from && record.At <= to);
+        _all.Count(record => record.Key.Equals(key) && record.NoticedAt >= from && record.At <= to);
 
     /// <summary>A damaged record of an owner that was not replaced; null when there is none.</summary>
     /// <param name="keys">The keys of the clients. The records of others may not be objects, which no replica can heal.</param>

@@ -164,12 +164,12 @@ internal sealed class NodeStore
     private void Finish()
     {
         _store!.FinishWritten();
-        World.Trace.Mark(World.Now, _life.Node.Index, 1, (ulong)_store.Status.BytesWritten);
+        World.Trace.Mark(World.Now, _life.Node.Index, 1, (ulong)_store.Progress.BytesWritten);
         _committing = false;
         CompleteAll();
 
         // Operations staged meanwhile, and large ones that this commit left, are the next one.
-        _staged |= _store.Status.PendingBytes > 0;
+        _staged |= _store.Progress.PendingBytes > 0;
         EndTurn(0);
         IdleWhenDue();
     }
@@ -212,9 +212,9 @@ internal sealed class NodeStore
 
     private void Compact(TimeSpan pause) => World.After(pause.Ticks + 1 + _pauses.Next(PauseTicksMax), () => _life.When(() =>
     {
-        long runs = _store!.Status.Compaction!.Runs;
+        long runs = _store!.Progress.Compactions;
         TimeSpan? next = _store.RunCompaction();
-        World.Compactions += _store.Status.Compaction!.Runs - runs;
+        World.Compactions += _store.Progress.Compactions - runs;
         CompleteAll();
         // It may wait for the writer.
         _staged |= next is null;

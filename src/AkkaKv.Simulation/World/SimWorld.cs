@@ -40,6 +40,7 @@ internal sealed class SimWorld
         Founding = new RingTopology(1, shape.Partitions, shape.Replicas, [.. Nodes.Take(shape.Nodes).Select(node => node.Member)]);
         LivingDead = new LivingDead(this);
         Damaged = new DamagedRecords(this);
+        Observers.Add(Damaged);
         Line = new ConfigurationHistory(this);
         Calls = new PendingCalls(this);
         Deployment = new Deployment(this);
