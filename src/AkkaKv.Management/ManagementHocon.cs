@@ -6,7 +6,7 @@ using Akka.Management.Dsl;
 
 namespace AkkaKv.Management;
 
-/// <summary>The HOCON of Akka.Management and Akka.Discovery. docs/using/management.md has the reasons for the defaults.</summary>
+/// <summary>The HOCON of Akka.Management and Akka.Discovery.</summary>
 internal static class ManagementHocon
 {
     private const string MajorityMin = "akka.cluster.sharding.distributed-data.majority-min-cap";
@@ -16,6 +16,10 @@ internal static class ManagementHocon
     private const string ListedService = "akkakv";
 
     /// <summary>A fallback of the program's own HOCON.</summary>
+    /// <remarks>
+    /// Frequent probes find a new Akka cluster sooner. Bootstrap chooses its seeds once: if they are gone, the program must exit, so that
+    /// its next start discovers others. The other values are the server's, and <c>StandaloneHocon</c> has their reasons.
+    /// </remarks>
     public static Config Defaults => ConfigurationFactory.ParseString("""
         akka.management.cluster.bootstrap.contact-point.probe-interval = 1s
         akka.remote {
