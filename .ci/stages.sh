@@ -47,7 +47,7 @@ start_simulator() {
   local first=1 minutes=5 workload=()
   [ -z "${simulators[$1]:-}" ] || return 0
   if [ "$1" = fresh-seeds ]; then first=$((16#$(git rev-parse HEAD | cut -c 1-8))) minutes=1; fi
-  if [ "$1" = ordered-seeds ]; then workload=(--ordered --expiry --structures --pages --transfers --buckets --listings --operations 20 --ids never); fi
+  if [ "$1" = ordered-seeds ]; then workload=(--ordered --expiry --structures --pages --transfers --buckets --listings --batches --operations 20 --ids never); fi
   echo "The simulator begins with seed $first; its progress is in $results/$1.log."
   timeout 65m "${@:2}" dotnet run -c Release --no-build --project src/AkkaKv.Simulation -- "${workload[@]}" \
     --first "$first" --processor-minutes "${AKKAKV_SIMULATION_MINUTES:-$minutes}" --minutes 60 >"$results/$1.log" 2>&1 &

@@ -35,7 +35,7 @@ public sealed class CoreRoomTests
         ["Ids"] = [],
         ["Buckets"] = ["Gateway", "Coordination", "Replica", "Topology", "Membership", "Ring"],
         ["Expiry"] = ["Gateway", "Coordination", "Reaping", "Replica", "Registers", "Ring"],
-        ["Coordination"] = ["Operations", "Pages", "Replica", "Ring", "Structures", "Versions", "Hints"],
+        ["Coordination"] = ["Operations", "Pages", "Replica", "Ring", "Structures", "Trees", "Versions", "Hints"],
         ["Operations"] = ["Versions"],
         ["Runs"] = ["Ordering", "Gateway", "Operations", "Coordination", "Replica", "Trees", "Versions", "Membership", "Ring"],
         ["Ordering"] =

@@ -42,7 +42,7 @@ public sealed class HintTrafficTests(ITestOutputHelper output)
     private static WorldSeams Seams(Counts counts)
     {
         WorldSeams detours = Mutant.Changing(
-            ActorRole.Gateway, () => new Unchanged(), actor => actor is WriteCoordinator or ReadCoordinator ? new SendsHints() : null);
+            ActorRole.Gateway, () => new Unchanged(), actor => actor is QuorumCoordinator ? new SendsHints() : null);
         var hints = new HintOptions { SpreadMax = TimeSpan.FromSeconds(1), Pause = TimeSpan.FromMilliseconds(100), BatchKeysMax = 3 };
         return detours with
         {

@@ -6,7 +6,8 @@ namespace AkkaKv.Core.Coordination;
 /// Hands out the fallbacks of one request: the nodes that follow the owners on the key's walk and are believed reachable, each
 /// at most once.
 /// </summary>
-internal sealed class FallbackWalk(RequestPlan plan)
+/// <remarks>A mutable part of its request: never copy it.</remarks>
+internal struct FallbackWalk(RequestPlan plan)
 {
     private int _next;
 

@@ -7,12 +7,13 @@ namespace AkkaKv.Core.Coordination;
 /// A coordinator's wait for a newer ring, after a replica refused its request as planned by an older one. The gateway is asked
 /// once for each plan.
 /// </summary>
-internal sealed class NewerRingWait
+/// <remarks>A mutable part of its request: never copy it.</remarks>
+internal struct NewerRingWait
 {
     private long? _epoch;
 
     /// <summary>True between the request and the newer ring.</summary>
-    public bool IsPending => _epoch is not null;
+    public readonly bool IsPending => _epoch is not null;
 
     /// <param name="seenAt">The node that has the newer ring.</param>
     public void Ask(IActorContext context, RequestPlan plan, NodeId seenAt)

@@ -53,7 +53,7 @@ internal sealed class PagedRead(RequestPlan plan, ReadPolicy policy, ReadTally t
         NodeId self = context.Self.Node;
         _candidates.Sort((left, right) => CostOf(left).CompareTo(CostOf(right)));
         if (_candidates.Count == 0)
-            context.Send(context.Self, new ViewLate());
+            context.Send(context.Self, new ViewLate(firstTicket));
         AskNext(context);
 
         (int, bool, NodeId) CostOf((NodeId Node, ReplicaViewRequest Request) one) => (one.Request.Owners.Count, one.Node != self, one.Node);
@@ -90,7 +90,7 @@ internal sealed class PagedRead(RequestPlan plan, ReadPolicy policy, ReadTally t
             return;
         (NodeId node, ReplicaViewRequest request) = _candidates[_asked];
         context.Send(plan.ReplicaOf(0) with { Node = node }, request with { Ticket = firstTicket + (ulong)_asked++ });
-        context.StartTimer(Patience, new ViewLate());
+        context.StartTimer(Patience, new ViewLate(firstTicket));
     }
 
     private void OnView(IActorContext context, ReplicaViewResponse view)
@@ -141,10 +141,10 @@ internal sealed class PagedRead(RequestPlan plan, ReadPolicy policy, ReadTally t
                 continue;
             (_repaired, _silent) = (_repaired | (1u << rank), _silent + 1);
             context.Count(Counter.ReadRepairs);
-            context.Send(
-                plan.ReplicaOf(rank), new ReplicaMergeRequest(plan.Key, head.Bytes, 0, context.Self, plan.Epoch) { Source = source });
+            var repair = new ReplicaMergeRequest(plan.Key, head.Bytes, firstTicket, context.Self, plan.Epoch) { Source = source };
+            context.Send(plan.ReplicaOf(rank), repair);
         }
     }
 
-    private sealed record ViewLate : Message;
+    internal sealed record ViewLate(ulong Ticket) : Message;
 }

@@ -4,15 +4,24 @@ using AkkaKv.Core.Replica;
 
 namespace AkkaKv.Core.Coordination;
 
-/// <summary>The requests of a <see cref="ReadCoordinator"/>.</summary>
+/// <summary>The least that an owner may send for a read.</summary>
+internal enum ReplyForm : byte
+{
+    Object,
+    Digest,
+    Version,
+}
+
+/// <summary>The requests of a <see cref="QuorumRead"/>.</summary>
 internal static class ReadRequests
 {
-    public static ReplicaReadRequest OfOwner(IActorContext context, RequestPlan plan, ReadPolicy policy, ulong ticket, int digestAbove) =>
+    public static ReplicaReadRequest OfOwner(IActorContext context, RequestPlan plan, ReadPolicy policy, ulong ticket, ReplyForm form) =>
         new(plan.Key, ticket, context.Self, plan.Epoch)
         {
             ObjectBytesMax = policy.ReplicaBytesMax,
             WithoutValues = policy.WithoutValues,
-            DigestAboveBytes = digestAbove,
+            DigestAboveBytes = form == ReplyForm.Object ? 0 : policy.DigestAboveBytes,
+            TakesVersion = form == ReplyForm.Version && policy.DigestAboveBytes > 0,
         };
 
     public static HintReadRequest OfFallback(IActorContext context, RequestPlan plan, ReadPolicy policy, ulong ticket) =>
@@ -20,7 +29,7 @@ internal static class ReadRequests
 
     /// <summary>A repair is a merge like any other. If it fails, the next read repairs again.</summary>
     /// <returns>The number of owners that were behind.</returns>
-    public static int Repair(IActorContext context, RequestPlan plan, ReadTally tally)
+    public static int Repair(IActorContext context, RequestPlan plan, ReadTally tally, ulong firstTicket)
     {
         int sent = 0;
         for (int rank = 0; rank < plan.Owners.Count; rank++)
@@ -28,7 +37,8 @@ internal static class ReadRequests
             if (!tally.IsBehind(rank))
                 continue;
             sent++;
-            context.Send(plan.ReplicaOf(rank), new ReplicaMergeRequest(plan.Key, tally.MergedBytes, (ulong)rank, context.Self, plan.Epoch));
+            ulong ticket = firstTicket + (ulong)rank;
+            context.Send(plan.ReplicaOf(rank), new ReplicaMergeRequest(plan.Key, tally.MergedBytes, ticket, context.Self, plan.Epoch));
         }
 
         context.Count(Counter.ReadRepairs, sent);

@@ -1,5 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
+using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Coordination;
@@ -17,7 +18,7 @@ public sealed class ReadTally
     private readonly int _needed;
     private readonly int _owners;
     private readonly bool _withoutValues;
-    private readonly List<Answer> _answers;
+    private Answer[] _answers;
     private SiblingSet _merged = SiblingSet.Empty;
     private ReadOnlyMemory<byte> _mergedBytes;
     private bool _hasAnswer;
@@ -30,9 +31,7 @@ public sealed class ReadTally
         _needed = needed;
         _owners = owners;
         _withoutValues = withoutValues;
-        _answers = new List<Answer>(owners + 1);
-        for (int rank = 0; rank < owners; rank++)
-            _answers.Add(Answer.None);
+        _answers = new Answer[owners];
     }
 
     private enum Answer : byte
@@ -47,7 +46,7 @@ public sealed class ReadTally
     }
 
     /// <summary>The number of slots; valid slot numbers are below it.</summary>
-    public int Slots => _answers.Count;
+    public int Slots => _answers.Length;
 
     /// <summary>Nodes that replied with their object.</summary>
     public int Got { get; private set; }
@@ -88,14 +87,26 @@ public sealed class ReadTally
     public int AskFallback(NodeId node = default)
     {
         Fallbacks = [.. Fallbacks, node];
-        _answers.Add(Answer.None);
-        return _answers.Count - 1;
+        _answers = [.. _answers, Answer.None];
+        return _answers.Length - 1;
     }
 
     /// <summary>True for the number of a slot without a reply.</summary>
-    public bool IsOpen(ulong slot) => slot < (ulong)_answers.Count && _answers[(int)slot] == Answer.None;
+    public bool IsOpen(ulong slot) => slot < (ulong)_answers.Length && _answers[(int)slot] == Answer.None;
 
     public bool IsOwner(int slot) => slot < _owners;
+
+    /// <summary>The merge, or an owner's paged head, if it has this <see cref="VersionHash"/>; else empty.</summary>
+    internal ReadOnlyMemory<byte> ObjectOf(ulong version)
+    {
+        for (int rank = 0; Paged is not null && rank < _owners; rank++)
+        {
+            if (_answers[rank] == Answer.Paged && VersionHash.Of(Paged.HeadOf(rank)) == version)
+                return Paged.HeadOf(rank).Bytes;
+        }
+
+        return VersionHash.Of(_merged) == version ? _mergedBytes : default;
+    }
 
     public void Count(int slot, ReplicaOutcome outcome, ReadOnlyMemory<byte> found)
     {
@@ -216,7 +227,7 @@ public sealed class ReadTally
 
     private bool IsNew(int slot)
     {
-        Invariant.Require((uint)slot < (uint)_answers.Count, "an answer comes from a node that was asked", slot);
+        Invariant.Require((uint)slot < (uint)_answers.Length, "an answer comes from a node that was asked", slot);
         return _answers[slot] == Answer.None;
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Numerics;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
@@ -12,6 +13,7 @@ public sealed class RequestPlan
     private readonly RingSnapshot _ring;
     private readonly IReadOnlySet<NodeId> _reachable;
     private RingSnapshot? _before;
+    private uint? _reachableRanks;
 
     /// <param name="reachable">The members believed reachable; others receive no request.</param>
     public RequestPlan(StoreKey key, Quorum quorum, RingSnapshot ring, IReadOnlySet<NodeId> reachable)
@@ -76,7 +78,7 @@ public sealed class RequestPlan
     public bool IsReachable(NodeId node) =>
         !Full.Contains(node) && (_reachable.Contains(node) || (_before is not null && !_before.HasInEitherHalf(node)));
 
-    public bool IsReachable(int rank) => IsReachable(Targets[rank]);
+    public bool IsReachable(int rank) => (ReachableRanks() & (1u << rank)) != 0;
 
     /// <summary>Whether the node may keep the write for an owner. A node that is a target itself would count twice.</summary>
     public bool CanStandIn(NodeId node) => IsReachable(node) && !Targets.IsAdded(node);
@@ -96,7 +98,7 @@ public sealed class RequestPlan
         _before = before,
     };
 
-    public int ReachableOwners => CountReachable(Owners);
+    public int ReachableOwners => BitOperations.PopCount(ReachableRanks() & ((1ul << Owners.Count) - 1));
 
     /// <summary>True when no reachable owner comes before the node.</summary>
     public bool IsFirstReachableOwner(NodeId node) => Owners.Contains(node) && !Owners.Take(Owners.RankOf(node)).Any(IsReachable);
@@ -150,20 +152,14 @@ public sealed class RequestPlan
         return QuorumErrors.UnreachableDuringChange(needed, Targets.Second.Count, owners, others, Quorum.Strict, names);
     }
 
-    internal uint ReachableRanks()
+    internal uint ReachableRanks() => _reachableRanks ??= FindReachableRanks();
+
+    private uint FindReachableRanks()
     {
         uint ranks = 0;
         for (int rank = 0; rank < Targets.Count; rank++)
-            ranks |= IsReachable(rank) ? 1u << rank : 0;
+            ranks |= IsReachable(Targets[rank]) ? 1u << rank : 0;
         return ranks;
-    }
-
-    private int CountReachable(PreferenceList nodes)
-    {
-        int count = 0;
-        foreach (NodeId node in nodes)
-            count += IsReachable(node) ? 1 : 0;
-        return count;
     }
 
     /// <summary>The names of the owners whose rank matches.</summary>

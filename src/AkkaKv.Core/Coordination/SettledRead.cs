@@ -17,13 +17,12 @@ internal sealed class SettledRead(RequestPlan plan, ReadPolicy policy, long bega
     // A read that promises no recent value does not depend on a primary.
     private bool MayBeOld => !plan.Quorum.Strict || plan.Quorum.R <= plan.Quorum.N / 2;
 
-    /// <summary>Stops the calling coordinator and takes over its request, unless that is the second read.</summary>
+    /// <summary>Takes over the request of a read, unless that is the second one.</summary>
     public static bool TryReplace(IActorContext context, RequestPlan plan, ReadPolicy policy, long beganUnder, TimeSpan deadline)
     {
         if (policy.Resumes is not null)
             return false;
         context.Spawn(ActorRole.Request, new SettledRead(plan, policy, beganUnder, deadline));
-        context.Stop();
         return true;
     }
 
@@ -41,7 +40,7 @@ internal sealed class SettledRead(RequestPlan plan, ReadPolicy policy, long bega
         if (context.Now < deadline && (error is null || (error.Code == KvErrorCode.NotEnoughReplicas && MayBeOld)))
         {
             RequestPlan again = plan.Within(deadline - context.Now);
-            context.Spawn(ActorRole.Request, new ReadCoordinator(again, policy with { Resumes = beganUnder }));
+            context.Spawn(ActorRole.Request, new QuorumCoordinator(new QuorumRead(again, policy with { Resumes = beganUnder })));
         }
         else
         {

@@ -14,8 +14,7 @@ namespace AkkaKv.Core.Coordination;
 public sealed class WriteTally
 {
     private readonly int _ranks;
-    private readonly List<Slot> _slots;
-    private readonly int[] _unanswered;
+    private Slot[] _slots;
     private uint _givenUp;
 
     /// <summary>A tally without a second half.</summary>
@@ -32,10 +31,9 @@ public sealed class WriteTally
         Invariant.Require(ranks <= JointQuorum.RanksMax, "the ranks of a write fit 32 bits", ranks);
         Quorum = quorum;
         _ranks = ranks;
-        _unanswered = new int[ranks];
-        _slots = new List<Slot>(ranks + 1);
+        _slots = new Slot[ranks];
         for (int rank = 0; rank < ranks; rank++)
-            _slots.Add(new Slot(rank, SlotState.Unasked));
+            _slots[rank] = new Slot(rank, SlotState.Unasked);
     }
 
     private enum SlotState : byte
@@ -52,7 +50,7 @@ public sealed class WriteTally
     public uint Held { get; private set; }
 
     /// <summary>The number of slots; valid slot numbers are below it.</summary>
-    public int Slots => _slots.Count;
+    public int Slots => _slots.Length;
 
     /// <summary>Held ranks of the quorum's first half.</summary>
     public int Got => Quorum.First.CountOf(Held);
@@ -72,23 +70,18 @@ public sealed class WriteTally
     public bool IsComplete => BitOperations.PopCount(Held | _givenUp) == _ranks;
 
     /// <summary>Records that the target itself was asked; its slot is its rank.</summary>
-    public void AskOwner(int rank)
-    {
-        _unanswered[rank]++;
-        _slots[rank] = new Slot(rank, SlotState.Open);
-    }
+    public void AskOwner(int rank) => _slots[rank] = new Slot(rank, SlotState.Open);
 
     /// <summary>Records that a fallback was asked to hold the write for a rank.</summary>
     /// <returns>Its slot.</returns>
     public int AskStandIn(int rank)
     {
-        _unanswered[rank]++;
-        _slots.Add(new Slot(rank, SlotState.Open));
-        return _slots.Count - 1;
+        _slots = [.. _slots, new Slot(rank, SlotState.Open)];
+        return _slots.Length - 1;
     }
 
     /// <summary>The rank of a slot; −1 for a number that was never given to a request.</summary>
-    public int RankOf(ulong slot) => slot < (ulong)_slots.Count ? _slots[(int)slot].Rank : -1;
+    public int RankOf(ulong slot) => slot < (ulong)_slots.Length ? _slots[(int)slot].Rank : -1;
 
     /// <summary>The slot's node holds the write. A second reply of a slot, or one of a slot that was not asked, is ignored.</summary>
     public void Acknowledge(int slot)
@@ -105,7 +98,7 @@ public sealed class WriteTally
     public bool Fail(int slot)
     {
         int rank = Close(slot, SlotState.Failed);
-        return rank >= 0 && _unanswered[rank] == 0 && IsOpen(rank);
+        return rank >= 0 && IsOpen(rank) && !IsSilent(rank);
     }
 
     /// <summary>Records that no node is left to ask for a rank.</summary>
@@ -119,7 +112,7 @@ public sealed class WriteTally
     public bool HasAcknowledged(int rank) => (Held & Bit(rank)) != 0;
 
     /// <summary>True when a request for the rank is unanswered and the rank is open.</summary>
-    public bool IsSilent(int rank) => IsOpen(rank) && _unanswered[rank] > 0;
+    public bool IsSilent(int rank) => IsOpen(rank) && Array.IndexOf(_slots, new Slot(rank, SlotState.Open)) >= 0;
 
     /// <summary>True when the rank is neither held nor given up.</summary>
     public bool IsOpen(int rank) => ((Held | _givenUp) & Bit(rank)) == 0;
@@ -133,7 +126,6 @@ public sealed class WriteTally
         if (found.State != SlotState.Open)
             return -1;
         _slots[slot] = found with { State = state };
-        _unanswered[found.Rank]--;
         return found.Rank;
     }
 

@@ -12,7 +12,7 @@ using AkkaKv.Core.Versions;
 namespace AkkaKv.Core.Gateway;
 
 /// <summary>
-/// The entry point of all client requests: checks them, finds the key's owners, and starts a coordinator for each request.
+/// The entry point of all client requests: checks them, finds the key's owners, and starts a coordinator for each batch.
 /// Receives the newest ring and reachability by subscription.
 /// </summary>
 public sealed class GatewayActor(GatewayOptions options) : Actor
@@ -25,7 +25,8 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private readonly RequestLatencies _late = new(options.Lateness);
     private readonly ForegroundReport _foreground = new();
     private GatewayOptions _options = options;
-    private bool _isDraining;
+    private readonly WriteOffers _offers = new();
+    private readonly QuorumBatch _batch = new();
 
     public override void Start(IActorContext context)
     {
@@ -37,6 +38,13 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
 
     public override void Receive(IActorContext context, Message message)
     {
+        foreach (Message one in message is GatewayBatchRequest batch ? batch.Requests : new ReadOnlySpan<Message>(in message))
+            Dispatch(context, one);
+        _batch.Start(context);
+    }
+
+    private void Dispatch(IActorContext context, Message message)
+    {
         switch (message)
         {
             case GatewayRunRequest run: OnRun(context, run); break;
@@ -47,9 +55,9 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             case GatewayStrongRequest strong: OnStrong(context, strong); break;
             case GatewayScanRequest scan: OnScan(context, scan); break;
             case GatewayForwardedPutRequest forwarded: OnForwardedPut(context, forwarded); break;
-            case GatewayOfferRequest offer: OnOffer(context, offer); break;
-            case OfferDue due: Accept(context, due.Offer); break;
-            case GatewayDrainRequest drain: OnDrain(context, drain); break;
+            case GatewayOfferRequest offer: _offers.OnOffer(context, offer, RingIfOpen); break;
+            case OfferDue due: WriteOffers.Accept(context, due.Offer, RingIfOpen); break;
+            case GatewayDrainRequest drain: _offers.OnDrain(context, drain, _adoption.UnderWay); break;
             case WriteHandBack back: OnHandBack(context, back); break;
             case DiskWasFull full: _full.Note(full.Node, context.Now); break;
             case StoreRecordDamaged damaged: OnDamaged(context, damaged); break;
@@ -73,13 +81,12 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         else if (!TryResolve(get, out StoreKey? key, out Quorum quorum, out KvError? error))
             context.Send(get.ReplyTo, new GetResponse(error!));
         else
-            Begin(
-                context, new ReadCoordinator(PlanOf(context, key!, quorum, get.ReplyTo), _options.PolicyOf(get.Options, _late.ReadsLate)));
+            Begin(new QuorumRead(PlanOf(context, key!, quorum, get.ReplyTo), _options.PolicyOf(get.Options, _late.ReadsLate)));
     }
 
     private void OnStrong(IActorContext context, GatewayStrongRequest strong)
     {
-        StrongRequest request = _isDraining ? strong.Request.WaitingAtMost(TimeSpan.Zero) : strong.Request;
+        StrongRequest request = _offers.IsDraining ? strong.Request.WaitingAtMost(TimeSpan.Zero) : strong.Request;
         request = DefaultExpiry.AddTo(request, _options.Agreed, context);
         KvError? error = StrongChecks.Check(request, _options.Limits) ?? NotReady() ?? NotMember() ?? Shed(context)
             ?? CheckClock(context, request.Steps.Max(static step => step.ExpiresAt));
@@ -223,8 +230,8 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         // While the nodes agree on who is reachable, one replica runs all updates of a key, and each sees the ones before it.
         NodeId self = context.Self.Node;
         bool choosesOwner = write is { IsStructured: true, IsForwarded: false };
-        if (choosesOwner ? !_isDraining && plan.IsFirstReachableOwner(self) : plan.Owners.Contains(self))
-            Begin(context, new WriteCoordinator(plan, write, _late.WritesLate));
+        if (choosesOwner ? !_offers.IsDraining && plan.IsFirstReachableOwner(self) : plan.Owners.Contains(self))
+            Begin(new QuorumWrite(plan, write, _late.WritesLate));
         else if (write.IsForwarded)
             context.Send(plan.ReplyTo, NotOwner.Of(plan, write.PassedOnBy, self));
         else
@@ -265,28 +272,6 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             context.Send(new Address(context.Self.Node, role, (ulong)ring.PartitionOf(damaged.Key)), damaged);
     }
 
-    // A node that stops soon lets the other owners accept first. It may be the only one, so it still accepts.
-    private void OnOffer(IActorContext context, GatewayOfferRequest offer)
-    {
-        if (_isDraining)
-            context.StartTimer(DrainDelay, new OfferDue(offer));
-        else
-            Accept(context, offer);
-    }
-
-    private void Accept(IActorContext context, GatewayOfferRequest offer)
-    {
-        if (NotReady() is null && _adoption.UnderWay < _options.RequestsMax)
-            context.Send(
-                offer.ReplyTo, new GatewayOfferResponse(offer.Ticket, Ring.Formats > FormatLevel.Baseline ? context.Now : default));
-    }
-
-    private void OnDrain(IActorContext context, GatewayDrainRequest drain)
-    {
-        _isDraining = true;
-        context.Send(drain.ReplyTo, new GatewayDrainResponse(_adoption.UnderWay));
-    }
-
     private void OnForwardedPut(IActorContext context, GatewayForwardedPutRequest forwarded)
     {
         if ((NotReady() ?? Shed(context)) is { } refusal)
@@ -320,6 +305,12 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     {
         _adoption.Begin();
         context.Spawn(ActorRole.Request, coordinator);
+    }
+
+    private void Begin(KeyQuorum key)
+    {
+        _adoption.Begin();
+        _batch.Add(key);
     }
 
     private void OnEnded(IActorContext context, RequestEnded ended)
@@ -371,7 +362,6 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     }
 
     private static readonly TimeSpan UpdatePatienceMax = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan DrainDelay = TimeSpan.FromMilliseconds(500);
 
     /// <param name="content">The content of a write; null for a read.</param>
     private RequestPlan PlanOf(
@@ -388,6 +378,8 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private ClusterView View(IActorContext context) => new(Ring, _reachability!, _options.Places, context.Self.Node);
 
     private RingSnapshot Ring => _adoption.Ring!;
+
+    private RingSnapshot? RingIfOpen => NotReady() is null && _adoption.UnderWay < _options.RequestsMax ? Ring : null;
 
     private KvError? NotReady() => _adoption.Ring is not null && _reachability is not null ? null : NodeErrors.NoRing();
 

@@ -103,7 +103,7 @@ public sealed class ReplicaActor : Actor
 
     private void OnRead(IActorContext context, ReplicaReadRequest read)
     {
-        if (_fence.Refuses(context, read))
+        if (_fence.Refuses(context, read) || (read.TakesVersion && TryAnswerFromIndex(context, read)))
             return;
         if (!_bound.TryEnter())
         {
@@ -118,6 +118,20 @@ public sealed class ReplicaActor : Actor
         bool isUse = !read.WithoutValues;
         var request = new StoreReadRequest(read.Key, ticket, context.Self) { ObjectBytesMax = bytesMax, IsUse = isUse };
         context.Send(new Address(context.Self.Node, ActorRole.Store, 0), request);
+    }
+
+    private bool TryAnswerFromIndex(IActorContext context, ReplicaReadRequest read)
+    {
+        if (context.Store.VersionOf(read.Key) is not ( > VersionHash.Damaged and var version) || _writes.Pages.IsDamaged(read.Key))
+            return false;
+        _writes.Order.OnLookup(read.Key);
+        context.Send(read.ReplyTo, new ReplicaReadResponse(read.Ticket, ReplicaOutcome.Done, default)
+        {
+            Completeness = Completeness,
+            Digest = version,
+            IsFromIndex = true,
+        });
+        return true;
     }
 
     private void OnView(IActorContext context, ReplicaViewRequest view)

@@ -72,6 +72,9 @@ public sealed record ReplicaReadRequest(StoreKey Key, ulong Ticket, Address Repl
 
     /// <summary>The sender takes the digest of a larger object; 0 for none. A replica of an earlier release sends the object.</summary>
     public int DigestAboveBytes { get; init; }
+
+    /// <summary>The sender takes the version that the index has. A replica of an earlier release reads the record.</summary>
+    public bool TakesVersion { get; init; }
 }
 
 /// <param name="Object">The encoded <see cref="SiblingSet"/>, or its summary; empty when the key was never written here.</param>
@@ -82,6 +85,9 @@ public sealed record ReplicaReadResponse(ulong Ticket, ReplicaOutcome Outcome, R
 
     /// <summary>The <see cref="StableHash"/> of an object that was left out; null when the response has the object.</summary>
     public ulong? Digest { get; init; }
+
+    /// <summary>No record was read, and the digest is the object's <see cref="Trees.VersionHash"/>.</summary>
+    public bool IsFromIndex { get; init; }
 
     /// <summary>Fallbacks and replicas of earlier releases always claim to be complete.</summary>
     public Completeness Completeness { get; init; }
@@ -119,7 +125,7 @@ public sealed record ReplicaPutRequest(
 
 /// <summary>The object of a put may go to the other owners although it is not durable yet. Sent only within a node.</summary>
 /// <param name="Includes">The version from which it was made.</param>
-internal sealed record ReplicaPutStaged(ReadOnlyMemory<byte> Object, ulong Includes) : Message;
+internal sealed record ReplicaPutStaged(ulong Ticket, ReadOnlyMemory<byte> Object, ulong Includes) : Message;
 
 /// <param name="Dot">The dot of the write; default when it was refused.</param>
 /// <param name="Object">The encoded set after the write, to be sent to the other replicas; empty when refused.</param>

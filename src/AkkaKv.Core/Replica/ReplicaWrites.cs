@@ -300,7 +300,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         if (early is not null && work.WritesUnderWay == 0 && context.Store.HasRoomFor(encoded.Length))
         {
             change.LeftAtLookups = Order.Lookups;
-            context.Send(put.ReplyTo, new ReplicaPutStaged(encoded, VersionHash.Of(staged)));
+            context.Send(put.ReplyTo, new ReplicaPutStaged(put.Ticket, encoded, VersionHash.Of(staged)));
         }
 
         _records.Write(context, work, changed, encoded, change);

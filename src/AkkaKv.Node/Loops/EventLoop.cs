@@ -28,6 +28,7 @@ internal sealed class EventLoop : IActorHost
     private readonly DeliveryQueue _local = new();
     private readonly DeliveryBatch[] _toLoops;
     private readonly PeerTurn _peers;
+    private readonly RequestBatcher _requests;
     private readonly List<(ulong Call, Message Reply)> _replies = [];
     private readonly List<ActorCell> _unstarted = [];
     private readonly ILoopService? _store;
@@ -50,6 +51,7 @@ internal sealed class EventLoop : IActorHost
         for (int i = 0; i < _toLoops.Length; i++)
             _toLoops[i] = new DeliveryBatch();
         _peers = new PeerTurn(world.Peers);
+        _requests = new RequestBatcher(batch => Dispatch(new Delivery(ActorRole.Gateway, (ulong)index, batch)));
         _actors = new ActorTable(options.Self, index, ActorNumbers.From(Random, options.Loops), Timers, this);
         _tracer = new LoopTracer(options.Self, _actors, world.Clock);
         _store = world.MakeStore?.Invoke(new LoopPort(index, Send, Inbox.PostCompletion));
@@ -263,7 +265,12 @@ internal sealed class EventLoop : IActorHost
             return;
         int end = Math.Min(_taken.Count, _takenAt + _options.TurnMessagesMax);
         for (; _takenAt < end; _takenAt++)
-            Dispatch(_taken.Items[_takenAt]);
+        {
+            if (!_requests.TryAdd(_taken.Items[_takenAt]))
+                Dispatch(_taken.Items[_takenAt]);
+        }
+
+        _requests.Flush();
         if (_takenAt < _taken.Count)
             return;
         Inbox.GiveBack(_taken);

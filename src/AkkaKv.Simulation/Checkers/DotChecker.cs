@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
@@ -18,7 +19,7 @@ internal sealed class DotChecker(SimWorld world) : IWorldObserver
 
     private static readonly HashSet<Dot> NothingHidden = [];
 
-    private readonly Dictionary<Address, Asked> _asked = [];
+    private readonly Dictionary<(Address, ulong), Asked> _asked = [];
     private readonly Dictionary<(NodeId, StoreKey), List<Asked>> _waiting = [];
     private readonly Dictionary<Dot, MadeDot> _made = [];
     private readonly Dictionary<Dot, Asked> _guessed = [];
@@ -26,7 +27,7 @@ internal sealed class DotChecker(SimWorld world) : IWorldObserver
     // The dots that have left their node before their sync had ended, and the writers that have died with such a dot.
     private readonly List<Asked> _early = [];
     private readonly HashSet<ulong> _ended = [];
-    private readonly Dictionary<Address, int> _readers = [];
+    private readonly Dictionary<(Address, ulong), int> _readers = [];
     private readonly Dictionary<int, long> _forgotten = [];
 
     // For each read: the dots of tombstones and of values that expire.
@@ -37,29 +38,30 @@ internal sealed class DotChecker(SimWorld world) : IWorldObserver
         // An update has no single value that its dot could name.
         if (message is ReplicaPutRequest { Content.ContentType: not ContentTypes.Update, Key.Bucket: not OrderedCalls.Bucket } put)
         {
-            var asked = new Asked(operation, put, to.Node, MillisOf(process.Node));
-            _asked[put.ReplyTo] = asked;
+            var asked = new Asked(OwnOperation(operation, put.Key), put, to.Node, MillisOf(process.Node));
+            _asked[QuorumOf(put.ReplyTo, put.Ticket)] = asked;
             if (!_waiting.TryGetValue((to.Node, put.Key), out List<Asked>? waiting))
                 _waiting.Add((to.Node, put.Key), waiting = []);
             waiting.Add(asked);
         }
-        else if (message is ReplicaMergeRequest && _asked.TryGetValue(from, out Asked? staged) && !staged.IsAnswered)
+        else if (message is ReplicaMergeRequest copy && _asked.TryGetValue(QuorumOf(from, copy.Ticket), out Asked? staged)
+            && !staged.IsAnswered)
         {
             _early.Add(staged);
         }
         else if (message is ReplicaReadRequest read)
         {
-            _readers[read.ReplyTo] = operation;
+            _readers[QuorumOf(read.ReplyTo, read.Ticket)] = OwnOperation(operation, read.Key);
         }
         else if (message is HintReadRequest hint)
         {
-            _readers[hint.ReplyTo] = operation;
+            _readers[QuorumOf(hint.ReplyTo, hint.Ticket)] = OwnOperation(operation, hint.Key);
         }
-        else if (message is ReplicaReadResponse found && _readers.TryGetValue(to, out int reader))
+        else if (message is ReplicaReadResponse found && _readers.TryGetValue(QuorumOf(to, found.Ticket), out int reader))
         {
             NoteHidden(reader, found);
         }
-        else if (message is ReplicaPutResponse done && _asked.TryGetValue(to, out Asked? asked))
+        else if (message is ReplicaPutResponse done && _asked.TryGetValue(QuorumOf(to, done.Ticket), out Asked? asked))
         {
             _waiting[(asked.Node, asked.Put.Key)].Remove(asked);
             TakeBackGuess(done.Dot, asked);
@@ -75,6 +77,10 @@ internal sealed class DotChecker(SimWorld world) : IWorldObserver
                 _made.Remove(refused);
         }
     }
+
+    private int OwnOperation(int operation, StoreKey key) => world.Batched.GetValueOrDefault((operation, key), operation);
+
+    private static (Address, ulong) QuorumOf(Address coordinator, ulong ticket) => (coordinator, QuorumCoordinator.PlaceOf(ticket));
 
     // Two deletes of one key at the same time cannot be told apart until one of them is answered.
     private void TakeBackGuess(Dot dot, Asked asked)

@@ -56,6 +56,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Clients list and count keys; stores cache objects, and some reads wait for the disk.</summary>
     public bool Listings { get; init; }
 
+    /// <summary>Clients send several reads and writes at once.</summary>
+    public bool Batches { get; init; }
+
     /// <summary>The format levels that the nodes allow.</summary>
     public FormatScenario Formats { get; init; }
 
@@ -97,6 +100,8 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
                 command += " --encryption";
             if (Listings)
                 command += " --listings";
+            if (Batches)
+                command += " --batches";
             return Without.Count == 0 ? command : $"{command} --without {string.Join(',', Without)}";
         }
     }

@@ -87,6 +87,7 @@ public sealed class SimulationRun
             Watches = options is { Ordered: true, NoWatches: false },
             HasTinyPages = options.Pages,
             Lists = options.Listings,
+            Batches = options.Batches,
             FreesExpired = options.Expiry,
             Ids = IdShape.Draw(streams.Of("ids"), shape, options.Ids),
             Strong = options.Strong || options.Transfers || options.Ordered,

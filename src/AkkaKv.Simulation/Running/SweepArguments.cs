@@ -52,6 +52,7 @@ internal sealed class SweepArguments
     private readonly Option<bool> _noWatches = CheckedOption.Flag("--no-watches", "Leaves out the watchers that --ordered adds.");
 
     private readonly Option<bool> _listings = CheckedOption.Flag("--listings", "Clients list keys, and some reads wait for the disk.");
+    private readonly Option<bool> _batches = CheckedOption.Flag("--batches", "Clients send several reads and writes at once.");
     private readonly Option<bool> _encryption = CheckedOption.Flag("--encryption", "Nodes encrypt their values and rotate their keys.");
 
     private readonly Option<FormatScenario?> _formats = CheckedOption.Of<FormatScenario?>(
@@ -78,7 +79,7 @@ internal sealed class SweepArguments
     {
         Option[] all =
         [
-            _seeds, _buckets, _listings, _pages, _resize, _noWatches,
+            _seeds, _buckets, _listings, _batches, _pages, _resize, _noWatches,
             _first, _minutes, _processorMinutes, _soak, _nodes, _operations, _faults, _changes, _ids, _structures, _without,
             _workers, _twiceEvery, _noShrink, _replay, _tell, _strong, _transfers, _expiry, _ordered, _encryption, _formats,
         ];
@@ -121,6 +122,7 @@ internal sealed class SweepArguments
             Ordered = parse.GetValue(_ordered),
             NoWatches = parse.GetValue(_noWatches),
             Listings = parse.GetValue(_listings),
+            Batches = parse.GetValue(_batches),
             Encryption = parse.GetValue(_encryption),
             Formats = parse.GetValue(_formats) ?? FormatScenario.Held,
             Without = parse.GetValue(_without) ?? [],

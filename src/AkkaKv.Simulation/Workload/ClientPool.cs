@@ -15,6 +15,7 @@ internal sealed class ClientPool
     private readonly SimWorld _world;
     private readonly History _history;
     private readonly Dictionary<int, (Operation Operation, NodeLifecycle Life, Action<Operation> Completed)> _pending = [];
+    private readonly List<(Operation Operation, NodeLifecycle Life, Message Request)> _unsent = [];
 
     public ClientPool(SimWorld world, History history)
     {
@@ -27,6 +28,13 @@ internal sealed class ClientPool
     /// <summary>Sends an operation; the continuation runs when it has ended.</summary>
     public void Invoke(Operation operation, int filler, Action<Operation> completed)
     {
+        Add(operation, filler, completed);
+        Send();
+    }
+
+    /// <summary>Adds an operation to the batch that <see cref="Send"/> sends. A batch has one node and different keys.</summary>
+    public void Add(Operation operation, int filler, Action<Operation> completed)
+    {
         _history.Add(operation);
         if (_world.Nodes[operation.Node].Life is not { } life)
         {
@@ -37,8 +45,23 @@ internal sealed class ClientPool
 
         _pending.Add(operation.Number, (operation, life, completed));
         var replyTo = new Address(life.Node.Id, ActorRole.Caller, (ulong)operation.Number);
-        life.Post(life.GatewayOf(operation.Key.Store), RequestOf(operation, filler, replyTo), operation.Number);
-        _world.After(operation.Timeout.Ticks + PatienceTicks, () => LosePatience(operation));
+        _unsent.Add((operation, life, RequestOf(operation, filler, replyTo)));
+    }
+
+    public void Send()
+    {
+        var byGateway = _unsent.GroupBy(static one => one.Life.GatewayOf(one.Operation.Key.Store)).ToList();
+        _unsent.Clear();
+        foreach (var batch in byGateway)
+        {
+            (Operation first, NodeLifecycle life, _) = batch.First();
+            Message[] requests = [.. batch.Select(static one => one.Request)];
+            foreach ((Operation operation, _, _) in batch.Skip(1))
+                _world.Batched.Add((first.Number, operation.Key.Store), operation.Number);
+            life.Post(batch.Key, requests is [var only] ? only : new GatewayBatchRequest(requests), first.Number);
+            foreach ((Operation operation, _, _) in batch)
+                _world.After(operation.Timeout.Ticks + PatienceTicks, () => LosePatience(operation));
+        }
     }
 
     private static Message RequestOf(Operation operation, int filler, Address replyTo)

@@ -17,6 +17,7 @@ internal sealed class ClientSession
     private readonly int _number;
     private readonly int _operations;
     private int _invoked;
+    private int? _nodeOfBatch;
 
     public ClientSession(SimWorld world, WorkloadPlan plan, ClientPool clients, History history, int number, int operations)
     {
@@ -67,7 +68,7 @@ internal sealed class ClientSession
             return;
         }
 
-        _world.After((long)(_plan.ThinkTicks * 2 * _random.NextDouble()), RunOne);
+        _world.After((long)(_plan.ThinkTicks * 2 * _random.NextDouble()), _world.Shape.Batches ? RunBatch : RunOne);
     }
 
     private void RunOne()
@@ -81,6 +82,27 @@ internal sealed class ClientSession
             Remember(done);
             Think();
         });
+    }
+
+    // Its keys differ, so the session still has one operation at a time for each. It counts as one, so that the run lasts as long.
+    private void RunBatch()
+    {
+        WorkloadKey[] keys = [.. Enumerable.Range(0, _random.Of(1, 1, 3, 6)).Select(_ => DrawKey()).DistinctBy(static key => key.Index)];
+        int open = keys.Length;
+        _nodeOfBatch = DrawNode();
+        _invoked++;
+        foreach (WorkloadKey key in keys)
+        {
+            _clients.Add(DrawOperation(key), DrawFiller(), done =>
+            {
+                Remember(done);
+                if (--open == 0)
+                    Think();
+            });
+        }
+
+        _nodeOfBatch = null;
+        _clients.Send();
     }
 
     // Some values fill much of a segment; a few are sent in the class of large objects.
@@ -130,7 +152,7 @@ internal sealed class ClientSession
         WorkloadKey key, OperationKind kind, (int N, int R, int W) quorum, bool strict,
         bool quiet = false, Operation? source = null, bool isLoose = false)
     {
-        int node = DrawNode();
+        int node = _nodeOfBatch ?? DrawNode();
         bool isDefault = _world.Shape.Resizes && !quiet;
         quorum = isDefault ? (1, 1, 1) : quorum;
         return new Operation

@@ -100,7 +100,7 @@ internal sealed class NodeLifecycle : IActorHost
     /// <summary>A message from outside: from a peer, a client or the host.</summary>
     public void Post(Address to, Message message, int operation, ulong content = 0)
     {
-        if (message is IKeyRequest request)
+        foreach (IKeyRequest request in ((message as GatewayBatchRequest)?.Requests ?? [message]).OfType<IKeyRequest>())
             World.Observers.RequestPosted(request);
         When(() => Receive(new Delivery(to, message, operation, content)));
     }

@@ -119,6 +119,9 @@ internal sealed class SimWorld
     /// <summary>Receives the responses to clients.</summary>
     public Action<int, Message> Reply { get; set; } = static (_, _) => { };
 
+    /// <summary>The messages of a batch bear the number of its first operation. This has the operation of each key.</summary>
+    public Dictionary<(int First, StoreKey Key), int> Batched { get; } = [];
+
     /// <summary>Called when a process has died.</summary>
     public Action<SimNode> NodeDied { get; set; } = static _ => { };
 

@@ -101,6 +101,9 @@ internal sealed record WorldShape
     /// <summary>Clients list and count keys; stores cache objects, and some reads wait for the disk.</summary>
     public bool Lists { get; init; }
 
+    /// <summary>The sessions send several reads and writes at once, which share a coordinator.</summary>
+    public bool Batches { get; init; }
+
     /// <summary>The nodes vote on strong keys.</summary>
     public bool Strong { get; init; }
 

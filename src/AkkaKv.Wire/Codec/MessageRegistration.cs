@@ -39,11 +39,11 @@ internal abstract class MessageRegistration
     public abstract Message Read(V1.Envelope envelope, NodeId sender);
 
     /// <summary>True when it can share a frame, through <see cref="Pack"/> and <see cref="Unpack"/>.</summary>
-    public virtual bool IsPacked => false;
+    public abstract bool IsPacked { get; }
 
-    public virtual void Pack(ref PackedWriter writer, Message message) => throw new InvariantException($"{Case} is not packed");
+    public abstract void Pack(ref PackedWriter writer, Message message);
 
-    public virtual Message Unpack(ref PackedReader reader) => throw new InvariantException($"{Case} is not packed");
+    public abstract Message Unpack(ref PackedReader reader);
 
     /// <summary>True when the role's actors take the message from other nodes.</summary>
     public bool IsTakenBy(ActorRole role) => TakenBy.AsSpan().Contains(role);
@@ -72,6 +72,18 @@ internal abstract class TypedRegistration<TMessage> : MessageRegistration
 
     /// <summary>Null for a message that is not about one key, or not to the actor of a partition.</summary>
     public required Func<TMessage, StoreKey?>? PartitionKey { get; init; }
+
+    /// <summary>Null for a message that never shares a frame.</summary>
+    public Packer<TMessage>? Packer { get; init; }
+
+    public Unpacker<TMessage>? Unpacker { get; init; }
+
+    /// <inheritdoc/>
+    public override bool IsPacked => Packer is not null;
+
+    public override void Pack(ref PackedWriter writer, Message message) => Packer!(ref writer, (TMessage)message);
+
+    public override Message Unpack(ref PackedReader reader) => Unpacker!(ref reader);
 
     /// <inheritdoc/>
     public override MessageClass ClassOf(Message message) => Class((TMessage)message);

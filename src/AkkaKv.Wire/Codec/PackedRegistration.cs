@@ -14,17 +14,7 @@ internal delegate TMessage Unpacker<out TMessage>(ref PackedReader reader);
 internal sealed class PackedRegistration<TMessage> : TypedRegistration<TMessage>
     where TMessage : Message
 {
-    public required Packer<TMessage> Packer { get; init; }
-
-    public required Unpacker<TMessage> Unpacker { get; init; }
-
-    public override bool IsPacked => true;
-
     private IFieldAccessor Field => field ??= V1.Envelope.Descriptor.FindFieldByNumber((int)Case).Accessor;
-
-    public override void Pack(ref PackedWriter writer, Message message) => Packer(ref writer, (TMessage)message);
-
-    public override Message Unpack(ref PackedReader reader) => Unpacker(ref reader);
 
     public override void Write(V1.Envelope envelope, Message message, NodeId sender)
     {

@@ -19,6 +19,8 @@ internal static class ReplicaMessages
             PartitionKey = read => read.Key,
             ToProto = (envelope, read, sender) => envelope.ReplicaReadRequest = ToProto(read, sender),
             FromProto = (envelope, sender) => FromProto(envelope.ReplicaReadRequest, sender),
+            Packer = PackedReplicaMessages.Pack,
+            Unpacker = PackedReplicaMessages.ReadRequest,
         },
         new MessageRegistration<ReplicaReadResponse>
         {
@@ -30,6 +32,8 @@ internal static class ReplicaMessages
             PartitionKey = null,
             ToProto = (envelope, read, _) => envelope.ReplicaReadResponse = ToProto(read),
             FromProto = (envelope, _) => FromProto(envelope.ReplicaReadResponse),
+            Packer = PackedReplicaMessages.Pack,
+            Unpacker = PackedReplicaMessages.ReadResponse,
         },
         new MessageRegistration<ReplicaMergeRequest>
         {
@@ -41,6 +45,8 @@ internal static class ReplicaMessages
             PartitionKey = merge => merge.Key,
             ToProto = (envelope, merge, sender) => envelope.ReplicaMergeRequest = ToProto(merge, sender),
             FromProto = (envelope, sender) => FromProto(envelope.ReplicaMergeRequest, sender),
+            Packer = PackedReplicaMessages.Pack,
+            Unpacker = PackedReplicaMessages.MergeRequest,
         },
         new MessageRegistration<ReplicaMergeResponse>
         {
@@ -52,6 +58,8 @@ internal static class ReplicaMessages
             PartitionKey = null,
             ToProto = (envelope, merge, _) => envelope.ReplicaMergeResponse = ToProto(merge),
             FromProto = (envelope, _) => FromProto(envelope.ReplicaMergeResponse),
+            Packer = PackedReplicaMessages.Pack,
+            Unpacker = PackedReplicaMessages.MergeResponse,
         },
     ];
 
@@ -66,6 +74,7 @@ internal static class ReplicaMessages
         ObjectBytesMax = read.ObjectBytesMax,
         WithoutValues = read.WithoutValues,
         DigestAboveBytes = (uint)read.DigestAboveBytes,
+        TakesVersion = read.TakesVersion,
     };
 
     public static ReplicaReadRequest FromProto(V1.ReplicaReadRequest read, NodeId sender) =>
@@ -74,6 +83,7 @@ internal static class ReplicaMessages
             ObjectBytesMax = Fields.BytesOf(read.ObjectBytesMax),
             WithoutValues = read.WithoutValues,
             DigestAboveBytes = int.CreateSaturating(read.DigestAboveBytes),
+            TakesVersion = read.TakesVersion,
         };
 
     public static V1.ReplicaReadResponse ToProto(ReplicaReadResponse done)
@@ -85,6 +95,7 @@ internal static class ReplicaMessages
             Object = Fields.Opaque(done.Object),
             ObjectBytes = done.ObjectBytes,
             Completeness = (uint)done.Completeness,
+            IsFromIndex = done.IsFromIndex,
         };
         if (done.Digest is { } digest)
             response.Digest = digest;
@@ -97,6 +108,7 @@ internal static class ReplicaMessages
             ObjectBytes = Fields.BytesOf(done.ObjectBytes),
             Digest = done.HasDigest ? done.Digest : null,
             Completeness = CompletenessOf(done.Completeness),
+            IsFromIndex = done.IsFromIndex,
         };
 
     public static Completeness CompletenessOf(uint number) =>

@@ -38,6 +38,8 @@ internal static class MessageText
         GatewayOfferResponse => "I would",
         RequestEnded => null,
         _ when OrderText.Of(message) is { } words => words,
+        ReplicaReadRequest { TakesVersion: true } => "which version do you hold?",
+        ReplicaReadResponse { IsFromIndex: true } done => $"my index has version {done.Digest >> 48:x4}",
         ReplicaReadRequest => "what do you hold?",
         ReplicaReadResponse done => done.Outcome == ReplicaOutcome.Done ? $"I hold {Set(done.Object)}" : $"I cannot: {done.Outcome}",
         ReplicaPutRequest put => $"make this write: {Content(put.Content)}",

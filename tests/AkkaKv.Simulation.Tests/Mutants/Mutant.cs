@@ -43,6 +43,11 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         OfActor("waits for one acknowledgement too few", Overlap, ActorRole.Gateway, () => new CountsOneTooFew()),
         OfActor("reads one replica", Overlap, ActorRole.Gateway, () => new ReadsOneReplica()),
         OfRead("believes every digest", Overlap, () => new BelievesEveryDigest()),
+        new("quorums: counts one key's acknowledgement for its whole batch", Overlap, Changing(
+            ActorRole.Gateway, () => new Unchanged(), actor => actor is QuorumCoordinator ? new SharesAcknowledgements() : null))
+        {
+            Scenario = options => options with { Batches = true },
+        },
         OfActor("hides what else a replica held", OverwriteChecker.Replaced, ActorRole.Replica, () => new HidesWhatElseItHeld()),
         OfWrite("denies a write that it sent", "no read returns a value that was never written or whose write was not attempted",
             () => new DeniesWhatItSent()),
@@ -212,7 +217,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         var shown = new Dictionary<StoreKey, Queue<Sibling>>();
         return plan with
         {
-            Make = () => new MutantActor(plan.Make(), new Unchanged(), actor => actor is ReadCoordinator ? new ShowsOldValues(shown) : null),
+            Make = () => new MutantActor(plan.Make(), new Unchanged(), actor => actor is QuorumCoordinator { Keys: [QuorumRead] } ? new ShowsOldValues(shown) : null),
         };
     })];
 
@@ -272,10 +277,10 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         new(name, ListingChecker.Promise, Changing(ActorRole.Replica, mutation) with { Shape = shape => shape with { Lists = true } });
 
     private static Mutant OfRead(string name, string promise, Func<Mutation> make) =>
-        new(name, promise, Changing(ActorRole.Gateway, () => new Unchanged(), actor => actor is ReadCoordinator ? make() : null));
+        new(name, promise, Changing(ActorRole.Gateway, () => new Unchanged(), actor => actor is QuorumCoordinator { Keys: [QuorumRead] } ? make() : null));
 
     private static Mutant OfWrite(string name, string promise, Func<Mutation> make) =>
-        new(name, promise, Changing(ActorRole.Gateway, () => new Unchanged(), actor => actor is WriteCoordinator ? make() : null));
+        new(name, promise, Changing(ActorRole.Gateway, () => new Unchanged(), actor => actor is QuorumCoordinator { Keys: [QuorumWrite] } ? make() : null));
 }
 
 /// <summary>Changes nothing.</summary>

@@ -27,7 +27,7 @@ internal sealed class ReadsOneReplica : Mutation
         message is GatewayGetRequest get ? get with { Options = get.Options with { R = 1 } } : message;
 }
 
-/// <summary>Takes every digest for that of the object that it has received.</summary>
+/// <summary>Takes every digest or version for that of the object that it has received.</summary>
 internal sealed class BelievesEveryDigest : Mutation
 {
     private ReadOnlyMemory<byte> _received;
@@ -35,9 +35,23 @@ internal sealed class BelievesEveryDigest : Mutation
     public override Message? In(IActorContext context, Message message)
     {
         if (message is ReplicaReadResponse { Digest: not null } digest)
-            return digest with { Digest = StableHash.Of(_received.Span) };
+            return digest with { Digest = StableHash.Of(_received.Span), IsFromIndex = false };
         _received = (message as ReplicaReadResponse)?.Object ?? _received;
         return message;
+    }
+}
+
+/// <summary>Sends each owner one write of a batch, and takes its acknowledgement for the other writes too.</summary>
+internal sealed class SharesAcknowledgements : Mutation
+{
+    private readonly Dictionary<NodeId, StoreKey> _sent = [];
+
+    public override Message? Out(IActorContext context, Address to, Message message)
+    {
+        if (message is not ReplicaMergeRequest merge || _sent.TryAdd(to.Node, merge.Key) || _sent[to.Node].Equals(merge.Key))
+            return message;
+        context.Send(context.Self, new ReplicaMergeResponse(merge.Ticket, ReplicaOutcome.Done));
+        return null;
     }
 }
 

@@ -33,11 +33,12 @@ internal sealed class MessageGenerator(ulong seed)
     [
         g => new ReplicaReadRequest(g.Key(), g.Random.NextUInt64(), g.Reply(), g.Epoch())
         {
-            ObjectBytesMax = g.Random.Next(1 << 30), WithoutValues = g.Flip(), DigestAboveBytes = g.Random.Next(1 << 30),
+            ObjectBytesMax = g.Random.Next(1 << 30), WithoutValues = g.Flip(), DigestAboveBytes = g.Random.Next(1 << 30), TakesVersion = g.Flip(),
         },
         g => new ReplicaReadResponse(g.Random.NextUInt64(), g.Outcome(), g.Bytes(3000))
         {
             Completeness = (Completeness)g.Random.Next(3),
+            IsFromIndex = g.Flip(),
             ObjectBytes = g.Random.Next(1 << 30), Digest = g.Flip() ? (ulong)g.Random.Next(2) * g.Random.NextUInt64() : null,
         },
         g => new ReplicaMergeRequest(g.Key(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { IfHeld = g.Flip(), Includes = g.Random.NextUInt64(), Source = g.Flip() ? null : Sender },

@@ -31,7 +31,7 @@ public sealed class MessageRegistryTests
 
             envelope.BodyCase.ShouldBe(registration.Case, registration.Type.Name);
             FieldDescriptor field = V1.Envelope.Descriptor.FindFieldByNumber((int)registration.Case);
-            (registration.IsPacked ? field.PropertyName : field.MessageType.Name).ShouldBe(registration.Type.Name);
+            (field.FieldType == Google.Protobuf.Reflection.FieldType.Bytes ? field.PropertyName : field.MessageType.Name).ShouldBe(registration.Type.Name);
             registration.Read(envelope, MessageGenerator.Sender).GetType().ShouldBe(registration.Type);
         }
     }

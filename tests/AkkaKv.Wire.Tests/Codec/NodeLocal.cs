@@ -35,6 +35,7 @@ internal static class NodeLocal
         typeof(HintsStatusRequest), typeof(HintsStatusResponse), typeof(ReapStatusRequest), typeof(ReapStatusResponse), typeof(ReplicaForgetRequest), typeof(ReplicaForgetResponse),
         typeof(RequestEnded), typeof(DiskWasFull), typeof(WriteHandBack), typeof(RingNewer), typeof(RingConfirmed), typeof(RingAdoptedByAll),
         typeof(ReplicaPutRequest), typeof(ReplicaPutResponse),
+        typeof(GatewayBatchRequest),
         typeof(GatewayGetRequest), typeof(GetResponse), typeof(CoordinatorTimeout), typeof(GatewayPutRequest), typeof(GatewayDeleteRequest),
         typeof(GatewayDrainRequest), typeof(GatewayDrainResponse),
         typeof(GatewayMembersRequest), typeof(GatewayMembersResponse), typeof(GatewayRingRequest), typeof(GatewayRingResponse),

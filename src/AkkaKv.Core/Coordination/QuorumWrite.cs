@@ -10,7 +10,7 @@ using AkkaKv.Core.Versions;
 namespace AkkaKv.Core.Coordination;
 
 /// <summary>
-/// Coordinates one write on a node that owns the key. The local replica makes the dot and stores the object; then the merged
+/// The write of one key, on a node that owns it. The local replica makes the dot and stores the object; then the merged
 /// object goes to the other owners. The client gets its reply when W copies are durable. If an owner is down, refuses or is
 /// late, the next healthy node of the walk stores the object as a hint for the owner.
 /// </summary>
@@ -24,7 +24,7 @@ namespace AkkaKv.Core.Coordination;
 /// Source: Dynamo, DeCandia et al. 2007, sections 4.5 and 4.6.
 /// </remarks>
 /// <param name="late">The time after which fallbacks replace silent owners.</param>
-public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeSpan late) : Actor
+public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan late) : KeyQuorum
 {
     private const ulong NoSlot = ulong.MaxValue;
 
@@ -34,24 +34,24 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
     private FallbackWalk _fallbacks = new(plan);
 
     // The fallbacks that were asked, in the order of their slots, which follow those of the targets.
-    private readonly List<NodeId> _standIns = [];
+    private NodeId[] _standIns = [];
     private ulong _firstTicket;
-    private readonly NewerRingWait _newerRing = new();
+    private NewerRingWait _newerRing;
     private ReplicaPutResponse? _put;
     private EarlyCopies? _early;
 
     // The ranks of the owners that hold the write and nothing that it does not include, as a set of bits.
     private uint _replaced;
     private TimeSpan _startedAt;
-    private TimerId _deadline;
-    private TimerId _late;
     private TimeSpan? _latency;
     private bool _answered;
 
-    public override void Start(IActorContext context)
+    private TimeSpan Deadline => _startedAt + _plan.Quorum.Timeout;
+
+    internal override void Start(IActorContext context, ulong firstTicket)
     {
         Invariant.Require(_plan.Owners.Contains(context.Self.Node), "a write is coordinated by an owner of its key", context.Self);
-        _startedAt = context.Now;
+        (_startedAt, _firstTicket) = (context.Now, firstTicket);
         if (_plan.WriteShortage() is { } shortage)
         {
             context.Count(Counter.Shortages);
@@ -60,7 +60,7 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
             return;
         }
 
-        _deadline = context.StartTimer(_plan.Quorum.Timeout, new CoordinatorTimeout(CoordinationPhase.Gathering));
+        DueAt = Deadline;
         int rank = _plan.Owners.RankOf(context.Self.Node);
         _tally.AskOwner(rank);
         context.Send(
@@ -73,19 +73,25 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
             });
     }
 
-    public override void Receive(IActorContext context, Message message)
+    internal override void Receive(IActorContext context, Message message)
     {
         switch (message)
         {
-            case ReplicaPutStaged staged: _early = new EarlyCopies(context, _plan, staged); break;
+            case ReplicaPutStaged staged: _early = new EarlyCopies(context, _plan, staged, _firstTicket); break;
             case ReplicaMergeResponse done when _early is not null: _early.Responses.Add(done); break;
             case ReplicaPutResponse done: OnPutDone(context, done); break;
             case ReplicaMergeResponse done: OnMergeDone(context, done); break;
             case RingChanged changed: OnRing(context, changed.Ring); break;
-            case CoordinatorTimeout { Phase: CoordinationPhase.Speculating }: OnLate(context); break;
-            case CoordinatorTimeout: OnDeadline(context); break;
             default: break; // Reply to a different request; ignore.
         }
+    }
+
+    internal override void OnDue(IActorContext context)
+    {
+        if (DueAt < Deadline)
+            OnLate(context);
+        else
+            OnDeadline(context);
     }
 
     private void OnPutDone(IActorContext context, ReplicaPutResponse done)
@@ -193,7 +199,7 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
 
     private void AskStandIn(IActorContext context, NodeId node, int rank)
     {
-        _standIns.Add(node);
+        _standIns = [.. _standIns, node];
         SendHint(context, node, rank, TicketOf(_tally.AskStandIn(rank)));
     }
 
@@ -211,6 +217,7 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
     // A fallback may be silent, too; then the next timer replaces it.
     private void OnLate(IActorContext context)
     {
+        DueAt = Deadline;
         int sent = 0;
         uint expected = _tally.Held;
         for (int rank = 0; rank < _plan.Targets.Count; rank++)
@@ -227,8 +234,7 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
             WaitForLate(context);
     }
 
-    private void WaitForLate(IActorContext context) =>
-        _late = context.StartTimer(late, new CoordinatorTimeout(CoordinationPhase.Speculating));
+    private void WaitForLate(IActorContext context) => DueAt = context.Now + late < Deadline ? context.Now + late : Deadline;
 
     private void Settle(IActorContext context)
     {
@@ -272,7 +278,7 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
         context.Send(_plan.ReplyTo, new PutResponse(receipt, _plan.ReplyTicket));
         _answered = true;
         _latency = context.Now - _startedAt;
-        context.CancelTimer(_late);
+        DueAt = Deadline;
     }
 
     // As in a read, one owner alone is not believed: it may have lost its disk.
@@ -284,15 +290,13 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
         if (!_answered)
             context.Send(_plan.ReplyTo, new PutResponse(error, _plan.ReplyTicket));
         _answered = true;
-        context.CancelTimer(_late);
+        DueAt = Deadline;
     }
 
     private void Finish(IActorContext context)
     {
-        context.CancelTimer(_deadline);
-        context.CancelTimer(_late);
         context.Send(_plan.Gateway, new RequestEnded(RequestKind.Write, _latency, _beganUnder));
-        context.Stop();
+        HasEnded = true;
     }
 
     // If nothing was staged, another owner may take the write: this node's disk is full or failed, its record of the key is damaged,
@@ -352,7 +356,7 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
         _plan = _plan.Under(ring);
         _tally = TallyOf(_plan);
         _fallbacks = new FallbackWalk(_plan);
-        _standIns.Clear();
+        _standIns = [];
         _replaced = 0;
         int own = _plan.Targets.RankOf(context.Self.Node);
         if (own >= 0)
@@ -361,7 +365,7 @@ public sealed class WriteCoordinator(RequestPlan plan, WriteContent write, TimeS
             _tally.Acknowledge(own);
         }
 
-        context.CancelTimer(_late);
+        DueAt = Deadline;
         Distribute(context);
     }
 

@@ -6,43 +6,42 @@ using AkkaKv.Core.Ring;
 namespace AkkaKv.Core.Coordination;
 
 /// <summary>
-/// Coordinates one read. It asks R owners, this node first, and further owners when one of them cannot reply, is late or holds
+/// The read of one key. It asks R owners, this node first, and further owners when one of them cannot reply, is late or holds
 /// other values. In a sloppy quorum, fallbacks replace owners that are down, refuse or are late. The client gets the merge of
-/// the first R replies; then the coordinator waits for the other replies and repairs the owners that were behind.
+/// the first R replies; then it waits for the other replies and repairs the owners that were behind.
 /// </summary>
 /// <remarks>Source: Dynamo, DeCandia et al. 2007, sections 4.5, 4.6 and 5 (read repair). Digests: ADR 52.</remarks>
-public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
+public sealed class QuorumRead(RequestPlan plan, ReadPolicy policy) : KeyQuorum
 {
     private readonly long _beganUnder = policy.Resumes ?? plan.Epoch;
     private RequestPlan _plan = plan;
     private ReadTally _tally = new(plan.Quorum.R, plan.Owners.Count, policy.WithoutValues);
     private FallbackWalk _fallbacks = new(plan);
-    private bool[] _asked = new bool[plan.Owners.Count];
+    private uint _askedRanks;
     private ulong _firstTicket;
-    private readonly NewerRingWait _newerRing = new();
+    private NewerRingWait _newerRing;
     private CoordinationPhase _phase = CoordinationPhase.Speculating;
     private TimeSpan _startedAt;
     private TimeSpan? _latency;
-    private TimerId _timer;
     private int _silent;
     private int _silentOwners;
     private int _repairsUnderWay;
-    private DigestReplies? _digests;
+    private DigestReplies _digests;
     private PagedRead? _paged;
 
     // True until an owner replies with anything but a digest, or the first one is late. Digests are not compared before that.
     private bool _awaitsObject;
 
-    public override void Start(IActorContext context)
+    internal override void Start(IActorContext context, ulong firstTicket)
     {
-        _startedAt = context.Now;
+        (_startedAt, _firstTicket) = (context.Now, firstTicket);
         if (policy.Part?.Snapshot is null)
             Begin(context);
         else
             Answer(context);
     }
 
-    public override void Receive(IActorContext context, Message message)
+    internal override void Receive(IActorContext context, Message message)
     {
         switch (message)
         {
@@ -50,10 +49,25 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
             case ReplicaReadResponse done: OnReadDone(context, done); break;
             case ReplicaMergeResponse: OnRepairDone(context); break;
             case RingChanged changed: OnRing(context, changed.Ring); break;
-            case CoordinatorTimeout { Phase: CoordinationPhase.Speculating }: OnLate(context); break;
-            case CoordinatorTimeout: OnDeadline(context); break;
             default: break; // Reply to a different request; ignore.
         }
+    }
+
+    internal override void OnDue(IActorContext context)
+    {
+        QuorumObstacle obstacle = _newerRing.IsPending ? QuorumObstacle.OlderRing : QuorumObstacle.Silent;
+        if (_repairsUnderWay > 0 || _paged is { HasAnswered: true })
+            Finish(context);
+        else if (_paged is not null)
+            Fail(context, _paged.Failure(context));
+        else if (_phase == CoordinationPhase.Speculating)
+            OnLate(context);
+        else if (_phase == CoordinationPhase.Repairing)
+            Repair(context);
+        else if (IsDoubtful)
+            AnswerInDoubt(context);
+        else
+            Fail(context, NotReached(context, obstacle, rank => !_tally.HasAnswered(rank)));
     }
 
     private void Begin(IActorContext context)
@@ -77,27 +91,32 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
     {
         int before = _silent;
         int own = _plan.Owners.RankOf(context.Self.Node);
+
+        // A read of all owners also finds damaged records, so it takes no reply from an index.
+        ReplyForm further = !_awaitsObject ? ReplyForm.Object : count < _plan.Owners.Count ? ReplyForm.Version : ReplyForm.Digest;
         if (own >= 0)
-            AskOwner(context, own);
+            AskOwner(context, own, further);
         for (int rank = 0; rank < _plan.Owners.Count && _silent - before < count; rank++)
-            AskOwner(context, rank);
+            AskOwner(context, rank, further);
         while (!_plan.Quorum.Strict && _silent - before < atLeast && _fallbacks.TryTake(out NodeId node))
             AskFallback(context, node);
         return _silent - before;
     }
 
-    private void AskOwner(IActorContext context, int rank)
+    private bool WasAsked(int rank) => (_askedRanks & (1u << rank)) != 0;
+
+    private void AskOwner(IActorContext context, int rank, ReplyForm further)
     {
-        if (_asked[rank] || !_plan.IsReachable(rank))
+        if (WasAsked(rank) || !_plan.IsReachable(rank))
             return;
-        _asked[rank] = true;
+        _askedRanks |= 1u << rank;
         _silent++;
         _silentOwners++;
-        SendRead(context, rank, digestAboveBytes: _awaitsObject && _silentOwners > 1 ? policy.DigestAboveBytes : 0);
+        SendRead(context, rank, _silentOwners > 1 ? further : ReplyForm.Object);
     }
 
-    private void SendRead(IActorContext context, int rank, int digestAboveBytes) =>
-        context.Send(_plan.ReplicaOf(rank), ReadRequests.OfOwner(context, _plan, policy, _firstTicket + (ulong)rank, digestAboveBytes));
+    private void SendRead(IActorContext context, int rank, ReplyForm form) =>
+        context.Send(_plan.ReplicaOf(rank), ReadRequests.OfOwner(context, _plan, policy, _firstTicket + (ulong)rank, form));
 
     private void AskFallback(IActorContext context, NodeId node)
     {
@@ -110,13 +129,13 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
         if (_repairsUnderWay > 0 || !_tally.IsOpen(done.Ticket - _firstTicket))
             return; // A duplicate, or a reply to an earlier plan.
         int slot = (int)(done.Ticket - _firstTicket);
-        if (_tally.IsOwner(slot) && !_asked[slot])
+        if (_tally.IsOwner(slot) && !WasAsked(slot))
             return; // Reply to a different request; ignore.
         _tally.Note(slot, done.Completeness);
-        if (done is not { Outcome: ReplicaOutcome.Done, Digest: { } digest })
+        if (done is not { Outcome: ReplicaOutcome.Done, Digest: not null })
             OnObject(context, slot, done);
         else if (_tally.IsOwner(slot))
-            OnDigest(context, slot, digest);
+            OnDigest(context, slot, done);
     }
 
     private void OnObject(IActorContext context, int slot, ReplicaReadResponse done)
@@ -143,9 +162,9 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
             Ask(context, 1, atLeast: 1);
     }
 
-    private void OnDigest(IActorContext context, int rank, ulong digest)
+    private void OnDigest(IActorContext context, int rank, ReplicaReadResponse done)
     {
-        (_digests ??= new DigestReplies(_plan.Owners.Count)).Add(rank, digest);
+        _digests.Add(rank, _plan.Owners.Count, done);
         if (_awaitsObject)
             return;
         CompareDigests(context);
@@ -156,14 +175,14 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
     private void CompareDigests(IActorContext context)
     {
         _awaitsObject = false;
-        for (int rank = 0; _digests is not null && rank < _plan.Owners.Count; rank++)
+        for (int rank = 0; rank < _plan.Owners.Count; rank++)
         {
-            if (_digests.Of(rank) is not { } digest || !_tally.IsOpen((ulong)rank))
+            if (!_digests.Has(rank) || !_tally.IsOpen((ulong)rank))
                 continue;
-            if (!_tally.IsNothing && digest == StableHash.Of(_tally.MergedBytes.Span))
-                Count(rank, ReplicaOutcome.Done, _tally.MergedBytes);
+            if (_digests.Match(rank, _tally) is { IsEmpty: false } same)
+                Count(rank, ReplicaOutcome.Done, same);
             else if (_digests.TryAskAgain(rank))
-                SendRead(context, rank, digestAboveBytes: 0);
+                SendRead(context, rank, ReplyForm.Object);
         }
     }
 
@@ -191,7 +210,7 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
     }
 
     // A key that was written with N = 1 is on the first owner alone.
-    private bool AwaitsFirstOwner(IActorContext context) => policy.ProvesAbsence && _tally.IsNothing && _asked[0] && _tally.IsOpen(0)
+    private bool AwaitsFirstOwner(IActorContext context) => policy.ProvesAbsence && _tally.IsNothing && WasAsked(0) && _tally.IsOpen(0)
         && _phase == CoordinationPhase.Speculating && context.Now - _startedAt < policy.SpeculationDelay;
 
     private void HearAllOwners(IActorContext context)
@@ -219,8 +238,7 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
 
     private bool IsHopeless => !_newerRing.IsPending && IsShort;
 
-    private bool IsShort =>
-        _tally.Got + _silent < _plan.Quorum.R || (_tally.Owners == 0 && _silentOwners == 0);
+    private bool IsShort => _tally.Got + _silent < _plan.Quorum.R || (_tally.Owners == 0 && _silentOwners == 0);
 
     private void Count(int slot, ReplicaOutcome outcome, ReadOnlyMemory<byte> found)
     {
@@ -235,7 +253,7 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
         {
             _paged = new PagedRead(_plan, policy, _tally, _firstTicket);
             _paged.Begin(context, _silent);
-            WaitForDeadline(context);
+            WaitForDeadline();
             return;
         }
 
@@ -256,12 +274,12 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
             Ask(context, _plan.Owners.Count, atLeast: 0);
         _phase = CoordinationPhase.Repairing;
         if (_silent > 0)
-            WaitForDeadline(context);
+            WaitForDeadline();
         else
             Repair(context);
     }
 
-    private bool TrySettle(IActorContext context, bool hasIntent) =>
+    private bool TrySettle(IActorContext context, bool hasIntent) => HasEnded =
         hasIntent && SettledRead.TryReplace(context, _plan, policy, _beganUnder, deadline: _startedAt + _plan.Quorum.Timeout);
 
     private void OnPaged(IActorContext context, Message message)
@@ -272,9 +290,9 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
         _phase = _paged.HasAnswered ? CoordinationPhase.Repairing : _phase;
         if (_paged is { NewerRingAt: { } owner, HasAnswered: false })
             _newerRing.Ask(context, _plan, owner);
-        if (_paged.HasAnswered && (_paged.IsOver || message is CoordinatorTimeout))
+        if (_paged.IsOver)
             Finish(context);
-        else if (message is CoordinatorTimeout || (_paged.HasFailed && !_newerRing.IsPending))
+        else if (_paged.HasFailed && !_newerRing.IsPending)
             Fail(context, _paged.Failure(context));
     }
 
@@ -287,10 +305,8 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
     // The first time, asks the owners that were not asked yet; after that, fallbacks while the quorum is not reached.
     private void OnLate(IActorContext context)
     {
-        if (_phase != CoordinationPhase.Speculating)
-            return;
         CompareDigests(context);
-        int expected = _digests?.TakeRecent(_tally) ?? 0;
+        int expected = _digests.TakeRecent(_tally);
         if (_tally.IsReached && expected == 0 && (!IsDoubtful || (!_plan.Quorum.Strict && Evidence.IsEnough(context.ClusterNow))))
         {
             Answer(context);
@@ -304,7 +320,7 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
         if (asked + expected > 0)
             WaitForLate(context, policy.SpeculationDelay);
         else
-            WaitForDeadline(context);
+            WaitForDeadline();
     }
 
     private bool HasTimeFor(IActorContext context, TimeSpan delay) => context.Now - _startedAt + delay < _plan.Quorum.Timeout;
@@ -312,43 +328,25 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
     private void WaitForLate(IActorContext context, TimeSpan delay)
     {
         if (HasTimeFor(context, delay))
-            _timer = context.StartTimer(delay, new CoordinatorTimeout(CoordinationPhase.Speculating));
+            DueAt = context.Now + delay;
         else
-            WaitForDeadline(context);
+            WaitForDeadline();
     }
 
-    private void WaitForDeadline(IActorContext context)
+    private void WaitForDeadline()
     {
-        context.CancelTimer(_timer);
-        TimeSpan left = _plan.Quorum.Timeout - (context.Now - _startedAt);
-        _timer = context.StartTimer(left > TimeSpan.Zero ? left : TimeSpan.Zero, new CoordinatorTimeout(CoordinationPhase.Gathering));
+        DueAt = _startedAt + _plan.Quorum.Timeout;
         if (_phase == CoordinationPhase.Speculating)
             _phase = CoordinationPhase.Gathering;
     }
 
-    private void OnDeadline(IActorContext context)
-    {
-        if (_repairsUnderWay > 0)
-            Finish(context);
-        else if (_phase == CoordinationPhase.Repairing)
-            Repair(context);
-        else if (IsDoubtful)
-            AnswerInDoubt(context);
-        else
-            Fail(context, NotReached(
-                context,
-                _newerRing.IsPending ? QuorumObstacle.OlderRing : QuorumObstacle.Silent,
-                rank => !_tally.HasAnswered(rank)));
-    }
-
     private void Repair(IActorContext context)
     {
-        context.CancelTimer(_timer);
-        _repairsUnderWay = ReadRequests.Repair(context, _plan, _tally);
+        _repairsUnderWay = ReadRequests.Repair(context, _plan, _tally, _firstTicket);
         if (_repairsUnderWay == 0)
             Finish(context);
         else
-            _timer = context.StartTimer(_plan.Quorum.Timeout, new CoordinatorTimeout(CoordinationPhase.Repairing));
+            DueAt = context.Now + _plan.Quorum.Timeout;
     }
 
     private void OnRepairDone(IActorContext context)
@@ -367,12 +365,8 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
         _plan = _plan.Under(ring);
         _tally = new ReadTally(_plan.Quorum.R, _plan.Owners.Count, policy.WithoutValues);
         _fallbacks = new FallbackWalk(_plan);
-        _asked = new bool[_plan.Owners.Count];
-        (_digests, _paged) = (null, null);
-        _silent = 0;
-        _silentOwners = 0;
+        (_digests, _paged, _askedRanks, _silent, _silentOwners) = (default, null, 0, 0, 0);
         _phase = CoordinationPhase.Speculating;
-        context.CancelTimer(_timer);
         Begin(context);
     }
 
@@ -393,8 +387,7 @@ public sealed class ReadCoordinator(RequestPlan plan, ReadPolicy policy) : Actor
 
     private void Finish(IActorContext context)
     {
-        context.CancelTimer(_timer);
         context.Send(_plan.Gateway, new RequestEnded(RequestKind.Read, _latency, _beganUnder));
-        context.Stop();
+        HasEnded = true;
     }
 }

@@ -1,0 +1,36 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Gateway;
+
+/// <summary>A gateway's answers to the nodes that look for an owner to coordinate a write. See ADR 7.</summary>
+internal sealed class WriteOffers
+{
+    private static readonly TimeSpan DrainDelay = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The node stops soon.</summary>
+    public bool IsDraining { get; private set; }
+
+    /// <param name="ring">Null while the gateway takes no request.</param>
+    public static void Accept(IActorContext context, GatewayOfferRequest offer, RingSnapshot? ring)
+    {
+        if (ring is null)
+            return;
+        context.Send(offer.ReplyTo, new GatewayOfferResponse(offer.Ticket, ring.Formats > FormatLevel.Baseline ? context.Now : default));
+    }
+
+    /// <summary>A node that stops soon lets the other owners accept first. It may be the only one, so it still accepts.</summary>
+    public void OnOffer(IActorContext context, GatewayOfferRequest offer, RingSnapshot? ring)
+    {
+        if (IsDraining)
+            context.StartTimer(DrainDelay, new OfferDue(offer));
+        else
+            Accept(context, offer, ring);
+    }
+
+    public void OnDrain(IActorContext context, GatewayDrainRequest drain, int underWay)
+    {
+        IsDraining = true;
+        context.Send(drain.ReplyTo, new GatewayDrainResponse(underWay));
+    }
+}

@@ -1,0 +1,82 @@
+using AkkaKv.Core.Replica;
+
+namespace AkkaKv.Wire.Codec;
+
+/// <summary>The replica's messages within a shared frame. <see cref="ReplicaMessages"/> has the same fields for envelopes.</summary>
+internal static class PackedReplicaMessages
+{
+    public static void Pack(ref PackedWriter writer, ReplicaReadRequest read)
+    {
+        writer.Block(read.Key.Bytes.Span);
+        writer.Number(read.Ticket);
+        writer.Address(read.ReplyTo);
+        writer.Number((ulong)read.Epoch);
+        writer.Number((ulong)read.ObjectBytesMax);
+        writer.Flag(read.WithoutValues);
+        writer.Count(read.DigestAboveBytes);
+        writer.Flag(read.TakesVersion);
+    }
+
+    public static ReplicaReadRequest ReadRequest(ref PackedReader reader) =>
+        new(reader.Key(), reader.Number(), reader.Address(), reader.Epoch())
+        {
+            ObjectBytesMax = Fields.BytesOf((long)reader.Number()),
+            WithoutValues = reader.Flag(),
+            DigestAboveBytes = int.CreateSaturating(reader.Number()),
+            TakesVersion = reader.Flag(),
+        };
+
+    public static void Pack(ref PackedWriter writer, ReplicaReadResponse done)
+    {
+        writer.Number(done.Ticket);
+        writer.Count((int)done.Outcome);
+        writer.Block(done.Object.Span);
+        writer.Number((ulong)done.ObjectBytes);
+        writer.Count((int)done.Completeness);
+        writer.Flag(done.IsFromIndex);
+        writer.Flag(done.Digest is not null);
+        if (done.Digest is { } digest)
+            writer.Fixed(digest);
+    }
+
+    public static ReplicaReadResponse ReadResponse(ref PackedReader reader) =>
+        new(reader.Number(), ReplicaMessages.OutcomeOf(reader.Number32()), reader.Bytes())
+        {
+            ObjectBytes = Fields.BytesOf((long)reader.Number()),
+            Completeness = ReplicaMessages.CompletenessOf(reader.Number32()),
+            IsFromIndex = reader.Flag(),
+            Digest = reader.Flag() ? reader.Fixed() : null,
+        };
+
+    public static void Pack(ref PackedWriter writer, ReplicaMergeRequest merge)
+    {
+        writer.Block(merge.Key.Bytes.Span);
+        writer.Block(merge.Object.Span);
+        writer.Number(merge.Ticket);
+        writer.Address(merge.ReplyTo);
+        writer.Number((ulong)merge.Epoch);
+        writer.Flag(merge.IfHeld);
+        writer.Fixed(merge.Includes);
+        writer.Flag(merge.Source is not null);
+        if (merge.Source is { } source)
+            writer.Node(source);
+    }
+
+    public static ReplicaMergeRequest MergeRequest(ref PackedReader reader) =>
+        new(reader.Key(), reader.Bytes(), reader.Number(), reader.Address(), reader.Epoch())
+        {
+            IfHeld = reader.Flag(),
+            Includes = reader.Fixed(),
+            Source = reader.Flag() ? reader.Node() : null,
+        };
+
+    public static void Pack(ref PackedWriter writer, ReplicaMergeResponse done)
+    {
+        writer.Number(done.Ticket);
+        writer.Count((int)done.Outcome);
+        writer.Flag(done.HeldNothingElse);
+    }
+
+    public static ReplicaMergeResponse MergeResponse(ref PackedReader reader) =>
+        new(reader.Number(), ReplicaMessages.OutcomeOf(reader.Number32())) { HeldNothingElse = reader.Flag() };
+}
