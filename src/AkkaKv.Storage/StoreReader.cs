@@ -35,6 +35,9 @@ internal sealed class StoreReader(
     public ulong? VersionOf(StoreKey key) => NumberOf(key, StoreSpace.Objects) is not (>= 0 and var number) ? 0
         : index.Of(StoreSpace.Objects).StateOf(number) is { IsKnown: true } state ? state.Version : null;
 
+    public ulong? ReplaceableVersionOf(StoreKey key) =>
+        NumberOf(key, StoreSpace.Objects) is >= 0 and var number ? index.Of(StoreSpace.Objects).ReplaceableVersionOf(number) : null;
+
     public IndexPart Query(string bucket, ulong firstHash, IndexQuery query) =>
         index.Of(StoreSpace.Objects).Query(bucket, firstHash, query);
 

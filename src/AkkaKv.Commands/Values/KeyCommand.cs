@@ -81,7 +81,7 @@ internal sealed record KeyCommand(string Name, int Arity, Func<KeyState, Request
     {
         try
         {
-            return Run is { } run ? run(key, request) : Apply(_ => key, request);
+            return Run is { } run ? run(key, request) : Apply(Only(key), request);
         }
         catch (RedisException error)
         {
@@ -114,4 +114,7 @@ internal sealed record KeyCommand(string Name, int Arity, Func<KeyState, Request
             0 or > TimeoutSecondsMax => Timeout.InfiniteTimeSpan,
             var seconds => TimeSpan.FromSeconds(seconds),
         };
+
+    // A method of its own, so that commands on one key allocate no closure.
+    private static KeyLookup Only(KeyState key) => _ => key;
 }

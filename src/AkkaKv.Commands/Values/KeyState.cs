@@ -14,7 +14,7 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     public const int RemovedMax = 100_000;
 
     /// <summary>The value before all commands.</summary>
-    public StoredValue? Read { get; } = read;
+    public StoredValue? Read { get; private set; } = read;
 
     /// <summary>Null when the key is absent.</summary>
     public StoredValue? Value { get; private set; } = read;
@@ -22,18 +22,18 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     public bool IsChanged { get; private set; }
 
     /// <summary>The key counts as absent, but the store has an empty collection, which a delete removes.</summary>
-    public bool HasRemains { get; init; }
+    public bool HasRemains { get; set; }
 
     /// <summary>A node runs a release without structured values, so new hashes, lists and numbers are plain ones.</summary>
     public bool HasOlderPeer { get; init; }
 
     /// <summary>All commands on the key pass its primary, so a member that is added again needs no write to survive a removal.</summary>
-    public bool IsOrdered { get; init; }
+    public bool IsOrdered { get; set; }
 
     /// <summary>Draws a number below its argument.</summary>
     public required Func<int, int> Draw { get; set; }
 
-    public long Now => now;
+    public long Now { get; private set; } = now;
 
     public int ValueBytesMax => valueBytesMax;
 
@@ -54,6 +54,10 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
 
     public Reply StringOrNull => Value is null ? Resp.Null : Reply.Bulk(String);
 
+    /// <summary>Begins again, with another key.</summary>
+    public void Restart(StoredValue? value, long atMillis) =>
+        (Read, Value, Now, IsChanged, HasRemains) = (value, value, atMillis, false, false);
+
     /// <summary>Null, or a value that has expired, deletes the key.</summary>
     public void Set(StoredValue? value)
     {
@@ -61,7 +65,7 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
         if (value?.Size > (Value?.Size ?? 0) && !(HasLargeStructures && value.IsStructured))
             RequireSize(value.Size);
         IsChanged |= value is not null || Value is not null || HasRemains;
-        Value = value?.ExpiresAt <= now ? null : value;
+        Value = value?.ExpiresAt <= Now ? null : value;
     }
 
     /// <summary>Keeps the expiry and the content type.</summary>
@@ -150,7 +154,7 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
 
     /// <summary>Another key with the same limits, for a command that replaces it.</summary>
     public KeyState Unread() =>
-        new(read: null, now, valueBytesMax) { HasRemains = true, HasLargeStructures = HasLargeStructures, Draw = Draw };
+        new(read: null, Now, valueBytesMax) { HasRemains = true, HasLargeStructures = HasLargeStructures, Draw = Draw };
 
     /// <summary>Returns to an earlier value.</summary>
     public void Undo(StoredValue? value, bool wasChanged) => (Value, IsChanged) = (value, wasChanged);

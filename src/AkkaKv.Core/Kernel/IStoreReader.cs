@@ -15,6 +15,9 @@ public interface IStoreReader : IRecordReader
     /// <summary>The <see cref="IndexState.Version"/> of an object; 0 for none, and null when the index does not know it.</summary>
     ulong? VersionOf(StoreKey key);
 
+    /// <summary>The version of an object that <see cref="RecordLife.IsReplaceable"/>; null for any other.</summary>
+    ulong? ReplaceableVersionOf(StoreKey key) => null;
+
     /// <summary>True while the store is so far from its limits that only a fault of the disk would fail a write of this size.</summary>
     bool HasRoomFor(int bytes) => false;
 

@@ -10,6 +10,9 @@ public readonly record struct RecordLife(long DueMillis, bool IsDead)
 {
     /// <summary>The default leaves it to the next listing to examine the object.</summary>
     public IndexState State { get; init; }
+
+    /// <summary>An accept has written it, and it has only an ordered plain value. So an overwrite needs nothing from it.</summary>
+    public bool IsReplaceable { get; init; }
 }
 
 /// <summary>

@@ -20,6 +20,9 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     private const int WholeBytesMax = 16 << 10;
 
     private readonly List<(Reply Reply, bool HasChanged)> _replies = new(capacity: 1);
+    private readonly KeyState _reusedState = new(read: null, nowMillis, valueBytesMax) { HasLargeStructures = true, Draw = random.Draw };
+    private IReadOnlyList<Sibling>? _found = found;
+    private long _nowMillis = nowMillis;
     private KeyState? _state;
     private long _handledBytes;
 
@@ -27,13 +30,16 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     public bool IsUnordered { get; init; }
 
     /// <summary>An owner is unreachable, and may take writes without the primary.</summary>
-    public bool MissesOwner { get; init; }
+    public bool MissesOwner { get; set; }
 
     /// <summary>A command that only reads gives up at a reply of this size; null for the limit of all replies.</summary>
-    public long? ReadBytesMax { get; init; }
+    public long? ReadBytesMax { get; set; }
 
     /// <summary>For a value that a command changes and leaves without an expiry, in Unix milliseconds; 0 for none.</summary>
-    public long DefaultExpiryMillis { get; init; }
+    public long DefaultExpiryMillis { get; set; }
+
+    /// <summary>After the commands; null for none.</summary>
+    public StoredValue? Value => _state?.Value;
 
     public int Count => _replies.Count;
 
@@ -45,8 +51,15 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     public bool Merges { get; private set; } = true;
 
     // If an overwrite was refused, later commands need the stored value.
-    public bool TakesMore => (found is not null || IsChanged) && WorkBytes < WorkBytesMax
+    public bool TakesMore => (_found is not null || IsChanged) && WorkBytes < WorkBytesMax
         && (Count < StructuredCommandsMax || _state?.Value is not { IsStructured: true });
+
+    /// <summary>Begins again, with another key.</summary>
+    public void Restart(IReadOnlyList<Sibling>? values, long atMillis)
+    {
+        (_found, _nowMillis, _state, _handledBytes, Merges) = (values, atMillis, null, 0, true);
+        _replies.Clear();
+    }
 
     public void Run(CommandOperation operation)
     {
@@ -86,7 +99,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     {
         if (_state!.Value is not { } value)
             return default;
-        bool mayUpdate = value.IsStructured && found?.Count == (_state.Read is null ? 0 : 1);
+        bool mayUpdate = value.IsStructured && _found?.Count == (_state.Read is null ? 0 : 1);
         IReadOnlyList<Change>? changes = isTyped && value.IsStructured && Math.Max(value.Size, _state.Read?.Size ?? 0) > WholeBytesMax
             ? value.ChangesFrom(_state.Read, wasWritten)
             : mayUpdate ? value.ChangesFrom(_state.Read, wasWritten, valueBytesMax) : null;
@@ -103,22 +116,17 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
         (_replies[index].HasChanged ? written : OperationResult.Nothing) with
         {
             Reply = _replies[index].Reply.Bytes,
-            SiblingsReplaced = index == 0 && IsChanged && found is { Count: > 1 } ? found.Count - 1 : 0,
+            SiblingsReplaced = index == 0 && IsChanged && _found is { Count: > 1 } ? _found.Count - 1 : 0,
         };
 
     /// <summary>Runs one read on a plain value.</summary>
     /// <param name="expiresAt">Unix milliseconds; 0 for never.</param>
-    public static OperationResult Read(
-        CommandOperation read, ReadOnlyMemory<byte> payload, long expiresAt, long nowMillis, int valueBytesMax, RandomSource random)
+    public OperationResult Read(CommandOperation read, ReadOnlyMemory<byte> payload, long expiresAt, long atMillis)
     {
-        bool isLive = expiresAt == 0 || nowMillis < expiresAt;
-
-        // The most frequent read saves the allocation of a state.
-        if (isLive && read.Request.Name == "get")
-            return new(Reply.Bulk(payload).Bytes);
-        StoredValue? value = isLive ? new StoredValue(payload, ContentType: null, expiresAt == 0 ? null : expiresAt) : null;
-        var state = new KeyState(value, nowMillis, valueBytesMax) { Resp = new RespVersion(read.IsResp3), Draw = random.Draw };
-        return new(read.Command!.Apply(state, read.Request).Bytes);
+        bool isLive = expiresAt == 0 || atMillis < expiresAt;
+        _reusedState.Restart(isLive ? new StoredValue(payload, ContentType: null, expiresAt == 0 ? null : expiresAt) : null, atMillis);
+        _reusedState.Resp = new RespVersion(read.IsResp3);
+        return new(read.Command!.Apply(_reusedState, read.Request).Bytes);
     }
 
     public static KeyEventKind KindOf(bool isDelete, string? contentType) =>
@@ -126,13 +134,10 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
 
     private KeyState Read()
     {
-        StoredValue? value = found is null ? null : StoredValue.Of(found);
-        return new KeyState(value, nowMillis, valueBytesMax)
-        {
-            HasRemains = value is null && found is { Count: > 0 },
-            IsOrdered = !IsUnordered && !MissesOwner,
-            HasLargeStructures = true,
-            Draw = random.Draw,
-        };
+        StoredValue? value = _found is null ? null : StoredValue.Of(_found);
+        _reusedState.Restart(value, _nowMillis);
+        _reusedState.HasRemains = value is null && _found is { Count: > 0 };
+        (_reusedState.IsOrdered, _reusedState.Draw) = (!IsUnordered && !MissesOwner, random.Draw);
+        return _reusedState;
     }
 }

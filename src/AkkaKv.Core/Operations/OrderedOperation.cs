@@ -75,6 +75,9 @@ public sealed record OperationResult(ReadOnlyMemory<byte> Reply)
 {
     public static OperationResult Nothing { get; } = new(Reply: default);
 
+    /// <summary>The usual result of SET, for a client that needs no context.</summary>
+    public static OperationResult Stored { get; } = new("+OK\r\n"u8.ToArray()) { Change = KeyEventKind.Put, Siblings = 1 };
+
     /// <summary>The kind of its write; null when it has changed nothing.</summary>
     public KeyEventKind? Change { get; init; }
 
@@ -88,4 +91,8 @@ public sealed record OperationResult(ReadOnlyMemory<byte> Reply)
     public int SiblingsReplaced { get; init; }
 
     public bool IsStructured { get; init; }
+
+    internal OperationResult WithoutContext() =>
+        this is { Change: KeyEventKind.Put, Siblings: 1, SiblingsReplaced: 0, IsStructured: false }
+        && Reply.Span.SequenceEqual(Stored.Reply.Span) ? Stored : this;
 }

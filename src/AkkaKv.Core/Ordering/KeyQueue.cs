@@ -3,11 +3,11 @@ using AkkaKv.Core.Kernel;
 namespace AkkaKv.Core.Ordering;
 
 /// <summary>The operations of one key at its primary. Those that wait together share a write, so a hot key gets cheaper.</summary>
-internal sealed class KeyQueue(StoreKey key)
+internal sealed class KeyQueue
 {
     private const int BatchOperationsMax = 256;
 
-    public StoreKey Key => key;
+    public StoreKey Key { get; set; } = null!;
 
     public List<OrderRequest> Waiting { get; } = new(capacity: 1);
 
@@ -17,15 +17,18 @@ internal sealed class KeyQueue(StoreKey key)
     /// <summary>It has taken a write of a pipeline.</summary>
     public bool IsPipelined { get; set; }
 
-    /// <summary>The operations of the next write.</summary>
-    public List<OrderRequest> TakeBatch()
+    /// <summary>Prepares an empty queue for another key.</summary>
+    public void Clear() => (Key, IsPipelined) = (null!, false);
+
+    /// <summary>Moves the operations of the next write into its list.</summary>
+    public void TakeBatch(List<OrderRequest> batch)
     {
         int count = 1;
         while (count < BatchOperationsMax && count < Waiting.Count && Waiting[count].W == Waiting[0].W)
             count++;
-        List<OrderRequest> batch = Waiting.GetRange(0, count);
+        for (int at = 0; at < count; at++)
+            batch.Add(Waiting[at]);
         Waiting.RemoveRange(0, count);
-        return batch;
     }
 
     /// <summary>Leaves the rest of a batch to the next write.</summary>

@@ -5,11 +5,13 @@ using AkkaKv.Core.Ring;
 namespace AkkaKv.Core.Ordering;
 
 /// <summary>The partitions of one event loop, so that one handler can check the keys of a batch at one moment.</summary>
-/// <remarks>Only the actors of that loop use it. They read a partition's state here, and change it only by a message.</remarks>
+/// <remarks>Only the actors of that loop use it. They read a partition's state here, and stage its accepts.</remarks>
 internal sealed class LoopPartitions(int partitions, int loop, int loops)
 {
     private readonly Sequencer?[] _sequencers = new Sequencer?[(partitions / loops) + 1];
     private readonly OrderAcceptor?[] _acceptors = new OrderAcceptor?[(partitions / loops) + 1];
+
+    public int Loop => loop;
 
     public int Loops => loops;
 
@@ -29,4 +31,29 @@ internal sealed class LoopPartitions(int partitions, int loop, int loops)
         Math.DivRem(PartitionOf(key), loops) is var (index, owner) && owner == loop ? (_sequencers[index], _acceptors[index]) : default;
 
     public bool IsReserved(StoreKey key) => Reserved.Count > 0 && Reserved.ContainsKey(key);
+
+    /// <summary>Stages the accepts of another node. The unusual ones go to their replicas alone.</summary>
+    public void Stage(IActorContext context, AcceptsRequest request)
+    {
+        bool hasOthers = false;
+        foreach (ref readonly Accept accept in request.Accepts.AsSpan())
+        {
+            OrderAcceptor? acceptor = Of(accept.Key).Acceptor;
+            hasOthers |= acceptor is null;
+            if (acceptor is null || acceptor.TryStage(context, accept, request.Epoch, request.ReplyTo))
+                continue;
+            var primary = new Address(request.ReplyTo.Node, ActorRole.Order, (ulong)PartitionOf(accept.Key));
+            context.Send(new Address(context.Self.Node, ActorRole.Replica, primary.Number), accept.Alone(primary, request.Epoch));
+        }
+
+        if (hasOthers)
+            PassOn(context, request);
+    }
+
+    // The primary has another number of event loops.
+    private void PassOn(IActorContext context, AcceptsRequest request)
+    {
+        foreach (var part in request.Accepts.GroupBy(one => PartitionOf(one.Key) % loops).Where(part => part.Key != loop))
+            context.Send(context.Self with { Number = (ulong)PartitionOf(part.First().Key) }, request with { Accepts = [.. part] });
+    }
 }

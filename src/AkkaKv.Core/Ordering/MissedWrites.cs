@@ -1,68 +1,69 @@
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Registers;
-using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Ordering;
 
-/// <summary>Leaves a hint for each owner that has not accepted a committed write. Hints never vote.</summary>
-internal sealed class MissedWrites(PartitionView view)
+/// <summary>Leaves a hint for each owner that has not accepted a committed write of this event loop. Hints never vote.</summary>
+internal sealed class MissedWrites
 {
-    // The writes with silent owners, the oldest first.
-    private readonly List<Committed> _writes = [];
+    private readonly Dictionary<ulong, Committed> _withSilentOwners = [];
 
-    public bool IsBusy => _writes.Count > 0;
+    // Their rounds, the oldest first. Those that have all their votes leave at the next tick.
+    private readonly Queue<ulong> _rounds = new();
 
-    public void Add(IActorContext context, VoteRound round, ReadOnlyMemory<byte> bytes)
+    public bool IsBusy => _rounds.Count > 0;
+
+    public void Add(IActorContext context, PartitionView view, VoteRound round, ReadOnlyMemory<byte> bytes)
     {
-        if (round.Granted == view.All)
-            return;
         uint silent = view.All & ~round.Granted & ~round.Failed;
-        var write = new Committed(round.Request.Ticket, round.Request.Key, bytes, view.Ring, silent, context.Now + view.Gateway.Timeout);
+        var write = new Committed(round.Key, bytes, view.Ring, silent, context.Now + view.Gateway.Timeout);
         Hint(context, write, round.Failed);
-        if (silent != 0)
-            _writes.Add(write);
+        if (silent == 0)
+            return;
+        if (!IsBusy)
+            view.Loop.Wake(context);
+        _withSilentOwners.Add(round.Ticket, write);
+        _rounds.Enqueue(round.Ticket);
     }
 
-    // Owners answer in about the order of the writes, so the search is short.
-    public void OnVote(IActorContext context, OrderVoteResponse vote)
+    public void OnVote(IActorContext context, ulong ticket, bool isGranted)
     {
-        (int at, uint owner) = (0, 1u << PartitionView.RankOf(vote.Ticket));
-        while (at < _writes.Count && _writes[at].Round != PartitionView.RoundOf(vote.Ticket))
-            at++;
-        if (at == _writes.Count)
+        (ulong round, uint owner) = (PartitionView.RoundOf(ticket), 1u << PartitionView.RankOf(ticket));
+        if (!_withSilentOwners.Remove(round, out Committed write))
             return;
-        Committed write = _writes[at];
-        if (vote.Outcome != RegisterOutcome.Granted)
+        if (!isGranted)
             Hint(context, write, owner & write.Silent);
-        if ((write.Silent & ~owner) == 0)
-            _writes.RemoveAt(at);
-        else
-            _writes[at] = write with { Silent = write.Silent & ~owner };
+        if ((write.Silent & ~owner) != 0)
+            _withSilentOwners.Add(round, write with { Silent = write.Silent & ~owner });
     }
 
     public void OnTick(IActorContext context)
     {
-        int due = 0;
-        for (; due < _writes.Count && context.Now >= _writes[due].Due; due++)
-            Hint(context, _writes[due], _writes[due].Silent);
-        _writes.RemoveRange(0, due);
+        for (; _rounds.TryPeek(out ulong round); _rounds.Dequeue())
+        {
+            if (!_withSilentOwners.TryGetValue(round, out Committed write))
+                continue;
+            if (context.Now < write.Due)
+                return;
+            _withSilentOwners.Remove(round);
+            Hint(context, write, write.Silent);
+        }
     }
 
     private static void Hint(IActorContext context, in Committed write, uint ranks)
     {
         if (ranks == 0)
             return;
-        (Address hints, var owners) = (context.Self with { Role = ActorRole.Hints }, JointOwners.Of(write.Ring, (int)context.Self.Number));
+        var order = new Address(context.Self.Node, ActorRole.Order, (ulong)write.Ring.PartitionOf(write.Key));
+        (Address hints, var owners) = (order with { Role = ActorRole.Hints }, JointOwners.Of(write.Ring, (int)order.Number));
         for (int rank = 0; rank < owners.Count; rank++)
         {
             if ((ranks & (1u << rank)) != 0)
-                context.Send(hints, new HintStoreRequest(owners[rank], write.Key, ObjectHead.WithoutEdit(write.Object), 0, context.Self));
+                context.Send(hints, new HintStoreRequest(owners[rank], write.Key, ObjectHead.WithoutEdit(write.Object), 0, order));
         }
     }
 
-    private readonly record struct Committed(
-        ulong Round, StoreKey Key, ReadOnlyMemory<byte> Object, RingSnapshot Ring, uint Silent, TimeSpan Due);
+    private readonly record struct Committed(StoreKey Key, ReadOnlyMemory<byte> Object, RingSnapshot Ring, uint Silent, TimeSpan Due);
 }

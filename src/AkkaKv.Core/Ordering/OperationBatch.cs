@@ -12,16 +12,17 @@ using AkkaKv.Core.Versions;
 namespace AkkaKv.Core.Ordering;
 
 /// <summary>Runs operations of one key on its object, one after the other. It sends and stores nothing.</summary>
-/// <param name="nowMillis">The wall clock for all of them.</param>
-internal sealed class OperationBatch(PartitionView view, Election election, SiblingSet start, long nowMillis)
+internal sealed class OperationBatch
 {
+    private PartitionView _view = null!;
+    private Election _election = null!;
+    private long _nowMillis;
+    private long? _readBytesMax;
+
     public long WorkBytes { get; private set; }
 
     /// <summary>The object after the operations.</summary>
-    public SiblingSet Set { get; private set; } = start;
-
-    /// <inheritdoc cref="CommandRun.ReadBytesMax"/>
-    public long? ReadBytesMax { get; init; }
+    public SiblingSet Set { get; private set; } = SiblingSet.Empty;
 
     public bool IsChanged { get; private set; }
 
@@ -30,6 +31,22 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
 
     /// <summary>Further operations would keep the event loop too long.</summary>
     public bool IsFull => WorkBytes >= CommandRun.WorkBytesMax;
+
+    /// <param name="nowMillis">The wall clock for all operations.</param>
+    /// <param name="readBytesMax">As <see cref="CommandRun.ReadBytesMax"/>.</param>
+    public OperationBatch Begin(PartitionView view, Election election, SiblingSet start, long nowMillis, long? readBytesMax = null)
+    {
+        Results.Clear();
+        (_view, _election, _nowMillis, _readBytesMax) = (view, election, nowMillis, readBytesMax);
+        (Set, IsChanged, WorkBytes) = (start, false, 0);
+        return this;
+    }
+
+    public void Clear()
+    {
+        Results.Clear();
+        Set = SiblingSet.Empty;
+    }
 
     /// <summary>Runs the first operation that has no result yet, and the commands that can share its write.</summary>
     public void RunNext(IActorContext context, List<OrderRequest> requests)
@@ -48,13 +65,13 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
     private bool IsMet(WriteOperation write) => write.Requires switch
     {
         WriteRequirement.None => true,
-        WriteRequirement.Unchanged when write.Context.IsEmpty => !StructuredValue.HasAnyValue(Set, nowMillis),
+        WriteRequirement.Unchanged when write.Context.IsEmpty => !StructuredValue.HasAnyValue(Set, _nowMillis),
         _ => Set.Seen.Covers(write.Context) && write.Context.Covers(Set.Seen),
     };
 
     private KvResult<OperationResult> Access(IActorContext context, OrderRequest request, KeyAccess access)
     {
-        var value = new OrderedValue(view, election, request, Set) { Key = request.Key, NowMillis = nowMillis };
+        var value = new OrderedValue(_view, _election, request, Set) { Key = request.Key, NowMillis = _nowMillis };
         if (!access.Run(context, value).TryGetValue(out AccessResult? done, out KvError? error))
             return error;
         (var after, ReadOnlyMemory<byte> reply) = ((OrderedValue)done.Value, TransactionCodec.Encode(done.Reply));
@@ -66,13 +83,11 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
     {
         OrderRequest first = requests[Results.Count];
         Sibling[]? found =
-            first.Operation.Overwrites ? null : ClientView.SiblingsOf(Set, nowMillis, withoutValues: false, forCommands: true);
-        var run = new CommandRun(found, nowMillis, view.Gateway.Limits.ValueBytesMax, context.Random)
-        {
-            ReadBytesMax = ReadBytesMax,
-            MissesOwner = view.Unreachable != 0,
-            DefaultExpiryMillis = view.Ring.Buckets.DefaultExpiryOf(first.Key, nowMillis),
-        };
+            first.Operation.Overwrites ? null : ClientView.SiblingsOf(Set, _nowMillis, withoutValues: false, forCommands: true);
+        CommandRun run = _view.Loop.Commands ??= new(found, _nowMillis, _view.Gateway.Limits.ValueBytesMax, context.Random);
+        run.Restart(found, _nowMillis);
+        (run.ReadBytesMax, run.MissesOwner) = (_readBytesMax, _view.Unreachable != 0);
+        run.DefaultExpiryMillis = _view.Ring.Buckets.DefaultExpiryOf(first.Key, _nowMillis);
         do
         {
             run.Run((CommandOperation)requests[Results.Count + run.Count].Operation);
@@ -94,18 +109,20 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
 
     private KvResult<OperationResult> Write(IActorContext context, StoreKey key, CommandRun run)
     {
+        if (run.Value is { ContentType: null, IsStructured: false } plain && plain.Bytes.Length <= _view.Gateway.Limits.ValueBytesMax)
+            return Write(context, key, new ValueContent(plain.Bytes, ContentType: null, _nowMillis, plain.ExpiresAt ?? 0), Set.Seen);
         (PutRequest? put, IReadOnlyList<Change>? changes) = run.ToWrite(wasWritten: !Set.Seen.IsEmpty);
-        if (put is not null && RequestChecks.CheckPut(put, view.Gateway.Limits, now: default) is { } invalid)
+        if (put is not null && RequestChecks.CheckPut(put, _view.Gateway.Limits, now: default) is { } invalid)
             return invalid;
         long expiresAt = put?.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0;
-        var content = new ValueContent(put?.Value ?? default, put?.ContentType, nowMillis, expiresAt, put is null);
+        var content = new ValueContent(put?.Value ?? default, put?.ContentType, _nowMillis, expiresAt, put is null);
         return Write(context, key, content, Set.Seen, changes);
     }
 
     private KvResult<OperationResult> Write(
         IActorContext context, StoreKey key, ValueContent content, VersionVector replaces, IReadOnlyList<Change>? changes = null)
     {
-        Dot ballot = election.NextBallot(context);
+        Dot ballot = _election.NextBallot(context);
         WriteEffect effect = replaces.Equals(Set.Seen) && !ContentTypes.IsStructured(content.ContentType)
             && Layers.Overwritten(Set, ballot, content) is { } lone
             ? new WriteEffect(lone, 1)
@@ -126,5 +143,5 @@ internal sealed class OperationBatch(PartitionView view, Election election, Sibl
     private WriteEffect EffectOf(IActorContext context, ReplicaPutRequest put, Dot ballot) =>
         PutRules.RefusalOf(Set, put, ballot) is { } refusal
             ? new WriteEffect(Set, 0) { Refusal = WriteRefusals.Of(ReplicaPutResponse.Refused(0, refusal), context.Self.Node) }
-            : PutRules.EffectOf(Set, Set.WithoutHidden(nowMillis), put.In(view.Ring.Buckets), ballot, nowMillis, view.Replica);
+            : PutRules.EffectOf(Set, Set.WithoutHidden(_nowMillis), put.In(_view.Ring.Buckets), ballot, _nowMillis, _view.Replica);
 }

@@ -12,6 +12,7 @@ namespace AkkaKv.Core.Ordering;
 internal sealed class OrderActor : Actor
 {
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(20);
+    private static readonly Tick NextTick = new();
 
     private readonly LoopPartitions _partitions;
     private readonly PartitionView _view;
@@ -35,13 +36,19 @@ internal sealed class OrderActor : Actor
         _locator = new ProposerLocator(_view);
     }
 
-    public override void Start(IActorContext context) => _partitions.Add((int)context.Self.Number, _sequencer);
+    public override void Start(IActorContext context)
+    {
+        _partitions.Add((int)context.Self.Number, _sequencer);
+        _view.Loop = LoopWrites.Of(context, _partitions);
+    }
 
     public override void Receive(IActorContext context, Message message)
     {
         NodeId self = context.Self.Node;
         switch (message)
         {
+            case VotesCounted counted: Sequencer.OnCounted(context, counted.Write); break;
+            case AcceptsRequest accepts: _partitions.Stage(context, accepts); return;
             case RingChanged changed: OnView(context, changed.Ring, _view.Reachability); break;
             case ReachabilityChanged changed: OnView(context, _view.Ring, changed.Snapshot); break;
             case GatewayDrainRequest drain: OnDrain(context, drain); break;
@@ -75,10 +82,12 @@ internal sealed class OrderActor : Actor
 
         if (_election.IsHandingOver && _sequencer.TryClose(context))
             _election.Resign(context);
-        if (!_isTicking && (_routes.IsBusy || _sequencer.IsBusy || _election.IsBusy || _locator.IsBusy))
+        _view.Loop.Queues.Recycle();
+        _view.Loop.Writes.Recycle();
+        if (!_isTicking && (_sequencer.IsBusy || _routes.IsBusy || _election.IsBusy || _locator.IsBusy))
         {
             _isTicking = true;
-            context.StartTimer(TickPeriod, new Tick());
+            context.StartTimer(TickPeriod, NextTick);
         }
     }
 

@@ -60,6 +60,9 @@ public sealed record OrderRequest(
     /// <summary>The most event loops of a node.</summary>
     public const int LoopsMax = 4096;
 
+    /// <summary>Its result needs no <see cref="OperationResult.Seen"/>.</summary>
+    public bool WithoutContext { get; init; }
+
     /// <summary>The next receiver of its response.</summary>
     public Address Back(Address self) => Route.Back(self, Ticket);
 
@@ -77,3 +80,16 @@ public sealed record OrderResponse(OrderRoute Route, ulong Ticket, KvResult<Oper
 /// <summary>A command of a pipeline enters the queue of its key. Later commands of its client may commit before it.</summary>
 /// <param name="IsLastOfKey">False when a further command follows at once, and can share its write.</param>
 internal sealed record OrderAdmitted(OrderRequest Request, bool IsLastOfKey) : Message;
+
+/// <summary>The result of a command that has run, as a part of a batch.</summary>
+public readonly record struct CommandDone(ulong Ticket, OperationResult Result)
+{
+    public const int ReplyBytesMax = 4 << 10;
+}
+
+/// <summary>The small results of one turn for one coordinator, each in place of an <see cref="OrderResponse"/>.</summary>
+/// <param name="Now">The primary's monotonic clock.</param>
+public sealed record CommandsDone(CommandDone[] Results, TimeSpan Now) : Message;
+
+/// <summary>The votes of a batch may have decided a write. Only delivered within the handler that has counted them.</summary>
+internal sealed record VotesCounted(OrderedWrite Write) : Message;

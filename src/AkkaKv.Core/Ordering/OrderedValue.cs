@@ -98,7 +98,7 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
         if (commands.Count == 0)
             return this;
         List<OrderRequest> requests = [.. commands.Select(command => Origin with { Operation = command })];
-        var batch = new OperationBatch(View, Election, Set, NowMillis);
+        OperationBatch batch = new OperationBatch().Begin(View, Election, Set, NowMillis);
         while (batch.Results.Count < requests.Count && batch.WorkBytes <= workBytesMax)
         {
             if (commands[batch.Results.Count].Request.Name == TransactionSteps.VersionName)

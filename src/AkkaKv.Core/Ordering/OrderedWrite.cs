@@ -19,13 +19,19 @@ namespace AkkaKv.Core.Ordering;
 /// 3. If one of them has an unordered write that was not read, the operations run once more, under a later ballot.
 /// Operations that change nothing need the read of a majority instead. They write back what a deposed primary could still change.
 /// </remarks>
-internal sealed class OrderedWrite(
-    PartitionView view, Election election, Sequencer sequencer, KeyQueue queue, List<OrderRequest> requests)
+internal sealed class OrderedWrite
 {
     // The wait for the last owners, whose answers can save a write.
     private static readonly TimeSpan ReadPatience = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan BadDiskPause = TimeSpan.FromSeconds(5);
 
+    private readonly List<OrderRequest> _requests = new(capacity: 1);
+    private readonly OperationBatch _reusedBatch = new();
+    private VotesCounted? _counted;
+    private PartitionView _view = null!;
+    private Election _election = null!;
+    private Sequencer _sequencer = null!;
+    private KeyQueue _queue = null!;
     private SiblingSet _start = SiblingSet.Empty;
     private SiblingSet _written = SiblingSet.Empty;
     private OperationBatch? _batch;
@@ -37,19 +43,42 @@ internal sealed class OrderedWrite(
     private bool _hasMissedWrites;
     private TimeSpan _openedAt;
 
-    public VoteRound Round { get; private set; } = null!;
+    public VoteRound Round { get; } = new();
 
-    private JointQuorum Quorum => view.QuorumOf(requests[0].W);
+    public ulong Partition { get; private set; }
+
+    private JointQuorum Quorum => _view.QuorumOf(_requests[0].W);
 
     private bool MayAppear => _accepts > 0 && _hasChanged && !IsRetired;
 
     // The bucket was emptied. The operations come again, and then run in its new generation.
-    private bool IsRetired => view.Ring.Buckets.IsRetired(queue.Key);
+    private bool IsRetired => _view.Ring.Buckets.IsRetired(_queue.Key);
+
+    /// <summary>Takes the next operations of a queue.</summary>
+    public void Take(IActorContext context, PartitionView view, Election election, Sequencer sequencer, KeyQueue queue)
+    {
+        (_view, _election, _sequencer, _queue, Partition) = (view, election, sequencer, queue, context.Self.Number);
+        (_accepts, _hasChanged, _hasRead, _hasOverlapped, _hasMissedWrites) = (0, false, false, false, false);
+        queue.TakeBatch(_requests);
+    }
+
+    /// <summary>Releases the values of a write that has ended.</summary>
+    public void Clear()
+    {
+        _start = _written = SiblingSet.Empty;
+        _requests.Clear();
+        _reusedBatch.Clear();
+        Round.Clear();
+    }
 
     public void Begin(IActorContext context)
     {
         (_start, _batch) = (SiblingSet.Empty, null);
-        if (view.Acceptor.Peek(context, queue.Key, election.Term, view.Ring.Epoch) is not { } own)
+        if (_requests[0].Operation is { Overwrites: true } and not KeyAccess
+            && _view.Acceptor.PeekReplaceable(context, _queue.Key, _election.Term, _view.Ring.Epoch) is { } replaced
+            && TryWriteUnread(context, replaced))
+            return;
+        if (_view.Acceptor.Peek(context, _queue.Key, _election.Term, _view.Ring.Epoch) is not { } own)
         {
             Open(context, VoteKind.Read, default).AskSelf(context);
             return;
@@ -58,58 +87,68 @@ internal sealed class OrderedWrite(
         _start = own;
         if (TryWriteUnread(context))
             return;
-        var vote = new OrderVoteResponse(Ticket: 0, RegisterOutcome.Granted, election.Term) { Version = VersionHash.Of(own) };
-        Open(context, VoteKind.Read, default).Count(context, view.OwnRank, vote);
+        var vote = new OrderVoteResponse(Ticket: 0, RegisterOutcome.Granted, _election.Term) { Version = VersionHash.Of(own) };
+        Open(context, VoteKind.Read, default).Count(context, _view.OwnRank, vote);
         AskOthers(context);
     }
 
     public void OnVote(IActorContext context, OrderVoteResponse vote)
     {
         int rank = PartitionView.RankOf(vote.Ticket);
-        if (rank >= view.Owners.Count || (Round.Granted & (1u << rank)) != 0)
+        if (rank >= _view.Owners.Count || (Round.Granted & (1u << rank)) != 0)
             return;
-        if (!PageStore.TryOpen(context, queue.Key, vote.Object, out SiblingSet held))
+        if (!PageStore.TryOpen(context, _queue.Key, vote.Object, out SiblingSet held))
         {
-            CatchUp(context, view.Owners[rank], vote);
+            CatchUp(context, _view.Owners[rank], vote);
             return;
         }
 
         Round.Count(context, rank, vote);
         if (vote.Outcome == RegisterOutcome.Outbid)
-            election.OnOutbid(context, vote.Promised);
-        if (vote.Outcome == RegisterOutcome.DiskFull && rank != view.OwnRank)
-            view.Full.Note(view.Owners[rank], context.Now);
+            _election.OnOutbid(context, vote.Promised);
+        if (vote.Outcome == RegisterOutcome.DiskFull && rank != _view.OwnRank)
+            _view.Full.Note(_view.Owners[rank], context.Now);
         if (vote.Outcome == RegisterOutcome.Granted && !vote.Object.IsEmpty)
-            Learn(held, isOwn: rank == view.OwnRank);
+            Learn(held, isOwn: rank == _view.OwnRank);
 
         // An owner may have voted, lost its copy, and found none here. So the votes that came before the own one are asked for again.
-        if (rank != view.OwnRank)
+        if (rank != _view.OwnRank)
             Continue(context);
         else if (Round.Overlaps && vote is { Outcome: RegisterOutcome.Granted, WasMissed: true } or { Outcome: RegisterOutcome.Unsure })
-            Open(context, VoteKind.Accept, Round.Request.Object).AskSelf(context);
+            Open(context, VoteKind.Accept, Round.Object).AskSelf(context);
         else if (vote.Outcome != RegisterOutcome.Granted)
             OnOwnRefusal(context, vote.Outcome);
-        else if (Round.Request.Kind == VoteKind.Accept || !TryWriteUnread(context))
+        else if (Round.Kind == VoteKind.Accept || !TryWriteUnread(context))
             AskOthers(context);
+    }
+
+    /// <summary>Counts a vote of a batch. The partition's actor runs only if that may decide the write.</summary>
+    public void OnGranted(IActorContext context, int rank)
+    {
+        if (!Round.Overlaps)
+            return;
+        Round.Grant(rank);
+        if (Round.HasOwnVote && (Round.Failed != 0 || Quorum.IsReachedBy(Round.Granted)))
+            context.Deliver(new Address(context.Self.Node, ActorRole.Order, Partition), _counted ??= new VotesCounted(this));
     }
 
     public void OnView(IActorContext context, bool isNewRing)
     {
-        if (view.OwnRank < 0 || IsRetired)
+        if (_view.OwnRank < 0 || IsRetired)
             Fail(context, error: null);
         else if (!isNewRing)
             Continue(context);
-        else if (Round.Request.Kind == VoteKind.Read)
+        else if (Round.Kind == VoteKind.Read)
             Begin(context);
         else
-            Open(context, VoteKind.Accept, Round.Request.Object).AskSelf(context);
+            Open(context, VoteKind.Accept, Round.Object).AskSelf(context);
     }
 
     public void OnTick(IActorContext context)
     {
         // A disk that hangs refuses nothing, and pre-votes do not need it.
-        if (!Round.HasOwnVote && context.Now - _openedAt > view.Gateway.Timeout * 0.75)
-            election.TryStepAside(context, context.Now + BadDiskPause);
+        if (!Round.HasOwnVote && context.Now - _openedAt > _view.Gateway.Timeout * 0.75)
+            _election.TryStepAside(context, context.Now + BadDiskPause);
         if (!TryDropLate(context))
             return;
         Round.OnTick(context);
@@ -120,44 +159,44 @@ internal sealed class OrderedWrite(
     public void Fail(IActorContext context, KvError? error)
     {
         error = MayAppear ? OrderErrors.NotConfirmed(context.Self.Node.Name) : error;
-        foreach (OrderRequest request in requests)
-            sequencer.Answer(context, request, error);
-        sequencer.End(context, queue);
+        foreach (OrderRequest request in _requests)
+            _sequencer.Answer(context, request, error);
+        _sequencer.End(context, _queue);
     }
 
     // The vote counts when it arrives again, with the own replica's merge in place of its object.
     private void CatchUp(IActorContext context, NodeId owner, OrderVoteResponse vote) =>
-        MergeCoordinator.CatchUp(context, queue.Key, vote.Object, owner, view.Ring.Epoch, merged => merged is { } bytes
+        MergeCoordinator.CatchUp(context, _queue.Key, vote.Object, owner, _view.Ring.Epoch, merged => merged is { } bytes
             ? vote with { Object = bytes }
             : new OrderVoteResponse(vote.Ticket, RegisterOutcome.Unsure, vote.Promised));
 
     private void Learn(SiblingSet held, bool isOwn)
     {
-        if (Round.Request.Kind == VoteKind.Read)
+        if (Round.Kind == VoteKind.Read)
             (_start, _batch) = (isOwn ? held : _start.Merge(held), null);
         else if (!_hasRead)
             (_start, _hasMissedWrites) = (Layers.WithUnorderedOf(_start, held), _hasMissedWrites || !isOwn);
     }
 
     // A write with a condition reads first: it could be refused in step 3, after readers have seen it.
-    private bool TryWriteUnread(IActorContext context)
+    private bool TryWriteUnread(IActorContext context, ulong? replaced = null)
     {
-        if (requests.TrueForAll(static one => one.Operation is KeyAccess { Mode: AccessMode.OwnCopy }))
+        if (_requests.TrueForAll(static one => one.Operation is KeyAccess { Mode: AccessMode.OwnCopy }))
         {
             if (TryRun(context, isCurrent: true))
                 Complete(context);
             return true;
         }
 
-        bool isCurrent = OrderBallot.TermOf(_start.Ballot) == election.Term;
-        if (requests.Exists(static one =>
+        bool isCurrent = OrderBallot.TermOf(_start.Ballot) == _election.Term;
+        if (_requests.Exists(static one =>
             one.Operation is not (CommandOperation or { Overwrites: true } or KeyAccess { Mode: < AccessMode.ReadFirst }))
-            || !(isCurrent || requests[0].Operation.Overwrites))
+            || !(isCurrent || _requests[0].Operation.Overwrites))
             return false;
         if (!TryRun(context, isCurrent))
             return true;
         if (_batch!.IsChanged)
-            Accept(context);
+            Accept(context, replaced);
         else if (!isCurrent)
             _batch = null;
         return _batch is { IsChanged: true };
@@ -169,14 +208,14 @@ internal sealed class OrderedWrite(
         Continue(context);
     }
 
-    private void Continue(IActorContext context)
+    public void Continue(IActorContext context)
     {
         if (!Round.HasOwnVote)
             return;
-        bool isRead = Round.Request.Kind == VoteKind.Read;
+        bool isRead = Round.Kind == VoteKind.Read;
         if (Quorum.IsReachedBy(Round.Granted) && (!isRead || Round.HasReadAll))
         {
-            election.Confirm(Round.AskedAt);
+            _election.Confirm(Round.AskedAt);
             if (isRead)
                 OnRead(context);
             else
@@ -184,7 +223,7 @@ internal sealed class OrderedWrite(
         }
         else if (Round.IsComplete || !Round.CanReach(Quorum))
         {
-            Fail(context, Round.IsOutbid || election.IsHandingOver ? null : OrderErrors.NoMajority());
+            Fail(context, Round.IsOutbid || _election.IsHandingOver ? null : OrderErrors.NoMajority());
         }
     }
 
@@ -195,8 +234,8 @@ internal sealed class OrderedWrite(
             return;
 
         // An owner that has not answered may have the write of a deposed primary. It loses only against a ballot of this term.
-        bool isFenced = Round.Granted == view.All || OrderBallot.TermOf(_start.Ballot) == election.Term
-            || requests.TrueForAll(static one => one.Operation is CommandOperation { IsRead: true });
+        bool isFenced = Round.Granted == _view.All || OrderBallot.TermOf(_start.Ballot) == _election.Term
+            || _requests.TrueForAll(static one => one.Operation is CommandOperation { IsRead: true });
         if (!_batch!.IsChanged && isFenced && Round.IsOnMajority(VersionHash.Of(_start)))
             Complete(context);
         else if (_batch.IsChanged || Round.IsComplete || context.Now - Round.AskedAt > ReadPatience)
@@ -208,16 +247,16 @@ internal sealed class OrderedWrite(
         // A client has read the result and built on it. A second run would count twice.
         if (!_hasMissedWrites || Layers.HasRemovedAfter(_start.Ballot, _written, _start))
         {
-            sequencer.Spread(context, Round, _written);
+            _sequencer.Spread(context, Round, _written);
             Complete(context);
             return;
         }
 
         (_hasRead, _hasMissedWrites) = (true, false);
-        bool isCurrent = OrderBallot.TermOf(_start.Ballot) == election.Term;
+        bool isCurrent = OrderBallot.TermOf(_start.Ballot) == _election.Term;
         if (!TryRun(context, isCurrent))
             return;
-        if (_batch!.Results.Count == requests.Count && (isCurrent || _batch.IsChanged))
+        if (_batch!.Results.Count == _requests.Count && (isCurrent || _batch.IsChanged))
             Accept(context);
         else
             Fail(context, error: null);
@@ -228,9 +267,9 @@ internal sealed class OrderedWrite(
     private bool TryRun(IActorContext context, bool isCurrent)
     {
         ulong latest = OrderBallot.LatestOf(_start.Seen);
-        if (election.IsBehind(latest))
+        if (_election.IsBehind(latest))
         {
-            election.OnOutbid(context, OrderBallot.TermOf(latest));
+            _election.OnOutbid(context, OrderBallot.TermOf(latest));
             Fail(context, error: null);
             return false;
         }
@@ -244,12 +283,12 @@ internal sealed class OrderedWrite(
         if (!TryDropLate(context))
             return false;
         _nowMillis = _accepts == 0 ? context.ClusterNow.ToUnixTimeMilliseconds() : _nowMillis;
-        _batch = new OperationBatch(view, election, _start, _nowMillis) { ReadBytesMax = CommandOperation.ReadBytesMax };
-        while (_batch.Results.Count < requests.Count && (_accepts > 0 || !_batch.IsFull)
-            && (isCurrent || _batch.IsChanged || requests[_batch.Results.Count].Operation.Overwrites))
-            _batch.RunNext(context, requests);
+        _batch = _reusedBatch.Begin(_view, _election, _start, _nowMillis, CommandOperation.ReadBytesMax);
+        while (_batch.Results.Count < _requests.Count && (_accepts > 0 || !_batch.IsFull)
+            && (isCurrent || _batch.IsChanged || _requests[_batch.Results.Count].Operation.Overwrites))
+            _batch.RunNext(context, _requests);
         if (_accepts == 0 && _batch.IsFull)
-            queue.TakeBack(requests, _batch.Results.Count);
+            _queue.TakeBack(_requests, _batch.Results.Count);
         return true;
     }
 
@@ -257,9 +296,9 @@ internal sealed class OrderedWrite(
     private bool TryDropLate(IActorContext context)
     {
         int late = 0;
-        foreach (OrderRequest request in requests)
+        foreach (OrderRequest request in _requests)
             late += context.Now >= request.Deadline ? 1 : 0;
-        if (late == requests.Count)
+        if (late == _requests.Count)
         {
             Fail(context, OrderErrors.NotBegun());
             return false;
@@ -267,30 +306,32 @@ internal sealed class OrderedWrite(
 
         if (late > 0 && _accepts == 0)
         {
-            sequencer.DropLate(context, requests);
+            _sequencer.DropLate(context, _requests);
             _batch = null;
         }
 
         return true;
     }
 
-    private void Accept(IActorContext context)
+    /// <param name="replaced">The version of the own object, if it was not read.</param>
+    private void Accept(IActorContext context, ulong? replaced = null)
     {
-        _written = _batch!.IsChanged ? _batch.Set : Layers.WrittenBack(_start, election.NextBallot(context), TombstoneOfWriteBack());
-        IReadOnlySet<NodeId> full = view.Full.At(context.Now);
-        if (!Quorum.CanBeReachedWithout(view.Unreachable))
+        _written = _batch!.IsChanged ? _batch.Set : Layers.WrittenBack(_start, _election.NextBallot(context), TombstoneOfWriteBack());
+        IReadOnlySet<NodeId> full = _view.Full.At(context.Now);
+        if (!Quorum.CanBeReachedWithout(_view.Unreachable))
         {
-            Fail(context, election.IsHandingOver ? null : OrderErrors.NoMajority());
+            Fail(context, _election.IsHandingOver ? null : OrderErrors.NoMajority());
         }
-        else if (!Quorum.CanBeReachedWithout(view.Unreachable | view.RanksOf(full)) && WriteTraits.NeedsSpace(queue.Key, _start, _written))
+        else if (!Quorum.CanBeReachedWithout(_view.Unreachable | _view.RanksOf(full))
+            && WriteTraits.NeedsSpace(_queue.Key, _start, _written))
         {
             Fail(context, ReplicaErrors.InsufficientStorage([.. full.Order().Select(static node => node.Name)]));
         }
         else
         {
             _hasChanged |= _batch.IsChanged;
-            ReadOnlyMemory<byte> change = PageStore.Propose(context, queue.Key, _start, _written);
-            Open(context, VoteKind.Accept, change, _start.IsPaged ? 0 : VersionHash.Of(_start));
+            ReadOnlyMemory<byte> change = PageStore.Propose(context, _queue.Key, _start, _written);
+            Open(context, VoteKind.Accept, change, replaced ?? (_start.IsPaged ? 0 : VersionHash.Of(_start)));
             Round.AskAll(context, _written);
             _hasOverlapped |= Round.Overlaps;
         }
@@ -299,25 +340,22 @@ internal sealed class OrderedWrite(
     // Only a delete outranks a value that was set without a majority. Any other command has merely found nothing.
     private ValueContent TombstoneOfWriteBack() => new(default, null, _nowMillis, IsTombstone: true)
     {
-        Yields = !requests.Exists(static one => one.Operation is CommandOperation { Deletes: true }),
+        Yields = !_requests.Exists(static one => one.Operation is CommandOperation { Deletes: true }),
     };
 
     private VoteRound Open(IActorContext context, VoteKind kind, ReadOnlyMemory<byte> bytes, ulong includes = VersionHash.Absent)
     {
-        VoteRound? before = Round;
+        _view.Loop.ByRound.Remove(Round.Ticket);
         _openedAt = context.Now;
         _accepts += kind == VoteKind.Accept ? 1 : 0;
-        Round = new VoteRound(view, new(queue.Key, kind, election.Term, bytes, view.NextRound(context), context.Self, view.Ring.Epoch)
-        {
-            KnownVersion = includes,
-        });
-        sequencer.Track(this, before);
+        Round.Open(_view, kind, new(_queue.Key, bytes, includes, (uint)_election.Term, _view.NextRound(context)));
+        _view.Loop.ByRound.Add(Round.Ticket, this);
         return Round;
     }
 
     private void OnOwnRefusal(IActorContext context, RegisterOutcome outcome)
     {
-        bool isAccept = Round.Request.Kind == VoteKind.Accept;
+        bool isAccept = Round.Kind == VoteKind.Accept;
         if (outcome == RegisterOutcome.Unsure && !IsRetired)
         {
             _accepts += isAccept ? 1 : 0; // The round repeats it.
@@ -326,14 +364,14 @@ internal sealed class OrderedWrite(
 
         // A later term may have come while the accept was written. After any other refusal nothing was stored here.
         if (_hasOverlapped && outcome != RegisterOutcome.Unsure)
-            election.OnOwnWriteLost(context);
+            _election.OnOwnWriteLost(context);
         _accepts -= isAccept && !_hasOverlapped && outcome != RegisterOutcome.Outbid ? 1 : 0;
         string self = context.Self.Node.Name;
         Fail(context, outcome switch
         {
             RegisterOutcome.Outbid or RegisterOutcome.Unsure => null,
             RegisterOutcome.Busy => ReplicaErrors.Busy(self),
-            _ when election.TryStepAside(context, context.Now + BadDiskPause) => null,
+            _ when _election.TryStepAside(context, context.Now + BadDiskPause) => null,
             RegisterOutcome.DiskFull => ReplicaErrors.DiskNearlyFull(self),
             _ => StrongErrors.CannotVote(self),
         });
@@ -341,8 +379,8 @@ internal sealed class OrderedWrite(
 
     private void Complete(IActorContext context)
     {
-        for (int index = 0; index < requests.Count; index++)
-            sequencer.Answer(context, requests[index], _batch!.Results[index]);
-        sequencer.End(context, queue);
+        for (int index = 0; index < _requests.Count; index++)
+            _sequencer.Answer(context, _requests[index], _batch!.Results[index]);
+        _sequencer.End(context, _queue);
     }
 }

@@ -9,7 +9,10 @@ namespace AkkaKv.Core.Ordering;
 /// <summary>What this node knows of a partition's owners. Sets of owners are masks of their ranks.</summary>
 internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions replica)
 {
-    private ulong _lastRound;
+    // Nearly all writes have the same W.
+    private (int W, JointQuorum Quorum) _lastQuorum;
+
+    public LoopWrites Loop { get; set; } = null!;
 
     public GatewayOptions Gateway => gateway;
 
@@ -40,7 +43,7 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
     /// <summary>The owners with neither a link nor a detour.</summary>
     public uint Unreachable { get; private set; }
 
-    public uint All => (uint)((1UL << Owners.Count) - 1);
+    public uint All { get; private set; }
 
     public bool MayLead => OwnRank >= 0 && OwnRank < Owners.First.Count;
 
@@ -54,10 +57,11 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
 
     public void Adopt(IActorContext context, RingSnapshot ring, ReachabilitySnapshot reachability)
     {
-        (Ring, Reachability) = (ring, reachability);
+        (Ring, Reachability, _lastQuorum) = (ring, reachability, (-1, default));
         if (!IsKnown)
             return;
         Owners = JointOwners.Of(ring, (int)context.Self.Number);
+        All = (uint)((1UL << Owners.Count) - 1);
         Candidates = PrimaryOrder.Of(Owners.First);
         OwnRank = Owners.RankOf(context.Self.Node);
         Unreachable = All & ~RanksOf(reachability.Reachable);
@@ -82,15 +86,10 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
     }
 
     /// <summary>A majority of each ring, and at least W.</summary>
-    public JointQuorum QuorumOf(int w)
-    {
-        (QuorumHalf first, QuorumHalf second) = Owners.Majorities;
-        return Owners.QuorumOf(Math.Max(VotesIn(Ring, w), first.Needed), Math.Max(VotesIn(Ring.Second ?? Ring, w), second.Needed));
-    }
+    public JointQuorum QuorumOf(int w) => (_lastQuorum.W == w ? _lastQuorum : _lastQuorum = (w, FindQuorum(w))).Quorum;
 
-    /// <summary>The first of a ticket for each rank. They start at random, so that no response to an earlier process counts.</summary>
-    public ulong NextRound(IActorContext context) =>
-        _lastRound = (_lastRound == 0 ? RoundOf(context.Random.NextUInt64() >> 2) : _lastRound) + JointQuorum.RanksMax;
+    /// <inheritdoc cref="LoopWrites.NextRound"/>
+    public ulong NextRound(IActorContext context) => Loop.NextRound(context);
 
     /// <summary>Sends a message to this partition's actor of an owner, if it is reachable.</summary>
     public void Send(IActorContext context, int rank, ActorRole role, Message message)
@@ -108,6 +107,12 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
             if ((ranks & (1u << rank)) != 0)
                 Send(context, rank, ActorRole.Replica, rank == 0 ? vote : vote with { Ticket = vote.Ticket + (ulong)rank });
         }
+    }
+
+    private JointQuorum FindQuorum(int w)
+    {
+        (QuorumHalf first, QuorumHalf second) = Owners.Majorities;
+        return Owners.QuorumOf(Math.Max(VotesIn(Ring, w), first.Needed), Math.Max(VotesIn(Ring.Second ?? Ring, w), second.Needed));
     }
 
     // The client's node has chosen W for the N of its ring. While N changes, default reads of either half must find the write.

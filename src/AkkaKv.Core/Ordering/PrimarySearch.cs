@@ -23,6 +23,7 @@ internal sealed class PrimarySearch(PartitionView view)
     private (TimeSpan First, TimeSpan Last)? _withoutVoters;
     private bool _insists;
     private bool _isPausing;
+    private bool _hasDetours;
 
     // What the answers of this pass over the candidates have shown.
     private bool _hasHope;
@@ -84,13 +85,23 @@ internal sealed class PrimarySearch(PartitionView view)
     private void BeginPass(IActorContext context)
     {
         (_isPausing, _hasHope, _lacksVoters, _wasDeclined, _named) = (false, false, false, false, null);
-        NodeId self = context.Self.Node;
-        _passAt = context.Now;
+        (_passAt, _hasDetours) = (context.Now, false);
         _candidates.Clear();
-        _candidates.AddRange(view.Candidates.Where(view.Reachability.IsReachable).Select(owner => new OrderRoute(self, owner)));
+        foreach (NodeId owner in view.Candidates)
+        {
+            if (view.Reachability.IsReachable(owner))
+                _candidates.Add(new OrderRoute(context.Self.Node, owner));
+        }
+
+        AskNext(context);
+    }
+
+    // Most searches end at their first owner, and need none.
+    private void AddDetours(NodeId self)
+    {
+        _hasDetours = true;
         foreach (NodeId owner in view.Candidates)
             _candidates.AddRange(DetoursTo(self, owner).Where(route => !view.Owners.First.Contains(route.Via!.Value)).Take(1));
-        AskNext(context);
     }
 
     private void Follow(IActorContext context, NodeId primary)
@@ -109,6 +120,8 @@ internal sealed class PrimarySearch(PartitionView view)
 
     private void AskNext(IActorContext context)
     {
+        if (_candidates.Count == 0 && !_hasDetours)
+            AddDetours(context.Self.Node);
         if (_candidates.Count == 0)
         {
             EndPass(context);

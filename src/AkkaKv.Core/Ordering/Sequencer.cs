@@ -15,15 +15,13 @@ namespace AkkaKv.Core.Ordering;
 internal sealed class Sequencer(PartitionView view, Election election)
 {
     private readonly OrderedDictionary<StoreKey, KeyQueue> _queues = [];
-    private readonly Dictionary<ulong, OrderedWrite> _byRound = [];
-    private readonly MissedWrites _missed = new(view);
 
     public HoldTable Holds { get; } = new(view.Replica.UnderWayMax, view.Gateway.Limits.ValueBytesMax);
 
     /// <summary>The operations that have no response yet.</summary>
     public int UnderWay { get; private set; }
 
-    public bool IsBusy => _queues.Count > 0 || _missed.IsBusy;
+    public bool IsBusy => _queues.Count > 0;
 
     /// <summary>True when the operation would run before all that arrive later.</summary>
     public bool Admits(IActorContext context, OrderRequest request) =>
@@ -80,7 +78,8 @@ internal sealed class Sequencer(PartitionView view, Election election)
         else
         {
             if (queue is null)
-                _queues.Add(request.Key, queue = new KeyQueue(request.Key));
+                _queues.Add(request.Key, queue = view.Loop.Queues.Take());
+            queue.Key = request.Key;
             queue.Waiting.Add(request);
         }
 
@@ -89,7 +88,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
 
     public void OnVote(IActorContext context, OrderVoteResponse vote)
     {
-        if (_byRound.TryGetValue(PartitionView.RoundOf(vote.Ticket), out OrderedWrite? write))
+        if (view.Loop.ByRound.GetValueOrDefault(PartitionView.RoundOf(vote.Ticket)) is { } write && write.Partition == context.Self.Number)
         {
             Run(context, write, vote, static (write, context, vote) => write.OnVote(context, vote));
             return;
@@ -100,13 +99,16 @@ internal sealed class Sequencer(PartitionView view, Election election)
             election.OnOutbid(context, vote.Promised);
         if (vote.Outcome is RegisterOutcome.DiskFull or RegisterOutcome.Unable && PartitionView.RankOf(vote.Ticket) == view.OwnRank)
             election.OnOwnWriteLost(context);
-        _missed.OnVote(context, vote);
+        view.Loop.Missed.OnVote(context, vote.Ticket, vote.Outcome == RegisterOutcome.Granted);
     }
+
+    public static void OnCounted(IActorContext context, OrderedWrite write) =>
+        Run(context, write, 0, static (write, context, _) => write.Continue(context));
 
     // A read of the own replica waits for the healed record.
     public void OnVoteLost(IActorContext context, StoreKey key)
     {
-        if (_queues.GetValueOrDefault(key)?.Write is { Round: { HasAskedOthers: true } or { Request.Kind: VoteKind.Accept } } write)
+        if (_queues.GetValueOrDefault(key)?.Write is { Round: { HasAskedOthers: true } or { Kind: VoteKind.Accept } } write)
             write.Fail(context, error: null);
     }
 
@@ -118,7 +120,6 @@ internal sealed class Sequencer(PartitionView view, Election election)
 
     public void OnTick(IActorContext context)
     {
-        _missed.OnTick(context);
         foreach (KeyQueue queue in _queues.Values.ToArray())
         {
             if (queue.Waiting.Count > 0)
@@ -148,27 +149,20 @@ internal sealed class Sequencer(PartitionView view, Election election)
         return true;
     }
 
-    public void Track(OrderedWrite write, VoteRound? before)
-    {
-        if (before is not null)
-            _byRound.Remove(before.Request.Ticket);
-        _byRound.Add(write.Round.Request.Ticket, write);
-    }
-
     /// <summary>Brings a committed write to the remaining owners, and frees the values that it has masked.</summary>
     public void Spread(IActorContext context, VoteRound round, SiblingSet written)
     {
         SiblingSet committed = Layers.Committed(written);
-        ReadOnlyMemory<byte> bytes = committed == written ? round.Request.Object : ObjectHead.EncodeChange(written, committed);
+        ReadOnlyMemory<byte> bytes = committed == written ? round.Object : ObjectHead.EncodeChange(written, committed);
         if (committed != written)
-            view.Ask(context, view.All, round.Request with { Object = bytes, Ticket = view.NextRound(context) });
-        _missed.Add(context, round, bytes);
+            view.Ask(context, view.All, round.RequestOf(context) with { Object = bytes, Ticket = view.NextRound(context) });
+        view.Loop.Missed.Add(context, view, round, bytes);
     }
 
     public void End(IActorContext context, KeyQueue queue)
     {
-        if (queue.Write!.Round is { } round)
-            _byRound.Remove(round.Request.Ticket);
+        view.Loop.ByRound.Remove(queue.Write!.Round.Ticket);
+        view.Loop.Writes.End(queue.Write);
         queue.Write = null;
         Continue(context, queue);
     }
@@ -203,6 +197,9 @@ internal sealed class Sequencer(PartitionView view, Election election)
             access.End(context, result);
         else if (ReferenceEquals(result?.Error, TransactionErrors.Unsettled))
             Holds.TakeBack(context, new HeldOrderRequest(this, request));
+        else if (request is { Operation: CommandOperation or WriteOperation, Route.Via: null } && !context.IsTraced
+            && result?.ValueOrDefault is { Reply.Length: <= CommandDone.ReplyBytesMax } done && !Holds.Has(request.Key))
+            view.Loop.Answer(context, request, done);
         else
             Holds.Respond(context, request.Key, request.Back(context.Self), request.ResponseOf(context, result));
     }
@@ -228,10 +225,15 @@ internal sealed class Sequencer(PartitionView view, Election election)
     {
         // A write may end within its first step, and the key may have a new queue by now.
         if (queue is { Write: null, Waiting.Count: 0 } && _queues.TryGetValue(queue.Key, out KeyQueue? known, out int at) && known == queue)
+        {
             _queues.RemoveAt(at);
+            view.Loop.Queues.End(queue);
+        }
+
         if (queue is not { Write: null, Waiting.Count: > 0 } || view.OwnRank < 0 || election.IsHandingOver || !election.TryUse(context))
             return;
-        queue.Write = new OrderedWrite(view, election, this, queue, queue.TakeBatch());
+        queue.Write = view.Loop.Writes.Take();
+        queue.Write.Take(context, view, election, this, queue);
         Run(context, queue.Write, 0, static (write, context, _) => write.Begin(context));
     }
 }

@@ -8,24 +8,35 @@ namespace AkkaKv.Core.Ordering;
 
 /// <summary>One request to the owners of a key, and their votes. Sets of owners are masks of their ranks.</summary>
 /// <remarks>Reads and accepts may be repeated, so an owner that is busy, silent or has another ring is asked again.</remarks>
-internal sealed class VoteRound(PartitionView view, OrderVoteRequest request)
+internal sealed class VoteRound
 {
+    private static readonly TimeSpan FirstPatience = TimeSpan.FromMilliseconds(400);
     private static readonly TimeSpan BusyPatience = TimeSpan.FromMilliseconds(10);
 
-    private TimeSpan _patience = TimeSpan.FromMilliseconds(400);
-    private TimeSpan _repeatAt = TimeSpan.MaxValue;
+    private PartitionView _view = null!;
+    private Accept _request;
+    private long _epoch;
+    private TimeSpan _patience;
+    private TimeSpan _repeatAt;
     private TimeSpan _busyUntil;
     private uint _busy;
     private uint _refilling;
     private ulong[]? _versions;
 
-    public OrderVoteRequest Request { get; private set; } = request;
+    public VoteKind Kind { get; private set; }
+
+    public StoreKey Key => _request.Key;
+
+    public ReadOnlyMemory<byte> Object => _request.Object;
+
+    /// <summary>0 before the first request.</summary>
+    public ulong Ticket => _request.Ticket;
 
     public TimeSpan AskedAt { get; private set; }
 
     public bool HasAskedOthers => _repeatAt != TimeSpan.MaxValue;
 
-    public bool HasOwnVote => (Granted & (1u << view.OwnRank)) != 0;
+    public bool HasOwnVote => (Granted & (1u << _view.OwnRank)) != 0;
 
     /// <summary>The others were asked while the own replica was syncing.</summary>
     public bool Overlaps { get; private set; }
@@ -33,25 +44,42 @@ internal sealed class VoteRound(PartitionView view, OrderVoteRequest request)
     public uint Granted { get; private set; }
 
     /// <summary>The owners that will not vote.</summary>
-    public uint Failed => (Refused | view.Unreachable) & ~Granted;
+    public uint Failed => (Refused | _view.Unreachable) & ~Granted;
 
     public bool IsOutbid { get; private set; }
 
-    public bool IsComplete => (Granted | Failed) == view.All;
+    public bool IsComplete => (Granted | Failed) == _view.All;
 
     /// <summary>The owners that have answered a read hold every committed write between them.</summary>
-    public bool HasReadAll => Granted == view.All || view.Owners.Majorities.IsReachedBy(Granted & ~_refilling);
+    public bool HasReadAll => Granted == _view.All || _view.Owners.Majorities.IsReachedBy(Granted & ~_refilling);
 
     private uint Refused { get; set; }
 
-    public void AskSelf(IActorContext context) => view.Ask(context, 1u << view.OwnRank, Request);
+    /// <summary>Forgets the previous request and its votes.</summary>
+    /// <param name="request">A read has no object.</param>
+    public void Open(PartitionView view, VoteKind kind, in Accept request)
+    {
+        (_view, Kind, _request, _epoch) = (view, kind, request, view.Ring.Epoch);
+        (_patience, _repeatAt, _busyUntil, AskedAt) = (FirstPatience, TimeSpan.MaxValue, default, default);
+        (Granted, Refused, _busy, _refilling, _versions, Overlaps, IsOutbid) = (0, 0, 0, 0, null, false, false);
+    }
+
+    public void Clear() => _request = default;
+
+    /// <summary>The message for the first rank.</summary>
+    public OrderVoteRequest RequestOf(IActorContext context) =>
+        new(Key, Kind, _request.Term, Object, Ticket, context.Self, _epoch) { KnownVersion = _request.Includes };
+
+    public void AskSelf(IActorContext context) => _view.Ask(context, 1u << _view.OwnRank, RequestOf(context));
 
     /// <summary>Asks the own replica, and the others too if that stages the object at once. Then all owners sync together.</summary>
     public void AskAll(IActorContext context, SiblingSet written)
     {
-        OrderVoteRequest own = Request with { Ticket = Request.Ticket + (ulong)view.OwnRank, Decoded = written };
+        if (TryAskInBatches(context, written))
+            return;
+        OrderVoteRequest own = RequestOf(context) with { Ticket = Ticket + (ulong)_view.OwnRank, Decoded = written };
         context.Deliver(context.Self with { Role = ActorRole.Replica }, own);
-        if (!view.Acceptor.IsStaging(Request.Key, written))
+        if (!_view.Acceptor.IsStaging(Key, written))
             return;
         AskOthers(context);
         Overlaps = true;
@@ -62,12 +90,14 @@ internal sealed class VoteRound(PartitionView view, OrderVoteRequest request)
         if (Overlaps)
             return;
         if (_versions is not null)
-            Request = Request with { KnownVersion = _versions[view.OwnRank] };
+            _request = _request with { Includes = _versions[_view.OwnRank] };
         (AskedAt, _repeatAt) = (context.Now, context.Now + _patience);
-        view.Ask(context, ~(Granted | (1u << view.OwnRank)), Request);
+        _view.Ask(context, ~(Granted | (1u << _view.OwnRank)), RequestOf(context));
     }
 
     public bool CanReach(JointQuorum quorum) => quorum.CanBeReachedWithout(Failed);
+
+    public void Grant(int rank) => Granted |= (1u << rank) & _view.All;
 
     public void Count(IActorContext context, int rank, OrderVoteResponse vote)
     {
@@ -81,17 +111,17 @@ internal sealed class VoteRound(PartitionView view, OrderVoteRequest request)
         }
 
         _refilling |= vote.IsRefilling ? owner : 0;
-        if (Request.Kind == VoteKind.Read)
-            (_versions ??= new ulong[view.Owners.Count])[rank] = vote.Version;
+        if (Kind == VoteKind.Read)
+            (_versions ??= new ulong[_view.Owners.Count])[rank] = vote.Version;
     }
 
     /// <summary>True when a majority has answered a read with this version.</summary>
     public bool IsOnMajority(ulong version)
     {
         uint same = 0;
-        for (int rank = 0; rank < view.Owners.Count; rank++)
+        for (int rank = 0; rank < _view.Owners.Count; rank++)
             same |= _versions![rank] == version ? 1u << rank : 0;
-        return view.Owners.Majorities.IsReachedBy(same & Granted);
+        return _view.Owners.Majorities.IsReachedBy(same & Granted);
     }
 
     public void OnTick(IActorContext context)
@@ -100,6 +130,23 @@ internal sealed class VoteRound(PartitionView view, OrderVoteRequest request)
         if (context.Now >= _repeatAt)
             (again, _repeatAt) = (~Refused, context.Now + (_patience *= 2));
         _busy &= ~again;
-        view.Ask(context, again & ~Granted, Request);
+        if (again != 0)
+            _view.Ask(context, again & ~Granted, RequestOf(context));
+    }
+
+    private bool TryAskInBatches(IActorContext context, SiblingSet written)
+    {
+        Accept own = _request with { Ticket = Ticket + (ulong)_view.OwnRank };
+        if (Object.Length > Accept.ObjectBytesMax || ObjectHead.NeedsPages(Object) || !_view.HasDirectMajority || context.IsTraced
+            || written.IsPaged || !_view.Acceptor.TryStage(context, own, _epoch, _view.Loop.Address, written))
+            return false;
+        (AskedAt, _repeatAt, Overlaps) = (context.Now, context.Now + _patience, true);
+        for (int rank = 0; rank < _view.Owners.Count; rank++)
+        {
+            if (rank != _view.OwnRank && (_view.Unreachable & (1u << rank)) == 0)
+                _view.Loop.Ask(context, _view.Owners[rank], _request with { Ticket = Ticket + (ulong)rank }, _epoch);
+        }
+
+        return true;
     }
 }

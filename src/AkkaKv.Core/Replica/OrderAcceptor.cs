@@ -18,6 +18,9 @@ internal sealed class OrderAcceptor(
     /// <summary>For this time after its last request, a primary is named to other candidates.</summary>
     public static readonly TimeSpan FollowTime = TimeSpan.FromSeconds(2);
 
+    private StagedAccepts _staged = null!;
+    private PageStore _pageStore = null!;
+    private Address _self;
     private StoreKey? _termKey;
     private VotingAllowed? _allowed;
     private NodeId? _primary;
@@ -30,16 +33,23 @@ internal sealed class OrderAcceptor(
     // The term of a prepare that is being written. A primary that was confirmed meanwhile would be deposed during its first write.
     private ulong _bid;
 
+    // No replaceable object has a later term. The promise is no such bound, because a clearing removes it.
+    private uint _acceptedTermMax;
+
     /// <summary>Counts the reads and scans that may have missed a staged write.</summary>
     public uint Lookups { get; private set; }
 
     public Completeness Completeness { get; set; }
+
+    public void Start(IActorContext context) =>
+        (_staged, _pageStore, _self) = (records.Accepts = StagedAccepts.Of(context), PageStore.Of(context), context.Self);
 
     public void Receive(IActorContext context, Message message)
     {
         switch (message)
         {
             case OrderVoteRequest vote: OnVote(context, vote); break;
+            case OutboxDue: _staged.Flush(context); break;
             case PreVoteRequest poll: OnPreVote(context, poll); break;
             case TermEnded ended: _primary = _primary == ended.Primary && ended.Term >= _promised ? null : _primary; break;
             case VotingAllowed allowed: _allowed = allowed; break;
@@ -63,6 +73,47 @@ internal sealed class OrderAcceptor(
             ? set
             : null;
 
+    /// <summary>As <see cref="Peek"/>, for an overwrite: only the version, if the object has nothing that outlives one.</summary>
+    public ulong? PeekReplaceable(IActorContext context, StoreKey key, ulong term, long epoch) =>
+        TermOfCopy(key, epoch) == term && _acceptedTermMax <= term && unread.IsAtRest(key) ? context.Store.ReplaceableVersionOf(key) : null;
+
+    /// <summary>Stages the usual accept: its term is promised, and the index shows the version from which it was made.</summary>
+    /// <param name="context">Of any actor of this event loop.</param>
+    /// <param name="decoded">The object, at its primary.</param>
+    /// <returns>False when nothing was done, so that it takes an <see cref="OrderVoteRequest"/>.</returns>
+    public bool TryStage(IActorContext context, in Accept accept, long epoch, Address replyTo, SiblingSet? decoded = null)
+    {
+        StoreKey key = accept.Key;
+        if (_allowed is null || accept.Term != _promised || !fence.Takes(epoch) || !fence.Buckets.IsCurrent(key)
+            || !unread.Holds(context, key, accept.Includes) || !context.Store.HasRoomFor(accept.Object.Length)
+            || _pageStore.Values.Find(key) is not null
+            || !AcceptTraits.TryDescribe(accept, decoded, _pageStore.Options.Shape.InlineBytesMax, out RecordLife life, out bool frees)
+            || !bound.TryEnter())
+            return false;
+        Follow(context, replyTo.Node, via: null);
+        _acceptedTermMax = Math.Max(_acceptedTermMax, accept.Term);
+        ulong ticket = _staged.Add(new StagedAccept(accept, epoch, replyTo, life.State.Version, Lookups));
+        context.Send(
+            new Address(_self.Node, ActorRole.Store, 0),
+            new StoreWriteRequest(key, accept.Object, ticket, _self) { FreesSpace = frees, IsCopy = decoded is null, Life = life });
+        return true;
+    }
+
+    public void OnWritten(IActorContext context, StoreWriteResponse done)
+    {
+        _staged.Remove(context, done.Ticket, out StagedAccept staged);
+        unread.OnWritten(context, staged, done.Outcome);
+        if (done.Outcome == StoreOutcome.Done)
+            pages.CatchUps.OnChanged(context, staged.Accept.Key);
+        bound.Leave();
+        RegisterOutcome verdict = VerdictOf(ReplicaOutcomes.Of(done.Outcome), staged.Accept.Term, staged.Epoch);
+        (bool wasMissed, var primary) = (staged.Lookups != Lookups, new Address(staged.ReplyTo.Node, ActorRole.Order, _self.Number));
+        if (verdict == RegisterOutcome.Granted && !wasMissed)
+            _staged.Grant(context, staged);
+        else
+            context.Send(primary, new OrderVoteResponse(staged.Accept.Ticket, verdict, _promised) { WasMissed = wasMissed });
+    }
+
     /// <summary>True when the store has taken this very object, and has not synced it yet.</summary>
     public bool IsStaging(StoreKey key, SiblingSet set) => records.WorkOf(key) is { Staged: { } staged } work
         && (staged == set || (set.IsPaged && work is { WritesUnderWay: 1, Newest.Changes: [ReplicaChange.OrderVote { HasRoom: true }] }
@@ -70,7 +121,7 @@ internal sealed class OrderAcceptor(
 
     /// <summary>An owner that has lost its copies may be looking for them.</summary>
     /// <param name="key">Null for any key.</param>
-    public void OnLookup(StoreKey? key) => Lookups += key is null || records.WorkOf(key) is not null ? 1u : 0;
+    public void OnLookup(StoreKey? key) => Lookups += key is null || records.IsChanging(key) ? 1u : 0;
 
     /// <summary>A record was read or written. Transfers and repairs raise the promise too.</summary>
     public void OnDurable(StoreKey key, SiblingSet record)
@@ -114,12 +165,8 @@ internal sealed class OrderAcceptor(
 
     public void Finish(IActorContext context, ReplicaChange.OrderVote vote, ReplicaOutcome outcome)
     {
-        // If the ring has changed during the write, a new owner may have copied the record without this vote.
         OrderVoteRequest request = vote.Request;
-        RegisterOutcome verdict = outcome != ReplicaOutcome.Done || !fence.Takes(request.Epoch) ? ReplicaVotes.RefusalOf(outcome)
-            : request.Term == _promised ? RegisterOutcome.Granted
-            : request.Term < _promised ? RegisterOutcome.Outbid
-            : RegisterOutcome.Unsure;
+        RegisterOutcome verdict = VerdictOf(outcome, request.Term, request.Epoch);
         if (verdict == RegisterOutcome.Granted && vote.IsPromising)
             Follow(context, request.ReplyTo.Node, request.Via);
         if (verdict == RegisterOutcome.Granted && vote.IsPromising && request.Kind != VoteKind.Prepare)
@@ -137,6 +184,13 @@ internal sealed class OrderAcceptor(
                 || (Completeness == Completeness.Refilling && vote.Version == VersionHash.Of(SiblingSet.Empty)),
         });
     }
+
+    // If the ring has changed during the write, a new owner may have copied the record without this vote.
+    private RegisterOutcome VerdictOf(ReplicaOutcome outcome, ulong term, long epoch) =>
+        outcome != ReplicaOutcome.Done || !fence.Takes(epoch) ? ReplicaVotes.RefusalOf(outcome)
+        : term == _promised ? RegisterOutcome.Granted
+        : term < _promised ? RegisterOutcome.Outbid
+        : RegisterOutcome.Unsure;
 
     private void OnVote(IActorContext context, OrderVoteRequest vote)
     {

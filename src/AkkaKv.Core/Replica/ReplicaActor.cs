@@ -49,12 +49,17 @@ public sealed class ReplicaActor : Actor
     /// <summary>Makes the actor that answers a read of a paged value for this replica.</summary>
     internal Func<ReplicaViewRequest, Address, Actor>? MakeView { get; init; }
 
-    public override void Start(IActorContext context) => _writes.Pages.Start(context);
+    public override void Start(IActorContext context)
+    {
+        _writes.Pages.Start(context);
+        _writes.Order.Start(context);
+    }
 
     public override void Receive(IActorContext context, Message message)
     {
         switch (message)
         {
+            case StoreWriteResponse done when StagedAccepts.Asked(done): _writes.Order.OnWritten(context, done); break;
             case ReplicaReadRequest read: OnRead(context, read); break;
             case ReplicaPutRequest put: OnPut(context, put); break;
             case ReplicaMergeRequest merge: OnMerge(context, merge); break;
@@ -71,7 +76,7 @@ public sealed class ReplicaActor : Actor
             case StoreReadResponse done: OnStoreReadDone(context, done); break;
             case StoreWriteResponse done: _writes.OnWritten(context, done); break;
             case RegisterVoteRequest vote: _writes.Vote(context, vote); break;
-            case OrderVoteRequest or PreVoteRequest or TermEnded: _writes.Order.Receive(context, message); break;
+            case OrderVoteRequest or PreVoteRequest or TermEnded or OutboxDue: _writes.Order.Receive(context, message); break;
             case VotingAllowed: _proposer.Receive(context, message); _writes.Order.Receive(context, message); break;
             case RegisterRequest or RegisterVoteResponse: _proposer.Receive(context, message); break;
             case ProposalDue or RegisterDeadline or LockWaitDue or HoldsDue: _proposer.Receive(context, message); break;

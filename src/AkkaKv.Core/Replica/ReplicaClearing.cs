@@ -141,6 +141,13 @@ internal sealed class ReplicaClearing(int keysMax)
             Remember(_meant, key);
     }
 
+    /// <summary>The store has answered one of the <see cref="StagedAccepts"/>.</summary>
+    public void NoteAccept(StoreKey key)
+    {
+        if (_clearedFor > 0)
+            Remember(_late, key);
+    }
+
     private bool IsMeant(ReplicaChange change) => change switch
     {
         ReplicaChange.Put put => put.Request.Epoch >= _clearedFor,

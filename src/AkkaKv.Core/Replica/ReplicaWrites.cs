@@ -49,7 +49,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         {
             GaveUp = (context, work) => _records.GiveUp(context, work, ReplicaOutcome.Corrupt),
         };
-        _unread = new UnreadWrites(_records, _damaged);
+        _unread = new UnreadWrites(_records, _damaged, tree, clearing);
         Order = new OrderAcceptor(_records, _unread, Pages, fence, bound, partitions);
     }
 

@@ -63,6 +63,9 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
     private readonly Dictionary<ulong, StagedWrite<TRecord, TChange>> _writes = [];
     private ulong _nextTicket;
 
+    /// <summary>Writes of the same records that need no work here; null for none.</summary>
+    public StagedAccepts? Accepts { get; set; }
+
     /// <summary>A ticket for a request to the store that no other request of this actor has.</summary>
     public ulong TakeTicket() => _nextTicket++;
 
@@ -84,11 +87,14 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
         _works.Add(key, work);
         ulong ticket = TakeTicket();
         _loads.Add(ticket, work);
-        if (stored.IsEmpty)
-            context.Send(StoreOf(context), new StoreReadRequest(key, ticket, context.Self, space));
-        else
+        if (!stored.IsEmpty)
             OnRead(context, new StoreReadResponse(ticket, StoreOutcome.Done, stored));
+        else if (new StoreReadRequest(key, ticket, context.Self, space) is var read && Accepts?.TryPostpone(read) is not true)
+            context.Send(StoreOf(context), read);
     }
+
+    /// <summary>False when the store has all changes of the key.</summary>
+    public bool IsChanging(StoreKey key) => WorkOf(key) is not null || Accepts?.Has(key) is true;
 
     /// <summary>The work under way for a key; null when the store has all its changes.</summary>
     public StagedWork<TRecord, TChange>? WorkOf(StoreKey key) =>

@@ -1,13 +1,15 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Replica;
 
 /// <summary>The usual overwrite: the index shows the version from which the sender has made its object, so no record is read.</summary>
-internal sealed class UnreadWrites(StagedRecords<SiblingSet, ReplicaChange> records, DamagedRecords damaged)
+internal sealed class UnreadWrites(
+    StagedRecords<SiblingSet, ReplicaChange> records, DamagedRecords damaged, PartitionTree tree, ReplicaClearing clearing)
 {
     /// <summary>True when the store has all of the key's changes, and its record is not known to be damaged.</summary>
-    public bool IsAtRest(StoreKey key) => records.WorkOf(key) is null && !damaged.Contains(key);
+    public bool IsAtRest(StoreKey key) => !records.IsChanging(key) && !damaged.Contains(key);
 
     public bool Holds(IActorContext context, StoreKey key, ulong version) => IsAtRest(key) && context.Store.VersionOf(key) == version;
 
@@ -22,5 +24,17 @@ internal sealed class UnreadWrites(StagedRecords<SiblingSet, ReplicaChange> reco
             return false;
         records.Write(context, records.BeginUnread(key, includes, SiblingSet.Empty), decoded, bytes, change);
         return true;
+    }
+
+    /// <summary>The store has answered one of the <see cref="StagedAccepts"/>.</summary>
+    public void OnWritten(IActorContext context, in StagedAccept staged, StoreOutcome outcome)
+    {
+        // The tree may have counted the replaced record as damaged meanwhile.
+        StoreKey key = staged.Accept.Key;
+        if (outcome == StoreOutcome.Failed || (outcome == StoreOutcome.Done && damaged.Remove(context, key)))
+            tree.Forget();
+        else if (outcome == StoreOutcome.Done)
+            tree.Changed(key, staged.Accept.Includes, staged.Version);
+        clearing.NoteAccept(key);
     }
 }

@@ -1,29 +1,44 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Replica;
 
 namespace AkkaKv.Core.Runs;
 
-/// <summary>Serves the batches for one event loop: puts their commands into the queues of their keys, and reads copies.</summary>
+/// <summary>Serves the batches for one event loop: queues their commands, counts their votes, and reads copies.</summary>
 /// <remarks>Invariant: a batch never waits for a key while it has reserved another one. So there is no deadlock. See ADR 98.</remarks>
 internal sealed class BatchActor(LoopPartitions partitions) : Actor
 {
     // A reservation whose decision is lost ends after one or two of these.
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(400);
+    private static readonly TimeSpan HintPeriod = TimeSpan.FromMilliseconds(20);
 
     private readonly List<Reservation> _reservations = [];
     private readonly Dictionary<StoreKey, int> _lastOfKey = [];
+    private LoopWrites _writes = null!;
     private bool _isTicking;
+    private bool _awaitsHints;
+
+    public override void Start(IActorContext context) => _writes = LoopWrites.Of(context, partitions);
 
     public override void Receive(IActorContext context, Message message)
     {
         switch (message)
         {
+            case OutboxDue: _writes.Flush(context); break;
+            case AcceptsResponse votes: _writes.OnVotes(context, votes); break;
+            case HintsDue: _awaitsHints = false; _writes.Missed.OnTick(context); break;
             case CopiesRequest read: OnRead(context, read); break;
             case BatchRequest { Reserves: true } batch: Reserve(context, batch); break;
             case BatchRequest batch: Run(context, batch); break;
             case BatchDecided decided: OnDecided(context, decided); break;
             case Tick: OnTick(context); break;
             default: throw new InvariantException($"a batch actor does not handle {message.GetType().Name}");
+        }
+
+        if (!_awaitsHints && _writes.Missed.IsBusy)
+        {
+            _awaitsHints = true;
+            context.StartTimer(HintPeriod, new HintsDue());
         }
 
         if (!_isTicking && _reservations.Count > 0)
@@ -134,4 +149,6 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
     }
 
     private sealed record Tick : Message;
+
+    private sealed record HintsDue : Message;
 }

@@ -45,7 +45,8 @@ internal sealed class RunActor : Actor
     {
         switch (message)
         {
-            case OrderResponse response: Continue(context, _sender.OnResponse(context, response)); break;
+            case CommandsDone done: OnDone(context, done); break;
+            case OrderResponse one: Continue(context, _sender.OnResponse(context, one.Ticket, one.Result, one.Now)); break;
             case OrderedRun or OrderedCall when !_routes.IsKnown: _early.Enqueue(message); break;
             case OrderedRun or OrderedCall: Begin(context, message); break;
             case ReadsDue: _reads.Flush(context); break;
@@ -129,6 +130,12 @@ internal sealed class RunActor : Actor
             _unrouted.Add((run, _routes.Ring.PartitionOf(unrouted)));
         else
             _reads.Begin(context, run);
+    }
+
+    private void OnDone(IActorContext context, CommandsDone done)
+    {
+        foreach ((ulong ticket, OperationResult result) in done.Results)
+            Continue(context, _sender.OnResponse(context, ticket, (KvResult<OperationResult>)result, done.Now));
     }
 
     private void OnRoute(IActorContext context, RouteResponse found)

@@ -24,11 +24,13 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
 
     private static readonly ReadsDue Due = new();
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan RepairPause = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan RepairPause = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan SamplePause = TimeSpan.FromMilliseconds(20);
 
     private readonly List<Batch> _open = [];
     private readonly List<Batch> _sent = [];
     private readonly Stack<Batch> _free = new();
+    private CommandRun? _commands;
     private Peer? _self;
     private ulong _lastTicket;
     private TimeSpan _repairsAt;
@@ -176,7 +178,7 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
             step.IsDoubtful = true;
 
             // Most differences are writes in flight, so their repairs get only a share of the time.
-            if (context.Now >= _repairsAt - (RepairPause * 0.8))
+            if (context.Now >= _repairsAt - SamplePause + RepairPause)
                 Repair(context, run, index);
         }
 
@@ -203,6 +205,7 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
     private void Answer(IActorContext context, Run run)
     {
         long now = context.ClusterNow.ToUnixTimeMilliseconds();
+        CommandRun command = _commands ??= new(found: null, now, options.Limits.ValueBytesMax, context.Random);
         for (int at = 0; at < run.Steps.Length && !run.Steps[at].IsDoubtful; at++)
         {
             ref Step step = ref run.Steps[at];
@@ -215,15 +218,13 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
 
             if (SiblingSetCodec.TryReadLone(step.Object, out ReadOnlyMemory<byte> payload, out long end))
             {
-                var read = (CommandOperation)step.Operation;
-                run.Finish(at, CommandRun.Read(read, payload, end, now, options.Limits.ValueBytesMax, context.Random));
+                run.Finish(at, command.Read((CommandOperation)step.Operation, payload, end, now));
                 continue;
             }
 
             if (!CanAnswer(step.Object, out SiblingSet set))
                 return;
-            Sibling[] found = ClientView.SiblingsOf(set, now, withoutValues: false, forCommands: true);
-            var command = new CommandRun(found, now, options.Limits.ValueBytesMax, context.Random);
+            command.Restart(ClientView.SiblingsOf(set, now, withoutValues: false, forCommands: true), now);
             command.Run((CommandOperation)step.Operation);
             run.Finish(at, command.ResultOf(0, OperationResult.Nothing));
         }
@@ -239,7 +240,7 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
             WithoutContext = true,
             ForCommands = true,
         };
-        _repairsAt = context.Now + RepairPause;
+        _repairsAt = context.Now + SamplePause;
         context.Send(context.Self with { Role = ActorRole.Gateway }, new GatewayGetRequest(new(key.Bucket, key.Name), all, context.Self));
     }
 

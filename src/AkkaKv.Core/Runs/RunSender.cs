@@ -47,21 +47,21 @@ internal sealed class RunSender(RouteTable routes)
     }
 
     /// <returns>The run, if its attempt has ended.</returns>
-    public Run? OnResponse(IActorContext context, OrderResponse response)
+    public Run? OnResponse(IActorContext context, ulong ticket, KvResult<OperationResult>? response, TimeSpan primaryNow)
     {
-        if (Find(response.Ticket, out int index) is not { } run)
+        if (Find(ticket, out int index) is not { } run)
             return null;
         ref Step step = ref run.Steps[index];
-        if (step.State != StepState.Sent && (step.State != StepState.Reserved || response.Result is not null))
+        if (step.State != StepState.Sent && (step.State != StepState.Reserved || response is not null))
             return null;
-        if (response.Result is not { } result)
+        if (response is not { } result)
         {
             routes.Forget(step.Route!);
             step.State = StepState.Waiting;
             return --run.Awaited == 0 ? run : null;
         }
 
-        step.Route!.OnHeard(context.Now, response.Now);
+        step.Route!.OnHeard(context.Now, primaryNow);
         if (result.Error is not { } error)
         {
             run.Finish(index, result);
@@ -198,7 +198,10 @@ internal sealed class RunSender(RouteTable routes)
             if (!route.SharesLoopWith(target))
                 continue;
             steps[at].Batch = first;
-            _batch.Add(new(route.Way, key, operation, votes, route.Term, run.Deadline + route.ClockOffset, TicketOf(context, run, at)));
+            _batch.Add(new(route.Way, key, operation, votes, route.Term, run.Deadline + route.ClockOffset, TicketOf(context, run, at))
+            {
+                WithoutContext = run.Request is OrderedRun { Request.Options.WithoutContext: true },
+            });
         }
 
         bool reserves = _batch.Count < _chosen.Count;

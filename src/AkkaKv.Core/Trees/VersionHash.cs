@@ -39,12 +39,24 @@ public static class VersionHash
             paths = value.Path.IsEmpty ? paths : StableHash.Of(value.Path.Span, paths);
         }
 
-        ulong hash = StableHash.Of(bytes, paths);
-        return hash is Absent or Damaged ? hash + 2 : hash;
+        return Hash(bytes, paths);
+    }
+
+    /// <summary>Of a set whose vector and only plain value have this dot.</summary>
+    public static ulong Of(Dot only)
+    {
+        Span<byte> bytes = stackalloc byte[8 + (2 * DotBytes)];
+        BinaryPrimitives.WriteInt64LittleEndian(bytes, 1);
+        for (int at = 8; at < bytes.Length;)
+            Write(bytes, ref at, only);
+        return Hash(bytes, paths: 0);
     }
 
     /// <summary>The digest of paged entries takes the place of their dots.</summary>
     public static ulong Of(ObjectHead head) => head.IsPaged ? Math.Max(Of(head.Set) ^ head.Digest, Damaged + 1) : Of(head.Set);
+
+    private static ulong Hash(ReadOnlySpan<byte> dots, ulong paths) =>
+        StableHash.Of(dots, paths) is var hash && hash is Absent or Damaged ? hash + 2 : hash;
 
     private static void Write(Span<byte> bytes, ref int at, Dot dot)
     {

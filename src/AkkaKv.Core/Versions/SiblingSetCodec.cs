@@ -79,20 +79,26 @@ public static class SiblingSetCodec
 
     /// <summary>Reads the usual object without allocations: one writer, and one plain value without a content type.</summary>
     /// <returns>False for any other.</returns>
-    public static bool TryReadLone(ReadOnlyMemory<byte> bytes, out ReadOnlyMemory<byte> payload, out long expiresAtMillis)
+    /// <param name="ballot">Of the ordered write that has made the value and the object; else 0.</param>
+    public static bool TryReadLone(ReadOnlyMemory<byte> bytes, out ReadOnlyMemory<byte> payload, out long expiresAtMillis, out ulong ballot)
     {
-        (var reader, payload, expiresAtMillis) = (new ByteReader(bytes), default, 0);
-        if (reader.Byte() is not (Format or FormatWithOrder) || reader.Byte() != 1)
+        (var reader, payload, expiresAtMillis, ballot) = (new ByteReader(bytes), default, 0, 0);
+        if (reader.Byte() is not ((Format or FormatWithOrder) and var format) || reader.Byte() != 1)
             return false;
         var newest = new Dot(reader.UInt64(), reader.VarInt());
-        if (reader.Byte() != 1 || reader.Byte() != 0 || reader.VarInt() > newest.Counter
-            || reader.Byte() is not ((0 or ExpiryFlag) and var flags))
+        if (reader.Byte() != 1 || reader.Byte() != 0)
             return false;
-        reader.UInt64();
+        (ulong counter, byte flags, ulong writtenAt) = (reader.VarInt(), reader.Byte(), reader.UInt64());
         expiresAtMillis = flags == ExpiryFlag ? (long)reader.UInt64() : 0;
         payload = reader.Block(int.MaxValue);
-        return reader.IsComplete;
+        ballot = format == FormatWithOrder && newest == new Dot(OrderBallot.Writer, counter) ? counter : 0;
+        return reader.IsComplete && counter <= newest.Counter && writtenAt <= ValueContent.LastMillis
+            && (flags == 0 || expiresAtMillis is > 0 and <= ValueContent.LastMillis);
     }
+
+    /// <summary>The same for a reader.</summary>
+    public static bool TryReadLone(ReadOnlyMemory<byte> bytes, out ReadOnlyMemory<byte> payload, out long expiresAtMillis) =>
+        TryReadLone(bytes, out payload, out expiresAtMillis, out _);
 
     /// <summary>The summary of an encoded set; a summary and bytes that are no set are returned as they are.</summary>
     public static ReadOnlyMemory<byte> Summarize(ReadOnlyMemory<byte> bytes) =>

@@ -33,6 +33,8 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
     /// <summary>The timestamps of the sync whose writes the store is acknowledging now.</summary>
     public (long Start, long End)? Sync { get; set; }
 
+    public bool HasSpanOf(Address actor) => _open.Exists(open => open.Actor == actor);
+
     /// <summary>Runs the handler of a traced request, or of an actor that was spawned for one.</summary>
     public void Handle(ActorCell cell, Message message)
     {

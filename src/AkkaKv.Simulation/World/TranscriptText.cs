@@ -84,6 +84,8 @@ internal static class TranscriptText
     {
         OrderRequest run => $"order {Name(run.Key)} by {run.Route} in term {run.Term}",
         OrderResponse done => $"order by {done.Route}: {(done.Result is { } result ? result.Error?.Detail ?? "done" : "moved")}",
+        AcceptsRequest all => $"accept {string.Join("; ", all.Accepts.Select(one => $"{one.Ticket:x} {one.Key}: {Object(one.Object)}"))}",
+        AcceptsResponse votes => $"accepted {string.Join(", ", votes.Tickets.Select(static ticket => $"{ticket:x}"))}",
         OrderVoteRequest vote => $"order vote {vote.Ticket:x}: {vote.Kind} {vote.Key} in term {vote.Term}: {Object(vote.Object)}",
         OrderVoteResponse vote => $"order vote {vote.Ticket:x}: {vote.Outcome} in term {vote.Promised}: {Object(vote.Object)}",
         PrimaryResponse found => $"order by {found.Route}: {found.Answer}, {found.Primary} in term {found.Term}",

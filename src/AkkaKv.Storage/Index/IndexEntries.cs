@@ -35,6 +35,7 @@ internal enum EntryTraits : byte
     Dead = 2,
     Expires = 4,
     Paged = 8,
+    Replaceable = 128,
 }
 
 /// <summary>

@@ -75,6 +75,8 @@ internal sealed class KeyIndex
 
     public bool IsDead(int number) => _entries[number].Has(EntryTraits.Dead);
 
+    public ulong? ReplaceableVersionOf(int number) => _entries[number].Has(EntryTraits.Replaceable) ? _entries[number].Version : null;
+
     public IndexState StateOf(int number) => _entries.StateOf(number);
 
     /// <inheritdoc cref="IStoreReader.Query"/>
@@ -137,6 +139,7 @@ internal sealed class KeyIndex
         if (entry.Has(EntryTraits.Dead) != life.IsDead)
             _deadBytes += (life.IsDead ? 1 : -1) * (entry.KeyBytes + IndexEntries.EntryBytes + (2 * sizeof(int)));
         entry.Set(EntryTraits.Dead, life.IsDead);
+        entry.Set(EntryTraits.Replaceable, life.IsReplaceable);
         _entries.SetDue(number, life.DueMillis);
         KeyBucket bucket = BucketOf(entry.HashTop);
         bucket.DueMin = Math.Min(bucket.DueMin, _entries.DueOf(number));

@@ -36,6 +36,7 @@ internal static class MessageRegistry
             .. RegisterMessages.All,
             .. OrderMessages.All,
             .. BatchMessages.All,
+            .. AcceptMessages.All,
             .. TransactionMessages.All,
             .. ElectionMessages.All,
             .. DetourMessages.All,

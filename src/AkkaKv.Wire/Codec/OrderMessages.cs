@@ -85,6 +85,7 @@ internal static class OrderMessages
         writer.Number(request.Term);
         writer.Fixed((ulong)request.Deadline.Ticks);
         writer.Fixed(request.Ticket);
+        writer.Flag(request.WithoutContext);
     }
 
     public static OrderRequest UnpackAfterRoute(ref PackedReader reader, OrderRoute route)
@@ -98,7 +99,10 @@ internal static class OrderMessages
             ? new CommandOperation(parts, reader.Flag())
             : OperationOf(reader.Proto(V1.OrderedOperation.Parser), key, route.Origin);
         int w = reader.Count(1, QuorumRules.ReplicasMax, "W is 1 to 15");
-        return new(route, key, operation, w, reader.Number32(), new TimeSpan((long)reader.Fixed()), reader.Fixed());
+        return new(route, key, operation, w, reader.Number32(), new TimeSpan((long)reader.Fixed()), reader.Fixed())
+        {
+            WithoutContext = reader.Flag(),
+        };
     }
 
     private static void Pack(ref PackedWriter writer, OrderRequest request)
@@ -136,8 +140,12 @@ internal static class OrderMessages
         writer.Count((int)(response.Result is not { } known ? ResultKind.None : known.IsSuccess ? ResultKind.Done : ResultKind.Error));
         if (response.Result?.Error is { } error)
             writer.Block(GatewayMessages.ToProto(error).ToByteArray());
-        if (response.Result?.ValueOrDefault is not { } result)
-            return;
+        if (response.Result?.ValueOrDefault is { } result)
+            PackResult(ref writer, result);
+    }
+
+    public static void PackResult(ref PackedWriter writer, OperationResult result)
+    {
         writer.Count(result.Change is { } change ? 1 + (int)change : 0);
         writer.Count(result.Seen.Newest.Length);
         foreach (Dot dot in result.Seen.Newest)
@@ -164,7 +172,7 @@ internal static class OrderMessages
         return new(route, ticket, result, now);
     }
 
-    private static OperationResult UnpackResult(ref PackedReader reader)
+    public static OperationResult UnpackResult(ref PackedReader reader)
     {
         KeyEventKind? change = reader.Number32() is > 0 and var number ? (KeyEventKind)(number - 1) : null;
         Fields.Require(change is null or KeyEventKind.Put or KeyEventKind.Update or KeyEventKind.Delete, "a change is a write", change);

@@ -47,6 +47,15 @@ internal ref struct PackedReader(ReadOnlySpan<byte> bytes, NodeId sender)
 
     public StoreKey Key() => Fields.KeyOf(Bytes());
 
+    /// <summary>A key and the block after it, which share one array.</summary>
+    public StoreKey Key(out ReadOnlyMemory<byte> block)
+    {
+        ReadOnlySpan<byte> key = Block();
+        byte[] both = [.. key, .. Block()];
+        block = both.AsMemory(key.Length);
+        return Fields.KeyOf(both.AsMemory(0, key.Length));
+    }
+
     public long Epoch() => Fields.EpochOf((long)Number());
 
     public NodeId Node()

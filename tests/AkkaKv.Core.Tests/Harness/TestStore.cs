@@ -41,6 +41,9 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
 
     public int Writes { get; private set; }
 
+    /// <summary>The records that were read without a message.</summary>
+    public int DirectReads { get; private set; }
+
     public int Removals { get; private set; }
 
     public int Held => _held.Count;
@@ -82,6 +85,7 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
 
     public StoreOutcome Read(StoreKey key, StoreSpace space, out ReadOnlyMemory<byte> stored)
     {
+        DirectReads++;
         stored = IsDamaged(key, space) ? default : Object(key, space);
         return IsDamaged(key, space) ? StoreOutcome.Corrupt : StoreOutcome.Done;
     }
@@ -89,6 +93,9 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
     public bool TryRead(StoreKey key, bool isUse, out ReadOnlyMemory<byte> stored) => Read(key, StoreSpace.Objects, out stored) == StoreOutcome.Done;
 
     public ulong? VersionOf(StoreKey key) => !IsDamaged(key) && SiblingSetCodec.TryDecode(Object(key), out SiblingSet set) ? VersionHash.Of(set) : null;
+
+    public ulong? ReplaceableVersionOf(StoreKey key) =>
+        _lives.GetValueOrDefault(key) is { IsReplaceable: true, State.Version: var version } && version == VersionOf(key) ? version : null;
 
     public bool HasRoomFor(int bytes) => WriteOutcome == StoreOutcome.Done && !IsFull;
 

@@ -120,7 +120,7 @@ public sealed class OrderedWriteTests
     public void A_command_whose_result_a_client_has_replaced_does_not_run_again()
     {
         _world.Run(First, "set k a");
-        _world.Loses = (_, to, message) => to.Node != First && message is OrderVoteRequest;
+        _world.Loses = (_, to, message) => to.Node != First && message is AcceptsRequest or OrderVoteRequest;
         ulong append = _world.Start(First, OrderWorld.CommandOf("append k x"));
         _world.Put(Second, Key, "ax!", _world.Get(First, Key, new RequestOptions(R: 3)).Value.Context);
 
@@ -192,7 +192,7 @@ public sealed class OrderedWriteTests
         StoreKey key = StoreKey.Of(Key.Bucket, Key.Name.Span);
         _world.Run(Other, "set k old");
         _world.Stores[First].Holds = true;
-        _world.Loses = (_, to, message) => to.Node == Third && message is OrderVoteRequest;
+        _world.Loses = (_, to, message) => to.Node == Third && message is AcceptsRequest or OrderVoteRequest;
         ulong call = _world.Start(Other, OrderWorld.CommandOf("set k new"));
         _world.Stores[Second].Damage(key);
         _world.Post(new Address(Second, ActorRole.Gateway, 0), new StoreRecordDamaged(key, StoreSpace.Objects));
@@ -305,7 +305,7 @@ public sealed class OrderedWriteTests
     public void A_primary_that_stops_finishes_its_write_and_hands_over_the_rest()
     {
         _world.Run(Other, "set k 0");
-        _world.Loses = (_, to, message) => to.Node != First && message is OrderVoteRequest;
+        _world.Loses = (_, to, message) => to.Node != First && message is AcceptsRequest or OrderVoteRequest;
         ulong[] calls = [.. Enumerable.Range(0, 3).Select(_ => _world.Start(Other, OrderWorld.CommandOf("incr k")))];
         _world.Ask(_world.Trace.Last(sent => sent.Message is OrderRequest).To, caller => new GatewayDrainRequest(caller));
         _world.Loses = (_, _, _) => false;
@@ -350,7 +350,7 @@ public sealed class OrderedWriteTests
     // The first owner stores the write, and no other one does.
     private void Depose(string command)
     {
-        _world.Loses = (_, to, message) => to.Node != First && message is OrderVoteRequest { Kind: VoteKind.Accept };
+        _world.Loses = (_, to, message) => to.Node != First && message is AcceptsRequest or OrderVoteRequest { Kind: VoteKind.Accept };
         _world.WallNow += TimeSpan.FromSeconds(30);
         _world.Run(First, command).ShouldBe("Indeterminate");
         _world.WallNow -= TimeSpan.FromSeconds(30);

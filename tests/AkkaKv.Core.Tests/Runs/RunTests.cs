@@ -125,7 +125,7 @@ public sealed class RunTests
     public void A_read_repairs_the_owner_that_has_missed_a_write()
     {
         NodeId behind = _world.CandidatesOf(EntryKey.FromText("db0", "a"))[2];
-        Delay((to, message) => to.Node == behind && message is OrderVoteRequest);
+        Delay((to, message) => to.Node == behind && message is AcceptsRequest);
         _world.RunAll(Client, "set a 1");
 
         _world.RunAll(behind, "get a").ShouldBe(["1"]);
@@ -133,7 +133,7 @@ public sealed class RunTests
     }
 
     [Fact]
-    public void On_three_nodes_128_commands_are_one_request()
+    public void On_three_nodes_128_commands_are_one_message_for_each_peer_and_step()
     {
         TestWorld world = OrderWorld.Of(nodes: 3);
         NodeId client = world.CandidatesOf(OrderWorld.Key)[1];
@@ -145,8 +145,9 @@ public sealed class RunTests
         string[] values = world.RunAll(client, [.. Enumerable.Range(0, 128).Select(at => $"get k{at}")]);
 
         values.ShouldBe(Enumerable.Range(0, 128).Select(at => $"{at}"));
-        world.Trace.Select(sent => sent.Message).Where(message => message is BatchRequest or BatchResponse or OrderRequest or CopiesRequest)
-            .Select(message => message.GetType()).ShouldBe([typeof(BatchRequest), typeof(CopiesRequest)]);
+        world.Trace.Where(sent => sent.From.Node != sent.To.Node && sent.From.Role != ActorRole.Request && sent.To.Role != ActorRole.Request)
+            .Select(sent => sent.Message.GetType().Name).ShouldBe(
+                ["BatchRequest", "AcceptsRequest", "AcceptsRequest", "AcceptsResponse", "AcceptsResponse", "CommandsDone", "CopiesRequest", "CopiesResponse"]);
     }
 
     private NodeId PrimaryOf(string key) => _world.CandidatesOf(EntryKey.FromText("db0", key))[0];

@@ -26,6 +26,8 @@ internal static class OrderText
         OrderVoteRequest { Kind: VoteKind.Prepare } vote => $"promise term {vote.Term}",
         OrderVoteRequest { Kind: VoteKind.Read } vote => $"read in term {vote.Term}",
         OrderVoteRequest vote => $"accept {ValueOf(vote.Object)}",
+        AcceptsRequest batch => $"accept {string.Join(", ", batch.Accepts.Select(one => ValueOf(one.Object)))}",
+        AcceptsResponse => "Granted",
         OrderVoteResponse vote => $"{vote.Outcome}{(vote.Object.IsEmpty ? "" : $"; I hold {ValueOf(vote.Object)}")}",
         StoreWriteRequest write when RegisterState.IsTermKey(write.Key) => "store the promise",
         StoreWriteRequest { Space: StoreSpace.Objects } write when ValueOf(write.Object) is { } value => $"store {value}",

@@ -5,6 +5,9 @@ namespace AkkaKv.Simulation.Tests.Mutants;
 /// <summary>Changes the messages and the clock of an actor; by default nothing.</summary>
 internal abstract class Mutation
 {
+    /// <summary>The actor sends a message for each key, as for a traced request.</summary>
+    public virtual bool IsTraced => false;
+
     /// <summary>Called before a message is handled; null drops it.</summary>
     public virtual Message? In(IActorContext context, Message message) => message;
 
@@ -41,6 +44,8 @@ internal sealed class MutantActor(Actor inner, Mutation mutation, Func<Actor, Mu
         public IStoreReader Store => host.Store;
 
         public RandomSource Random => host.Random;
+
+        public bool IsTraced => mutation.IsTraced;
 
         public void Send(Address to, Message message)
         {

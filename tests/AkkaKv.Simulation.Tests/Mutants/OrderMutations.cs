@@ -17,7 +17,7 @@ internal static class OrderMutants
         Of("a new primary skips its read", OrderChecker.Once, ActorRole.Order, () => new TrustsOwnCopy("")),
         Of("a new primary pops from its own copy", OrderChecker.Popped, ActorRole.Order, () => new TrustsOwnCopy("queue")),
         Of("a new primary sets on its own copy", OrderChecker.Serial, ActorRole.Order, () => new TrustsOwnCopy("register")),
-        Of("the wall clock decides", OrderChecker.Once, ActorRole.Replica, () => new KeepsLaterTime()),
+        Of("the wall clock decides", OrderChecker.Once, ActorRole.Order, () => new KeepsLaterTime()),
         Of("runs a forwarded command twice", OrderChecker.Once, ActorRole.Runs, () => new ForwardsTwice()),
         Of("runs a command after its deadline", OrderChecker.Fenced, ActorRole.Order, () => new RunsLateSets()),
         Of("replaces unordered updates", OrderChecker.Merged, ActorRole.Order, () => new DropsUnordered()),
@@ -77,10 +77,13 @@ internal sealed class KeepsLaterTime : Mutation
 {
     private readonly Dictionary<StoreKey, (long At, ReadOnlyMemory<byte> Object)> _latest = [];
 
-    public override Message? In(IActorContext context, Message message)
+    public override Message? In(IActorContext context, Message message) =>
+        message is AcceptsRequest batch ? batch with { Accepts = Array.ConvertAll(batch.Accepts, Later) } : message;
+
+    private Accept Later(Accept accept)
     {
-        if (message is not OrderVoteRequest accept || !SiblingSetCodec.TryDecode(accept.Object, out SiblingSet set) || set.Count == 0)
-            return message;
+        if (!SiblingSetCodec.TryDecode(accept.Object, out SiblingSet set) || set.Count == 0)
+            return accept;
         if (set.Values[^1].Content.WrittenAtMillis is var at && at >= _latest.GetValueOrDefault(accept.Key).At)
             _latest[accept.Key] = (at, accept.Object);
         return accept with { Object = _latest[accept.Key].Object };
@@ -112,6 +115,8 @@ internal sealed class RunsLateSets : Mutation
 /// <summary>An ordered write of the hash removes the unordered values that its primary holds.</summary>
 internal sealed class DropsUnordered : Mutation
 {
+    public override bool IsTraced => true;
+
     public override Message? Out(IActorContext context, Address to, Message message)
     {
         if (message is not OrderVoteRequest { Kind: VoteKind.Accept } accept || !accept.Key.Name.Span.SequenceEqual("hash"u8)

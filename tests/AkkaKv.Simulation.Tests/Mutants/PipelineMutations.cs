@@ -1,6 +1,7 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Replica;
 using AkkaKv.Core.Runs;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.World;
@@ -13,6 +14,7 @@ internal static class PipelineMutants
     public static Mutant[] All =>
     [
         Of("acknowledges a whole batch of which a part was taken", PipelineChecker.Whole, () => new AcknowledgesWholeBatches()),
+        Of("votes for all accepts of a batch after storing the first", PipelineChecker.Whole, () => new StoresFirstAccept(), ActorRole.Order),
         Of("lets followers pass a command that waits", PipelineChecker.InOrder, () => new LetsFollowersPass()),
         AfterCrash("reuses a dot", "a dot names exactly one value", () => new IgnoresCrashes(reusesCounters: true)),
         AfterCrash("keeps its early writer id", DotChecker.Remembers, () => new IgnoresCrashes(reusesCounters: false)),
@@ -29,8 +31,8 @@ internal static class PipelineMutants
         Changes = Occurrence.Never,
     };
 
-    private static Mutant Of(string name, string promise, Func<Mutation> make) =>
-        new($"pipelines: {name}", promise, Mutant.Changing(ActorRole.Batches, make)) { Ordered = true, Changes = Occurrence.Never };
+    private static Mutant Of(string name, string promise, Func<Mutation> make, ActorRole role = ActorRole.Batches) =>
+        new($"pipelines: {name}", promise, Mutant.Changing(role, make)) { Ordered = true, Changes = Occurrence.Never };
 }
 
 internal sealed class AcknowledgesWholeBatches : Mutation
@@ -85,5 +87,16 @@ internal sealed class IgnoresCrashes(bool reusesCounters) : Mutation
         ulong first = reusesCounters ? (context.Self.Number << 32) + _used + 1 : block.First;
         _used += (ulong)block.Count;
         return block with { Session = 1, First = first };
+    }
+}
+
+internal sealed class StoresFirstAccept : Mutation
+{
+    public override Message? In(IActorContext context, Message message)
+    {
+        if (message is not AcceptsRequest { Accepts: [var first, .. { Length: > 0 } rest] } batch)
+            return message;
+        context.Send(batch.ReplyTo, new AcceptsResponse([.. rest.Select(one => one.Ticket)]));
+        return batch with { Accepts = [first] };
     }
 }

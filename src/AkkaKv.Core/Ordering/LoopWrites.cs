@@ -1,0 +1,87 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Ordering;
+
+/// <summary>The writes of all primaries on one event loop. Their accepts, votes and results travel together. See ADR 98.</summary>
+internal sealed class LoopWrites
+{
+    private readonly LoopPartitions _partitions;
+    private readonly Outbox<Accept> _accepts;
+    private readonly Outbox<CommandDone> _results = new(static (context, to, all) => context.Send(to, new CommandsDone(all, context.Now)));
+    private long _epoch;
+    private ulong _lastRound;
+    private bool _isDue;
+
+    private LoopWrites(NodeId node, LoopPartitions partitions) =>
+        (_partitions, _accepts, Address) = (partitions, new(SendAccepts), new(node, ActorRole.Batches, (ulong)partitions.Loop));
+
+    /// <summary>The actor that sends the batches, and takes their votes.</summary>
+    public Address Address { get; }
+
+    public Dictionary<ulong, OrderedWrite> ByRound { get; } = [];
+
+    public MissedWrites Missed { get; } = new();
+
+    public Pool<KeyQueue> Queues { get; } = new(static () => new(), static queue => queue.Clear());
+
+    public Pool<OrderedWrite> Writes { get; } = new(static () => new(), static write => write.Clear());
+
+    /// <summary>Serves one key after the other; null before the first.</summary>
+    public CommandRun? Commands { get; set; }
+
+    public static LoopWrites Of(IActorContext context, LoopPartitions partitions) =>
+        context.Shared.Find<LoopWrites>() ?? context.Shared.Add(new LoopWrites(context.Self.Node, partitions));
+
+    /// <summary>The first of a ticket for each rank. They start at random, so that no response to an earlier process counts.</summary>
+    public ulong NextRound(IActorContext context) =>
+        _lastRound = (_lastRound == 0 ? PartitionView.RoundOf(context.Random.NextUInt64() >> 2) : _lastRound) + JointQuorum.RanksMax;
+
+    public void Ask(IActorContext context, NodeId owner, in Accept accept, long epoch)
+    {
+        // Partitions learn a ring one after the other.
+        if (epoch != _epoch)
+            _accepts.Flush(context);
+        _epoch = epoch;
+        _accepts.Add(new Address(owner, ActorRole.Order, 0), accept, accept.Key.Bytes.Length + accept.Object.Length);
+        Wake(context);
+    }
+
+    public void Answer(IActorContext context, OrderRequest request, OperationResult result)
+    {
+        var done = new CommandDone(request.Ticket, request.WithoutContext ? result.WithoutContext() : result);
+        _results.Add(request.Back(Address), done, result.Reply.Length + (result.Seen.Newest.Length * 2 * sizeof(ulong)));
+        Wake(context);
+    }
+
+    /// <summary>Has the actor flush, and start its timer.</summary>
+    public void Wake(IActorContext context)
+    {
+        if (!_isDue)
+            context.Send(Address, OutboxDue.Instance);
+        _isDue = true;
+    }
+
+    public void Flush(IActorContext context)
+    {
+        _isDue = false;
+        _accepts.Flush(context);
+        _results.Flush(context);
+    }
+
+    public void OnVotes(IActorContext context, AcceptsResponse votes)
+    {
+        foreach (ulong ticket in votes.Tickets)
+        {
+            if (ByRound.TryGetValue(PartitionView.RoundOf(ticket), out OrderedWrite? write))
+                write.OnGranted(context, PartitionView.RankOf(ticket));
+            else
+                Missed.OnVote(context, ticket, isGranted: true);
+        }
+    }
+
+    private void SendAccepts(IActorContext context, Address to, Accept[] accepts) =>
+        context.Send(to with { Number = (ulong)_partitions.PartitionOf(accepts[0].Key) }, new AcceptsRequest(accepts, _epoch, Address));
+}
