@@ -21,7 +21,7 @@ internal static class AcceptMessages
             TakenBy = [ActorRole.Order],
             Class = ClassRules.Data,
             Response = new(typeof(AcceptsResponse), request => request.ReplyTo),
-            PartitionKey = request => request.Accepts[0].Key,
+            PartitionKey = null,
             Packer = Pack,
             Unpacker = UnpackAcceptsRequest,
         },

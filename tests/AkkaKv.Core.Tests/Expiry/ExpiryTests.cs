@@ -119,7 +119,7 @@ public sealed class ExpiryTests
         NodeId[] owners = _world.CandidatesOf(OrderWorld.Key);
         _world.Run(owners[0], "sadd k m").ShouldBe("1");
         _world.Run(owners[0], "expire k 5").ShouldBe("1");
-        _world.Loses = (_, to, message) => to.Node == owners[1] && message is OrderVoteRequest or ReplicaMergeRequest;
+        _world.Loses = (_, to, message) => to.Node == owners[1] && message is AcceptsRequest or OrderVoteRequest or ReplicaMergeRequest;
         _world.Run(owners[0], "persist k").ShouldBe("1");
         Pass(40);
         _world.Trace.ShouldContain(one => one.From.Role == ActorRole.Expiry && one.Message is GatewayGetRequest);

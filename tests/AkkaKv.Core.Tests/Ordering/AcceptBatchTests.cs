@@ -13,7 +13,7 @@ public sealed class AcceptBatchTests
     public AcceptBatchTests()
     {
         _owners = [.. _world.CandidatesOf(OrderWorld.Key)];
-        _world.RunAll(_owners[0], "set k 0", "set j 0");
+        Array.ForEach(_owners, owner => _world.RunAll(owner, "set k 0", "set j 0"));
         _world.Trace.Clear();
     }
 
