@@ -41,4 +41,7 @@ internal interface IFacadeHost : IFacadeCalls
     bool IsUpgraded { get; }
 
     IFacadeHandler? Facade { get; set; }
+
+    /// <summary>Requests <see cref="IFacadeHandler.NoteExpiry"/> for the next five seconds.</summary>
+    void WantExpiries();
 }

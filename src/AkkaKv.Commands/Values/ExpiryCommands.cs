@@ -36,8 +36,9 @@ internal static class ExpiryCommands
     /// <summary>The store's times end with the year 9999. Clients use later ones for "never".</summary>
     public static long TimeOf(KeyState key, Request request, int index, string unit)
     {
-        Int128 millis = ((Int128)request.Integer(index) * (unit is "ex" or "exat" ? 1000 : 1)) + (unit is "ex" or "px" ? key.Now : 0);
-        return millis == (long)millis ? Math.Min((long)millis, LatestMillis) : throw InvalidTime(request);
+        Int128 given = (Int128)request.Integer(index) * (unit is "ex" or "exat" ? 1000 : 1);
+        Int128 millis = given + (unit is "ex" or "px" ? key.Now : 0);
+        return given >= long.MinValue && millis <= long.MaxValue ? Math.Min((long)millis, LatestMillis) : throw InvalidTime(request);
     }
 
     private static RedisException InvalidTime(Request request) => new($"ERR invalid expire time in '{request.Name}' command");

@@ -27,6 +27,9 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     /// <summary>A node runs a release without structured values, so new hashes, lists and numbers are plain ones.</summary>
     public bool HasOlderPeer { get; init; }
 
+    /// <summary>A member may run a release without streams, which would take one for a hash.</summary>
+    public bool RefusesStreams { get; init; }
+
     /// <summary>All commands on the key pass its primary, so a member that is added again needs no write to survive a removal.</summary>
     public bool IsOrdered { get; set; }
 

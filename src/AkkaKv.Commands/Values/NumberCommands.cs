@@ -31,7 +31,7 @@ internal static class NumberCommands
         if (Math.Abs(left) + Math.Abs(right) >= 1e28)
             return (left + right).ToString("F0", culture);
         decimal sum = decimal.Parse(present, Score.Style, culture) + decimal.Parse(amount, Score.Style, culture);
-        return sum.ToString("0.#################", culture);
+        return Math.Round(sum, 17, MidpointRounding.ToEven).ToString("0.#################", culture);
     }
 
     private static Reply Increment(KeyState key, long amount)

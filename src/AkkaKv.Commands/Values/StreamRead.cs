@@ -6,9 +6,10 @@ namespace AkkaKv.Commands.Values;
 /// <summary>An XREAD or an XREADGROUP, and its steps on one stream each.</summary>
 internal sealed class StreamRead
 {
+    public const string GroupReadName = "kv.xreadgroup";
+
     private const string StartName = "kv.xstart";
     private const string ReadName = "kv.xread";
-    private const string GroupReadName = "kv.xreadgroup";
     private const string GroupContext = " in XREADGROUP with GROUP option";
 
     private readonly long _limit;

@@ -84,6 +84,8 @@ internal sealed class StreamRows(KeyState key)
     /// <summary>The last step of a command, so that a failed one changes nothing.</summary>
     public Reply Save(Reply reply)
     {
+        if (_isChanged && key.RefusesStreams)
+            throw new RedisException("ERR streams need a finished upgrade. Run this release on all members; see 'akkakv status'.");
         if (_isChanged)
             key.Store(_members);
         return reply;

@@ -25,7 +25,9 @@ public sealed class ExpiryActor(TimeSpan interval, GatewayOptions gateway) : Act
     private const long RankDelayMillis = 15_000;
 
     private readonly Queue<StoreKey> _forQuorum = new();
+    private readonly ExpiryReports _reports = new();
     private RingSnapshot? _ring;
+    private TimerId? _idleTimer;
     private long _passedMillis;
     private double _pauseSeconds;
     private int _open;
@@ -34,7 +36,7 @@ public sealed class ExpiryActor(TimeSpan interval, GatewayOptions gateway) : Act
     public override void Start(IActorContext context)
     {
         context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), new RingSubscribe(context.Self));
-        context.StartTimer(interval * context.Random.NextDouble(), new BatchDue());
+        _idleTimer = context.StartTimer(interval * context.Random.NextDouble(), new BatchDue());
     }
 
     public override void Receive(IActorContext context, Message message)
@@ -44,6 +46,9 @@ public sealed class ExpiryActor(TimeSpan interval, GatewayOptions gateway) : Act
             case RingChanged changed: _ring = changed.Ring; break;
             case BatchDue: OnBatchDue(context); break;
             case StoreDueResponse due: OnDueKeys(context, due); break;
+            case ExpiriesWanted: OnWanted(context); break;
+            case ExpiryReports.RecheckDue due: _reports.OnRecheckDue(context, due); break;
+            case ReplicaExpireResponse { OnlyLists: true } listed: _reports.OnExamined(context, listed); break;
             case ReplicaExpireResponse done: OnExamined(context, done); break;
             case GetResponse read: OnRead(context, read.Result); break;
             case PutResponse done: OnRemoved(context, done.Result.Error); break;
@@ -54,8 +59,19 @@ public sealed class ExpiryActor(TimeSpan interval, GatewayOptions gateway) : Act
 
     private static int PartitionOf(IActorContext context) => (int)context.Self.Number;
 
+    private void OnWanted(IActorContext context)
+    {
+        bool isNew = _reports.HorizonOf(context) == 0;
+        _reports.Renew(context);
+        if (!isNew || _idleTimer is not { } idle)
+            return;
+        context.CancelTimer(idle);
+        OnBatchDue(context);
+    }
+
     private void OnBatchDue(IActorContext context)
     {
+        _idleTimer = null;
         if (_ring is null)
         {
             context.StartTimer(interval, new BatchDue());
@@ -68,7 +84,8 @@ public sealed class ExpiryActor(TimeSpan interval, GatewayOptions gateway) : Act
         _passedMillis = Math.Max(0, passed - (long)gateway.Timeout.TotalMilliseconds);
         ulong first = Token.FirstOf(PartitionOf(context), _ring.Partitions).Value;
         ulong last = Token.LastOf(PartitionOf(context), _ring.Partitions).Value;
-        context.Send(new Address(context.Self.Node, ActorRole.Store, 0), new StoreDueRequest(first, last, _passedMillis, context.Self));
+        long until = Math.Max(_passedMillis, _reports.HorizonOf(context));
+        context.Send(new Address(context.Self.Node, ActorRole.Store, 0), new StoreDueRequest(first, last, until, context.Self));
     }
 
     private void OnDueKeys(IActorContext context, StoreDueResponse due)
@@ -76,20 +93,23 @@ public sealed class ExpiryActor(TimeSpan interval, GatewayOptions gateway) : Act
         if (due.IsShortOfSpace != _isShortOfSpace)
             context.Send(context.Self with { Role = ActorRole.Reaper }, new SpaceChanged(due.IsShortOfSpace));
         (_open, _pauseSeconds, _isShortOfSpace) = (due.Keys.Count, due.RecordBytes / BytesPerSecond, due.IsShortOfSpace);
+        (Address replica, long horizon) = (context.Self with { Role = ActorRole.Replica }, _reports.HorizonOf(context));
         foreach (StoreKey key in due.Keys)
-            context.Send(context.Self with { Role = ActorRole.Replica }, new ReplicaExpireRequest(key, _passedMillis, context.Self));
+            context.Send(replica, new ReplicaExpireRequest(key, _passedMillis, context.Self) { HorizonMillis = horizon });
         if (_open == 0)
-            context.StartTimer(interval, new BatchDue());
+            _idleTimer = context.StartTimer(horizon == 0 ? interval : ExpiryReports.Interval, new BatchDue());
     }
 
     private void OnExamined(IActorContext context, ReplicaExpireResponse done)
     {
+        if (done.Expiries.Count > 0)
+            _reports.OnExamined(context, done);
         if (done.IsFreed)
             context.Count(Counter.KeysExpired);
         else if (done.QuorumDueMillis != 0 && _ring!.Second is null
             && _passedMillis - done.QuorumDueMillis >= OwnersBefore(context) * RankDelayMillis)
             _forQuorum.Enqueue(done.Key);
-        else
+        else if (done.Expiries.Count == 0 || done.QuorumDueMillis != 0)
             _pauseSeconds += 1 / UnexpiredKeysPerSecond;
         if (--_open == 0)
             Continue(context);

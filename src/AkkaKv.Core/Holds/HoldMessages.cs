@@ -25,5 +25,9 @@ public sealed record IntentAbandoned(StoreKey Key, DecisionId Decision) : Messag
 /// <summary>A key has had an intent or a decision for long. Sent only within a node.</summary>
 public sealed record IntentDue(StoreKey Key) : Message;
 
+/// <summary>Woken clients have moved elements to these keys, whose turns come next. Sent only within a node.</summary>
+/// <param name="Responses">Those of the writers, which wait for these turns.</param>
+internal sealed record KeysReady(IReadOnlyList<StoreKey> Keys, IReadOnlyList<(Address To, Message Response)> Responses) : Message;
+
 /// <summary>Lets waiting requests continue. As a timer, it also checks their deadlines.</summary>
 internal sealed record HoldsDue(bool IsTimer) : Message;

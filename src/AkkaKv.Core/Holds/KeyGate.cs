@@ -11,12 +11,9 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
 {
     private static readonly TimeSpan InspectionTimeout = TimeSpan.FromSeconds(1);
 
-    // A writer waits this long for the blocked clients that it has woken.
-    private static readonly TimeSpan WithheldTimeMax = TimeSpan.FromMilliseconds(250);
-
     private readonly List<KeyRequest> _waiting = [];
     private readonly KeyWaiters _waiters = new();
-    private readonly Queue<(Address To, Message Response, TimeSpan Since)> _withheld = new();
+    private readonly WaiterTurn _turn = new();
     private KeyRequest _latest = first;
     private KeyHold? _hold;
 
@@ -32,9 +29,9 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
 
     public StoreKey Key => _latest.Key;
 
-    public bool IsIdle => _hold is null && !_isInspecting && _waiting.Count + _waiters.Count + _withheld.Count == 0;
+    public bool IsIdle => _hold is null && !_isInspecting && _waiting.Count + _waiters.Count == 0 && _turn.IsIdle;
 
-    private bool IsServing => _hold?.IsOffer ?? (_waiters.Count > 0 && (_isInspecting || _inspection is not null));
+    private bool IsServing => _hold?.IsOffer ?? (_waiters.Count > 0 && !_turn.IsDeferred && (_isInspecting || _inspection is not null));
 
     public void Add(IActorContext context, KeyRequest request)
     {
@@ -49,6 +46,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
             case TransactionVerb.Execute when own is not null: Access(context, request, own); break;
             case null or TransactionVerb.Execute or TransactionVerb.Peek or TransactionVerb.Validate: Enqueue(context, request); break;
             case TransactionVerb.Await: Await(context, request, isOffered: own is not null); break;
+            case TransactionVerb.Serve: _hold?.DefersWaiters = false; _turn.Begin(context, request); break;
             case TransactionVerb.Renew: request.Reply(context, TransactionReply.Empty); break;
             case TransactionVerb.Release: Release(context, request, own); break;
             case TransactionVerb.Apply when own is not null && _waiters.Count == 0: ApplyAndPassOn(context, request, own); break;
@@ -64,6 +62,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
     public void TakeBack(IActorContext context, KeyRequest request)
     {
         _waiting.Insert(Math.Min(_takenBack++, _waiting.Count), request);
+        _turn.Begin(context, serve: null);
         _inspection = AccessMode.ReadFirst;
         table.Schedule(context, this);
     }
@@ -71,16 +70,23 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
     public void Respond(IActorContext context, Address to, Message response)
     {
         if (IsServing && _hold is null)
-            _withheld.Enqueue((to, response, context.Now));
+            _turn.Withhold(to, response, context.Now);
         else
             context.Send(to, response);
     }
 
     public void Continue(IActorContext context)
     {
-        if (!IsServing)
-            SendWithheld(context, before: TimeSpan.MaxValue);
-        while (_hold is null && !_isInspecting && !_isPaused && _waiting.Count + (_inspection is null ? 0 : _waiters.Count) > 0)
+        if (!IsServing && (_hold is null || _waiters.Count == 0))
+            _turn.End(context);
+        if (_turn.IsDeferred && _hold is null && _waiting.Find(static one => one.Step is { IsWoken: true }) is { } move)
+        {
+            _waiting.Remove(move);
+            Start(context, move);
+        }
+
+        while (_hold is null && !_isInspecting && !_isPaused && !_turn.IsDeferred
+            && _waiting.Count + (_inspection is null ? 0 : _waiters.Count) > 0)
         {
             if (_inspection is { } mode)
                 Inspect(context, mode);
@@ -97,7 +103,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
     {
         _isPaused = false;
         _waiters.Expire(context.Now);
-        SendWithheld(context, before: context.Now - WithheldTimeMax);
+        _turn.OnTick(context);
         Remove(request => context.Now >= request.Deadline).ForEach(late => late.TimeOut(context));
         if (_hold is not { } hold || hold.TryKeep(context, Key, othersWait: _waiting.Count + _waiters.Count > 0))
             return;
@@ -112,7 +118,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
     public void Close(IActorContext context)
     {
         Remove(static _ => true).ForEach(request => request.Answer(context, result: null));
-        SendWithheld(context, before: TimeSpan.MaxValue);
+        _turn.End(context);
     }
 
     private void Enqueue(IActorContext context, KeyRequest request)
@@ -206,6 +212,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
     private void Grant(IActorContext context, KeyRequest request, KeyHold hold, HeldValue value)
     {
         hold.Begin(value);
+        hold.DefersWaiters = !hold.IsOffer && _waiters.Count > 0 && (request.Step!.IsWoken || _waiters.UseOtherKeys);
         request.Reply(context, hold.Run(context, request.Step!.Commands, table.BytesMax));
     }
 
@@ -231,6 +238,8 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         _isPaused &= request.Step!.Verb is not (TransactionVerb.Apply or TransactionVerb.Discard);
         if (request.Step.Verb == TransactionVerb.Apply)
             WakeWaiters();
+        if (request.Step.Verb == TransactionVerb.Apply && hold == _hold && hold is { DefersWaiters: true, HasChanges: true })
+            _turn.Defer(context.Now);
 
         // A blocked client does not wait for those after it.
         if (hold is { IsOffer: false })
@@ -296,7 +305,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         {
             _isInspecting = false;
             if (result is { IsSuccess: true } && found!.Intent.IsEmpty)
-                _hold = _waiters.Offer(then, Key, found);
+                _hold = _waiters.Offer(then, Key, found, _turn);
             else if (result is { IsSuccess: true })
                 Pause(then, Intent.Decode(found!.Intent)?.Decision);
             table.Schedule(then, this);
@@ -319,11 +328,5 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         List<KeyRequest> removed = _waiting.FindAll(isMeant);
         _waiting.RemoveAll(isMeant);
         return removed;
-    }
-
-    private void SendWithheld(IActorContext context, TimeSpan before)
-    {
-        while (_withheld.TryPeek(out var first) && first.Since < before)
-            context.Send(first.To, _withheld.Dequeue().Response);
     }
 }

@@ -24,6 +24,11 @@ internal sealed class KeyHold(TransactionId id, NodeId? via, TimeSpan since)
     /// <summary>It began as an offer to a blocked client.</summary>
     public bool IsOffer { get; init; }
 
+    /// <summary>Once its changes are applied, the key waits for its <see cref="WaiterTurn"/>.</summary>
+    public bool DefersWaiters { get; set; }
+
+    public bool HasChanges => _changes.Count > 0;
+
     public bool HasRead => _draft is not null;
 
     /// <summary>The version from which the changes start.</summary>
@@ -52,7 +57,7 @@ internal sealed class KeyHold(TransactionId id, NodeId? via, TimeSpan since)
             _changeBytes += change.Bytes;
         }
 
-        return _changeBytes > bytesMax ? TransactionErrors.TooLarge(bytesMax) : done.Reply;
+        return _changeBytes > bytesMax ? TransactionErrors.TooLarge(bytesMax) : done.Reply with { DefersWaiters = DefersWaiters };
     }
 
     public Intent IntentOn(HeldValue current) =>

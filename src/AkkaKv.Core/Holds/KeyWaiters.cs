@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 
@@ -13,6 +14,9 @@ internal sealed class KeyWaiters
     private readonly List<Waiter> _waiters = [];
 
     public int Count => _waiters.Count;
+
+    /// <summary>A client waits for another key too, or moves its element to one. So the order of the keys matters.</summary>
+    public bool UseOtherKeys => _waiters.Exists(static waiter => waiter.Wait.HasOtherKeys);
 
     /// <returns>False for a renewal.</returns>
     public bool Add(KeyRequest request, TimeSpan now)
@@ -35,7 +39,7 @@ internal sealed class KeyWaiters
 
     /// <summary>Holds the key for the first client that would get a reply, and tells its coordinator.</summary>
     /// <remarks>The client takes its element itself, so none is lost to a client that has left.</remarks>
-    public KeyHold? Offer(IActorContext context, StoreKey key, HeldValue value)
+    public KeyHold? Offer(IActorContext context, StoreKey key, HeldValue value, WaiterTurn turn)
     {
         CommandOperation? tried = null;
         foreach ((TransactionOperation wait, NodeId? via, _, _) in _waiters)
@@ -46,6 +50,7 @@ internal sealed class KeyWaiters
                 if (tried?.Parts.SequenceEqual(command.Parts, BytesComparer.Instance) is true || !HasReply(context, value, tried = command))
                     continue;
                 Remove(wait.Id);
+                turn.AddTargets(wait.Keys);
                 var hold = new KeyHold(wait.Id, via, context.Now) { IsOffer = true };
                 hold.Notify(context, key, HoldEvent.Offered, index);
                 return hold;
@@ -55,10 +60,10 @@ internal sealed class KeyWaiters
         return null;
     }
 
-    // As in Redis, a value of another type wakes no client.
+    // As in Redis, a value of another type wakes only the consumers of a group, which is gone.
     private static bool HasReply(IActorContext context, HeldValue value, CommandOperation command) =>
         AccessRules.Run(context, value, [command], long.MaxValue).ValueOrDefault is { Reply.Results: [{ Reply: var reply }] }
-        && !new Reply(reply).IsNull && !reply.Span.StartsWith("-WRONGTYPE"u8);
+        && !new Reply(reply).IsNull && (!reply.Span.StartsWith("-WRONGTYPE"u8) || command.Request.Name == StreamRead.GroupReadName);
 
     private sealed record Waiter(TransactionOperation Wait, NodeId? Via, TimeSpan Since, TimeSpan Until);
 }

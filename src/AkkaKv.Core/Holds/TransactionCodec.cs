@@ -21,6 +21,8 @@ public static class TransactionCodec
 
         output.VarInt(reply.Version);
         output.VarInt((ulong)reply.Generation);
+        output.VarInt(reply.DefersWaiters ? 1UL : 0);
+        Write(ref output, reply.Targets);
         return output.Written;
     }
 
@@ -31,7 +33,12 @@ public static class TransactionCodec
         var results = new CommandResult[input.Count(input.Left / 2)];
         for (int index = 0; index < results.Length; index++)
             results[index] = new CommandResult(input.Block(int.MaxValue), Changes[input.Count(Changes.Length - 1)]);
-        var reply = new TransactionReply(results, input.VarInt()) { Generation = (long)input.VarInt() };
+        var reply = new TransactionReply(results, input.VarInt())
+        {
+            Generation = (long)input.VarInt(),
+            DefersWaiters = input.Count(1) == 1,
+            Targets = ReadKeys(ref input) ?? [],
+        };
         return input.IsComplete ? reply : null;
     }
 

@@ -59,17 +59,20 @@ public enum TransactionVerb : byte
     /// <summary>Begins or prolongs the wait of a blocked client, until one of the commands would have a reply.</summary>
     Await = 13,
 
+    /// <summary>Lets a key serve its blocked clients, and ends when it has.</summary>
+    Serve = 14,
+
     /// <summary>Creates a decision record.</summary>
-    OpenRecord = 14,
+    OpenRecord = 15,
 
     /// <summary>Records a commit, unless there is an outcome.</summary>
-    DecideCommit = 15,
+    DecideCommit = 16,
 
     /// <summary>Records an abort, unless there is an outcome.</summary>
-    DecideAbort = 16,
+    DecideAbort = 17,
 
     /// <summary>Removes a decision record whose last transaction is settled.</summary>
-    RemoveRecord = 17,
+    RemoveRecord = 18,
 }
 
 /// <summary>A step of a transaction on one key, or on one register. Its reply is an encoded <see cref="TransactionReply"/>.</summary>
@@ -85,11 +88,17 @@ public sealed record TransactionOperation(TransactionVerb Verb, TransactionId Id
 
     public DecisionId Decision { get; init; }
 
-    /// <summary>For the record of a commit: the keys with intents.</summary>
+    /// <summary>For the record of a commit: the keys with intents. For a wait: the target of its move.</summary>
     public IReadOnlyList<StoreKey> Keys { get; init; } = [];
 
     /// <summary>For a wait: how long its client has been blocked.</summary>
     public TimeSpan Waited { get; init; }
+
+    /// <summary>For a wait: its command has further keys.</summary>
+    public bool HasOtherKeys { get; init; }
+
+    /// <summary>For a hold: its client was blocked, and has been offered a key.</summary>
+    public bool IsWoken { get; init; }
 
     internal bool Writes => Commands.Any(static command => command.Command is { Writes: true });
 
@@ -109,4 +118,10 @@ public sealed record TransactionReply(IReadOnlyList<CommandResult> Results, ulon
 
     /// <summary>After commands: the generation of the key's bucket.</summary>
     public long Generation { get; init; }
+
+    /// <summary>After a commit that changes it, the key waits for <see cref="TransactionVerb.Serve"/>.</summary>
+    public bool DefersWaiters { get; init; }
+
+    /// <summary>After serving: the keys to which the woken clients have moved elements.</summary>
+    public IReadOnlyList<StoreKey> Targets { get; init; } = [];
 }

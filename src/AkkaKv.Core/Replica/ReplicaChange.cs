@@ -41,6 +41,8 @@ internal abstract record ReplicaChange
     /// <summary>The replacement of expired values by markers.</summary>
     public sealed record Expire(ReplicaExpireRequest Request) : ReplicaChange
     {
+        public KeyExpired[] Expiries { get; set; } = [];
+
         /// <summary>See <see cref="ReplicaExpireResponse.QuorumDueMillis"/>.</summary>
         public long QuorumDueMillis { get; set; }
     }

@@ -9,11 +9,24 @@ namespace AkkaKv.Core.Replica;
 
 /// <summary>Frees the expired values of a key; sent only within a node. Answered by <see cref="ReplicaExpireResponse"/>.</summary>
 /// <param name="PassedMillis">A time that the clocks of a majority have passed.</param>
-public sealed record ReplicaExpireRequest(StoreKey Key, long PassedMillis, Address ReplyTo) : Message;
+public sealed record ReplicaExpireRequest(StoreKey Key, long PassedMillis, Address ReplyTo) : Message
+{
+    /// <summary>The response lists the expiries up to this time; 0 for none.</summary>
+    public long HorizonMillis { get; init; }
+
+    /// <summary>It frees nothing, and leaves the index alone.</summary>
+    public bool OnlyLists { get; init; }
+}
 
 /// <param name="IsFreed">Markers have replaced plain values.</param>
 /// <param name="QuorumDueMillis">When a structured value or a register has expired, which only a quorum can remove; else 0.</param>
-public sealed record ReplicaExpireResponse(StoreKey Key, bool IsFreed, long QuorumDueMillis) : Message;
+public sealed record ReplicaExpireResponse(StoreKey Key, bool IsFreed, long QuorumDueMillis) : Message
+{
+    public IReadOnlyList<KeyExpired> Expiries { get; init; } = [];
+
+    /// <summary>As in the request.</summary>
+    public bool OnlyLists { get; init; }
+}
 
 /// <summary>The changes by which a replica frees space without a client: expiry and eviction. See ADR 87.</summary>
 internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> records)
@@ -38,23 +51,36 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
 
     public void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Expire change)
     {
-        (SiblingSet held, long now) = (work.Staged!, change.Request.PassedMillis);
+        (SiblingSet held, long now, long horizon) = (work.Staged!, change.Request.PassedMillis, change.Request.HorizonMillis);
         RecordLife life = WriteTraits.LifeOf(work.Key, held);
+        change.Expiries = horizon == 0 || life.DueMillis == 0 ? [] : KeyExpiries.Until(work.Key, held, horizon);
+        if (change.Request.OnlyLists)
+        {
+            Finish(context, change, isFreed: false);
+            return;
+        }
+
         SiblingSet marked = work.Key.IsStrong || work.WritesUnderWay > 0 ? held : held.WithExpiryMarkers(now);
         bool hasEnded = life.DueMillis != 0 && !StructuredValue.HasAnyValue(held, now);
-        if (hasEnded && !work.Key.IsStrong)
-            context.Send(new Address(context.Self.Node, ActorRole.EventLog, 0), new KeyExpired(work.Key, life.DueMillis));
         var retry = new RecordLife(now + RetryMillis, IsDead: false);
         if (marked != held || work.WritesUnderWay > 0)
             life = retry; // The store may refuse the write.
         else if (!RegisterState.IntentOf(work.Key, held).IsEmpty)
             life = life.DueMillis > now ? life : Sweep(context, work.Key, retry);
         else if (!hasEnded)
-            life = WriteTraits.LifeOf(held, now);
+            life = WriteTraits.LifeOf(work.Key, held, now);
         else if (work.Key.IsStrong && RegisterState.Of(held).Decode()?.Names.Any() is not true)
             life = new RecordLife(0, IsDead: true); // Wall clocks must not end a lease.
         else
             (change.QuorumDueMillis, life) = (life.DueMillis, retry);
+
+        // The key was taken ahead of its time. It is due again when that time has passed, or for its next expiry.
+        if (life.DueMillis != 0 && life.DueMillis <= horizon)
+        {
+            long passed = horizon + Math.Clamp(life.DueMillis - now, 1, RetryMillis);
+            long next = WriteTraits.LifeOf(work.Key, held, horizon).DueMillis;
+            life = life with { DueMillis = next == 0 ? passed : Math.Min(next, passed) };
+        }
 
         life = life with { State = work.Durable is { } durable ? IndexStates.Of(work.Key, durable) : IndexState.Damaged };
         context.Send(new Address(context.Self.Node, ActorRole.Store, 0), new StoreRecordExamined(work.Key, life));
@@ -65,7 +91,11 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
     }
 
     public static void Finish(IActorContext context, ReplicaChange.Expire change, bool isFreed) =>
-        context.Send(change.Request.ReplyTo, new ReplicaExpireResponse(change.Request.Key, isFreed, change.QuorumDueMillis));
+        context.Send(change.Request.ReplyTo, new ReplicaExpireResponse(change.Request.Key, isFreed, change.QuorumDueMillis)
+        {
+            Expiries = change.Expiries,
+            OnlyLists = change.Request.OnlyLists,
+        });
 
     private static RecordLife Sweep(IActorContext context, StoreKey key, RecordLife retry)
     {

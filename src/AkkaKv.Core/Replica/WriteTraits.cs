@@ -40,12 +40,12 @@ internal readonly record struct WriteTraits(bool FreesSpace, bool IsCopy = false
 
     public static RecordLife LifeOf(StoreKey key, SiblingSet set) => RegisterState.IntentOf(key, set) is { IsEmpty: false } intent
         ? new RecordLife(Intent.DueMillisOf(intent), IsDead: false)
-        : LifeOf(set, long.MinValue);
+        : LifeOf(key, set, long.MinValue);
 
     /// <param name="afterMillis">Expiries up to this time have been handled.</param>
-    public static RecordLife LifeOf(SiblingSet set, long afterMillis)
+    public static RecordLife LifeOf(StoreKey key, SiblingSet set, long afterMillis)
     {
-        (long due, bool isDead) = (long.MaxValue, set.Count > 0);
+        (long due, bool isDead) = (KeyExpiries.NextListed(key, set, afterMillis), set.Count > 0);
         foreach (VersionedValue value in set.IsPaged ? set.StoredPlain : set.Stored)
         {
             // The expiry of a structured value is a tombstone with a path.

@@ -39,6 +39,12 @@ internal sealed class Participant(StoreKey key)
 
     public WriteReceipt? Receipt { get; set; }
 
+    /// <inheritdoc cref="TransactionReply.DefersWaiters"/>
+    public bool DefersWaiters { get; private set; }
+
+    /// <summary>The place of its first change among the steps of the transaction; null without one.</summary>
+    public (int Request, int Index)? FirstChange { get; private set; }
+
     /// <summary>It has changes, or commands that have not run yet.</summary>
     public bool IsWritten => _changes.Count + Steps.Count > 0;
 
@@ -62,11 +68,14 @@ internal sealed class Participant(StoreKey key)
         for (int at = 0; at < Steps.Count; at++)
         {
             replies?[Steps[at].Index] = reply.Results[at].Reply;
-            if (reply.Results[at].Change is { } kind)
-                _changes.Add((Steps[at].Step.Key, kind));
+            if (reply.Results[at].Change is not { } kind)
+                continue;
+            _changes.Add((Steps[at].Step.Key, kind));
+            FirstChange ??= (Request, Steps[at].Index);
         }
 
         Steps.Clear();
+        DefersWaiters |= reply.DefersWaiters;
         (IsRead, Version, Reply) = (true, reply.Version, null);
     }
 }

@@ -34,6 +34,8 @@ public sealed class TransactionActor : Actor
             case HoldNotice notice when notice.Holder.Coordinator != context.Self: context.Send(notice.Holder.Coordinator, notice); break;
             case HoldNotice notice: OnNotice(context, notice); break;
             case IntentAbandoned intent: _settlements.Settle(context, intent.Key, intent.Decision); break;
+            case KeysReady ready: OnReady(context, ready); break;
+            case ReadyKeys.Overdue late: late.Keys.End(context); break;
             case IntentDue due: _settlements.Sweep(context, due.Key); break;
             case SettleRequest read: OnSettle(context, read); break;
             case Tick: OnTick(context); break;
@@ -67,6 +69,12 @@ public sealed class TransactionActor : Actor
         if (_running.GetValueOrDefault(notice.Holder.Number)?.OnNotice(context, notice) is not true)
             _calls.Tell(context, notice.Key, TransactionVerb.Release, notice.Holder);
     }
+
+    private void OnReady(IActorContext context, KeysReady ready) => new ReadyKeys(_calls, ready.Keys, then =>
+    {
+        foreach ((Address to, Message response) in ready.Responses)
+            then.Send(to, response);
+    }).Serve(context);
 
     // An operation without commands ends when the key has no intent.
     private void OnSettle(IActorContext context, SettleRequest read)

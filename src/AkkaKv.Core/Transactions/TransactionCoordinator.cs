@@ -126,7 +126,12 @@ internal sealed class TransactionCoordinator(
         TransactionVerb verb = attempt.IsOptimistic ? TransactionVerb.Peek
             : participant.IsRead ? TransactionVerb.Run : TransactionVerb.Hold;
         participant.NeedsRelease = !attempt.IsOptimistic;
-        var step = new TransactionOperation(verb, id) { Commands = participant.Commands, ReadsMajority = attempt.IsRepeated };
+        var step = new TransactionOperation(verb, id)
+        {
+            Commands = participant.Commands,
+            ReadsMajority = attempt.IsRepeated,
+            IsWoken = _wait is not null,
+        };
         calls.Send(context, participant.Key, step, attempt.Options, (then, call) =>
         {
             if (!_isOver)
@@ -240,7 +245,13 @@ internal sealed class TransactionCoordinator(
         bool mayAppear = response.Error?.Outcome is not KvOutcome.NotAttempted;
         context.Count(Counter.TransactionsCommitted, response.Error is null ? 1 : 0);
         context.Count(Counter.TransactionsAborted, mayAppear || _wait is not null ? 0 : 1);
-        Respond(context, response with { Changes = mayAppear ? [.. _participants.Values.SelectMany(static one => one.Changes)] : [] });
+        response = response with { Changes = mayAppear ? [.. _participants.Values.SelectMany(static one => one.Changes)] : [] };
+
+        // The target of a woken move gets its turn from the source.
+        IEnumerable<Participant> ready = mayAppear && _wait is null
+            ? _participants.Values.Where(static one => one is { DefersWaiters: true, IsWritten: true }).OrderBy(one => one.FirstChange)
+            : [];
+        new ReadyKeys(calls, ready.Select(static one => one.Key), then => Respond(then, response)).Serve(context);
     }
 
     private void Release(IActorContext context, IEnumerable<Participant> participants)

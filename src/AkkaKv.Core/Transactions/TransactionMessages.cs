@@ -34,7 +34,7 @@ public enum TransactionAction
     /// <summary>Runs and commits all steps of a transaction on one key or register, in one round.</summary>
     Execute,
 
-    /// <summary>Takes a place among the blocked clients of their keys.</summary>
+    /// <summary>Takes a place among the blocked clients of their keys. A step without a command names the target of a move.</summary>
     Block,
 
     /// <summary>Has no steps. Waits until one of the blocked ones would have a reply that is not null, and holds its key.</summary>

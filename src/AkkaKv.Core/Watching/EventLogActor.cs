@@ -26,7 +26,6 @@ public sealed class EventLogActor(WatchOptions options) : Actor
         {
             case EventPullRequest pull: OnPull(context, pull); break;
             case KeyWritten written: OnWritten(context, written.Event); break;
-            case KeyExpired expired: OnExpired(context, expired); break;
             case PullWaitEnded: RespondToAll(context); break;
             case EventsDropped: End(context); break;
             case PeersWanted peers: _members = peers.Others.Count + 1; break;
@@ -58,13 +57,6 @@ public sealed class EventLogActor(WatchOptions options) : Actor
 
         _buffer?.Add(written, options.ShareOf(_members));
         RespondToAll(context);
-    }
-
-    // An expiry is no write, so the log leaves it out. The host wants it only while a node watches.
-    private void OnExpired(IActorContext context, KeyExpired expired)
-    {
-        if (_buffer is not null)
-            context.Send(context.Self with { Role = ActorRole.Network }, expired);
     }
 
     private void End(IActorContext context)

@@ -41,6 +41,12 @@ internal sealed class NodePeers(
 
     public required ICommandStore Commands { get; init; }
 
+    public void WantExpiries()
+    {
+        for (int partition = 0; partition < options.Topology.Partitions; partition++)
+            runtime.TryPost(new Address(options.Self, ActorRole.Expiry, (ulong)partition), new ExpiriesWanted());
+    }
+
     public IEnumerable<string> ReachableMembersAt(ulong token)
     {
         if (newestRing() is not { } ring)

@@ -64,7 +64,7 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IAsyncDispo
         _runtime.Spawn(ActorRole.Relay, 0, () => new RelayActor(_relay.Serve, _relay.Pull));
         Feed = new EventFeed(runtime, Self);
         _runtime.Watches = (Events, Feed);
-        _runtime.OnExpired = expired => peers.Facade?.NoteExpiry(new EntryKey(expired.Key.Bucket, expired.Key.Name), expired.AtMillis);
+        _runtime.OnExpired = expired => peers.Facade?.NoteExpiry(expired.Key, expired.AtMillis);
         _ = Feed.EndWithNodeAsync();
         Member = new MemberService(this, plan.Node, _store, Gateways, clock.GetUtcNow()) { Ring = () => Ring };
         var calls = new MemberCalls(peers, _relay, Member);

@@ -20,18 +20,27 @@ internal sealed class CommandMetrics(RedisClient client, string protocol, Func<s
     ];
 
     private readonly RequestMetrics _metrics = client.Node.Gate.Metrics;
+    private CommandCount? _latest;
 
     public void Record(string command, Reply reply, long startedAt)
     {
+        TimeSpan time = client.Node.Clock.GetElapsedTime(startedAt);
+        RequestFailure? failure = reply.IsError ? FailureOf(reply.Bytes.Span[1..]) : null;
         if (protocol == "redis")
-            client.Node.Counts.Add(command, reply);
+        {
+            if (_latest is null || _latest.Name != command)
+                _latest = client.Node.Counts.Of(isKnown(command) ? command : "unknown");
+            _latest.Add(reply, time);
+            if (failure is { Type: var kind })
+                client.Node.Counts.AddError(kind);
+        }
+
         if (!_metrics.IsEnabled)
             return;
-        RequestFailure? failure = reply.IsError ? FailureOf(reply.Bytes.Span[1..]) : null;
 
         // Without a login a client must not use up the time series either.
         bool isNamed = isKnown(command) && (failure is null || !client.Login.IsMissing);
-        _metrics.Record(protocol, isNamed ? command : TelemetryNames.Other, client.Node.Clock.GetElapsedTime(startedAt), failure);
+        _metrics.Record(protocol, isNamed ? command : TelemetryNames.Other, time, failure);
     }
 
     private static RequestFailure FailureOf(ReadOnlySpan<byte> error)

@@ -1,18 +1,21 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Redis.Clients;
 
 /// <summary>The keys that this node's replicas have found expired, kept for each node whose <see cref="ExpiryNotifier"/> polls.</summary>
-internal sealed class ExpiredKeys(TimeProvider clock)
+internal sealed class ExpiredKeys(IFacadeHost? host, TimeProvider clock)
 {
     private const int WaitingMax = 50_000;
     private const int ReplyBytesMax = 256 << 10;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RenewalPeriod = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, (long PolledAt, Queue<Request> Waiting)> _byNode = new(StringComparer.Ordinal);
+    private long _wantedAt;
 
     /// <summary>Runs on event loops.</summary>
     public void Add(EntryKey key, long expiredAt)
@@ -35,6 +38,12 @@ internal sealed class ExpiredKeys(TimeProvider clock)
     /// <returns>The database, the name and the time of each key.</returns>
     public List<byte[]> TakeFor(string node)
     {
+        if (clock.GetElapsedTime(Volatile.Read(ref _wantedAt)) > RenewalPeriod)
+        {
+            Volatile.Write(ref _wantedAt, clock.GetTimestamp());
+            host?.WantExpiries();
+        }
+
         lock (_lock)
         {
             (Queue<Request> waiting, List<byte[]> parts) = (_byNode.GetValueOrDefault(node).Waiting ?? [], []);

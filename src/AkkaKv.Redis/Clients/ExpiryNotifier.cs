@@ -15,7 +15,7 @@ internal sealed class ExpiryNotifier
     private const string PollCall = "expired.take";
     private const int RememberedMax = 200_000;
 
-    private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _lock = new();
     private readonly RedisNode _node;
@@ -50,14 +50,14 @@ internal sealed class ExpiryNotifier
     private async Task PollAsync()
     {
         (HashSet<(EntryKey Key, long At)> older, HashSet<(EntryKey Key, long At)> newer) = ([], []);
-        while (Continues())
+        for (List<(EntryKey Key, long At)> early = []; Continues();)
         {
             try
             {
                 byte[][][] replies = await _node.Peers.AskAllAsync(Request.Of(PollCall, Encoding.UTF8.GetBytes(_node.Members.Self)));
-                await PublishAsync([.. replies.SelectMany(static parts => parts.Chunk(3)).Where(static row => row.Length == 3)
-                    .Select(static row => ExpiryOf(new Request(row))).Where(one => newer.Add(one) && !older.Contains(one))
-                    .Select(static one => one.Key)]);
+                early.AddRange(replies.SelectMany(static parts => parts.Chunk(3)).Where(static row => row.Length == 3)
+                    .Select(static row => ExpiryOf(new Request(row))).Where(one => newer.Add(one) && !older.Contains(one)));
+                early = await PublishAsync(early);
                 if (newer.Count > RememberedMax / 2)
                     (older, newer) = (newer, []);
                 if (Array.Exists(replies, static parts => parts.Length > 0))
@@ -67,23 +67,29 @@ internal sealed class ExpiryNotifier
             {
                 // Events may be missing, which a subscriber learns in this way.
                 _node.Subscriptions.DisconnectKeyspace();
+                early.Clear();
             }
 
             await Task.Delay(PollPeriod, _node.Clock, CancellationToken.None);
         }
     }
 
-    private async Task PublishAsync(EntryKey[] keys)
+    /// <returns>Those that a read does not find expired yet, because clocks differ.</returns>
+    private async Task<List<(EntryKey Key, long At)>> PublishAsync(List<(EntryKey Key, long At)> expiries)
     {
-        const int ConcurrentReads = 32;
-        foreach (EntryKey[] some in keys.Chunk(ConcurrentReads))
+        const int ConcurrentReads = 32, Absent = -2;
+        List<(EntryKey Key, long At)> early = [];
+        foreach ((EntryKey Key, long At)[] some in expiries.OrderBy(static one => one.At).Chunk(ConcurrentReads))
         {
-            Reply[] found = await Task.WhenAll(some.Select(ExistsAsync)).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            foreach (EntryKey key in some.Where((_, index) => found[index].Number == 0))
+            long[] ends = await Task.WhenAll(some.Select(one => EndOfAsync(one.Key))).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            early.AddRange(some.Where((one, index) => ends[index] == one.At));
+            foreach ((EntryKey key, _) in some.Where((_, index) => ends[index] == Absent))
                 _node.Notifier.Publish(key, "expired");
         }
+
+        return early;
     }
 
-    private async Task<Reply> ExistsAsync(EntryKey key) => await _node.Router.RunAsync(
-        new KeyOperation([new UsedKey(key)], RequestOptions.Default, Resp: default, [Request.Of("exists", key.Name.ToArray())]));
+    private async Task<long> EndOfAsync(EntryKey key) => (await _node.Router.RunAsync(
+        new([new UsedKey(key)], RequestOptions.Default, Resp: default, [Request.Of("pexpiretime", key.Name.ToArray())]))).Number;
 }

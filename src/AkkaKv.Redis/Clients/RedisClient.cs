@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net;
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
@@ -45,6 +46,9 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
     /// <summary>The number of <see cref="Channels"/> of each kind. Other connections read it, and must not enumerate that set.</summary>
     public int[] TopicCounts { get; } = [0, 0, 0];
 
+    /// <summary>The messages that must follow the reply of an EXEC that has subscribed; null at other times.</summary>
+    public ArrayBufferWriter<byte>? HeldMessages { get; set; }
+
     public RequestMemory ChannelMemory { get; } = new(node.Gate, node.LastingBytes);
 
     public RespVersion Resp { get; set; }
@@ -72,6 +76,9 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
 
     /// <summary>That command has its place among the blocked clients of its keys.</summary>
     public bool IsWaiting { get; set; }
+
+    /// <summary>That of its latest wait; null before the first.</summary>
+    public Unblocking? Unblocking { get; set; }
 
     /// <summary>The connection ends after the present reply.</summary>
     public bool IsQuitting { get; set; }

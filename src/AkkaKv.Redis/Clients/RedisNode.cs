@@ -22,13 +22,13 @@ internal sealed class RedisNode
     {
         ILegacyRelay relay = peers.Relay;
         (Api, Members, Gate, Clock, StartedAt) = (api, peers, gate, clock, clock.GetTimestamp());
-        Store = new KeyStore(api, api, relay, gate.Responses, clock);
+        Store = new KeyStore(api, api, relay, gate.Responses, clock) { Host = peers as IFacadeHost };
         _queues = new KeyQueues(Store, gate, clock);
         OrderedCommands? ordered = peers is ICommandHost host ? new(host.Commands, Store, gate) : null;
         Commands = ordered?.Commands;
         Router = new OperationRunner(Store, ordered, new SlotRouter(_queues, relay, gate).RunAsync, gate);
         SlowLog = new SlowLog(clock);
-        Peers = new PeerNodes(peers, Subscriptions, gate, clusterEndpoint) { Expired = new ExpiredKeys(clock) };
+        Peers = new PeerNodes(peers, Subscriptions, gate, clusterEndpoint) { Expired = new ExpiredKeys(Store.Host, clock) };
         Blocked = new BlockedClients(api, clock);
         Notifier = new KeyspaceNotifier(api, relay, Subscriptions);
         IsCluster = clusterEndpoint is not null;

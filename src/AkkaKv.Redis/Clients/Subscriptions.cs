@@ -1,3 +1,4 @@
+using System.Buffers;
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
 using AkkaKv.Commands.Protocol;
@@ -35,6 +36,7 @@ internal sealed class Subscriptions
     public const string Bucket = "channels";
 
     private const int TopicOverheadBytes = 256;
+    private const int HeldBytesMax = 256 << 10;
 
     // Each message is compared with all patterns under the lock, in a time of up to the product of these two.
     private const int PatternBytesMax = 32 << 10;
@@ -49,7 +51,8 @@ internal sealed class Subscriptions
 
     /// <summary>Subscribes, and confirms it under the lock: no message precedes the confirmation, and none after it is missed.</summary>
     /// <exception cref="RedisException">The client or the node has no room for another topic.</exception>
-    public void Add(RedisClient client, Topic topic)
+    /// <returns>The confirmation if it belongs into the reply of EXEC; else no reply.</returns>
+    public Reply Add(RedisClient client, Topic topic)
     {
         long bytes = client.ChannelMemory.Bytes + (client.Channels.Contains(topic) ? 0 : topic.Name.Length + TopicOverheadBytes);
         if (bytes > client.Node.RequestBytesMax)
@@ -69,7 +72,25 @@ internal sealed class Subscriptions
             if (topic.IsPattern)
                 _patterns.Add(topic);
             string kind = topic.Kind switch { TopicKind.Pattern => "psubscribe", TopicKind.Shard => "ssubscribe", _ => "subscribe" };
-            client.Output.Push(client.Resp.Push(kind, Reply.Bulk(topic.Name), client.CountOf(topic.Kind)));
+            Reply confirmation = client.Resp.Push(kind, Reply.Bulk(topic.Name), client.CountOf(topic.Kind));
+            if (client.Transaction.IsOpen)
+            {
+                client.HeldMessages ??= new();
+                return confirmation;
+            }
+
+            client.Output.Push(confirmation);
+            return Reply.None;
+        }
+    }
+
+    /// <summary>Sends the <see cref="RedisClient.HeldMessages"/>.</summary>
+    public void Release(RedisClient client)
+    {
+        lock (_lock)
+        {
+            client.Output.Push(new Reply(client.HeldMessages!.WrittenMemory));
+            client.HeldMessages = null;
         }
     }
 
@@ -156,7 +177,13 @@ internal sealed class Subscriptions
                 continue;
             receivers++;
             RespVersion resp = client.Resp;
-            client.Output.Push(resp.IsThree ? ofThree ??= resp.Push(parts) : ofTwo ??= resp.Push(parts));
+            Reply message = resp.IsThree ? ofThree ??= resp.Push(parts) : ofTwo ??= resp.Push(parts);
+            if (client.HeldMessages is not { } held)
+                client.Output.Push(message);
+            else if (held.WrittenCount + message.Bytes.Length <= HeldBytesMax)
+                held.Write(message.Bytes.Span);
+            else
+                client.Output.Abort();
         }
 
         return receivers;

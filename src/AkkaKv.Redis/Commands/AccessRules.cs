@@ -68,7 +68,7 @@ internal static class AccessRules
             """),
         new AccessRule(AccessScope.Node, Operator).For("client|list client|kill config|set slowlog|get slowlog|len slowlog|reset"),
         new AccessRule(AccessScope.Script).For("eval evalsha eval_ro evalsha_ro"),
-        new AccessRule(AccessScope.Node, Operator).For("script|flush script|kill"),
+        new AccessRule(AccessScope.Node, Operator).For("script|flush script|kill client|unblock"),
         new AccessRule(AccessScope.Node, Users).For("acl|list acl|users"),
         new AccessRule(AccessScope.Node, Ids).For("id.next"),
         new AccessRule(AccessScope.SomeKeys, Read).For("scan keys dbsize randomkey"),

@@ -38,7 +38,9 @@ internal static class BlockingCommands
         memory.Resize((attempts.Length * KeyOverheadBytes) + client.BatchBytes);
         using ITimer check = client.Node.Clock.CreateTimer(_ => client.AbortIfInputIsPaused(), null, InputCheck, InputCheck);
         using var timer = new CancellationTokenSource(timeout, client.Node.Clock);
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, client.Closed, client.Node.Stopping);
+        using Unblocking unblocking = client.Unblocking = new Unblocking();
+        using var ended =
+            CancellationTokenSource.CreateLinkedTokenSource(timer.Token, unblocking.Token, client.Closed, client.Node.Stopping);
         EntryKey[] keys = [.. attempts.Select(attempt => KeysOf(client, attempt)[0]).Distinct()];
         bool areOrdered = Attempts.AreOrdered(client, keys);
         client.IsWaiting = !areOrdered;
@@ -47,7 +49,7 @@ internal static class BlockingCommands
             : await client.Node.Blocked.WaitAsync(keys, () => FirstOfAsync(client, request, attempts, offered: null), ended.Token);
 
         // The client has left, or the node stops: the commands after this one must not run as if it had timed out.
-        return reply ?? (timer.IsCancellationRequested ? client.Resp.NullArray : throw new OperationCanceledException());
+        return reply ?? unblocking.Reply ?? (timer.IsCancellationRequested ? client.Resp.NullArray : throw new OperationCanceledException());
     }
 
     private static EntryKey[] KeysOf(RedisClient client, Request attempt) =>
@@ -56,7 +58,8 @@ internal static class BlockingCommands
     private static async Task<Reply?> WaitAtPrimariesAsync(RedisClient client, Request request, Request[] attempts, CancellationToken ended)
     {
         (TimeProvider clock, long began) = (client.Node.Clock, client.Node.Clock.GetTimestamp());
-        CommandStep[] probes = [.. attempts.Select(attempt => ProbeOf(KeysOf(client, attempt), attempt))];
+        IEnumerable<CommandStep> target = KeysOf(client, attempts[0]).Skip(1).Select(static key => new CommandStep(key, Parts: null));
+        CommandStep[] probes = [.. attempts.Select(attempt => ProbeOf(KeysOf(client, attempt), attempt)), .. target];
         try
         {
             while (true)

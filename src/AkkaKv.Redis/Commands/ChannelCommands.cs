@@ -38,20 +38,21 @@ internal static class ChannelCommands
 
     private static async ValueTask<Reply> SubscribeAsync(RedisClient client, Request request)
     {
+        List<Reply> confirmations = [];
         foreach (Topic topic in TopicsOf(request))
         {
             if (topic.IsKeyspace)
             {
-                await client.Node.Notifier.SubscribeAsync(() => client.Node.Subscriptions.Add(client, topic));
+                await client.Node.Notifier.SubscribeAsync(() => confirmations.Add(client.Node.Subscriptions.Add(client, topic)));
                 client.Node.Expiries.Start();
             }
             else
             {
-                client.Node.Subscriptions.Add(client, topic);
+                confirmations.Add(client.Node.Subscriptions.Add(client, topic));
             }
         }
 
-        return Reply.None;
+        return Reply.Join(confirmations);
     }
 
     private static Reply Unsubscribe(RedisClient client, Request request)

@@ -32,8 +32,19 @@ internal static class ClientCommands
             List(client, each => Enumerable.Range(3, request.Count - 3).Any(at => request.Integer(at) == each.Id)),
         ("kill", 3) => Kill(client, each => each.Address == request.Shown(2)) > 0 ? Reply.Ok : Reply.Error("ERR No such client"),
         ("kill", 4 or 6 or 8 or 10) => KillByFilters(client, request),
+        ("unblock", 3 or 4) => Unblock(client, request),
         _ => Set(client, request),
     };
+
+    private static Reply Unblock(RedisClient client, Request request)
+    {
+        if (request.Count == 4 && request.Keyword(3) is not ("timeout" or "error"))
+            return Reply.Error("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
+        bool hasEnded = client.Node.Clients.GetValueOrDefault(request.Integer(2)) is { Unblocking: { } wait } other && wait.TryEnd(
+            request.Keyword(3) == "error" ? Reply.Error("UNBLOCKED client unblocked via CLIENT UNBLOCK") : other.Resp.NullArray);
+        client.Login.AuditChange("CLIENT UNBLOCK", $"Clients unblocked: {(hasEnded ? 1 : 0)}.");
+        return hasEnded ? 1 : 0;
+    }
 
     private static string List(RedisClient client, Func<RedisClient, bool> isChosen) =>
         string.Concat(client.Node.Clients.Values.Where(isChosen).OrderBy(static each => each.Id).Select(LineOf));
@@ -91,9 +102,10 @@ internal static class ClientCommands
 
     private static string LineOf(RedisClient client)
     {
+        char flag = client.IsWaiting ? 'b' : client.Transaction.IsOpen ? 'x' : client.Channels.Count > 0 ? 'P' : 'N';
         int queued = client.Transaction.IsOpen ? client.Transaction.Commands.Count : -1;
         return $"id={client.Id} addr={client.Address} laddr={client.LocalAddress} name={client.Name} age={Since(client.ConnectedAt)} "
-            + $"idle={Since(client.UsedAt)} flags={(client.Channels.Count > 0 ? 'P' : 'N')} db={client.Database} "
+            + $"idle={Since(client.UsedAt)} flags={flag} db={client.Database} "
             + $"sub={Count(TopicKind.Channel)} psub={Count(TopicKind.Pattern)} ssub={Count(TopicKind.Shard)} "
             + $"multi={queued} omem={client.Output.QueuedBytes} "
             + $"user={client.Login.UserName} resp={client.Resp.Number} "

@@ -87,6 +87,10 @@ internal sealed class Dispatcher(RedisClient client)
         if (client.IsBlocked)
             (startedAt, client.IsBlocked, client.IsWaiting) = (client.Node.Clock.GetTimestamp(), false, false);
         await ReplyAsync(request, client.Node.Router.Hold(alone, lease, hadEffect), startedAt);
+        if (client.HeldMessages is null)
+            return;
+        await _replies.FlushAsync();
+        client.Node.Subscriptions.Release(client);
     }
 
     private KeyCommand? OnOneKey(Request request) => !client.Transaction.IsOpen && !client.IsOnlySubscriber

@@ -24,6 +24,10 @@ internal static class InfoCommand
         ("CPU", false, static _ => [
             $"used_cpu_sys:{Environment.CpuUsage.PrivilegedTime.TotalSeconds:F6}",
             $"used_cpu_user:{Environment.CpuUsage.UserTime.TotalSeconds:F6}"]),
+        ("Commandstats", false, static client => client.Node.Counts.All.Select(static one =>
+            $"cmdstat_{one.Name}:calls={one.Calls},usec={one.Micros},usec_per_call={one.Micros / Math.Max(1.0, one.Calls):F2},"
+            + $"rejected_calls=0,failed_calls={one.Failures}")),
+        ("Errorstats", false, static client => client.Node.Counts.ErrorsByKind.Select(one => $"errorstat_{one.Key}:count={one.Value}")),
         ("Cluster", true, static client => [
             $"cluster_enabled:{(client.Node.IsCluster ? 1 : 0)}",
             $"akkakv_reachable_nodes:{client.Node.Members.ReachablePeers.Count + 1}"]),
@@ -49,8 +53,10 @@ internal static class InfoCommand
             await (wantsAll ? counts.RefreshAsync() : counts.CountAsync()).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         }
 
-        return string.Join("\r\n", Sections.Where(one => (wantsAll || wanted.Contains(one.Name)) && (isOperator || one.IsPublic))
+        return string.Join("\r\n", Sections.Where(one => IsWanted(one.Name) && (isOperator || one.IsPublic))
             .Select(one => $"# {one.Name}\r\n{string.Concat(one.Lines(client).Select(static line => $"{line}\r\n"))}"));
+
+        bool IsWanted(string name) => wanted.Contains(name) || (name == "Commandstats" ? wanted.Overlaps(["all", "everything"]) : wantsAll);
     }
 
     private static string[] ServerOf(RedisClient client)

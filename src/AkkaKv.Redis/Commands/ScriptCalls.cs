@@ -1,26 +1,25 @@
-using AkkaKv.Api;
-using AkkaKv.Api.Security;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
-using AkkaKv.Redis.Legacy;
 using AkkaKv.Redis.Scripting;
 
 namespace AkkaKv.Redis.Commands;
 
 /// <summary>Runs the commands of a script in its client's transaction, with that client's permissions.</summary>
-internal sealed class ScriptCalls(RedisClient client, Script script, bool isReadOnly)
+internal sealed class ScriptCalls(RedisClient client, LockAccess locks, bool isReadOnly)
 {
     /// <inheritdoc cref="ScriptRun.Call"/>
     public Reply Run(Request request, RespVersion resp)
     {
-        if (RefusalOf(request) is { } refusal)
+        bool isOnLock = locks.Allows(request);
+        if (RefusalOf(request, isOnLock) is { } refusal)
             return Reply.Error(refusal);
         client.Resp = resp;
         ValueTask<Reply> call = Atomic.CallAsync(client, request);
 
         // This is the script's own thread, and Lua cannot yield from every place.
-        return call.IsCompleted ? call.Result : call.AsTask().GetAwaiter().GetResult();
+        Reply reply = call.IsCompleted ? call.Result : call.AsTask().GetAwaiter().GetResult();
+        return isOnLock ? locks.Filter(request, reply) : reply;
     }
 
     /// <inheritdoc cref="ScriptRun.Allows"/>
@@ -32,12 +31,13 @@ internal sealed class ScriptCalls(RedisClient client, Script script, bool isRead
     private static bool IsForScripts(Command command) => command switch
     {
         { Name: "eval" or "evalsha" or "eval_ro" or "evalsha_ro" } => false,
+        KeyCommand { TimeoutIndex: -1 } => false, // Redis 7.0 allows only BLMPOP and BZMPOP.
         KeyCommand or NodeCommand { JoinsTransaction: true } => true,
         _ => command.Name is "ping" or "echo" or "time" or "select" or "info" or "command" or "cluster" or "id.next"
             or "publish" or "spublish" or "pubsub" or "keys" or "scan" or "randomkey" or "dbsize",
     };
 
-    private string? RefusalOf(Request request)
+    private string? RefusalOf(Request request, bool isOnLock)
     {
         if (!CommandTable.ByName.TryGetValue(request.Name, out Command? command))
             return "ERR Unknown Redis command called from script";
@@ -49,16 +49,17 @@ internal sealed class ScriptCalls(RedisClient client, Script script, bool isRead
             return "ERR Write commands are not allowed from read-only scripts.";
         try
         {
-            if (!IsOnOwnLock(request))
+            if (locks.Hidden is { } hidden)
+                Authorization.Require(client, hidden);
+            if (!isOnLock)
                 Authorization.Require(client, request);
-            return null;
+            return request.Name is "xread" or "xreadgroup" && new StreamRead(request).Timeout is not null
+                ? $"ERR {request.Shown(0)} command is not allowed with BLOCK option from scripts"
+                : null;
         }
         catch (RedisException refused)
         {
             return refused.Message;
         }
     }
-
-    private bool IsOnOwnLock(Request request) => LockGrants.Covers(script.Sha) && StrongNames.IsStrong(client.Bucket)
-        && client.Login.Allows(Permissions.Write, client.Bucket, request[1]);
 }

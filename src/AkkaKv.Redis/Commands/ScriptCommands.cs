@@ -33,14 +33,16 @@ internal static class ScriptCommands
         bool isReadOnly = request.Name is "eval_ro" or "evalsha_ro";
         if (isReadOnly && script.Writes is true)
             throw new RedisException("ERR Can not execute a script with write flag using *_ro command.");
-        var calls = new ScriptCalls(client, script, isReadOnly || script.Writes is false);
-        var run = new ScriptRun(script, keys, request.Parts[(3 + keys.Length)..], client.Resp) { Call = calls.Run, Allows = calls.Allows };
+        byte[][] arguments = request.Parts[(3 + keys.Length)..];
         return await Atomic.RunAsync(client, [.. keys.Where(key => MayHold(client, key)).Select(client.KeyOf)], async () =>
         {
             (int database, RespVersion resp) = (client.Database, client.Resp);
+            var locks = new LockAccess(client, keys, arguments);
+            var calls = new ScriptCalls(client, locks, isReadOnly || script.Writes is false);
+            var run = new ScriptRun(script, keys, arguments, resp) { Call = calls.Run, Allows = calls.Allows };
             try
             {
-                return await scripts.Threads.RunAsync(run);
+                return locks.Check(await scripts.Threads.RunAsync(run));
             }
             catch (RedisException stopped)
             {

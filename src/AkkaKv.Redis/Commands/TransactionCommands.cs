@@ -23,8 +23,8 @@ internal static class TransactionCommands
     /// <exception cref="RedisException">The command is refused, and with it the transaction.</exception>
     public static Reply Queue(RedisClient client, Command command, Request request)
     {
-        // The first two have no single reply to put into that of EXEC. The others work on siblings, outside of the order.
-        if (request.Name.EndsWith("subscribe", StringComparison.Ordinal) || (request.Name == "client" && request.Keyword(1) == "reply")
+        // Redis refuses the first too. The second would break the reply of EXEC. The others work on siblings, outside of the order.
+        if (request.Name is "ssubscribe" || (request.Name == "client" && request.Keyword(1) == "reply")
             || request.Name is "kv.get" or "kv.set")
             throw new RedisException($"ERR '{request.Name}' is not allowed inside a transaction of AkkaKv. Send it before or after.");
 

@@ -51,6 +51,9 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
 
     public TimeProvider Clock => clock;
 
+    /// <summary>Null for a store without format levels.</summary>
+    public IFacadeHost? Host { get; init; }
+
     public DateTimeOffset Time => clock.GetUtcNow() + ((store as ILocalNode)?.ClockCorrection ?? default);
 
     /// <summary>Unix milliseconds.</summary>
@@ -181,6 +184,7 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
     {
         HasRemains = hasRemains,
         HasOlderPeer = relay.HasPeerWithoutStructures,
+        RefusesStreams = Host is { IsUpgraded: false },
         Draw = static bound => Random.Shared.Next(bound),
     };
 

@@ -35,6 +35,8 @@ internal static class TransactionMessages
         Id = ToProto(step.Id, sender),
         Commands = { step.Commands.Select(ToProto) },
         ReadsMajority = step.ReadsMajority,
+        HasOtherKeys = step.HasOtherKeys,
+        IsWoken = step.IsWoken,
         Version = step.Version,
         Record = step.Decision.Record,
         Sequence = step.Decision.Sequence,
@@ -51,6 +53,8 @@ internal static class TransactionMessages
         {
             Commands = [.. step.Commands.Select(FromProto)],
             ReadsMajority = step.ReadsMajority,
+            HasOtherKeys = step.HasOtherKeys,
+            IsWoken = step.IsWoken,
             Version = step.Version,
             Decision = new DecisionId(step.Record, step.Sequence),
             Keys = [.. step.Keys.Select(static bytes => Fields.KeyOf(bytes))],

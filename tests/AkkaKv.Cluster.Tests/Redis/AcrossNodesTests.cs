@@ -84,15 +84,35 @@ public sealed class AcrossNodesTests(ITestOutputHelper output, SharedCluster sha
         first.Ask("sunsubscribe").ShouldBe("*3 $sunsubscribe $news :0");
     });
 
-    [Fact]
-    public Task Each_expired_key_has_one_event() => RunAsync((first, second, _) =>
+    [Theory]
+    [InlineData(7)]
+    [InlineData(17)]
+    public Task Each_expired_key_has_one_event(int database) => RunAsync((first, second, _) =>
     {
-        string[] keys = [.. Enumerable.Range(0, 20).Select(number => $"brief{number}")];
-        first.Pipeline("config set notify-keyspace-events Ex", "subscribe __keyevent@7__:expired");
+        string[] keys = [.. Enumerable.Range(0, 20).Select(number => number % 2 == 0 ? $"brief{number}" : $"{{t}}{number}")];
+        first.Pipeline("config set notify-keyspace-events Ex", $"subscribe __keyevent@{database}__:expired");
 
-        second.Pipeline(["select 7", "set kept 1 px 900", "set kept 2", "sadd members 1", "pexpire members 900", .. keys.Select(key => $"set {key} 1 px 900")]);
+        second.Pipeline([$"select {database}", "set {t}lasting 1", "set kept 1 px 900", "set kept 2", "sadd members 1", "pexpire members 900", .. keys.Select(key => $"set {key} 1 px 900")]);
 
         Enumerable.Range(0, 21).Select(_ => first.Read().Split('$')[^1]).ToArray().ShouldBe([.. keys, "members"], ignoreOrder: true);
+    });
+
+    [Theory]
+    [InlineData("client unblock ID", "*-1")]
+    [InlineData("client unblock ID error", "-UNBLOCKED")]
+    [InlineData("set s text", "-WRONGTYPE")]
+    public Task A_wait_ends_without_an_element(string command, string reply) => shared.RunAsync(output, cluster =>
+    {
+        using RawClient waiter = new(cluster.Nodes[0].ClientPort()), other = new(cluster.Nodes[0].ClientPort());
+        string id = waiter.Pipeline("xgroup create s g 0 mkstream", "client id")[1][1..];
+        waiter.Send("xreadgroup group g c block 0 streams s >");
+        AtomicCommandTests.AwaitBlocked(other, 1);
+
+        other.Ask(command.Replace("ID", id, StringComparison.Ordinal));
+
+        waiter.Read().ShouldStartWith(reply);
+        other.Ask($"client unblock {id}").ShouldBe(":0");
+        return Task.CompletedTask;
     });
 
     private Task RunAsync(Action<RawClient, RawClient, RawClient> test) => shared.RunAsync(output, cluster =>

@@ -20,14 +20,17 @@ public sealed class TransactionsAsInRedisTests(ITestOutputHelper output, SharedC
         eval "return {redis.pcall('lmove', 'l1', 'l2', 'left', 'left'), redis.pcall('rename', 'b', 'a'), redis.pcall('get', 'a')}" 2 L K
         """.Split('|', '\n');
 
-    // Redis serves one key after the other, and primaries serve theirs at once. So no client waits for both keys of a move.
     private static readonly string[] Waits =
-        ["blpop Q 0", "brpop Q Q 0", "blmove Q out left right 0", "brpoplpush q1 q3 0", "blpop q3 0", "blmpop 0 2 Q Q left count 2", "bzpopmin z 0"];
+    [
+        "blpop Q 0", "brpop Q Q 0", "blmove Q out left right 0", "brpoplpush q1 q3 0", "blpop q3 Q 0", "blmpop 0 2 Q Q left count 2", "bzpopmin z 0",
+        "blmove Q Q left right 0", "brpoplpush Q Q 0",
+    ];
 
     private static readonly string[] Pushes =
     [
         "rpush Q V", "lpush Q V V V", "zadd z 1 V 2 V", "lpop Q", "del Q z", "rpush new V V;rename new Q", "multi;rpush q1 V;lpop q1;exec",
         "multi;incr n;rpush Q V;exec", "eval \"return redis.call('rpush', 'Q', 'x')\" 0", "set z text;del z",
+        "multi;rpush Q V V;lpush Q V;exec",
     ];
 
     private static readonly Dictionary<string, string[]> Choices = new(StringComparer.Ordinal)

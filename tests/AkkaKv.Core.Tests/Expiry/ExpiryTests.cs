@@ -179,6 +179,32 @@ public sealed class ExpiryTests
         Held(Nodes[0]).Count.ShouldBe(1);
     }
 
+    [Fact]
+    public void Wanted_expiries_are_reported_at_their_time_and_their_values_are_still_freed()
+    {
+        foreach (string line in new[] { $"set k {Large} px 2300", "set gone 1 px 2300", "set kept 1 px 2300", "sadd s 1", "pexpire s 2300" })
+            Execute(line);
+        foreach (string key in new[] { "alone", "{t}a" })
+            Strong(StepKind.Put, key, Now.AddMilliseconds(2300));
+        Strong(StepKind.Put, "{t}lasting");
+        for (int partition = 0; partition < _world.Ring.Partitions; partition++)
+            _world.Post(new Address(Nodes[1], ActorRole.Expiry, (ulong)partition), new ExpiriesWanted());
+
+        Pass(2);
+        Execute("del gone");
+        Execute("persist kept");
+        Reported().ShouldBeEmpty();
+        _world.Advance(TimeSpan.FromMilliseconds(400));
+        Reported().ShouldBe(["k", "s", "alone", "{t}a"], ignoreOrder: true);
+        Pass(8);
+        Sizes(Stored).ShouldAllBe(bytes => bytes < 200);
+
+        void Execute(string line) => new Transactions.TestTransaction(_world, Nodes[0], "db0", _world.Random.NextUInt64()).Execute(line);
+
+        string[] Reported() =>
+            [.. _world.Trace.Select(one => one.Message).OfType<KeyExpired>().Select(one => System.Text.Encoding.UTF8.GetString(one.Key.Name.Span)).Distinct()];
+    }
+
     private KvResult<StrongResult> Strong(StepKind kind, string key, DateTimeOffset? expiry = null)
     {
         var step = new StrongStep(kind, EntryKey.FromText("s", key).Name) { Value = new byte[kind == StepKind.Put ? 2000 : 0], ExpiresAt = expiry };

@@ -15,9 +15,11 @@ internal sealed class TestTransaction(TestWorld world, NodeId node, string bucke
 
     public bool HasResponse => world.Reply<TransactionResponse>(_call!.Value) is not null;
 
+    public int Ready => world.Wait<TransactionResponse>(_call!.Value).Ready;
+
     public TestTransaction Start(TransactionAction action, params string[] lines)
     {
-        TransactionStep[] steps = [.. lines.Select(line => new TransactionStep(EntryKey.FromText(bucket, line.Split(' ')[1]), OrderWorld.CommandOf(line)))];
+        TransactionStep[] steps = [.. lines.Select(line => new TransactionStep(EntryKey.FromText(bucket, line.Split(' ')[1]), line[0] == '-' ? null : OrderWorld.CommandOf(line)))];
         bool isFirst = _call is null;
         _call = world.Ask(new Address(node, ActorRole.Transactions, 0), to => new TransactionRequest(_attempt, action, steps, isFirst, to));
         return this;
@@ -42,9 +44,10 @@ internal sealed class TestTransaction(TestWorld world, NodeId node, string bucke
         return replies;
     }
 
-    public TestTransaction Block(string line)
+    /// <param name="lines">"- KEY" names the target of a move.</param>
+    public TestTransaction Block(params string[] lines)
     {
-        Start(TransactionAction.Block, line).Finish().ShouldBe("");
+        Start(TransactionAction.Block, lines).Finish().ShouldBe("");
         return Start(TransactionAction.Await);
     }
 

@@ -18,6 +18,13 @@ public sealed class ScriptCommandTests
     [InlineData($"script load 'return 1';evalsha {ShaOfOne} 0;script flush;evalsha {ShaOfOne} 0", $@"{ShaOfOne} :1 \+OK -NOSCRIPT")]
     public async Task Scripts_follow_Redis(string lines, string expected) => (await new TestNode(access: null).AskAsync(lines)).ShouldMatch(expected);
 
+    [Theory]
+    [InlineData("multi;subscribe c;publish c m;exec", @"QUEUED \*2 \*3 \$9 subscribe \$1 c :1 :1 \*3 \$7 message \$1 c \$1 m$")]
+    [InlineData("set k x;incr k;incr n;info all", @"cmdstat_incr:calls=2,usec=\S+,failed_calls=1 .* errorstat_ERR:count=1 ")]
+    [InlineData("set k x;expire k -9223372036854776", "-ERR invalid expire time")]
+    [InlineData("incrbyfloat k 0.024390243902439025;incrbyfloat k -0.024390243902439025", @"\$1 0$")]
+    public async Task Other_commands_follow_Redis(string lines, string expected) => (await new TestNode(access: null).AskAsync(lines)).ShouldMatch(expected);
+
     [Fact]
     public async Task Pushes_arrive_while_replies_are_off() =>
         (await new TestNode(access: null).AskAsync("hello 3;client reply off" + string.Concat(Enumerable.Repeat(";subscribe c;ping;unsubscribe c", 1000))))

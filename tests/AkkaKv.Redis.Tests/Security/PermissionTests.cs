@@ -41,6 +41,21 @@ public sealed class PermissionTests : SecurityTest
     }
 
     [Theory]
+    [InlineData("redis.call('get','a') == ARGV[1] and redis.call('pttl','a') or 0", "mine", ":-1")]
+    [InlineData("redis.call('get','a') == ARGV[1] and redis.call('del','a') or 0", "mine", ":1")]
+    [InlineData("redis.call('get','a') == ARGV[1] and redis.call('del','a') or 0", "guess", ":0")]
+    [InlineData("redis.call('exists','a')", "guess", ":1")]
+    [InlineData("redis.call('get','a')", "guess", "-NOPERM")]
+    [InlineData("redis.call('get','a') or redis.call('set','a',1)", "guess", "-NOPERM")]
+    [InlineData("redis.call('del','a')", "mine", "-NOPERM")]
+    public async Task Without_read_a_script_sees_only_a_value_that_it_was_given(string script, string token, string expected)
+    {
+        await Users.SetUserAsync("shop", "write@strong:db16/a");
+
+        (await Node.AskAsync($"{AsShop};select 16;set a mine;eval \"return {script}\" 1 a {token}")).ShouldStartWith($"+OK +OK +OK {expected}");
+    }
+
+    [Theory]
     [InlineData("call('get','a')", "$-1")]
     [InlineData("call('get','b')", "-NOPERM")]
     [InlineData("pcall('del','a')", "-NOPERM")]

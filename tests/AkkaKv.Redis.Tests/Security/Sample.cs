@@ -58,6 +58,7 @@ internal sealed record Sample(string Name, string Lines, AccessRule Rule, bool I
         "xread" => "streams a b 0 0",
         "xreadgroup" => "group 1 1 streams a b 0 0",
         "sort" => "a store b",
+        "client|unblock" => "1",
         "client|setinfo" => "lib-name 1",
         "client|reply" or "client|no-evict" or "client|no-touch" => "on",
         "command|getkeys" => "get a",

@@ -78,13 +78,34 @@ public sealed class StreamTests
         Run("xrange s - +").ShouldBe("*1 *2 $3 0-7 *2 $1 f $1 v");
     }
 
+    // Stored streams have these members. Another layout needs another head than "v1", and a format level.
+    [Fact]
+    public void The_first_format_is_written()
+    {
+        Run("xadd s 0-7 f v;xadd s 0-8 f v;xdel s 0-8;xgroup create s g 0 entriesread 0;xreadgroup group g a streams s >", now: 90);
+
+        Encoding.ASCII.GetString(_value!.AsWhole().Bytes.Span).ShouldBe("""
+            {"$stream":{"c/67/61":"90","e/00000000000000000000000000000007":"*2\r\n$1\r\nf\r\n$1\r\nv\r\n","g/67":"7 ",
+            "o/67/61/00000000000000000000000000000007":"","p/67/00000000000000000000000000000007":"61 90 1","v1":"8 8 2"}}
+            """.ReplaceLineEndings(""));
+    }
+
+    [Theory]
+    [InlineData("xadd s * f v")]
+    [InlineData("xgroup create s g 0 mkstream")]
+    public void No_stream_is_written_during_an_upgrade(string line)
+    {
+        Run(line, isUpgraded: false).ShouldContain("finished upgrade");
+        _value.ShouldBeNull();
+    }
+
     private void Load(string members) =>
         _value = StoredValue.Of(Encoding.ASCII.GetBytes($$"""{"$stream":{{members}}}"""), ContentTypes.Structured, expiresAt: null);
 
     /// <returns>The last reply.</returns>
-    private string Run(string lines, long now = 1)
+    private string Run(string lines, long now = 1, bool isUpgraded = true)
     {
-        var key = new KeyState(_value, now, valueBytesMax: 1 << 20) { Draw = new Random(1).Next, HasLargeStructures = true };
+        var key = new KeyState(_value, now, valueBytesMax: 1 << 20) { Draw = new Random(1).Next, HasLargeStructures = true, RefusesStreams = !isUpgraded };
         Reply[] replies = [.. lines.Split(';').Select(line => new Request(InlineRequest.Split(Encoding.ASCII.GetBytes(line))))
             .Select(request => request.Name == "xreadgroup" ? new StreamRead(request).Reads.Single() : request)
             .Select(request => KeyCommand.ByName[request.Name].Apply(key, request))];

@@ -61,7 +61,7 @@ internal static class NodeLocal
         typeof(BucketEditRequest), typeof(BucketEditResponse),
         typeof(StoreKeyDescribed), typeof(ListingResponse),
         typeof(StoreDueRequest), typeof(StoreDueResponse), typeof(StoreRecordExamined), typeof(StoreEvictionDue), typeof(SpaceChanged),
-        typeof(ReplicaExpireRequest), typeof(ReplicaExpireResponse),
+        typeof(ReplicaExpireRequest), typeof(ReplicaExpireResponse), typeof(ExpiriesWanted),
         typeof(OrderedRun), typeof(GatewayRunRequest), typeof(GatewayRunResponse),
         typeof(OrderedCall), typeof(GatewayOperationRequest), typeof(GatewayOperationResponse), typeof(OwnVoteLost), typeof(RecoveryStatusRequest), typeof(RecoveryStatusResponse),
     ];
