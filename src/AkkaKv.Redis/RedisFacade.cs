@@ -63,6 +63,7 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
                 client.Login.Present(certificate);
             }
 
+            await node.AwaitFormatsAsync();
             await new RedisConnection(client, protocol, connection.Transport.Input, place).RunAsync(node.Stopping);
         }
         catch (RedisException fatal)

@@ -40,6 +40,9 @@ internal interface IFacadeHost : IFacadeCalls
     /// <summary>All members read these messages. Until then, none may be sent.</summary>
     bool IsUpgraded { get; }
 
+    /// <summary>It is not upgraded, and knows no member that prevents that.</summary>
+    bool MayUpgradeSoon { get; }
+
     IFacadeHandler? Facade { get; set; }
 
     /// <summary>Requests <see cref="IFacadeHandler.NoteExpiry"/> for the next five seconds.</summary>

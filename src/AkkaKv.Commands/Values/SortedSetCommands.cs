@@ -19,8 +19,8 @@ internal static class SortedSetCommands
         KeyCommand.Read("zcard", 2, static (key, _) => SetOf(key).Count),
         KeyCommand.Read("zscore", 3, static (key, request) => ScoreOf(key, request[2])),
         KeyCommand.Read("zmscore", -3, static (key, request) => key.BoundedArray(request.Parts.Skip(2).Select(one => ScoreOf(key, one)))),
-        KeyCommand.Read("zrank", 3, Rank),
-        KeyCommand.Read("zrevrank", 3, Rank),
+        KeyCommand.Read("zrank", -3, Rank),
+        KeyCommand.Read("zrevrank", -3, Rank),
         Count("zcount", RangeKind.Score), Count("zlexcount", RangeKind.Name),
         .. Ranges.Select(static form => Range(form.Key, form.Value)),
         Remove("zremrangebyrank", RangeKind.Rank), Remove("zremrangebyscore", RangeKind.Score), Remove("zremrangebylex", RangeKind.Name),
@@ -96,11 +96,14 @@ internal static class SortedSetCommands
 
     private static Reply Rank(KeyState key, Request request)
     {
+        if (request.Count > 3 && (request.Count, request.Keyword(3)) != (4, "withscore"))
+            throw RedisException.Syntax;
         Collection set = SetOf(key);
         if (set[request[2]] is not { } member)
-            return key.Resp.Null;
+            return request.Count == 3 ? key.Resp.Null : key.Resp.NullArray;
         int rank = set.ByScore.RankOf(SortKey.Of(member.Score, request[2]));
-        return request.Name == "zrank" ? rank : set.Count - 1 - rank;
+        rank = request.Name == "zrank" ? rank : set.Count - 1 - rank;
+        return request.Count == 3 ? rank : Reply.Array(rank, key.Resp.Double(member.Score));
     }
 
     private static Reply Pop(KeyState key, Request request)

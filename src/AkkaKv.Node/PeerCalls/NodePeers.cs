@@ -31,6 +31,10 @@ internal sealed class NodePeers(
 
     public bool IsUpgraded => newestRing()?.Formats >= FormatLevel.OrderedWrites;
 
+    public bool MayUpgradeSoon => !IsUpgraded && options.TopologyOptions.FormatsMax >= FormatLevel.OrderedWrites && !HasOlderPeer();
+
+    public Func<bool> HasOlderPeer { get; init; } = static () => false;
+
     public IFacadeHandler? Facade { get; set; }
 
     /// <summary>Serves the requests of other nodes' dashboards. Set before the node starts.</summary>

@@ -57,6 +57,7 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IAsyncDispo
         var peers = new NodePeers(runtime, plan.Node.Actors, Gateways, () => Ring, runtime.Fail)
         {
             Commands = new CommandService(runtime, Gateways, plan.Node.Actors.Gateway, () => votes ? Ring : null, Events, Traffic),
+            HasOlderPeer = () => runtime.HasOlderPeer,
         };
         peers.Relay = _relay = new NodeRelay(runtime, peers, Gateways, runtime.Fail);
         Peers = peers;

@@ -181,6 +181,8 @@ public sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
     /// <inheritdoc/>
     public string? PeerWithoutStructures => _peers.OlderThan(WireCodec.VersionOfStructures);
 
+    internal bool HasOlderPeer => _peers.OlderThan(WireCodec.VersionOfOrderedWrites) is not null;
+
     /// <inheritdoc/>
     public string? PeerWithoutRegisters => _peers.OlderThan(WireCodec.VersionOfRegisters);
 

@@ -15,6 +15,7 @@ namespace AkkaKv.Redis.Clients;
 internal sealed class RedisNode
 {
     private static readonly TimeSpan LoginReviewPeriod = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FormatsPatience = TimeSpan.FromSeconds(4);
 
     private readonly KeyQueues _queues;
 
@@ -102,6 +103,13 @@ internal sealed class RedisNode
     {
         if (Access is not null)
             Stopping.Register(Clock.CreateTimer(_ => ReviewLogins(), null, LoginReviewPeriod, LoginReviewPeriod).Dispose);
+    }
+
+    /// <summary>A new cluster agrees on its formats just after its start. Before that, it would refuse transactions and streams.</summary>
+    public async Task AwaitFormatsAsync()
+    {
+        while (Clock.GetElapsedTime(StartedAt) < FormatsPatience && Store.Host is { MayUpgradeSoon: true })
+            await Task.Delay(FormatsPatience / 100, Clock, Stopping);
     }
 
     /// <summary>Hands this node's slots to the others, before it stops.</summary>

@@ -21,6 +21,7 @@ public sealed class ScriptCommandTests
     [Theory]
     [InlineData("multi;subscribe c;publish c m;exec", @"QUEUED \*2 \*3 \$9 subscribe \$1 c :1 :1 \*3 \$7 message \$1 c \$1 m$")]
     [InlineData("set k x;incr k;incr n;info all", @"cmdstat_incr:calls=2,usec=\S+,failed_calls=1 .* errorstat_ERR:count=1 ")]
+    [InlineData("multi;zadd z 1 a 2 b;zrevrank z a withscore;zrank z c withscore;exec", @"\*2 :1 \$1 1 \*-1$")]
     [InlineData("set k x;expire k -9223372036854776", "-ERR invalid expire time")]
     [InlineData("incrbyfloat k 0.024390243902439025;incrbyfloat k -0.024390243902439025", @"\$1 0$")]
     public async Task Other_commands_follow_Redis(string lines, string expected) => (await new TestNode(access: null).AskAsync(lines)).ShouldMatch(expected);
