@@ -15,7 +15,9 @@ public interface IBucketAdmin
 
     /// <summary>Deletes all keys of a bucket. Its settings and its locks stay.</summary>
     /// <param name="bucket">The bucket.</param>
-    /// <param name="options">The lowest N, R and W that the bucket's clients name, if these are below the bucket's own.</param>
+    /// <param name="options">
+    /// The lowest N, R and W that the bucket's clients use. Without a W, the keys are deleted one by one while a member is absent.
+    /// </param>
     /// <param name="cancellationToken">Ends the wait. Keys may have been deleted.</param>
     ValueTask<KvResult<BucketReceipt>> EmptyAsync(
         string bucket, RequestOptions? options = null, CancellationToken cancellationToken = default);

@@ -10,6 +10,7 @@ namespace AkkaKv.Core.Buckets;
 internal static class AbsenceRules
 {
     /// <summary>For an emptying, fewer than any quorum of the buckets: then each request meets a node that refuses retired keys.</summary>
+    /// <remarks>Any request may name a W of 1, and a member that is cut off acknowledges it. Only the caller can rule that out.</remarks>
     /// <param name="own">The node's options without agreed settings, which a member that is behind may not know.</param>
     public static int AbsentMax(BucketEditRequest request, ClusterConfiguration configuration, GatewayOptions own)
     {
@@ -19,7 +20,7 @@ internal static class AbsenceRules
             int agreed = BucketRules.LowestQuorumOf(configuration.Buckets.Find(bucket) ?? new BucketEntry(bucket)) ?? int.MaxValue;
             int replicas = Math.Min(configuration.ReplicaCount, configuration.NextReplicaCount ?? int.MaxValue);
             Quorum usual = own.QuorumOf(bucket, RequestOptions.Default, replicas), named = own.QuorumOf(bucket, request.Clients, replicas);
-            absentMax = Math.Min(absentMax, new[] { agreed, usual.R, usual.W, named.R, named.W }.Min() - 1);
+            absentMax = Math.Min(absentMax, new[] { agreed, usual.R, usual.W, named.R, request.Clients.W ?? 1 }.Min() - 1);
         }
 
         return absentMax;

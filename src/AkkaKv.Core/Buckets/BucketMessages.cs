@@ -6,7 +6,7 @@ using AkkaKv.Core.Topology;
 namespace AkkaKv.Core.Buckets;
 
 /// <summary>Changes buckets in the whole cluster; from a facade of this node. Answered by <see cref="BucketEditResponse"/>.</summary>
-/// <param name="Clients">The lowest N, R and W that the clients of these buckets name in their requests.</param>
+/// <param name="Clients">The lowest N, R and W that the clients of these buckets name. Without a W, they may name any.</param>
 public sealed record BucketEditRequest(BucketEdit Edit, RequestOptions Clients, Address ReplyTo) : Message;
 
 public enum BucketEditOutcome : byte

@@ -18,7 +18,9 @@ internal static class FlushCommands
     public static async ValueTask<Reply> EmptyAsync(RedisClient client, string action, IReadOnlyList<string> buckets)
     {
         client.Login.AuditChange(action, $"Deletes all keys of {string.Join(' ', buckets)}.");
-        KvError? error = await client.Node.AdmitAsync(() => client.Node.Api.Buckets.EmptyAllAsync(buckets, client.Options, client.Closed));
+        // The W of this connection says nothing about those of others.
+        RequestOptions options = client.Options with { W = null };
+        KvError? error = await client.Node.AdmitAsync(() => client.Node.Api.Buckets.EmptyAllAsync(buckets, options, client.Closed));
         return error is null ? Reply.Ok : RedisException.Of(error).Reply;
     }
 

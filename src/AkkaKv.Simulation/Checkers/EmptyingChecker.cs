@@ -15,6 +15,7 @@ internal sealed class EmptyingChecker(SimWorld world, string bucket)
 
     private readonly List<(long Invoked, long Returned)> _emptyings = [];
     private bool _isAnyUnknown;
+    private bool _coversAnyW;
 
     public string Bucket => bucket;
 
@@ -22,11 +23,14 @@ internal sealed class EmptyingChecker(SimWorld world, string bucket)
 
     public int Emptyings => _emptyings.Count;
 
-    public void NoteEmptying(long invoked, BucketEditOutcome outcome)
+    /// <param name="namesW">Its caller has stated that no client uses a lower W than the bucket's.</param>
+    public void NoteEmptying(long invoked, BucketEditOutcome outcome, bool namesW)
     {
         _isAnyUnknown |= outcome == BucketEditOutcome.Unknown;
-        if (outcome == BucketEditOutcome.Done)
-            _emptyings.Add((invoked, world.Now));
+        if (outcome != BucketEditOutcome.Done)
+            return;
+        _coversAnyW = !namesW && (_emptyings.Count == 0 || _emptyings[^1].Returned < invoked);
+        _emptyings.Add((invoked, world.Now));
     }
 
     public void CheckGone(long readInvoked, IReadOnlySet<int> found)
@@ -40,7 +44,7 @@ internal sealed class EmptyingChecker(SimWorld world, string bucket)
     public int CheckKept(string key, IReadOnlySet<int> foundAtEnd)
     {
         long emptied = _isAnyUnknown || _emptyings.Count == 0 ? long.MaxValue : _emptyings[^1].Returned;
-        List<Addition> later = Additions.FindAll(one => one.Key == key && one.HasQuorum && one.Invoked > emptied);
+        List<Addition> later = Additions.FindAll(one => one.Key == key && (one.HasQuorum || _coversAnyW) && one.Invoked > emptied);
         if (later.Find(one => !foundAtEnd.Contains(one.Number)) is { } lost)
             world.Fail(Kept, $"{bucket} lacks {lost}, although its last emptying ended at {emptied}");
         return later.Count;

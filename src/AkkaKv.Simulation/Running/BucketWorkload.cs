@@ -105,10 +105,13 @@ internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long du
             return;
         _open++;
         var actor = new Address(node.Id, ActorRole.Buckets, 0);
-        world.Calls.Ask(node, actor, to => new BucketEditRequest(edit, RequestOptions.Default, to), 5 * Second, reply =>
+        var clients = new RequestOptions(W: _random.Chance(0.7) ? world.Ring.OwnersPerPartition : null);
+        world.Calls.Ask(node, actor, to => new BucketEditRequest(edit, clients, to), 5 * Second, reply =>
         {
             _open--;
-            bucket.NoteEmptying(invoked, (reply as BucketEditResponse)?.Outcome ?? BucketEditOutcome.Unknown);
+            bucket.NoteEmptying(invoked, (reply as BucketEditResponse)?.Outcome ?? BucketEditOutcome.Unknown, namesW: clients.W is not null);
+            if (clients.W is null && away is [var first, ..])
+                Later(1, () => Add(bucket, Keys[^1], first, lowChance: 1));
             Use(bucket, away, after: 0, within: _random.Of(Second / 1000, Second / 10));
         });
     }
@@ -129,10 +132,10 @@ internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long du
         }
     }
 
-    private void Add(EmptyingChecker bucket, string name, SimNode node)
+    private void Add(EmptyingChecker bucket, string name, SimNode node, double lowChance = 0.2)
     {
         (EntryKey key, int number, long invoked) = (EntryKey.FromText(bucket.Bucket, name), ++_numbers, world.Now);
-        var options = new RequestOptions(W: name != OrderedKey && _random.Chance(0.2) ? 1 : null, Timeout: TimeSpan.FromSeconds(1.5));
+        var options = new RequestOptions(W: name != OrderedKey && _random.Chance(lowChance) ? 1 : null, Timeout: TimeSpan.FromSeconds(1.5));
         var command = new CommandOperation([.. $"sadd {name} {number}".Split(' ').Select(Encoding.ASCII.GetBytes)], IsResp3: false);
         Ask(node, key, RequestOf, reply =>
         {

@@ -82,12 +82,12 @@ public sealed class BucketDecisionTests
     public void A_former_quorum_counts_until_all_members_know_its_successor()
     {
         var options = new GatewayOptions { ContextSecret = default, Places = [] };
-        var request = new BucketEditRequest(Emptying, RequestOptions.Default, default);
+        var request = new BucketEditRequest(Emptying, new RequestOptions(W: 2), default);
         ClusterConfiguration raised = After(After(Current, new(["b"], false, new() { W = 1 })), new(["b"], false, new() { W = 2 }));
         ClusterConfiguration known = BucketRules.Change(raised, Emptying, 1, enteredByAll: raised.Epoch).Configuration!;
 
         new[] { Current, raised, known }.Select(one => AbsenceRules.AbsentMax(request, one, options)).ShouldBe([1, 0, 1]);
-        AbsenceRules.AbsentMax(request with { Clients = new(W: 1) }, known, options).ShouldBe(0);
+        AbsenceRules.AbsentMax(request with { Clients = RequestOptions.Default }, known, options).ShouldBe(0);
     }
 
     [Fact]

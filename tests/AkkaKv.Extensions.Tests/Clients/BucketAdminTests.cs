@@ -19,7 +19,7 @@ public sealed class BucketAdminTests
         await PutAsync(near, "b/hinted", "old");
         await PutAsync(away.Client, "b/unseen", "old", RequestOptions.One);
 
-        BucketReceipt receipt = (await near.Buckets.EmptyAsync("b")).Value;
+        BucketReceipt receipt = (await near.Buckets.EmptyAsync("b", new(W: 2))).Value;
         await PutAsync(near, "b/both", "new");
         await store.HealAsync();
         await PutAsync(away.Client, "b/returned", "new");
@@ -41,7 +41,7 @@ public sealed class BucketAdminTests
         await PutAsync(near, "b/before", "old", All);
         await store.CutAsync(away);
 
-        (await near.Buckets.EmptyAsync("b", named)).Value.DeletedKeys.ShouldBe(1);
+        (await near.Buckets.EmptyAsync("b", isSetting ? new(W: 2) : null)).Value.DeletedKeys.ShouldBe(1);
         await PutAsync(away.Client, "b/after", "new", named);
         await store.HealAsync();
 

@@ -1,3 +1,4 @@
+using AkkaKv.Core.Buckets;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
@@ -16,6 +17,8 @@ internal static class BucketMutants
             static (_, merge, buckets) => merge with { Key = buckets.Current(merge.Key) }))),
         Of("acknowledges a write of an old generation", EmptyingChecker.Kept, Mutant.Changing(ActorRole.Replica, () => new OnRetiredMerge(Acknowledge))),
         Of("does not wait for the members", EmptyingChecker.Kept, Mutant.Changing(ActorRole.Buckets, () => new Unchanged(), _ => new AnswersItsOwnPolls())),
+        Of("assumes that no client lowers W", EmptyingChecker.Kept, Mutant.Changing(ActorRole.Buckets, () => new ChangesInput(
+            static (_, message) => message is BucketEditRequest edit ? edit with { Clients = new(W: 3) } : message))),
         Of("never purges", BucketWorkload.Purged, Mutant.Changing(ActorRole.Purge, () => new ChangesInput(static (_, _) => null))),
     ];
 
