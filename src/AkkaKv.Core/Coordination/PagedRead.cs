@@ -33,6 +33,8 @@ internal sealed class PagedRead(RequestPlan plan, ReadPolicy policy, ReadTally t
     /// <summary>An owner that has refused because its ring is newer; null for none.</summary>
     public NodeId? NewerRingAt { get; private set; }
 
+    private IEnumerable<int> Answered => Enumerable.Range(0, tally.Slots).Where(tally.HasAnswered);
+
     /// <param name="silent">The nodes of the read that have not replied yet.</param>
     public void Begin(IActorContext context, int silent)
     {
@@ -41,14 +43,8 @@ internal sealed class PagedRead(RequestPlan plan, ReadPolicy policy, ReadTally t
         // A snapshot needs no quorum: only its node has it.
         if (policy.Part?.Snapshot is { } snapshot && plan.IsReachable(PartSnapshots.NodeOf(snapshot)))
             Add(context, PartSnapshots.NodeOf(snapshot), [], []);
-        int[] answered = [.. Enumerable.Range(0, tally.Slots).Where(tally.HasAnswered)];
-        foreach (int rank in answered.Where(tally.IsOwner))
-        {
-            int[] ahead = Array.FindAll(answered, other => other != rank && !tally.Paged!.Includes(rank, other));
-            NodeId[] owners = [.. ahead.Where(tally.IsOwner).Select(other => plan.Owners[other])];
-            NodeId[] fallbacks = [.. ahead.Skip(owners.Length).Select(slot => tally.Fallbacks[slot - plan.Owners.Count])];
-            Add(context, plan.Owners[rank], owners, fallbacks);
-        }
+        foreach (int rank in Answered.Where(tally.IsOwner))
+            AddOwner(context, rank);
 
         NodeId self = context.Self.Node;
         _candidates.Sort((left, right) => CostOf(left).CompareTo(CostOf(right)));
@@ -79,6 +75,13 @@ internal sealed class PagedRead(RequestPlan plan, ReadPolicy policy, ReadTally t
             case ReplicaMergeResponse: _silent--; break;
             default: break; // Reply to a different request; ignore.
         }
+    }
+
+    private void AddOwner(IActorContext context, int rank)
+    {
+        int[] ahead = [.. Answered.Where(other => other != rank && !tally.Paged!.Includes(rank, other))];
+        NodeId[] owners = [.. ahead.Where(tally.IsOwner).Select(other => plan.Owners[other])];
+        Add(context, plan.Owners[rank], owners, [.. ahead.Skip(owners.Length).Select(slot => tally.Fallbacks[slot - plan.Owners.Count])]);
     }
 
     private void Add(IActorContext context, NodeId node, NodeId[] owners, NodeId[] fallbacks) =>
@@ -125,10 +128,15 @@ internal sealed class PagedRead(RequestPlan plan, ReadPolicy policy, ReadTally t
     private void OnLateReply(IActorContext context, ReplicaReadResponse late)
     {
         _silent--;
+        int slot = (int)(late.Ticket - firstTicket);
         if (late is { Outcome: ReplicaOutcome.Done, Digest: null })
-            tally.Add((int)(late.Ticket - firstTicket), late.Object);
+            tally.Add(slot, late.Object);
         else
-            tally.Fail((int)(late.Ticket - firstTicket));
+            tally.Fail(slot);
+
+        // The earlier owners may differ, and have no link to each other.
+        if (!HasAnswered && tally.IsOwner(slot) && tally.HasAnswered(slot))
+            AddOwner(context, slot);
         Repair(context);
     }
 

@@ -26,5 +26,5 @@ internal sealed class PagedReplies(ReadTally tally)
 
     // A head in a hint names a version that only owners have.
     private bool Includes(ObjectHead own, int slot) => own.Includes(ObjectHead.Of(_bySlot[slot].Set))
-        && _bySlot[slot].Paged.All(head => own.Includes(head) || (head.Base is null && !tally.IsOwner(slot)));
+        && _bySlot[slot].Paged.All(head => own.Includes(head) || !tally.IsOwner(slot));
 }

@@ -187,28 +187,25 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
     private void StandInFor(IActorContext context, int rank)
     {
         bool isOther = _fallbacks.TryTake(out NodeId node);
-        if (isOther && !_plan.Quorum.Strict && !IsHeadEnough(rank))
-        {
-            AskStandIn(context, node, rank);
+        if (isOther && !_plan.Quorum.Strict && !IsHeadEnough(rank) && TryAskStandIn(context, node, rank))
             return;
-        }
 
-        SendHint(context, isOther ? node : context.Self.Node, rank, NoSlot);
+        // A hint that does not count needs only the head of a paged value, which leads its owner to all changes.
+        SendHint(context, isOther ? node : context.Self.Node, rank, NoSlot, ObjectHead.WithoutEdit(_put!.Object));
         _tally.GiveUp(rank);
     }
 
-    private void AskStandIn(IActorContext context, NodeId node, int rank)
+    private bool TryAskStandIn(IActorContext context, NodeId node, int rank)
     {
+        if (PageStore.ForFallback(context, _plan.Key, _put!.Object) is not { IsEmpty: false } whole)
+            return false;
         _standIns = [.. _standIns, node];
-        SendHint(context, node, rank, TicketOf(_tally.AskStandIn(rank)));
+        SendHint(context, node, rank, TicketOf(_tally.AskStandIn(rank)), whole);
+        return true;
     }
 
-    private void SendHint(IActorContext context, NodeId node, int rank, ulong slot) =>
-        context.Send(_plan.HintsOf(node), new HintStoreRequest(_plan.Targets[rank], _plan.Key, HintOf(context, slot), slot, context.Self));
-
-    // A hint that does not count needs only the head of a paged value, which leads its owner to all changes.
-    private ReadOnlyMemory<byte> HintOf(IActorContext context, ulong slot) =>
-        slot == NoSlot ? ObjectHead.WithoutEdit(_put!.Object) : PageStore.ForFallback(context, _plan.Key, _put!.Object);
+    private void SendHint(IActorContext context, NodeId node, int rank, ulong slot, ReadOnlyMemory<byte> hint) =>
+        context.Send(_plan.HintsOf(node), new HintStoreRequest(_plan.Targets[rank], _plan.Key, hint, slot, context.Self));
 
     private bool IsHeadEnough(int rank) => ObjectHead.NeedsPages(_put!.Object)
         && (_answered || (!_plan.IsReachable(rank) && _tally.Quorum.IsReachedBy(_plan.ReachableRanks())));
@@ -222,9 +219,9 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
         uint expected = _tally.Held;
         for (int rank = 0; rank < _plan.Targets.Count; rank++)
         {
-            if (!_tally.Quorum.Needs(rank, expected) || !_tally.IsSilent(rank) || !_fallbacks.TryTake(out NodeId node))
+            if (!_tally.Quorum.Needs(rank, expected) || !_tally.IsSilent(rank) || !_fallbacks.TryTake(out NodeId node)
+                || !TryAskStandIn(context, node, rank))
                 continue;
-            AskStandIn(context, node, rank);
             expected |= 1u << rank;
             sent++;
         }

@@ -37,8 +37,6 @@ internal sealed class HintAddition(
 
     public override bool AwaitsDurable => !IsUnreadable;
 
-    public bool AddsChanges => added.HasChanges;
-
     public override bool PassesBound => Store.IsHandedOver;
 
     public override HintRecord Apply(HintRecord record)

@@ -9,9 +9,6 @@ public sealed record HintOptions
     /// <summary>The largest object of a hint: it must fit a frame between nodes, like a replica's object.</summary>
     public int ObjectBytesMax { get; init; } = 48 << 20;
 
-    /// <summary>The changes of one paged value that a node keeps for others. Each new one rewrites all of them.</summary>
-    public int ChangesBytesMax { get; init; } = 1 << 20;
-
     /// <summary>Requests that one partition works on at a time.</summary>
     public int UnderWayMax { get; init; } = 4096;
 

@@ -15,7 +15,6 @@ namespace AkkaKv.Core.Hints;
 internal sealed class HintReplay(HintOptions options, HintLedger ledger, HintTable table)
 {
     private readonly Dictionary<ulong, HintDelivery> _sent = [];
-    private readonly Dictionary<(StoreKey, NodeId), TimeSpan> _missingSince = [];
     private HintLocations? _locations;
     private ReachabilitySnapshot? _reachability;
     private ulong? _nextTicket;
@@ -73,14 +72,14 @@ internal sealed class HintReplay(HintOptions options, HintLedger ledger, HintTab
     {
         if (!_sent.Remove(done.Ticket, out HintDelivery? delivery))
             return;
-        if (done.Outcome == ReplicaOutcome.PagesMissing && IsLost(context, delivery))
+        // No owner has the version of a head any more, because a disk was lost.
+        if (done.Outcome == ReplicaOutcome.PagesMissing)
             done = done with { Outcome = ReplicaOutcome.Done };
         if (done.Outcome == ReplicaOutcome.Done && --delivery.Missing > 0)
             return;
         bool isCurrent = delivery.IsHandedOver || ReferenceEquals(delivery.Destinations, delivery.Batch.Queue.Destinations);
         if (done.Outcome == ReplicaOutcome.Done && isCurrent)
         {
-            _missingSince.Remove((delivery.Mark.Entry.Key, delivery.Batch.Queue.Target));
             context.Count(Counter.HintsDelivered, delivery.IsHandedOver ? 0 : 1);
             table.Change(context, new HintDelivered(delivery, OnRemoved));
             return;
@@ -91,14 +90,6 @@ internal sealed class HintReplay(HintOptions options, HintLedger ledger, HintTab
         delivery.Batch.IsPushedBack |= done.Outcome is not (ReplicaOutcome.Corrupt or ReplicaOutcome.TooManyWriters or ReplicaOutcome.Done);
         TakeBack(delivery);
         End(context, delivery);
-    }
-
-    // No owner has the version any more, because a disk was lost. The base of a change may still come with another node's hints.
-    private bool IsLost(IActorContext context, HintDelivery delivery)
-    {
-        (StoreKey, NodeId) hint = (delivery.Mark.Entry.Key, delivery.Batch.Queue.Target);
-        _missingSince.TryAdd(hint, context.Now);
-        return !delivery.Sent!.HasChanges || context.Now - _missingSince[hint] > options.DamagePatience + options.BackoffMax;
     }
 
     private void BeginOrHalt(IActorContext context, HintQueue queue)

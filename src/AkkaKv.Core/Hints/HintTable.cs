@@ -143,7 +143,6 @@ internal sealed class HintTable : IRecordRules<HintRecord, HintChange>
         long others = _ledger.Bytes + _growth - was;
         return becomes > was
             && ((!change.PassesBound && others > 0 && others + becomes > _partition.BytesMax)
-                || (change is HintAddition { AddsChanges: true, PassesBound: false } && was > _options.ChangesBytesMax)
                 || changed.Object.Length > _options.ObjectBytesMax
                 || changed.Targets.Length > HintCodec.TargetsMax);
     }

@@ -10,21 +10,9 @@ public static class CopiedSets
     /// <summary>The JSON of so many bytes of entries fits a put with the default limits.</summary>
     public const int WholeBytesMax = 512 << 10;
 
-    public static SiblingSet Merge(IEnumerable<SiblingSet> objects, IReadOnlyList<ObjectBundle> hints)
-    {
-        SiblingSet merged = objects.Concat(hints.Select(static hint => hint.Set)).Aggregate(
+    public static SiblingSet Merge(IEnumerable<SiblingSet> objects, IReadOnlyList<ObjectBundle> hints) =>
+        objects.Concat(hints.Select(static hint => hint.Set)).Aggregate(
             SiblingSet.Empty, static (all, one) => all.IsPaged && ObjectHead.Of(all).Includes(ObjectHead.Of(one)) ? all : all.Merge(one));
-
-        // The base of a change may be in another node's hint.
-        for (VersionVector? before = null; !merged.Seen.Equals(before);)
-        {
-            before = merged.Seen;
-            foreach (ObjectHead change in hints.SelectMany(static hint => hint.Paged))
-                merged = merged.Merge(Deltas.Resolve(merged, change, out _) ?? SiblingSet.Empty);
-        }
-
-        return merged;
-    }
 
     /// <summary>The structured value at the time of the last write, because a copy does not know the time of its restore.</summary>
     /// <returns>Null for none. A large one has a reader instead of a payload.</returns>

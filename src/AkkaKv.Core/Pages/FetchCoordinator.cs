@@ -22,12 +22,16 @@ internal sealed class FetchCoordinator(
     // Where few entries differ, digests are cheaper than entries down to this share of a full response.
     private const int SparseShare = 32;
 
+    private const int DetoursMax = 3;
+
     private readonly PageWriter _writer = new(pages, source);
     private readonly List<TreeCopy> _copies = [];
     private (EntryTree[] Trees, Action<IActorContext> Then) _saving;
     private PageFetchRequest? _request;
     private ObjectHead _offer = ObjectHead.Empty;
     private TimerId _timer;
+    private NodeId[]? _detours;
+    private NodeId? _via;
     private ulong _snapshot;
     private ulong _ticket;
     private long _unsavedBytes;
@@ -35,6 +39,9 @@ internal sealed class FetchCoordinator(
     private int _tries;
     private bool _isCancelled;
     private bool _hasHeardAll = true;
+
+    /// <summary>The nodes through which a silent source is asked too, because only its link may be down.</summary>
+    public IReadOnlyList<NodeId> ThirdNodes { get; init; } = [];
 
     private PageOptions Options => pages.Options;
 
@@ -46,7 +53,10 @@ internal sealed class FetchCoordinator(
         {
             switch (message)
             {
-                case PageFetchResponse response when response.Ticket == _request?.Ticket: OnResponse(context, response); break;
+                case PageFetchResponse response when response.Ticket >= _request?.Ticket && response.Ticket <= _ticket:
+                    OnResponse(context, response);
+                    break;
+                case ResponseLate when _snapshot == 0 && _detours is null: AskByDetours(context); break;
                 case ResponseLate when _snapshot != 0 && _tries < TriesMax: Send(context); break;
                 case ResponseLate: GiveUpNode(context); break;
                 case StoreWriteResponse done when _writer.OnWritten(context, done): OnSaved(context); break;
@@ -66,6 +76,7 @@ internal sealed class FetchCoordinator(
     private void AskNextNode(IActorContext context)
     {
         EndSnapshot(context);
+        (_detours, _via) = (null, null);
         if (++_node < nodes.Length)
             Ask(context, new PageFetchRequest(source.Key, Snapshot: 0, ++_ticket, context.Self));
         else
@@ -86,14 +97,26 @@ internal sealed class FetchCoordinator(
 
     private void Send(IActorContext context)
     {
-        context.Send(replica with { Node = nodes[_node] }, _request!);
-        _timer = context.StartTimer(Options.FetchTimeout * ++_tries, new ResponseLate());
+        Send(context, _request!, _via);
+        _timer = context.StartTimer(Options.FetchTimeout * (_snapshot == 0 ? 0.5 : ++_tries), new ResponseLate());
+    }
+
+    private void Send(IActorContext context, PageFetchRequest request, NodeId? via) =>
+        context.Send(replica with { Node = via ?? nodes[_node] }, via is null ? request : request with { Source = nodes[_node] });
+
+    // Each way has its own ticket. The first response decides the way of the further requests.
+    private void AskByDetours(IActorContext context)
+    {
+        _detours = [.. ThirdNodes.Except([replica.Node, nodes[_node]]).Take(DetoursMax)];
+        Array.ForEach(_detours, via => Send(context, _request! with { Ticket = ++_ticket }, via));
+        _timer = context.StartTimer(Options.FetchTimeout / 2, new ResponseLate());
     }
 
     private void OnResponse(IActorContext context, PageFetchResponse response)
     {
         (PageFetchRequest request, _request) = (_request!, null);
         context.CancelTimer(_timer);
+        _via = response.Ticket == request.Ticket ? _via : _detours![response.Ticket - request.Ticket - 1];
         if (response.IsDone && request.Snapshot == 0)
             OnOffer(context, response);
         else if (!response.IsDone || !_copies[request.OfIndex ? 1 : 0].TryTake(response))
@@ -186,7 +209,7 @@ internal sealed class FetchCoordinator(
     private void EndSnapshot(IActorContext context)
     {
         if (_snapshot != 0)
-            context.Send(replica with { Node = nodes[_node] }, new PageFetchRequest(source.Key, _snapshot, ++_ticket, context.Self));
+            Send(context, new PageFetchRequest(source.Key, _snapshot, ++_ticket, context.Self), _via);
         _snapshot = 0;
     }
 

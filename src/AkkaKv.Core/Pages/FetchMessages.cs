@@ -18,6 +18,9 @@ public sealed record PageFetchRequest(StoreKey Key, ulong Snapshot, ulong Ticket
 
     /// <summary>For a larger range of several entries, the response has the digests of its parts instead.</summary>
     public int BytesMax { get; init; }
+
+    /// <summary>The node to which the receiver passes the request on; null when the receiver is the source.</summary>
+    public NodeId? Source { get; init; }
 }
 
 /// <param name="IsDone">False when the snapshot has ended, or a record cannot be read.</param>

@@ -34,6 +34,6 @@ public sealed record PageOptions
     /// <summary>Unused pages stay this long, for the requests that still read an older version.</summary>
     public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>A fallback that counts for a quorum gets a value up to this size whole. A change is lost if its base is.</summary>
-    public int WholeHintBytesMax { get; init; } = 1 << 20;
+    /// <summary>Only owners count for the quorum of a larger value. A change is no copy: it is lost with its base.</summary>
+    public int WholeHintBytesMax { get; init; } = 3 << 20;
 }

@@ -40,13 +40,13 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
         return ObjectHead.EncodeChange(from, set);
     }
 
-    /// <summary>A copy of this node's write for a node without its base: the whole value, or the change of a very large one.</summary>
+    /// <summary>This node's write as a whole object, for a node without its base; empty when it is too large, or cannot be read.</summary>
     public static ReadOnlyMemory<byte> ForFallback(IActorContext context, StoreKey key, ReadOnlyMemory<byte> written)
     {
-        return ObjectHead.NeedsPages(written) ? Examine(context, key, written, CopyOf, written) : written;
+        return ObjectHead.NeedsPages(written) ? Examine(context, key, written, CopyOf, ReadOnlyMemory<byte>.Empty) : written;
 
         ReadOnlyMemory<byte> CopyOf(SiblingSet set) =>
-            set.StoredEntries.Bytes <= Of(context).Options.WholeHintBytesMax ? SiblingSetCodec.EncodeWhole(set) : written;
+            set.IsPaged && set.StoredEntries.Bytes > Of(context).Options.WholeHintBytesMax ? default : SiblingSetCodec.EncodeWhole(set);
     }
 
     /// <summary>The set of an object, or a later one that this node has instead of its pages.</summary>

@@ -162,7 +162,10 @@ internal sealed class CatchUps(StagedRecords<SiblingSet, ReplicaChange> records)
         NodeId self = context.Self.Node;
         IEnumerable<NodeId> owners = JointOwners.Of(_ring, (int)context.Self.Number).Except(sender);
         NodeId[] sources = [.. owners.Prepend(sender).Where(node => node != self)];
-        var fetch = new FetchCoordinator(pages, pages.SourceOf(key), held, head.Base?.Seen ?? head.Seen, sources, context.Self);
+        var fetch = new FetchCoordinator(pages, pages.SourceOf(key), held, head.Base?.Seen ?? head.Seen, sources, context.Self)
+        {
+            ThirdNodes = [sender, .. _ring.MembersInOrder.Select(static member => member.Node)],
+        };
         (catchUp.Held, catchUp.Fetch) = (ObjectHead.Of(held), context.Spawn(ActorRole.Request, fetch));
         context.Count(Counter.PageFetches);
         _fetches++;

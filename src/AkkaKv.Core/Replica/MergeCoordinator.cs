@@ -5,19 +5,13 @@ using AkkaKv.Core.Versions;
 namespace AkkaKv.Core.Replica;
 
 /// <summary>Has a replica of this node merge some objects of one key in their order.</summary>
-/// <param name="ended">Gets the first refusal, or <see cref="ReplicaOutcome.Done"/>.</param>
+/// <param name="ended">Gets the last refusal, or <see cref="ReplicaOutcome.Done"/>.</param>
 internal sealed class MergeCoordinator(
     Address replica, ReplicaMergeRequest request, IEnumerable<ReadOnlyMemory<byte>> objects, Action<IActorContext, ReplicaOutcome> ended)
     : Actor
 {
-    // Changes that are written together repeat each other in their heads.
-    private const int UnderWayMax = 32;
-
-    private readonly ReadOnlyMemory<byte>[] _objects = [.. objects];
+    private readonly Queue<ReadOnlyMemory<byte>> _objects = new(objects);
     private ReplicaOutcome _outcome;
-    private int _window = UnderWayMax;
-    private int _next;
-    private int _underWay;
 
     /// <summary>Answers a request with an <see cref="ObjectBundle"/>.</summary>
     public static void MergeBundle(IActorContext context, ReplicaMergeRequest merge, ObjectBundle bundle) => context.Spawn(
@@ -44,24 +38,19 @@ internal sealed class MergeCoordinator(
     {
         if (message is not ReplicaMergeResponse done)
             return;
-        _underWay--;
-        // Missing pages let the sender drop its hint, so they must not hide a failure of the store.
-        if (done.Outcome != ReplicaOutcome.Done && _outcome is ReplicaOutcome.Done or ReplicaOutcome.PagesMissing)
-            _outcome = done.Outcome;
-        // The bundle alone may exceed the replica's bounds, and would then be refused each time.
-        if (_underWay == 0 && _outcome == ReplicaOutcome.Busy && _window > 1 && _objects.Length > 1)
-            (_outcome, _window, _next) = (ReplicaOutcome.Done, 1, 0);
+        _outcome = done.Outcome == ReplicaOutcome.Done ? _outcome : done.Outcome;
         Continue(context);
     }
 
-    // A change without its base does not concern those of other writers.
+    // A head whose pages are lost does not concern those of other writers.
     private void Continue(IActorContext context)
     {
-        bool hasFailed = _outcome is not (ReplicaOutcome.Done or ReplicaOutcome.PagesMissing);
-        for (; _underWay < _window && _next < _objects.Length && !hasFailed; _underWay++)
-            context.Send(replica, request with { Object = _objects[_next++], ReplyTo = context.Self, IsRelayed = true });
-        if (_underWay > 0)
+        if (_outcome is ReplicaOutcome.Done or ReplicaOutcome.PagesMissing && _objects.TryDequeue(out ReadOnlyMemory<byte> next))
+        {
+            context.Send(replica, request with { Object = next, ReplyTo = context.Self, IsRelayed = true });
             return;
+        }
+
         ended(context, _outcome);
         context.Stop();
     }

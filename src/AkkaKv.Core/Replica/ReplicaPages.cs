@@ -54,6 +54,10 @@ internal sealed class ReplicaPages
             case SweepWanted wanted: wanted.Keys.ToList().ForEach(key => _upkeep.Sweep(context, key)); break;
             case SweepMarked marked: OnMarked(context, marked); break;
             case StoreRecordDamaged damaged: _upkeep.Sweep(context, PageKeys.OwnerOf(damaged.Key), damaged.Key); break;
+            case PageFetchRequest { Source: { } source } request:
+                var detour = new FetchDetourCoordinator(request, context.Self with { Node = source }, 2 * _options.FetchTimeout);
+                context.Spawn(ActorRole.Request, detour);
+                break;
             case PageFetchRequest request: FetchResponder.Answer(context, request); break;
             case CatchUpDue due: _catchUps.OnDue(context, due.Key); break;
             case RetryDue due: _catchUps.OnRetryDue(context, due.Key); break;

@@ -2,7 +2,7 @@ using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Versions;
 
-/// <summary>Objects of one key at a node without their pages: the merge of the whole ones, and heads and changes in their order.</summary>
+/// <summary>Objects of one key at a node without their pages: the merge of the whole ones, and the heads of the others.</summary>
 /// <remarks>Layout: the format byte, and each object with its length. A bundle without paged objects is encoded as its set.</remarks>
 public sealed class ObjectBundle
 {
@@ -19,8 +19,6 @@ public sealed class ObjectBundle
     public ReadOnlyMemory<byte> Bytes { get; }
 
     public bool IsEmpty => Set.Seen.IsEmpty && Paged.Count == 0;
-
-    public bool HasChanges => Paged.Any(static head => head.Base is not null);
 
     /// <summary>The encoded objects, in the order in which a replica should merge them.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> Objects => Set.Seen.IsEmpty
@@ -59,7 +57,7 @@ public sealed class ObjectBundle
         ObjectHead[] news = [.. other.Paged.Where(head => !Includes(head))];
         var whole = ObjectHead.Of(Set.Merge(other.Set));
         ObjectHead[] paged =
-            [.. Paged.Where(old => !news.Any(next => Replaces(next, old))).Concat(news).Where(one => !whole.Includes(one))];
+            [.. Paged.Where(old => !news.Any(next => next.Includes(old))).Concat(news).Where(one => !whole.Includes(one))];
         if (paged.Length == 0)
             return Of(whole.Set, SiblingSetCodec.Encode(whole.Set));
         var output = new ByteWriter(Bytes.Length + other.Bytes.Length + 16);
@@ -69,9 +67,5 @@ public sealed class ObjectBundle
         return new ObjectBundle(whole.Set, paged, output.Written);
     }
 
-    // A head only names a version. A change may be one of the copies that a quorum has counted.
-    private static bool Replaces(ObjectHead next, ObjectHead old) =>
-        old.Base is null ? next.Includes(old) : next.Digest == old.Digest && next.Bytes.Span.SequenceEqual(old.Bytes.Span);
-
-    private bool Includes(ObjectHead head) => ObjectHead.Of(Set).Includes(head) || Paged.Any(own => Replaces(own, head));
+    private bool Includes(ObjectHead head) => ObjectHead.Of(Set).Includes(head) || Paged.Any(own => own.Includes(head));
 }

@@ -73,9 +73,7 @@ internal static class NodeTuning
         FetchTimeout = TimeSpan.FromMilliseconds(100),
         UpkeepInterval = TimeSpan.FromMilliseconds(300),
         Grace = TimeSpan.FromMilliseconds(random.Of(10, 1000)),
-
-        // A change at a fallback is a copy only while its base is not lost.
-        WholeHintBytesMax = shape is { LostDisksMax: 0, DeclaresLiving: false, Durability: Durability.Always } ? 0 : int.MaxValue,
+        WholeHintBytesMax = random.Of(0, 1000, int.MaxValue),
     };
 
     // The smallest log holds about four events.

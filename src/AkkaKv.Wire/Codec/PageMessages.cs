@@ -73,6 +73,7 @@ internal static class PageMessages
         Start = (uint)fetch.Start,
         Count = (uint)fetch.Count,
         BytesMax = (uint)fetch.BytesMax,
+        Source = fetch.Source?.Name ?? "",
     };
 
     private static PageFetchRequest FromProto(V1.PageFetchRequest fetch, NodeId sender) =>
@@ -82,6 +83,7 @@ internal static class PageMessages
             Start = int.CreateSaturating(fetch.Start),
             Count = int.CreateSaturating(fetch.Count),
             BytesMax = int.CreateSaturating(fetch.BytesMax),
+            Source = fetch.Source.Length == 0 ? null : new NodeId(Fields.NodeNameOf(fetch.Source)),
         };
 
     private static V1.PageFetchResponse ToProto(PageFetchResponse fetch) => new()

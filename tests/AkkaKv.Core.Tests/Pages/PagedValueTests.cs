@@ -115,12 +115,41 @@ public sealed class PagedValueTests(ITestOutputHelper output)
         RequireAgreement();
     }
 
-    [Theory]
-    [InlineData(0)]
-    [InlineData(1 << 20)]
-    public void With_one_owner_left_fallbacks_keep_the_updates_and_deliver_them(int wholeHintBytesMax)
+    [Fact]
+    public void A_fallback_does_not_count_for_a_value_that_it_cannot_take_whole()
     {
-        _world = WorldOf(5, new PageOptions { WholeHintBytesMax = wholeHintBytesMax });
+        _world = WorldOf(5, new PageOptions { WholeHintBytesMax = 0 });
+        Fill(500, "hset", "field# value");
+        _world.Split(Owners[1..]);
+
+        _world.Run(Owners[0], "hset k new value").ShouldBe(nameof(KvOutcome.Indeterminate));
+        Update(Owners[0], new Update().Increment("/n", 1), w: 1);
+
+        Reconnect();
+        Rest();
+        RequireAgreement();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_large_value_stays_writable_with_a_cut_link_to_an_owner_that_is_behind(bool isThirdOwnerDown)
+    {
+        _world = WorldOf(5, new PageOptions { WholeHintBytesMax = 0 });
+        Fill(500, "hset", "field# value");
+        _world.Cut(Owners[0], Owners[1]);
+        Run("hset k missed value");
+        if (isThirdOwnerDown)
+            Array.ForEach([.. _world.Nodes.Where(node => node != Owners[2])], node => _world.Cut(node, Owners[2]));
+        Rest();
+
+        _world.Nodes.Where(node => node != Owners[2]).Select(node => _world.Run(node, "hincrbyfloat k sum 1")).ShouldBe(["1", "2", "3", "4"]);
+    }
+
+    [Fact]
+    public void With_one_owner_left_fallbacks_keep_the_updates_and_deliver_them()
+    {
+        _world = WorldOf(5);
         Fill(500, "hset", "field# value");
         _world.Split(Owners[1..]);
         for (int one = 0; one < 5; one++)
@@ -195,8 +224,8 @@ public sealed class PagedValueTests(ITestOutputHelper output)
         Core.Hints.HintCodec.TryDecode(_world.Stores[Owners[0]].Object(Stored, StoreSpace.Hints), out var hint).ShouldBeTrue();
         ValuePart last = Core.Structures.PartReader.Read(CopiedSets.Merge([stored], [hint.Bundle]), new PartQuery { Start = -3 }, 0).Value;
 
-        last.Count.ShouldBe(402);
-        last.Items.Select(static item => item.Name).ShouldBe(["member8", "hinted1", "hinted2"]);
+        (last.Count, hint.Bundle.Paged[^1].PagedEntries - stored.StoredEntries.Count).ShouldBe((400, 2));
+        last.Items.Select(static item => item.Name).ShouldBe(["member6", "member7", "member8"]);
     }
 
     private static string FixturePath() => Path.Combine(AppContext.BaseDirectory, "..", "..", "..", "Pages", "pages-1.txt");
@@ -208,8 +237,8 @@ public sealed class PagedValueTests(ITestOutputHelper output)
         for (int one = 0; one < 9; one++)
             Run($"zincrby k 1000 member{one}");
         _world.Split(Owners[1..]);
-        Update(Owners[0], new Update().Set("/$sorted/hinted1", 2001));
-        Update(Owners[0], new Update().Set("/$sorted/hinted2", 2002));
+        Update(Owners[0], new Update().Set("/$sorted/hinted1", 2001), w: 1);
+        Update(Owners[0], new Update().Set("/$sorted/hinted2", 2002), w: 1);
         File.WriteAllLines(
             FixturePath(),
             from space in Enum.GetValues<StoreSpace>()

@@ -45,6 +45,7 @@ internal sealed class MessageGenerator(ulong seed)
         g => new PageFetchRequest(g.Key(), g.Random.NextUInt64(), g.Random.NextUInt64(), g.Reply())
         {
             OfIndex = g.Flip(), Start = g.Random.Next(1 << 30), Count = g.Random.Next(1 << 30), BytesMax = g.Random.Next(1 << 30),
+            Source = g.Flip() ? null : new NodeId("source"),
         },
         g => new PageFetchResponse(g.Random.NextUInt64(), g.Flip()) { Snapshot = g.Random.NextUInt64(), Content = g.Bytes(3000), Digests = g.Bytes(300) },
         g => new ReplicaViewRequest(
