@@ -18,6 +18,8 @@ internal sealed record SweepWanted(IReadOnlyList<StoreKey> Keys) : Message, IPag
 /// <param name="suspect">A page that could not be read; null for none.</param>
 internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? suspect, TimeSpan grace, Address replica) : Actor
 {
+    private const int CalmStepsAfterBusy = 128;
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(50);
 
@@ -26,7 +28,7 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
     private readonly Queue<ulong> _unused = new();
     private HashSet<ulong> _marked = [];
     private int _window = pages.Options.StepPages;
-    private int _windowMax = 8 * pages.Options.StepPages;
+    private int _calmSteps;
     private bool _wasBusy;
     private ulong _firstLater;
     private int _underWay;
@@ -163,9 +165,9 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
 
         if (--_underWay > 0)
             return;
-        // Removals share the store's queue with the writes of clients, so a window that has filled it is not tried again.
-        _windowMax = _wasBusy ? Math.Max(1, _window / 4) : _windowMax;
-        _window = Math.Min(_window + 1, _windowMax);
+        // Removals share the store's queue with the writes of clients, so a window that has filled it stays small for a while.
+        _calmSteps = _wasBusy ? CalmStepsAfterBusy : _calmSteps - 1;
+        _window = Math.Clamp(_wasBusy ? _window / 4 : _calmSteps > 0 ? _window : _window + 1, 1, 8 * pages.Options.StepPages);
         context.StartTimer(_wasBusy ? BusyPause : TimeSpan.Zero, new StepDue(Remove));
     }
 

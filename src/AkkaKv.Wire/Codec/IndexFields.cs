@@ -13,6 +13,7 @@ internal static class IndexFields
         From = Fields.Opaque(query.From),
         Before = Fields.Opaque(query.Before),
         NowMillis = query.NowMillis,
+        WithDeleted = query.WithDeleted,
     };
 
     public static IndexQuery FromProto(V1.IndexQuery query)
@@ -25,6 +26,7 @@ internal static class IndexFields
             From = query.From.Memory,
             Before = query.Before.Memory,
             NowMillis = query.NowMillis,
+            WithDeleted = query.WithDeleted,
         };
     }
 
