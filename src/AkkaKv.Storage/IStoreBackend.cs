@@ -9,6 +9,9 @@ internal interface IStoreBackend
     /// <summary>True when the store refuses all writes until it is reopened.</summary>
     bool IsReadOnly { get; }
 
+    /// <summary>It stores a <see cref="StoreWriteRequest.Patch"/> in the place of its object.</summary>
+    bool TakesPatches => false;
+
     /// <summary>Whether the disk has space for a write now.</summary>
     /// <param name="freesSpace">The key needs less space after it.</param>
     bool HasSpace(bool freesSpace);

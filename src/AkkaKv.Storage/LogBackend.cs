@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Versions;
 using AkkaKv.Storage.Compaction;
 using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Index;
@@ -17,6 +18,8 @@ internal sealed class LogBackend(
     public required Action<Action> ScheduleRead { get; init; }
 
     public bool IsReadOnly => committer.Fault is not null;
+
+    public bool TakesPatches => true;
 
     public bool HasSpace(bool freesSpace) => space.Accepts(freesSpace);
 
@@ -46,7 +49,10 @@ internal sealed class LogBackend(
             return StoreOutcome.Corrupt;
         }
 
-        stored = value;
+        ReadOnlyMemory<byte> patch = default;
+        if (PatchOf(read) is { } ofPatch && Read(ofPatch, out patch) is not StoreOutcome.Done and var outcome)
+            return outcome;
+        stored = patch.IsEmpty ? value : KeptPayload.Patched(value, patch);
         if (read.Space == StoreSpace.Objects)
             index.Cache.Offer(read.Number, stored, recordBytes);
         return StoreOutcome.Done;
@@ -56,7 +62,14 @@ internal sealed class LogBackend(
     {
         (LogPosition at, int recordBytes) = index.Of(read.Space).RecordOf(read.Number);
         byte[] bytes = GC.AllocateUninitializedArray<byte>(recordBytes);
-        ScheduleRead(() => fetched(new FetchedRecord(at, TryReadRecord(at, bytes, mayWait: true) == true ? bytes : null)));
+        (LogPosition At, int Bytes) patch = PatchOf(read) is { } ofPatch ? index.Of(StoreSpace.Pages).RecordOf(ofPatch.Number) : default;
+        ScheduleRead(() =>
+        {
+            // The loop then finds it in the page cache.
+            if (patch.Bytes > 0)
+                TryReadRecord(patch.At, new byte[patch.Bytes], mayWait: true);
+            fetched(new FetchedRecord(at, TryReadRecord(at, bytes, mayWait: true) == true ? bytes : null));
+        });
     }
 
     public void Commit(StoreCompletion batch) => queue.Enqueue(batch);
@@ -65,6 +78,8 @@ internal sealed class LogBackend(
     {
         StoreKey key = operation.Key!;
         KeyIndex keys = index.Of(operation.Space);
+        if (operation.Space == StoreSpace.Objects)
+            index.Patches.OnReplaced(key);
         if (operation.Kind == StagedKind.Remove)
         {
             index.Uncache(key);
@@ -81,6 +96,11 @@ internal sealed class LogBackend(
     public StoreReserveDotsResponse Dots(StoreOutcome outcome, ulong first) => outcome == StoreOutcome.Done
         ? new StoreReserveDotsResponse(outcome, log.Identity.WriterId, first, committer.DotsPerBlock) { Session = log.SinceCrash }
         : new StoreReserveDotsResponse(outcome, log.Identity.WriterId, 0, 0);
+
+    private EntryRead? PatchOf(in EntryRead read) =>
+        read.Space == StoreSpace.Objects && index.Patches.Has(read.Number) && ObjectPatches.KeyOf(read.Key) is var key
+            ? new(key, StoreSpace.Pages, index.Of(StoreSpace.Pages).NumberOf(key.Bytes.Span, key.Hash), IsUse: false, read.MayWait)
+            : null;
 
     // A record that cannot be read and one that does not match have the same outcome. A compaction may close the file during a fetch.
     private bool? TryReadRecord(LogPosition at, byte[] bytes, bool mayWait)

@@ -130,6 +130,7 @@ public sealed class LogStore : INodeStore
         Invariant.Require(loop >= 0 && loop < _ports.Length, "the loop is one of the store's", loop);
         Invariant.Require(_ports[loop] is null, "each loop opens its port once", loop);
         LoopIndex index = _log.Indexes[loop];
+        index.Patches.Load();
         var backend = new LogBackend(index, _log, _queue, _committer, _space, _compactor.Damaged)
         {
             ScheduleRead = _options.ScheduleRead ?? _readers.Run,

@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
 using AkkaKv.Storage.Index;
 
 namespace AkkaKv.Storage;
@@ -27,6 +28,9 @@ internal sealed class StorePort(
     /// <inheritdoc/>
     public IStoreReader Reader => Reads;
 
+    /// <summary>The turn has operations for <see cref="EndTurn"/>. A completion may add some.</summary>
+    public bool HasStaged => _turn is not null;
+
     private StoreReader Reads => field ??= new StoreReader(index, backend, RequireOwned, Post) { HasRoom = HasRoomFor };
 
     /// <inheritdoc/>
@@ -39,6 +43,8 @@ internal sealed class StorePort(
                 break;
             case StoreWriteRequest write:
                 var put = new StagedOperation(StagedKind.Put, write.Space, write.Key, write.Object, write.Ticket, write.ReplyTo);
+                if (write.Patch is { } patch && backend.TakesPatches)
+                    put = put with { Space = StoreSpace.Pages, Key = ObjectPatches.KeyOf(write.Key), Object = patch };
                 backend.MakeSpace(write, send);
                 Stage(put with { Life = write.Life }, backend.HasSpace(write.FreesSpace) && HasMemoryFor(write), send);
                 break;
@@ -113,11 +119,20 @@ internal sealed class StorePort(
                 continue;
             }
 
+            if (IsPatch(operation))
+            {
+                CompletePatch(operation, outcome, send);
+                continue;
+            }
+
             if (isDone)
                 backend.Apply(operation);
             send(operation.ReplyTo, new StoreWriteResponse(operation.Ticket, outcome));
         }
 
+        // Only a batch of actors is followed by removals, so one that fails is not repeated at once.
+        while (completion.Bytes > 0 && !backend.IsReadOnly && index.Patches.TakeUnused() is { } unused)
+            Add(new StagedOperation(StagedKind.Remove, StoreSpace.Pages, unused, default, 0, default), 0);
         completion.Clear();
         _free.Push(completion);
         ReportMemory();
@@ -130,6 +145,26 @@ internal sealed class StorePort(
         (bytes, idleBytes) = (bytes + index.ChargedBytes, idleBytes + index.IdleBytes);
         memory.Add(bytes - _reported.Bytes, idleBytes - _reported.IdleBytes);
         _reported = (bytes, idleBytes);
+    }
+
+    private static bool IsPatch(in StagedOperation operation) =>
+        operation.Space == StoreSpace.Pages && ObjectPatches.IsPatch(operation.Key!.Bytes.Span);
+
+    private void CompletePatch(in StagedOperation operation, StoreOutcome outcome, Action<Address, Message> send)
+    {
+        (StoreKey owner, bool isDone) = (PageKeys.OwnerOf(operation.Key!), outcome == StoreOutcome.Done);
+        if (isDone)
+            backend.Apply(operation with { Life = default });
+        if (operation.Kind == StagedKind.Put)
+        {
+            index.Uncache(owner);
+            index.Patches.OnWritten(owner, isDone ? operation.Life : null);
+            send(operation.ReplyTo, new StoreWriteResponse(operation.Ticket, outcome));
+        }
+        else if (!isDone)
+        {
+            index.Patches.OnRemovalFailed(owner);
+        }
     }
 
     private bool HasRoomFor(int bytes) =>
@@ -172,6 +207,8 @@ internal sealed class StorePort(
     {
         var found = new List<StoreKey>();
         long next = index.Of(scan.Space).Scan(scan.FirstHash, scan.LastHash, scan.Cursor, found, scan.OnlyDead);
+        if (scan.Space == StoreSpace.Pages)
+            found.RemoveAll(static page => ObjectPatches.IsPatch(page.Bytes.Span));
         return new StoreScanResponse(scan.Ticket, found, next);
     }
 
@@ -234,6 +271,8 @@ internal sealed class StorePort(
         _turn ??= _free.TryPop(out StoreCompletion? free) ? free : new StoreCompletion(loop, completed);
         _turn.Add(operation, bytes);
         _underWay++;
+        if (operation.Kind == StagedKind.Put && IsPatch(operation))
+            index.Patches.OnStaged(PageKeys.OwnerOf(operation.Key!));
     }
 
     // A key of another loop would be searched in the wrong index: a lost value without an error.

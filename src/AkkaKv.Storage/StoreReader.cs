@@ -24,6 +24,13 @@ internal sealed class StoreReader(
         return number < 0 ? StoreOutcome.Done : backend.Read(new(key, space, number, IsUse: false, MayWait: true), out stored)!.Value;
     }
 
+    public StoreOutcome? ReadCachedPage(StoreKey page, out ReadOnlyMemory<byte> stored)
+    {
+        stored = default;
+        int number = NumberOf(page, StoreSpace.Pages);
+        return number < 0 ? StoreOutcome.Done : backend.Read(new(page, StoreSpace.Pages, number, IsUse: false, MayWait: false), out stored);
+    }
+
     public bool TryRead(StoreKey key, bool isUse, out ReadOnlyMemory<byte> stored)
     {
         stored = default;

@@ -14,6 +14,7 @@ internal sealed class ViewCoordinator(ReplicaViewRequest request, Address replic
 
     private readonly bool[] _hasAnswered = new bool[request.Owners.Count + request.Fallbacks.Count];
     private int _merged;
+    private int _pageMisses;
 
     public override void Start(IActorContext context)
     {
@@ -34,6 +35,7 @@ internal sealed class ViewCoordinator(ReplicaViewRequest request, Address replic
         {
             case ReplicaReadResponse done when IsOpen(done.Ticket): OnRead(context, done); break;
             case ReplicaMergeResponse done: OnMerged(context, done.Ticket, done.Outcome); break;
+            case PageArrived: Answer(context); break;
             case CoordinatorTimeout: End(context, new ReplicaViewResponse(request.Ticket, ReplicaOutcome.Busy, default)); break;
             default: break; // Reply to a different request; ignore.
         }
@@ -71,7 +73,8 @@ internal sealed class ViewCoordinator(ReplicaViewRequest request, Address replic
     {
         try
         {
-            End(context, request.Query.Part is { Snapshot: not null } kept ? ViewOf(kept, context) : ViewOf(context));
+            PageStore.Of(context).Cold.TryRun(context, ref _pageMisses, new PageArrived(request.Key), () =>
+                End(context, request.Query.Part is { Snapshot: not null } kept ? ViewOf(kept, context) : ViewOf(context)));
         }
         catch (PageUnavailableException failure)
         {

@@ -33,4 +33,8 @@ public interface IRecordReader
     /// <summary>Reads an object, and waits for the disk if it must.</summary>
     /// <param name="stored">Empty when there is none, or when the outcome is not <see cref="StoreOutcome.Done"/>.</param>
     StoreOutcome Read(StoreKey key, StoreSpace space, out ReadOnlyMemory<byte> stored);
+
+    /// <summary>Reads a page, unless that would wait for the disk.</summary>
+    /// <returns>Null when it would.</returns>
+    StoreOutcome? ReadCachedPage(StoreKey page, out ReadOnlyMemory<byte> stored) => Read(page, StoreSpace.Pages, out stored);
 }

@@ -78,6 +78,11 @@ public sealed record StoreWriteRequest(
     public bool IsCopy { get; init; }
 
     public RecordLife Life { get; init; }
+
+    /// <summary>
+    /// The object without a payload that the stored object and all writes under way have; else null. A log may store this instead.
+    /// </summary>
+    public byte[]? Patch { get; init; }
 }
 
 public sealed record StoreWriteResponse(ulong Ticket, StoreOutcome Outcome) : Message;

@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
 
 namespace AkkaKv.Core.Ordering;
 
@@ -6,6 +7,8 @@ namespace AkkaKv.Core.Ordering;
 internal sealed class KeyQueue
 {
     private const int BatchOperationsMax = 256;
+
+    private int _pageMisses;
 
     public StoreKey Key { get; set; } = null!;
 
@@ -17,8 +20,18 @@ internal sealed class KeyQueue
     /// <summary>It has taken a write of a pipeline.</summary>
     public bool IsPipelined { get; set; }
 
+    /// <summary>No write begins before <see cref="PageArrived"/>.</summary>
+    public bool AwaitsPage { get; set; }
+
+    /// <inheritdoc cref="ColdPages.TryRun"/>
+    public bool TryRunWarm(IActorContext context, Action work)
+    {
+        AwaitsPage = !PageStore.Of(context).Cold.TryRun(context, ref _pageMisses, new PageArrived(Key), work);
+        return !AwaitsPage;
+    }
+
     /// <summary>Prepares an empty queue for another key.</summary>
-    public void Clear() => (Key, IsPipelined) = (null!, false);
+    public void Clear() => (Key, IsPipelined, AwaitsPage, _pageMisses) = (null!, false, false, 0);
 
     /// <summary>Moves the operations of the next write into its list.</summary>
     public void TakeBatch(List<OrderRequest> batch)

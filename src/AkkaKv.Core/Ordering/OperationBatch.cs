@@ -48,6 +48,16 @@ internal sealed class OperationBatch
         Set = SiblingSet.Empty;
     }
 
+    /// <param name="isCurrent">False lets only an overwrite come first.</param>
+    /// <param name="takesAll">It continues when it is full.</param>
+    public SiblingSet Run(IActorContext context, List<OrderRequest> requests, bool isCurrent, bool takesAll)
+    {
+        while (Results.Count < requests.Count && (takesAll || !IsFull)
+            && (isCurrent || IsChanged || requests[Results.Count].Operation.Overwrites))
+            RunNext(context, requests);
+        return Set;
+    }
+
     /// <summary>Runs the first operation that has no result yet, and the commands that can share its write.</summary>
     public void RunNext(IActorContext context, List<OrderRequest> requests)
     {

@@ -2,6 +2,7 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 
@@ -73,6 +74,7 @@ internal sealed class OrderActor : Actor
             case PreVoteResponse poll: _election.OnPreVote(context, poll); break;
             case Detour detour: OnDetour(context, detour); break;
             case TermEnded ended: OnTermEnded(context, ended); break;
+            case PageArrived arrived: _sequencer.OnPageArrived(context, arrived.Key); break;
             case OwnVoteLost lost: _sequencer.OnVoteLost(context, lost.Key); break;
             case ReplicaMergeResponse: break; // Anti-entropy brings what a refused hint would have brought.
             case HoldsDue due: _sequencer.Holds.OnDue(context, due); break;

@@ -284,12 +284,23 @@ internal sealed class OrderedWrite
             return false;
         _nowMillis = _accepts == 0 ? context.ClusterNow.ToUnixTimeMilliseconds() : _nowMillis;
         _batch = _reusedBatch.Begin(_view, _election, _start, _nowMillis, CommandOperation.ReadBytesMax);
-        while (_batch.Results.Count < _requests.Count && (_accepts > 0 || !_batch.IsFull)
-            && (isCurrent || _batch.IsChanged || _requests[_batch.Results.Count].Operation.Overwrites))
-            _batch.RunNext(context, _requests);
+        if (!_start.IsPaged || _accepts > 0)
+            _batch.Run(context, _requests, isCurrent, takesAll: _accepts > 0);
+        else if (!TryRunWarm(context, isCurrent))
+            return false;
         if (_accepts == 0 && _batch.IsFull)
             _queue.TakeBack(_requests, _batch.Results.Count);
         return true;
+    }
+
+    // At a cold page the operations return to their queue, and a new write runs them once the page is read.
+    private bool TryRunWarm(IActorContext context, bool isCurrent)
+    {
+        if (_queue.TryRunWarm(context, () => PageStore.Prepare(_batch!.Run(context, _requests, isCurrent, takesAll: false))))
+            return true;
+        _queue.TakeBack(_requests, kept: 0);
+        _sequencer.End(context, _queue);
+        return false;
     }
 
     // Operations that were staged stay together. Their own nodes answer the late ones.

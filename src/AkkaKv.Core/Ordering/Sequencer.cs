@@ -131,6 +131,14 @@ internal sealed class Sequencer(PartitionView view, Election election)
         }
     }
 
+    public void OnPageArrived(IActorContext context, StoreKey key)
+    {
+        if (!_queues.TryGetValue(key, out KeyQueue? queue))
+            return;
+        queue.AwaitsPage = false;
+        Continue(context, queue);
+    }
+
     public void Resume(IActorContext context)
     {
         foreach (KeyQueue queue in _queues.Values.ToArray())
@@ -153,7 +161,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
     public void Spread(IActorContext context, VoteRound round, SiblingSet written)
     {
         SiblingSet committed = Layers.Committed(written);
-        ReadOnlyMemory<byte> bytes = committed == written ? round.Object : ObjectHead.EncodeChange(written, committed);
+        ReadOnlyMemory<byte> bytes = committed == written ? round.Object : PageStore.EncodeChange(context, written, committed);
         if (committed != written)
             view.Ask(context, view.All, round.RequestOf(context) with { Object = bytes, Ticket = view.NextRound(context) });
         view.Loop.Missed.Add(context, view, round, bytes);
@@ -230,7 +238,8 @@ internal sealed class Sequencer(PartitionView view, Election election)
             view.Loop.Queues.End(queue);
         }
 
-        if (queue is not { Write: null, Waiting.Count: > 0 } || view.OwnRank < 0 || election.IsHandingOver || !election.TryUse(context))
+        if (queue is not { Write: null, Waiting.Count: > 0, AwaitsPage: false } || view.OwnRank < 0
+            || election.IsHandingOver || !election.TryUse(context))
             return;
         queue.Write = view.Loop.Writes.Take();
         queue.Write.Take(context, view, election, this, queue);

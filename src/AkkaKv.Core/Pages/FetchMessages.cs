@@ -21,6 +21,9 @@ public sealed record PageFetchRequest(StoreKey Key, ulong Snapshot, ulong Ticket
 
     /// <summary>The node to which the receiver passes the request on; null when the receiver is the source.</summary>
     public NodeId? Source { get; init; }
+
+    /// <summary>Within the source: how often the request has waited for a cold page.</summary>
+    internal int PageMisses { get; init; }
 }
 
 /// <param name="IsDone">False when the snapshot has ended, or a record cannot be read.</param>
@@ -77,10 +80,9 @@ internal static class FetchResponder
 
         try
         {
-            if (request.Snapshot == 0 && !pages.IsDamaged(request.Key))
-                response = Open(context, pages, request);
-            else if (pages.Snapshots.Use(context, request.Key, request.Snapshot)?.Set.StoredEntries is { } entries)
-                response = Describe(request.OfIndex ? entries.Index : entries, request, pages.Options) ?? response;
+            int misses = request.PageMisses;
+            if (!pages.Cold.TryRun(context, ref misses, request with { PageMisses = misses + 1 }, Read))
+                return;
         }
         catch (PageUnavailableException failure)
         {
@@ -89,6 +91,14 @@ internal static class FetchResponder
 
         context.Count(Counter.PageBytesSent, response.Content.Length + response.Digests.Length);
         context.Send(request.ReplyTo, response);
+
+        void Read()
+        {
+            if (request.Snapshot == 0 && !pages.IsDamaged(request.Key))
+                response = Open(context, pages, request);
+            else if (pages.Snapshots.Use(context, request.Key, request.Snapshot)?.Set.StoredEntries is { } entries)
+                response = Describe(request.OfIndex ? entries.Index : entries, request, pages.Options) ?? response;
+        }
     }
 
     private static PageFetchResponse Open(IActorContext context, PageStore pages, PageFetchRequest request)

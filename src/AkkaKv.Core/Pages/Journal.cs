@@ -63,9 +63,9 @@ internal sealed class Journal
 
     public StoredVersion Version => new(this, Newest.Tree, Base.Tree, _pages);
 
-    /// <summary>Repeats the edits of a stored head.</summary>
-    /// <exception cref="PageUnavailableException">A page cannot be read.</exception>
-    public static Journal Open(PageSource source, ObjectHead head)
+    /// <summary>Prepares to repeat the edits of a stored head.</summary>
+    /// <returns>Repeats them. After a page that it could not read, its next call continues there.</returns>
+    public static Func<Journal> OpenerOf(PageSource source, ObjectHead head)
     {
         var input = new ByteReader(head.Rest);
         var saved = new EntryTree(ReadRoot(ref input, source), source, new EntryTree(ReadRoot(ref input, source), source));
@@ -74,18 +74,24 @@ internal sealed class Journal
         List<ReadOnlyMemory<byte>> edits = ReadEdits(ref input);
         journal._tail.AddRange(edits);
         var pages = new Stack<(ulong, long)>();
-        while (edits.Count < count)
+        (EntryTree tree, int left) = (saved, count);
+        return () =>
         {
-            pages.Push((page, count - edits.Count));
-            input = new ByteReader(source.Read(page));
-            page = input.Byte() == PageFormat ? input.UInt64() : throw source.Unavailable(page);
-            edits.InsertRange(0, ReadEdits(ref input));
-        }
+            while (edits.Count < count)
+            {
+                var earlier = new ByteReader(source.Read(page));
+                ulong next = earlier.Byte() == PageFormat ? earlier.UInt64() : throw source.Unavailable(page);
+                pages.Push((page, count - edits.Count));
+                edits.InsertRange(0, ReadEdits(ref earlier));
+                page = next;
+            }
 
-        EntryTree tree = edits[^count..].Aggregate(saved, static (before, edit) => TreeEdit.Decode(edit)?.ApplyTo(before) ?? before);
-        (journal._pages, journal.TailBytes) = (ImmutableStack.CreateRange(pages), journal._tail.Sum(static edit => edit.Length));
-        journal.Newest = new JournalMark(journal.VersionOf(tree, new object()), count, places, bytes);
-        return head.Describes(tree) ? journal : throw source.Unavailable(0);
+            for (; left > 0; left--)
+                tree = TreeEdit.Decode(edits[^left])?.ApplyTo(tree) ?? tree;
+            (journal._pages, journal.TailBytes) = (ImmutableStack.CreateRange(pages), journal._tail.Sum(static edit => edit.Length));
+            journal.Newest = new JournalMark(journal.VersionOf(tree, new object()), count, places, bytes);
+            return head.Describes(tree) ? journal : throw source.Unavailable(0);
+        };
     }
 
     /// <summary>Makes these the newest entries.</summary>

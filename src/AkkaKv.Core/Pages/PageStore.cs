@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Pages;
@@ -6,6 +7,9 @@ namespace AkkaKv.Core.Pages;
 /// <summary>The paged values in a store, for one thread. The actors of an event loop share one: see <see cref="Of"/>.</summary>
 public sealed class PageStore(IRecordReader store, PageOptions options)
 {
+    private const int OpeningsMax = 64;
+
+    private readonly Dictionary<StoreKey, (ObjectHead Head, Func<Journal> Open)> _openings = [];
     private readonly PageCache _cache = new(options.CacheBytes / 2);
     private readonly Dictionary<StoreKey, StoreKey> _damagedPages = [];
     private ulong? _nextNumber;
@@ -16,6 +20,8 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
     internal PageOptions Options => options;
 
     internal OpenValues Values { get; } = new(options.CacheBytes / 2);
+
+    internal ColdPages Cold { get; } = new(store);
 
     internal Snapshots Snapshots { get; } = new();
 
@@ -37,8 +43,16 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
     {
         if (set.IsPaged && Of(context).Values.Find(key) is { } value)
             value.Proposed = set.StoredEntries;
-        return ObjectHead.EncodeChange(from, set);
+        // A primary that has the payload from another owner must store it first.
+        return key.IsStrong || KeptIn(context, from, set) is not { IsEmpty: false } kept
+            || context.Store.VersionOf(key) != VersionHash.Of(from)
+            ? ObjectHead.EncodeChange(from, set)
+            : KeptPayload.Encode(set, kept);
     }
+
+    /// <summary>As <see cref="ObjectHead.EncodeChange"/>, and without a <see cref="KeptPayload"/>.</summary>
+    public static ReadOnlyMemory<byte> EncodeChange(IActorContext context, SiblingSet from, SiblingSet set) =>
+        KeptIn(context, from, set) is { IsEmpty: false } kept ? KeptPayload.Encode(set, kept) : ObjectHead.EncodeChange(from, set);
 
     /// <summary>This node's write as a whole object, for a node without its base; empty when it is too large, or cannot be read.</summary>
     public static ReadOnlyMemory<byte> ForFallback(IActorContext context, StoreKey key, ReadOnlyMemory<byte> written)
@@ -97,6 +111,9 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
         }
     }
 
+    /// <summary>Derives the index of a new version, so that storing it reads no further page.</summary>
+    internal static void Prepare(SiblingSet? set) => _ = set is { IsPaged: true } ? set.StoredEntries.Index : null;
+
     internal ObjectHead ReadHead(StoreKey key) =>
         store.Read(key, StoreSpace.Objects, out ReadOnlyMemory<byte> stored) == StoreOutcome.Done
             && ObjectHead.TryDecode(stored, out var head)
@@ -112,7 +129,7 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
     {
         if (KnownVersionOf(key, stored) is { } known)
             return known;
-        (StoredVersion version, OpenValue value) = (Journal.Open(SourceOf(key), stored).Version, Values.Use(key));
+        (StoredVersion version, OpenValue value) = (Open(key, stored).Version, Values.Use(key));
         value.Journal = value.IsInUse ? value.Journal : version.Journal;
         value.Versions.Insert(0, value.Durable = version);
         Values.Measure(value);
@@ -120,7 +137,7 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
     }
 
     // The key may be a view of a message.
-    internal PageSource SourceOf(StoreKey key) => new(StoreKey.OfStored(key.Bytes.ToArray()), store, _cache, options.Shape);
+    internal PageSource SourceOf(StoreKey key) => new(StoreKey.OfStored(key.Bytes.ToArray()), Cold, _cache, options.Shape);
 
     /// <summary>The same set with pages, if its entries are too large for its record.</summary>
     internal SiblingSet Paged(StoreKey key, SiblingSet set) =>
@@ -154,6 +171,28 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
         if (_damagedPages.TryGetValue(key, out StoreKey? page) && !SourceOf(key).Read(PageKeys.NumberOf(page)).IsEmpty)
             _damagedPages.Remove(key);
         return _damagedPages.ContainsKey(key);
+    }
+
+    // The first test spares the usual overwrite the search for the options.
+    private static ReadOnlyMemory<byte> KeptIn(IActorContext context, SiblingSet from, SiblingSet set) =>
+        KeptPayload.Between(from, set, aboveBytes: 0) is { IsEmpty: false } kept && kept.Length > Of(context).Options.Shape.InlineBytesMax
+            ? kept
+            : default;
+
+    // An opening that has met a cold page is kept for the next attempt.
+    private Journal Open(StoreKey key, ObjectHead stored)
+    {
+        if (_openings.Count >= OpeningsMax)
+            _openings.Clear();
+        if (!_openings.TryGetValue(key, out var opening) || !opening.Head.Rest.Span.SequenceEqual(stored.Rest.Span))
+        {
+            PageSource source = SourceOf(key);
+            _openings[source.Key] = opening = (stored, Journal.OpenerOf(source, stored));
+        }
+
+        Journal journal = opening.Open();
+        _openings.Remove(key);
+        return journal;
     }
 
     private StoredVersion? KnownVersionOf(StoreKey key, ObjectHead head) =>

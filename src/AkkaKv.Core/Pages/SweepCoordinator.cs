@@ -32,6 +32,7 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
     private bool _wasBusy;
     private ulong _firstLater;
     private int _underWay;
+    private int _pageMisses;
     private bool _leavesPages;
 
     public override void Start(IActorContext context) => Receive(context, new StepDue(Begin));
@@ -97,8 +98,13 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
 
     private void Mark(IActorContext context)
     {
-        for (int left = pages.Options.StepPages; left > 0 && _open.TryPop(out EntryNode? node); left--)
-            Array.ForEach(node.Children, Add);
+        for (int left = pages.Options.StepPages; left > 0 && _open.Count > 0; left--)
+        {
+            if (!pages.Cold.TryRun(context, ref _pageMisses, new StepDue(Mark), () => _ = _open.Peek().Children))
+                return;
+            Array.ForEach(_open.Pop().Children, Add);
+        }
+
         if (_open.Count > 0)
             context.StartTimer(Pause, new StepDue(Mark));
         else

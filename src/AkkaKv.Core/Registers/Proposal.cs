@@ -38,6 +38,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
     private uint _refused;
     private uint _responsive;
     private int _attempts;
+    private int _pageMisses;
 
     private enum Stage
     {
@@ -128,7 +129,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         else if (!isOwn)
             Tally(context, rank, vote);
         else if (_stage == Stage.Loading)
-            OnLoaded(context);
+            OnLoaded(context, vote);
         else if (_stage == Stage.LoadingFloor)
             Prepare(context);
         else
@@ -149,7 +150,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
         return vote.Object.IsEmpty || _state.Accepted == vote.Accepted;
     }
 
-    private void OnLoaded(IActorContext context)
+    private void OnLoaded(IActorContext context, RegisterVoteResponse vote)
     {
         batch.RefuseSmallReads(context, _state.Value.Payload.Length);
         if (!_state.IsCurrent || _attempts > 1)
@@ -164,7 +165,8 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
 
         if (ContentOrRefuse(context) is not { } content)
             return;
-        RegisterContent changed = Run(context, content, _state.Accepted);
+        if ((_state.Entries.IsPaged ? RunWarm(context, content, vote) : Run(context, content, _state.Accepted)) is not { } changed)
+            return;
         bool mayConfirm = _attempts == 1 || (_attempts <= ConfirmationsMax && !batch.IsUrgent(context.Now));
         if (ReferenceEquals(changed, content) && _state.IsCurrent && !batch.IsInDoubt && mayConfirm)
         {
@@ -291,6 +293,16 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
 
     private RegisterContent Run(IActorContext context, RegisterContent content, ulong ballot) => batch.Run(
         context, content, ballot, AdoptedIn(content), new LockRules(lease => proposer.Leases.AgeOf(key, lease, context.Now)));
+
+    /// <returns>Null at a cold page. The own vote then arrives again.</returns>
+    private RegisterContent? RunWarm(IActorContext context, RegisterContent content, RegisterVoteResponse vote)
+    {
+        RegisterContent? changed = null;
+        return PageStore.Of(context).Cold.TryRun(
+            context, ref _pageMisses, vote, () => _ = (changed = Run(context, content, _state.Accepted)).Tree.Entries.Index)
+            ? changed
+            : null;
+    }
 
     private ulong? AdoptedIn(RegisterContent content) =>
         content.Marks.Where(mark => mark.Node == proposer.Node).Select(static mark => (ulong?)mark.Attempt).FirstOrDefault();

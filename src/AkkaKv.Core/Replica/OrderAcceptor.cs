@@ -68,7 +68,8 @@ internal sealed class OrderAcceptor(
     public SiblingSet? Peek(IActorContext context, StoreKey key, ulong term, long epoch) =>
         TermOfCopy(key, epoch) == term && unread.IsAtRest(key)
         && context.Store.TryRead(key, isUse: false, out ReadOnlyMemory<byte> stored)
-        && !pages.IsDamaged(key) && PageStore.Examine<SiblingSet?>(context, key, stored, static own => own, null) is { } set
+        && (!ObjectHead.NeedsPages(stored) || pages.IsOpen(key))
+            && !pages.IsDamaged(key) && PageStore.Examine<SiblingSet?>(context, key, stored, static own => own, null) is { } set
         && OrderBallot.TermOf(set.Ballot) <= term
             ? set
             : null;

@@ -14,6 +14,9 @@ internal abstract record ReplicaChange
     /// <summary>How often the replica has tried to catch up for it.</summary>
     public int Fetches { get; set; }
 
+    /// <summary>How often it has waited for a cold page.</summary>
+    public int PageMisses { get; set; }
+
     /// <summary>A client's write.</summary>
     public sealed record Put(ReplicaPutRequest Request) : ReplicaChange
     {

@@ -1,6 +1,8 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 using Work = AkkaKv.Core.Replica.StagedWork<AkkaKv.Core.Versions.SiblingSet, AkkaKv.Core.Replica.ReplicaChange>;
 
@@ -17,6 +19,7 @@ internal sealed class ReplicaPages
     private readonly PageUpkeep _upkeep;
     private readonly CatchUps _catchUps;
     private readonly Dictionary<StoreKey, List<ReplicaChange>> _deferred = [];
+    private readonly Dictionary<StoreKey, int> _openingMisses = [];
     private PageStore? _store;
     private bool _hasRing;
 
@@ -50,6 +53,7 @@ internal sealed class ReplicaPages
         switch (message)
         {
             case UpkeepDue: _upkeep.OnDue(context); break;
+            case PageArrived arrived: Resume(context, arrived.Key); break;
             case FoldEnded fold: OnFolded(context, fold); break;
             case SweepWanted wanted: wanted.Keys.ToList().ForEach(key => _upkeep.Sweep(context, key)); break;
             case SweepMarked marked: OnMarked(context, marked); break;
@@ -84,17 +88,56 @@ internal sealed class ReplicaPages
         return true;
     }
 
-    /// <returns>False when the change waits for a fold, or has failed.</returns>
+    /// <summary>Opens the paged value that the work on a key begins with.</summary>
+    /// <returns>False when a page is cold. The store's response then arrives again.</returns>
+    public bool TryOpenWarm(IActorContext context, StoreKey key, StoreReadResponse done)
+    {
+        _openingMisses.Remove(key, out int misses);
+        try
+        {
+            if (IsOpen(key) || !ObjectHead.TryDecode(done.Object, out ObjectHead head)
+                || Store.Cold.TryRun(context, ref misses, done, () => Store.Attach(key, head)))
+                return true;
+        }
+        catch (PageUnavailableException)
+        {
+            return true; // The load meets the damage too, and heals it.
+        }
+
+        _openingMisses.Add(key, misses);
+        return false;
+    }
+
+    /// <summary>Computes the set to which a change leads, with its index.</summary>
+    /// <returns>False when a page is cold. The change is then applied again, before all later ones.</returns>
+    public bool TryRunWarm(IActorContext context, Work work, ReplicaChange change, Func<SiblingSet?> compute)
+    {
+        int misses = change.PageMisses;
+        if (Store.Cold.TryRun(context, ref misses, new PageArrived(work.Key), () => PageStore.Prepare(compute())))
+            return true;
+        change.PageMisses = misses;
+        Defer(work.Key, change);
+        return false;
+    }
+
+    /// <summary>As <see cref="PutRules.EffectOf"/>; null while the write waits for a page.</summary>
+    public WriteEffect? EffectOf(IActorContext context, Work work, ReplicaChange change, Func<WriteEffect> compute)
+    {
+        WriteEffect effect = default;
+        return TryRunWarm(context, work, change, () => (effect = compute()).Set) ? effect : null;
+    }
+
+    /// <returns>False when the change waits for a fold or a page, or has failed.</returns>
     public bool Admits(IActorContext context, Work work, ReplicaChange change)
     {
         if (!work.Staged!.IsPaged || change is ReplicaChange.Heal or ReplicaChange.Fetched)
             return true;
         if (Store.IsDamaged(work.Key))
             _records.Refuse(context, change, ReplicaOutcome.Corrupt);
-        else if (!_upkeep.IsOverrun(Store.Values.Find(work.Key)?.Journal))
+        else if (!_deferred.ContainsKey(work.Key) && !_upkeep.IsOverrun(Store.Values.Find(work.Key)?.Journal))
             return true;
-        else if (!_deferred.TryAdd(work.Key, [change]))
-            _deferred[work.Key].Add(change);
+        else
+            Defer(work.Key, change);
         return false;
     }
 
@@ -108,11 +151,15 @@ internal sealed class ReplicaPages
         (SiblingSet held, isExact) = (work.Staged!, true);
         if (SiblingSetCodec.TryDecode(bytes, out SiblingSet whole))
             return MayPage || held.IsPaged ? Store.Paged(work.Key, whole) : whole;
-        if (!ObjectHead.TryDecode(bytes, out ObjectHead head))
-        {
-            _records.Refuse(context, change, ReplicaOutcome.Corrupt);
-            return null;
-        }
+        if (ObjectHead.TryDecode(bytes, out ObjectHead head))
+            return Resolve(context, work, change, head, sender, out isExact);
+        _records.Refuse(context, change, ReplicaOutcome.Corrupt);
+        return null;
+    }
+
+    private SiblingSet? Resolve(IActorContext context, Work work, ReplicaChange change, ObjectHead head, NodeId sender, out bool isExact)
+    {
+        (SiblingSet held, isExact) = (work.Staged!, true);
 
         if (sender == context.Self.Node && Store.Values.Find(work.Key) is { Proposed: { } proposed } value && head.Describes(proposed))
         {
@@ -120,9 +167,32 @@ internal sealed class ReplicaPages
             return head.Set.With(proposed);
         }
 
-        return Deltas.Resolve(held, head, out isExact) is { } resolved
-            ? Store.Paged(work.Key, resolved)
-            : _catchUps.Await(context, work, change, head, sender);
+        (SiblingSet? resolved, bool isSenders) = (null, false);
+        if (!TryRunWarm(context, work, change, () => resolved = Deltas.Resolve(held, head, out isSenders)))
+            return null;
+        isExact = isSenders;
+
+        // The payload has left since this node has read it as the primary, and no other node has the write yet.
+        if (resolved is null && head.KeepsPayload && change is ReplicaChange.OrderVote { Request.Decoded: { } own })
+            return Resolve(context, work, change, SiblingSetCodec.Encode(own), sender, out isExact);
+        return resolved is null ? _catchUps.Await(context, work, change, head, sender) : Store.Paged(work.Key, resolved);
+    }
+
+    /// <summary>A client's write for the other owners. Only an update changes the expiry of a plain value.</summary>
+    public ReadOnlyMemory<byte> EncodeChange(IActorContext context, SiblingSet from, SiblingSet set, ReplicaPutRequest put) =>
+        MayPage && put.Content.ContentType == ContentTypes.Update && !set.HasPaths
+            ? PageStore.EncodeChange(context, from, set)
+            : ObjectHead.EncodeChange(from, set);
+
+    /// <inheritdoc cref="StoreWriteRequest.Patch"/>
+    public byte[]? PatchOf(StagedWrite<SiblingSet, ReplicaChange> write)
+    {
+        (Work work, SiblingSet set, int smallBytes) = (write.Work, write.Record, _options.Shape.InlineBytesMax);
+        return MayPage && work is { Durable: { } durable, Staged: { } staged }
+            && KeptPayload.Between(durable, set, smallBytes) is { IsEmpty: false } kept && !work.Key.IsStrong
+            && !KeptPayload.Between(staged, set, smallBytes).IsEmpty && KeptPayload.Follows(set, staged)
+            ? KeptPayload.Encode(set, kept).ToArray()
+            : null;
     }
 
     /// <summary>The set and the bytes to store in place of these.</summary>
@@ -226,8 +296,19 @@ internal sealed class ReplicaPages
         _upkeep.OnFolded(context, fold);
         if (!fold.WasRefused)
             _records.Change(context, fold.Key, ReplicaChange.NewBase.Instance);
-        if (_deferred.Remove(fold.Key, out List<ReplicaChange>? waiting))
-            waiting.ForEach(change => _records.Change(context, fold.Key, change));
+        Resume(context, fold.Key);
+    }
+
+    private void Defer(StoreKey key, ReplicaChange change)
+    {
+        if (!_deferred.TryAdd(key, [change]))
+            _deferred[key].Add(change);
+    }
+
+    private void Resume(IActorContext context, StoreKey key)
+    {
+        if (_deferred.Remove(key, out List<ReplicaChange>? waiting))
+            waiting.ForEach(change => _records.Change(context, key, change));
     }
 
     private void OnFetched(IActorContext context, FetchEnded fetch)

@@ -144,6 +144,9 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     bool IRecordRules<SiblingSet, ReplicaChange>.TryDecode(StoreKey key, ReadOnlyMemory<byte> bytes, out SiblingSet record) =>
         Pages.TryLoad(key, bytes, out record);
 
+    bool IRecordRules<SiblingSet, ReplicaChange>.IsWarm(IActorContext context, StoreKey key, StoreReadResponse done) =>
+        !ObjectHead.NeedsPages(done.Object) || Pages.TryOpenWarm(context, key, done);
+
     (SiblingSet, ReadOnlyMemory<byte>) IRecordRules<SiblingSet, ReplicaChange>.Stage(
         IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, SiblingSet record, ReadOnlyMemory<byte> bytes) =>
         Pages.Stage(context, work, record, bytes);
@@ -191,7 +194,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     }
 
     WriteTraits IRecordRules<SiblingSet, ReplicaChange>.TraitsOf(IActorContext context, StagedWrite<SiblingSet, ReplicaChange> write) =>
-        WriteTraits.Of(context.Self.Node, write);
+        WriteTraits.Of(context.Self.Node, write) with { Patch = Pages.PatchOf(write) };
 
     // The tree shows what a read shows: it changes when the write is durable, not when it is staged.
     void IRecordRules<SiblingSet, ReplicaChange>.OnWritten(
@@ -272,8 +275,11 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         // By a clock that is far ahead, valid values would have expired.
         long now = context.ClusterNow.ToUnixTimeMilliseconds();
         SiblingSet visible = staged.WithoutHidden(put.IsClockAhead ? 0 : now);
-        (SiblingSet changed, int siblings, ReadOnlyMemory<byte> results, KvError? error) =
-            PutRules.EffectOf(staged, visible, put.In(_fence.Buckets), dot, now, _options, Pages.MayPage);
+        WriteEffect? effect = staged.IsPaged
+            ? Pages.EffectOf(context, work, change, Later(staged, visible, put.In(_fence.Buckets), dot, now))
+            : PutRules.EffectOf(staged, visible, put.In(_fence.Buckets), dot, now, _options, Pages.MayPage);
+        if (effect is not var (changed, siblings, results, error))
+            return;
         if (error is not null)
         {
             _bound.Leave();
@@ -282,7 +288,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         }
 
         bool tooMany = siblings > _options.SiblingsMax || (siblings > 1 && changed.BytesOf(dot.Writer) > _options.ShareBytesMax);
-        ReadOnlyMemory<byte> encoded = tooMany ? default : ObjectHead.EncodeChange(staged, changed);
+        ReadOnlyMemory<byte> encoded = tooMany ? default : Pages.EncodeChange(context, staged, changed, put);
         if (tooMany || (siblings > 1 && encoded.Length > _options.ObjectBytesMax))
         {
             Refuse(context, put, ReplicaOutcome.TooManySiblings, visible.WithoutEntries().Count + (visible.HasPaths ? 1 : 0));
@@ -360,6 +366,10 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         else
             Finish(context, change, false);
     }
+
+    // A method of its own, so that small values allocate no closure.
+    private Func<WriteEffect> Later(SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long now) =>
+        () => PutRules.EffectOf(staged, visible, put, dot, now, _options, Pages.MayPage);
 
     private void Refuse(IActorContext context, ReplicaPutRequest put, ReplicaOutcome outcome, int siblings = 0)
     {

@@ -13,6 +13,9 @@ internal interface IRecordRules<TRecord, TChange>
     /// <returns>False for bytes that are no record. Empty bytes are the empty record.</returns>
     bool TryDecode(StoreKey key, ReadOnlyMemory<byte> bytes, out TRecord record);
 
+    /// <returns>False when decoding would wait for the disk. The response then arrives again.</returns>
+    bool IsWarm(IActorContext context, StoreKey key, StoreReadResponse done) => true;
+
     /// <returns>Empty to remove the key.</returns>
     ReadOnlyMemory<byte> Encode(TRecord record);
 
@@ -113,6 +116,12 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
     {
         bool known = _loads.Remove(done.Ticket, out StagedWork<TRecord, TChange>? work);
         Invariant.Require(known, "the store replies only to requests of this actor", done.Ticket);
+        if (!rules.IsWarm(context, work!.Key, done))
+        {
+            _loads.Add(done.Ticket, work);
+            return;
+        }
+
         if (done.Outcome != StoreOutcome.Done || Decode(context, work!.Key, ref done) is not { } stored)
         {
             ReplicaOutcome outcome = done.Outcome == StoreOutcome.Done ? ReplicaOutcome.Corrupt : ReplicaOutcomes.Of(done.Outcome);
@@ -158,16 +167,22 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
     {
         (record, bytes) = rules.Stage(context, work, record, bytes);
         var write = new StagedWrite<TRecord, TChange>(work, record, change);
-        (bool frees, bool isCopy, RecordLife life) = rules.TraitsOf(context, write);
+        WriteTraits traits = rules.TraitsOf(context, write);
         work.Staged = record;
         work.Newest = write;
-        write.Version = life.State.Version;
+        write.Version = traits.Life.State.Version;
         work.WritesUnderWay++;
         ulong ticket = TakeTicket();
         _writes.Add(ticket, write);
         context.Send(StoreOf(context), bytes.IsEmpty
             ? new StoreRemoveRequest(work.Key, ticket, context.Self, space)
-            : new StoreWriteRequest(work.Key, bytes, ticket, context.Self, space) { FreesSpace = frees, IsCopy = isCopy, Life = life });
+            : new StoreWriteRequest(work.Key, bytes, ticket, context.Self, space)
+            {
+                FreesSpace = traits.FreesSpace,
+                IsCopy = traits.IsCopy,
+                Life = traits.Life,
+                Patch = traits.Patch,
+            });
     }
 
     /// <summary>Finishes a change that the staged record already includes as soon as that record is durable.</summary>

@@ -13,9 +13,10 @@ internal static class Deltas
     public static SiblingSet? Resolve(SiblingSet held, ObjectHead incoming, out bool isExact)
     {
         EntryTree entries = held.StoredEntries;
-        isExact = incoming.Describes(entries);
+        SiblingSet? restored = incoming.KeepsPayload ? KeptPayload.Restore(incoming, held) : null;
+        isExact = restored is not null || incoming.Describes(entries);
         if (isExact)
-            return Complete(incoming, entries);
+            return restored ?? Complete(incoming, entries);
         if (held.Seen.Covers(incoming.Seen) && !incoming.Seen.Covers(held.Seen))
             return SiblingSet.Empty;
         if (incoming.Base is not (var seen, var digest) || !((isExact = digest == entries.Digest) || Commutes(held, incoming, seen))

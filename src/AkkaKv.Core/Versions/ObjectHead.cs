@@ -24,6 +24,9 @@ public sealed class ObjectHead
 
     public bool IsPaged => PagedEntries > 0;
 
+    /// <summary>It names a <see cref="KeptPayload"/> in the place of pages, by its length and its hash.</summary>
+    public bool KeepsPayload => Bytes.Span is [KeptPayload.Format, ..];
+
     public int PagedEntries { get; private init; }
 
     public ulong Digest { get; private init; }
@@ -42,7 +45,8 @@ public sealed class ObjectHead
         : new ObjectHead(set);
 
     /// <summary>True for a head, a change, and an <see cref="ObjectBundle"/> with one of them.</summary>
-    public static bool NeedsPages(ReadOnlyMemory<byte> bytes) => bytes.Span is [HeadFormat or ChangeFormat or ObjectBundle.Format, ..];
+    public static bool NeedsPages(ReadOnlyMemory<byte> bytes) =>
+        bytes.Span is [HeadFormat or ChangeFormat or KeptPayload.Format or ObjectBundle.Format, ..];
 
     /// <summary>A stored object as all replicas with its version have it.</summary>
     public static ReadOnlyMemory<byte> Shared(ReadOnlyMemory<byte> stored) =>
@@ -50,7 +54,7 @@ public sealed class ObjectHead
 
     /// <summary>The head of the version to which a change leads; other objects as they are.</summary>
     public static ReadOnlyMemory<byte> WithoutEdit(ReadOnlyMemory<byte> bytes) =>
-        NeedsPages(bytes) && TryDecode(bytes, out ObjectHead head) ? head.Begin(HeadFormat, restBytes: 0).Written : bytes;
+        bytes.Span is [ChangeFormat, ..] && TryDecode(bytes, out ObjectHead head) ? head.Begin(HeadFormat, restBytes: 0).Written : bytes;
 
     /// <summary>A set for replicas that probably have an earlier version: the change if both are paged, and else all of it.</summary>
     public static ReadOnlyMemory<byte> EncodeChange(SiblingSet from, SiblingSet set)
@@ -70,8 +74,12 @@ public sealed class ObjectHead
     {
         var input = new ByteReader(bytes);
         byte format = input.Byte();
-        bool isPaged = format is HeadFormat or ChangeFormat;
-        bool isValid = SiblingSetCodec.TryDecode(isPaged ? input.Block(int.MaxValue) : bytes, out SiblingSet set);
+        bool isPaged = format is HeadFormat or ChangeFormat or KeptPayload.Format;
+        ReadOnlyMemory<byte> inner = isPaged ? input.Block(int.MaxValue) : bytes;
+        bool isValid = format == KeptPayload.Format
+            ? SiblingSetCodec.TryDecodeSummary(inner, out SiblingSet set)
+                && set.StoredEntries.In(set.StoredEntries.All).All(static entry => entry.Content.OmittedBytes == 0)
+            : SiblingSetCodec.TryDecode(inner, out set) && (!isPaged || set.StoredEntries.Count == 0);
         head = !isPaged ? new ObjectHead(set) { Bytes = bytes } : new ObjectHead(set)
         {
             Digest = input.UInt64(),
@@ -80,18 +88,18 @@ public sealed class ObjectHead
             Bytes = format == ChangeFormat ? bytes : bytes[..^input.Left],
             Rest = bytes[^input.Left..],
         };
-        return isValid && (!isPaged || (!input.Failed && head.IsPaged && !set.Seen.IsEmpty && set.StoredEntries.Count == 0
-            && (format == HeadFormat || (head.Base is { } from && set.Seen.Covers(from.Seen)))));
+        return isValid && (!isPaged || (!input.Failed && head.IsPaged && !set.Seen.IsEmpty
+            && (format != ChangeFormat || (head.Base is { } from && set.Seen.Covers(from.Seen)))));
     }
 
     /// <summary>True when the other object has no news for this one. With pages, false may also mean that they must be compared.</summary>
     /// <remarks>Only <see cref="Layers.Committed"/> changes entries without a new dot, and it changes nothing that readers see.</remarks>
-    public bool Includes(ObjectHead other) => !IsPaged && !other.IsPaged
+    public bool Includes(ObjectHead other) => !IsPaged && (!other.IsPaged || other.KeepsPayload)
         ? Set.Includes(other.Set)
         : Seen.Covers(other.Seen)
             && (!other.Seen.Covers(Seen) || (PagedEntries == other.PagedEntries && Digest == other.Digest && Set.Includes(other.Set)));
 
-    internal bool Describes(EntryTree entries) => entries.Count == PagedEntries && entries.Digest == Digest;
+    internal bool Describes(EntryTree entries) => !KeepsPayload && entries.Count == PagedEntries && entries.Digest == Digest;
 
     internal ByteWriter Begin(byte format, int restBytes)
     {

@@ -23,6 +23,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
 
     private readonly RandomSource _random = world.Streams.Of("ordered");
     private readonly OrderedCalls _log = new(world, "log", merges: false);
+    private readonly OrderedCalls _expiries = new(world, "log", merges: false);
     private readonly OrderedCalls _swapped = new(world, "swapped", merges: false);
     private readonly OrderedCalls _register = new(world, "register", merges: false);
     private readonly OrderedCalls _queue = new(world, "queue", merges: true);
@@ -50,6 +51,8 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
             node.Clock.Jump(_random.Of(-30, 0, 30) * Second);
         _pipelines.Start(durationTicks);
         Begin(2, _log, next => _log.Run("append #,", next));
+        if (world.Shape.Pages)
+            Begin(1, _log, next => _expiries.Run(_random.Of("expireat 400000000#", "expireat 400000000#", "persist"), next));
         Begin(2, _swapped, Swap);
         Begin(2, _register, next => _register.Run(_random.Of("set #", "setnx #", "setnx #", "getset #", "getdel", "del"), next));
         Begin(2, _queue, next => _queue.Run(_random.Of("rpush #", "lpop"), next));

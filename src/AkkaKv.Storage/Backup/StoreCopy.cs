@@ -79,7 +79,13 @@ internal sealed class StoreCopy : IRecordReader, IDisposable
     }
 
     /// <exception cref="IOException">The record cannot be read.</exception>
-    public ReadOnlyMemory<byte> BytesOf(StoreKey key, StoreSpace space)
+    public ReadOnlyMemory<byte> BytesOf(StoreKey key, StoreSpace space) =>
+        space == StoreSpace.Objects && _index.Of(StoreSpace.Pages).Count > 0
+            && RecordOf(ObjectPatches.KeyOf(key), StoreSpace.Pages) is { IsEmpty: false } patch
+            ? KeptPayload.Patched(RecordOf(key, space), patch)
+            : RecordOf(key, space);
+
+    private ReadOnlyMemory<byte> RecordOf(StoreKey key, StoreSpace space)
     {
         if (!_index.Of(space).TryFind(key.Bytes.Span, key.Hash, out LogPosition at, out int recordBytes))
             return default;

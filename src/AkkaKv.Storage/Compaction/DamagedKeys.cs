@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
 using AkkaKv.Storage.Index;
 using AkkaKv.Storage.Log;
 
@@ -42,7 +43,7 @@ internal sealed class DamagedKeys(FileCheck check, int loops)
         bool hasMore = index.Of(space).Visit(first, EntriesPerStep, (key, at) =>
         {
             if (check.IsDamaged(at) && ++_counts[loop] <= KeysPerLoopMax)
-                _found[loop].Add(new DamagedKey(StoreKey.OfStored(key.ToArray()), space, at));
+                _found[loop].Add(DamagedKey.Of(StoreKey.OfStored(key.ToArray()), space, at));
         });
         if (hasMore)
             _hasMore = true;
@@ -50,4 +51,9 @@ internal sealed class DamagedKeys(FileCheck check, int loops)
 }
 
 /// <summary>A key whose newest record is damaged.</summary>
-internal readonly record struct DamagedKey(StoreKey Key, StoreSpace Space, LogPosition At);
+internal readonly record struct DamagedKey(StoreKey Key, StoreSpace Space, LogPosition At)
+{
+    /// <summary>A damaged patch is healed with its object.</summary>
+    public static DamagedKey Of(StoreKey key, StoreSpace space, LogPosition at) =>
+        ObjectPatches.IsPatch(key.Bytes.Span) ? new(PageKeys.OwnerOf(key), StoreSpace.Objects, at) : new(key, space, at);
+}

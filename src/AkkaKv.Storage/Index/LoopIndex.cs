@@ -19,12 +19,15 @@ internal sealed class LoopIndex
         _objects = new KeyIndex(Files, partitions: partitions);
         _hints = new KeyIndex(Files);
         _pages = new KeyIndex(Files);
+        Patches = new ObjectPatches(_objects, _pages);
     }
 
     /// <summary>How much of each file of the log the indexes refer to.</summary>
     public FileUse Files { get; } = new();
 
     public ObjectCache Cache { get; }
+
+    public ObjectPatches Patches { get; }
 
     public long Bytes => _objects.Bytes + _hints.Bytes + _pages.Bytes;
 

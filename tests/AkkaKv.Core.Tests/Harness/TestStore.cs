@@ -83,9 +83,22 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
 
     public bool HasPages => Keys(StoreSpace.Pages) > 0;
 
+    /// <summary>The pages that are only on the disk.</summary>
+    public HashSet<StoreKey> ColdPages { get; } = [];
+
+    /// <summary>The reads for which an event loop would have waited.</summary>
+    public int Waits { get; private set; }
+
+    public StoreOutcome? ReadCachedPage(StoreKey page, out ReadOnlyMemory<byte> stored)
+    {
+        stored = default;
+        return ColdPages.Contains(page) ? null : Read(page, StoreSpace.Pages, out stored);
+    }
+
     public StoreOutcome Read(StoreKey key, StoreSpace space, out ReadOnlyMemory<byte> stored)
     {
         DirectReads++;
+        Waits += ColdPages.Remove(key) ? 1 : 0;
         stored = IsDamaged(key, space) ? default : Object(key, space);
         return IsDamaged(key, space) ? StoreOutcome.Corrupt : StoreOutcome.Done;
     }
@@ -133,6 +146,7 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
                 Send(read.ReplyTo, StoreReadResponse.TooLarge(read.Ticket, Object(read.Key, read.Space).Length));
                 break;
             case StoreReadRequest read:
+                ColdPages.Remove(read.Key);
                 Send(read.ReplyTo, new StoreReadResponse(read.Ticket, StoreOutcome.Done, Object(read.Key, read.Space)));
                 break;
             case StoreWriteRequest { FreesSpace: false } write when IsFull:

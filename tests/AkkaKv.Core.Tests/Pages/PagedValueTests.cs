@@ -3,6 +3,7 @@ using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Replica;
@@ -39,6 +40,70 @@ public sealed class PagedValueTests(ITestOutputHelper output)
     [InlineData("zadd", "# member#", "zincrby k 1 member#")]
     [InlineData("rpush", "element#", "lpop k")]
     public void So_they_do_with_a_million_elements(string fill, string item, string write) => Measure(1_000_000, 4096, fill, item, write);
+
+    [Theory]
+    [InlineData("hset", "field# value", "hset k field# other", "hget k field3000", "value")]
+    [InlineData("zadd", "# member#", "zincrby k 0.5 member#", "zrank k member3000", "3000")]
+    [InlineData("rpush", "element#", "lset k # other", "lindex k 3000", "element3000")]
+    public void No_event_loop_waits_for_a_cold_page(string fill, string item, string write, string read, string reply)
+    {
+        Fill(4000, fill, item);
+        Array.ForEach(_world.Nodes, _world.Restart);
+        Array.ForEach(_world.Nodes, node => _world.Stores[node].ColdPages.UnionWith(_world.Stores[node].KeysIn(StoreSpace.Pages)));
+        Activate(_world);
+
+        for (int one = 100; one < 2000; one += 200)
+            Run(write.Replace("#", $"{one}"));
+        Run(read).ShouldBe(reply);
+        Update(Owners[1], fill == "rpush" ? new Update().Set("/2500", 1) : new Update().Set(fill == "hset" ? "/field2500" : "/$sorted/member2500", 1));
+        Get(Owners[2], new() { Part = new() { Start = -3 } }).Value.Part!.Count.ShouldBe(4000);
+        Rest();
+
+        _world.Stores.Values.Select(static store => store.Waits).ShouldBe([0, 0, 0]);
+        RequireAgreement();
+    }
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    public void A_new_expiry_neither_sends_nor_logs_a_plain_value(bool isSetByCommand, bool expiresByCommand)
+    {
+        string text = new('v', 100_000);
+        if (isSetByCommand)
+            Run($"set k {text}");
+        else
+            Put(Owners[0], new PutRequest(Encoding.UTF8.GetBytes(text)));
+        CausalContext? read = Get(Owners[0], new()).Value.Context;
+        Rest();
+
+        if (expiresByCommand)
+            Run("expireat k 4000000000").ShouldBe("1");
+        else
+            Put(Owners[1], new Update { Context = read }.ToPut() with { ExpiresAt = DateTimeOffset.FromUnixTimeSeconds(4_000_000_000) });
+        _world.Advance(TimeSpan.FromSeconds(1));
+
+        output.WriteLine($"{NetworkBytes()} B between nodes, {Owners.Max(LogBytesOf)} B of log");
+        NetworkBytes().ShouldBeLessThan(4096);
+        Owners.Max(LogBytesOf).ShouldBeLessThan(1024);
+        Sibling found = Get(Owners[2], new()).Value.Siblings.ShouldHaveSingleItem();
+        (Encoding.UTF8.GetString(found.Value.Span), found.ExpiresAt?.ToUnixTimeSeconds()).ShouldBe((text, 4_000_000_000));
+        RequireAgreement();
+    }
+
+    [Fact]
+    public void An_owner_that_has_missed_a_plain_value_fetches_it_for_a_new_expiry()
+    {
+        _world.Loses = (_, to, message) => message is HintStoreRequest || (to.Node == Owners[2] && message is OrderVoteRequest);
+        Run($"set k {new string('v', 100_000)}");
+        _world.Loses = static (_, _, message) => message is HintStoreRequest;
+
+        Run("expire k 1000");
+        _world.Advance(TimeSpan.FromMilliseconds(100));
+
+        RequireAgreement();
+    }
 
     [Fact]
     public void A_drained_queue_is_one_small_record()
@@ -301,8 +366,10 @@ public sealed class PagedValueTests(ITestOutputHelper output)
         return OrderWorld.TextOf(result);
     }
 
-    private void Update(NodeId node, Update update, int w = 2) =>
-        _world.Wait<PutResponse>(_world.Ask(node, caller => new GatewayPutRequest(OrderWorld.Key, update.ToPut(), new(W: w), caller))).Result.Error.ShouldBeNull();
+    private void Update(NodeId node, Update update, int w = 2) => Put(node, update.ToPut(), w);
+
+    private void Put(NodeId node, PutRequest put, int w = 2) =>
+        _world.Wait<PutResponse>(_world.Ask(node, caller => new GatewayPutRequest(OrderWorld.Key, put, new(W: w), caller))).Result.Error.ShouldBeNull();
 
     private KvResult<EntrySnapshot> Get(NodeId node, RequestOptions options) =>
         _world.Wait<GetResponse>(_world.Ask(node, caller => new GatewayGetRequest(OrderWorld.Key, options, caller))).Result;
@@ -331,5 +398,5 @@ public sealed class PagedValueTests(ITestOutputHelper output)
 
     // Each page is charged with its later removal.
     private long LogBytesOf(NodeId node) => _world.Trace.Where(one => one.To.Node == node).Select(static one => one.Message).OfType<StoreWriteRequest>()
-        .Sum(static write => write.Object.Length + ((write.Space == StoreSpace.Pages ? 2L : 1) * (RecordHeaderBytes + write.Key.Bytes.Length)));
+        .Sum(static write => (write.Patch?.Length ?? write.Object.Length) + ((write.Space == StoreSpace.Pages ? 2L : 1) * (RecordHeaderBytes + write.Key.Bytes.Length)));
 }
