@@ -262,7 +262,9 @@ internal sealed class LogOpening : IDisposable
     private void Put(StoreSpace space, LogPosition at, in RecordView record)
     {
         ulong hash = StoreKey.HashOf(record.Key);
-        _loader.Put(_loopOfHash(hash), space, record.Key, hash, at, record.Bytes);
+        IndexState state = record is { Type: RecordType.Put, Object.IsEmpty: false } ? IndexStates.OfSmall(record.Key, record.Object)
+            : record.State;
+        _loader.Put(_loopOfHash(hash), space, record.Key, hash, at, record.Bytes, state);
     }
 
     private void Remove(StoreSpace space, in RecordView record)

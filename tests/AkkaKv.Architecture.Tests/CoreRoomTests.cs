@@ -19,7 +19,7 @@ public sealed class CoreRoomTests
         ["Ring"] = [],
         ["Membership"] = [],
         ["Topology"] = ["Agreement", "Ring", "Membership"],
-        ["Pages"] = ["Structures", "Versions"],
+        ["Pages"] = ["Trees", "Structures", "Versions"],
         ["Trees"] = ["Versions"],
         ["Registers"] = ["Holds", "Pages", "Operations", "Structures", "Versions", "Ring"],
         ["Recovery"] = ["Versions", "Registers", "Replica", "Membership", "Ring"],

@@ -11,6 +11,9 @@ namespace AkkaKv.Core.Replica;
 /// <summary>Describes an object to the index. The result depends on no clock, so replicas with the same object agree on it.</summary>
 public static class IndexStates
 {
+    // A file has few larger records, so reading them later takes little time.
+    private const int SmallBytesMax = 1024;
+
     private static readonly byte[] ScoresPath =
         [1, (byte)Part.Map, (byte)CollectionReader.SortedName.Length, .. CollectionReader.SortedName, 1, (byte)Part.Map];
 
@@ -21,6 +24,13 @@ public static class IndexStates
             : key.IsStrong ? OfRegister(key, set) : OfValues(set);
         return state with { Version = VersionHash.Of(set), PageBytes = set.IsPaged ? uint.CreateSaturating(set.StoredEntries.Bytes) : 0 };
     }
+
+    /// <summary>For a record that an opening reads anyway. A large or paged one stays unexamined.</summary>
+    public static IndexState OfSmall(ReadOnlySpan<byte> key, ReadOnlySpan<byte> stored) =>
+        stored.Length <= SmallBytesMax && stored is [>= SiblingSetCodec.Format and <= SiblingSetCodec.FormatWithOrder, ..]
+            && SiblingSetCodec.TryDecode(stored.ToArray(), out SiblingSet set)
+            ? Of(StoreKey.OfStored(key.ToArray()), set)
+            : default;
 
     private static IndexState OfValues(SiblingSet set)
     {

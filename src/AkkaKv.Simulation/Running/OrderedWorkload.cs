@@ -50,8 +50,9 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         foreach (SimNode node in _random.Chance(0.5) ? world.Nodes : [])
             node.Clock.Jump(_random.Of(-30, 0, 30) * Second);
         _pipelines.Start(durationTicks);
-        Begin(2, _log, next => _log.Run("append #,", next));
-        if (world.Shape.Pages)
+        // With tiny pages the log soon is so long that a new expiry leaves it out.
+        Begin(2, _log, next => _log.Run(world.Shape.HasTinyPages ? "append padding,#," : "append #,", next));
+        if (world.Shape.HasTinyPages)
             Begin(1, _log, next => _expiries.Run(_random.Of("expireat 400000000#", "expireat 400000000#", "persist"), next));
         Begin(2, _swapped, Swap);
         Begin(2, _register, next => _register.Run(_random.Of("set #", "setnx #", "setnx #", "getset #", "getdel", "del"), next));

@@ -40,7 +40,7 @@ internal static class NodeTuning
             },
             new ReplicaOptions(shape.SiblingsMax, shape.UnderWayMax)
             {
-                Pages = shape.HasTinyPages ? TinyPages(shape, world.Streams.Of("pages")) : new PageOptions(),
+                Pages = shape.HasTinyPages ? TinyPages(world.Streams.Of("pages")) : new PageOptions(),
                 Tree = new TreeOptions { Leaves = shape.TreeLeaves, SliceKeys = 4, PageKeys = 4,
                     ReservationTime = TimeSpan.FromSeconds(1) },
             })
@@ -61,7 +61,7 @@ internal static class NodeTuning
         };
     }
 
-    private static PageOptions TinyPages(WorldShape shape, RandomSource random) => new()
+    private static PageOptions TinyPages(RandomSource random) => new()
     {
         Shape = new PageShape(InlineBytesMax: random.Of(40, 120, 400), LeafBytesMax: random.Of(200, 600), ChildrenMax: random.Of(4, 6)),
         CacheBytes = random.Of(16 << 10, 1 << 20, 1 << 24),

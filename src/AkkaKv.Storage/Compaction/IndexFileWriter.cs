@@ -1,5 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Index;
 using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Storage.Compaction;
@@ -42,21 +43,35 @@ internal sealed class IndexFileWriter : IDisposable
     /// <summary>The offset of an invalid record; null while there is none.</summary>
     public uint? DamagedAt => _records.DamagedAt;
 
-    /// <summary>Reads the next piece of the data file and writes its entries.</summary>
+    /// <summary>Writes the entries of the last piece of the data file, and reads the next one.</summary>
     /// <param name="bytes">The bytes read and written.</param>
     /// <returns>False when the data file has been read.</returns>
     /// <exception cref="IOException">The index cannot be written.</exception>
     public bool Next(out long bytes)
     {
         bytes = 0;
-        if (!_records.Next())
-            return false;
         foreach (ref readonly FoundRecord record in _records.Records)
             Append(record);
+        if (!_records.Next())
+            return false;
         bytes = _records.Bytes;
         if (_buffered >= _pieceBytes)
             bytes += Write();
         return true;
+    }
+
+    /// <summary>Notes what a loop knows of the piece's objects, so that counts need no records after an opening. Runs there.</summary>
+    /// <remarks>Encrypted records are left out, because the file would show their expiries.</remarks>
+    public void Describe(LoopIndex index)
+    {
+        KeyIndex objects = index.Of(StoreSpace.Objects);
+        foreach (ref FoundRecord record in _records.Records)
+        {
+            if (record.Type == RecordType.Put && objects.NumberOf(_records.KeyOf(record), record.Hash) is >= 0 and var number
+                && objects.RecordOf(number).At == record.At && !index.Patches.Has(number)
+                && objects.StateOf(number) is { IsKnown: true, PageBytes: 0 } state)
+                record.State = state;
+        }
     }
 
     /// <summary>Gives the index its name.</summary>
@@ -96,10 +111,10 @@ internal sealed class IndexFileWriter : IDisposable
             _isSealed = IndexReader.IsDigest(value, _digest);
         else
             _digest = RecordFormat.Digest(_digest, _records.BytesOf(record));
-        int size = IndexEntryFormat.SizeOf(record.Type, key.Length, value.Length);
+        int size = IndexEntryFormat.SizeOf(record.Type, key.Length, value.Length, record.State.Presence);
         if (_buffered + size > _buffer.Length)
             Array.Resize(ref _buffer, Math.Max(_buffered + size, 2 * _buffer.Length));
-        IndexEntryFormat.Write(_buffer.AsSpan(_buffered), record.Type, key, value);
+        IndexEntryFormat.Write(_buffer.AsSpan(_buffered), record.Type, key, value, record.State);
         _buffered += size;
     }
 

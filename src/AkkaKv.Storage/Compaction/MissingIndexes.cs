@@ -20,7 +20,11 @@ internal sealed class MissingIndexes(
         {
             using IndexFileWriter? writer = TryBegin(file);
             while (writer is not null && TryContinue(writer, file, out long bytes))
+            {
+                yield return new CompactionStep(OnLoops: (_, index) => writer.Describe(index));
                 yield return new CompactionStep(Bytes: bytes);
+            }
+
             if (HasFailed)
                 yield break;
         }

@@ -11,6 +11,9 @@ internal record struct FoundRecord(RecordType Type, LogPosition At, int Start, i
 {
     /// <summary>Whether recovery still needs the record. Set by the loop that owns the key.</summary>
     public bool IsNeeded { get; set; }
+
+    /// <summary>For an index file. Set by the loop that owns the key.</summary>
+    public IndexState State { get; set; }
 }
 
 /// <summary>

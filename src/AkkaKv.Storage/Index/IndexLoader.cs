@@ -13,7 +13,7 @@ namespace AkkaKv.Storage.Index;
 internal sealed class IndexLoader(LoopIndex[] indexes, long batchBytesMax = long.MaxValue) : IDisposable
 {
     private const int ChangesMax = 1 << 20;
-    private const int ChangeBytes = 32;
+    private const int ChangeBytes = 56;
     private const int KeyBytesMax = 64 << 20;
 
     // Fewer changes than this are applied before another thread has started.
@@ -29,12 +29,12 @@ internal sealed class IndexLoader(LoopIndex[] indexes, long batchBytesMax = long
     private int _count;
     private int _keyBytes;
 
-    public void Put(int loop, StoreSpace space, ReadOnlySpan<byte> key, ulong hash, LogPosition at, int recordBytes)
+    public void Put(int loop, StoreSpace space, ReadOnlySpan<byte> key, ulong hash, LogPosition at, int bytes, IndexState state = default)
     {
         if (_count == ChangesMax || _keyBytes + key.Length > KeyBytesMax || _keyBytes + ((long)_count * ChangeBytes) > batchBytesMax)
             Apply();
         key.CopyTo(_keys.Span[_keyBytes..]);
-        _changes.Span[_count++] = new Change(hash, at, recordBytes, _keyBytes, (ushort)key.Length, (ushort)loop, space);
+        _changes.Span[_count++] = new Change(hash, at, bytes, _keyBytes, (ushort)key.Length, (ushort)loop, space, state);
         _keyBytes += key.Length;
     }
 
@@ -75,7 +75,7 @@ internal sealed class IndexLoader(LoopIndex[] indexes, long batchBytesMax = long
             KeyIndex index = indexes[loop].Of(change.Space);
             ReadOnlySpan<byte> key = _sortedKeys.Span.Slice(change.KeyStart, change.KeyBytes);
             if (change.RecordBytes > 0)
-                index.Put(key, change.Hash, change.At, change.RecordBytes);
+                index.Put(key, change.Hash, change.At, change.RecordBytes, change.State);
             else
                 index.Remove(key, change.Hash);
         }
@@ -109,5 +109,5 @@ internal sealed class IndexLoader(LoopIndex[] indexes, long batchBytesMax = long
     /// <param name="RecordBytes">0 for a removal.</param>
     [StructLayout(LayoutKind.Auto)]
     private readonly record struct Change(
-        ulong Hash, LogPosition At, int RecordBytes, int KeyStart, ushort KeyBytes, ushort Loop, StoreSpace Space);
+        ulong Hash, LogPosition At, int RecordBytes, int KeyStart, ushort KeyBytes, ushort Loop, StoreSpace Space, IndexState State);
 }

@@ -1,28 +1,35 @@
 using System.Buffers.Binary;
+using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Storage.Log;
 
 /// <summary>
-/// An index file has one entry for each record of its data file, in the same order: 4 bytes object length, 2 key length, 1 type, 1 zero,
-/// the key, and the object unless the record is a put. The position of a record is the sum of the lengths before it.
+/// An index file has one entry for each record of its data file, in the same order: 4 bytes object length, 2 key length, 1 type, 1 presence,
+/// the key, and the object unless the record is a put. With a presence, 8 bytes version and 8 expiry follow. The position of a record is
+/// the sum of the lengths before it.
 /// </summary>
 internal static class IndexEntryFormat
 {
     private const int HeaderBytes = 8;
+    private const int StateBytes = 16;
 
-    public static int SizeOf(RecordType type, int keyBytes, int objectBytes) =>
-        HeaderBytes + keyBytes + (HasObject(type) ? objectBytes : 0);
+    public static int SizeOf(RecordType type, int keyBytes, int objectBytes, Presence presence = default) =>
+        HeaderBytes + keyBytes + (HasObject(type) ? objectBytes : presence == Presence.Unexamined ? 0 : StateBytes);
 
     /// <summary>Writes an entry at the start of the target.</summary>
-    public static void Write(Span<byte> target, RecordType type, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    public static void Write(Span<byte> target, RecordType type, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, IndexState state = default)
     {
         BinaryPrimitives.WriteUInt32LittleEndian(target, (uint)value.Length);
         BinaryPrimitives.WriteUInt16LittleEndian(target[4..], (ushort)key.Length);
         target[6] = (byte)type;
-        target[7] = 0;
+        target[7] = (byte)state.Presence;
         key.CopyTo(target[HeaderBytes..]);
         if (HasObject(type))
             value.CopyTo(target[(HeaderBytes + key.Length)..]);
+        if (state.Presence == Presence.Unexamined)
+            return;
+        BinaryPrimitives.WriteUInt64LittleEndian(target[(HeaderBytes + key.Length)..], state.Version);
+        BinaryPrimitives.WriteInt64LittleEndian(target[(HeaderBytes + key.Length + sizeof(ulong))..], state.ExpiresAtMillis);
     }
 
     /// <summary>Takes the next entry from the start of the entries. The object of a put is empty.</summary>
@@ -37,12 +44,16 @@ internal static class IndexEntryFormat
         var type = (RecordType)entries[6];
         if (objectBytes > RecordFormat.ObjectBytesMax || type is RecordType.None or > RecordTypes.Newest)
             return false;
-        int size = SizeOf(type, keyBytes, (int)objectBytes);
-        if (size > entries.Length)
+        Presence presence = type == RecordType.Put ? (Presence)entries[7] : default;
+        int size = SizeOf(type, keyBytes, (int)objectBytes, presence);
+        if (size > entries.Length || presence > Presence.Unsure)
             return false;
-        record = new RecordView(
-            type, default, entries.Slice(HeaderBytes, keyBytes), entries[(HeaderBytes + keyBytes)..size],
-            RecordFormat.SizeOf(keyBytes, (int)objectBytes));
+        ReadOnlySpan<byte> key = entries.Slice(HeaderBytes, keyBytes), rest = entries[(HeaderBytes + keyBytes)..size];
+        record = new RecordView(type, default, key, HasObject(type) ? rest : [], RecordFormat.SizeOf(keyBytes, (int)objectBytes))
+        {
+            State = presence == Presence.Unexamined ? default : new IndexState(
+                presence, BinaryPrimitives.ReadUInt64LittleEndian(rest), BinaryPrimitives.ReadInt64LittleEndian(rest[sizeof(ulong)..])),
+        };
         entries = entries[size..];
         return true;
     }

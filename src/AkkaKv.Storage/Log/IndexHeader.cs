@@ -18,7 +18,8 @@ internal readonly record struct IndexHeader(uint End, uint Digest, uint EntriesC
     public const int Bytes = ChecksumOffset + sizeof(uint);
     public const string Extension = ".index";
 
-    private const uint Version = 1;
+    // Version 1 has no states. An earlier release ignores a later version, and reads the data file.
+    private const uint Version = 2;
     private const int DataHeaderOffset = 32;
     private const int ChecksumOffset = DataHeaderOffset + SegmentHeader.Bytes;
 
@@ -58,7 +59,7 @@ internal readonly record struct IndexHeader(uint End, uint Digest, uint EntriesC
 
     /// <summary>Whether a whole index file has valid checksums and belongs to the data file with this header.</summary>
     public static bool IsValid(ReadOnlySpan<byte> file, ReadOnlySpan<byte> dataHeader) =>
-        file.Length >= Bytes && file.StartsWith(Magic) && BinaryPrimitives.ReadUInt32LittleEndian(file[8..]) == Version
+        file.Length >= Bytes && file.StartsWith(Magic) && BinaryPrimitives.ReadUInt32LittleEndian(file[8..]) is 1 or Version
         && BinaryPrimitives.ReadUInt32LittleEndian(file[ChecksumOffset..]) == Crc32C.Of(file[..ChecksumOffset])
         && file[DataHeaderOffset..ChecksumOffset].SequenceEqual(dataHeader)
         && BinaryPrimitives.ReadInt64LittleEndian(file[24..]) == file.Length

@@ -8,6 +8,9 @@ internal readonly ref struct RecordView(RecordType type, LogPosition floor, Read
 {
     public RecordType Type { get; } = type;
 
+    /// <summary>What an index file knows of the object.</summary>
+    public IndexState State { get; init; }
+
     /// <summary>Everything in the log before this position was durable when the record was written.</summary>
     public LogPosition Floor { get; } = floor;
 

@@ -57,7 +57,7 @@ internal static class IndexFields
 
     private static IndexedKey FromProto(V1.IndexedKey one) => new(
         Fields.KeyOf(one.Key),
-        (Presence)Fields.IntOf(one.Presence, (int)Presence.Hidden, (int)Presence.Unsure, "a listed key is examined and not deleted"),
+        (Presence)Fields.IntOf(one.Presence, 0, (int)Presence.Unsure, "the presence of a key is known"),
         one.Version,
         Fields.BytesOf(one.Bytes),
         one.Expires);

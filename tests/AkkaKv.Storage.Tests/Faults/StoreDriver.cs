@@ -1,5 +1,7 @@
 using System.Text;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Storage.Tests.Faults;
 
@@ -73,6 +75,21 @@ public sealed class StoreDriver : IDisposable
     }
 
     /// <summary>Stages a removal and returns its ticket.</summary>
+    /// <summary>Stages a set as a replica does.</summary>
+    /// <param name="kept">The payload that the stored object has; empty for none.</param>
+    public ulong Stage(string key, SiblingSet set, ReadOnlyMemory<byte> kept = default)
+    {
+        var write = new StoreWriteRequest(Key(key), SiblingSetCodec.Encode(set), ++_ticket, Asker)
+        {
+            Life = new() { State = IndexStates.Of(Key(key), set) },
+            Patch = kept.IsEmpty ? null : KeptPayload.Encode(set, kept).ToArray(),
+        };
+        _ports[LoopOf(write.Key.Hash)].Submit(write, Receive);
+        return _ticket;
+    }
+
+    public IStoreReader ReaderOf(string key) => _ports[LoopOf(Key(key).Hash)].Reader;
+
     public ulong StageRemoval(string key, StoreSpace space = StoreSpace.Objects)
     {
         StoreKey storeKey = Key(key);

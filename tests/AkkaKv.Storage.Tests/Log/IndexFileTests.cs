@@ -42,6 +42,27 @@ public class IndexFileTests
     }
 
     [Fact]
+    public void An_opening_knows_the_versions_and_expiries_of_indexed_files_and_of_the_last_one()
+    {
+        using var driver = new StoreDriver(new FakeDisk(), loops: 1);
+        for (int number = 1; number <= 300; number++)
+        {
+            driver.Stage($"k{number}", Index.ObjectPatchTests.Version(number, new byte[50]));
+            driver.Commit();
+        }
+
+        driver.Compact();
+        IndexesOf(driver.Disk).ShouldNotBeEmpty();
+        using var opened = new StoreDriver(driver.Disk.Restart(Survival.All), loops: 1);
+
+        SumOf(opened).ShouldBe(SumOf(driver));
+        SumOf(opened).Keys.ShouldBeGreaterThan(0);
+
+        static KeySum SumOf(StoreDriver store) =>
+            store.ReaderOf("k").Query("bucket", 0, new IndexQuery(IndexView.Sums, 1) { NowMillis = 100 }).Buckets.Single().Sum;
+    }
+
+    [Fact]
     public void An_index_is_not_used_when_the_segment_holds_other_records_of_the_same_length()
     {
         // Two futures of one directory, as after restoring a backup: the same headers, lengths and positions.

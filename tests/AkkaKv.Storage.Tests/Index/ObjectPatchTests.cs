@@ -1,0 +1,85 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Trees;
+using AkkaKv.Core.Versions;
+using AkkaKv.Storage.Backup;
+using AkkaKv.Storage.Tests.Faults;
+
+namespace AkkaKv.Storage.Tests.Index;
+
+public sealed class ObjectPatchTests : IDisposable
+{
+    private static readonly byte[] Payload = new byte[2000];
+
+    private StoreDriver _driver = new(new FakeDisk());
+
+    public ObjectPatchTests() => Write((1, false));
+
+    [Fact]
+    public void A_patch_is_a_small_record_that_reads_compactions_openings_and_backups_apply()
+    {
+        long before = _driver.Store.Status.BytesWritten;
+        Write((2, true), (3, true));
+
+        (_driver.Store.Status.BytesWritten - before).ShouldBeLessThan(400);
+        _driver.ReaderOf("k").VersionOf(StoreDriver.Key("k")).ShouldBe(VersionHash.Of(Version(3)));
+        for (int round = 0; round < 3; round++)
+        {
+            Require(3);
+            Reopen();
+            _driver.ReaderOf("k").VersionOf(StoreDriver.Key("k")).ShouldBeNull();
+            for (int one = 0; one < 30; one++)
+                _driver.Write("other", new byte[1000]);
+            _driver.Compact();
+        }
+
+        using var copy = new StoreCopy(_driver.Disk.Restart(Survival.All), keys: null);
+        VersionHash.Of(copy.Read(StoreDriver.Key("k"))).ShouldBe(VersionHash.Of(Version(3)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_whole_write_outdates_the_patch_also_if_a_crash_prevents_its_removal(bool crashes)
+    {
+        Write((2, true), (3, false));
+        if (crashes)
+            Reopen();
+        _driver.Commit();
+
+        Require(3);
+        _driver.Store.Status.PageKeys.ShouldBe(crashes ? 1 : 0);
+    }
+
+    [Fact]
+    public void A_patch_that_follows_a_whole_write_at_once_is_not_removed_with_the_earlier_one()
+    {
+        Write((2, true));
+        _driver.Stage("k", Version(3));
+        _driver.EndTurn();
+        Write((4, true));
+        _driver.Commit();
+
+        Reopen();
+        Require(4);
+    }
+
+    // A fixture is never changed: a new format gets a new one.
+    [Fact]
+    public void The_first_format_of_a_patch_is_read() =>
+        Convert.ToBase64String(KeptPayload.Encode(Version(2), Payload).Span).ShouldBe("FIXTURE");
+
+    public void Dispose() => _driver.Dispose();
+
+    internal static SiblingSet Version(int number, byte[]? payload = null) =>
+        SiblingSet.Empty.Put(VersionVector.Empty, new Dot(77, (ulong)number), new ValueContent(payload ?? Payload, null, 1, ExpiresAtMillis: number));
+
+    private void Write(params (int Number, bool IsPatch)[] versions)
+    {
+        Array.ForEach(versions, one => _driver.Stage("k", Version(one.Number), one.IsPatch ? Payload : null));
+        _driver.Commit();
+    }
+
+    private void Require(int version) => _driver.Value("k").ShouldBe(SiblingSetCodec.Encode(Version(version)).ToArray());
+
+    private void Reopen() => _driver = new StoreDriver(_driver.Disk.Restart(Survival.All));
+}
