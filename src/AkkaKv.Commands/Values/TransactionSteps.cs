@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Commands.Values;
@@ -12,13 +13,30 @@ internal static class TransactionSteps
     /// <summary>Its reply changes with each write of the key, and at its expiry. Only a transaction runs it.</summary>
     public const string VersionName = "kv.version";
 
-    private const string DumpName = "kv.dump";
+    // Less than the store adds to a member of a sorted set.
+    private const int RangeMemberBytes = 32;
 
-    public static KeyCommand[] All => [KeyCommand.Read(DumpName, 3, Dump) with { IsInternal = true }];
+    private const string DumpName = "kv.dump";
+    private const string MembersName = "kv.dumpmembers";
+    private const string RangeName = "kv.dumprange";
+
+    public static KeyCommand[] All =>
+    [
+        KeyCommand.Read(DumpName, 3, static (key, request) => Dump(key, key.Value, request.Integer(2))) with { IsInternal = true },
+        KeyCommand.Read(MembersName, -2, DumpMembers) with { IsInternal = true },
+        KeyCommand.Read(RangeName, -4, DumpRange) with { IsInternal = true },
+    ];
 
     /// <summary>Its reply is null when the value is larger.</summary>
     public static Request DumpRequest(ReadOnlyMemory<byte> key, long bytesMax) =>
         Request.Of(DumpName, key.ToArray(), Request.Digits(bytesMax));
+
+    /// <summary>Dumps a part of a set or a sorted set, which has all of these members that the whole one has.</summary>
+    public static Request MembersRequest(ReadOnlyMemory<byte> key, IEnumerable<byte[]> names) =>
+        Request.Of(MembersName, [key.ToArray(), .. names]);
+
+    /// <summary>Dumps the value that a ZRANGESTORE stores.</summary>
+    public static Request RangeRequest(Request store) => Request.Of(RangeName, store.Parts[2..]);
 
     public static bool AsksForCopy(Request request) => request.Name == DumpName && request.Integer(2) == CopyBytesMax;
 
@@ -32,10 +50,33 @@ internal static class TransactionSteps
         return (StoredValue.Of(parts[1], type, parts.Integer(3) is not 0 and var end ? end : null), parts.Integer(0));
     }
 
-    private static Reply Dump(KeyState key, Request request) => key.Value switch
+    // The first member keeps the type of a part that would be empty.
+    private static Reply DumpMembers(KeyState key, Request request)
+    {
+        if (key.Value?.Collection is not { Type: CollectionType.Set or CollectionType.SortedSet } all)
+            return key.Value is null ? Dump(key, value: null) : throw RedisException.WrongType;
+        IEnumerable<byte[]> names = request.Parts.Skip(2).Concat(all.Names.Take(1));
+        return Dump(key, StoredValue.Of(new Collection(all.Type).With(names.Select(name => (name, all[name]))), expiresAt: null));
+    }
+
+    private static Reply DumpRange(KeyState key, Request request)
+    {
+        (KeyState target, long bytes) = (key.Unread(), 0);
+        IEnumerable<Scored> range = new SortedRange(null, null).WithOptions(Request.Of("zrangestore", request.Parts), first: 5)
+            .Select(key, request, 2);
+        _ = SortedSetCommands.Replace(target, CollectionType.SortedSet, range.Select(Counted));
+        return Dump(key, target.Value);
+
+        // No write takes more, and a longer range would keep the event loop.
+        Scored Counted(Scored member) => (bytes += member.Name.Length + RangeMemberBytes) <= key.ReplyBytesMax
+            ? member
+            : throw RedisException.TooMuchWork($"this command may store {key.ReplyBytesMax} bytes. Store a shorter range.");
+    }
+
+    private static Reply Dump(KeyState key, StoredValue? value, long bytesMax = long.MaxValue) => value switch
     {
         null => Reply.Bulks([Request.Digits(key.Now)]),
-        var value when value.Size > request.Integer(2) => key.Resp.Null,
-        var value => Reply.Bulks([Request.Digits(key.Now), .. GenericCommands.StoreRequest([], value, replaces: true).Parts[2..5]]),
+        _ when value.Size > bytesMax => key.Resp.Null,
+        _ => Reply.Bulks([Request.Digits(key.Now), .. GenericCommands.StoreRequest([], value, replaces: true).Parts[2..5]]),
     };
 }

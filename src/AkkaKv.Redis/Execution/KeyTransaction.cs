@@ -38,6 +38,10 @@ internal abstract class KeyTransaction : IDisposable
     /// <summary>Brings whole values to this node. A change of these states has no effect.</summary>
     public abstract ValueTask<KeyState[]> ReadAsync(IReadOnlyList<EntryKey> keys);
 
+    /// <summary>As <see cref="ReadAsync(IReadOnlyList{EntryKey})"/>, but a large set may lack members that a small one lacks.</summary>
+    /// <param name="deciding">The small one is among so many of the first keys.</param>
+    public virtual ValueTask<KeyState[]> ReadCommonAsync(IReadOnlyList<EntryKey> keys, int deciding) => ReadAsync(keys);
+
     public abstract ValueTask CommitAsync();
 
     /// <summary>Aborts it, unless it has committed.</summary>

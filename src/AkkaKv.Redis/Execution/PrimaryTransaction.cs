@@ -23,6 +23,9 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, HashSet<Entry
     // A reply ends on an event loop. More work would delay its other clients.
     private const int InlineStepsMax = 64;
 
+    // A primary looks up the members of such a set within some milliseconds.
+    private const int SmallSetBytesMax = 256 << 10;
+
     // A null copy is a value that stays at its primary.
     private readonly Dictionary<EntryKey, Copy?> _copies = [];
     private readonly HashSet<EntryKey> _used = [];
@@ -87,6 +90,20 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, HashSet<Entry
             throw new RedisException($"ERR this command copies whole values, which must have at most {WholeBytesMax} bytes each");
         await Task.Yield();
         return Array.ConvertAll(dumps, dump => StateOf(dump.UnlessError()));
+    }
+
+    public override async ValueTask<KeyState[]> ReadCommonAsync(IReadOnlyList<EntryKey> keys, int deciding)
+    {
+        Reply[] dumps = await RunAsync([.. keys.Select(key => new KeyStep(key, TransactionSteps.DumpRequest(key.Name, SmallSetBytesMax)))]);
+        await Task.Yield();
+        KeyState?[] small = Array.ConvertAll(dumps, dump => dump.IsNull ? null : StateOf(dump.UnlessError()));
+        if (small.Take(deciding).OfType<KeyState>().MinBy(static one => one.Value?.Size ?? 0) is not { } smallest)
+            return await ReadAsync(keys);
+        IEnumerable<byte[]> names = smallest.Value?.Collection?.Names ?? [];
+        var parts = new Queue<Reply>(await RunAsync([.. keys.Where((_, at) => small[at] is null)
+            .Select(key => new KeyStep(key, TransactionSteps.MembersRequest(key.Name, names)))]));
+        await Task.Yield();
+        return Array.ConvertAll(small, state => state ?? StateOf(parts.Dequeue().UnlessError()));
     }
 
     public override async ValueTask CommitAsync()

@@ -34,6 +34,7 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
         {
             "lmove" or "blmove" or "rpoplpush" or "brpoplpush" => MoveElementAsync(request),
             "smove" => MoveMemberAsync(request[1], request[2], request[3]),
+            "zrangestore" => StoreRangeAsync(request),
             _ when command.Attempts is not null => PopFirstAsync(command, request),
             _ => CombineValuesAsync(command, request),
         });
@@ -84,6 +85,15 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
         return resp.NullArray;
     }
 
+    private async ValueTask<Reply> StoreRangeAsync(Request request)
+    {
+        Reply dump = await transaction.RunAsync(KeyOf(request[2]), TransactionSteps.RangeRequest(request));
+        await Task.Yield();
+        (EntryKey target, StoredValue? range) = (KeyOf(request[1]), TransactionSteps.Load(dump.UnlessError()).Value);
+        await WriteAsync(new KeyStep(target, KeyTransaction.WriteOf(target, range)));
+        return range?.Collection!.Count ?? 0;
+    }
+
     private async ValueTask<Reply> CombineValuesAsync(KeyCommand command, Request request)
     {
         Func<byte[], EntryKey> keyOf = KeyOf;
@@ -92,7 +102,13 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
         // A target that is no source is replaced unread.
         bool stores = request.Name.EndsWith("store", StringComparison.Ordinal);
         EntryKey[] read = [.. command.KeysOf(request).Skip(stores ? 1 : 0).Select(keyOf).Distinct()];
-        Dictionary<EntryKey, KeyState> states = read.Zip(await transaction.ReadAsync(read)).ToDictionary();
+        KeyState[] found = await (request.Name[1..] switch
+        {
+            "inter" or "interstore" or "intercard" => transaction.ReadCommonAsync(read, deciding: read.Length),
+            "diff" or "diffstore" => transaction.ReadCommonAsync(read, deciding: 1),
+            _ => transaction.ReadAsync(read),
+        });
+        Dictionary<EntryKey, KeyState> states = read.Zip(found).ToDictionary();
         states.TryAdd(keys[0], states[read[0]].Unread());
         foreach (KeyState state in states.Values)
             state.Resp = resp;
