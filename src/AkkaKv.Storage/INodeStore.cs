@@ -44,6 +44,9 @@ public interface IStorePort
     /// <summary>Reads objects and pages without a message.</summary>
     IStoreReader Reader { get; }
 
+    /// <summary>The turn has operations for <see cref="EndTurn"/>. <see cref="Complete"/> may add some.</summary>
+    bool HasStaged => true;
+
     /// <summary>
     /// Handles a store message. Reads from memory, scans of this loop's keys, and refusals are answered immediately through
     /// <paramref name="send"/>. Writes, removals and reservations are staged until <see cref="EndTurn"/>.

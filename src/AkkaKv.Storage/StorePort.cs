@@ -28,7 +28,7 @@ internal sealed class StorePort(
     /// <inheritdoc/>
     public IStoreReader Reader => Reads;
 
-    /// <summary>The turn has operations for <see cref="EndTurn"/>. A completion may add some.</summary>
+    /// <inheritdoc/>
     public bool HasStaged => _turn is not null;
 
     private StoreReader Reads => field ??= new StoreReader(index, backend, RequireOwned, Post) { HasRoom = HasRoomFor };

@@ -187,7 +187,7 @@ internal sealed class NodeStore
         {
             _completing--;
             _ports[completion.Loop].Complete(completion, _send);
-            _staged |= _ports[completion.Loop] is StorePort { HasStaged: true };
+            _staged |= _ports[completion.Loop].HasStaged;
         });
     }
 

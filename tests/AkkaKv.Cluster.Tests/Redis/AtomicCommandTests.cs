@@ -32,6 +32,25 @@ public sealed class AtomicCommandTests(ITestOutputHelper output, SharedCluster s
     });
 
     [Theory, MemberData(nameof(Databases))]
+    public Task A_set_that_is_too_large_to_copy_is_intersected_subtracted_and_stored_in_part(int database) => RunAsync(database, (a, _, _) =>
+    {
+        string pad = new('x', 1000);
+        foreach (int[] some in Enumerable.Range(0, 9000).Chunk(50))
+            a.Ask($"zadd huge {string.Join(' ', some.Select(one => $"{one} {one}{pad}"))}").ShouldBe(":50");
+        a.Ask($"sadd few 7{pad} 8000{pad} other");
+
+        a.Ask("zinterstore part 2 huge few").ShouldBe(":2");
+        a.Ask($"zscore part 8000{pad}").ShouldBe("$8001");
+        a.Ask("zdiff 2 few huge").ShouldBe("*1 $other");
+        a.Ask("zintercard 2 huge absent").ShouldBe(":0");
+        a.Ask("sinter few huge").ShouldStartWith("-WRONGTYPE");
+        a.Ask("zrangestore part huge +inf 8990 byscore rev limit 1 3").ShouldBe(":3");
+        a.Ask($"zrank part 8998{pad}").ShouldBe(":2");
+        a.Ask("zrangestore part huge 0 -1").ShouldContain("shorter range");
+        a.Ask("del huge few part").ShouldBe(":3");
+    });
+
+    [Theory, MemberData(nameof(Databases))]
     public Task A_counter_is_renamed_beside_its_increments_and_none_is_lost(int database) => RunAsync(database, (a, b, _) =>
     {
         long sum = 0;

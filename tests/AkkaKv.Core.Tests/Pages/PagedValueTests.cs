@@ -202,10 +202,10 @@ public sealed class PagedValueTests(ITestOutputHelper output)
     {
         _world = WorldOf(5, new PageOptions { WholeHintBytesMax = 0 });
         Fill(500, "hset", "field# value");
-        _world.Cut(Owners[0], Owners[1]);
+        Cut(Owners[0], Owners[1]);
         Run("hset k missed value");
         if (isThirdOwnerDown)
-            Array.ForEach([.. _world.Nodes.Where(node => node != Owners[2])], node => _world.Cut(node, Owners[2]));
+            Array.ForEach([.. _world.Nodes.Where(node => node != Owners[2])], node => Cut(node, Owners[2]));
         Rest();
 
         _world.Nodes.Where(node => node != Owners[2]).Select(node => _world.Run(node, "hincrbyfloat k sum 1")).ShouldBe(["1", "2", "3", "4"]);
@@ -378,6 +378,13 @@ public sealed class PagedValueTests(ITestOutputHelper output)
     {
         _world.Advance(TimeSpan.FromSeconds(15));
         _world.Trace.Clear();
+    }
+
+    private void Cut(NodeId one, NodeId other)
+    {
+        var before = _world.Loses;
+        _world.Loses = (from, to, message) => before(from, to, message) || (from.Node, to.Node) == (one, other) || (to.Node, from.Node) == (one, other);
+        _world.Disconnect(one, other);
     }
 
     private void Reconnect()

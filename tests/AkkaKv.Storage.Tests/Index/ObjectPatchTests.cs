@@ -66,7 +66,8 @@ public sealed class ObjectPatchTests : IDisposable
     // A fixture is never changed: a new format gets a new one.
     [Fact]
     public void The_first_format_of_a_patch_is_read() =>
-        Convert.ToBase64String(KeptPayload.Encode(Version(2), Payload).Span).ShouldBe("FIXTURE");
+        KeptPayload.Patched(SiblingSetCodec.Encode(Version(1)), Convert.FromBase64String("ByEBAU0AAAAAAAAAAgEAAgoBAAAAAAAAAAIAAAAAAAAA0A9DfpyZFPn2xtAP"))
+            .ToArray().ShouldBe(SiblingSetCodec.Encode(Version(2)).ToArray());
 
     public void Dispose() => _driver.Dispose();
 
