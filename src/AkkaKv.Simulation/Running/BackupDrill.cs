@@ -1,4 +1,6 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
+using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Disk;
 using AkkaKv.Simulation.World;
 using AkkaKv.Storage.Inspection;
@@ -48,14 +50,20 @@ internal sealed class BackupDrill(SimWorld world)
     {
         using StoppedStore store = StoppedStore.Open(copy, world.KeyFiles?.Archive);
         var missing = served.ToList();
+        Dictionary<StoreKey, ReadOnlyMemory<byte>> newest = [];
         foreach (StoredRecord record in store.Records(damage => world.Fail(Promise, $"the backup of {node.Id} is damaged: {damage}")))
         {
             if (record.Type == "put")
-                missing.RemoveAll(one =>
-                    one.Key.Name.Span.SequenceEqual(record.Key.Span) && one.Object.Span.SequenceEqual(record.Object.Span));
+                Found(record.Key, newest[StoreKey.Of(record.Bucket!, record.Key.Span)] = record.Object);
+            else if (record is { Type: "page-put", Object.Span: [KeptPayload.Format, ..] }
+                && PageKeys.OwnerOf(StoreKey.OfStored(record.Key)) is var owner)
+                Found(owner.Name, KeptPayload.Patched(newest.GetValueOrDefault(owner.In(0)), record.Object));
         }
 
         if (missing.Count > 0)
             world.Fail(Promise, $"the backup of {node.Id} lacks the object of {missing[0].Key}");
+
+        void Found(ReadOnlyMemory<byte> name, ReadOnlyMemory<byte> stored) =>
+            missing.RemoveAll(one => one.Key.Name.Span.SequenceEqual(name.Span) && one.Object.Span.SequenceEqual(stored.Span));
     }
 }
