@@ -109,7 +109,7 @@ internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long du
         world.Calls.Ask(node, actor, to => new BucketEditRequest(edit, clients, to), 5 * Second, reply =>
         {
             _open--;
-            bucket.NoteEmptying(invoked, (reply as BucketEditResponse)?.Outcome ?? BucketEditOutcome.Unknown, namesW: clients.W is not null);
+            bucket.NoteEmptying(invoked, (reply as BucketEditResponse)?.Outcome ?? BucketEditOutcome.Unknown, clients.W is not null);
             if (clients.W is null && away is [var first, ..])
                 Later(1, () => Add(bucket, Keys[^1], first, lowChance: 1));
             Use(bucket, away, after: 0, within: _random.Of(Second / 1000, Second / 10));

@@ -4,7 +4,7 @@ using AkkaKv.Core.Kernel;
 namespace AkkaKv.Storage.Log;
 
 /// <summary>
-/// An index file has one entry for each record of its data file, in the same order: 4 bytes object length, 2 key length, 1 type, 1 presence,
+/// An index file has an entry for each record of its data file, in that order: 4 bytes object length, 2 key length, 1 type, 1 presence,
 /// the key, and the object unless the record is a put. With a presence, 8 bytes version and 8 expiry follow. The position of a record is
 /// the sum of the lengths before it.
 /// </summary>
@@ -17,7 +17,8 @@ internal static class IndexEntryFormat
         HeaderBytes + keyBytes + (HasObject(type) ? objectBytes : presence == Presence.Unexamined ? 0 : StateBytes);
 
     /// <summary>Writes an entry at the start of the target.</summary>
-    public static void Write(Span<byte> target, RecordType type, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, IndexState state = default)
+    public static void Write(
+        Span<byte> target, RecordType type, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, IndexState state = default)
     {
         BinaryPrimitives.WriteUInt32LittleEndian(target, (uint)value.Length);
         BinaryPrimitives.WriteUInt16LittleEndian(target[4..], (ushort)key.Length);
