@@ -42,13 +42,29 @@ internal static class AccessRules
         if (!value.Intent.IsEmpty || value.Version != hold.Version)
             return TransactionErrors.Conflict;
         if (verb is not (TransactionVerb.Prepare or TransactionVerb.Commit))
+        {
+            hold.Seal(value, intent: null);
             return new AccessResult(value, reply);
+        }
+
         Intent intent = hold.IntentOn(value);
         if (intent.Commands.Count > 1 && intent.Commands.Sum(static command => command.Bytes) > UntriedBytesMax
             && RefusalOf(Run(context, value with { NowMillis = intent.NowMillis }, intent.Commands, long.MaxValue)) is { } refusal)
             return refusal;
         HeldValue after = verb == TransactionVerb.Prepare ? value.WithIntent(context, intent.Encode()) : value.Replay(context, intent);
+        hold.Seal(verb == TransactionVerb.Prepare ? value : after, verb == TransactionVerb.Prepare ? intent : null);
         return new AccessResult(after, reply with { Version = value.WriteVersion });
+    }
+
+    /// <summary>For the application of an intent whose hold has lasted.</summary>
+    public static KvResult<AccessResult> ApplyHeld(IActorContext context, HeldValue value, KeyHold hold, TransactionOperation step)
+    {
+        KvResult<AccessResult> done = Settle(context, value, step);
+
+        // After a write without an order, the result is not the value that the next holder has seen.
+        if (!ReferenceEquals(done.Value.Value, value) && value.Version == hold.Version)
+            hold.Seal(done.Value.Value, intent: null);
+        return done;
     }
 
     public static KvResult<AccessResult> Run(

@@ -25,7 +25,11 @@ internal sealed record AccessResult(HeldValue Value, TransactionReply Reply);
 /// <param name="End">Gets null when the node is the primary no longer, and nothing has changed.</param>
 internal sealed record KeyAccess(
     AccessMode Mode, Func<IActorContext, HeldValue, KvResult<AccessResult>> Run, Action<IActorContext, KvResult<OperationResult>?> End)
-    : OrderedOperation;
+    : OrderedOperation
+{
+    /// <summary>Another access is submitted at once, and can share its write.</summary>
+    public bool IsFollowed { get; init; }
+}
 
 /// <summary>A request at the primary of an ordinary key, or at the proposer of a register.</summary>
 internal abstract class KeyRequest

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 
@@ -16,6 +17,9 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
     private readonly WaiterTurn _turn = new();
     private KeyRequest _latest = first;
     private KeyHold? _hold;
+
+    // It runs while the holder commits. The step that would commit it waits until it is the holder.
+    private KeyHold? _successor;
 
     // The read that must come before the next request: for the blocked clients, or to find an intent.
     private AccessMode? _inspection;
@@ -36,7 +40,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
     public void Add(IActorContext context, KeyRequest request)
     {
         _latest = request;
-        KeyHold? own = _hold is not null && _hold.Id == request.Step?.Id ? _hold : null;
+        KeyHold? own = request.Step is not { Id: var id } ? null : _hold?.Id == id ? _hold : _successor?.Id == id ? _successor : null;
         own?.Renew(context.Now);
         switch (request.Step?.Verb)
         {
@@ -49,12 +53,15 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
             case TransactionVerb.Serve: _hold?.DefersWaiters = false; _turn.Begin(context, request); break;
             case TransactionVerb.Renew: request.Reply(context, TransactionReply.Empty); break;
             case TransactionVerb.Release: Release(context, request, own); break;
-            case TransactionVerb.Apply when own is not null && _waiters.Count == 0: ApplyAndPassOn(context, request, own); break;
+            case TransactionVerb.Apply when own is not null && own.Decision == request.Step.Decision: Apply(context, request, own); break;
             case TransactionVerb.Apply or TransactionVerb.Discard or >= TransactionVerb.OpenRecord:
                 Access(context, request, _hold?.Decision == request.Step.Decision ? _hold : own);
                 break;
-            case var _ when own is not { HasRead: true, Decision: null }: request.Fail(context, TransactionErrors.Conflict); break;
+            case var _ when own is not { HasRead: true, Decision: null, IsSealed: false }:
+                request.Fail(context, TransactionErrors.Conflict);
+                break;
             case TransactionVerb.Run: request.Reply(context, own.Run(context, request.Step.Commands, table.BytesMax)); break;
+            case var _ when own == _successor: _waiting.Insert(0, request); break;
             default: Finish(context, request, own); break;
         }
     }
@@ -77,6 +84,8 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
 
     public void Continue(IActorContext context)
     {
+        if (_successor is null)
+            ResumeCommit(context);
         if (!IsServing && (_hold is null || _waiters.Count == 0))
             _turn.End(context);
         if (_turn.IsDeferred && _hold is null && _waiting.Find(static one => one.Step is { IsWoken: true }) is { } move)
@@ -94,7 +103,9 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
                 Start(context, TakeNext());
         }
 
-        if (_hold is { HasRead: true, IsWanted: false, Decision: null } hold
+        if (_hold is { IsSealed: true, IsOffer: false } && _successor is null && _waiters.Count == 0 && !Key.IsStrong)
+            PassOn(context, _hold);
+        if ((_successor ?? _hold) is { HasRead: true, IsWanted: false, Decision: null } hold
             && _waiting.Exists(request => request.Step is { Verb: TransactionVerb.Hold } step && step.Id.IsOlderThan(hold.Id)))
             hold.Notify(context, Key, HoldEvent.Wanted);
     }
@@ -105,12 +116,14 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         _waiters.Expire(context.Now);
         _turn.OnTick(context);
         Remove(request => context.Now >= request.Deadline).ForEach(late => late.TimeOut(context));
-        if (_hold is not { } hold || hold.TryKeep(context, Key, othersWait: _waiting.Count + _waiters.Count > 0))
+        if (_hold is not { } hold
+            || hold.TryKeep(context, Key, othersWait: _successor is not null || _waiting.Count + _waiters.Count > 0))
             return;
 
         // Its node is probably down, and each of its further requests would hold the key as long.
         NodeId node = hold.Id.Coordinator.Node;
         _waiters.RemoveAllOf(node);
+        Drop(_successor);
         Remove(request => request.Step?.Id.Coordinator.Node == node).ForEach(other => other.Fail(context, TransactionErrors.Conflict));
         Abandon(context, hold);
     }
@@ -178,7 +191,8 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
             }
             else
             {
-                Grant(then, request, hold, found);
+                hold.Begin(found);
+                Grant(then, request, hold);
                 Resume(then);
             }
         }
@@ -190,30 +204,47 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         (then, value) => AccessRules.Apply(then, value, request.Step!, table.BytesMax),
         (then, result) => End(then, request, ends, result)));
 
-    // The next transaction starts from the applied value while that is replicated. Like an own copy, its commit confirms it.
-    private void ApplyAndPassOn(IActorContext context, KeyRequest request, KeyHold hold)
+    // A WATCH needs the version of a stored value.
+    private void PassOn(IActorContext context, KeyHold hold)
     {
-        HeldValue? applied = null;
-        request.Submit(context, new KeyAccess(AccessMode.Repeatable, Apply, (then, result) => End(then, request, hold, result)));
-        if (applied is not { Intent.IsEmpty: true } || _hold != hold || _waiting is not [{ Step.Verb: TransactionVerb.Hold }, ..]
-            || _waiting.Exists(static other => other.Step is { ReadsMajority: true }))
+        if (_waiting is not [{ Step.Verb: TransactionVerb.Hold }, ..] || _waiting.Exists(static other =>
+            other.Step is { ReadsMajority: true } or { Commands: [{ Request.Name: TransactionSteps.VersionName }, ..] }))
             return;
-        KeyRequest next = TakeNext();
-        Grant(context, next, _hold = new KeyHold(next.Step!.Id, next.Via, context.Now), applied);
-
-        KvResult<AccessResult> Apply(IActorContext then, HeldValue value)
-        {
-            KvResult<AccessResult> done = AccessRules.Apply(then, value, request.Step!, table.BytesMax);
-            applied = done.Value.Value with { NowMillis = value.NowMillis };
-            return done;
-        }
+        KeyRequest request = TakeNext();
+        var next = new KeyHold(request.Step!.Id, request.Via, context.Now);
+        if (next.TryBeginAfter(context, hold))
+            Grant(context, request, _successor = next);
+        else
+            request.Fail(context, TransactionErrors.Conflict);
     }
 
-    private void Grant(IActorContext context, KeyRequest request, KeyHold hold, HeldValue value)
+    private void Apply(IActorContext context, KeyRequest request, KeyHold hold)
     {
-        hold.Begin(value);
+        request.Submit(context, new KeyAccess(
+            AccessMode.Repeatable,
+            (then, value) => AccessRules.ApplyHeld(then, value, hold, request.Step!),
+            (then, result) => End(then, request, hold, result))
+        {
+            IsFollowed = _waiting.Exists(Commits),
+        });
+        if (_successor is not null)
+            Drop(hold);
+    }
+
+    private static bool Commits(KeyRequest request) => request.Step?.Verb is >= TransactionVerb.Confirm and <= TransactionVerb.Prepare;
+
+    // The successor has become the holder, or has ended.
+    private void ResumeCommit(IActorContext context)
+    {
+        if (_waiting.Exists(Commits))
+            Remove(Commits).ForEach(request => Add(context, request));
+    }
+
+    private void Grant(IActorContext context, KeyRequest request, KeyHold hold)
+    {
         hold.DefersWaiters = !hold.IsOffer && _waiters.Count > 0 && (request.Step!.IsWoken || _waiters.UseOtherKeys);
-        request.Reply(context, hold.Run(context, request.Step!.Commands, table.BytesMax));
+        KvResult<TransactionReply> reply = hold.Run(context, request.Step!.Commands, table.BytesMax);
+        request.Reply(context, reply.IsSuccess && _waiters.Count > 0 ? reply.Value with { HasBlockedClients = true } : reply);
     }
 
     private void Finish(IActorContext context, KeyRequest request, KeyHold hold)
@@ -229,7 +260,11 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         hold.Decision = step.Verb == TransactionVerb.Prepare ? step.Decision : null;
         request.Submit(context, new KeyAccess(
             AccessRules.ModeOf(step),
-            (then, value) => AccessRules.Finish(then, value, hold, step.Verb, last.Value),
+            (then, value) =>
+            {
+                Resume(then);
+                return AccessRules.Finish(then, value, hold, step.Verb, last.Value);
+            },
             (then, result) => End(then, request, step.Verb is TransactionVerb.Prepare or TransactionVerb.Confirm ? null : hold, result)));
     }
 
@@ -287,9 +322,10 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
 
     private void Drop(KeyHold? hold)
     {
+        _successor = hold == _successor ? null : _successor;
         if (hold is null || hold != _hold)
             return;
-        _hold = null;
+        (_hold, _successor) = (_successor, null);
         WakeWaiters();
     }
 

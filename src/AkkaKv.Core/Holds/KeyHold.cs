@@ -1,11 +1,18 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Pages;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Holds;
 
 /// <summary>A transaction's exclusive use of a key, with the changes that only it sees. It is in the primary's memory.</summary>
-/// <remarks>It may be lost at any time. Each further step then fails, so the transaction runs again.</remarks>
+/// <remarks>
+/// It may be lost at any time. Each further step then fails, so the transaction runs again.
+/// While it commits, a successor may begin from its result. Invariant: the successor has a version only once that result has one, so it
+/// cannot commit on changes that were discarded.
+/// </remarks>
 internal sealed class KeyHold(TransactionId id, NodeId? via, TimeSpan since)
 {
     // Together they are shorter than the timeout of the requests that wait.
@@ -14,6 +21,9 @@ internal sealed class KeyHold(TransactionId id, NodeId? via, TimeSpan since)
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(4);
 
     private readonly List<CommandOperation> _changes = [];
+    private readonly StrongBox<ulong?> _resultVersion = new();
+    private StrongBox<ulong?> _startVersion = new();
+    private (HeldValue Value, Intent? Intent)? _result;
     private HeldValue? _draft;
     private long _changeBytes;
     private TimeSpan _heardAt = since;
@@ -31,8 +41,11 @@ internal sealed class KeyHold(TransactionId id, NodeId? via, TimeSpan since)
 
     public bool HasRead => _draft is not null;
 
-    /// <summary>The version from which the changes start.</summary>
-    public ulong Version { get; private set; }
+    /// <summary>The version from which the changes start; null while that is an unapplied intent.</summary>
+    public ulong? Version => _startVersion.Value;
+
+    /// <summary>It takes no further commands.</summary>
+    public bool IsSealed => _result is not null;
 
     /// <summary>Set once an intent may exist.</summary>
     public DecisionId? Decision { get; set; }
@@ -40,7 +53,30 @@ internal sealed class KeyHold(TransactionId id, NodeId? via, TimeSpan since)
     /// <summary>The coordinator knows that an older transaction waits.</summary>
     public bool IsWanted { get; private set; }
 
-    public void Begin(HeldValue value) => (_draft, Version) = (value, value.Version);
+    public void Begin(HeldValue value) => (_draft, _startVersion.Value) = (value, value.Version);
+
+    /// <returns>False when the result of the sealed predecessor cannot be read.</returns>
+    public bool TryBeginAfter(IActorContext context, KeyHold predecessor)
+    {
+        // Not its draft: a chain of drafts would keep the pages of ever older values.
+        (HeldValue value, Intent? intent) = predecessor._result!.Value;
+        try
+        {
+            _draft = (intent is null ? value : value.Replay(context, intent))
+                with { NowMillis = context.ClusterNow.ToUnixTimeMilliseconds() };
+            _startVersion = predecessor._resultVersion;
+            return true;
+        }
+        catch (PageUnavailableException failure)
+        {
+            PageStore.Report(context, failure);
+            return false;
+        }
+    }
+
+    /// <summary>Notes what the key will be if the transaction commits: this value, after the intent if there is one.</summary>
+    public void Seal(HeldValue value, Intent? intent) =>
+        (_result, _resultVersion.Value) = ((value, intent), intent is null ? value.Version : null);
 
     public void Renew(TimeSpan now) => (_heardAt, _askedAt) = (now, null);
 

@@ -21,6 +21,7 @@ public static class TransactionCodec
 
         output.VarInt(reply.Version);
         output.VarInt((ulong)reply.Generation);
+        output.VarInt(reply.HasBlockedClients ? 1UL : 0);
         output.VarInt(reply.DefersWaiters ? 1UL : 0);
         Write(ref output, reply.Targets);
         return output.Written;
@@ -36,6 +37,7 @@ public static class TransactionCodec
         var reply = new TransactionReply(results, input.VarInt())
         {
             Generation = (long)input.VarInt(),
+            HasBlockedClients = input.Count(1) == 1,
             DefersWaiters = input.Count(1) == 1,
             Targets = ReadKeys(ref input) ?? [],
         };

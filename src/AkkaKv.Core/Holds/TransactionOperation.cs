@@ -119,6 +119,9 @@ public sealed record TransactionReply(IReadOnlyList<CommandResult> Results, ulon
     /// <summary>After commands: the generation of the key's bucket.</summary>
     public long Generation { get; init; }
 
+    /// <summary>After a hold: blocked clients wait for the key.</summary>
+    public bool HasBlockedClients { get; init; }
+
     /// <summary>After a commit that changes it, the key waits for <see cref="TransactionVerb.Serve"/>.</summary>
     public bool DefersWaiters { get; init; }
 

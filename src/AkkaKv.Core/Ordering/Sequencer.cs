@@ -49,7 +49,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
     /// <summary>Lets an operation run that has passed the <see cref="Holds"/>.</summary>
     public void Submit(IActorContext context, OrderRequest request)
     {
-        if (Enqueue(context, request, hasPassed: true) is { } queue)
+        if (Enqueue(context, request, hasPassed: true) is { } queue && request.Operation is not KeyAccess { IsFollowed: true })
             Continue(context, queue);
     }
 

@@ -34,11 +34,12 @@ internal readonly record struct WriteTraits(bool FreesSpace, bool IsCopy = false
     /// </remarks>
     public static bool NeedsSpace(StoreKey key, SiblingSet before, SiblingSet after)
     {
-        if (key.IsSystem || !RegisterState.IntentOf(key, before).IsEmpty)
+        if (key.IsSystem)
             return false;
+        ReadOnlyMemory<byte> earlier = RegisterState.IntentOf(key, before);
         return RegisterState.IntentOf(key, after) is { IsEmpty: false } intent
-            ? Intent.NeedsSpace(intent)
-            : after.AddsValueTo(before.Seen) && !(key.IsStrong && AddsNoEntry(before, after));
+            ? Intent.NeedsSpace(intent) && !intent.Span.SequenceEqual(earlier.Span)
+            : earlier.IsEmpty && after.AddsValueTo(before.Seen) && !(key.IsStrong && AddsNoEntry(before, after));
     }
 
     public static RecordLife LifeOf(StoreKey key, SiblingSet set) => RegisterState.IntentOf(key, set) is { IsEmpty: false } intent

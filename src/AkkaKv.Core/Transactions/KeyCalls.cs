@@ -59,6 +59,12 @@ internal sealed class KeyCalls(GatewayOptions gateway, int partitions)
     public void Tell(IActorContext context, StoreKey key, TransactionVerb verb, TransactionId id) =>
         Send(context, key, new TransactionOperation(verb, id), Majority, static (_, _) => { });
 
+    public void After(IActorContext context, TimeSpan pause, Action<IActorContext> due)
+    {
+        _open.Add(++_lastTicket, (then, _) => due(then));
+        context.StartTimer(pause, new KeyCallEnded(_lastTicket, TransactionReply.Empty));
+    }
+
     public void OnEnded(IActorContext context, KeyCallEnded call)
     {
         if (_open.Remove(call.Ticket, out Action<IActorContext, KeyCallEnded>? ended))

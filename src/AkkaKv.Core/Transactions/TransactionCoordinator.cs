@@ -30,6 +30,7 @@ internal sealed class TransactionCoordinator(
     private int _requests;
     private int _missing;
     private long _replyBytes;
+    private bool _hasBlockedClients;
     private bool _isOver;
 
     private bool IsCommitting => _request?.Action is TransactionAction.Commit or TransactionAction.Execute;
@@ -145,6 +146,7 @@ internal sealed class TransactionCoordinator(
     {
         participant.Reply = result.ValueOrDefault;
         _replyBytes += BytesOf(participant.Reply);
+        _hasBlockedClients |= participant.Reply is { HasBlockedClients: true };
         if (result.Error is { } error)
             Abort(context, error);
         else if (!IsConsistent(participant, result.Value))
@@ -154,7 +156,7 @@ internal sealed class TransactionCoordinator(
         else if (--_missing > 0)
             YieldIfWanted(context, participant);
         else
-            Respond(context, new TransactionResponse(Error: null) { Replies = TakeReplies() });
+            Respond(context, new TransactionResponse(Error: null) { Replies = TakeReplies(), HasBlockedClients = _hasBlockedClients });
     }
 
     // While a bucket is emptied, some primaries still use its old generation. The changes there would be lost, and the others kept.

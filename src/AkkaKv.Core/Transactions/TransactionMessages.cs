@@ -68,6 +68,9 @@ public sealed record TransactionResponse(KvError? Error) : Message
 
     public IReadOnlyList<KeyChange> Changes { get; init; } = [];
 
+    /// <summary>Blocked clients wait for one of the keys that it holds.</summary>
+    public bool HasBlockedClients { get; init; }
+
     /// <summary>After a wait: the position of the step that has a reply.</summary>
     public int Ready { get; init; }
 }

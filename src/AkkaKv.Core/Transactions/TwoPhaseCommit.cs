@@ -16,10 +16,12 @@ namespace AkkaKv.Core.Transactions;
 internal sealed class TwoPhaseCommit(
     TransactionId id, TransactionAttempt attempt, KeyCalls calls, DecisionRecords records, Action<IActorContext, KvError?> ended)
 {
-    // A new primary is usually elected by then.
-    private const int TriesMax = 3;
+    // In timeouts of a request. A new primary is elected long before, so the client learns the outcome.
+    private const int PatienceTimeouts = 7;
 
-    private readonly List<Participant> _unsettled = [];
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
+
+    private TimeSpan _givesUpAt;
     private Participant[] _written = [];
     private Participant[] _read = [];
     private DecisionId _decision;
@@ -69,7 +71,8 @@ internal sealed class TwoPhaseCommit(
     {
         if (_error is null)
         {
-            Decide(context, tries: 1);
+            _givesUpAt = context.Now + (PatienceTimeouts * (attempt.Options.Timeout ?? calls.Gateway.Timeout));
+            Decide(context);
             Array.ForEach(_read, one => one.Release(context, calls, id));
             return;
         }
@@ -78,7 +81,7 @@ internal sealed class TwoPhaseCommit(
         Discard(context, WithoutEffect(_error));
     }
 
-    private void Decide(IActorContext context, int tries)
+    private void Decide(IActorContext context)
     {
         var commit = new TransactionOperation(TransactionVerb.DecideCommit, id)
         {
@@ -86,16 +89,16 @@ internal sealed class TwoPhaseCommit(
             Keys = Array.ConvertAll(_written, static one => one.Key),
         };
         StoreKey record = DecisionRecord.KeyOf(_decision.Record);
-        calls.Send(context, record, commit, KeyCalls.Majority, (then, call) => OnDecided(then, call, tries));
+        calls.Send(context, record, commit, KeyCalls.Majority, OnDecided);
     }
 
-    private void OnDecided(IActorContext context, KeyCallEnded call, int tries)
+    private void OnDecided(IActorContext context, KeyCallEnded call)
     {
         _mayHaveCommitted |= call.Result.Error?.Outcome == KvOutcome.Indeterminate;
         DecisionRecord? record = call.Result.ValueOrDefault is { } reply ? DecisionRecord.Decode(reply.Results[0].Reply) : null;
         if (record?.Commits(_decision) is true)
         {
-            Ask(context, _written, TransactionVerb.Apply, then => OnApplied(then, tries: 1));
+            Apply(context);
             return;
         }
 
@@ -104,24 +107,26 @@ internal sealed class TwoPhaseCommit(
             records.Clear();
         if (record is not null || !_mayHaveCommitted)
             Discard(context, TransactionErrors.Conflict);
-        else if (call.Result.Error is not null && tries < TriesMax)
-            Decide(context, tries + 1);
+        else if (call.Result.Error is not null && context.Now < _givesUpAt)
+            calls.After(context, RetryPause, Decide);
         else // Also without a record: it may have been removed after the commit.
             ended(context, TransactionErrors.Undecided());
     }
 
+    private void Apply(IActorContext context) =>
+        Ask(context, Array.FindAll(_written, static one => one.NeedsRelease), TransactionVerb.Apply, OnApplied);
+
     // A key that has not applied its intent is released, and then its primary settles it by the record.
     // A backup would miss that change, so the commit is not acknowledged.
-    private void OnApplied(IActorContext context, int tries)
+    private void OnApplied(IActorContext context)
     {
-        (Participant[] failed, _error) = ([.. _unsettled], null);
-        _unsettled.Clear();
-        if (failed.Length == 0)
+        bool areApplied = !Array.Exists(_written, static one => one.NeedsRelease);
+        if (areApplied)
             records.Return(context, _decision);
-        if (failed.Length > 0 && tries < TriesMax)
-            Ask(context, failed, TransactionVerb.Apply, then => OnApplied(then, tries + 1));
+        if (!areApplied && context.Now < _givesUpAt)
+            calls.After(context, RetryPause, Apply);
         else
-            ended(context, failed.Length == 0 ? null : TransactionErrors.Undecided());
+            ended(context, areApplied ? null : TransactionErrors.Undecided());
     }
 
     private void Discard(IActorContext context, KvError error) =>
@@ -151,8 +156,6 @@ internal sealed class TwoPhaseCommit(
                 one.NeedsRelease &= !call.Result.IsSuccess || verb is TransactionVerb.Prepare or TransactionVerb.Confirm;
                 if (!settles && call.Result.ValueOrDefault is { } reply)
                     one.Take(reply, replies: null);
-                if (settles && !call.Result.IsSuccess)
-                    _unsettled.Add(one);
                 next(then);
             });
             return true;

@@ -8,9 +8,9 @@ using AkkaKv.Core.Transactions;
 namespace AkkaKv.Core.Tests.Transactions;
 
 /// <summary>One attempt in a <see cref="TestWorld"/>. The second word of a command is its key; a later attempt is younger.</summary>
-internal sealed class TestTransaction(TestWorld world, NodeId node, string bucket, ulong number)
+internal sealed class TestTransaction(TestWorld world, NodeId node, string bucket, ulong number, bool isRepeated = true)
 {
-    private readonly TransactionAttempt _attempt = new(number, (long)number, RequestOptions.Default) { IsRepeated = true };
+    private readonly TransactionAttempt _attempt = new(number, (long)number, RequestOptions.Default) { IsRepeated = isRepeated };
     private ulong? _call;
 
     public bool HasResponse => world.Reply<TransactionResponse>(_call!.Value) is not null;

@@ -111,6 +111,56 @@ public sealed class TransactionTests
     }
 
     [Fact]
+    public void A_coordinator_learns_its_outcome_after_the_decision_was_out_of_reach_for_ten_seconds()
+    {
+        TestTransaction first = CommitUntilDecision("incr a", "incr b");
+        _world.Advance(TimeSpan.FromSeconds(10));
+
+        _world.Loses = (_, _, _) => false;
+
+        (first.Finish(), Begin().Commit("get a", "get b")).ShouldBe(("", "1,1"));
+    }
+
+    [Fact]
+    public void The_next_transaction_runs_during_a_commit_and_its_intents_share_the_writes_of_that_commit()
+    {
+        TestTransaction first = CommitUntilDecision("incr a", "rpush b x");
+        _world.Advance(TimeSpan.FromSeconds(1.5));
+        TestTransaction next = Successor();
+        next.Run("incr a", "rpush b y").ShouldBe("2,2");
+        next.Start(TransactionAction.Commit);
+        _world.Advance(TimeSpan.FromMilliseconds(100));
+        next.HasResponse.ShouldBeFalse();
+        _world.Trace.Clear();
+
+        _world.Loses = (_, _, _) => false;
+
+        (first.Finish(), next.Finish()).ShouldBe(("", ""));
+        _world.Trace.Count(sent => sent.Message is StoreWriteRequest { Key.Bucket: "db0" }).ShouldBe(3 * 2 * 2);
+        Begin().Commit("get a", "lrange b 0 -1").ShouldBe("2,x y");
+    }
+
+    [Theory]
+    [InlineData("get a")]
+    [InlineData("incr a")]
+    [InlineData("get a;incr c")]
+    [InlineData("incr a;incr c")]
+    public void A_transaction_that_has_seen_the_changes_of_an_aborted_one_aborts_too(string lines)
+    {
+        TestTransaction first = Begin(), next = Successor();
+        first.Run("incrby a 10", "set b text");
+        _world.Loses = (_, _, message) => message is OrderRequest { Operation: TransactionOperation { Verb: TransactionVerb.Prepare } } step
+            && $"{step.Key}" == "db0/b";
+        first.Start(TransactionAction.Commit);
+        next.Run(lines.Split(';')).ShouldMatch("^1[01]");
+        first.Finish().ShouldBe("QuorumNotReached");
+
+        next.Start(TransactionAction.Commit).Finish().ShouldBe("PreconditionFailed");
+
+        Begin().Commit("get a", "get c").ShouldBe(",");
+    }
+
+    [Fact]
     public void A_quorum_read_returns_a_committed_intent()
     {
         Abandon(TransactionVerb.Apply, "set k new", "set b new");
@@ -251,6 +301,16 @@ public sealed class TransactionTests
     }
 
     private TestTransaction Begin(NodeId? node = null) => new(_world, node ?? Other, _bucket, ++_attempts);
+
+    private TestTransaction Successor() => new(_world, Primary, _bucket, ++_attempts, isRepeated: false);
+
+    private TestTransaction CommitUntilDecision(params string[] lines)
+    {
+        _world.Loses = (_, _, message) => message is OrderRequest { Operation: TransactionOperation { Verb: TransactionVerb.DecideCommit } };
+        TestTransaction transaction = Begin();
+        transaction.Run(lines);
+        return transaction.Start(TransactionAction.Commit);
+    }
 
     private void Abandon(TransactionVerb lost, params string[] lines)
     {

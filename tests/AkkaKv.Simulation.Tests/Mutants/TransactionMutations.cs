@@ -1,3 +1,6 @@
+using System.Collections;
+using System.Reflection;
+using System.Runtime.CompilerServices;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Holds;
@@ -24,6 +27,7 @@ internal static class TransactionMutants
             step.Verb == TransactionVerb.Validate ? step with { Verb = TransactionVerb.Release } : step)),
         Of("does not confirm the keys that it has only read", TransactionChecker.Total, Rewriting(static step =>
             step.Verb is TransactionVerb.Confirm or TransactionVerb.ConfirmAndRelease ? step with { Verb = TransactionVerb.Release } : step, stallsAt: TransactionVerb.Hold)),
+        WithTrustingSuccessors(Of("commits on the changes of an aborted predecessor", TransactionChecker.Serial, () => new RefusesDecisions())),
         Of("never settles", TransferWorkload.Unblocked, Dropping<IntentAbandoned>, ActorRole.Transactions),
         Of("never sweeps", TransferWorkload.Swept, Dropping<IntentDue>, ActorRole.Transactions),
         Of("reads past an intent", TransferWorkload.Whole, () => new ChangesInput(AnswerAtOnce), ActorRole.Transactions, static _ => new LosesApplies()),
@@ -35,6 +39,15 @@ internal static class TransactionMutants
             Changes = Occurrence.Never,
             Scenario = options => options with { Transfers = true, Expiry = promise == TransferWorkload.Swept, Operations = 20, Ids = Occurrence.Never },
         };
+
+    private static Mutant WithTrustingSuccessors(Mutant mutant) => mutant with
+    {
+        Seams = mutant.Seams with
+        {
+            ActorPlans = options => [.. mutant.Seams.ActorPlans(options)
+                .Select(plan => plan.Role == ActorRole.Order ? plan with { Make = () => new TrustsPredecessors(plan.Make()) } : plan)],
+        },
+    };
 
     private static Func<Mutation> Rewriting(Func<TransactionOperation, TransactionOperation> change, TransactionVerb? stallsAt = null) =>
         () => new RewritesSteps(change, stallsAt);
@@ -85,4 +98,36 @@ internal sealed class LosesApplies : Mutation
         message is GatewayOperationRequest { Operation: TransactionOperation { Verb: TransactionVerb.Apply, Id.BeganTicks: > 0 } } && context.Random.Next(2) == 0
             ? null
             : message;
+}
+
+/// <summary>Lets the successor of a hold commit on the version from before its predecessor. No message has that version.</summary>
+internal sealed class TrustsPredecessors(Actor order) : Actor
+{
+    public override void Start(IActorContext context) => order.Start(context);
+
+    public override void Receive(IActorContext context, Message message)
+    {
+        order.Receive(context, message);
+        foreach (object gate in ((IDictionary)Field(order, "_sequencer", "<Holds>k__BackingField", "_gates")!).Values)
+        {
+            if (Field(gate, "_successor", "_startVersion") is StrongBox<ulong?> expected)
+                expected.Value ??= ((StrongBox<ulong?>)Field(gate, "_hold", "_startVersion")!).Value;
+        }
+    }
+
+    private static object? Field(object? owner, params string[] path) =>
+        path.Aggregate(owner, static (one, name) => one?.GetType().GetField(name, BindingFlags.Instance | BindingFlags.NonPublic)!.GetValue(one));
+}
+
+/// <summary>Refuses some commits late, so that successors see their changes. That alone breaks no promise.</summary>
+internal sealed class RefusesDecisions : Mutation
+{
+    public override Message? In(IActorContext context, Message message)
+    {
+        if (message is not GatewayOperationRequest { Operation: TransactionOperation { Verb: TransactionVerb.DecideCommit } step } request
+            || context.Random.Next(2) == 0)
+            return message;
+        context.StartTimer(TimeSpan.FromMilliseconds(50), request with { Operation = step with { Verb = TransactionVerb.DecideAbort, Keys = [] } });
+        return null;
+    }
 }
