@@ -22,6 +22,9 @@ internal sealed record AttemptOptions(RequestOptions Options, DateTimeOffset Beg
 /// <remarks>Each error ends it. After <see cref="KvErrorCode.PreconditionFailed"/> another attempt may succeed.</remarks>
 internal interface ICommandTransaction : IDisposable
 {
+    /// <summary>Blocked clients or watchers may wait for its changes. It is known for the keys that it holds.</summary>
+    bool IsObserved { get; }
+
     /// <returns>One reply for each step.</returns>
     ValueTask<KvResult<ReadOnlyMemory<byte>[]>> RunAsync(IReadOnlyList<CommandStep> steps);
 

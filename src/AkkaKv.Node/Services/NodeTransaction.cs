@@ -26,6 +26,9 @@ internal sealed class NodeTransaction(
     private Address? _coordinator;
     private bool _isOver;
 
+    // Only events need the contexts of its writes.
+    public bool IsObserved { get; private set; } = !options.Options.WithoutContext;
+
     public async ValueTask<KvResult<ReadOnlyMemory<byte>[]>> RunAsync(IReadOnlyList<CommandStep> steps) =>
         RepliesOf(await AskAsync(RequestOf(TransactionAction.Run, steps), CancellationToken.None));
 
@@ -70,6 +73,7 @@ internal sealed class NodeTransaction(
         try
         {
             var response = (TransactionResponse)await reply;
+            IsObserved |= response.HasBlockedClients;
             _isOver = commits || response.Error is not null;
             if (_isOver)
                 _span?.End(response.Error ?? (KvResult<OperationResult>)OperationResult.Nothing);

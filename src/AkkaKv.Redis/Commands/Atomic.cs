@@ -13,12 +13,12 @@ internal static class Atomic
     /// <param name="keys">The keys that the body will probably use.</param>
     /// <param name="body">Runs again after a conflict. It throws a <see cref="RedisException"/> to abort.</param>
     public static ValueTask<Reply> RunAsync(RedisClient client, IEnumerable<EntryKey> keys, Func<ValueTask<Reply>> body) =>
-        new Attempts(client, keys) { IsScript = true }.RunAsync(async transaction =>
-        {
-            // This takes the keys, so that no thread of a script waits for them.
-            await transaction.RunAsync([]);
-            return await body();
-        });
+        new Attempts(client, keys) { IsScript = true }.RunAsync(_ => body());
+
+    /// <inheritdoc cref="KeyTransaction.TryDefer"/>
+    public static bool TryDefer(RedisClient client, Request request) =>
+        CommandTable.Find(request) is KeyCommand { Writes: true } command && command.HasOneKey(request)
+        && client.Running!.TryDefer(SplitCommands.StepsOf(command, request, client.Bucket, client.Resp)!);
 
     /// <summary>Runs a command in the client's running transaction. The caller has checked its permissions.</summary>
     /// <exception cref="RedisException">The transaction has ended. The error of the command itself is its reply.</exception>

@@ -12,7 +12,20 @@ namespace AkkaKv.Redis.Commands;
 /// <param name="keys">The keys that it will probably use.</param>
 internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
 {
+    // Both in timeouts of a request. Programs for Redis expect a slow reply, but no error. A majority that is lost for longer is reported.
+    private const int PatienceTimeouts = 10;
+    private const int MajorityPatienceTimeouts = 2;
+
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
+
     private readonly HashSet<EntryKey> _keys = [.. keys];
+    private readonly HashSet<EntryKey> _used = [];
+    private readonly int _database = client.Database;
+    private Func<KeyTransaction, ValueTask<Reply>> _body = null!;
+    private AttemptOptions _options = OptionsOf(client);
+    private (Reply Reply, Func<ValueTask<Reply>>[] Effects) _result;
+    private TimeSpan? _majorityLostAt;
+    private bool _isGrouped;
 
     /// <summary>Its first attempt holds no key.</summary>
     public bool OnlyReads { get; init; }
@@ -28,6 +41,8 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
 
     private RedisNode Node => client.Node;
 
+    private bool HasStrongKey => _keys.Concat(_used).Any(static key => StrongNames.IsStrong(key.Bucket));
+
     /// <summary>False for quorums that allow no order, and until all members are upgraded.</summary>
     public static bool AreOrdered(RedisClient client, IEnumerable<EntryKey> keys) => client.Node.Commands is { } commands
         && keys.Select(static key => key.Bucket).DefaultIfEmpty(client.Bucket).Distinct().All(one => commands.Orders(one, client.Options));
@@ -40,57 +55,94 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     {
         if (client.Running is { } running)
             return await body(running);
-        try
-        {
-            if (AreOrdered(client, _keys))
-                return await Node.AdmitAsync(() => RepeatAsync(BeginAtPrimaries, body));
-        }
-        catch (RedisException error) when (error.Refusal == KvErrorCode.NotEnoughReplicas
-            && (Unordered is not null || !Node.Commands!.NeedsMajority) && !_keys.Any(static key => StrongNames.IsStrong(key.Bucket)))
-        {
-            // Nothing has changed, and the commands may run without a majority.
-        }
+        (_body, _options, long began) = (body, _options with { IsOptimistic = OnlyReads }, Node.Clock.GetTimestamp());
 
-        return await (Unordered?.Invoke() ?? RepeatAsync(BeginAtSlot, body));
-    }
-
-    private PrimaryTransaction BeginAtPrimaries(AttemptOptions options) =>
-        new((options.IsRepeated ? null : Offered) ?? Node.Commands!.Begin(options), _keys, Node.Api.Limits.ValueBytesMax)
-        {
-            Now = Node.Store.Now,
-            CopiesValues = IsScript,
-        };
-
-    private SlotTransaction BeginAtSlot(AttemptOptions options) =>
-        new(Node.Store, Node.Router, Node.Gate, options.Options) { Now = Node.Store.Now };
-
-    private async ValueTask<Reply> RepeatAsync(Func<AttemptOptions, KeyTransaction> begin, Func<KeyTransaction, ValueTask<Reply>> body)
-    {
-        (long began, int database) = (Node.Clock.GetTimestamp(), client.Database);
-        AttemptOptions options = OptionsOf(client) with { IsOptimistic = OnlyReads };
+        // Commands on one key share their writes at its primary. Each write of a strong key has a version of its own.
+        _isGrouped = !OnlyReads && Offered is null && client.Options == RequestOptions.Default && !HasStrongKey
+            && keys.Skip(IsScript ? 0 : 1).Any() && _keys.Count <= TransactionGroups.KeysMax && AreOrdered(client, _keys);
         using ResponseLease lease = Node.Gate.Responses.Open();
         while (true)
         {
             try
             {
-                using KeyTransaction transaction = begin(options);
-                return await AttemptAsync(transaction, body);
+                return await AttemptAsync();
             }
-            catch (RedisException error) when (error.Refusal == KvErrorCode.ObjectTooLarge)
+            catch (RedisException error) when (error.Refusal is not null)
             {
-                options = options with { ReplyBytesMax = Enlarge(lease, options.ReplyBytesMax) };
-            }
-            catch (RedisException error) when (error.Refusal is KvErrorCode.PreconditionFailed or KvErrorCode.QuorumNotReached)
-            {
-                // A primary that has died loses all its holds, but another one follows within a request's time.
-                bool isConflict = error.Refusal == KvErrorCode.PreconditionFailed;
-                if (Node.Clock.GetElapsedTime(began) > Node.Gate.Limits.RequestTimeout * (isConflict ? 2 : 0.75))
-                    throw isConflict ? RedisException.Of(TransactionErrors.Contended()) : error;
+                await Task.Delay(PauseAfter(error, Node.Clock.GetElapsedTime(began), lease), Node.Clock)
+                    .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             }
 
-            (client.Database, options) = (database, options with { IsOptimistic = false, IsRepeated = true });
-            await Task.Yield();
+            _keys.UnionWith(_used);
+            _options = _options with { IsOptimistic = false, IsRepeated = true };
         }
+    }
+
+    /// <exception cref="RedisException">No further attempt follows.</exception>
+    private TimeSpan PauseAfter(RedisException error, TimeSpan elapsed, ResponseLease lease)
+    {
+        (bool wasGrouped, TimeSpan timeout) = (_isGrouped, Node.Gate.Limits.RequestTimeout);
+        bool hasTime = elapsed < (2 * client.Options.Timeout ?? PatienceTimeouts * timeout);
+        bool waits = hasTime && !client.Closed.IsCancellationRequested && !Node.Stopping.IsCancellationRequested;
+
+        // Another member or a deferred write may have caused the refusal.
+        _isGrouped &= error.Refusal == KvErrorCode.PreconditionFailed && _used.Count <= TransactionGroups.KeysMax;
+        switch (error.Refusal)
+        {
+            case KvErrorCode.PreconditionFailed:
+                return hasTime ? TimeSpan.Zero : throw RedisException.Of(TransactionErrors.Contended());
+            case var _ when wasGrouped:
+                return TimeSpan.Zero;
+            case KvErrorCode.ObjectTooLarge:
+                _options = _options with { ReplyBytesMax = Enlarge(lease, _options.ReplyBytesMax) };
+                return TimeSpan.Zero;
+            case KvErrorCode.NotEnoughReplicas or KvErrorCode.NotReady
+                when waits && elapsed - (_majorityLostAt ??= elapsed) < MajorityPatienceTimeouts * timeout:
+            case KvErrorCode.QuorumNotReached when waits:
+                return RetryPause;
+            default:
+                throw error;
+        }
+    }
+
+    private async ValueTask<Reply> AttemptAsync()
+    {
+        try
+        {
+            if (AreOrdered(client, _keys))
+                return await Node.AdmitAsync(AttemptAtPrimariesAsync);
+        }
+        catch (RedisException error) when (error.Refusal == KvErrorCode.NotEnoughReplicas && !_isGrouped
+            && (Unordered is not null || !Node.Commands!.NeedsMajority) && !HasStrongKey)
+        {
+            // Nothing has changed, and the commands may run without a majority.
+        }
+
+        if (Unordered is not null)
+            return await Unordered();
+        using var transaction = new SlotTransaction(Node.Store, Node.Router, Node.Gate, client.Options) { Now = Node.Store.Now };
+        return await CommitAsync(transaction);
+    }
+
+    private async ValueTask<Reply> AttemptAtPrimariesAsync()
+    {
+        if (_isGrouped)
+        {
+            await Node.Groups!.CommitAsync(new GroupMember(_keys, _options, IsScript, RunBodyAsync));
+            return await RunEffectsAsync();
+        }
+
+        ICommandTransaction core = (_options.IsRepeated ? null : Offered) ?? Node.Commands!.Begin(_options);
+        using var alone = new PrimaryTransaction(core, _keys, Node.Api.Limits.ValueBytesMax)
+        {
+            Now = Node.Store.Now,
+            CopiesValues = IsScript,
+        };
+
+        // No thread of a script waits for its declared keys.
+        if (IsScript)
+            await alone.BeginAsync();
+        return await CommitAsync(alone);
     }
 
     private long Enlarge(ResponseLease lease, long bytes)
@@ -101,13 +153,22 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         return lease.TryHold(next) ? next : throw RedisException.Of(Node.Gate.Responses.Busy());
     }
 
-    private async ValueTask<Reply> AttemptAsync(KeyTransaction transaction, Func<KeyTransaction, ValueTask<Reply>> body)
+    private async ValueTask<Reply> CommitAsync(KeyTransaction transaction)
     {
-        Reply reply;
+        await RunBodyAsync(transaction);
+        await transaction.CommitAsync();
+        return await RunEffectsAsync();
+    }
+
+    private async ValueTask RunBodyAsync(KeyTransaction transaction)
+    {
+        _used.Clear();
+        (transaction as PrimaryTransaction)?.KeyLog = _used;
         try
         {
-            client.Running = transaction;
-            reply = await body(transaction);
+            (client.Running, client.Database) = (transaction, _database);
+            _result = (await _body(transaction), [.. transaction.Effects]);
+            transaction.Effects.Clear();
         }
         catch (RedisException error)
         {
@@ -120,9 +181,12 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
 
         if (transaction.Failure is { } failure)
             throw failure;
-        await transaction.CommitAsync();
-        foreach (Func<ValueTask<Reply>> effect in transaction.Effects)
+    }
+
+    private async ValueTask<Reply> RunEffectsAsync()
+    {
+        foreach (Func<ValueTask<Reply>> effect in _result.Effects)
             await Atomic.ReplyOfAsync(effect);
-        return reply;
+        return _result.Reply;
     }
 }

@@ -43,6 +43,8 @@ internal sealed class Dispatcher(RedisClient client)
             end++;
         if (end > _next)
             return Pipeline.FinishAsync();
+        if (ScriptPipeline.BeginsAt(client, _requests, _next))
+            return ReplyToScriptsAsync();
         if (OnOneKey(_requests[_next]) is null)
             return ReplyAloneAsync(_requests[_next++], client.UsedAt);
         return client.Node.Router.RunAllAsync(
@@ -77,9 +79,15 @@ internal sealed class Dispatcher(RedisClient client)
         await ReplyAsync(request, refusal, client.UsedAt);
     }
 
-    private async ValueTask ReplyAloneAsync(Request request, long startedAt)
+    private async ValueTask ReplyToScriptsAsync()
     {
-        Reply alone = await RunAloneAsync(request);
+        foreach (Reply reply in await new ScriptPipeline(client).RunAsync(_requests.Skip(_next)))
+            await ReplyAloneAsync(_requests[_next++], client.UsedAt, reply);
+    }
+
+    private async ValueTask ReplyAloneAsync(Request request, long startedAt, Reply known = default)
+    {
+        Reply alone = known.Bytes.IsEmpty ? await RunAloneAsync(request) : known;
         using ResponseLease lease = client.Node.Gate.Responses.Open();
         Command? command = CommandTable.ByName.GetValueOrDefault(request.Name);
         bool hadEffect = request.Name is "exec" || ChannelCommands.IsUnsubscribe(request) || command is { Writes: true };

@@ -8,13 +8,23 @@ namespace AkkaKv.Redis.Commands;
 /// <summary>Runs the commands of a script in its client's transaction, with that client's permissions.</summary>
 internal sealed class ScriptCalls(RedisClient client, LockAccess locks, bool isReadOnly)
 {
+    /// <summary>For the <see cref="KeyForecast"/>: the keys of its commands, up to one more than that takes.</summary>
+    public HashSet<byte[]> Used { get; } = new(BytesComparer.Instance);
+
     /// <inheritdoc cref="ScriptRun.Call"/>
-    public Reply Run(Request request, RespVersion resp)
+    public Reply Run(Request request, RespVersion resp) => Run(request, resp, needsReply: true);
+
+    /// <inheritdoc cref="ScriptRun.CallUnread"/>
+    public Reply RunUnread(Request request, RespVersion resp) => Run(request, resp, needsReply: false);
+
+    private Reply Run(Request request, RespVersion resp, bool needsReply)
     {
         bool isOnLock = locks.Allows(request);
         if (RefusalOf(request, isOnLock) is { } refusal)
             return Reply.Error(refusal);
         client.Resp = resp;
+        if (!needsReply && !isOnLock && Atomic.TryDefer(client, request))
+            return 0;
         ValueTask<Reply> call = Atomic.CallAsync(client, request);
 
         // This is the script's own thread, and Lua cannot yield from every place.
@@ -53,6 +63,7 @@ internal sealed class ScriptCalls(RedisClient client, LockAccess locks, bool isR
                 Authorization.Require(client, hidden);
             if (!isOnLock)
                 Authorization.Require(client, request);
+            Used.UnionWith(command.KeysOf(request).Take(KeyForecast.KeysMax + 1 - Used.Count));
             return request.Name is "xread" or "xreadgroup" && new StreamRead(request).Timeout is not null
                 ? $"ERR {request.Shown(0)} command is not allowed with BLOCK option from scripts"
                 : null;

@@ -15,6 +15,11 @@ internal static class ScriptCommands
         new("script", -2, ManageAsync),
     ];
 
+    /// <summary>The keys that a call of a script will probably use.</summary>
+    /// <exception cref="RedisException">The call is malformed, or its script unknown.</exception>
+    public static async ValueTask<EntryKey[]> LikelyKeysAsync(RedisClient client, Request request) =>
+        [.. LikelyKeysOf(client, await ScriptOfAsync(client.Node.Scripts, request), KeysOf(request))];
+
     private static NodeCommand Of(string name) => new(name, -3, EvaluateAsync) { FindKeys = KeysOf, JoinsTransaction = true };
 
     private static byte[][] KeysOf(Request request) => request.Integer(2) switch
@@ -27,22 +32,22 @@ internal static class ScriptCommands
     private static async ValueTask<Reply> EvaluateAsync(RedisClient client, Request request)
     {
         (byte[][] keys, NodeScripts scripts) = (KeysOf(request), client.Node.Scripts);
-        Script script = request.Name is "eval" or "eval_ro"
-            ? await scripts.CompileAsync(request[1])
-            : await scripts.FindAsync(request.Keyword(1)) ?? throw new RedisException("NOSCRIPT No matching script. Please use EVAL.");
+        Script script = await ScriptOfAsync(scripts, request);
         bool isReadOnly = request.Name is "eval_ro" or "evalsha_ro";
         if (isReadOnly && script.Writes is true)
             throw new RedisException("ERR Can not execute a script with write flag using *_ro command.");
         byte[][] arguments = request.Parts[(3 + keys.Length)..];
-        return await Atomic.RunAsync(client, [.. keys.Where(key => MayHold(client, key)).Select(client.KeyOf)], async () =>
+        return await Atomic.RunAsync(client, client.Running is null ? [.. LikelyKeysOf(client, script, keys)] : [], async () =>
         {
             (int database, RespVersion resp) = (client.Database, client.Resp);
             var locks = new LockAccess(client, keys, arguments);
             var calls = new ScriptCalls(client, locks, isReadOnly || script.Writes is false);
-            var run = new ScriptRun(script, keys, arguments, resp) { Call = calls.Run, Allows = calls.Allows };
+            var run = new ScriptRun(script, keys, arguments, resp) { Call = calls.Run, CallUnread = calls.RunUnread, Allows = calls.Allows };
             try
             {
-                return locks.Check(await scripts.Threads.RunAsync(run));
+                Reply reply = await scripts.Threads.RunAsync(run);
+                script.Forecast.Learn(keys, calls.Used);
+                return locks.Check(reply);
             }
             catch (RedisException stopped)
             {
@@ -54,6 +59,13 @@ internal static class ScriptCommands
             }
         });
     }
+
+    private static async ValueTask<Script> ScriptOfAsync(NodeScripts scripts, Request request) => request.Name is "eval" or "eval_ro"
+        ? await scripts.CompileAsync(request[1])
+        : await scripts.FindAsync(request.Keyword(1)) ?? throw new RedisException("NOSCRIPT No matching script. Please use EVAL.");
+
+    private static IEnumerable<EntryKey> LikelyKeysOf(RedisClient client, Script script, byte[][] declared) =>
+        script.Forecast.Predict(declared).Where(key => MayHold(client, key)).Select(client.KeyOf);
 
     // Libraries pass an empty name for a key that they do not need.
     public static bool MayHold(RedisClient client, byte[] key) => key.Length is > 0 and <= EntryKey.StoredNameBytesMax

@@ -29,7 +29,11 @@ internal abstract class KeyTransaction : IDisposable
     /// <summary>Runs commands: those of one key in their order, and those of different keys concurrently.</summary>
     public abstract ValueTask<Reply[]> RunAsync(IReadOnlyList<KeyStep> steps);
 
-    /// <summary>The same for its last commands, which it may commit at once.</summary>
+    /// <summary>Takes writes whose replies are not needed, to send them later. If one then fails, so does the attempt.</summary>
+    /// <returns>False when the caller must run them.</returns>
+    public virtual bool TryDefer(IReadOnlyList<KeyStep> steps) => false;
+
+    /// <summary>Runs its last commands, which it may commit at once.</summary>
     public virtual ValueTask<Reply[]> RunLastAsync(IReadOnlyList<KeyStep> steps) => RunAsync(steps);
 
     /// <summary>For each key a text that changes with each write, and when the value expires.</summary>

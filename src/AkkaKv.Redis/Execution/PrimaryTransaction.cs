@@ -8,10 +8,12 @@ namespace AkkaKv.Redis.Execution;
 /// <summary>A transaction at the primaries of its keys. See ADR 99.</summary>
 /// <remarks>
 /// A script would pay a round trip for each command. So it gets copies of the small values that it holds, and runs their commands here.
-/// Those that have changed a copy run again at the primary, with the next step for that key or with the commit.
+/// Those that have changed a copy run again at the primary, with the next step for that key or with the commit. Writes whose
+/// replies are not needed travel the same way.
 /// </remarks>
-/// <param name="declared">The first step takes all of them. Further keys are added, for the next attempt.</param>
-internal sealed class PrimaryTransaction(ICommandTransaction core, HashSet<EntryKey> declared, int valueBytesMax) : KeyTransaction
+/// <param name="declared">The first step takes all of them.</param>
+internal sealed class PrimaryTransaction(ICommandTransaction core, IReadOnlyCollection<EntryKey> declared, int valueBytesMax)
+    : KeyTransaction
 {
     private const int CopyBytesMax = TransactionSteps.CopyBytesMax;
     private const int UnsentCommandsMax = 256;
@@ -26,48 +28,69 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, HashSet<Entry
     // A primary looks up the members of such a set within some milliseconds.
     private const int SmallSetBytesMax = 256 << 10;
 
-    // A null copy is a value that stays at its primary.
-    private readonly Dictionary<EntryKey, Copy?> _copies = [];
+    private readonly Dictionary<EntryKey, HeldKey> _keys = [];
     private readonly HashSet<EntryKey> _used = [];
-    private long _writtenBytes;
+
+    // The keys that no step has asked for yet.
+    private readonly List<HeldKey> _untaken = [];
+
+    // The keys with unsent writes, in the order of the first ones. Blocked clients are served in that order.
+    private readonly List<HeldKey> _unsent = [];
     private bool _hasBegun;
 
     /// <summary>Its client chooses each command from the replies so far.</summary>
     public bool CopiesValues { get; init; }
+
+    /// <summary>Its caller repeats it without deferred writes after a refusal, so that the client gets each error in its place.</summary>
+    public bool DefersWrites { get; init; }
+
+    /// <summary>Gets the key of each command.</summary>
+    public HashSet<EntryKey>? KeyLog { get; set; }
+
+    public long WrittenBytes { get; private set; }
+
+    /// <inheritdoc cref="ICommandTransaction.IsObserved"/>
+    public bool IsObserved => core.IsObserved;
 
     public override IEnumerable<EntryKey> Keys => _used;
 
     /// <summary>Bounds a value that a command needs as a whole.</summary>
     private long WholeBytesMax => valueBytesMax + (7L << 20);
 
+    /// <summary>Takes the declared keys before the first command.</summary>
+    public async ValueTask BeginAsync()
+    {
+        if (declared.Count > 0)
+            await SendAsync([]);
+    }
+
+    /// <summary>Takes the keys of deferred writes. Only then does <see cref="IsObserved"/> cover them.</summary>
+    public async ValueTask TakeKeysAsync()
+    {
+        if (_untaken.Count > 0)
+            await SendAsync([]);
+    }
+
     public override async ValueTask<Reply[]> RunAsync(IReadOnlyList<KeyStep> steps)
     {
         Admit(steps);
-        if (steps.Count == 0 && (_hasBegun || !CopiesValues || declared.Count == 0))
-            return [];
-        if (steps is [var only] && _copies.GetValueOrDefault(only.Key) is { Unsent.Count: < UnsentCommandsMax } copy
-            && only.Request.Bytes <= UnsentCommandBytesMax && RunsAlike(only.Request))
-            return [copy.Run(only)];
+        return RunOnCopies(steps) ? [.. steps.Select(RunOnCopy)] : await SendAsync(steps);
+    }
 
-        List<CommandStep> sent = [];
+    // A copy shows that a write changes nothing, which saves its intent.
+    public override bool TryDefer(IReadOnlyList<KeyStep> steps)
+    {
+        if (!DefersWrites || !_hasBegun || _untaken.Count + steps.Count > UnsentCommandsMax || !steps.All(MayWait) || RunOnCopies(steps))
+            return false;
+        Admit(steps);
         foreach (KeyStep step in steps)
         {
-            if (_copies.GetValueOrDefault(step.Key) is not { } outdated)
-                continue;
-            sent.AddRange(outdated.Unsent);
-            _copies[step.Key] = null;
+            HeldKey key = HeldKeyOf(step.Key);
+            Postpone(key, step);
+            key.Dump = null;
         }
 
-        int first = sent.Count;
-        sent.AddRange(steps.Select(CommandOf));
-        foreach (EntryKey key in (_hasBegun ? steps.Select(static step => step.Key) : declared).Where(key => _copies.TryAdd(key, null)))
-            sent.Add(new CommandStep(key, CopiesValues ? TransactionSteps.DumpRequest(key.Name, CopyBytesMax).Parts : null));
-        _hasBegun = true;
-        Reply[] replies = await RepliesOfAsync(core.RunAsync(sent));
-        RequireAll(replies[..first]);
-        for (int at = first + steps.Count; at < sent.Count && CopiesValues; at++)
-            _copies[sent[at].Key] = replies[at] is { IsNull: false, IsError: false } dump ? new Copy(dump, this) : null;
-        return replies[first..(first + steps.Count)];
+        return true;
     }
 
     public override async ValueTask<Reply[]> RunLastAsync(IReadOnlyList<KeyStep> steps)
@@ -108,8 +131,8 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, HashSet<Entry
 
     public override async ValueTask CommitAsync()
     {
-        if (_hasBegun
-            && await core.CommitAsync([.. _copies.Values.SelectMany(static copy => copy?.Unsent ?? [])], [.. _used]) is { } error)
+        await TakeKeysAsync();
+        if (_hasBegun && await core.CommitAsync([.. _unsent.SelectMany(static key => key.Unsent)], [.. _used]) is { } error)
             throw RedisException.Of(error);
     }
 
@@ -125,16 +148,78 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, HashSet<Entry
     private static bool RunsAlike(Request request) =>
         request.Name is not ("spop" or "memory" or "hscan" or "sscan" or "zscan" or TransactionSteps.VersionName);
 
+    private bool MayWait(KeyStep step) =>
+        step.Request.Bytes <= UnsentCommandBytesMax && _keys.GetValueOrDefault(step.Key) is not { Unsent.Count: >= UnsentCommandsMax };
+
+    private bool RunOnCopies(IReadOnlyList<KeyStep> steps) => steps.Count <= InlineStepsMax
+        && steps.All(step => _keys.GetValueOrDefault(step.Key) is { Dump: not null } && MayWait(step) && RunsAlike(step.Request));
+
+    private Reply RunOnCopy(KeyStep step)
+    {
+        HeldKey key = _keys[step.Key];
+        KeyState copy = key.Copy ??= StateOf(key.Dump!.Value);
+        (StoredValue? before, copy.Resp) = (copy.Value, step.Resp);
+        Reply reply = KeyCommand.ByName[step.Request.Name].Apply(copy, step.Request);
+        if (!ReferenceEquals(before, copy.Value))
+            Postpone(key, step);
+        return reply;
+    }
+
+    private void Postpone(HeldKey key, KeyStep write)
+    {
+        if (key.Unsent.Count == 0)
+            _unsent.Add(key);
+        key.Unsent.Add(CommandOf(write));
+    }
+
+    private HeldKey HeldKeyOf(EntryKey name)
+    {
+        if (!_keys.TryGetValue(name, out HeldKey? key))
+            _untaken.Add(key = _keys[name] = new HeldKey(name));
+        return key;
+    }
+
+    // One round has the unsent writes of its keys, then its steps, and then a request for a copy of each new key.
+    private async ValueTask<Reply[]> SendAsync(IReadOnlyList<KeyStep> steps)
+    {
+        HeldKey[] named = [.. steps.Select(static step => step.Key).Concat(_hasBegun ? [] : declared).Select(HeldKeyOf)];
+        HeldKey[] taken = [.. _untaken];
+        List<CommandStep> sent = [];
+        Array.ForEach(named, static key => key.Dump = null);
+        foreach (HeldKey key in IsObserved ? _unsent : taken.Concat(named))
+        {
+            sent.AddRange(key.Unsent);
+            key.Unsent.Clear();
+        }
+
+        (int first, _hasBegun) = (sent.Count, true);
+        _untaken.Clear();
+        _unsent.RemoveAll(static key => key.Unsent.Count == 0);
+        sent.AddRange(steps.Select(CommandOf));
+        foreach (HeldKey key in taken)
+            sent.Add(new CommandStep(key.Name, CopiesValues ? TransactionSteps.DumpRequest(key.Name.Name, CopyBytesMax).Parts : null));
+        Reply[] replies = await RepliesOfAsync(core.RunAsync(sent));
+        if (Array.FindIndex(replies, 0, first, static reply => reply.IsError) is >= 0 and var refused)
+            throw Fail(RedisException.Of(TransactionErrors.Refused(replies[refused].Text)));
+        for (int at = 0; at < taken.Length && CopiesValues; at++)
+        {
+            if (replies[first + steps.Count + at] is { IsNull: false, IsError: false } dump)
+                taken[at].Dump = dump;
+        }
+
+        return replies[first..(first + steps.Count)];
+    }
+
     private void Admit(IReadOnlyList<KeyStep> steps)
     {
         foreach ((EntryKey key, Request request, _) in steps)
         {
-            _writtenBytes += KeyCommand.ByName.GetValueOrDefault(request.Name) is { Writes: true } ? request.Bytes : 0;
-            if (_used.Add(key))
-                declared.Add(key);
+            WrittenBytes += KeyCommand.ByName.GetValueOrDefault(request.Name) is { Writes: true } ? request.Bytes : 0;
+            _used.Add(key);
+            KeyLog?.Add(key);
         }
 
-        if (_writtenBytes > WrittenBytesMax)
+        if (WrittenBytes > WrittenBytesMax)
             Fail(new RedisException($"ERR the writes of a transaction must have at most {WrittenBytesMax} bytes. Nothing was changed."));
         if (Failure is { } failure)
             throw failure;
@@ -155,21 +240,16 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, HashSet<Entry
         return new KeyState(value, now, valueBytesMax) { IsOrdered = true, HasLargeStructures = true, Draw = Random.Shared.Next };
     }
 
-    // Most declared keys are never used, so a copy is decoded by its first command.
-    private sealed class Copy(Reply dump, PrimaryTransaction owner)
+    private sealed class HeldKey(EntryKey name)
     {
-        private KeyState? _state;
+        public EntryKey Name => name;
+
+        /// <summary>Null when its commands must run at its primary.</summary>
+        public Reply? Dump { get; set; }
+
+        /// <summary>The first command decodes the dump, because many declared keys are never used.</summary>
+        public KeyState? Copy { get; set; }
 
         public List<CommandStep> Unsent { get; } = [];
-
-        public Reply Run(KeyStep step)
-        {
-            StoredValue? before = (_state ??= owner.StateOf(dump)).Value;
-            _state.Resp = step.Resp;
-            Reply reply = KeyCommand.ByName[step.Request.Name].Apply(_state, step.Request);
-            if (!ReferenceEquals(before, _state.Value))
-                Unsent.Add(CommandOf(step));
-            return reply;
-        }
     }
 }

@@ -28,7 +28,12 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
     public async ValueTask<Reply> RunAsync(KeyCommand command, Request request)
     {
         if (StepsOf(command, request, bucket, resp) is { } steps)
-            return Combine(command, request, await transaction.RunAsync(steps));
+        {
+            return request.Name == "mset" && transaction.TryDefer(steps)
+                ? Reply.Ok
+                : Combine(command, request, await transaction.RunAsync(steps));
+        }
+
         _ = command.TimeoutOf(request);
         return await (request.Name switch
         {
@@ -41,7 +46,11 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
     }
 
     /// <summary>Runs writes that belong together. If one is refused, as for its size, the transaction ends.</summary>
-    public async ValueTask WriteAsync(params KeyStep[] steps) => transaction.RequireAll(await transaction.RunAsync(steps));
+    public async ValueTask WriteAsync(params KeyStep[] steps)
+    {
+        if (!transaction.TryDefer(steps))
+            transaction.RequireAll(await transaction.RunAsync(steps));
+    }
 
     private EntryKey KeyOf(byte[] name) => new(bucket, name);
 
@@ -55,7 +64,8 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
         if (element.IsError || element.IsNull)
             return element;
         byte[] value = element.Bytes[(element.Bytes.Span.IndexOf((byte)'\n') + 1)..^2].ToArray();
-        if (await transaction.RunAsync([StepOf(putsLeft ? "lpush" : "rpush", request[2], value)]) is [{ IsError: true } refusal])
+        KeyStep[] push = [StepOf(putsLeft ? "lpush" : "rpush", request[2], value)];
+        if (!transaction.TryDefer(push) && await transaction.RunAsync(push) is [{ IsError: true } refusal])
             return refusal;
         await WriteAsync(StepOf(takesLeft ? "lpop" : "rpop", request[1]));
         return element;

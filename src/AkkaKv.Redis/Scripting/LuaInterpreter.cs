@@ -51,7 +51,8 @@ internal sealed class LuaInterpreter : IDisposable
         _lua.PushInteger(InstructionsPerCheckMin);
         _lua.SetField(Host, "instructions_per_check");
         Register("check", static _ => { });
-        Register("call", Call);
+        Register("call", lua => Call(lua, _run!.Call));
+        Register("call_unread", lua => Call(lua, _run!.CallUnread));
         Register("allows", Allows);
         Register("search", Search);
         Register("sha1", static lua => lua.PushString(Script.ShaOf(lua.BytesAt(1))));
@@ -207,9 +208,9 @@ internal sealed class LuaInterpreter : IDisposable
     }
 
     // The arguments are the version of RESP and the parts of the command.
-    private void Call(Lua lua)
+    private void Call(Lua lua, Func<Request, RespVersion, Reply> run)
     {
-        Reply reply = _run!.Call(RequestOf(lua, first: 2), new RespVersion(lua.ToInteger(1) == 3));
+        Reply reply = run(RequestOf(lua, first: 2), new RespVersion(lua.ToInteger(1) == 3));
         new LuaReplyReader(lua, reply.Bytes.Span, RequireLimits).Push();
     }
 

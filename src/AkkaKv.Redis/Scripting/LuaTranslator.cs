@@ -6,6 +6,7 @@ namespace AkkaKv.Redis.Scripting;
 /// <remarks>
 /// Lua 5.1 has no integers, so each numeral becomes a float, and no product wraps around. Lua 5.4 would concatenate that as "5.0", so
 /// each operand of ".." passes through _TEXT. Only expressions and nesting are parsed; the compiler finds the syntax errors.
+/// A redis.call that is a statement passes through _UNREAD, so that the script need not wait for its reply.
 /// </remarks>
 internal sealed class LuaTranslator
 {
@@ -16,6 +17,8 @@ internal sealed class LuaTranslator
 
     private readonly LuaLexer _lexer;
     private readonly List<string> _output = [];
+    private readonly HashSet<string> _aliasesOfCall = [];
+    private bool _mayBeginStatement;
     private int _depth;
     private int _jumps;
 
@@ -62,6 +65,8 @@ internal sealed class LuaTranslator
         Copy();
         while (Token != closer && Token.Length > 0)
         {
+            // In a table, a semicolon separates values.
+            _mayBeginStatement &= closer is "" or "end";
             if (Token is "do" or "if")
                 CopyNested("end");
             else if (IsAtUnary || IsAtLiteral || _lexer.IsName || Token is "function" or "(" or "{")
@@ -114,8 +119,10 @@ internal sealed class LuaTranslator
     {
         // These libraries are written in Lua here. A tail call of them would lose the line that an error reports.
         (int first, bool isTailCall) = (_output.Count + 1, _output[^1] == "return" && Token is "redis" or "cjson");
+        (bool isStatement, int last) = (_mayBeginStatement, 0);
         do
         {
+            last = _output.Count + 1;
             if (Token is "." or ":")
                 Copy();
             if (Token is "(" or "[" or "{")
@@ -128,7 +135,14 @@ internal sealed class LuaTranslator
         while (_lexer.IsString || Token is "." or ":" or "(" or "[" or "{");
         if (isTailCall)
             Enclose(first, "(");
+        else if (_output is [.., var alias, _, "=", _, "redis", _, ".", _, "call"])
+            _aliasesOfCall.Add(alias);
+        else if (isStatement && _output[last] == "(" && NamesCall(_output[first..last]))
+            (_output[first], _output[last]) = ($" _UNREAD({_output[first]}", ")(");
     }
+
+    private bool NamesCall(List<string> callee) =>
+        callee is ["redis", _, ".", _, "call", _] || (callee is [var name, _] && _aliasesOfCall.Contains(name));
 
     private void Enclose(int first, string opener)
     {
@@ -150,6 +164,8 @@ internal sealed class LuaTranslator
             ['"' or '\'', ..] => WithKnownEscapes(Token),
             _ => _lexer.IsNumber && IsInteger(Token) ? $"{Token}.0" : Token,
         });
+        _mayBeginStatement =
+            IsAtLiteral || _lexer.IsName || Token is "" or ";" or ")" or "]" or "}" or "do" or "then" or "else" or "repeat" or "end";
         _lexer.Advance();
     }
 }

@@ -38,6 +38,8 @@ internal sealed class Script
     /// <summary>Null when the script does not say.</summary>
     public bool? Writes { get; }
 
+    public KeyForecast Forecast => field ??= new();
+
     public ReadOnlySpan<byte> Body => Source.AsSpan(_bodyStart);
 
 #pragma warning disable CA5350 // The protocol names scripts by SHA-1.

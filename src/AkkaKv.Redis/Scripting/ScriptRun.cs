@@ -8,6 +8,9 @@ internal sealed record ScriptRun(Script Script, byte[][] Keys, byte[][] Argument
     /// <summary>Runs a command, and may block. The script can catch an error reply. An exception ends the run with it.</summary>
     public required Func<Request, RespVersion, Reply> Call { get; init; }
 
+    /// <summary>The same for a command whose reply matters only if it is an error.</summary>
+    public Func<Request, RespVersion, Reply> CallUnread { get => field ?? Call; init; }
+
     /// <summary>Whether the user may run a command; null for an unknown command.</summary>
     public required Func<Request, bool?> Allows { get; init; }
 }

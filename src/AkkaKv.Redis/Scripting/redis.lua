@@ -1,6 +1,6 @@
 -- The table "redis", and the two functions that the host calls.
 local host = ...
-local globals, call = host.globals, host.call
+local globals = host.globals
 
 local library = {
   LOG_DEBUG = 0, LOG_VERBOSE = 1, LOG_NOTICE = 2, LOG_WARNING = 3,
@@ -10,19 +10,27 @@ local library = {
 
 local function failure(message) return { err = "ERR " .. message } end
 
-local function try_call(...)
+local function try_call(call, ...)
   local ok, reply = call(host.state.resp, ...)
   if ok then return reply end
   host.require_limits()
   return failure(reply)
 end
-library.pcall = try_call
 
-function library.call(...)
-  local reply = try_call(...)
-  if type(reply) == "table" and reply.err then error(reply) end
-  return reply
+function library.pcall(...) return try_call(host.call, ...) end
+
+local function raising(call)
+  return function(...)
+    local reply = try_call(call, ...)
+    if type(reply) == "table" and reply.err then error(reply) end
+    return reply
+  end
 end
+library.call = raising(host.call)
+
+-- The translator passes it the function of a call whose result is dropped.
+local call_unread = raising(host.call_unread)
+function globals._UNREAD(callee) return rawequal(callee, library.call) and call_unread or callee end
 
 function library.error_reply(message)
   if type(message) ~= "string" then return failure("wrong number or type of arguments") end

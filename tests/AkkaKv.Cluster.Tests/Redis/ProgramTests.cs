@@ -92,12 +92,8 @@ public sealed class ProgramTests(ITestOutputHelper output)
                 new RedisTokenBucketRateLimiter<int>(
                     4, new() { ConnectionMultiplexerFactory = () => redis, TokenLimit = Permits, TokensPerPeriod = 1, ReplenishmentPeriod = hour }),
             ];
-
-            // The nodes race, but each has one call in flight: new nodes on few cores need seconds for a burst.
-            var counts = new int[limiters.Length];
-            for (int call = 0; call < 5 * limiters.Length; call++)
-                counts[call / 5] += (await limiters[call / 5].AcquireAsync()).IsAcquired ? 1 : 0;
-            return counts;
+            return await Task.WhenAll(limiters.Select(async limiter =>
+                (await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => limiter.AcquireAsync().AsTask()))).Count(lease => lease.IsAcquired)));
         }));
         Enumerable.Range(0, 4).Select(limiter => granted.Sum(ofNode => ofNode[limiter])).ShouldBe([Permits, Permits, Permits, Permits]);
     }

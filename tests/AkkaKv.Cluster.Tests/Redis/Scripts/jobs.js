@@ -1,4 +1,4 @@
-// Runs jobs of BullMQ through all nodes, and ends when each acknowledged one has run and is recorded as finished.
+// Runs jobs of BullMQ through all nodes, and ends when each acknowledged one has run and is recorded as completed.
 // The arguments are the number of jobs and the ports. It prints its progress, and at the end the jobs a second.
 const { setTimeout: pause } = require('node:timers/promises');
 const { Queue, Worker } = require('bullmq');
@@ -35,12 +35,12 @@ async function main() {
   await Promise.all([...queues, ...workers].map(one => one.waitUntilReady()));
   const began = performance.now();
   await Promise.all(queues.map(produce));
-  // BullMQ records a job that has run as failed if the command that completes it gets an error, such as TRYAGAIN.
   while (ran.size < count || await queues[0].getJobCountByTypes('completed', 'failed').catch(note) !== count) await pause(20);
   const perSecond = Math.round(1000 * count / (performance.now() - began));
   const reasons = (await queues[0].getFailed()).map(job => job.failedReason);
   console.log(JSON.stringify({ jobs: ran.size, runs, perSecond, failed: reasons.length, reasons: [...new Set(reasons)], errors }));
-  process.exit(0);
+  // BullMQ records a job as failed if the command that completes it gets an error, such as TRYAGAIN.
+  process.exit(reasons.length === 0 ? 0 : 1);
 }
 
 main();
