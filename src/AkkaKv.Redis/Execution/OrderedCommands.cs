@@ -10,7 +10,13 @@ namespace AkkaKv.Redis.Execution;
 /// <remarks>An operation with several commands or keys arrives here only when its transaction has found no majority.</remarks>
 internal sealed class OrderedCommands(ICommandStore commands, KeyStore store, RequestGate gate)
 {
+    private const int TriesMax = 3;
+
     public ICommandStore Commands => commands;
+
+    /// <summary>True when no primary has begun a command in time. Programs for Redis expect a slow reply then, but no error.</summary>
+    public static bool IsWorthRepeating(KvError? error, RequestOptions options) =>
+        error is { Code: KvErrorCode.QuorumNotReached, Outcome: KvOutcome.NotAttempted } && options.Timeout is null;
 
     /// <returns>No reply when the store does not order this operation.</returns>
     /// <exception cref="RedisException">The operation has failed.</exception>
@@ -32,8 +38,13 @@ internal sealed class OrderedCommands(ICommandStore commands, KeyStore store, Re
         {
             if (operation is not { IsTransaction: false, Keys: [{ Watched: null }] })
                 return await RunUnorderedAsync(operation with { Options = operation.Options with { Yields = !isStrong } });
-            CommandReply reply = RedisException.Unless(
-                await commands.RunAsync(operation.Key, operation.Requests[0].Parts, operation.Resp.IsThree, operation.Options));
+            (KvResult<CommandReply> result, int tries) = (default, isStrong ? 1 : TriesMax);
+            do
+            {
+                result = await commands.RunAsync(operation.Key, operation.Requests[0].Parts, operation.Resp.IsThree, operation.Options);
+            }
+            while (--tries > 0 && IsWorthRepeating(result.Error, operation.Options));
+            CommandReply reply = RedisException.Unless(result);
             store.CountReplaced(reply.SiblingsReplaced);
             return new Reply(reply.Bytes);
         }

@@ -112,6 +112,10 @@ internal sealed class Pipeline(
     private void Settle(int first, int count)
     {
         long held = 0;
+
+        // No later command has overtaken these, so they can wait for a primary again.
+        while (count > 0 && OrderedCommands.IsWorthRepeating(_run[count - 1].Error, _settings.Options))
+            count--;
         for (int at = 0; at < count; at++)
         {
             ref PipelinedCommand done = ref _run[at];

@@ -114,7 +114,7 @@ public sealed class ScriptLimitTests
     [Fact]
     public async Task Scripts_see_no_files_and_no_process() =>
         (await RunAsync("local t = {} for name in pairs(_G) do t[#t + 1] = name end table.sort(t) return {ok = table.concat(t, ' ')}")).ShouldBe(
-            "+ARGV KEYS _G _TEXT _VERSION assert bit cjson cmsgpack collectgarbage coroutine error gcinfo getmetatable ipairs loadstring math next "
+            "+ARGV KEYS _G _TEXT _UNREAD _VERSION assert bit cjson cmsgpack collectgarbage coroutine error gcinfo getmetatable ipairs loadstring math next "
             + "pairs pcall rawequal rawget rawset redis select server setmetatable string struct table tonumber tostring type unpack xpcall");
 
     [Fact]
