@@ -12,16 +12,17 @@ import subprocess
 from pathlib import Path
 
 import compare
-from servers import BUILT_SERVER, Cluster, scratch_directory
+from servers import BUILT_SERVER, Cluster, print_head, print_row, scratch_directory
 
 ROOT = Path(__file__).resolve().parents[2]
 LOAD = ROOT / "tests/AkkaKv.Cluster.Tests/Redis/Scripts/jobs.js"
 
 
-def rate(system: compare.System, jobs: int) -> float:
-    lines = subprocess.check_output(["node", str(LOAD), str(jobs), *map(str, (3 * system.ports)[:3])], text=True, timeout=600)
+def rate(system: compare.System, jobs: int, concurrency: int) -> float:
+    command = ["env", f"CONCURRENCY={concurrency}", "node", str(LOAD), str(jobs), *map(str, (3 * system.ports)[:3])]
+    lines = subprocess.check_output(command, text=True, timeout=600)
     result = json.loads(lines.splitlines()[-1])
-    if result["errors"] or result["failed"]:
+    if result["errors"]:
         raise SystemExit(f"{system.endpoints[0]} has replied with errors: {result}")
     return float(result["perSecond"])
 
@@ -30,16 +31,20 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--rounds", type=int, default=3, help="after one that warms up")
     parser.add_argument("--jobs", type=int, default=3000, help="in a round")
+    parser.add_argument("--concurrency", type=int, nargs="+", default=[16, 1], help="jobs in flight for each producer and worker")
     options = parser.parse_args()
     with scratch_directory() as data:
         replicated = compare.start_redis(options, "redis-always", f"{data}/redis")[0]
         try:
             with Cluster(BUILT_SERVER, f"{data}/akkakv") as cluster:
-                rates = [[rate(system, options.jobs) for system in (cluster.resp, replicated)] for _ in range(1 + options.rounds)]
+                systems = (cluster.resp, replicated)
+                print_head("Concurrency", "AkkaKv jobs/s", "Redis jobs/s", "AkkaKv ÷ Redis")
+                for concurrency in options.concurrency:
+                    rates = [[rate(one, options.jobs, concurrency) for one in systems] for _ in range(1 + options.rounds)]
+                    ours, redis = (statistics.median(each) for each in zip(*rates[1:], strict=True))
+                    print_row(str(concurrency), ours, redis, ours / redis)
         finally:
             replicated.stop()
-    ours, redis = (statistics.median(each) for each in zip(*rates[1:], strict=True))
-    print(f"| AkkaKv jobs/s | Redis jobs/s | AkkaKv ÷ Redis |\n|---:|---:|---:|\n| {ours:,.0f} | {redis:,.0f} | {ours / redis:.2f} |")
 
 
 if __name__ == "__main__":

@@ -32,6 +32,8 @@ public sealed class HangfireJobs : JobActivator, IDisposable
 
     public long Succeeded => _storages[0].GetMonitoringApi().GetStatistics().Succeeded;
 
+    public long Failed => _storages[0].GetMonitoringApi().FailedCount();
+
     public override object ActivateJob(Type jobType) => new Job(_runs);
 
     /// <summary>Only a job without an acknowledgement is enqueued again, so a lost one never runs.</summary>

@@ -36,7 +36,7 @@ public sealed class ProgramTests(ITestOutputHelper output)
 
         (await jobs.WaitForExitAsync(Recovery)).ShouldBe(0, jobs.Text);
         jobs.Text.ShouldContain($"\"jobs\":{Jobs},");
-        output.WriteLine(jobs.Text.Split('\n')[^1]);
+        output.WriteLine(jobs.Text.TrimEnd().Split('\n')[^1]);
     });
 
     [Fact]
@@ -49,13 +49,14 @@ public sealed class ProgramTests(ITestOutputHelper output)
         await Task.WhenAll(jobs.EnqueueAsync(Jobs), InjectFaultsAsync(cluster, mesh, percent => jobs.Ran >= Jobs * percent / 100));
 
         await Wait.UntilAsync("all jobs have run", () => jobs.Ran == Jobs, Recovery);
-        output.WriteLine($"{jobs.Ran} jobs, {jobs.Runs} runs");
+        jobs.Failed.ShouldBe(0);
+        output.WriteLine($"{jobs.Ran} jobs, {jobs.Runs} runs, {jobs.Succeeded} recorded as succeeded so far");
     });
 
     private static ChildProcess Start(ProcessCluster cluster, params string[] command) =>
         ChildProcess.Start([.. command, .. cluster.Nodes.Select(node => $"{node.ClientPort()}")], AppContext.BaseDirectory);
 
-    private static async Task InjectFaultsAsync(ProcessCluster cluster, PeerMesh mesh, Func<int, bool> hasRunPercent)
+    private async Task InjectFaultsAsync(ProcessCluster cluster, PeerMesh mesh, Func<int, bool> hasRunPercent)
     {
         await AfterAsync(10);
         await KillAndRestartAsync(cluster.Nodes[1], 20);
@@ -67,7 +68,11 @@ public sealed class ProgramTests(ITestOutputHelper output)
         await KillAndRestartAsync(cluster.Nodes[2], 80);
         mesh.Heal();
 
-        Task AfterAsync(int percent) => Wait.UntilAsync($"{percent} % of the jobs have run", () => hasRunPercent(percent), Recovery);
+        async Task AfterAsync(int percent)
+        {
+            await Wait.UntilAsync($"{percent} % of the jobs have run", () => hasRunPercent(percent), Recovery);
+            output.WriteLine($"{TimeProvider.System.GetUtcNow():T} {percent} %");
+        }
 
         async Task KillAndRestartAsync(NodeProcess node, int percent)
         {

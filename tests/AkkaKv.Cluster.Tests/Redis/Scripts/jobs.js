@@ -1,11 +1,13 @@
 // Runs jobs of BullMQ through all nodes, and ends when each acknowledged one has run and is recorded as completed.
 // The arguments are the number of jobs and the ports. It prints its progress, and at the end the jobs a second.
+// CONCURRENCY is the number of jobs that each producer and each worker has in flight.
 const { setTimeout: pause } = require('node:timers/promises');
 const { Queue, Worker } = require('bullmq');
 
 const [count, ...ports] = process.argv.slice(2).map(Number);
 const name = `jobs-${process.pid}`;
-const backlogMax = 100;
+const concurrency = Number(process.env.CONCURRENCY ?? 1);
+const backlogMax = 100 * concurrency;
 const ran = new Set();
 const errors = {};
 let [next, runs] = [0, 0];
@@ -31,10 +33,10 @@ async function produce(queue) {
 async function main() {
   const options = ports.map(port => ({ connection: { host: '127.0.0.1', port } }));
   const queues = options.map(one => new Queue(name, one).on('error', note));
-  const workers = options.map(one => new Worker(name, run, one).on('error', note));
+  const workers = options.map(one => new Worker(name, run, { ...one, concurrency }).on('error', note));
   await Promise.all([...queues, ...workers].map(one => one.waitUntilReady()));
   const began = performance.now();
-  await Promise.all(queues.map(produce));
+  await Promise.all(queues.flatMap(queue => Array.from({ length: concurrency }, () => produce(queue))));
   while (ran.size < count || await queues[0].getJobCountByTypes('completed', 'failed').catch(note) !== count) await pause(20);
   const perSecond = Math.round(1000 * count / (performance.now() - began));
   const reasons = (await queues[0].getFailed()).map(job => job.failedReason);
