@@ -31,6 +31,7 @@ public sealed class ClientConnection : DefaultConnectionContext
     private readonly ISocketReadiness? readiness;
     private readonly Pipe received = new(Inline);
     private readonly Pipe unsent = new(Inline);
+    private readonly SocketOutput output;
     private readonly CancellationTokenSource closed = new();
     private readonly Task running;
     private Exception? closedBecause;
@@ -43,7 +44,9 @@ public sealed class ClientConnection : DefaultConnectionContext
     {
         this.socket = socket;
         (LocalEndPoint, RemoteEndPoint) = (socket.LocalEndPoint, socket.RemoteEndPoint);
-        Transport = new Pipes(received.Reader, unsent.Writer);
+        socket.Blocking = false;
+        output = new SocketOutput(socket, unsent.Writer);
+        Transport = new Pipes(received.Reader, output);
         ConnectionClosed = closed.Token;
         readiness = poller?.Register(socket);
         running = Task.WhenAll(ReceiveAllAsync(), SendAllAsync());
@@ -69,7 +72,7 @@ public sealed class ClientConnection : DefaultConnectionContext
     public override async ValueTask DisposeAsync()
     {
         await received.Reader.CompleteAsync();
-        await unsent.Writer.CompleteAsync();
+        await output.CompleteAsync();
         await running;
         closed.Dispose();
         await base.DisposeAsync();
@@ -85,7 +88,7 @@ public sealed class ClientConnection : DefaultConnectionContext
                 // An idle connection waits here, without a buffer.
                 await (readiness?.WaitAsync() ?? default);
                 Memory<byte> buffer = received.Writer.GetMemory(bytesWanted);
-                int count = await socket.ReceiveAsync(buffer, SocketFlags.None);
+                int count = TryReceive(buffer.Span) ?? await socket.ReceiveAsync(buffer, SocketFlags.None);
                 received.Writer.Advance(count);
                 if (count == 0)
                     break;
@@ -110,6 +113,15 @@ public sealed class ClientConnection : DefaultConnectionContext
         }
     }
 
+    // The loop has usually seen bytes, and then this is cheaper than an asynchronous receive.
+    private int? TryReceive(Span<byte> buffer)
+    {
+        if (readiness is null)
+            return null;
+        int count = socket.Receive(buffer, SocketFlags.None, out SocketError error);
+        return error switch { SocketError.Success => count, SocketError.WouldBlock => null, _ => throw new SocketException((int)error) };
+    }
+
     private async Task SendAllAsync()
     {
         Exception? failure = null;
@@ -120,6 +132,7 @@ public sealed class ClientConnection : DefaultConnectionContext
                 int count = bytes.IsSingleSegment
                     ? await socket.SendAsync(bytes.First, SocketFlags.None)
                     : await socket.SendAsync(SegmentsOf(bytes), SocketFlags.None);
+                output.OnSent(count);
                 unsent.Reader.AdvanceTo(bytes.GetPosition(count));
             }
         }
