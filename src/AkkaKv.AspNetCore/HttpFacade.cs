@@ -40,6 +40,7 @@ public static partial class HttpFacade
         builder.Services.AddSingleton(services => TableOf(options, node, clock, services.GetRequiredService<ILogger<ConnectionTable>>()));
         builder.Services.AddSingleton(_ => new HandshakeLimits(clock));
         options.Log(builder.Logging);
+        builder.Logging.AddFilter(ClientTraces.HostingLog, LogLevel.None);
         builder.WebHost.UseKestrelCore();
 
         // The web server takes the last one.
@@ -56,6 +57,7 @@ public static partial class HttpFacade
         app.Use(drain.Track);
         app.Use(RequestTracking.Track);
         app.Use(new StreamBudget(node).Track);
+        app.Use(ClientTraces.Track);
         if (node.Access is AccessControl { Options.AllowedOrigins: { Count: > 0 } origins })
             app.UseCors(cors => cors.WithOrigins([.. origins]).AllowAnyMethod().AllowAnyHeader().WithExposedHeaders("*"));
         app.Use(next => context => entries.InvokeAsync(context, guard, next));

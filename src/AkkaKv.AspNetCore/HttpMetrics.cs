@@ -54,7 +54,7 @@ internal static class HttpMetrics
             timer.Stop(FailureOf(context));
     }
 
-    private static RequestFailure? FailureOf(HttpContext context)
+    public static RequestFailure? FailureOf(HttpContext context)
     {
         if (context.Response.StatusCode < StatusCodes.Status400BadRequest)
             return !context.Response.HasStarted && context.RequestAborted.IsCancellationRequested ? RequestFailure.Cancelled : null;

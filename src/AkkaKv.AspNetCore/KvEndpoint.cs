@@ -69,19 +69,14 @@ internal sealed partial class KvEndpoint
         var target = KvTarget.Parse(rawTarget);
         if (target.Kind == KvTargetKind.Elsewhere)
             return next(context);
-        if (!gate.Metrics.IsEnabled || target.Kind == KvTargetKind.Placement)
-            return AdmitAsync(context, guard, target, rawTarget);
-        RequestTimer timer = HttpMetrics.Start(gate.Metrics, HttpOperation.OfKey(context.Request.Method));
-        return HttpMetrics.StopAfterAsync(timer, AdmitAsync(context, guard, target, rawTarget), context);
-    }
+        RequestTimer timer =
+            target.Kind == KvTargetKind.Placement ? default : HttpMetrics.Start(gate.Metrics, HttpOperation.OfKey(context.Request.Method));
 
-    private Task AdmitAsync(HttpContext context, RequestGuard guard, in KvTarget target, string rawTarget)
-    {
-        // Without an await, an admitted request needs no further state machine.
+        // An admitted request needs no further state machine, neither for the guard nor for its timer.
         Task<ProblemDocument?> admission = guard.AdmitAsync(context).AsTask();
-        return admission is { IsCompletedSuccessfully: true, Result: null }
-            ? AnswerAsync(context, target, rawTarget)
-            : AnswerAfterAsync(admission, context, target, rawTarget);
+        return admission is { IsCompletedSuccessfully: true, Result: null } && target.Kind == KvTargetKind.Entry
+            ? GuardAsync(context, target, rawTarget, timer)
+            : HttpMetrics.StopAfterAsync(timer, AnswerAfterAsync(admission, context, target, rawTarget), context);
     }
 
     /// <summary>The endpoint of a route that ends with <c>kv/{**entry}</c>, behind any prefix.</summary>
@@ -107,16 +102,17 @@ internal sealed partial class KvEndpoint
     private async Task AnswerAfterAsync(Task<ProblemDocument?> admission, HttpContext context, KvTarget target, string rawTarget) =>
         await (await admission is { } refusal ? ProblemWriter.WriteAsync(context, refusal) : AnswerAsync(context, target, rawTarget));
 
-    private async Task GuardAsync(HttpContext context, KvTarget target, string rawTarget)
+    private async Task GuardAsync(HttpContext context, KvTarget target, string rawTarget, RequestTimer timer = default)
     {
         var connection = context.Features.Get<OpenConnection>();
         if (Enter(connection) is { } busy)
         {
-            await ProblemWriter.WriteAsync(context, busy);
+            await HttpMetrics.StopAfterAsync(timer, ProblemWriter.WriteAsync(context, busy), context);
             refusals.Apply(context);
             return;
         }
 
+        RequestFailure? thrown = null;
         try
         {
             await DispatchAsync(context, target, rawTarget);
@@ -135,9 +131,15 @@ internal sealed partial class KvEndpoint
             context.Response.Clear();
             await ProblemWriter.WriteAsync(context, Problems.Internal());
         }
+        catch (Exception failure)
+        {
+            thrown = RequestFailure.Of(failure);
+            throw;
+        }
         finally
         {
             Leave(connection);
+            timer.Stop(thrown ?? HttpMetrics.FailureOf(context));
         }
     }
 

@@ -72,10 +72,15 @@ public sealed class ContextSeal(ReadOnlySpan<byte> secret)
 
     private void Sign(StoreKey key, ReadOnlySpan<byte> body, Span<byte> mac)
     {
-        _hmac.AppendData(body);
-
         // After its bucket was emptied a context stays valid, as it does after its key was deleted and reaped.
-        _hmac.AppendData((key.Generation == 0 ? key : key.In(0)).Bytes.Span);
+        ReadOnlySpan<byte> name = (key.Generation == 0 ? key : key.In(0)).Bytes.Span;
+
+        // In one piece, because a call into the system's library costs more than hashing these bytes.
+        int length = body.Length + name.Length;
+        Span<byte> signed = length <= 256 ? stackalloc byte[length] : new byte[length];
+        body.CopyTo(signed);
+        name.CopyTo(signed[body.Length..]);
+        _hmac.AppendData(signed);
         _hmac.GetHashAndReset(mac);
     }
 }
