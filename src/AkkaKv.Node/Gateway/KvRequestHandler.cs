@@ -16,10 +16,15 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
     /// <summary>The bytes of an object besides its values: the version vector, and the content types of up to 100 values.</summary>
     private const int MetadataBytesMax = 64 << 10;
 
+    private const int BusyRequests = 4;
+
     private readonly RequestGate _gate = RequestGate.Of(node);
     private readonly LargeReads _largeReads = new(node, RequestGate.Of(node).Responses);
     private readonly BoundedResults _bounded = new(node);
     private readonly SenderQueues _queues = new(node, TimeProvider.System);
+
+    /// <summary>The node has several requests in flight, by any protocol.</summary>
+    public bool IsBusy => _gate.Requests >= BusyRequests;
 
     /// <summary>Sends the response to the request's sender, now or when the node has it.</summary>
     /// <returns>False when the message is not a request.</returns>

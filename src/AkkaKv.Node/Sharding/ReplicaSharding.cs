@@ -38,8 +38,8 @@ internal static class ReplicaSharding
             new ShardExtractor(shape.Partitions),
             allocation,
             PoisonPill.Instance);
-        system.ActorOf(
-            Props.Create(() => new ShardStarter(self, region, placement, entities, members)), ShardStarter.ActorName);
+        Func<bool> isBusy = () => handler.IsBusy;
+        system.ActorOf(Props.Create(() => new ShardStarter(self, region, placement, entities, members, isBusy)), ShardStarter.ActorName);
         system.ActorOf(Props.Create(() => new DroppedRequests(handler, region)), DroppedRequests.ActorName);
         return region;
     }

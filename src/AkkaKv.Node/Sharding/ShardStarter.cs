@@ -10,15 +10,20 @@ namespace AkkaKv.Node.Sharding;
 /// Starts the entities of the partitions that belong on this node, at the start and whenever one of them is missing, so that the
 /// shards lie where the ring says before the first request needs them.
 /// </summary>
-internal sealed class ShardStarter(NodeId self, IActorRef region, ShardPlacement placement, EntityTable entities, AkkaMembers members)
+/// <remarks>Each start costs the shard coordinator a write of its whole state. A request starts its own shard, so these can wait.</remarks>
+/// <param name="isBusy">True while the node's clients need the processor.</param>
+internal sealed class ShardStarter(
+    NodeId self, IActorRef region, ShardPlacement placement, EntityTable entities, AkkaMembers members, Func<bool> isBusy)
     : UntypedActor, IWithTimers
 {
     public const string ActorName = "akkakv-shards";
 
-    // Each start costs the coordinator a write of its state.
-    private const int StartsPerTick = 64;
+    // Each acknowledgement begins a further start.
+    private const int StartsPerTick = 4;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private Queue<int> _missing = new();
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -28,25 +33,28 @@ internal sealed class ShardStarter(NodeId self, IActorRef region, ShardPlacement
     {
         switch (message)
         {
-            case StartTick: StartMissing(); break;
-
-            // The acknowledgements of the region: the table of entities says more.
-            default: Unhandled(message); break;
+            case StartTick: OnTick(); break;
+            default: StartMissing(isBusy() ? 0 : 1); break; // An acknowledgement, whose type is internal to Akka.
         }
     }
 
-    private void StartMissing()
+    private void OnTick()
     {
         members.AskNames(Context.System);
         var nodes = new HashSet<NodeId>(members.Reachable().Values);
-        int started = 0;
-        foreach (int partition in placement.PartitionsOf(self, nodes.Contains))
+        if (_missing.Count == 0)
+            _missing = new Queue<int>(placement.PartitionsOf(self, nodes.Contains));
+        StartMissing(isBusy() ? 1 : StartsPerTick);
+    }
+
+    private void StartMissing(int count)
+    {
+        while (count > 0 && _missing.TryDequeue(out int partition))
         {
             if (entities.IsHere(partition))
                 continue;
             region.Tell(new ShardRegion.StartEntity(PartitionShards.EntityOf(partition)), Self);
-            if (++started == StartsPerTick)
-                return;
+            count--;
         }
     }
 
