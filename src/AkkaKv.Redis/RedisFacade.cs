@@ -53,7 +53,6 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
 
         using var client = new RedisClient(node.Counts.AddConnection(), node, connection, protocol.Name);
         node.Clients[client.Id] = client;
-        Task sending = client.Output.RunAsync();
         try
         {
             if (client.Login.IsRequired && connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate is { } certificate)
@@ -77,9 +76,8 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
         finally
         {
             node.Clients.TryRemove(client.Id, out _);
-            client.Output.Complete();
             // Ending the subscriptions may wait for a publisher, so leave the thread that polls all sockets.
-            await sending.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            await client.Output.CompleteAsync().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         }
     }
 }

@@ -10,6 +10,9 @@ internal sealed record CommandReply(ReadOnlyMemory<byte> Bytes, int SiblingsRepl
 /// <summary>A command with one key, and the place for its outcome. With neither a reply nor an error it must still run, alone.</summary>
 internal record struct PipelinedCommand(byte[] Key, byte[][] Parts)
 {
+    /// <summary>The parser's object for the parts, which saves a second one; else null.</summary>
+    public object? Parsed { get; init; }
+
     public ReadOnlyMemory<byte>? Reply { get; set; }
 
     public KvError? Error { get; set; }

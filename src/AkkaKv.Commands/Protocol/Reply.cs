@@ -53,9 +53,12 @@ internal readonly struct Reply(ReadOnlyMemory<byte> bytes)
     {
         if (replies.Count == 1)
             return replies[0];
-        var joined = new RespWriter(replies.Sum(static reply => reply.Bytes.Length));
-        foreach (Reply reply in replies)
-            joined.Append(reply.Bytes.Span);
+        int length = 0;
+        for (int at = 0; at < replies.Count; at++)
+            length = checked(length + replies[at].Bytes.Length);
+        var joined = new RespWriter(length);
+        for (int at = 0; at < replies.Count; at++)
+            joined.Append(replies[at].Bytes.Span);
         return new(joined.Written);
     }
 

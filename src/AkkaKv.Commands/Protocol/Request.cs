@@ -12,6 +12,9 @@ internal sealed class Request(params byte[][] parts)
 
     private const int ShownBytesMax = 128;
 
+    // Caches and locks send them with every SET.
+    private static readonly string[] FrequentKeywords = ["ex", "px", "nx", "xx", "exat", "pxat"];
+
     /// <summary>The name in lower case.</summary>
     public string Name { get => field ??= Keyword(0); init; }
 
@@ -41,6 +44,12 @@ internal sealed class Request(params byte[][] parts)
     public string Keyword(int index)
     {
         ReadOnlySpan<byte> start = index < Count ? Start(index) : [];
+        foreach (string known in FrequentKeywords)
+        {
+            if (Ascii.EqualsIgnoreCase(start, known))
+                return known;
+        }
+
         return string.Create(start.Length, start, static (letters, bytes) =>
         {
             for (int at = 0; at < letters.Length; at++)

@@ -39,10 +39,12 @@ public sealed record CommandOperation : OrderedOperation
     public const int ReadBytesMax = 64 << 10;
 
     /// <param name="Parts">Its name and its arguments.</param>
-    public CommandOperation(byte[][] Parts, bool IsResp3)
+    /// <param name="parsed">The <see cref="Request"/> of the parts, if the caller has it.</param>
+    public CommandOperation(byte[][] Parts, bool IsResp3, object? parsed = null)
     {
-        KeyCommand? named = KeyCommand.Find(Parts[0]);
-        Request = named is null ? new(Parts) : new(Parts) { Name = named.Name };
+        KeyCommand? named = parsed is not Request request ? KeyCommand.Find(Parts[0])
+            : KeyCommand.ByName.TryGetValue(request.Name, out KeyCommand? known) ? known : null;
+        Request = parsed as Request ?? (named is null ? new(Parts) : new(Parts) { Name = named.Name });
         (Command, this.IsResp3) = (named?.Fits(Request) is true ? named : null, IsResp3);
     }
 

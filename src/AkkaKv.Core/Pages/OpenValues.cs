@@ -42,7 +42,7 @@ internal sealed class OpenValues(long bytesMax)
     /// <summary>Journals should be folded now, because one that is closed must be repeated when it is opened again.</summary>
     public bool IsNearlyFull => Bytes > bytesMax / 2;
 
-    public OpenValue? Find(StoreKey key) => _byKey.GetValueOrDefault(key)?.Value;
+    public OpenValue? Find(StoreKey key) => _byKey.TryGetValue(key, out LinkedListNode<OpenValue>? node) ? node.Value : null;
 
     public OpenValue Use(StoreKey key)
     {

@@ -66,7 +66,7 @@ internal sealed class PeerTable
         return null;
     }
 
-    public PeerLink? Find(NodeId node) => _byName.GetValueOrDefault(node.Name);
+    public PeerLink? Find(NodeId node) => _byName.TryGetValue(node.Name, out PeerLink? link) ? link : null;
 
     public void Replace(IEnumerable<PeerLink> links) => _byName = links.ToFrozenDictionary(link => link.Node.Name, StringComparer.Ordinal);
 }

@@ -46,7 +46,7 @@ internal sealed class CommandService(
         return done.Result.ValueOrDefault is { } result ? new CommandReply(result.Reply, result.SiblingsReplaced) : done.Result.Error!;
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     public async ValueTask<int> RunAllAsync(string bucket, ArraySegment<PipelinedCommand> commands, bool isResp3, RequestOptions options)
     {
         RunCommand[] run = RunOf(bucket, commands, isResp3, out EntryKey longest);
@@ -104,7 +104,8 @@ internal sealed class CommandService(
         (var run, byte[] name) = (new RunCommand[commands.Length], Array.Empty<byte>());
         for (int at = 0; at < run.Length; at++)
         {
-            run[at] = new RunCommand(StoreKey.Of(bucket, commands[at].Key), new CommandOperation(commands[at].Parts, isResp3));
+            var operation = new CommandOperation(commands[at].Parts, isResp3, commands[at].Parsed);
+            run[at] = new RunCommand(StoreKey.Of(bucket, commands[at].Key), operation);
             name = commands[at].Key.Length > name.Length ? commands[at].Key : name;
         }
 

@@ -1,5 +1,5 @@
+using System.Collections.Concurrent;
 using System.IO.Pipelines;
-using System.Threading.Channels;
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Listeners.Connections;
@@ -20,9 +20,11 @@ internal sealed class ClientOutput(ConnectionContext connection, RequestGate gat
 
     private static readonly TimeSpan PieceTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly Channel<Entry> _queue =
-        Channel.CreateUnbounded<Entry>(new UnboundedChannelOptions { SingleReader = true, AllowSynchronousContinuations = true });
+    private readonly ConcurrentQueue<Entry> _queue = new();
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    // The entries that are queued or being sent. The thread that raises it from 0 sends until it is 0 again.
+    private int _entries;
     private long _queuedBytes;
     private volatile bool _isClosed;
 
@@ -38,7 +40,8 @@ internal sealed class ClientOutput(ConnectionContext connection, RequestGate gat
     public Task WriteAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> pieces)
     {
         var sent = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        return _queue.Writer.TryWrite(new Entry(Reply.None, sent, pieces)) ? sent.Task : Task.CompletedTask;
+        Add(new Entry(Reply.None, sent, pieces));
+        return sent.Task;
     }
 
     /// <summary>Queues a message from any thread. A publisher does not wait, so a subscriber without space is disconnected.</summary>
@@ -54,24 +57,41 @@ internal sealed class ClientOutput(ConnectionContext connection, RequestGate gat
         connection.Abort();
     }
 
-    /// <summary>Lets <see cref="RunAsync"/> end when it has sent the rest.</summary>
-    public void Complete() => _queue.Writer.TryComplete();
-
-    public async Task RunAsync()
+    /// <summary>Sends the rest. Later messages are dropped.</summary>
+    public Task CompleteAsync()
     {
-        await foreach ((Reply reply, TaskCompletionSource? sent, var pieces) in _queue.Reader.ReadAllAsync(CancellationToken.None))
-        {
-            if (pieces is null)
-            {
-                await SendAllAsync(reply.Bytes);
-                Release(reply);
-                continue;
-            }
+        Add(new Entry(Reply.None, _ended));
+        return _ended.Task;
+    }
 
-            Task streaming = StreamAsync(pieces);
-            await streaming.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            sent!.SetFromTask(streaming);
+    private void Add(Entry entry)
+    {
+        if (Interlocked.CompareExchange(ref _entries, 1, 0) != 0)
+        {
+            _queue.Enqueue(entry);
+            if (Interlocked.Increment(ref _entries) > 1 || !_queue.TryDequeue(out entry))
+                return;
         }
+
+        _ = DrainAsync(entry);
+    }
+
+    private async Task DrainAsync(Entry entry)
+    {
+        do
+        {
+            Task sending = entry.Pieces is { } pieces ? StreamAsync(pieces) : SendAllAsync(entry.Reply.Bytes);
+            await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (entry.Sent == _ended)
+                _isClosed = true;
+            if (entry.Sent is null)
+                Release(entry.Reply);
+            if (entry.Sent is not null || sending.IsFaulted)
+                (entry.Sent ?? _ended).TrySetFromTask(sending);
+            if (sending.IsFaulted)
+                Abort();
+        }
+        while (Interlocked.Decrement(ref _entries) > 0 && _queue.TryDequeue(out entry));
     }
 
     private async Task StreamAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> pieces)
@@ -88,19 +108,19 @@ internal sealed class ClientOutput(ConnectionContext connection, RequestGate gat
         }
     }
 
-    private async ValueTask SendAllAsync(ReadOnlyMemory<byte> bytes)
-    {
-        for (int at = 0; at < bytes.Length && !IsClosed; at += PieceBytes)
-            await SendAsync(bytes.Slice(at, Math.Min(PieceBytes, bytes.Length - at)));
-    }
-
-    private async ValueTask SendAsync(ReadOnlyMemory<byte> piece)
+    private async Task SendAllAsync(ReadOnlyMemory<byte> bytes)
     {
         try
         {
-            ValueTask<FlushResult> flush = connection.Transport.Output.WriteAsync(piece, CancellationToken.None);
-            if ((flush.IsCompleted ? await flush : await flush.AsTask().WaitAsync(PieceTimeout, clock, CancellationToken.None)).IsCompleted)
-                _isClosed = true;
+            for (int at = 0; at < bytes.Length && !IsClosed; at += PieceBytes)
+            {
+                ReadOnlyMemory<byte> piece = bytes.Slice(at, Math.Min(PieceBytes, bytes.Length - at));
+                ValueTask<FlushResult> flush = connection.Transport.Output.WriteAsync(piece, CancellationToken.None);
+                FlushResult done =
+                    flush.IsCompleted ? await flush : await flush.AsTask().WaitAsync(PieceTimeout, clock, CancellationToken.None);
+                if (done.IsCompleted)
+                    _isClosed = true;
+            }
         }
         catch (Exception failure) when (failure is TimeoutException or IOException or OperationCanceledException)
         {
@@ -116,8 +136,7 @@ internal sealed class ClientOutput(ConnectionContext connection, RequestGate gat
         if (isPastShare || !gate.Responses.TryAdd(bytes))
             return false;
         Interlocked.Add(ref _queuedBytes, bytes);
-        if (!_queue.Writer.TryWrite(new Entry(reply, null)))
-            Release(reply);
+        Add(new Entry(reply, null));
         return true;
     }
 

@@ -5,6 +5,7 @@ using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
+using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Commands;
@@ -26,7 +27,7 @@ internal sealed class Dispatcher(RedisClient client)
 
     private Pipeline Pipeline => field ??= client.Node.Router.OpenPipeline(ReplyToNextAsync);
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder))]
     public async ValueTask RunAsync(IReadOnlyList<Request> requests)
     {
         for ((_requests, _next) = (requests, 0); _next < requests.Count && !client.IsQuitting;)
@@ -102,7 +103,8 @@ internal sealed class Dispatcher(RedisClient client)
     }
 
     private KeyCommand? OnOneKey(Request request) => !client.Transaction.IsOpen && !client.IsOnlySubscriber
-        && CommandTable.ByName.GetValueOrDefault(request.Name) is KeyCommand command && command.Fits(request) && command.HasOneKey(request)
+        && CommandTable.ByName.TryGetValue(request.Name, out Command? named)
+        && named is KeyCommand command && command.Fits(request) && command.HasOneKey(request)
         && Authorization.AllowsOneKey(client, command, request) ? command : null;
 
     private async ValueTask<Reply> RunAloneAsync(Request request)

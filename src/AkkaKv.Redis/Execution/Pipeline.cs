@@ -42,7 +42,7 @@ internal sealed class Pipeline(
         && TryAdd(request, command, operation.Key.Bucket, operation.Options, operation.Resp);
 
     /// <summary>Runs the commands that were added.</summary>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder))]
     public async ValueTask FinishAsync()
     {
         for (int next = 0, window = CommandsMax, places = 0; next < _added.Count;)
@@ -89,7 +89,7 @@ internal sealed class Pipeline(
                 break;
 
             // A long read runs on this node. A short one before it waits for the writes that it must see.
-            _run[count++] = new PipelinedCommand(key, isLong ? [Exists, key] : request.Parts);
+            _run[count++] = isLong ? new(key, [Exists, key]) : new(key, request.Parts) { Parsed = request };
             (bytes, hasReads) = (isLong ? RunBytesMax : bytes + request.Bytes, hasReads || !command.Writes);
         }
 

@@ -10,7 +10,13 @@ public sealed class LocalDisk : IStoreDisk
     internal const string LockName = "lock";
     private const int HolderBytes = 16;
 
+    // No disk fills this much in that time.
+    private const long AmpleBytes = 2L << 30;
+    private const long AmpleMillis = 20;
+
     private readonly SpareDescriptors _spares = new();
+    private long _freeBytes;
+    private long _measuredAtMillis;
 
     public LocalDisk(string directory)
     {
@@ -28,7 +34,16 @@ public sealed class LocalDisk : IStoreDisk
 
     /// <inheritdoc/>
     /// <remarks>Asked after each commit. It needs no descriptor, so no spare one.</remarks>
-    public long FreeBytes => Translated(() => SystemCalls.Current.FreeBytesOf(Directory));
+    public long FreeBytes
+    {
+        get
+        {
+            long now = Environment.TickCount64;
+            if (_freeBytes < AmpleBytes || now - _measuredAtMillis >= AmpleMillis)
+                (_freeBytes, _measuredAtMillis) = (Translated(() => SystemCalls.Current.FreeBytesOf(Directory)), now);
+            return _freeBytes;
+        }
+    }
 
     /// <inheritdoc/>
     public IDisposable Lock()

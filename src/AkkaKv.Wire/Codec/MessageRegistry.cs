@@ -10,7 +10,7 @@ namespace AkkaKv.Wire.Codec;
 /// </summary>
 internal static class MessageRegistry
 {
-    private static readonly FrozenDictionary<Type, MessageRegistration> ByType;
+    private static readonly FrozenDictionary<nint, MessageRegistration> ByType;
     private static readonly MessageRegistration?[] ByCase;
 
     // In the constructor, because fields of the other classes must be set first.
@@ -41,7 +41,7 @@ internal static class MessageRegistry
             .. ElectionMessages.All,
             .. DetourMessages.All,
         ];
-        ByType = All.ToDictionary(registration => registration.Type).ToFrozenDictionary();
+        ByType = All.ToDictionary(registration => registration.Type.TypeHandle.Value).ToFrozenDictionary();
         ByCase = new MessageRegistration?[1 + All.Max(registration => (int)registration.Case)];
         foreach (MessageRegistration registration in All)
         {
@@ -59,7 +59,7 @@ internal static class MessageRegistry
         ?? throw new InvariantException($"A message to another node must have a registration; {message.GetType().Name} has none: add one.");
 
     /// <summary>Null for a type that never leaves its node.</summary>
-    public static MessageRegistration? Find(Type type) => ByType.GetValueOrDefault(type);
+    public static MessageRegistration? Find(Type type) => ByType.TryGetValue(type.TypeHandle.Value, out MessageRegistration? found) ? found : null;
 
     /// <summary>Null for an empty envelope: a newer release sent a message that this one does not know.</summary>
     public static MessageRegistration? Find(V1.Envelope.BodyOneofCase bodyCase) =>

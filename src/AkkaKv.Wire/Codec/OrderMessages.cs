@@ -94,7 +94,7 @@ internal static class OrderMessages
         Fields.Require(!key.IsStrong, "an ordered write is about an ordinary key", key);
         var parts = new byte[reader.Length()][];
         for (int at = 0; at < parts.Length; at++)
-            parts[at] = reader.Bytes();
+            parts[at] = at == 0 ? reader.CommandName() : reader.Bytes();
         OrderedOperation operation = parts.Length > 0
             ? new CommandOperation(parts, reader.Flag())
             : OperationOf(reader.Proto(V1.OrderedOperation.Parser), key, route.Origin);

@@ -13,17 +13,25 @@ internal ref struct PackedReader(ReadOnlySpan<byte> bytes, NodeId sender)
     [ThreadStatic]
     private static string? s_lastName;
 
-    public ReadOnlySpan<byte> Rest { get; private set; } = bytes;
+    // Clients mostly repeat their command.
+    [ThreadStatic]
+    private static byte[]? s_lastCommand;
+
+    private readonly ReadOnlySpan<byte> _bytes = bytes;
+    private int _at;
+
+    public readonly ReadOnlySpan<byte> Rest => _bytes[_at..];
 
     public ulong Number()
     {
+        ReadOnlySpan<byte> rest = Rest;
         ulong value = 0;
-        for (int at = 0; at < Rest.Length && at < 10; at++)
+        for (int at = 0; at < rest.Length && at < 10; at++)
         {
-            value |= (ulong)(Rest[at] & 0x7F) << (7 * at);
-            if (Rest[at] >= 0x80)
+            value |= (ulong)(rest[at] & 0x7F) << (7 * at);
+            if (rest[at] >= 0x80)
                 continue;
-            Rest = Rest[(at + 1)..];
+            _at += at + 1;
             return value;
         }
 
@@ -44,6 +52,13 @@ internal ref struct PackedReader(ReadOnlySpan<byte> bytes, NodeId sender)
     public ReadOnlySpan<byte> Block() => Take(Length());
 
     public byte[] Bytes() => Block().ToArray();
+
+    /// <summary>As <see cref="Bytes"/>, but the array may be shared.</summary>
+    public byte[] CommandName()
+    {
+        ReadOnlySpan<byte> name = Block();
+        return s_lastCommand is { } last && name.SequenceEqual(last) ? last : RememberCommand(name);
+    }
 
     public StoreKey Key() => Fields.KeyOf(Bytes());
 
@@ -84,6 +99,8 @@ internal ref struct PackedReader(ReadOnlySpan<byte> bytes, NodeId sender)
         }
     }
 
+    private static byte[] RememberCommand(ReadOnlySpan<byte> name) => s_lastCommand = name.ToArray();
+
     private static string Remember(ReadOnlySpan<byte> name) => s_lastName = Fields.NodeNameOf(Encoding.UTF8.GetString(name));
 
     private ulong Within(ulong min, ulong max, string rule)
@@ -97,7 +114,7 @@ internal ref struct PackedReader(ReadOnlySpan<byte> bytes, NodeId sender)
     {
         Fields.Require(count <= Rest.Length, "a field ends within its message; bytes", count);
         ReadOnlySpan<byte> taken = Rest[..count];
-        Rest = Rest[count..];
+        _at += count;
         return taken;
     }
 }
