@@ -101,6 +101,7 @@ internal sealed class StorePort(
         }
 
         _underWay -= completion.Count;
+        Reader.Prefetch<StagedOperation>(completion.Operations, static operation => operation.Key);
         foreach (ref StagedOperation operation in completion.Operations)
         {
             StoreOutcome outcome = completion.OutcomeOf(operation);

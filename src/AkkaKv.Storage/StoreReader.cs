@@ -13,6 +13,9 @@ internal sealed class StoreReader(
 
     public required Func<int, bool> HasRoom { get; init; }
 
+    /// <summary>Keeps the compiler from removing the loads of a prefetch.</summary>
+    public int Loaded { get; private set; }
+
     public bool HasRoomFor(int bytes) => HasRoom(bytes);
 
     public bool HasPages => index.Of(StoreSpace.Pages).Count > 0;
@@ -44,6 +47,12 @@ internal sealed class StoreReader(
 
     public ulong? ReplaceableVersionOf(StoreKey key) =>
         NumberOf(key, StoreSpace.Objects) is >= 0 and var number ? index.Of(StoreSpace.Objects).ReplaceableVersionOf(number) : null;
+
+    public void Prefetch(ReadOnlySpan<ulong> hashes, bool withObjects)
+    {
+        Span<int> numbers = stackalloc int[hashes.Length];
+        Loaded = index.Of(StoreSpace.Objects).Prefetch(hashes, numbers) + (withObjects ? index.Cache.Prefetch(numbers) : 0);
+    }
 
     public IndexPart Query(string bucket, ulong firstHash, IndexQuery query) =>
         index.Of(StoreSpace.Objects).Query(bucket, firstHash, query);

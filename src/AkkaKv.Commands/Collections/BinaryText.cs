@@ -22,7 +22,9 @@ internal static class BinaryText
 
     public static byte[] Decode(byte[] utf8) => Unescaped(utf8) ?? utf8;
 
-    public static byte[] EncodeToUtf8(byte[] bytes) => IsText(bytes) ? bytes : Encoding.ASCII.GetBytes(Encode(bytes));
+    public static byte[] Decode(ReadOnlySpan<byte> utf8) => Unescaped(utf8) ?? utf8.ToArray();
+
+    public static byte[] EncodeToUtf8(byte[] bytes) => IsText(bytes) ? bytes : Escaped(bytes);
 
     /// <summary>True when <see cref="EncodeToUtf8"/> gives this text for some bytes.</summary>
     public static bool IsEncoded(ReadOnlySpan<byte> utf8) => IsPrintable(utf8) || utf8.SequenceEqual(EncodeToUtf8(Decode(utf8.ToArray())));
@@ -32,6 +34,14 @@ internal static class BinaryText
         !bytes.ContainsAnyExceptInRange((byte)' ', (byte)'~') && !bytes.StartsWith(Prefix);
 
     private static bool IsText(byte[] bytes) => Utf8.IsValid(bytes) && !bytes.AsSpan().ContainsAny(Controls) && Unescaped(bytes) is null;
+
+    private static byte[] Escaped(byte[] bytes)
+    {
+        var text = new byte[Prefix.Length + Base64.GetMaxEncodedToUtf8Length(bytes.Length)];
+        Prefix.CopyTo(text);
+        Base64.EncodeToUtf8(bytes, text.AsSpan(Prefix.Length), out _, out _);
+        return text;
+    }
 
     private static byte[]? Unescaped(ReadOnlySpan<byte> text)
     {

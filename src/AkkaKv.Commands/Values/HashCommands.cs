@@ -45,7 +45,10 @@ internal static class HashCommands
         if (request.Count % 2 == 1)
             throw RedisException.Arity(request.Name);
         Collection hash = HashOf(key);
-        int count = key.Store(hash.With(request.Parts.Skip(2).Chunk(2).Select(static pair => (pair[0], (Item?)new Item(pair[1])))));
+        var fields = new (byte[], Item?)[(request.Count / 2) - 1];
+        for (int at = 0; at < fields.Length; at++)
+            fields[at] = (request[2 + (2 * at)], new Item(request[3 + (2 * at)]));
+        int count = key.Store(hash.With(fields));
         return request.Name == "hmset" ? Reply.Ok : count - hash.Count;
     }
 

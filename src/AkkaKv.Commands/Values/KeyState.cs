@@ -13,11 +13,18 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     /// <summary>The members that one command may remove one by one, because that keeps an event loop.</summary>
     public const int RemovedMax = 100_000;
 
+    // A plain string whose object is made only if a command asks for it.
+    private (ReadOnlyMemory<byte> Bytes, long? ExpiresAt)? _plain;
+
     /// <summary>The value before all commands.</summary>
     public StoredValue? Read { get; private set; } = read;
 
     /// <summary>Null when the key is absent.</summary>
-    public StoredValue? Value { get; private set; } = read;
+    public StoredValue? Value
+    {
+        get => field ??= _plain is var (bytes, end) ? new StoredValue(bytes, ContentType: null, end) : null;
+        private set => (field, _plain) = (value, null);
+    } = read;
 
     public bool IsChanged { get; private set; }
 
@@ -53,13 +60,21 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     public RespVersion Resp { get; set; }
 
     /// <summary>The string; empty when the key is absent.</summary>
-    public ReadOnlyMemory<byte> String => Value is { IsString: false } ? throw RedisException.WrongType : Value?.Bytes ?? default;
+    public ReadOnlyMemory<byte> String =>
+        _plain?.Bytes ?? (Value is { IsString: false } ? throw RedisException.WrongType : Value?.Bytes ?? default);
 
-    public Reply StringOrNull => Value is null ? Resp.Null : Reply.Bulk(String);
+    public Reply StringOrNull => _plain is null && Value is null ? Resp.Null : Reply.Bulk(String);
 
     /// <summary>Begins again, with another key.</summary>
     public void Restart(StoredValue? value, long atMillis) =>
         (Read, Value, Now, IsChanged, HasRemains) = (value, value, atMillis, false, false);
+
+    /// <summary>The same for a command that only reads a plain string.</summary>
+    public void Restart(ReadOnlyMemory<byte> bytes, long? expiresAt, long atMillis)
+    {
+        Restart(value: null, atMillis);
+        _plain = expiresAt <= atMillis ? null : (bytes, expiresAt);
+    }
 
     /// <summary>Null, or a value that has expired, deletes the key.</summary>
     public void Set(StoredValue? value)

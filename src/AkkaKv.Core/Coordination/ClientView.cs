@@ -47,7 +47,8 @@ internal static class ClientView
 
     /// <summary>The visible plain values, and then the structured one.</summary>
     /// <param name="isOutline">A paged value is not read, so its size is that of its entries.</param>
-    public static Sibling[] SiblingsOf(SiblingSet set, long nowMillis, bool withoutValues, bool forCommands = false, bool isOutline = false)
+    public static Sibling[] SiblingsOf(
+        SiblingSet set, long nowMillis, bool withoutValues, bool forCommands = false, bool isOutline = false, bool withTags = true)
     {
         SiblingSet plain = set.WithoutEntries().WithoutHidden(nowMillis);
         DotView? root = set.HasPaths && StructuredValue.VisibleOf(set, nowMillis) is { Exists: true } visible ? visible : null;
@@ -55,7 +56,7 @@ internal static class ClientView
         for (int at = 0; at < plain.Count; at++)
         {
             (Dot dot, ValueContent content) = plain.Values[at];
-            siblings[at] = Show(dot.ToString(), Layers.Ranked(set, content));
+            siblings[at] = Show(withTags ? dot.ToString() : "", Layers.Ranked(set, content));
         }
 
         if (root is { } structure)

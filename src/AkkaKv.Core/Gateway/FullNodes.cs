@@ -16,10 +16,10 @@ internal sealed class FullNodes
     /// <summary>A node has refused a write.</summary>
     public void Note(NodeId node, TimeSpan now) => _until[node] = now + Patience;
 
-    public IReadOnlySet<NodeId> At(TimeSpan now)
+    public IReadOnlySet<NodeId> At(TimeSpan now) => _until.Count == 0 ? FrozenSet<NodeId>.Empty : Remaining(now);
+
+    private HashSet<NodeId> Remaining(TimeSpan now)
     {
-        if (_until.Count == 0)
-            return FrozenSet<NodeId>.Empty;
         foreach (NodeId node in _until.Where(full => full.Value <= now).Select(full => full.Key).ToArray())
             _until.Remove(node);
         return _until.Keys.ToHashSet();

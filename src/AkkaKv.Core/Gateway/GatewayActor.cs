@@ -25,6 +25,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private readonly RequestLatencies _late = new(options.Lateness);
     private readonly ForegroundReport _foreground = new();
     private GatewayOptions _options = options;
+    private RunPlan? _runs;
     private readonly WriteOffers _offers = new();
     private readonly QuorumBatch _batch = new();
 
@@ -203,14 +204,16 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     // A command that runs alone gets the error that applies to it.
     private void OnRun(IActorContext context, GatewayRunRequest run)
     {
-        if (_adoption.UnderWay >= _options.RequestsMax || !TryResolve(run, out _, out Quorum quorum, out _) || !IsOrdered(quorum))
+        if (_runs?.Fits(run, Ring) is not true)
+            _runs = TryResolve(run, out _, out var quorum, out _) ? new(run.Bucket, run.Options, Ring, quorum, _seal) : null;
+        if (_adoption.UnderWay >= _options.RequestsMax || _runs is null || !IsOrdered(_runs.Quorum))
         {
             context.Send(run.ReplyTo, new GatewayRunResponse([default]));
             return;
         }
 
         _adoption.Begin();
-        context.Send(context.Self with { Role = ActorRole.Runs }, new OrderedRun(run, quorum, Ring.Epoch, _seal));
+        context.Send(context.Self with { Role = ActorRole.Runs }, new OrderedRun(run, _runs));
     }
 
     private bool IsOrdered(Quorum quorum) => _options.Votes && OrderedCall.IsPossible(Ring, quorum);

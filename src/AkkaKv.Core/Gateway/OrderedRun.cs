@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Gateway;
@@ -10,10 +11,12 @@ namespace AkkaKv.Core.Gateway;
 public readonly record struct RunCommand(StoreKey Key, CommandOperation Operation);
 
 /// <summary>Commands of one client that take effect in their order. Answered by <see cref="GatewayRunResponse"/>. See ADR 98.</summary>
-/// <param name="Key">The longest of the keys. All have its bucket, which is not strong.</param>
-public sealed record GatewayRunRequest(EntryKey Key, RunCommand[] Commands, RequestOptions Options, Address ReplyTo) : Message, IKeyRequest
+/// <param name="Bucket">Of all keys. It is not strong, and the caller has checked their lengths.</param>
+public sealed record GatewayRunRequest(string Bucket, RunCommand[] Commands, RequestOptions Options, Address ReplyTo) : Message, IKeyRequest
 {
     public const int CommandsMax = 256;
+
+    public EntryKey Key => new(Bucket, Commands[0].Key.Name);
 
     public StoreKey? Hashed => Commands[0].Key;
 }
@@ -32,5 +35,10 @@ public sealed record GatewayRunResponse(KvResult<OperationResult>[] Results) : M
 }
 
 /// <summary>A checked run, from the gateway to the coordinator on its loop.</summary>
-/// <param name="Epoch">The epoch of the gateway's ring.</param>
-public sealed record OrderedRun(GatewayRunRequest Request, Quorum Quorum, long Epoch, ContextSeal Seal) : Message;
+public sealed record OrderedRun(GatewayRunRequest Request, RunPlan Plan) : Message;
+
+/// <summary>What a gateway has resolved for a bucket and its options. The runs that follow share it while the ring stays.</summary>
+public sealed record RunPlan(string Bucket, RequestOptions Options, RingSnapshot Ring, Quorum Quorum, ContextSeal Seal)
+{
+    public bool Fits(GatewayRunRequest run, RingSnapshot ring) => ring == Ring && run.Bucket == Bucket && run.Options == Options;
+}

@@ -34,7 +34,11 @@ public struct ByteReader
         return Failed ? (byte)0 : _array[_at++];
     }
 
-    public ulong UInt64() => Take(8) is { Length: 8 } taken ? BinaryPrimitives.ReadUInt64LittleEndian(taken.Span) : 0;
+    public ulong UInt64()
+    {
+        Failed |= Left < sizeof(ulong);
+        return Failed ? 0 : BinaryPrimitives.ReadUInt64LittleEndian(_array.AsSpan((_at += sizeof(ulong)) - sizeof(ulong)));
+    }
 
     public ulong VarInt()
     {

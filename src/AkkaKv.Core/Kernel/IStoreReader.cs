@@ -18,6 +18,11 @@ public interface IStoreReader : IRecordReader
     /// <summary>The version of an object that <see cref="RecordLife.IsReplaceable"/>; null for any other.</summary>
     ulong? ReplaceableVersionOf(StoreKey key) => null;
 
+    /// <summary>Lets the processor load the index entries of these hashes at once, which lookups would load one by one.</summary>
+    void Prefetch(ReadOnlySpan<ulong> hashes, bool withObjects)
+    {
+    }
+
     /// <summary>True while the store is so far from its limits that only a fault of the disk would fail a write of this size.</summary>
     bool HasRoomFor(int bytes) => false;
 

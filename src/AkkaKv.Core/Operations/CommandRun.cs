@@ -112,19 +112,20 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     public PutRequest? ToWholePut() => _state!.Value?.ToPut(context: null);
 
     /// <param name="written">The result of the shared write.</param>
-    public OperationResult ResultOf(int index, OperationResult written) =>
-        (_replies[index].HasChanged ? written : OperationResult.Nothing) with
-        {
-            Reply = _replies[index].Reply.Bytes,
-            SiblingsReplaced = index == 0 && IsChanged && _found is { Count: > 1 } ? _found.Count - 1 : 0,
-        };
+    public OperationResult ResultOf(int index, OperationResult written)
+    {
+        (OperationResult shared, Reply reply) = (_replies[index].HasChanged ? written : OperationResult.Nothing, _replies[index].Reply);
+        int replaced = index == 0 && IsChanged && _found is { Count: > 1 } ? _found.Count - 1 : 0;
+        return shared.SiblingsReplaced == replaced && shared.Reply.Span.SequenceEqual(reply.Bytes.Span)
+            ? shared
+            : shared with { Reply = reply.Bytes, SiblingsReplaced = replaced };
+    }
 
     /// <summary>Runs one read on a plain value.</summary>
     /// <param name="expiresAt">Unix milliseconds; 0 for never.</param>
     public OperationResult Read(CommandOperation read, ReadOnlyMemory<byte> payload, long expiresAt, long atMillis)
     {
-        bool isLive = expiresAt == 0 || atMillis < expiresAt;
-        _reusedState.Restart(isLive ? new StoredValue(payload, ContentType: null, expiresAt == 0 ? null : expiresAt) : null, atMillis);
+        _reusedState.Restart(payload, expiresAt == 0 ? null : expiresAt, atMillis);
         _reusedState.Resp = new RespVersion(read.IsResp3);
         return new(read.Command!.Apply(_reusedState, read.Request).Bytes);
     }

@@ -93,8 +93,4 @@ public sealed record OperationResult(ReadOnlyMemory<byte> Reply)
     public int SiblingsReplaced { get; init; }
 
     public bool IsStructured { get; init; }
-
-    internal OperationResult WithoutContext() =>
-        this is { Change: KeyEventKind.Put, Siblings: 1, SiblingsReplaced: 0, IsStructured: false }
-        && Reply.Span.SequenceEqual(Stored.Reply.Span) ? Stored : this;
 }

@@ -36,6 +36,7 @@ internal sealed class LoopPartitions(int partitions, int loop, int loops)
     public void Stage(IActorContext context, AcceptsRequest request)
     {
         bool hasOthers = false;
+        context.Store.Prefetch<Accept>(request.Accepts, static accept => accept.Key);
         foreach (ref readonly Accept accept in request.Accepts.AsSpan())
         {
             OrderAcceptor? acceptor = Of(accept.Key).Acceptor;

@@ -51,7 +51,7 @@ internal sealed class LoopWrites
 
     public void Answer(IActorContext context, OrderRequest request, OperationResult result)
     {
-        var done = new CommandDone(request.Ticket, request.WithoutContext ? result.WithoutContext() : result);
+        var done = new CommandDone(request.Ticket, result);
         _results.Add(request.Back(Address), done, result.Reply.Length + (result.Seen.Newest.Length * 2 * sizeof(ulong)));
         Wake(context);
     }

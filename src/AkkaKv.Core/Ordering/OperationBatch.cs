@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Collections;
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Holds;
@@ -18,11 +19,19 @@ internal sealed class OperationBatch
     private Election _election = null!;
     private long _nowMillis;
     private long? _readBytesMax;
+    private SiblingSet? _set;
 
     public long WorkBytes { get; private set; }
 
     /// <summary>The object after the operations.</summary>
-    public SiblingSet Set { get; private set; } = SiblingSet.Empty;
+    public SiblingSet Set
+    {
+        get => _set ??= SiblingSetCodec.TryDecode(Lone, out SiblingSet set) ? set : throw new InvariantException("a lone value decodes");
+        private set => (_set, Lone) = (value, default);
+    }
+
+    /// <summary>The encoded <see cref="Set"/> after the usual overwrite, which is decoded only on demand; else empty.</summary>
+    public ReadOnlyMemory<byte> Lone { get; private set; }
 
     public bool IsChanged { get; private set; }
 
@@ -50,12 +59,12 @@ internal sealed class OperationBatch
 
     /// <param name="isCurrent">False lets only an overwrite come first.</param>
     /// <param name="takesAll">It continues when it is full.</param>
-    public SiblingSet Run(IActorContext context, List<OrderRequest> requests, bool isCurrent, bool takesAll)
+    public OperationBatch Run(IActorContext context, List<OrderRequest> requests, bool isCurrent, bool takesAll)
     {
         while (Results.Count < requests.Count && (takesAll || !IsFull)
             && (isCurrent || IsChanged || requests[Results.Count].Operation.Overwrites))
             RunNext(context, requests);
-        return Set;
+        return this;
     }
 
     /// <summary>Runs the first operation that has no result yet, and the commands that can share its write.</summary>
@@ -70,6 +79,14 @@ internal sealed class OperationBatch
             case WriteOperation write when IsMet(write): Results.Add(Write(context, next.Key, write.Content, Set.Seen)); break;
             default: Results.Add(OrderErrors.Changed()); break;
         }
+    }
+
+    /// <summary>Gives the unchanged object a ballot of this term.</summary>
+    public void WriteBack(IActorContext context, List<OrderRequest> requests)
+    {
+        // Only a delete outranks a value that was set without a majority. Any other command has merely found nothing.
+        bool yields = !requests.Exists(static one => one.Operation is CommandOperation { Deletes: true });
+        Set = Layers.WrittenBack(Set, _election.NextBallot(context), new(default, null, _nowMillis, IsTombstone: true) { Yields = yields });
     }
 
     private bool IsMet(WriteOperation write) => write.Requires switch
@@ -93,7 +110,7 @@ internal sealed class OperationBatch
     {
         OrderRequest first = requests[Results.Count];
         Sibling[]? found =
-            first.Operation.Overwrites ? null : ClientView.SiblingsOf(Set, _nowMillis, withoutValues: false, forCommands: true);
+            first.Operation.Overwrites ? null : ClientView.SiblingsOf(Set, _nowMillis, withoutValues: false, forCommands: true, withTags: false);
         CommandRun run = _view.Loop.Commands ??= new(found, _nowMillis, _view.Gateway.Limits.ValueBytesMax, context.Random);
         run.Restart(found, _nowMillis);
         (run.ReadBytesMax, run.MissesOwner) = (_readBytesMax, _view.Unreachable != 0);
@@ -105,7 +122,7 @@ internal sealed class OperationBatch
         while (run.Count < commandsMax && run.TakesMore && requests[Results.Count + run.Count].Operation is CommandOperation);
 
         WorkBytes += run.WorkBytes;
-        KvResult<OperationResult> written = run.IsChanged ? Write(context, first.Key, run) : OperationResult.Nothing;
+        KvResult<OperationResult> written = run.IsChanged ? Write(context, requests, run) : OperationResult.Nothing;
         if (written.Error is not null && run.Count > 1)
         {
             // One command has made the value too large for all.
@@ -117,10 +134,21 @@ internal sealed class OperationBatch
             Results.Add(written.ValueOrDefault is { } shared ? run.ResultOf(index, shared) : written);
     }
 
-    private KvResult<OperationResult> Write(IActorContext context, StoreKey key, CommandRun run)
+    private OperationResult WriteLone(IActorContext context, StoredValue value, bool withoutContext)
     {
-        if (run.Value is { ContentType: null, IsStructured: false } plain && plain.Bytes.Length <= _view.Gateway.Limits.ValueBytesMax)
-            return Write(context, key, new ValueContent(plain.Bytes, ContentType: null, _nowMillis, plain.ExpiresAt ?? 0), Set.Seen);
+        Dot ballot = _election.NextBallot(context);
+        (_set, Lone) = (null, SiblingSetCodec.EncodeLone(ballot.Counter, value.Bytes.Span, _nowMillis, value.ExpiresAt ?? 0));
+        (IsChanged, WorkBytes) = (true, WorkBytes + Lone.Length);
+        return withoutContext ? OperationResult.Stored : OperationResult.Stored with { Seen = VersionVector.Of(ballot) };
+    }
+
+    private KvResult<OperationResult> Write(IActorContext context, List<OrderRequest> requests, CommandRun run)
+    {
+        if (run.Value is { ContentType: null, IsStructured: false, ExpiresAt: null or <= ValueContent.LastMillis } plain
+            && plain.Bytes.Length <= Math.Min(_view.Replica.Pages.Shape.InlineBytesMax, _view.Gateway.Limits.ValueBytesMax)
+            && Layers.IsReplaceable(Set))
+            return WriteLone(context, plain, requests.TrueForAll(static one => one.WithoutContext));
+        StoreKey key = requests[0].Key;
         (PutRequest? put, IReadOnlyList<Change>? changes) = run.ToWrite(wasWritten: !Set.Seen.IsEmpty);
         if (put is not null && RequestChecks.CheckPut(put, _view.Gateway.Limits, now: default) is { } invalid)
             return invalid;

@@ -33,7 +33,6 @@ internal sealed class OrderedWrite
     private Sequencer _sequencer = null!;
     private KeyQueue _queue = null!;
     private SiblingSet _start = SiblingSet.Empty;
-    private SiblingSet _written = SiblingSet.Empty;
     private OperationBatch? _batch;
     private long _nowMillis;
     private int _accepts;
@@ -65,7 +64,7 @@ internal sealed class OrderedWrite
     /// <summary>Releases the values of a write that has ended.</summary>
     public void Clear()
     {
-        _start = _written = SiblingSet.Empty;
+        _start = SiblingSet.Empty;
         _requests.Clear();
         _reusedBatch.Clear();
         Round.Clear();
@@ -245,9 +244,9 @@ internal sealed class OrderedWrite
     private void OnAccepted(IActorContext context)
     {
         // A client has read the result and built on it. A second run would count twice.
-        if (!_hasMissedWrites || Layers.HasRemovedAfter(_start.Ballot, _written, _start))
+        if (!_hasMissedWrites || Layers.HasRemovedAfter(_start.Ballot, _batch!.Set, _start))
         {
-            _sequencer.Spread(context, Round, _written);
+            _sequencer.Spread(context, Round, _batch!);
             Complete(context);
             return;
         }
@@ -296,7 +295,7 @@ internal sealed class OrderedWrite
     // At a cold page the operations return to their queue, and a new write runs them once the page is read.
     private bool TryRunWarm(IActorContext context, bool isCurrent)
     {
-        if (_queue.TryRunWarm(context, () => PageStore.Prepare(_batch!.Run(context, _requests, isCurrent, takesAll: false))))
+        if (_queue.TryRunWarm(context, () => PageStore.Prepare(_batch!.Run(context, _requests, isCurrent, takesAll: false).Set)))
             return true;
         _queue.TakeBack(_requests, kept: 0);
         _sequencer.End(context, _queue);
@@ -327,32 +326,27 @@ internal sealed class OrderedWrite
     /// <param name="replaced">The version of the own object, if it was not read.</param>
     private void Accept(IActorContext context, ulong? replaced = null)
     {
-        _written = _batch!.IsChanged ? _batch.Set : Layers.WrittenBack(_start, _election.NextBallot(context), TombstoneOfWriteBack());
+        if (!_batch!.IsChanged)
+            _batch.WriteBack(context, _requests);
         IReadOnlySet<NodeId> full = _view.Full.At(context.Now);
         if (!Quorum.CanBeReachedWithout(_view.Unreachable))
         {
             Fail(context, _election.IsHandingOver ? null : OrderErrors.NoMajority());
         }
         else if (!Quorum.CanBeReachedWithout(_view.Unreachable | _view.RanksOf(full))
-            && WriteTraits.NeedsSpace(_queue.Key, _start, _written))
+            && WriteTraits.NeedsSpace(_queue.Key, _start, _batch.Set))
         {
             Fail(context, ReplicaErrors.InsufficientStorage([.. full.Order().Select(static node => node.Name)]));
         }
         else
         {
             _hasChanged |= _batch.IsChanged;
-            ReadOnlyMemory<byte> change = PageStore.Propose(context, _queue.Key, _start, _written);
+            ReadOnlyMemory<byte> change = _batch.Lone.IsEmpty ? PageStore.Propose(context, _queue.Key, _start, _batch.Set) : _batch.Lone;
             Open(context, VoteKind.Accept, change, replaced ?? (_start.IsPaged ? 0 : VersionHash.Of(_start)));
-            Round.AskAll(context, _written);
+            Round.AskAll(context, _batch);
             _hasOverlapped |= Round.Overlaps;
         }
     }
-
-    // Only a delete outranks a value that was set without a majority. Any other command has merely found nothing.
-    private ValueContent TombstoneOfWriteBack() => new(default, null, _nowMillis, IsTombstone: true)
-    {
-        Yields = !_requests.Exists(static one => one.Operation is CommandOperation { Deletes: true }),
-    };
 
     private VoteRound Open(IActorContext context, VoteKind kind, ReadOnlyMemory<byte> bytes, ulong includes = VersionHash.Absent)
     {

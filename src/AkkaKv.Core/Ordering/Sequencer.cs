@@ -29,7 +29,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
         && view.Ring.Buckets.IsCurrent(request.Key) && !Holds.Has(request.Key);
 
     /// <summary>True when a read need not wait: no client can have seen what follows a waiting command of the key.</summary>
-    public bool Confirms(StoreKey key, ulong term) => Leads(term) && !(_queues.TryGetValue(key, out KeyQueue? queue) && queue.IsPipelined);
+    public bool Confirms(StoreKey key, ulong term) => Leads(term) && !(UnderWay > 0 && _queues.TryGetValue(key, out KeyQueue? queue) && queue.IsPipelined);
 
     public void Add(IActorContext context, OrderRequest request)
     {
@@ -158,12 +158,15 @@ internal sealed class Sequencer(PartitionView view, Election election)
     }
 
     /// <summary>Brings a committed write to the remaining owners, and frees the values that it has masked.</summary>
-    public void Spread(IActorContext context, VoteRound round, SiblingSet written)
+    public void Spread(IActorContext context, VoteRound round, OperationBatch written)
     {
-        SiblingSet committed = Layers.Committed(written);
-        ReadOnlyMemory<byte> bytes = committed == written ? round.Object : PageStore.EncodeChange(context, written, committed);
-        if (committed != written)
+        ReadOnlyMemory<byte> bytes = round.Object;
+        if (written.Lone.IsEmpty && Layers.Committed(written.Set) is var committed && committed != written.Set)
+        {
+            bytes = PageStore.EncodeChange(context, written.Set, committed);
             view.Ask(context, view.All, round.RequestOf(context) with { Object = bytes, Ticket = view.NextRound(context) });
+        }
+
         view.Loop.Missed.Add(context, view, round, bytes);
     }
 

@@ -73,13 +73,13 @@ internal sealed class VoteRound
     public void AskSelf(IActorContext context) => _view.Ask(context, 1u << _view.OwnRank, RequestOf(context));
 
     /// <summary>Asks the own replica, and the others too if that stages the object at once. Then all owners sync together.</summary>
-    public void AskAll(IActorContext context, SiblingSet written)
+    public void AskAll(IActorContext context, OperationBatch written)
     {
-        if (TryAskInBatches(context, written))
+        if (TryAskInBatches(context, written.Lone.IsEmpty ? written.Set : null))
             return;
-        OrderVoteRequest own = RequestOf(context) with { Ticket = Ticket + (ulong)_view.OwnRank, Decoded = written };
+        OrderVoteRequest own = RequestOf(context) with { Ticket = Ticket + (ulong)_view.OwnRank, Decoded = written.Set };
         context.Deliver(context.Self with { Role = ActorRole.Replica }, own);
-        if (!_view.Acceptor.IsStaging(Key, written))
+        if (!_view.Acceptor.IsStaging(Key, written.Set))
             return;
         AskOthers(context);
         Overlaps = true;
@@ -134,11 +134,11 @@ internal sealed class VoteRound
             _view.Ask(context, again & ~Granted, RequestOf(context));
     }
 
-    private bool TryAskInBatches(IActorContext context, SiblingSet written)
+    private bool TryAskInBatches(IActorContext context, SiblingSet? written)
     {
         Accept own = _request with { Ticket = Ticket + (ulong)_view.OwnRank };
         if (Object.Length > Accept.ObjectBytesMax || ObjectHead.NeedsPages(Object) || !_view.HasDirectMajority || context.IsTraced
-            || written.IsPaged || !_view.Acceptor.TryStage(context, own, _epoch, _view.Loop.Address, written))
+            || written is { IsPaged: true } || !_view.Acceptor.TryStage(context, own, _epoch, _view.Loop.Address, written))
             return false;
         (AskedAt, _repeatAt, Overlaps) = (context.Now, context.Now + _patience, true);
         for (int rank = 0; rank < _view.Owners.Count; rank++)

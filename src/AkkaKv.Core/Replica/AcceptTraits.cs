@@ -22,11 +22,7 @@ internal static class AcceptTraits
         if ((set is null && !SiblingSetCodec.TryDecode(accept.Object, out set)) || set.StoredEntries.Bytes > inlineBytesMax)
             return false;
         freesSpace = !WriteTraits.NeedsSpace(key, SiblingSet.Empty, set);
-        life = WriteTraits.LifeOf(key, set) with
-        {
-            State = IndexStates.Of(key, set),
-            IsReplaceable = set is { Seen.Newest.Length: 1, StoredEntries.Count: 0, Intent.IsEmpty: true },
-        };
+        life = WriteTraits.LifeOf(key, set) with { State = IndexStates.Of(key, set), IsReplaceable = Layers.IsReplaceable(set) };
         return OrderBallot.TermOf(set.Ballot) == accept.Term;
     }
 }

@@ -80,7 +80,7 @@ internal sealed class OrderAcceptor(
 
     /// <summary>Stages the usual accept: its term is promised, and the index shows the version from which it was made.</summary>
     /// <param name="context">Of any actor of this event loop.</param>
-    /// <param name="decoded">The object, at its primary.</param>
+    /// <param name="decoded">The object, if the caller has it.</param>
     /// <returns>False when nothing was done, so that it takes an <see cref="OrderVoteRequest"/>.</returns>
     public bool TryStage(IActorContext context, in Accept accept, long epoch, Address replyTo, SiblingSet? decoded = null)
     {
@@ -93,10 +93,11 @@ internal sealed class OrderAcceptor(
             return false;
         Follow(context, replyTo.Node, via: null);
         _acceptedTermMax = Math.Max(_acceptedTermMax, accept.Term);
+        bool isCopy = replyTo.Node != _self.Node;
         ulong ticket = _staged.Add(new StagedAccept(accept, epoch, replyTo, life.State.Version, Lookups));
         context.Send(
             new Address(_self.Node, ActorRole.Store, 0),
-            new StoreWriteRequest(key, accept.Object, ticket, _self) { FreesSpace = frees, IsCopy = decoded is null, Life = life });
+            new StoreWriteRequest(key, accept.Object, ticket, _self) { FreesSpace = frees, IsCopy = isCopy, Life = life });
         return true;
     }
 

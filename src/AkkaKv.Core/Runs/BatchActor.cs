@@ -54,6 +54,7 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
     private void OnRead(IActorContext context, CopiesRequest read)
     {
         var copies = new KeyCopy[read.Keys.Length];
+        context.Store.Prefetch<CopyQuery>(read.Keys, static query => query.Key);
         for (int at = 0; at < copies.Length; at++)
             copies[at] = OwnCopies.Read(context, partitions, read.Keys[at], read.Epoch);
         context.Send(read.ReplyTo, new CopiesResponse(context.Self.Node, read.Ticket, partitions.Loops, copies));
@@ -116,6 +117,7 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
     // Within this handler, so that no other operation comes between the check and the queues.
     private void Enqueue(IActorContext context, ReadOnlySpan<OrderRequest> requests)
     {
+        context.Store.Prefetch(requests, static request => request.Key);
         for (int at = 0; at < requests.Length; at++)
             _lastOfKey[requests[at].Key] = at;
         for (int at = 0; at < requests.Length; at++)

@@ -99,7 +99,7 @@ internal sealed class Run
     public void Begin(OrderedRun run, BucketCatalog buckets, TimeSpan now)
     {
         RunCommand[] commands = run.Request.Commands;
-        Begin(run, run.Quorum, commands.Length, now);
+        Begin(run, run.Plan.Quorum, commands.Length, now);
         OnlyReads = true;
         for (int at = 0; at < commands.Length; at++)
         {

@@ -234,14 +234,14 @@ internal sealed class RunActor : Actor
         for (int at = 0; at < count && !request.Request.Options.WithoutContext; at++)
         {
             if (run.Results[at].ValueOrDefault is { Change: not null } done)
-                (receipts ??= new WriteReceipt?[count])[at] = OrderedCall.ReceiptOf(done, run.Steps[at].Key, request.Seal, report: null);
+                (receipts ??= new WriteReceipt?[count])[at] = OrderedCall.ReceiptOf(done, run.Steps[at].Key, request.Plan.Seal, null);
         }
 
         KvResult<OperationResult>[] results = count == run.Results.Length ? run.Results : run.Results[..count];
         TimeSpan? latency = results[^1].IsSuccess ? context.Now - run.StartedAt : null;
         context.Count(Counter.ReorderedRuns, run.IsReordered ? 1 : 0);
         context.Send(request.Request.ReplyTo, new GatewayRunResponse(results) { Receipts = receipts, IsReordered = run.IsReordered });
-        var ended = new RequestEnded(run.OnlyReads ? RequestKind.Read : RequestKind.Write, latency, request.Epoch);
+        var ended = new RequestEnded(run.OnlyReads ? RequestKind.Read : RequestKind.Write, latency, request.Plan.Ring.Epoch);
         context.Send(context.Self with { Role = ActorRole.Gateway }, ended);
     }
 

@@ -43,6 +43,7 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
         (run.TriesCopies, run.AsksPrimariesNext) = (false, false);
         foreach (ref Step step in run.Steps)
             run.AsksPrimariesNext |= !step.Route!.SharesLoopWith(run.Steps[0].Route!);
+        context.Store.Prefetch<Step>(run.Steps, static step => step.Key, withObjects: true);
         for (int at = 0; at < run.Steps.Length; at++)
             AskOthers(context, run, at);
         if (!run.AsksPrimariesNext)
@@ -224,7 +225,7 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
 
             if (!CanAnswer(step.Object, out SiblingSet set))
                 return;
-            command.Restart(ClientView.SiblingsOf(set, now, withoutValues: false, forCommands: true), now);
+            command.Restart(ClientView.SiblingsOf(set, now, withoutValues: false, forCommands: true, withTags: false), now);
             command.Run((CommandOperation)step.Operation);
             run.Finish(at, command.ResultOf(0, OperationResult.Nothing));
         }

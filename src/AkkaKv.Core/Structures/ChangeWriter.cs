@@ -14,9 +14,9 @@ internal sealed class ChangeWriter(Draft draft)
 {
     public void Apply(IReadOnlyList<Change> changes)
     {
-        foreach ((int index, Change change) in changes.Index())
+        for (int index = 0; index < changes.Count; index++)
         {
-            switch (change)
+            switch (changes[index])
             {
                 case Change.Removal when draft.Root.Exists: Clear(draft.Root); break;
                 case Change.Expiry(var field, var at): Expire(SlotOf(field), at); break;
@@ -103,8 +103,9 @@ internal sealed class ChangeWriter(Draft draft)
     {
         if (item is { IsCounter: false, Json: null, ExpiresAt: null })
         {
-            if (BinaryText.IsPrintable(item.Value) && !item.Value.AsSpan().ContainsAny("\"\\"u8))
-                draft.Add(slot[Part.Register], (byte[])[(byte)'"', .. item.Value, (byte)'"']);
+            byte[] text = BinaryText.IsPrintable(item.Value) ? item.Value : BinaryText.EncodeToUtf8(item.Value);
+            if (!text.AsSpan().ContainsAnyExceptInRange((byte)' ', (byte)'~') && !text.AsSpan().ContainsAny("\"\\"u8))
+                draft.Add(slot[Part.Register], (byte[])[(byte)'"', .. text, (byte)'"']);
             else
                 WriteScalar(slot, json => CollectionWriter.WriteItem(json, item));
         }

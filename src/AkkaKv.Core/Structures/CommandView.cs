@@ -64,7 +64,7 @@ internal static class CommandView
     public static Item ItemOf(DotView slot)
     {
         if (Scalars.OnlyOf(slot).Span is [(byte)'"', .. var text, (byte)'"'] && !text.Contains((byte)'\\'))
-            return new Item(BinaryText.Decode(text.ToArray()));
+            return new Item(BinaryText.Decode(text));
         Item item = TypeOf(slot) is (Part.Counter, var counter)
             ? CounterOf(counter)
             : CollectionReader.Parse(Render(slot), CollectionReader.ItemOf);
@@ -74,6 +74,8 @@ internal static class CommandView
     /// <returns>The default for a slot with values of several types.</returns>
     private static (Part Type, DotView Content) TypeOf(DotView slot)
     {
+        if (slot.OnlyPart() is (not Part.UpdateIds, { Exists: true }) usual)
+            return usual;
         ((Part, DotView) only, int count) = (default, 0);
         foreach ((Part part, DotView view) in slot.Parts())
             (only, count) = part != Part.UpdateIds && view.Exists ? ((part, view), count + 1) : (only, count);

@@ -11,6 +11,7 @@ internal sealed class EntrySource(CollectionType type, DotView container, long b
 
     private readonly StoredOrder _stored = new(container);
     private Dictionary<byte[], Item?>? _found;
+    private (byte[]? Name, Item? Item) _first;
     private (int Start, Element[]? Elements) _block = (-1, null);
 
     public CollectionType Type => type;
@@ -30,9 +31,14 @@ internal sealed class EntrySource(CollectionType type, DotView container, long b
 
     public Item? Find(byte[] name)
     {
+        // Most commands name one member.
+        if (_first.Name is null)
+            _first = (name, Read(name));
+        if (name.AsSpan().SequenceEqual(_first.Name))
+            return _first.Item;
         _found ??= new Dictionary<byte[], Item?>(BytesComparer.Instance);
         if (!_found.TryGetValue(name, out Item? item))
-            _found[name] = item = container[BinaryText.EncodeToUtf8(name)] is { Exists: true } slot ? ItemOf(slot) : null;
+            _found[name] = item = Read(name);
         return item;
     }
 
@@ -61,6 +67,8 @@ internal sealed class EntrySource(CollectionType type, DotView container, long b
         foreach (Element element in ByName.From(rank))
             yield return MemberOf(element);
     }
+
+    private Item? Read(byte[] name) => container[BinaryText.EncodeToUtf8(name)] is { Exists: true } slot ? ItemOf(slot) : null;
 
     private Member MemberOf(Element element) =>
         new(type == CollectionType.List ? [] : BinaryText.Decode(element.Key.ToArray()), ItemOf(element.Slot));

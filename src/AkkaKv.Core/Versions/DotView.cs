@@ -145,6 +145,11 @@ internal readonly struct DotView
     public IEnumerable<(Part Part, DotView View)> Parts() =>
         Children().Select(static child => (child.Name.Length == 1 ? (Part)child.Name.Span[0] : default, child.View));
 
+    /// <summary>The child of a slot that has no other entries, as most have; else null.</summary>
+    public (Part Part, DotView View)? OnlyPart() =>
+        Count > 0 && PageFrom(0) is var page && page[0].Path.Length > Path.Length
+        && ChildAt(0, page) is ({ Length: 1 } name, var view) && view.Count == Count ? ((Part)name.Span[0], view) : null;
+
     private (ReadOnlyMemory<byte> Name, DotView View) ChildAt(int start, ArraySegment<VersionedValue> page)
     {
         ReadOnlyMemory<byte> path = page[0].Path;

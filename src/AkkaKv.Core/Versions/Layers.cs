@@ -44,6 +44,10 @@ public static class Layers
             ? new SiblingSet(VersionVector.Of(write), [new VersionedValue(write, content)], EntryTree.Empty, held.Intent)
             : null;
 
+    /// <summary>True when nothing of a set outlives an ordered overwrite.</summary>
+    public static bool IsReplaceable(SiblingSet set) =>
+        set is { Seen.Newest: [] or [{ Writer: OrderBallot.Writer }], StoredEntries.Count: 0, Intent.IsEmpty: true };
+
     /// <summary>The set to store after an unordered write.</summary>
     /// <param name="changed">The result of the write on the values that readers see.</param>
     /// <param name="replaces">The writes that it replaces as a whole; empty for an update.</param>

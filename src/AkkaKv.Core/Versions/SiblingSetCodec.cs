@@ -68,6 +68,23 @@ public static class SiblingSetCodec
         return writer.Written;
     }
 
+    /// <summary>Encodes the set of <see cref="Layers.Overwritten"/> for a value without a content type, without making that set.</summary>
+    public static ReadOnlyMemory<byte> EncodeLone(ulong ballot, ReadOnlySpan<byte> payload, long writtenAtMillis, long expiresAtMillis)
+    {
+        var writer = new ByteWriter(payload.Length + (expiresAtMillis == 0 ? 36 : 44) + (ballot < 1UL << 42 ? 0 : 8));
+        writer.Bytes([FormatWithOrder, 1]);
+        writer.UInt64(OrderBallot.Writer);
+        writer.VarInt(ballot);
+        writer.Bytes([1, 0]);
+        writer.VarInt(ballot);
+        writer.Byte(expiresAtMillis == 0 ? (byte)0 : ExpiryFlag);
+        writer.UInt64((ulong)writtenAtMillis);
+        if (expiresAtMillis != 0)
+            writer.UInt64((ulong)expiresAtMillis);
+        writer.Block(payload);
+        return writer.Written;
+    }
+
     /// <summary>Decodes a set. Payloads are views into the memory, which must not change. Empty bytes give the empty set.</summary>
     /// <returns>False when the bytes are not a canonical set of a known format.</returns>
     public static bool TryDecode(ReadOnlyMemory<byte> bytes, out SiblingSet set) =>

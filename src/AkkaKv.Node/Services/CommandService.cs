@@ -49,17 +49,17 @@ internal sealed class CommandService(
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     public async ValueTask<int> RunAllAsync(string bucket, ArraySegment<PipelinedCommand> commands, bool isResp3, RequestOptions options)
     {
-        RunCommand[] run = RunOf(bucket, commands, isResp3, out EntryKey longest);
+        RunCommand[] run = RunOf(bucket, commands, isResp3);
         string name = run.Length > 1 ? "pipeline" : run[0].Operation.IsRead ? "get" : "command";
-        using RequestSpan? span = RequestSpan.IsWanted ? RequestSpan.Start(name, longest) : null;
+        using RequestSpan? span = RequestSpan.IsWanted ? RequestSpan.Start(name, new EntryKey(bucket, commands[0].Key)) : null;
         options = events.IsActive ? options : options == RequestOptions.Default ? WithoutContext : options with { WithoutContext = true };
         GatewayRunResponse done;
         try
         {
             bool isAsked = runtime.TryAsk(
                 gateways.Of(run[0].Key),
-                (longest, run, options),
-                static (ask, replyTo) => new GatewayRunRequest(ask.longest, ask.run, ask.options, replyTo),
+                (bucket, run, options),
+                static (ask, replyTo) => new GatewayRunRequest(ask.bucket, ask.run, ask.options, replyTo),
                 CancellationToken.None,
                 out ValueTask<Message> reply);
             done = isAsked ? (GatewayRunResponse)await reply : new([gateways.Busy()]);
@@ -99,17 +99,15 @@ internal sealed class CommandService(
         }
     }
 
-    private static RunCommand[] RunOf(string bucket, ReadOnlySpan<PipelinedCommand> commands, bool isResp3, out EntryKey longest)
+    private static RunCommand[] RunOf(string bucket, ReadOnlySpan<PipelinedCommand> commands, bool isResp3)
     {
-        (var run, byte[] name) = (new RunCommand[commands.Length], Array.Empty<byte>());
+        var run = new RunCommand[commands.Length];
         for (int at = 0; at < run.Length; at++)
         {
             var operation = new CommandOperation(commands[at].Parts, isResp3, commands[at].Parsed);
             run[at] = new RunCommand(StoreKey.Of(bucket, commands[at].Key), operation);
-            name = commands[at].Key.Length > name.Length ? commands[at].Key : name;
         }
 
-        longest = new EntryKey(bucket, name);
         return run;
     }
 

@@ -87,8 +87,11 @@ internal sealed class PipelineWorkload : IWorldObserver
         PipelineStep[] steps = [.. commands.Select((one, at) => new PipelineStep(first + at, first, one.Key, one.Writes, _world.Now))];
         _history.AddRange(steps);
         int? majority = _world.Shape.Resizes ? null : (_world.Shape.Replicas / 2) + 1;
-        var options = new RequestOptions(N: null, majority, majority, Timeout: TimeSpan.FromMilliseconds(_random.Of(50, 300, 1500)));
-        var request = new GatewayRunRequest(new(OrderedCalls.Bucket, _keys[0].Name), Array.ConvertAll(steps, CommandOf), options, default);
+        var options = new RequestOptions(N: null, majority, majority, Timeout: TimeSpan.FromMilliseconds(_random.Of(50, 300, 1500)))
+        {
+            WithoutContext = true,
+        };
+        var request = new GatewayRunRequest(OrderedCalls.Bucket, Array.ConvertAll(steps, CommandOf), options, default);
         Address gateway = node.Life?.GatewayOf(request.Hashed!) ?? default;
         _world.Calls.Ask(node, gateway, to => request with { ReplyTo = to }, PatienceTicks, reply =>
         {

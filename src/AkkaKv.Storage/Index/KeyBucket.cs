@@ -52,6 +52,9 @@ internal sealed class KeyBucket(int depth)
         return -1;
     }
 
+    /// <summary>The entry that a search meets first; −1 for none.</summary>
+    public int FirstOf(uint hashTop) => Count == 0 ? -1 : _slots[FirstSlotOf(hashTop)] - 1;
+
     /// <summary>Adds an entry that is not in the bucket.</summary>
     public void Add(IndexEntries entries, int number)
     {

@@ -73,6 +73,21 @@ internal sealed class KeyIndex
     /// <returns>The number of the key's entry, which it keeps until it is removed; −1 when it is not in the index.</returns>
     public int NumberOf(ReadOnlySpan<byte> key, ulong hash) => BucketOf(TopOf(hash)).Find(_entries, key, TopOf(hash));
 
+    /// <summary>Each pass makes loads that do not depend on each other, so their cache misses overlap.</summary>
+    /// <param name="numbers">Gets the likely entry of each hash, or −1.</param>
+    /// <returns>A sum of what was loaded.</returns>
+    public int Prefetch(ReadOnlySpan<ulong> hashes, Span<int> numbers)
+    {
+        int sum = 0;
+        for (int at = 0; at < hashes.Length; at++)
+            numbers[at] = BucketOf(TopOf(hashes[at])).FirstOf(TopOf(hashes[at]));
+        foreach (int number in numbers)
+            sum += number < 0 ? 0 : _entries[number].KeyBytes + (int)_entries[number].Place;
+        foreach (int number in numbers)
+            sum += number < 0 ? 0 : _entries.KeyOf(number)[^1];
+        return sum;
+    }
+
     public bool IsDead(int number) => _entries[number].Has(EntryTraits.Dead);
 
     public ulong? ReplaceableVersionOf(int number) => _entries[number].Has(EntryTraits.Replaceable) ? _entries[number].Version : null;

@@ -22,6 +22,15 @@ internal sealed class ObjectCache(long bytesMax)
 
     private Slot[] Slots => field ??= new Slot[_slotCount];
 
+    /// <summary>As <see cref="KeyIndex.Prefetch"/>.</summary>
+    public int Prefetch(ReadOnlySpan<int> numbers)
+    {
+        int sum = 0;
+        foreach (int number in Bytes == 0 ? [] : numbers)
+            sum += SlotOf(number).Object.Span is [var first, .., var last] ? first + last : 0;
+        return sum;
+    }
+
     public bool TryGet(int number, out ReadOnlyMemory<byte> stored)
     {
         ref Slot slot = ref SlotOf(number);

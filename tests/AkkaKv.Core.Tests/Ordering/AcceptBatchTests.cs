@@ -75,6 +75,7 @@ public sealed class AcceptBatchTests
     {
         (StoreKey key, var ballot) = (StoreKey.Of("db0", "k"u8), new Dot(OrderBallot.Writer, OrderBallot.StartOf(3) + 7));
         SiblingSet lone = Layers.Overwritten(SiblingSet.Empty, ballot, new ValueContent(new byte[3], null, 1000, expiresAt))!;
+        SiblingSetCodec.EncodeLone(ballot.Counter, new byte[3], 1000, expiresAt).ToArray().ShouldBe(SiblingSetCodec.Encode(lone).ToArray());
         for (int bit = 0; bit < 8 * SiblingSetCodec.Encode(lone).Length; bit++)
         {
             byte[] bytes = SiblingSetCodec.Encode(lone).ToArray();

@@ -49,7 +49,7 @@ internal static class OrderWorld
     public static ulong StartAll(this TestWorld world, NodeId node, params string[] lines)
     {
         RunCommand[] commands = [.. lines.Select(CommandOf).Select(command => new RunCommand(StoreKey.Of(Key.Bucket, command.Parts[1]), command))];
-        return world.Ask(node, caller => new GatewayRunRequest(Key, commands, RequestOptions.Default, caller));
+        return world.Ask(node, caller => new GatewayRunRequest(Key.Bucket, commands, RequestOptions.Default, caller));
     }
 
     public static string[] FinishAll(this TestWorld world, ulong call) =>
