@@ -207,7 +207,7 @@ internal sealed class Committer(LogEngine engine, StoreOptions options, ulong do
             RecordType type = operation.Kind == StagedKind.Put
                 ? RecordTypes.PutIn(operation.Space)
                 : RecordTypes.RemovedIn(operation.Space);
-            Append(ref operation, type, operation.Key!.Bytes.Span);
+            Append(ref operation, type, operation.Key!.Span);
 
             // A vote is a promise to other nodes, like a fact.
             _mustSync |= operation.Key is { IsStrong: true } or { IsDecision: true } && !operation.IsRefused;

@@ -42,7 +42,7 @@ internal sealed class LogBackend(
         if (!isRead || bytes is null
             || !RecordFormat.TryRead(bytes, _seed, at, out RecordView record)
             || RecordTypes.PlainOf(record.Type) != RecordTypes.PutIn(read.Space)
-            || !record.Key.SequenceEqual(read.Key.Bytes.Span)
+            || !record.Key.SequenceEqual(read.Key.Span)
             || !RecordDecryptor.TryTakeObject(_decryptor, record, bytes, out Memory<byte> value))
         {
             damaged.Add(at, read.Key);
@@ -83,11 +83,11 @@ internal sealed class LogBackend(
         if (operation.Kind == StagedKind.Remove)
         {
             index.Uncache(key);
-            keys.Remove(key.Bytes.Span, key.Hash);
+            keys.Remove(key.Span, key.Hash);
             return;
         }
 
-        int number = keys.Put(key.Bytes.Span, key.Hash, operation.At, operation.RecordBytes, operation.Life.State);
+        int number = keys.Put(key.Span, key.Hash, operation.At, operation.RecordBytes, operation.Life.State);
         keys.SetLife(number, operation.Life);
         if (operation.Space == StoreSpace.Objects)
             index.Cache.Replace(number, operation.Object);
@@ -99,7 +99,7 @@ internal sealed class LogBackend(
 
     private EntryRead? PatchOf(in EntryRead read) =>
         read.Space == StoreSpace.Objects && index.Patches.Has(read.Number) && ObjectPatches.KeyOf(read.Key) is var key
-            ? new(key, StoreSpace.Pages, index.Of(StoreSpace.Pages).NumberOf(key.Bytes.Span, key.Hash), IsUse: false, read.MayWait)
+            ? new(key, StoreSpace.Pages, index.Of(StoreSpace.Pages).NumberOf(key.Span, key.Hash), IsUse: false, read.MayWait)
             : null;
 
     // A record that cannot be read and one that does not match have the same outcome. A compaction may close the file during a fetch.

@@ -96,12 +96,12 @@ internal sealed class MemoryBackend(
         {
             if (NumberOf(operation.Space, key) is >= 0 and var removed)
                 ObjectsOf(operation.Space).Set(removed, null, isDead: true);
-            keys.Remove(key.Bytes.Span, key.Hash);
+            keys.Remove(key.Span, key.Hash);
             return;
         }
 
         // The object may be a view of a larger buffer, which would stay alive uncounted.
-        int number = keys.Put(key.Bytes.Span, key.Hash, default, operation.Object.Length, operation.Life.State);
+        int number = keys.Put(key.Span, key.Hash, default, operation.Object.Length, operation.Life.State);
         keys.SetLife(number, operation.Life);
         ObjectsOf(operation.Space).Set(number, operation.Object.ToArray(), operation.Life.IsDead);
         if (MayEvict(operation.Space, key))
@@ -112,7 +112,7 @@ internal sealed class MemoryBackend(
 
     private bool MayEvict(StoreSpace space, StoreKey key) => EvictorOfHash is not null && space == StoreSpace.Objects && !key.IsStrong;
 
-    private int NumberOf(StoreSpace space, StoreKey key) => index.Of(space).NumberOf(key.Bytes.Span, key.Hash);
+    private int NumberOf(StoreSpace space, StoreKey key) => index.Of(space).NumberOf(key.Span, key.Hash);
 
     private MemoryObjects ObjectsOf(StoreSpace space) =>
         space == StoreSpace.Objects ? _objects : space == StoreSpace.Hints ? _hints : _pages;

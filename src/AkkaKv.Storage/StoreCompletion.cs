@@ -47,7 +47,7 @@ public sealed class StoreCompletion
 
     internal StoreOutcome OutcomeOf(in StagedOperation operation) => operation.IsRefused ? StoreOutcome.InsufficientStorage : Outcome;
 
-    internal void Add(StagedOperation operation, long bytes)
+    internal void Add(in StagedOperation operation, long bytes)
     {
         if (Count == _operations.Length)
             Array.Resize(ref _operations, Math.Max(16, 2 * Count));

@@ -42,11 +42,14 @@ internal sealed class StorePort(
                 Reads.Answer(read, send);
                 break;
             case StoreWriteRequest write:
-                var put = new StagedOperation(StagedKind.Put, write.Space, write.Key, write.Object, write.Ticket, write.ReplyTo);
+                var put = new StagedOperation(StagedKind.Put, write.Space, write.Key, write.Object, write.Ticket, write.ReplyTo)
+                {
+                    Life = write.Life,
+                };
                 if (write.Patch is { } patch && backend.TakesPatches)
                     put = put with { Space = StoreSpace.Pages, Key = ObjectPatches.KeyOf(write.Key), Object = patch };
                 backend.MakeSpace(write, send);
-                Stage(put with { Life = write.Life }, backend.HasSpace(write.FreesSpace) && HasMemoryFor(write), send);
+                Stage(put, backend.HasSpace(write.FreesSpace) && HasMemoryFor(write), send);
                 break;
             case StoreRemoveRequest remove:
                 var removal = new StagedOperation(StagedKind.Remove, remove.Space, remove.Key, default, remove.Ticket, remove.ReplyTo);
@@ -149,7 +152,7 @@ internal sealed class StorePort(
     }
 
     private static bool IsPatch(in StagedOperation operation) =>
-        operation.Space == StoreSpace.Pages && ObjectPatches.IsPatch(operation.Key!.Bytes.Span);
+        operation.Space == StoreSpace.Pages && ObjectPatches.IsPatch(operation.Key!.Span);
 
     private void CompletePatch(in StagedOperation operation, StoreOutcome outcome, Action<Address, Message> send)
     {
@@ -176,7 +179,7 @@ internal sealed class StorePort(
         if (!memory.IsFull)
             return true;
         KeyIndex keys = index.Of(write.Space);
-        int number = keys.NumberOf(write.Key.Bytes.Span, write.Key.Hash);
+        int number = keys.NumberOf(write.Key.Span, write.Key.Hash);
 
         // A dead key does not count, so a new value makes it count again.
         bool needsMore = number < 0 || keys.IsDead(number) || backend.Enlarges(write, number);
@@ -196,7 +199,7 @@ internal sealed class StorePort(
     private void Describe(StoreKey key, IndexState state, RecordLife? life)
     {
         KeyIndex keys = index.Of(StoreSpace.Objects);
-        if (keys.NumberOf(key.Bytes.Span, key.Hash) is not (>= 0 and var number))
+        if (keys.NumberOf(key.Span, key.Hash) is not (>= 0 and var number))
             return;
         keys.Describe(number, state);
         if (life is not null)
@@ -239,7 +242,7 @@ internal sealed class StorePort(
     // The index shows only durable state. A staged write may still add the key, so the removal is then staged too and
     // its response does not overtake theirs. After a failure the disk may hold more than the index: see ReadOnly.
     private bool IsSurelyAbsent(StoreSpace space, StoreKey key) =>
-        _underWay == 0 && !index.Of(space).TryFind(key.Bytes.Span, key.Hash, out _, out _);
+        _underWay == 0 && !index.Of(space).TryFind(key.Span, key.Hash, out _, out _);
 
     private void StageDots(StoreReserveDotsRequest reserve, Action<Address, Message> send)
     {

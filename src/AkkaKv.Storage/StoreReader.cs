@@ -43,7 +43,7 @@ internal sealed class StoreReader(
     }
 
     public ulong? VersionOf(StoreKey key) => NumberOf(key, StoreSpace.Objects) is not (>= 0 and var number) ? 0
-        : index.Of(StoreSpace.Objects).StateOf(number) is { IsKnown: true } state ? state.Version : null;
+        : index.Of(StoreSpace.Objects).VersionOf(number);
 
     public ulong? ReplaceableVersionOf(StoreKey key) =>
         NumberOf(key, StoreSpace.Objects) is >= 0 and var number ? index.Of(StoreSpace.Objects).ReplaceableVersionOf(number) : null;
@@ -94,6 +94,6 @@ internal sealed class StoreReader(
     private int NumberOf(StoreKey key, StoreSpace space)
     {
         requireOwned(key);
-        return index.Of(space).NumberOf(key.Bytes.Span, key.Hash);
+        return index.Of(space).NumberOf(key.Span, key.Hash);
     }
 }

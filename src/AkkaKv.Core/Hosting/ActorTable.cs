@@ -14,7 +14,12 @@ namespace AkkaKv.Core.Hosting;
 /// </remarks>
 public sealed class ActorTable(NodeId node, int loop, ActorNumbers numbers, TimerHeap timers, IActorHost host)
 {
+    private const ulong SmallNumbers = 4096;
+
     private readonly Dictionary<ulong, ActorCell>?[] _cells = new Dictionary<ulong, ActorCell>?[256];
+
+    // Most messages go to a partition or to an event loop. These cells are also here, by role and number.
+    private readonly ActorCell?[]?[] _small = new ActorCell?[]?[256];
 
     /// <summary>The event loop that this table serves, from 0.</summary>
     public int Loop { get; } = loop;
@@ -53,6 +58,12 @@ public sealed class ActorTable(NodeId node, int loop, ActorNumbers numbers, Time
         Dictionary<ulong, ActorCell> cells = _cells[(byte)address.Role] ??= [];
         var cell = new ActorCell(this, address, actor, Operation);
         Invariant.Require(cells.TryAdd(address.Number, cell), "an address names one actor at a time", address);
+        if (address.Number >= SmallNumbers)
+            return cell;
+        ref ActorCell?[]? small = ref _small[(byte)address.Role];
+        if (small is null || small.Length <= (int)address.Number)
+            Array.Resize(ref small, (2 * (int)address.Number) + 1);
+        small[address.Number] = cell;
         return cell;
     }
 
@@ -83,7 +94,8 @@ public sealed class ActorTable(NodeId node, int loop, ActorNumbers numbers, Time
 
     /// <returns>Null when there is no such actor.</returns>
     public ActorCell? Find(ActorRole role, ulong number) =>
-        _cells[(byte)role] is { } cells && cells.TryGetValue(number, out ActorCell? cell) ? cell : null;
+        _small[(byte)role] is { } small && number < Math.Min((ulong)small.Length, SmallNumbers) ? small[number]
+        : _cells[(byte)role] is { } cells && cells.TryGetValue(number, out ActorCell? cell) ? cell : null;
 
     /// <summary>Runs an actor's handler for one message, and removes the actor if it stopped.</summary>
     public void Handle(ActorCell cell, Message message)
@@ -102,6 +114,8 @@ public sealed class ActorTable(NodeId node, int loop, ActorNumbers numbers, Time
     {
         Timers.CancelAllOf(cell);
         _cells[(byte)cell.Self.Role]!.Remove(cell.Self.Number);
+        if (cell.Self.Number < SmallNumbers)
+            _small[(byte)cell.Self.Role]![cell.Self.Number] = null;
     }
 
     internal void Deliver(Address to, Message message)

@@ -18,7 +18,7 @@ public static class LoopRoute
         ActorRole.Membership or ActorRole.RingManager or ActorRole.AntiEntropy => 0,
         ActorRole.Agreement or ActorRole.Topology or ActorRole.Transfer => 0,
         ActorRole.Gateway => number < (ulong)loops ? (int)number : Nowhere,
-        _ => (int)(number % (ulong)loops),
+        _ => loops == 1 ? 0 : (int)(number % (ulong)loops),
     };
 
     /// <summary>

@@ -22,8 +22,11 @@ public static class Invariant
     public static void Require<TFact>([DoesNotReturnIf(false)] bool condition, string rule, TFact found)
     {
         if (!condition)
-            throw new InvariantException($"{rule}; found {found}");
+            throw Broken(rule, found);
     }
+
+    // Apart, so that the check is inlined without the locals of the formatting.
+    private static InvariantException Broken<TFact>(string rule, TFact found) => new($"{rule}; found {found}");
 }
 
 /// <summary>Thrown when an invariant does not hold: a fault in this program, not in its input.</summary>

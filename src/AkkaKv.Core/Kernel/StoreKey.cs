@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Hashing;
@@ -35,14 +36,25 @@ public sealed class StoreKey : IEquatable<StoreKey>
     // The bits that choose the partition in the largest ring.
     private const ulong PartitionMask = 0xFFFFUL << 48;
 
+    // These take the space of one memory. Each step of a request asks for the two flags.
+    private readonly byte[] _array;
+    private readonly int _start;
+    private readonly ushort _length;
+    private readonly bool _hasGeneration;
+
     private StoreKey(ReadOnlyMemory<byte> bytes, ulong hash)
     {
-        Bytes = bytes;
-        Hash = hash;
+        ArraySegment<byte> all = MemoryMarshal.TryGetArray(bytes, out ArraySegment<byte> segment) ? segment : bytes.ToArray();
+        (_array, _start, _length, Hash) = (all.Array!, all.Offset, checked((ushort)all.Count), hash);
+        ReadOnlySpan<byte> bucket = Span is [var length, .. var rest] && length <= rest.Length ? rest[..length] : [];
+        (IsStrong, _hasGeneration) = (bucket.StartsWith("strong:"u8), bucket.Contains((byte)GenerationMark));
     }
 
     /// <summary>The canonical bytes.</summary>
-    public ReadOnlyMemory<byte> Bytes { get; }
+    public ReadOnlyMemory<byte> Bytes => new(_array, _start, _length);
+
+    /// <inheritdoc cref="Bytes"/>
+    public ReadOnlySpan<byte> Span => new(_array, _start, _length);
 
     /// <summary>XXH64 of the bytes without the generation, seed 0. Its top bits are the partition.</summary>
     public ulong Hash { get; }
@@ -51,23 +63,23 @@ public sealed class StoreKey : IEquatable<StoreKey>
     public string Bucket => Encoding.ASCII.GetString(BucketBytes);
 
     /// <summary>The bucket's name with its generation.</summary>
-    public string StoredBucket => Encoding.ASCII.GetString(StoredBucketOf(Bytes.Span));
+    public string StoredBucket => Encoding.ASCII.GetString(StoredBucketOf(Span));
 
     /// <summary>The generation of the bucket; 0 for its first.</summary>
-    public long Generation => GenerationOf(StoredBucketOf(Bytes.Span));
+    public long Generation => _hasGeneration ? GenerationOf(StoredBucketOf(Span)) : 0;
 
-    internal ReadOnlySpan<byte> BucketBytes => BucketOf(StoredBucketOf(Bytes.Span));
+    internal ReadOnlySpan<byte> BucketBytes => BucketOf(StoredBucketOf(Span));
 
     /// <summary>The key's name within the bucket.</summary>
-    public ReadOnlyMemory<byte> Name => Bytes[(1 + Bytes.Span[0])..];
+    public ReadOnlyMemory<byte> Name => Bytes[(1 + Span[0])..];
 
     /// <summary>True for a register of a strong bucket.</summary>
-    public bool IsStrong => Bytes.Span.Slice(1, Bytes.Span[0]).StartsWith("strong:"u8);
+    public bool IsStrong { get; }
 
     /// <summary>True for the cluster's own records: terms, floors, users and leases.</summary>
-    public bool IsSystem => IsDecision || (IsStrong && (Bytes.Span[0] == StrongNames.Prefix.Length || IsIn(Principal.ReservedBucket)));
+    public bool IsSystem => IsDecision || (IsStrong && (Span[0] == StrongNames.Prefix.Length || IsIn(Principal.ReservedBucket)));
 
-    public bool IsDecision => Bytes.Span[1] == '.' && IsIn(DecisionBucket);
+    public bool IsDecision => Span[1] == '.' && IsIn(DecisionBucket);
 
     /// <summary>The key of the object that holds a client's key. Strong keys with the same tag share one.</summary>
     public static StoreKey Holding(string bucket, ReadOnlySpan<byte> name) =>
@@ -146,12 +158,12 @@ public sealed class StoreKey : IEquatable<StoreKey>
 
     /// <summary>Orders keys by hash, then by their bytes: the same order on every node.</summary>
     public static int CompareByHash(StoreKey left, StoreKey right) =>
-        left.Hash != right.Hash ? left.Hash.CompareTo(right.Hash) : left.Bytes.Span.SequenceCompareTo(right.Bytes.Span);
+        left.Hash != right.Hash ? left.Hash.CompareTo(right.Hash) : left.Span.SequenceCompareTo(right.Span);
 
-    public bool IsIn(string bucket) => Ascii.Equals(Bytes.Span.Slice(1, Bytes.Span[0]), bucket);
+    public bool IsIn(string bucket) => Ascii.Equals(Span.Slice(1, Span[0]), bucket);
 
     public bool Equals(StoreKey? other) =>
-        other is not null && Hash == other.Hash && Bytes.Span.SequenceEqual(other.Bytes.Span);
+        ReferenceEquals(this, other) || (other is not null && Hash == other.Hash && Span.SequenceEqual(other.Span));
 
     public override bool Equals(object? obj) => Equals(obj as StoreKey);
 

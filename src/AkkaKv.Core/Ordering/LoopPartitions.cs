@@ -8,8 +8,7 @@ namespace AkkaKv.Core.Ordering;
 /// <remarks>Only the actors of that loop use it. They read a partition's state here, and stage its accepts.</remarks>
 internal sealed class LoopPartitions(int partitions, int loop, int loops)
 {
-    private readonly Sequencer?[] _sequencers = new Sequencer?[(partitions / loops) + 1];
-    private readonly OrderAcceptor?[] _acceptors = new OrderAcceptor?[(partitions / loops) + 1];
+    private readonly (Sequencer? Sequencer, OrderAcceptor? Acceptor)[] _parts = new (Sequencer?, OrderAcceptor?)[partitions];
 
     public int Loop => loop;
 
@@ -20,15 +19,14 @@ internal sealed class LoopPartitions(int partitions, int loop, int loops)
 
     public int PartitionOf(StoreKey key) => new Token(key.Hash).PartitionIn(partitions);
 
-    public void Add(int partition, Sequencer sequencer) => _sequencers[partition / loops] = sequencer;
+    public void Add(int partition, Sequencer sequencer) => _parts[partition].Sequencer = sequencer;
 
-    public void Add(int partition, OrderAcceptor acceptor) => _acceptors[partition / loops] = acceptor;
+    public void Add(int partition, OrderAcceptor acceptor) => _parts[partition].Acceptor = acceptor;
 
-    public OrderAcceptor AcceptorOf(int partition) => _acceptors[partition / loops]!;
+    public OrderAcceptor AcceptorOf(int partition) => _parts[partition].Acceptor!;
 
     /// <returns>Nulls for a key of another loop.</returns>
-    public (Sequencer? Sequencer, OrderAcceptor? Acceptor) Of(StoreKey key) =>
-        Math.DivRem(PartitionOf(key), loops) is var (index, owner) && owner == loop ? (_sequencers[index], _acceptors[index]) : default;
+    public (Sequencer? Sequencer, OrderAcceptor? Acceptor) Of(StoreKey key) => _parts[PartitionOf(key)];
 
     public bool IsReserved(StoreKey key) => Reserved.Count > 0 && Reserved.ContainsKey(key);
 

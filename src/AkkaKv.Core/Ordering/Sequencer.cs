@@ -120,6 +120,8 @@ internal sealed class Sequencer(PartitionView view, Election election)
 
     public void OnTick(IActorContext context)
     {
+        if (!IsBusy)
+            return;
         foreach (KeyQueue queue in _queues.Values.ToArray())
         {
             if (queue.Waiting.Count > 0)

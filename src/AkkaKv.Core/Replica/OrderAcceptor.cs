@@ -22,7 +22,8 @@ internal sealed class OrderAcceptor(
     private PageStore _pageStore = null!;
     private Address _self;
     private StoreKey? _termKey;
-    private VotingAllowed? _allowed;
+    private bool _mayVote;
+    private bool _hasOrderedKeys;
     private NodeId? _primary;
     private NodeId? _via;
     private TimeSpan _heardAt;
@@ -52,14 +53,14 @@ internal sealed class OrderAcceptor(
             case OutboxDue: _staged.Flush(context); break;
             case PreVoteRequest poll: OnPreVote(context, poll); break;
             case TermEnded ended: _primary = _primary == ended.Primary && ended.Term >= _promised ? null : _primary; break;
-            case VotingAllowed allowed: _allowed = allowed; break;
+            case VotingAllowed allowed: (_mayVote, _hasOrderedKeys) = (true, !allowed.LacksOrderedKeys); break;
             default: throw new InvariantException($"an acceptor does not handle {message.GetType().Name}");
         }
     }
 
     /// <summary>The durable promise, if the store's copy of a key counts for a read by this ring; else 0.</summary>
     public ulong TermOfCopy(StoreKey key, long epoch) =>
-        _allowed is { LacksOrderedKeys: false } && Completeness == Completeness.Complete && !key.IsStrong && fence.Takes(epoch)
+        _hasOrderedKeys && Completeness == Completeness.Complete && !key.IsStrong && fence.Takes(epoch)
         && fence.Buckets.IsCurrent(key)
             ? _promised
             : 0;
@@ -85,7 +86,7 @@ internal sealed class OrderAcceptor(
     public bool TryStage(IActorContext context, in Accept accept, long epoch, Address replyTo, SiblingSet? decoded = null)
     {
         StoreKey key = accept.Key;
-        if (_allowed is null || accept.Term != _promised || !fence.Takes(epoch) || !fence.Buckets.IsCurrent(key)
+        if (!_mayVote || accept.Term != _promised || !fence.Takes(epoch) || !fence.Buckets.IsCurrent(key)
             || !unread.Holds(context, key, accept.Includes) || !context.Store.HasRoomFor(accept.Object.Length)
             || _pageStore.Values.Find(key) is not null
             || !AcceptTraits.TryDescribe(accept, decoded, _pageStore.Options.Shape.InlineBytesMax, out RecordLife life, out bool frees)
@@ -182,7 +183,7 @@ internal sealed class OrderAcceptor(
             Object = vote.Reported,
             Version = vote.Version,
             WasMissed = vote.Lookups != Lookups,
-            IsRefilling = _allowed!.LacksOrderedKeys
+            IsRefilling = !_hasOrderedKeys
                 || (Completeness == Completeness.Refilling && vote.Version == VersionHash.Of(SiblingSet.Empty)),
         });
     }
@@ -197,7 +198,7 @@ internal sealed class OrderAcceptor(
     private void OnVote(IActorContext context, OrderVoteRequest vote)
     {
         // An idle primary may have resumed since the candidate's pre-vote. Its next write would have an unknown outcome.
-        RegisterOutcome? refusal = _allowed is null ? RegisterOutcome.Unable
+        RegisterOutcome? refusal = !_mayVote ? RegisterOutcome.Unable
             : !fence.Takes(vote.Epoch) || !fence.Buckets.IsCurrent(vote.Key) ? RegisterOutcome.Unsure
             : vote.Kind == VoteKind.Prepare && FollowsOtherThan(context, vote.ReplyTo.Node) ? RegisterOutcome.Busy
             : !bound.TryEnter() ? RegisterOutcome.Busy
@@ -253,7 +254,7 @@ internal sealed class OrderAcceptor(
             Follow(context, poll.ReplyTo.Node, poll.Via);
         else if (!FollowsOtherThan(context, poll.ReplyTo.Node) || poll.Reachable?.Contains(_via ?? _primary!.Value) is false)
             _primary = null;
-        Detour.Send(context, poll.Via, poll.ReplyTo, new PreVoteResponse(poll.Ticket, _allowed is not null, latest, _primary));
+        Detour.Send(context, poll.Via, poll.ReplyTo, new PreVoteResponse(poll.Ticket, _mayVote, latest, _primary));
     }
 
     private bool FollowsOtherThan(IActorContext context, NodeId node) =>

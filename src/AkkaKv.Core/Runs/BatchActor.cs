@@ -13,7 +13,6 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
     private static readonly TimeSpan HintPeriod = TimeSpan.FromMilliseconds(20);
 
     private readonly List<Reservation> _reservations = [];
-    private readonly Dictionary<StoreKey, int> _lastOfKey = [];
     private LoopWrites _writes = null!;
     private bool _isTicking;
     private bool _awaitsHints;
@@ -117,16 +116,16 @@ internal sealed class BatchActor(LoopPartitions partitions) : Actor
     // Within this handler, so that no other operation comes between the check and the queues.
     private void Enqueue(IActorContext context, ReadOnlySpan<OrderRequest> requests)
     {
-        context.Store.Prefetch(requests, static request => request.Key);
+        Span<ulong> hashes = stackalloc ulong[requests.Length];
         for (int at = 0; at < requests.Length; at++)
-            _lastOfKey[requests[at].Key] = at;
+            hashes[at] = requests[at].Key.Hash;
+        context.Store.Prefetch(hashes, withObjects: false);
         for (int at = 0; at < requests.Length; at++)
         {
-            bool isLast = _lastOfKey.Count == requests.Length || _lastOfKey[requests[at].Key] == at;
+            int next = at + 1 + hashes[(at + 1)..].IndexOf(hashes[at]);
+            bool isLast = next == at || !requests[next].Key.Equals(requests[at].Key);
             context.Deliver(OrderOf(context, requests[at]), new OrderAdmitted(requests[at], isLast));
         }
-
-        _lastOfKey.Clear();
     }
 
     private void Release(IActorContext context, int index)

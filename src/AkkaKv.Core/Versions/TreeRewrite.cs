@@ -19,6 +19,10 @@ internal ref struct TreeRewrite(IPageSource? source, ReadOnlySpan<RankRange> rem
 
     public EntryNode ApplyTo(EntryNode root)
     {
+        // Each decoding of a small value comes here.
+        if (root.Count == 0 && _added.Length is > 0 and <= 64 && new EntryNode(_added.ToArray()) is var leaf
+            && CostOf(leaf) <= _shape.LeafBytesMax)
+            return leaf;
         List<EntryNode> nodes = new(1);
         Rewrite(root, 0, _added, nodes);
         while (nodes.Count > 1)

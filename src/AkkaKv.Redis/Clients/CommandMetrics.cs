@@ -22,9 +22,8 @@ internal sealed class CommandMetrics(RedisClient client, string protocol, Func<s
     private readonly RequestMetrics _metrics = client.Node.Gate.Metrics;
     private CommandCount? _latest;
 
-    public void Record(string command, Reply reply, long startedAt)
+    public void Record(string command, Reply reply, TimeSpan time)
     {
-        TimeSpan time = client.Node.Clock.GetElapsedTime(startedAt);
         RequestFailure? failure = reply.IsError ? FailureOf(reply.Bytes.Span[1..]) : null;
         if (protocol == "redis")
         {

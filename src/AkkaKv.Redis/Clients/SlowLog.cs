@@ -8,28 +8,30 @@ internal sealed class SlowLog(TimeProvider clock)
 {
     public const int EntriesMax = 128;
 
-    private readonly ConcurrentQueue<Reply> _entries = new();
+    private readonly ConcurrentQueue<Entry> _entries = new();
     private long _count;
 
     /// <summary>Negative turns the log off.</summary>
     public long ThresholdMicros { get; set; } = 10_000;
 
-    public IEnumerable<Reply> NewestFirst => _entries.Reverse();
+    public IEnumerable<Reply> NewestFirst => _entries.Reverse()
+        .Select(static one => Reply.Array(one.Id, one.AtSeconds, one.Micros, Reply.Array([.. one.Parts]), one.Address, one.Client));
 
     /// <param name="show">Chooses the parts to keep.</param>
     /// <returns>False when the command was not slow.</returns>
-    public bool TryRecord(RedisClient client, Request request, long startedAt, Func<Request, IEnumerable<string>> show)
+    public bool TryRecord(RedisClient client, Request request, TimeSpan time, Func<Request, IEnumerable<string>> show)
     {
-        long micros = (long)clock.GetElapsedTime(startedAt).TotalMicroseconds;
+        long micros = time.Ticks / TimeSpan.TicksPerMicrosecond;
         if (ThresholdMicros < 0 || micros < ThresholdMicros || request.Name == "auth" || client.Login.IsMissing)
             return false;
-        Reply command = Reply.Array([.. show(request)]);
-        _entries.Enqueue(Reply.Array(
-            Interlocked.Increment(ref _count) - 1, clock.GetUtcNow().ToUnixTimeSeconds(), micros, command, client.Address, client.Name));
+        long id = Interlocked.Increment(ref _count) - 1;
+        _entries.Enqueue(new Entry(id, clock.GetUtcNow().ToUnixTimeSeconds(), micros, [.. show(request)], client.Address, client.Name));
         if (_entries.Count > EntriesMax)
             _entries.TryDequeue(out _);
         return true;
     }
 
     public void Clear() => _entries.Clear();
+
+    private sealed record Entry(long Id, long AtSeconds, long Micros, string[] Parts, string Address, string Client);
 }

@@ -149,10 +149,11 @@ internal sealed class Dispatcher(RedisClient client)
 
     private ValueTask ReplyAsync(Request request, Reply reply, long startedAt)
     {
-        _metrics.Record(request.Name, reply, startedAt);
+        TimeSpan time = client.Node.Clock.GetElapsedTime(startedAt);
+        _metrics.Record(request.Name, reply, time);
 
         // The replies behind a slow one are late too. Recording them all would add work when the node is busiest.
-        if (startedAt != _slowStart && client.Node.SlowLog.TryRecord(client, request, startedAt, _showSlow))
+        if (startedAt != _slowStart && client.Node.SlowLog.TryRecord(client, request, time, _showSlow))
             _slowStart = startedAt;
         if (client.RepliesToSkip > 0)
         {

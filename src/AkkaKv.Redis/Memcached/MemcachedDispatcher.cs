@@ -145,7 +145,7 @@ internal sealed class MemcachedDispatcher(RedisClient client)
 
     private ValueTask FinishAsync(string command, Reply last, bool hasNoReply)
     {
-        _metrics.Record(command, last, client.UsedAt);
+        _metrics.Record(command, last, client.Node.Clock.GetElapsedTime(client.UsedAt));
         return ReplyAsync(last, hasNoReply);
     }
 

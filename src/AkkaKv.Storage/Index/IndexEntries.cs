@@ -66,7 +66,7 @@ internal sealed class IndexEntries
     /// <summary>The number of entries, free ones included. A free entry has no key.</summary>
     public int Count => _used;
 
-    public ref IndexEntry this[int number] => ref _chunks[number / EntriesPerChunk][number % EntriesPerChunk];
+    public ref IndexEntry this[int number] => ref _chunks[(int)((uint)number / EntriesPerChunk)][(uint)number % EntriesPerChunk];
 
     public ReadOnlySpan<byte> KeyOf(in IndexEntry entry) => _arena.Get(entry.KeySlot, entry.KeyBytes);
 

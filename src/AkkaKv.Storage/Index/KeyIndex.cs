@@ -90,6 +90,12 @@ internal sealed class KeyIndex
 
     public bool IsDead(int number) => _entries[number].Has(EntryTraits.Dead);
 
+    public ulong? VersionOf(int number)
+    {
+        ref IndexEntry entry = ref _entries[number];
+        return new IndexState(entry.Presence, entry.Version).IsKnown ? entry.Version : null;
+    }
+
     public ulong? ReplaceableVersionOf(int number) => _entries[number].Has(EntryTraits.Replaceable) ? _entries[number].Version : null;
 
     public IndexState StateOf(int number) => _entries.StateOf(number);
@@ -156,6 +162,8 @@ internal sealed class KeyIndex
         entry.Set(EntryTraits.Dead, life.IsDead);
         entry.Set(EntryTraits.Replaceable, life.IsReplaceable);
         _entries.SetDue(number, life.DueMillis);
+        if (life.DueMillis == 0)
+            return;
         KeyBucket bucket = BucketOf(entry.HashTop);
         bucket.DueMin = Math.Min(bucket.DueMin, _entries.DueOf(number));
     }
@@ -348,8 +356,10 @@ internal sealed class KeyIndex
     private void CountBytes(in IndexEntry before, LogPosition at, int recordBytes)
     {
         Volatile.Write(ref _liveBytes, _liveBytes + recordBytes - before.RecordBytes);
-        _files.Add(LogPosition.Unpack(before.Place).Segment, -before.RecordBytes);
-        _files.Add(at.Segment, recordBytes);
+        uint earlier = LogPosition.Unpack(before.Place).Segment;
+        if (earlier != at.Segment)
+            _files.Add(earlier, -before.RecordBytes);
+        _files.Add(at.Segment, earlier == at.Segment ? recordBytes - before.RecordBytes : recordBytes);
     }
 
     private void NoteTables(int bytes)

@@ -54,7 +54,7 @@ internal static class AcceptMessages
         writer.Count(request.Accepts.Length);
         foreach (ref readonly Accept accept in request.Accepts.AsSpan())
         {
-            writer.Block(accept.Key.Bytes.Span);
+            writer.Block(accept.Key.Span);
             writer.Block(accept.Object.Span);
             writer.Fixed(accept.Includes);
             writer.Number(accept.Term);

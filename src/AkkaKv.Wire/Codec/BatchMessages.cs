@@ -111,7 +111,7 @@ internal static class BatchMessages
         writer.Count(request.Keys.Length);
         foreach ((StoreKey key, bool withObject) in request.Keys)
         {
-            writer.Block(key.Bytes.Span);
+            writer.Block(key.Span);
             writer.Flag(withObject);
         }
 
@@ -123,8 +123,21 @@ internal static class BatchMessages
     private static CopiesRequest UnpackCopiesRequest(ref PackedReader reader)
     {
         var keys = new CopyQuery[reader.Length(max: CopiesRequest.KeysMax)];
-        for (int at = 0; at < keys.Length; at++)
-            keys[at] = new CopyQuery(reader.Key(), reader.Flag());
+
+        // The keys share one array, because none outlives its request.
+        PackedReader ahead = reader;
+        int bytes = 0;
+        for (int at = 0; at < keys.Length; at++, ahead.Flag())
+            bytes += ahead.Block().Length;
+        Memory<byte> free = new byte[bytes];
+        foreach (ref CopyQuery query in keys.AsSpan())
+        {
+            ReadOnlySpan<byte> key = reader.Block();
+            key.CopyTo(free.Span);
+            query = new CopyQuery(Fields.KeyOf(free[..key.Length]), reader.Flag());
+            free = free[key.Length..];
+        }
+
         return new(keys, reader.Epoch(), reader.Fixed(), reader.Address());
     }
 

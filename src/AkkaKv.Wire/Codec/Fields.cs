@@ -105,6 +105,9 @@ internal static class Fields
     public static void Require<TFact>([System.Diagnostics.CodeAnalysis.DoesNotReturnIf(false)] bool condition, string rule, TFact found)
     {
         if (!condition)
-            throw new WireFormatException($"A message from a peer is malformed: {rule}; found {found}.");
+            throw Malformed(rule, found);
     }
+
+    private static WireFormatException Malformed<TFact>(string rule, TFact found) =>
+        new($"A message from a peer is malformed: {rule}; found {found}.");
 }

@@ -72,7 +72,7 @@ internal static class OrderMessages
 
     public static void PackAfterRoute(ref PackedWriter writer, OrderRequest request)
     {
-        writer.Block(request.Key.Bytes.Span);
+        writer.Block(request.Key.Span);
         var command = request.Operation as CommandOperation;
         writer.Count(command?.Parts.Length ?? 0);
         foreach (byte[] part in command?.Parts ?? [])
@@ -191,7 +191,7 @@ internal static class OrderMessages
 
     private static void Pack(ref PackedWriter writer, OrderVoteRequest vote)
     {
-        writer.Block(vote.Key.Bytes.Span);
+        writer.Block(vote.Key.Span);
         writer.Count((int)vote.Kind);
         writer.Number(vote.Term);
         writer.Block(vote.Object.Span);

@@ -20,9 +20,11 @@ internal ref struct PackedWriter(IBufferWriter<byte> output, NodeId sender)
     public void Number(ulong value)
     {
         Reserve(NumberBytesMax);
+        int at = _length;
         for (; value >= 0x80; value >>= 7)
-            _span[_length++] = (byte)(value | 0x80);
-        _span[_length++] = (byte)value;
+            _span[at++] = (byte)(value | 0x80);
+        _span[at] = (byte)value;
+        _length = at + 1;
     }
 
     public void Count(int value) => Number((ulong)value);
@@ -72,8 +74,12 @@ internal ref struct PackedWriter(IBufferWriter<byte> output, NodeId sender)
 
     private void Reserve(int bytes)
     {
-        if (_span.Length - _length >= bytes)
-            return;
+        if (_span.Length - _length < bytes)
+            TakeSpan(bytes);
+    }
+
+    private void TakeSpan(int bytes)
+    {
         output.Advance(_length);
         _span = output.GetSpan(bytes + PieceBytes);
         _length = 0;
