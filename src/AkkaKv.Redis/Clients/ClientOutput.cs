@@ -66,7 +66,8 @@ internal sealed class ClientOutput(ConnectionContext connection, RequestGate gat
 
     private void Add(Entry entry)
     {
-        if (Interlocked.CompareExchange(ref _entries, 1, 0) != 0)
+        // The queue may have an entry of this thread that is counted only when another one has counted its own.
+        if (!_queue.IsEmpty || Interlocked.CompareExchange(ref _entries, 1, 0) != 0)
         {
             _queue.Enqueue(entry);
             if (Interlocked.Increment(ref _entries) > 1 || !_queue.TryDequeue(out entry))
