@@ -11,8 +11,14 @@ public static class Prefetching
         if (batch.Length < 2)
             return;
         Span<ulong> hashes = stackalloc ulong[Math.Min(batch.Length, KeysMax)];
-        for (int at = 0; at < hashes.Length; at++)
-            hashes[at] = keyOf(batch[at])?.Hash ?? 0;
-        store.Prefetch(hashes, withObjects);
+        int count = 0;
+        foreach (ref readonly T item in batch[..hashes.Length])
+        {
+            if (keyOf(item) is { } key)
+                hashes[count++] = key.Hash;
+        }
+
+        if (count > 1)
+            store.Prefetch(hashes[..count], withObjects);
     }
 }

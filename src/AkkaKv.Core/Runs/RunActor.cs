@@ -31,6 +31,7 @@ internal sealed class RunActor : Actor
     // The runs that wait for the route of a partition, in the order of their arrival.
     private readonly List<(Run Run, int Partition)> _unrouted = [];
     private bool _isTicking;
+    private RequestEnded? _ended;
 
     public RunActor(GatewayOptions options, LoopPartitions partitions) =>
         (_options, _sender, _reads) = (options, new RunSender(_routes), new RunReads(_routes, partitions, options, Continue));
@@ -225,7 +226,7 @@ internal sealed class RunActor : Actor
             context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, _options.Limits.ValueBytesMax, run.Deadline));
     }
 
-    private static void Answer(IActorContext context, Run run, OrderedRun request)
+    private void Answer(IActorContext context, Run run, OrderedRun request)
     {
         // The caller sends the rest again, so that it keeps its order behind a command that has to run alone.
         (int count, WriteReceipt?[]? receipts) = (run.Steps.Length, null);
@@ -241,8 +242,12 @@ internal sealed class RunActor : Actor
         TimeSpan? latency = results[^1].IsSuccess ? context.Now - run.StartedAt : null;
         context.Count(Counter.ReorderedRuns, run.IsReordered ? 1 : 0);
         context.Send(request.Request.ReplyTo, new GatewayRunResponse(results) { Receipts = receipts, IsReordered = run.IsReordered });
-        var ended = new RequestEnded(run.OnlyReads ? RequestKind.Read : RequestKind.Write, latency, request.Plan.Ring.Epoch);
-        context.Send(context.Self with { Role = ActorRole.Gateway }, ended);
+
+        // Runs that begin in one turn mostly end in one, and then share this message.
+        (RequestKind kind, long epoch) = (run.OnlyReads ? RequestKind.Read : RequestKind.Write, request.Plan.Ring.Epoch);
+        if (_ended is null || (_ended.Kind, _ended.Latency, _ended.Epoch) != (kind, latency, epoch))
+            _ended = new RequestEnded(kind, latency, epoch);
+        context.Send(context.Self with { Role = ActorRole.Gateway }, _ended);
     }
 
     private sealed record Tick : Message;

@@ -1,4 +1,6 @@
+using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ordering;
 
 namespace AkkaKv.Node.Inboxes;
 
@@ -29,6 +31,9 @@ internal readonly struct Delivery
     public bool IsCompletion => Role == default;
 
     public object Completion => _payload;
+
+    /// <summary>The key of a single command; null for any other entry.</summary>
+    public StoreKey? CommandKey => _payload is GatewayRunRequest { Commands: [var only] } ? only.Key : (_payload as OrderRequest)?.Key;
 
     // Only the constructor above makes entries that are not completions.
     public Message Message => System.Runtime.CompilerServices.Unsafe.As<Message>(_payload);

@@ -266,6 +266,7 @@ internal sealed class EventLoop : IActorHost
         if (_taken is null)
             return;
         int end = Math.Min(_taken.Count, _takenAt + _options.TurnMessagesMax);
+        (_store as StoreService)?.Reader.Prefetch(_taken.Items[_takenAt..end], static one => one.CommandKey, withObjects: true);
         for (; _takenAt < end; _takenAt++)
         {
             if (!_requests.TryAdd(_taken.Items[_takenAt]))
