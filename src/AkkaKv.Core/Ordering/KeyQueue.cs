@@ -12,6 +12,9 @@ internal sealed class KeyQueue
 
     public StoreKey Key { get; set; } = null!;
 
+    /// <summary>Its place among the queues of its partition.</summary>
+    public LinkedListNode<KeyQueue> Place => field ??= new(this);
+
     public List<OrderRequest> Waiting { get; } = new(capacity: 1);
 
     /// <summary>Null between two writes.</summary>

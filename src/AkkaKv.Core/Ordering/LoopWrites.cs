@@ -21,6 +21,8 @@ internal sealed class LoopWrites
     /// <summary>The actor that sends the batches, and takes their votes.</summary>
     public Address Address { get; }
 
+    public Dictionary<StoreKey, KeyQueue> ByKey { get; } = [];
+
     public Dictionary<ulong, OrderedWrite> ByRound { get; } = [];
 
     public MissedWrites Missed { get; } = new();

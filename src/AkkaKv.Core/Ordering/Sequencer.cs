@@ -14,7 +14,7 @@ namespace AkkaKv.Core.Ordering;
 /// <remarks>Invariant: all queues belong to the present term. It ends only when none of them is in use.</remarks>
 internal sealed class Sequencer(PartitionView view, Election election)
 {
-    private readonly OrderedDictionary<StoreKey, KeyQueue> _queues = [];
+    private readonly LinkedList<KeyQueue> _queues = [];
 
     public HoldTable Holds { get; } = new(view.Replica.UnderWayMax, view.Gateway.Limits.ValueBytesMax);
 
@@ -29,7 +29,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
         && view.Ring.Buckets.IsCurrent(request.Key) && !Holds.Has(request.Key);
 
     /// <summary>True when a read need not wait: no client can have seen what follows a waiting command of the key.</summary>
-    public bool Confirms(StoreKey key, ulong term) => Leads(term) && !(UnderWay > 0 && _queues.TryGetValue(key, out KeyQueue? queue) && queue.IsPipelined);
+    public bool Confirms(StoreKey key, ulong term) => Leads(term) && !(UnderWay > 0 && view.Loop.ByKey.TryGetValue(key, out KeyQueue? queue) && queue.IsPipelined);
 
     public void Add(IActorContext context, OrderRequest request)
     {
@@ -59,7 +59,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
         bool isRetired = view.Ring.Buckets.IsRetired(request.Key);
         if (isRetired && !hasPassed)
             request = request with { Key = view.Ring.Buckets.Current(request.Key) };
-        _queues.TryGetValue(request.Key, out KeyQueue? queue);
+        view.Loop.ByKey.TryGetValue(request.Key, out KeyQueue? queue);
         if (election.Term == 0 || request.Term != election.Term || context.Now >= request.Deadline || (isRetired && hasPassed))
         {
             Answer(context, request, error: null);
@@ -77,9 +77,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
         }
         else
         {
-            if (queue is null)
-                _queues.Add(request.Key, queue = view.Loop.Queues.Take());
-            queue.Key = request.Key;
+            queue ??= Open(request.Key);
             queue.Waiting.Add(request);
         }
 
@@ -108,13 +106,13 @@ internal sealed class Sequencer(PartitionView view, Election election)
     // A read of the own replica waits for the healed record.
     public void OnVoteLost(IActorContext context, StoreKey key)
     {
-        if (_queues.GetValueOrDefault(key)?.Write is { Round: { HasAskedOthers: true } or { Kind: VoteKind.Accept } } write)
+        if (view.Loop.ByKey.GetValueOrDefault(key)?.Write is { Round: { HasAskedOthers: true } or { Kind: VoteKind.Accept } } write)
             write.Fail(context, error: null);
     }
 
     public void OnView(IActorContext context, bool isNewRing)
     {
-        foreach (KeyQueue queue in _queues.Values.ToArray())
+        foreach (KeyQueue queue in _queues.ToArray())
             Run(context, queue.Write, isNewRing, static (write, context, isNew) => write.OnView(context, isNew));
     }
 
@@ -122,7 +120,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
     {
         if (!IsBusy)
             return;
-        foreach (KeyQueue queue in _queues.Values.ToArray())
+        foreach (KeyQueue queue in _queues.ToArray())
         {
             if (queue.Waiting.Count > 0)
                 DropLate(context, queue.Waiting);
@@ -135,7 +133,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
 
     public void OnPageArrived(IActorContext context, StoreKey key)
     {
-        if (!_queues.TryGetValue(key, out KeyQueue? queue))
+        if (!view.Loop.ByKey.TryGetValue(key, out KeyQueue? queue))
             return;
         queue.AwaitsPage = false;
         Continue(context, queue);
@@ -143,17 +141,19 @@ internal sealed class Sequencer(PartitionView view, Election election)
 
     public void Resume(IActorContext context)
     {
-        foreach (KeyQueue queue in _queues.Values.ToArray())
+        foreach (KeyQueue queue in _queues.ToArray())
             Continue(context, queue);
     }
 
     /// <summary>Sends the waiting operations to the next primary, once no key is in use.</summary>
     public bool TryClose(IActorContext context)
     {
-        if (_queues.Values.Any(static queue => queue.Write is not null))
+        if (_queues.Any(static queue => queue.Write is not null))
             return false;
-        foreach (OrderRequest request in _queues.Values.SelectMany(static queue => queue.Waiting))
+        foreach (OrderRequest request in _queues.SelectMany(static queue => queue.Waiting))
             Answer(context, request, error: null);
+        foreach (KeyQueue queue in _queues)
+            view.Loop.ByKey.Remove(queue.Key);
         _queues.Clear();
         Holds.Close(context);
         return true;
@@ -217,6 +217,14 @@ internal sealed class Sequencer(PartitionView view, Election election)
             Holds.Respond(context, request.Key, request.Back(context.Self), request.ResponseOf(context, result));
     }
 
+    private KeyQueue Open(StoreKey key)
+    {
+        KeyQueue queue = view.Loop.Queues.Take();
+        view.Loop.ByKey.Add(queue.Key = key, queue);
+        _queues.AddLast(queue.Place);
+        return queue;
+    }
+
     private bool Leads(ulong term) => term > 0 && term == election.Term && !election.IsHandingOver;
 
     // Any step of a write may meet a damaged page.
@@ -237,9 +245,10 @@ internal sealed class Sequencer(PartitionView view, Election election)
     private void Continue(IActorContext context, KeyQueue queue)
     {
         // A write may end within its first step, and the key may have a new queue by now.
-        if (queue is { Write: null, Waiting.Count: 0 } && _queues.TryGetValue(queue.Key, out KeyQueue? known, out int at) && known == queue)
+        if (queue is { Write: null, Waiting.Count: 0 } && queue.Place.List is not null)
         {
-            _queues.RemoveAt(at);
+            _queues.Remove(queue.Place);
+            view.Loop.ByKey.Remove(queue.Key);
             view.Loop.Queues.End(queue);
         }
 

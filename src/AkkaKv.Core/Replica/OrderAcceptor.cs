@@ -95,7 +95,7 @@ internal sealed class OrderAcceptor(
         Follow(context, replyTo.Node, via: null);
         _acceptedTermMax = Math.Max(_acceptedTermMax, accept.Term);
         bool isCopy = replyTo.Node != _self.Node;
-        ulong ticket = _staged.Add(new StagedAccept(accept, epoch, replyTo, life.State.Version, Lookups));
+        ulong ticket = _staged.Add(new(key, accept.Includes, life.State.Version, accept.Ticket, accept.Term, Lookups, epoch, replyTo));
         context.Send(
             new Address(_self.Node, ActorRole.Store, 0),
             new StoreWriteRequest(key, accept.Object, ticket, _self) { FreesSpace = frees, IsCopy = isCopy, Life = life });
@@ -107,14 +107,14 @@ internal sealed class OrderAcceptor(
         _staged.Remove(context, done.Ticket, out StagedAccept staged);
         unread.OnWritten(context, staged, done.Outcome);
         if (done.Outcome == StoreOutcome.Done)
-            pages.CatchUps.OnChanged(context, staged.Accept.Key);
+            pages.CatchUps.OnChanged(context, staged.Key);
         bound.Leave();
-        RegisterOutcome verdict = VerdictOf(ReplicaOutcomes.Of(done.Outcome), staged.Accept.Term, staged.Epoch);
+        RegisterOutcome verdict = VerdictOf(ReplicaOutcomes.Of(done.Outcome), staged.Term, staged.Epoch);
         (bool wasMissed, var primary) = (staged.Lookups != Lookups, new Address(staged.ReplyTo.Node, ActorRole.Order, _self.Number));
         if (verdict == RegisterOutcome.Granted && !wasMissed)
             _staged.Grant(context, staged);
         else
-            context.Send(primary, new OrderVoteResponse(staged.Accept.Ticket, verdict, _promised) { WasMissed = wasMissed });
+            context.Send(primary, new OrderVoteResponse(staged.Ticket, verdict, _promised) { WasMissed = wasMissed });
     }
 
     /// <summary>True when the store has taken this very object, and has not synced it yet.</summary>

@@ -24,6 +24,7 @@ public sealed class ReplicaActor : Actor
     private readonly DotAllocator _dots = new();
     private readonly ReplicaClearing _clearing;
     private readonly ReplicaWrites _writes;
+    private readonly OrderAcceptor _acceptor;
     private readonly ReplicaScans _scans;
     private readonly ReplicaQueries _queries;
     private readonly Proposer _proposer;
@@ -37,6 +38,7 @@ public sealed class ReplicaActor : Actor
         _proposer = new Proposer(options.UnderWayMax, options.StructureBytesMax, shape.Partitions) { CatchUp = ReplicaVotes.CatchUp };
         var votes = new ReplicaVotes(_proposer, _fence, _bound);
         _writes = new ReplicaWrites(options, _bound, _tree, _dots, _clearing, votes, _fence, shape.Partitions);
+        _acceptor = _writes.Order;
         _scans = new ReplicaScans(shape.Partitions);
         _queries = new ReplicaQueries(shape.Partitions, _writes.TakeTicket);
     }
@@ -44,7 +46,7 @@ public sealed class ReplicaActor : Actor
     /// <summary>The initial value holds until the first <see cref="CompletenessChanged"/>.</summary>
     internal Completeness Completeness { get => _writes.Completeness; init => _writes.Completeness = value; }
 
-    internal OrderAcceptor Acceptor => _writes.Order;
+    internal OrderAcceptor Acceptor => _acceptor;
 
     /// <summary>Makes the actor that answers a read of a paged value for this replica.</summary>
     internal Func<ReplicaViewRequest, Address, Actor>? MakeView { get; init; }
@@ -52,14 +54,14 @@ public sealed class ReplicaActor : Actor
     public override void Start(IActorContext context)
     {
         _writes.Pages.Start(context);
-        _writes.Order.Start(context);
+        _acceptor.Start(context);
     }
 
     public override void Receive(IActorContext context, Message message)
     {
         switch (message)
         {
-            case StoreWriteResponse done when StagedAccepts.Asked(done): _writes.Order.OnWritten(context, done); break;
+            case StoreWriteResponse done when StagedAccepts.Asked(done): _acceptor.OnWritten(context, done); break;
             case ReplicaReadRequest read: OnRead(context, read); break;
             case ReplicaPutRequest put: OnPut(context, put); break;
             case ReplicaMergeRequest merge: OnMerge(context, merge); break;
@@ -76,8 +78,8 @@ public sealed class ReplicaActor : Actor
             case StoreReadResponse done: OnStoreReadDone(context, done); break;
             case StoreWriteResponse done: _writes.OnWritten(context, done); break;
             case RegisterVoteRequest vote: _writes.Vote(context, vote); break;
-            case OrderVoteRequest or PreVoteRequest or TermEnded or OutboxDue: _writes.Order.Receive(context, message); break;
-            case VotingAllowed: _proposer.Receive(context, message); _writes.Order.Receive(context, message); break;
+            case OrderVoteRequest or PreVoteRequest or TermEnded or OutboxDue: _acceptor.Receive(context, message); break;
+            case VotingAllowed: _proposer.Receive(context, message); _acceptor.Receive(context, message); break;
             case RegisterRequest or RegisterVoteResponse: _proposer.Receive(context, message); break;
             case ProposalDue or RegisterDeadline or LockWaitDue or HoldsDue: _proposer.Receive(context, message); break;
             case StoreReserveDotsResponse reserved: _writes.OnDotsReserved(context, reserved); break;
@@ -118,7 +120,7 @@ public sealed class ReplicaActor : Actor
 
         ulong ticket = _writes.TakeTicket();
         _reads.Add(ticket, read);
-        _writes.Order.OnLookup(read.Key);
+        _acceptor.OnLookup(read.Key);
         long bytesMax = _writes.Pages.IsOpen(read.Key) ? 0 : read.ObjectBytesMax;
         bool isUse = !read.WithoutValues;
         var request = new StoreReadRequest(read.Key, ticket, context.Self) { ObjectBytesMax = bytesMax, IsUse = isUse };
@@ -129,7 +131,7 @@ public sealed class ReplicaActor : Actor
     {
         if (context.Store.VersionOf(read.Key) is not ( > VersionHash.Damaged and var version) || _writes.Pages.IsDamaged(read.Key))
             return false;
-        _writes.Order.OnLookup(read.Key);
+        _acceptor.OnLookup(read.Key);
         context.Send(read.ReplyTo, new ReplicaReadResponse(read.Ticket, ReplicaOutcome.Done, default)
         {
             Completeness = Completeness,
@@ -173,7 +175,7 @@ public sealed class ReplicaActor : Actor
 
     private void OnScan(IActorContext context, ReplicaScanRequest scan)
     {
-        _writes.Order.OnLookup(key: null);
+        _acceptor.OnLookup(key: null);
         if (_fence.Refuses(context, scan))
             return;
         if (scan.Query is not null)

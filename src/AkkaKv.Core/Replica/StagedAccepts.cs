@@ -5,7 +5,8 @@ namespace AkkaKv.Core.Replica;
 /// <summary>An accept at the store.</summary>
 /// <param name="Version">Of its object.</param>
 /// <param name="Lookups">The acceptor's count of lookups when it was staged.</param>
-internal readonly record struct StagedAccept(Accept Accept, long Epoch, Address ReplyTo, ulong Version, uint Lookups);
+internal readonly record struct StagedAccept(
+    StoreKey Key, ulong Includes, ulong Version, ulong Ticket, uint Term, uint Lookups, long Epoch, Address ReplyTo);
 
 /// <summary>The accepts of one event loop that wait for the disk, and their votes. Its replicas share it.</summary>
 /// <remarks>
@@ -31,7 +32,7 @@ internal sealed class StagedAccepts
     /// <returns>The ticket for the store.</returns>
     public ulong Add(in StagedAccept staged)
     {
-        ulong ticket = TicketOf(staged.Accept.Key);
+        ulong ticket = TicketOf(staged.Key);
         _byTicket.Add(ticket, staged);
         return ticket;
     }
@@ -60,7 +61,7 @@ internal sealed class StagedAccepts
     {
         if (_votes.IsEmpty)
             context.Send(context.Self, OutboxDue.Instance);
-        _votes.Add(staged.ReplyTo, staged.Accept.Ticket);
+        _votes.Add(staged.ReplyTo, staged.Ticket);
     }
 
     public void Flush(IActorContext context) => _votes.Flush(context);

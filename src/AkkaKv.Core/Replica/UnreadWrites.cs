@@ -30,11 +30,11 @@ internal sealed class UnreadWrites(
     public void OnWritten(IActorContext context, in StagedAccept staged, StoreOutcome outcome)
     {
         // The tree may have counted the replaced record as damaged meanwhile.
-        StoreKey key = staged.Accept.Key;
+        StoreKey key = staged.Key;
         if (outcome == StoreOutcome.Failed || (outcome == StoreOutcome.Done && damaged.Remove(context, key)))
             tree.Forget();
         else if (outcome == StoreOutcome.Done)
-            tree.Changed(key, staged.Accept.Includes, staged.Version);
+            tree.Changed(key, staged.Includes, staged.Version);
         clearing.NoteAccept(key);
     }
 }
