@@ -7,6 +7,8 @@ namespace AkkaKv.Commands.Protocol;
 /// <summary>A reply as the bytes that the client gets. Source: the specification of RESP at redis.io.</summary>
 internal readonly struct Reply(ReadOnlyMemory<byte> bytes)
 {
+    private static readonly Reply[] Small = [.. Enumerable.Range(0, 16).Select(static number => Header(':', number))];
+
     public static Reply Ok { get; } = Status("OK");
 
     /// <summary>No reply at all.</summary>
@@ -26,7 +28,7 @@ internal readonly struct Reply(ReadOnlyMemory<byte> bytes)
     /// <summary>The value of an integer.</summary>
     public long Number => long.Parse(bytes.Span[1..^2], CultureInfo.InvariantCulture);
 
-    public static implicit operator Reply(long number) => Header(':', number);
+    public static implicit operator Reply(long number) => (ulong)number < (ulong)Small.Length ? Small[number] : Header(':', number);
 
     public static implicit operator Reply(string text) => Bulk(Encoding.UTF8.GetBytes(text));
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
@@ -23,7 +24,7 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
     private readonly List<VersionedValue> _dropped = [];
     private readonly List<VersionedValue> _added = [];
     private List<RankRange>? _droppedRanges;
-    private RangeSummary? _summary;
+    private StrongBox<RangeSummary>? _summary;
     private long _addedBytes;
     private long _walkedBytes;
 
@@ -66,7 +67,7 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
 
     public DotView Root { get; private set; } = root;
 
-    public RangeSummary Summary => _summary ??= Root.Summary;
+    public RangeSummary Summary => Root.Count == Root.Tree.Count ? Root.Summary : (_summary ??= new(Root.Summary)).Value;
 
     /// <summary>The time, for a decision about an expiry.</summary>
     public long TrustedNowMillis => IsClockAhead ? throw new RefusedException(UpdateErrors.ClockAhead()) : nowMillis;

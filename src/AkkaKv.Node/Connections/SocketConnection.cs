@@ -45,7 +45,7 @@ internal sealed class SocketConnection(Socket socket) : IConnection
         socket.Dispose();
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     private async ValueTask<int> ReceiveAsync(ISocketReadiness loop, Memory<byte> buffer, CancellationToken cancellation)
     {
         // One buffer in each turn would be too little for a peer, which carries the work of many clients.

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using AkkaKv.Node.Connections;
+using AkkaKv.Serving;
 
 namespace AkkaKv.Node.Peers;
 
@@ -28,7 +29,7 @@ internal sealed class ReceiveBuffer(int bytesKept) : IDisposable
     /// <summary>Waits for more bytes.</summary>
     /// <param name="frameBytes">The length of the frame at the start of the buffer, already checked against the limit.</param>
     /// <returns>False when the other side has closed the connection.</returns>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     public async ValueTask<bool> FillAsync(IConnection connection, int frameBytes, CancellationToken cancellation)
     {
         MakeRoom(frameBytes);

@@ -20,7 +20,13 @@ internal sealed class CommandService(
     INodeRuntime runtime, GatewayCalls gateways, GatewayOptions settings, Func<RingSnapshot?> ring, EventLog events, TrafficMeter traffic)
     : ICommandStore
 {
+    private const int SinglesMax = 256;
+
     private static readonly RequestOptions WithoutContext = RequestOptions.Default with { WithoutContext = true };
+
+    // Most runs have one command. Its array is free again with the response.
+    [ThreadStatic]
+    private static Stack<RunCommand[]>? s_singles;
 
     private GatewayOptions _settings = settings;
 
@@ -79,6 +85,12 @@ internal sealed class CommandService(
         }
 
         span?.End(done.Results[0] == default ? OperationResult.Nothing : done.Results[0]);
+        if (run.Length == 1 && done.Results[0].ValueOrDefault is not null && (s_singles ??= new()).Count < SinglesMax)
+        {
+            run[0] = default;
+            s_singles.Push(run);
+        }
+
         return done.Results.Length;
     }
 
@@ -101,7 +113,7 @@ internal sealed class CommandService(
 
     private static RunCommand[] RunOf(string bucket, ReadOnlySpan<PipelinedCommand> commands, bool isResp3)
     {
-        var run = new RunCommand[commands.Length];
+        RunCommand[] run = commands.Length == 1 && s_singles is { Count: > 0 } free ? free.Pop() : new RunCommand[commands.Length];
         for (int at = 0; at < run.Length; at++)
         {
             var operation = new CommandOperation(commands[at].Parts, isResp3, commands[at].Parsed);
