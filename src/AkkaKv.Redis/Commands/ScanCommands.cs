@@ -49,10 +49,15 @@ internal static class ScanCommands
 
         using var found = new ReplyList(client.Node.Gate);
         ulong next = 0;
+        Dictionary<byte[], string> used = await TypesOfUsedAsync(client, pattern);
+        foreach (byte[] name in used.Keys.Where(name => cursor == 0 && Fits(used[name])))
+            found.Add(Reply.Bulk(name));
         KeyQuery query = QueryOf(client, pattern, cursor << CursorShift, (int)Math.Clamp(count, CountMin, KeyQuery.LimitMax));
         await foreach (KeyList page in PagesAsync(client, query))
         {
-            foreach (byte[] name in await OfTypeAsync(client, NamesOf(client, page, pattern), type))
+            ILookup<bool, byte[]> byUse = NamesOf(client, page.Keys, pattern).ToLookup(used.ContainsKey);
+            byte[][] others = await OfTypeAsync(client, [.. byUse[false]], type);
+            foreach (byte[] name in others.Concat(byUse[true].Where(name => cursor > 0 && Fits(used[name]))))
                 found.Add(Reply.Bulk(name));
             next = (page.NextCursor ?? 0) >> CursorShift;
             if ((count -= page.Keys.Count) <= 0 && next > cursor)
@@ -60,14 +65,28 @@ internal static class ScanCommands
         }
 
         return Reply.Array($"{next}", Reply.Array(found.Items));
+
+        bool Fits(string own) => own != "none" && (type ?? own) == own;
     }
 
     private static async ValueTask<Reply> KeysAsync(RedisClient client, Request request)
     {
         using var found = new ReplyList(client.Node.Gate);
-        await foreach (KeyList page in PagesAsync(client, QueryOf(client, request[1])))
-            Array.ForEach(NamesOf(client, page, request[1]), name => found.Add(Reply.Bulk(name)));
+        Dictionary<byte[], string> used = await TypesOfUsedAsync(client, request[1]);
+        IAsyncEnumerable<byte[]> others = PagesAsync(client, QueryOf(client, request[1]))
+            .SelectMany(page => NamesOf(client, page.Keys, request[1]).Where(name => !used.ContainsKey(name)));
+        await foreach (byte[] name in others.Concat(used.Keys.Where(name => used[name] != "none").ToAsyncEnumerable()))
+            found.Add(Reply.Bulk(name));
         return Reply.Array(found.Items);
+    }
+
+    // A listing comes from the index, which does not have the writes of the running transaction.
+    private static async ValueTask<Dictionary<byte[], string>> TypesOfUsedAsync(RedisClient client, byte[]? pattern)
+    {
+        byte[][] names = NamesOf(client, client.Running?.Keys.Where(key => key.Bucket == client.Bucket) ?? [], pattern);
+        KeyStep[] steps = [.. names.Select(name => new KeyStep(client.KeyOf(name), Request.Of("type", name)))];
+        Reply[] types = steps is [] ? [] : await client.Running!.RunAsync(steps);
+        return names.Zip(types.Select(static type => type.Text)).ToDictionary(BytesComparer.Instance);
     }
 
     private static async ValueTask<Reply> CountAsync(RedisClient client, Request request)
@@ -76,7 +95,7 @@ internal static class ScanCommands
         if (client.Login.Allows(Permissions.Read, query.Bucket, []))
             return Unless(await node.AdmitAsync(() => node.Api.CountKeysAsync(query, client.Closed))).Counted;
         await foreach (KeyList page in PagesAsync(client, query))
-            count += NamesOf(client, page).Length;
+            count += NamesOf(client, page.Keys).Length;
         return count;
     }
 
@@ -85,7 +104,7 @@ internal static class ScanCommands
         KeyQuery query = QueryOf(client, pattern: null, (ulong)Random.Shared.NextInt64() << 1, RandomKeys);
         await foreach (KeyList page in PagesAsync(client, query).Concat(PagesAsync(client, query with { Cursor = 0 })))
         {
-            if (NamesOf(client, page) is { Length: > 0 } names)
+            if (NamesOf(client, page.Keys) is { Length: > 0 } names)
                 return Reply.Bulk(names[Random.Shared.Next(names.Length)]);
         }
 
@@ -128,9 +147,9 @@ internal static class ScanCommands
             ? throw new RedisException($"TRYAGAIN Keys may be missing, because {string.Join(", ", owners)} did not respond.")
             : RedisException.Unless(result);
 
-    private static byte[][] NamesOf(RedisClient client, KeyList page, byte[]? pattern = null)
+    private static byte[][] NamesOf(RedisClient client, IEnumerable<EntryKey> keys, byte[]? pattern = null)
     {
-        IEnumerable<EntryKey> readable = page.Keys.Where(key => client.Login.Allows(Permissions.Read, key.Bucket, key.Name.Span));
+        IEnumerable<EntryKey> readable = keys.Where(key => client.Login.Allows(Permissions.Read, key.Bucket, key.Name.Span));
         return [.. Glob.Filter(pattern, readable.Select(static key => key.Name.ToArray()))];
     }
 

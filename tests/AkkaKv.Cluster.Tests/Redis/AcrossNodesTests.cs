@@ -94,7 +94,10 @@ public sealed class AcrossNodesTests(ITestOutputHelper output, SharedCluster sha
 
         second.Pipeline([$"select {database}", "set {t}lasting 1", "set kept 1 px 900", "set kept 2", "sadd members 1", "pexpire members 900", .. keys.Select(key => $"set {key} 1 px 900")]);
 
-        Enumerable.Range(0, 21).Select(_ => first.Read().Split('$')[^1]).ToArray().ShouldBe([.. keys, "members"], ignoreOrder: true);
+        second.Ask("set last 1 px 3000");
+
+        Enumerable.Range(0, 99).Select(_ => first.Read().Split('$')[^1]).TakeWhile(key => key != "last").ToArray()
+            .ShouldBe([.. keys, "members"], ignoreOrder: true);
     });
 
     [Theory]

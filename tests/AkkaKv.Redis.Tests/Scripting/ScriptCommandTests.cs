@@ -16,6 +16,7 @@ public sealed class ScriptCommandTests
     [InlineData("""eval "#!lua flags=no-writes\nreturn redis.call('del', 'k')" 0""", "^-ERR Write commands are not allowed")]
     [InlineData("""set k 1;eval "redis.call('select', 1)" 0;get k""", @"\$1 1$")]
     [InlineData($"script load 'return 1';evalsha {ShaOfOne} 0;script flush;evalsha {ShaOfOne} 0", $@"{ShaOfOne} :1 \+OK -NOSCRIPT")]
+    [InlineData("""set {t}a 1;eval "redis.call('rename', '{t}a', '{t}b') return {redis.call('keys', '*'), redis.call('scan', 0)[2]}" 0""", @"\*2( \*1 \$4 \{t}b){2}$")]
     public async Task Scripts_follow_Redis(string lines, string expected) => (await new TestNode(access: null).AskAsync(lines)).ShouldMatch(expected);
 
     [Theory]
