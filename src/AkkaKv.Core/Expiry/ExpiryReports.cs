@@ -35,7 +35,7 @@ internal sealed class ExpiryReports
         foreach (KeyExpired expiry in done.Expiries)
         {
             if (expiry.AtMillis <= now)
-                context.Send(new Address(context.Self.Node, ActorRole.Network, 0), expiry);
+                context.Send(new Address(context.Self.Node, ActorRole.EventLog, 0), expiry);
             else
                 next = Math.Min(next ?? long.MaxValue, expiry.AtMillis);
         }

@@ -26,6 +26,7 @@ public sealed class EventLogActor(WatchOptions options) : Actor
         {
             case EventPullRequest pull: OnPull(context, pull); break;
             case KeyWritten written: OnWritten(context, written.Event); break;
+            case KeyExpired expired: OnExpired(context, expired); break;
             case PullWaitEnded: RespondToAll(context); break;
             case EventsDropped: End(context); break;
             case PeersWanted peers: _members = peers.Others.Count + 1; break;
@@ -58,6 +59,10 @@ public sealed class EventLogActor(WatchOptions options) : Actor
         _buffer?.Add(written, options.ShareOf(_members));
         RespondToAll(context);
     }
+
+    // An expiry is no write, so the log leaves it out. The host listens only on this actor's event loop.
+    private static void OnExpired(IActorContext context, KeyExpired expired) =>
+        context.Send(context.Self with { Role = ActorRole.Network }, expired);
 
     private void End(IActorContext context)
     {

@@ -7,6 +7,7 @@ internal sealed class ClusterChannels
 {
     private const string ListCall = "topics.list";
     private const string CountCall = "topics.count";
+    private const string ReceiversCall = "topics.receivers";
     private const string ShardCall = "shard.publish";
 
     private readonly PeerNodes _peers;
@@ -18,6 +19,7 @@ internal sealed class ClusterChannels
         (_peers, _isCluster) = (peers, isCluster);
         peers.Serve(ListCall, 2, call => own.NamesOf(KindOf(call)).Where(name => call.Count == 2 || Glob.Matches(call[2], name)));
         peers.Serve(CountCall, 2, call => call.Parts.Skip(2).Select(name => Request.Digits(own.CountOf(new Topic(name, KindOf(call))))));
+        peers.Serve(ReceiversCall, 3, call => [Request.Digits(own.CountReceivers(new Topic(call[2], KindOf(call))))]);
         peers.Serve(ShardCall, 3, call => [Request.Digits(own.DeliverToShard(call[1], call[2]))]);
     }
 
@@ -39,6 +41,10 @@ internal sealed class ClusterChannels
     /// <summary>Any node takes the subscribers of any slot, so a sharded channel only has names of its own.</summary>
     public async Task<long> PublishToShardAsync(byte[] channel, byte[] message) =>
         SumAt(0, await _peers.AskAllAsync(Request.Of(ShardCall, channel, message)));
+
+    /// <inheritdoc cref="Subscriptions.CountReceivers"/>
+    public async Task<long> CountReceiversAsync(Topic channel) =>
+        SumAt(0, await _peers.AskAllAsync(Request.Of(ReceiversCall, Request.Digits((int)channel.Kind), channel.Name)));
 
     private static TopicKind KindOf(Request call) => (TopicKind)call.Integer(1);
 

@@ -30,12 +30,10 @@ internal sealed class NodeScripts
     public async ValueTask<Script> CompileAsync(byte[] source)
     {
         var script = new Script(source);
-        if (Cache.Find(script.Sha) is null)
-        {
-            (await Threads.CompileAsync(script)).UnlessError();
-            Cache.Add(script, isLoaded: false);
-        }
-
+        if (Cache.Find(script.Sha) is { } known)
+            return known;
+        (await Threads.CompileAsync(script)).UnlessError();
+        Cache.Add(script, isLoaded: false);
         return script;
     }
 

@@ -157,6 +157,16 @@ internal sealed class Subscriptions
             return _clients.GetValueOrDefault(topic)?.Count ?? 0;
     }
 
+    /// <summary>The subscriptions to a channel, with those to its patterns.</summary>
+    public int CountReceivers(Topic channel)
+    {
+        lock (_lock)
+        {
+            return _patterns.Where(one => channel.Kind != TopicKind.Shard && Glob.Matches(one.Name, channel.Name))
+                .Append(channel).Sum(CountOf);
+        }
+    }
+
     public void DisconnectKeyspace()
     {
         RedisClient[] clients;

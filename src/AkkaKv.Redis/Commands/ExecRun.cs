@@ -62,8 +62,7 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
             else if (RunsInPlace(command, hasWritten))
             {
                 replyBytes += await RunGatheredAsync(transaction, isLast: false);
-                bool flushes = request.Name is "flushdb" or "flushall";
-                _replies[index] = await (flushes ? FlushAsync(transaction, request) : Atomic.CallAsync(client, request));
+                _replies[index] = await Atomic.CallAsync(client, request);
                 if ((replyBytes += _replies[index].Bytes.Length) > client.Node.RequestBytesMax)
                     throw RedisException.TooMuchWork($"the reply would exceed {client.Node.RequestBytesMax} bytes. Nothing was changed.");
             }
@@ -100,28 +99,5 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
         _steps.Clear();
         _gathered.Clear();
         return replies.Sum(static reply => (long)reply.Bytes.Length);
-    }
-
-    // Emptying a bucket cannot be undone, so the transaction deletes the keys that a scan finds, and its own.
-    private async ValueTask<Reply> FlushAsync(KeyTransaction transaction, Request request)
-    {
-        if (request.Count > 2 || (request.Count == 2 && request.Keyword(1) is not ("sync" or "async")))
-            return RedisException.Syntax.Reply;
-        IReadOnlyList<string> buckets = request.Name == "flushdb" ? [client.Bucket] : RedisClient.Buckets;
-        HashSet<EntryKey> found = [.. transaction.Keys.Where(key => buckets.Contains(key.Bucket))];
-        foreach (string bucket in buckets)
-        {
-            for (ulong? cursor = 0; cursor is { } from && found.Count <= TransactionErrors.KeysMax;)
-            {
-                KeyPage page = RedisException.Unless(await client.Node.Api.ScanAsync(bucket, from, client.Closed));
-                found.UnionWith(page.IsComplete ? page.Keys : throw RedisException.Of(OrderErrors.NoMajority()));
-                cursor = page.NextCursor;
-            }
-        }
-
-        client.Login.AuditChange(AccessRules.ActionOf(request), $"Deletes all keys of {string.Join(' ', buckets)}.");
-        transaction.RequireAll(
-            await transaction.RunAsync([.. found.Select(static key => new KeyStep(key, KeyTransaction.WriteOf(key, null)))]));
-        return Reply.Ok;
     }
 }

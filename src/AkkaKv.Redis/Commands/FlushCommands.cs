@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Execution;
 
 namespace AkkaKv.Redis.Commands;
 
@@ -28,6 +29,30 @@ internal static class FlushCommands
     {
         if (request.Count > 2 || (request.Count == 2 && request.Keyword(1) is not ("sync" or "async")))
             throw RedisException.Syntax;
-        return EmptyAsync(client, AccessRules.ActionOf(request), buckets);
+        return client.Running is null
+            ? EmptyAsync(client, AccessRules.ActionOf(request), buckets)
+            : DeleteEachAsync(client, request, buckets);
+    }
+
+    // Emptying a bucket cannot be undone, so the transaction deletes the keys that a scan finds, and its own.
+    private static async ValueTask<Reply> DeleteEachAsync(RedisClient client, Request request, IReadOnlyList<string> buckets)
+    {
+        KeyTransaction transaction = client.Running!;
+        HashSet<EntryKey> found = [.. transaction.Keys.Where(key => buckets.Contains(key.Bucket))];
+        foreach (string bucket in buckets)
+        {
+            for (ulong? cursor = 0; cursor is { } from && found.Count <= TransactionErrors.KeysMax;)
+            {
+                if (!(await client.Node.Api.ScanAsync(bucket, from, client.Closed)).TryGetValue(out KeyPage? page, out KvError? error))
+                    throw transaction.Fail(RedisException.Of(error));
+                found.UnionWith(page.IsComplete ? page.Keys : throw transaction.Fail(RedisException.Of(OrderErrors.NoMajority())));
+                cursor = page.NextCursor;
+            }
+        }
+
+        client.Login.AuditChange(AccessRules.ActionOf(request), $"Deletes all keys of {string.Join(' ', buckets)}.");
+        transaction.RequireAll(
+            await transaction.RunAsync([.. found.Select(static key => new KeyStep(key, KeyTransaction.WriteOf(key, null)))]));
+        return Reply.Ok;
     }
 }

@@ -23,9 +23,12 @@ internal sealed class ScriptCalls(RedisClient client, LockAccess locks, bool isR
         if (RefusalOf(request, isOnLock) is { } refusal)
             return Reply.Error(refusal);
         client.Resp = resp;
+        if (OnEmptyName(request) is { } absent)
+            return absent;
         if (!needsReply && !isOnLock && Atomic.TryDefer(client, request))
             return 0;
-        ValueTask<Reply> call = Atomic.CallAsync(client, request);
+        ValueTask<Reply> call =
+            needsReply && request.Name is "publish" or "spublish" ? PublishAsync(request) : Atomic.CallAsync(client, request);
 
         // This is the script's own thread, and Lua cannot yield from every place.
         Reply reply = call.IsCompleted ? call.Result : call.AsTask().GetAwaiter().GetResult();
@@ -37,6 +40,22 @@ internal sealed class ScriptCalls(RedisClient client, LockAccess locks, bool isR
         ? Authorization.Allows(client, command, request)
         : null;
 
+    // Libraries pass an empty name for a key that they do not need, and some then read or delete it. No such key can exist.
+    private Reply? OnEmptyName(Request request)
+    {
+        if (request.Parts is not [_, [], ..] || CommandTable.Find(request) is not KeyCommand command || !command.HasOneKey(request))
+            return default(Reply?);
+        KeyState absent = client.Node.Store.StateOf(value: null, client.Running!.Now);
+        absent.Resp = client.Resp;
+        Reply reply = command.Apply(absent, request);
+        return absent.IsChanged ? default(Reply?) : reply;
+    }
+
+    // The message follows the commit, so the script gets the number of the present subscribers.
+    private async ValueTask<Reply> PublishAsync(Request request) => await Atomic.CallAsync(client, request) is { IsError: true } refusal
+        ? refusal
+        : await client.Node.Channels.CountReceiversAsync(new(request[1], request.Name == "publish" ? TopicKind.Channel : TopicKind.Shard));
+
     // The others change the connection, or have an effect that an abort could not undo.
     private static bool IsForScripts(Command command) => command switch
     {
@@ -44,7 +63,7 @@ internal sealed class ScriptCalls(RedisClient client, LockAccess locks, bool isR
         KeyCommand { TimeoutIndex: -1 } => false, // Redis 7.0 allows only BLMPOP and BZMPOP.
         KeyCommand or NodeCommand { JoinsTransaction: true } => true,
         _ => command.Name is "ping" or "echo" or "time" or "select" or "info" or "command" or "cluster" or "id.next"
-            or "publish" or "spublish" or "pubsub" or "keys" or "scan" or "randomkey" or "dbsize",
+            or "publish" or "spublish" or "pubsub" or "keys" or "scan" or "randomkey" or "dbsize" or "flushdb" or "flushall",
     };
 
     private string? RefusalOf(Request request, bool isOnLock)

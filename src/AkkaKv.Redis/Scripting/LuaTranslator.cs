@@ -21,6 +21,8 @@ internal sealed class LuaTranslator
     private bool _mayBeginStatement;
     private int _depth;
     private int _jumps;
+    private int _usesOfArg;
+    private int _ellipses;
 
     private LuaTranslator(string source) => _lexer = new LuaLexer(source);
 
@@ -109,10 +111,22 @@ internal sealed class LuaTranslator
             Copy();
         if (IsAtLiteral)
             Copy();
-        else if (Token is "function" or "{")
-            CopyNested(Token == "{" ? "}" : "end");
+        else if (Token == "function")
+            CopyFunction();
+        else if (Token == "{")
+            CopyNested("}");
         else if (_lexer.IsName || Token == "(")
             CopyCallsAndFields();
+    }
+
+    // In Lua 5.1 a function also finds its variable arguments in the table "arg", unless it uses "...".
+    private void CopyFunction()
+    {
+        (int first, int uses, int ellipses) = (_output.Count, _usesOfArg, _ellipses);
+        CopyNested("end");
+        if (_usesOfArg > uses && _ellipses == ellipses + 1 && _output.IndexOf(")", first) is > 0 and var end && _output[end - 2] == "...")
+            _output[end] += " local arg = {n = _G.select('#', ...), ...};";
+        _ellipses = ellipses;
     }
 
     private void CopyCallsAndFields()
@@ -155,6 +169,8 @@ internal sealed class LuaTranslator
     {
         if (Token is "and" or "or" or "elseif" or "break" && ++_jumps > JumpsMax)
             throw new LuaException($"a script must have at most {JumpsMax} of 'and', 'or', 'elseif' and 'break'");
+        _usesOfArg += Token == "arg" ? 1 : 0;
+        _ellipses += Token == "..." ? 1 : 0;
         _output.Add(_lexer.Space);
         _output.Add(Token switch
         {

@@ -5,6 +5,9 @@ local library = {}
 
 local MOVED_BY_C_MAX = 1 << 20
 
+-- As in Redis. Some programs search for this limit, and choose the size of their commands by it.
+local UNPACKED_MAX = 8000
+
 local function shift(list, first, last, by)
   if first > 0 and last < MOVED_BY_C_MAX and not getmetatable(list) then
     table.move(list, first, last, first + by)
@@ -75,7 +78,10 @@ for name, iterate in next, { foreach = pairs, foreachi = ipairs } do
 end
 
 function host.globals.unpack(list, first, last)
-  return table.unpack(readable(list, 1, "unpack"), first and integer(first, 2, "unpack"), last and integer(last, 3, "unpack"))
+  list = readable(list, 1, "unpack")
+  first, last = first and integer(first, 2, "unpack") or 1, last and integer(last, 3, "unpack") or #list
+  if last - first >= UNPACKED_MAX then host.fail("too many results to unpack") end
+  return table.unpack(list, first, last)
 end
 
 host.globals.table = host.readonly(library)

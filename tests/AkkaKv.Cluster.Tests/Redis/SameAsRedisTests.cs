@@ -79,7 +79,7 @@ public sealed class SameAsRedisTests(ITestOutputHelper output, SharedCluster sha
         sort I by w_* desc G, sort Z by h_*->f J, sort I by none S G, sort I S G store out;lrange out 0 -1,
         L incrby K E, L mget K K, L rpush I D, L lpop I N, L zrange Z 0 -1 withscores, L rename K K, L set K V get, L sort I alpha,
         L blpop I 0, L blmove I I left left 0, L bzpopmin Z 0, L blmpop 0 1 I left, L xread block 1 streams x 0,
-        L lmove I I left right, L get, L none, L multi, L ping, L select 1, L publish c V, L bitop or K K K,
+        L exists '', L del '', L lmove I I left right, L get, L none, L multi, L ping, L select 1, L publish c V, L bitop or K K K,
         multi;L incr K;get K;L del K;exec, watch K;L set K V;multi;append K V;exec, multi;sort I alpha store out;ping;publish c V;exec,
         eval return E, evalsha V 0, script exists V, pubsub numsub c, pubsub numpat, spublish c V
         """.Split(',', StringSplitOptions.TrimEntries);

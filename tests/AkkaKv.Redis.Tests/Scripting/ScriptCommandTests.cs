@@ -17,6 +17,11 @@ public sealed class ScriptCommandTests
     [InlineData("""set k 1;eval "redis.call('select', 1)" 0;get k""", @"\$1 1$")]
     [InlineData($"script load 'return 1';evalsha {ShaOfOne} 0;script flush;evalsha {ShaOfOne} 0", $@"{ShaOfOne} :1 \+OK -NOSCRIPT")]
     [InlineData("""set {t}a 1;eval "redis.call('rename', '{t}a', '{t}b') return {redis.call('keys', '*'), redis.call('scan', 0)[2]}" 0""", @"\*2( \*1 \$4 \{t}b){2}$")]
+    [InlineData("""eval "local function f(a, ...) return arg.n .. arg[1] end return f(4, 5, 6)" 0""", " 25$")]
+    [InlineData("""eval "return unpack({}, 1, 9000)" 0""", "too many results to unpack")]
+    [InlineData("""eval "return redis.call('exists', KEYS[1]) + redis.call('del', KEYS[1])" 1 '' """, "^:0$")]
+    [InlineData("""set k 1;eval "return redis.call('flushdb')" 0;get k""", @"^\+OK \+OK \$-1$")]
+    [InlineData("""hello 3;subscribe c;psubscribe c*;eval "return redis.call('publish', 'c', 'm') * 10" 0""", " :20$")]
     public async Task Scripts_follow_Redis(string lines, string expected) => (await new TestNode(access: null).AskAsync(lines)).ShouldMatch(expected);
 
     [Theory]
