@@ -118,6 +118,16 @@ public sealed class AcrossNodesTests(ITestOutputHelper output, SharedCluster sha
         return Task.CompletedTask;
     });
 
+    [Fact]
+    public Task A_script_empties_its_database_and_lists_its_own_writes() => RunAsync((first, second, _) =>
+    {
+        first.Ask("set old 1");
+
+        first.Ask("""eval "redis.call('flushdb') redis.call('set', 'new', 1) return redis.call('keys', '*')" 0""").ShouldBe("*1 $new");
+
+        second.Ask("mget old new").ShouldBe("*2 $-1 $1");
+    });
+
     private Task RunAsync(Action<RawClient, RawClient, RawClient> test) => shared.RunAsync(output, cluster =>
     {
         using RawClient first = new(cluster.Nodes[0].ClientPort()), second = new(cluster.Nodes[1].ClientPort()), third = new(cluster.Nodes[2].ClientPort());

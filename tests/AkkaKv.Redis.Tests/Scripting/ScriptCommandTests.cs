@@ -20,7 +20,6 @@ public sealed class ScriptCommandTests
     [InlineData("""eval "local function f(a, ...) return arg.n .. arg[1] end return f(4, 5, 6)" 0""", " 25$")]
     [InlineData("""eval "return unpack({}, 1, 9000)" 0""", "too many results to unpack")]
     [InlineData("""eval "return redis.call('exists', KEYS[1]) + redis.call('del', KEYS[1])" 1 '' """, "^:0$")]
-    [InlineData("""set k 1;eval "return redis.call('flushdb')" 0;get k""", @"^\+OK \+OK \$-1$")]
     [InlineData("""hello 3;subscribe c;psubscribe c*;eval "return redis.call('publish', 'c', 'm') * 10" 0""", " :20$")]
     public async Task Scripts_follow_Redis(string lines, string expected) => (await new TestNode(access: null).AskAsync(lines)).ShouldMatch(expected);
 
