@@ -11,6 +11,9 @@ public sealed class HangfireJobs : JobActivator, IDisposable
 {
     private const int BacklogMax = 100;
 
+    // Fewer would leave most workers polling an empty queue.
+    private const int ProducersOfNode = 5;
+
     private readonly ConcurrentDictionary<int, int> _runs = new();
     private readonly ConnectionMultiplexer[] _connections;
     private readonly RedisStorage[] _storages;
@@ -37,7 +40,7 @@ public sealed class HangfireJobs : JobActivator, IDisposable
     public override object ActivateJob(Type jobType) => new Job(_runs);
 
     /// <summary>Only a job without an acknowledgement is enqueued again, so a lost one never runs.</summary>
-    public Task EnqueueAsync(int count) => Task.WhenAll(_storages.Select(async storage =>
+    public Task EnqueueAsync(int count) => Task.WhenAll(_storages.SelectMany(one => Enumerable.Repeat(one, ProducersOfNode)).Select(async storage =>
     {
         var client = new BackgroundJobClient(storage);
         while (Interlocked.Increment(ref _lastNumber) is var number && number <= count)

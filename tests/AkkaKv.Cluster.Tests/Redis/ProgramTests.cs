@@ -126,6 +126,9 @@ public sealed class ProgramTests(ITestOutputHelper output)
     private async Task WithMeshAsync(Func<ProcessCluster, PeerMesh, Task> test)
     {
         await using var mesh = new PeerMesh();
-        await ProcessCluster.RunAsync(output, RedisCluster.Shape with { MemberFor = mesh.MemberFor }, cluster => test(cluster, mesh));
+
+        // The nodes share the cores, as those of a local cluster do.
+        string[] settings = [.. RedisCluster.Shape.Settings, $"--Node:Loops={Math.Max(1, Environment.ProcessorCount / 3)}"];
+        await ProcessCluster.RunAsync(output, RedisCluster.Shape with { MemberFor = mesh.MemberFor, Settings = settings }, cluster => test(cluster, mesh));
     }
 }
