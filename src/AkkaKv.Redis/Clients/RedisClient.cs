@@ -41,6 +41,9 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
     /// <summary>The transaction in which its present command runs; null for none.</summary>
     public KeyTransaction? Running { get; set; }
 
+    /// <summary>When one of its transactions last failed for lack of a primary or a majority; null for never.</summary>
+    public long? GaveUpAt { get; set; }
+
     public HashSet<Topic> Channels { get; } = [];
 
     /// <summary>The number of <see cref="Channels"/> of each kind. Other connections read it, and must not enumerate that set.</summary>

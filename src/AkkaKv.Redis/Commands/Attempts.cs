@@ -83,7 +83,10 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     {
         (bool wasGrouped, TimeSpan timeout) = (_isGrouped, Node.Gate.Limits.RequestTimeout);
         bool hasTime = elapsed < (2 * client.Options.Timeout ?? PatienceTimeouts * timeout);
-        bool waits = hasTime && !client.Closed.IsCancellationRequested && !Node.Stopping.IsCancellationRequested;
+
+        // During an outage, the waits of a pipeline must not add up.
+        bool isOutage = client.GaveUpAt is { } last && Node.Clock.GetElapsedTime(last) < timeout;
+        bool waits = hasTime && !isOutage && !client.Closed.IsCancellationRequested && !Node.Stopping.IsCancellationRequested;
 
         // Another member or a deferred write may have caused the refusal.
         _isGrouped &= error.Refusal == KvErrorCode.PreconditionFailed && _used.Count <= TransactionGroups.KeysMax;
@@ -100,6 +103,9 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
                 when waits && elapsed - (_majorityLostAt ??= elapsed) < MajorityPatienceTimeouts * timeout:
             case KvErrorCode.QuorumNotReached when waits:
                 return RetryPause;
+            case KvErrorCode.NotEnoughReplicas or KvErrorCode.NotReady or KvErrorCode.QuorumNotReached:
+                client.GaveUpAt = Node.Clock.GetTimestamp();
+                throw error;
             default:
                 throw error;
         }

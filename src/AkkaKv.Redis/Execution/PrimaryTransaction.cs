@@ -47,6 +47,9 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, IReadOnlyColl
     /// <summary>Gets the key of each command.</summary>
     public HashSet<EntryKey>? KeyLog { get; set; }
 
+    /// <summary>It has the commands of an earlier transaction that shares its commit.</summary>
+    public bool IsShared { get; set; }
+
     public long WrittenBytes { get; private set; }
 
     /// <inheritdoc cref="ICommandTransaction.IsObserved"/>

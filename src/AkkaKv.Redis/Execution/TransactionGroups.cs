@@ -34,6 +34,7 @@ internal sealed class TransactionGroups(ICommandStore commands, KeyStore store, 
     public static async ValueTask<bool> HasRoomAsync(PrimaryTransaction transaction, TimeSpan runTime)
     {
         await transaction.TakeKeysAsync();
+        transaction.IsShared = true;
         return !transaction.IsObserved && transaction.WrittenBytes < WrittenBytesMax && runTime < RunTimeMax;
     }
 

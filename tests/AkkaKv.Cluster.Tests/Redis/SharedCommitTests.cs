@@ -69,6 +69,10 @@ public sealed class SharedCommitTests(ITestOutputHelper output, SharedCluster sh
         }
     });
 
+    [Fact]
+    public Task A_listing_in_a_script_has_the_keys_of_the_script_before_it() => RunAsync(clients =>
+        clients[0].Pipeline(Count, """eval "return redis.call('keys', 'twi*')" 0""").ShouldBe([":1", "*1 $twin"]));
+
     private Task RunAsync(Action<RawClient[]> test) => shared.RunAsync(output, cluster =>
     {
         RawClient[] clients = [.. Enumerable.Range(0, 12).Select(at => new RawClient(cluster.Nodes[at % 3].ClientPort()))];
