@@ -73,6 +73,9 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
                     .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             }
 
+            // An element that is taken for a client that has left is lost.
+            if (Offered is not null)
+                client.Closed.ThrowIfCancellationRequested();
             _keys.UnionWith(_used);
             _options = _options with { IsOptimistic = false, IsRepeated = true };
         }
@@ -134,8 +137,12 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     {
         if (_isGrouped)
         {
-            await Node.Groups!.CommitAsync(new GroupMember(_keys, _options, IsScript, RunBodyAsync));
-            return await RunEffectsAsync();
+            Task<Reply>? effects = null;
+            await Node.Groups!.CommitAsync(new GroupMember(_keys, _options, IsScript, RunBodyAsync)
+            {
+                AppendEffects = earlier => _result.Effects is [] ? earlier : effects = RunEffectsAfterAsync(earlier),
+            });
+            return effects is null ? _result.Reply : await effects;
         }
 
         ICommandTransaction core = (_options.IsRepeated ? null : Offered) ?? Node.Commands!.Begin(_options);
@@ -187,6 +194,12 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
 
         if (transaction.Failure is { } failure)
             throw failure;
+    }
+
+    private async Task<Reply> RunEffectsAfterAsync(Task earlier)
+    {
+        await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        return await RunEffectsAsync();
     }
 
     private async ValueTask<Reply> RunEffectsAsync()

@@ -42,7 +42,12 @@ internal static class ScriptCommands
             (int database, RespVersion resp) = (client.Database, client.Resp);
             var locks = new LockAccess(client, keys, arguments);
             var calls = new ScriptCalls(client, locks, isReadOnly || script.Writes is false);
-            var run = new ScriptRun(script, keys, arguments, resp) { Call = calls.Run, CallUnread = calls.RunUnread, Allows = calls.Allows };
+            var run = new ScriptRun(script, keys, arguments, resp)
+            {
+                Call = calls.Run,
+                CallUnread = calls.RunUnread,
+                Allows = calls.Allows,
+            };
             try
             {
                 Reply reply = await scripts.Threads.RunAsync(run);

@@ -60,6 +60,7 @@ internal sealed class TransactionGroups(ICommandStore commands, KeyStore store, 
 
     private async Task ServeAsync(MemberQueue queue, List<GroupMember> group)
     {
+        Task effects = Task.CompletedTask;
         while (group.Count > 0)
         {
             (List<GroupMember> ended, Exception? error) = await RunAsync(group, queue.Keys);
@@ -72,11 +73,26 @@ internal sealed class TransactionGroups(ICommandStore commands, KeyStore store, 
                 queue.Filled = waits ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
             }
 
+            if (error is null)
+                effects = ended.Aggregate(effects, static (earlier, member) => member.AppendEffects(earlier));
             ended.ForEach(member => member.Ended.SetResult(error));
             if (queue.Filled is { } filled)
                 await Task.WhenAny(filled.Task, Task.Delay(ReturnPatience, clock));
+
+            // The queue lasts until its effects have run, so that those of the next member cannot overtake them.
+            if (!effects.IsCompleted)
+                await Task.WhenAny(effects, NextMemberAsync(queue));
             lock (_lock)
                 group = TakeGroup(queue);
+        }
+    }
+
+    private Task NextMemberAsync(MemberQueue queue)
+    {
+        lock (_lock)
+        {
+            (queue.Expected, queue.Filled) = (1, new(TaskCreationOptions.RunContinuationsAsynchronously));
+            return queue.Waiting.Count > 0 ? Task.CompletedTask : queue.Filled.Task;
         }
     }
 

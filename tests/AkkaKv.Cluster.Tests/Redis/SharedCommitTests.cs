@@ -73,6 +73,21 @@ public sealed class SharedCommitTests(ITestOutputHelper output, SharedCluster sh
     public Task A_listing_in_a_script_has_the_keys_of_the_script_before_it() => RunAsync(clients =>
         clients[0].Pipeline(Count, """eval "return redis.call('keys', 'twi*')" 0""").ShouldBe([":1", "*1 $twin"]));
 
+    [Fact]
+    public Task The_scripts_of_one_node_publish_in_the_order_of_their_writes() => RunAsync(clients =>
+    {
+        RawClient[] writers = [.. clients.Where((_, at) => at % 3 == 0)];
+        clients[1].Ask("subscribe counts");
+        for (int round = 0; round < Rounds; round++)
+        {
+            Array.ForEach(writers, one => one.Send("""eval "redis.call('publish', 'counts', redis.call('incr', KEYS[1]))" 1 n"""));
+            Array.ForEach(writers, one => one.Read().ShouldBe("$-1"));
+        }
+
+        for (int count = 1; count <= Rounds * writers.Length; count++)
+            clients[1].Read().ShouldEndWith($"${count}");
+    });
+
     private Task RunAsync(Action<RawClient[]> test) => shared.RunAsync(output, cluster =>
     {
         RawClient[] clients = [.. Enumerable.Range(0, 12).Select(at => new RawClient(cluster.Nodes[at % 3].ClientPort()))];
