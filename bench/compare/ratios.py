@@ -1,4 +1,4 @@
-"""Measures three nodes beside Redis, etcd and an earlier build, in turns, and prints Markdown. See run.sh.
+"""Measures three nodes, and those of an earlier build, in turns with Redis and etcd, and prints Markdown. See run.sh.
 
 Loads have 50 connections and values of 100 bytes. A figure is the median of the rounds. An error or a miss ends the run.
 """
@@ -41,6 +41,10 @@ class Row:
     other: Load | None = None
     figure: str = "rate"
 
+    def loads(self, of_base: bool) -> list[Load]:
+        """Each build has its own rounds of the other system, because the machine's speed changes within minutes."""
+        return [dataclasses.replace(load, of_base=of_base) for load in (self.load, self.other) if load]
+
 
 def beside(title: str, load: Load, system: str) -> Row:
     return Row(f"{title} ÷ {system}", load, load.on(system))
@@ -66,6 +70,10 @@ TABLE = {
     ],
 }
 PARTS = [*TABLE, "cache", "embedded", "young"]
+# Parts without a column for the base.
+OWN_PARTS = ("ycsb", "http-bytes")
+# The generator compiles its own code meanwhile.
+ROUND_WARMUP_SECONDS = 0.5
 
 
 def generate(options: argparse.Namespace, system: compare.System, load: Load, seconds: float, warmup: float, preload: bool = False) -> Any:
@@ -82,18 +90,20 @@ def checked(report: Any, load: Load) -> Any:
 
 
 class Bench:
-    """Starts each system when a load first needs it."""
+    """Starts each system when a load first needs it. Idle nodes take processor time too, so it stops them as soon as it can."""
 
     def __init__(self, options: argparse.Namespace, data: str, stack: contextlib.ExitStack) -> None:
         self.options, self.data, self.stack = options, data, stack
         self.clusters: dict[tuple[bool, bool], Cluster] = {}
         self.systems: dict[tuple[str, bool], compare.System] = {}
+        self.figures: dict[tuple[Row, bool], float] = {}
+        self.rates: dict[Row, str] = {}
         self.rounds: dict[Load, list[dict[str, float]]] = {}
 
     def cluster_of(self, load: Load) -> Cluster:
         name = (load.system == "memory", load.of_base)
         if name not in self.clusters:
-            server, data = self.options.base if load.of_base else self.options.server, f"{self.data}/{len(self.clusters)}"
+            server, data = self.options.base if load.of_base else self.options.server, f"{self.data}/nodes-{len(self.clusters)}"
             cluster = Cluster(server, data, 1, ["--Store:Kind=memory"]) if load.system == "memory" else Cluster(server, data)
             self.clusters[name] = self.stack.enter_context(cluster)
         return self.clusters[name]
@@ -104,7 +114,7 @@ class Bench:
             strong = compare.System("akkakv", cluster.http.endpoints, ["--bucket=strong:bench"])
             return {"http": cluster.http, "strong": strong}.get(load.system, cluster.resp)
         start: Any = compare.SYSTEMS[load.system][0]
-        system: compare.System = start(self.options, load.system, f"{self.data}/{load.system}")[0]
+        system: compare.System = start(self.options, load.system, f"{self.data}/{load.system}-{load.of_base:d}")[0]
         self.stack.callback(system.stop)
         return system
 
@@ -114,7 +124,7 @@ class Bench:
             # The first protocol of a cluster also warms up what all share.
             known = len(self.clusters)
             system = self.systems[name] = self.start(load)
-            share = 1 if len(self.clusters) > known and load.system != "memory" else 0.4 if load.system in OURS else 0.01
+            share = 1 if len(self.clusters) > known and load.system != "memory" else 0.5 if load.system in OURS else 0.01
             checked(generate(self.options, system, Load(load.system, 0.5), 0.2, round(share * self.options.warmup, 2), preload=True), load)
         return self.systems[name]
 
@@ -125,7 +135,7 @@ class Bench:
             full = dataclasses.replace(load, is_halved=False, of_base=self.options.base is not None)
             self.measure_all([full])
             load = dataclasses.replace(load, flags=(f"--rate={round(self.median(full, 'rate') / 2)}",))
-        report = checked(generate(self.options, system, load, self.options.seconds, 0.25), load)
+        report = checked(generate(self.options, system, load, self.options.seconds, ROUND_WARMUP_SECONDS), load)
         latency = report["reads" if load.reads else "writes"]
         return {"rate": report["operationsPerSecond"], "p50": latency["p50"] / 1000, "p99": latency["p99"] / 1000}
 
@@ -138,7 +148,7 @@ class Bench:
 
     def measure_all(self, loads: list[Load]) -> None:
         for load in loads:
-            if load.system in OURS and load.flags:
+            if load.system in OURS and load.flags and load.flags[0] not in ZIPF:
                 generate(self.options, self.system_of(load), load, round(self.options.warmup / 10, 2), 0.001)
             self.system_of(load)
         for load in [load for load in loads if load not in self.rounds] * self.options.rounds:
@@ -147,16 +157,47 @@ class Bench:
     def median(self, load: Load, figure: str) -> float:
         return self.allocated(load) if figure == "bytes" else statistics.median(each[figure] for each in self.rounds[load])
 
-    def print(self, row: Row) -> None:
-        pairs = [(row.load, row.other)]
+    def take(self, rows: list[Row], *builds: bool) -> None:
+        for row in rows:
+            if row.figure != "bytes":
+                self.measure_all([load for of_base in builds for load in row.loads(of_base)])
+            for of_base in builds:
+                load, *others = row.loads(of_base)
+                figure = self.figures[row, of_base] = self.median(load, row.figure) / (self.median(others[0], "rate") if others else 1)
+                if others and not of_base:
+                    self.rates[row] = f"{self.median(load, 'rate'):,.0f} ÷ {self.median(others[0], 'rate'):,.0f}"
+                print(f"{row.title}, {'base' if of_base else 'this build'}: {figure:.2f}", file=sys.stderr)
+
+    def stop(self, of_base: bool, *names: str) -> None:
+        for (is_memory, is_base), cluster in self.clusters.items():
+            if is_base == of_base and ("memory" if is_memory else "resp") in names:
+                cluster.resp.stop()
+        for name in names:
+            if system := self.systems.pop((name, of_base), None):
+                system.stop()
+
+    def run(self, parts: list[str]) -> None:
+        """First the base, then the latencies of both builds in turns, then this build."""
+        def rows_of(*names: str) -> list[Row]:
+            return [row for name in names if name in parts for row in TABLE[name]]
+
+        alone = [name for name in TABLE if name not in ("latency", "memory")]
+        builds = (False, True) if self.options.base else (False,)
+        self.take(rows_of("memory"), *builds)
+        for of_base in builds:
+            self.stop(of_base, "memory")
+        self.rounds.clear()
         if self.options.base:
-            other = row.other and dataclasses.replace(row.other, of_base=row.other.system in OURS)
-            pairs.append((dataclasses.replace(row.load, of_base=True), other))
-        if row.figure != "bytes":
-            self.measure_all(list(dict.fromkeys(load for pair in pairs for load in pair if load)))
-        figures = [self.median(load, row.figure) / (self.median(other, "rate") if other else 1) for load, other in pairs]
-        rates = f"{self.median(row.load, 'rate'):,.0f} ÷ {self.median(row.other, 'rate'):,.0f}" if row.other else ""
-        print_row(row.title, *figures, rates)
+            self.take(rows_of(*(name for name in alone if name not in OWN_PARTS)), True)
+            self.stop(True, *compare.SYSTEMS)
+        self.take(rows_of("latency"), *builds)
+        self.stop(True, "resp")
+        self.rounds.clear()
+        self.take(rows_of(*alone), False)
+
+    def print(self, row: Row) -> None:
+        base: list[str | float] = [self.figures.get((row, True), "")] if self.options.base else []
+        print_row(row.title, self.figures[row, False], *base, self.rates.get(row, ""))
 
 
 def print_young(options: argparse.Namespace, data: str) -> None:
@@ -199,13 +240,14 @@ def main() -> None:
         if not shutil.which(program):
             parser.error(f"{program} is not installed ({source}). Or choose other --parts")
     with scratch_directory() as data:
+        with contextlib.ExitStack() as stack:
+            bench = Bench(options, data, stack)
+            bench.run(options.parts)
         if rows:
             print(f"{options.rounds} rounds of {options.seconds:g} s; a sync takes {compare.fdatasync_micros(data):.0f} µs.")
             print_head("", "this build", *(["base"] if options.base else []), "operations a second")
-        with contextlib.ExitStack() as stack:
-            bench = Bench(options, data, stack)
-            for row in rows:
-                bench.print(row)
+        for row in rows:
+            bench.print(row)
         if "cache" in options.parts:
             run_program("Extensions", options.seconds / 2, "cache")
         if "embedded" in options.parts:
