@@ -11,12 +11,10 @@ namespace AkkaKv.Cli.Bench;
 internal sealed class BenchWorker(
     IReadOnlyList<BenchConnection> connections, OperationSource source, BenchPhase phase, BenchOptions options)
 {
-    private const int PollMicros = 20_000;
-    private const int ScheduledPollMicros = 1000;
+    private const int PollMillis = 20;
+    private const int ScheduledPollMillis = 1;
     private static readonly TimeSpan RestAfterFailure = TimeSpan.FromMilliseconds(100);
 
-    private readonly Dictionary<Socket, BenchConnection> _bySocket = [];
-    private readonly List<Socket> _readable = [];
     private readonly TaskCompletionSource _connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _lastSweep;
 
@@ -43,35 +41,31 @@ internal sealed class BenchWorker(
 
     private void Drive()
     {
+        using var poller = new ConnectionPoller(connections);
         foreach (var connection in connections.TakeWhile(_ => !phase.IsStopped))
             StartNext(connection);
         _connected.SetResult();
         while (!phase.IsStopped && !source.IsDone)
         {
-            Poll();
-            foreach (var socket in _readable)
-            {
-                if (_bySocket.TryGetValue(socket, out var connection))
-                    OnReadable(connection);
-            }
+            Poll(poller);
             Sweep();
         }
     }
 
-    private void Poll()
+    private void Poll(ConnectionPoller poller)
     {
-        _readable.Clear();
-        foreach (var connection in connections)
+        bool isAnyBusy = false;
+        for (int at = 0; at < connections.Count && (!isAnyBusy || options.Rate is not null); at++)
         {
-            if (connection is { IsBusy: false, Schedule: not null })
-                StartNext(connection);
-            if (connection.IsBusy)
-                _readable.Add(connection.Socket!);
+            if (connections[at] is { IsBusy: false, Schedule: not null })
+                StartNext(connections[at]);
+            isAnyBusy |= connections[at].IsBusy;
         }
-        if (_readable.Count == 0)
-            Thread.Sleep(1);
+
+        if (isAnyBusy)
+            poller.Wait(options.Rate is null ? PollMillis : ScheduledPollMillis).ForEach(OnReadable);
         else
-            Socket.Select(_readable, null, null, options.Rate is null ? PollMicros : ScheduledPollMicros);
+            Thread.Sleep(1);
     }
 
     private void OnReadable(BenchConnection connection)
@@ -156,10 +150,7 @@ internal sealed class BenchWorker(
         if (Stopwatch.GetTimestamp() < connection.RestUntil)
             return false;
         if (connection.TryOpen(options))
-        {
-            _bySocket[connection.Socket!] = connection;
             return true;
-        }
         Drop(connection, "no connection");
         return false;
     }
@@ -174,8 +165,6 @@ internal sealed class BenchWorker(
         }
         if (connection.IsBusy)
             connection.Keys.ForEach(key => source.End(key, succeeded: false));
-        if (connection.Socket is { } socket)
-            _bySocket.Remove(socket);
         connection.Close();
     }
 
