@@ -21,9 +21,10 @@ internal sealed class Caller(IAkkaKvNode node, ILogin? login)
         new(context.GetEndpoint()?.Metadata.GetMetadata<RoutePermissions>()?.Protocol ?? "http", context.Connection.RemoteIpAddress);
 
     /// <summary>Null when the caller has the permissions, as in <see cref="Api.Security.Principal"/>. A refusal is audited.</summary>
-    public static ProblemDocument? Check(HttpContext context, Permissions needed, string? bucket = null, ReadOnlySpan<byte> key = default)
+    public static ProblemDocument? Check(
+        HttpContext context, Permissions needed, string? bucket = null, ReadOnlySpan<byte> key = default, Caller? caller = null)
     {
-        Caller caller = Of(context);
+        caller ??= Of(context);
         if (caller.Principal is not { } user)
             return Problems.Of(caller.Refuse(context, user: null, AccessErrors.Ended));
         return user.Has(needed, bucket, key)
@@ -32,8 +33,11 @@ internal sealed class Caller(IAkkaKvNode node, ILogin? login)
     }
 
     /// <summary>Checks a put or a delete. It also needs read if its response can reveal the key's value.</summary>
-    public static ProblemDocument? CheckWrite(HttpContext context, Permissions needed, EntryKey key, bool showsValue) =>
-        Check(context, showsValue || StrongNames.IsStrong(key.Bucket) ? needed | Permissions.Read : needed, key.Bucket, key.Name.Span);
+    public static ProblemDocument? CheckWrite(HttpContext context, Permissions needed, EntryKey key, bool showsValue, Caller? caller = null)
+    {
+        needed |= showsValue || StrongNames.IsStrong(key.Bucket) ? Permissions.Read : Permissions.None;
+        return Check(context, needed, key.Bucket, key.Name.Span, caller);
+    }
 
     /// <summary>Audits an operator's request with its status when it ends, also if its client has left.</summary>
     public void Audit(HttpContext context, string detail)

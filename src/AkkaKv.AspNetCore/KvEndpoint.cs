@@ -73,10 +73,9 @@ internal sealed partial class KvEndpoint
             target.Kind == KvTargetKind.Placement ? default : HttpMetrics.Start(gate.Metrics, HttpOperation.OfKey(context.Request.Method));
 
         // An admitted request needs no further state machine, neither for the guard nor for its timer.
-        Task<ProblemDocument?> admission = guard.AdmitAsync(context).AsTask();
-        return admission is { IsCompletedSuccessfully: true, Result: null } && target.Kind == KvTargetKind.Entry
-            ? GuardAsync(context, target, rawTarget, timer)
-            : HttpMetrics.StopAfterAsync(timer, AnswerAfterAsync(admission, context, target, rawTarget), context);
+        return target.Kind == KvTargetKind.Entry && guard.TryAdmit(context) is { } caller
+            ? GuardAsync(context, target, rawTarget, timer, caller)
+            : HttpMetrics.StopAfterAsync(timer, AnswerAfterAsync(guard.AdmitAsync(context).AsTask(), context, target, rawTarget), context);
     }
 
     /// <summary>The endpoint of a route that ends with <c>kv/{**entry}</c>, behind any prefix.</summary>
@@ -102,7 +101,7 @@ internal sealed partial class KvEndpoint
     private async Task AnswerAfterAsync(Task<ProblemDocument?> admission, HttpContext context, KvTarget target, string rawTarget) =>
         await (await admission is { } refusal ? ProblemWriter.WriteAsync(context, refusal) : AnswerAsync(context, target, rawTarget));
 
-    private async Task GuardAsync(HttpContext context, KvTarget target, string rawTarget, RequestTimer timer = default)
+    private async Task GuardAsync(HttpContext context, KvTarget target, string rawTarget, RequestTimer timer = default, Caller? caller = null)
     {
         var connection = context.Features.Get<OpenConnection>();
         if (Enter(connection) is { } busy)
@@ -115,7 +114,7 @@ internal sealed partial class KvEndpoint
         RequestFailure? thrown = null;
         try
         {
-            await DispatchAsync(context, target, rawTarget);
+            await DispatchAsync(context, target, rawTarget, caller);
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {
@@ -143,7 +142,7 @@ internal sealed partial class KvEndpoint
         }
     }
 
-    private Task DispatchAsync(HttpContext context, in KvTarget target, string rawTarget)
+    private Task DispatchAsync(HttpContext context, in KvTarget target, string rawTarget, Caller? caller)
     {
         if (target.Kind is not (KvTargetKind.Entry or KvTargetKind.Placement))
             return batches.AnswerAsync(context, target.Kind);
@@ -163,7 +162,7 @@ internal sealed partial class KvEndpoint
         }
 
         var key = new EntryKey(target.Bucket, query.Key ?? target.Key);
-        if (Authorize(context, scope, key) is { } refusal)
+        if (Authorize(context, caller ?? Caller.Of(context), scope, key) is { } refusal)
             return ProblemWriter.WriteAsync(context, refusal);
         return scope switch
         {
@@ -174,14 +173,14 @@ internal sealed partial class KvEndpoint
         };
     }
 
-    private static ProblemDocument? Authorize(HttpContext context, KvQueryScope scope, EntryKey key)
+    private static ProblemDocument? Authorize(HttpContext context, Caller caller, KvQueryScope scope, EntryKey key)
     {
-        if (scope == KvQueryScope.Placement && Caller.Of(context).Principal?.Has(Permissions.Operator) == true)
+        if (scope == KvQueryScope.Placement && caller.Principal?.Has(Permissions.Operator) == true)
             return null;
         if (scope is KvQueryScope.Read or KvQueryScope.Placement)
-            return Caller.Check(context, Permissions.Read, key.Bucket, key.Name.Span);
+            return Caller.Check(context, Permissions.Read, key.Bucket, key.Name.Span, caller);
         Permissions needed = scope == KvQueryScope.Delete ? Permissions.Delete : Permissions.Write;
-        return Caller.CheckWrite(context, needed, key, showsValue: scope == KvQueryScope.Update);
+        return Caller.CheckWrite(context, needed, key, showsValue: scope == KvQueryScope.Update, caller);
     }
 
     private static bool TryScope(string method, KvTargetKind kind, out KvQueryScope scope)

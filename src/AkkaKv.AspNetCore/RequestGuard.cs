@@ -39,21 +39,17 @@ internal sealed class RequestGuard(IAkkaKvNode node, bool ownsHost)
     {
         if (IsUnconfigured)
             return new(Problems.Of(new KvError(KvErrorCode.NotReady, "The node has not started yet. Retry in a moment.", Retryable: true)));
-        IAccessControl? access = node.Access;
-        if (BrowserCheck.RefusalOf(context.Request, (access as AccessControl)?.Options, ownsHost) is { } refusal)
+        if (RefusalOfBrowser(context) is { } refusal)
             return new(Problems.Of(anonymous.Refuse(context, user: null, refusal)));
-        if (access is not { RequiresLogin: true })
-        {
-            context.Features.Set(anonymous);
-            return default;
-        }
-
-        string header = context.Request.Headers.Authorization.ToString();
-        if (context.Features.Get<OpenConnection>()?.Login?.For(header) is not { } login)
-            return new(AdmitNewAsync(context, header));
-        context.Features.Set(new Caller(node, login));
+        if (KnownCallerOf(context) is not { } caller)
+            return new(AdmitNewAsync(context, context.Request.Headers.Authorization.ToString()));
+        context.Features.Set(caller);
         return default;
     }
+
+    /// <summary>The caller that <see cref="AdmitAsync"/> would admit at once; else null.</summary>
+    /// <remarks>It sets no feature, which would make the request look up all its others again.</remarks>
+    public Caller? TryAdmit(HttpContext context) => IsUnconfigured || RefusalOfBrowser(context) is not null ? null : KnownCallerOf(context);
 
     /// <summary>For a public route with details for operators. Missing credentials are no refusal here.</summary>
     public async ValueTask<bool> IsOperatorAsync(HttpContext context) =>
@@ -66,6 +62,17 @@ internal sealed class RequestGuard(IAkkaKvNode node, bool ownsHost)
             return Principal.Anonymous;
         bool hasCredentials = context.Request.Headers.Authorization.Count > 0 || context.Connection.ClientCertificate is not null;
         return hasCredentials && await AdmitAsync(context) is null ? Caller.Of(context).Principal : null;
+    }
+
+    private KvError? RefusalOfBrowser(HttpContext context) =>
+        BrowserCheck.RefusalOf(context.Request, (node.Access as AccessControl)?.Options, ownsHost);
+
+    private Caller? KnownCallerOf(HttpContext context)
+    {
+        if (node.Access is not { RequiresLogin: true })
+            return anonymous;
+        ILogin? login = context.Features.Get<OpenConnection>()?.Login?.For(context.Request.Headers.Authorization.ToString());
+        return login is null ? null : new Caller(node, login);
     }
 
     private async Task<ProblemDocument?> AdmitNewAsync(HttpContext context, string header)
