@@ -69,7 +69,7 @@ internal abstract class AkkaKvContender(string? directory) : IContender
         };
         var store = new StoreOptions { Node = self.Name, Cluster = "bench", Time = TimeProvider.System, DrawId = NodeRuntime.DrawSeed };
         return new NodePlan(
-            new NodeOptions(self, new RingTopology(1, Partitions, 3, members), gateway, new ReplicaOptions()),
+            new NodeOptions(self, new RingTopology(1, Partitions, 3, members), gateway, new ReplicaOptions()) { Votes = true },
             1,
             store,
             directory is null ? null : Path.Combine(directory, Name.Replace(' ', '-'), self.Name),
