@@ -73,7 +73,7 @@ PARTS = [*TABLE, "cache", "embedded", "young"]
 # Parts without a column for the base.
 OWN_PARTS = ("ycsb", "http-bytes")
 # The generator compiles its own code meanwhile.
-ROUND_WARMUP_SECONDS = 0.5
+ROUND_WARMUP_SECONDS = 0.4
 
 
 def generate(options: argparse.Namespace, system: compare.System, load: Load, seconds: float, warmup: float, preload: bool = False) -> Any:
@@ -126,6 +126,9 @@ class Bench:
             system = self.systems[name] = self.start(load)
             share = 1 if len(self.clusters) > known and load.system != "memory" else 0.5 if load.system in OURS else 0.01
             checked(generate(self.options, system, Load(load.system, 0.5), 0.2, round(share * self.options.warmup, 2), preload=True), load)
+            if share == 1:
+                # The nodes place their shards when they have no clients.
+                time.sleep(self.options.warmup / 3)
         return self.systems[name]
 
     def measure(self, load: Load) -> dict[str, float]:
