@@ -46,10 +46,17 @@ public static class Batch
     internal static KvResult<T>[] Refused<T>(int keys, KvError error)
         where T : class => [.. Enumerable.Repeat(KvResult<T>.Failure(error), keys)];
 
-    /// <summary>Begins all calls before it waits for one, so that their messages to an owner share the writes to its socket.</summary>
+    /// <summary>Begins all calls before it waits for one, so that they share a coordinator and a frame to each owner.</summary>
     internal static async ValueTask<IReadOnlyList<KvResult<T>>> RunAsync<TItem, T>(
         IReadOnlyList<TItem> items, KvError? refusal, Func<TItem, ValueTask<KvResult<T>>> call)
-        where T : class => refusal is null
-        ? await Task.WhenAll(items.Select(item => call(item).AsTask())).ConfigureAwait(false)
-        : Refused<T>(items.Count, refusal);
+        where T : class
+    {
+        if (refusal is not null)
+            return Refused<T>(items.Count, refusal);
+        ValueTask<KvResult<T>>[] calls = [.. items.Select(call)];
+        var results = new KvResult<T>[calls.Length];
+        for (int at = 0; at < calls.Length; at++)
+            results[at] = await calls[at].ConfigureAwait(false);
+        return results;
+    }
 }

@@ -142,34 +142,34 @@ internal sealed partial class KvEndpoint
         }
     }
 
-    private Task DispatchAsync(HttpContext context, in KvTarget target, string rawTarget, Caller? caller)
+    private ValueTask DispatchAsync(HttpContext context, in KvTarget target, string rawTarget, Caller? caller)
     {
         if (target.Kind is not (KvTargetKind.Entry or KvTargetKind.Placement))
-            return batches.AnswerAsync(context, target.Kind);
+            return new(batches.AnswerAsync(context, target.Kind));
         var method = context.Request.Method;
         if (!TryScope(method, target.Kind, out var scope))
-            return MethodNotAllowedAsync(context, target.Kind);
+            return new(MethodNotAllowedAsync(context, target.Kind));
         if (KvQueryParser.Parse(rawTarget.AsSpan(target.QueryStart), scope, out var query) is { } problem)
-            return ProblemWriter.WriteAsync(context, problem);
+            return new(ProblemWriter.WriteAsync(context, problem));
         if (RequestedOrder.Read(context.Request.Headers, ref query) is { } undefined)
-            return ProblemWriter.WriteAsync(context, undefined);
+            return new(ProblemWriter.WriteAsync(context, undefined));
         if (scope is not (KvQueryScope.Write or KvQueryScope.Update) && RequestBodies.IsAnnounced(context.Request))
-            return ProblemWriter.WriteAsync(context, Problems.UnexpectedBody());
+            return new(ProblemWriter.WriteAsync(context, Problems.UnexpectedBody()));
         if (query.Key is not null && target.Key.Length > 0)
         {
-            return ProblemWriter.WriteAsync(
-                context, Problems.InvalidQuery("key", "a key in the path as well", "the only place that names the key", null));
+            return new(ProblemWriter.WriteAsync(
+                context, Problems.InvalidQuery("key", "a key in the path as well", "the only place that names the key", null)));
         }
 
         var key = new EntryKey(target.Bucket, query.Key ?? target.Key);
         if (Authorize(context, caller ?? Caller.Of(context), scope, key) is { } refusal)
-            return ProblemWriter.WriteAsync(context, refusal);
+            return new(ProblemWriter.WriteAsync(context, refusal));
         return scope switch
         {
             KvQueryScope.Read => reads.GetAsync(context, key, query),
             KvQueryScope.Write or KvQueryScope.Update => writes.PutAsync(context, key, query),
-            KvQueryScope.Delete => writes.DeleteAsync(context, key, query),
-            _ => reads.PlacementAsync(context, key, query),
+            KvQueryScope.Delete => new(writes.DeleteAsync(context, key, query)),
+            _ => new(reads.PlacementAsync(context, key, query)),
         };
     }
 

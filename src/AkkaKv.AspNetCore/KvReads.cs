@@ -1,6 +1,8 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.AspNetCore;
@@ -13,12 +15,14 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
     // A stored page must not get this origin's rights when it is opened in a browser.
     private const string Sandbox = "sandbox";
 
-    public Task GetAsync(HttpContext context, EntryKey key, in KvQuery query) => query switch
+    public ValueTask GetAsync(HttpContext context, EntryKey key, in KvQuery query) =>
+        query.Part is null ? GetWholeAsync(context, key, query.Options, query.Sibling) : new(GetPartAsync(context, key, query));
+
+    private Task GetPartAsync(HttpContext context, EntryKey key, in KvQuery query) => query switch
     {
-        { Part: null } => GetWholeAsync(context, key, query.Options, query.Sibling),
         { Sibling: { } tag } => ProblemWriter.WriteAsync(context, Problems.InvalidQuery("sibling", tag, "absent for a part", null)),
         { IsPage: true } => GetPageAsync(context, key, query.Options with { Part = query.Part, WithoutValues = !query.WithPlainValues }),
-        _ => StreamAsync(context, key, query.Options with { WithoutValues = true }, query.Part.Path, wanted: null),
+        _ => StreamAsync(context, key, query.Options with { WithoutValues = true }, query.Part!.Path, wanted: null),
     };
 
     public async Task PlacementAsync(HttpContext context, EntryKey key, KvQuery query)
@@ -41,7 +45,8 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
         await JsonReply.WriteAsync(context, 200, body, PlainJson.Bodies.PlacementBody);
     }
 
-    private async Task GetWholeAsync(HttpContext context, EntryKey key, RequestOptions options, string? wanted)
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder))]
+    private async ValueTask GetWholeAsync(HttpContext context, EntryKey key, RequestOptions options, string? wanted)
     {
         // The options let only small objects pass, which the number of requests bounds. A larger one is refused with its size.
         options = HttpMethods.IsHead(context.Request.Method) ? options with { WithoutValues = true } : options;

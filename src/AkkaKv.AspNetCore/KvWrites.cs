@@ -1,5 +1,7 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Api;
 using AkkaKv.AspNetCore.Connections;
+using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 using Microsoft.Extensions.Primitives;
 
@@ -15,7 +17,8 @@ internal sealed class KvWrites(
 
     public StrongRequests Strong { get; } = new(store, gate, window, clock);
 
-    public async Task PutAsync(HttpContext context, EntryKey key, KvQuery query)
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder))]
+    public async ValueTask PutAsync(HttpContext context, EntryKey key, KvQuery query)
     {
         DateTimeOffset? writtenAt = null;
         var problem = ReadHeaders(context.Request.Headers, query, out var seen, out var expiry, out var condition)

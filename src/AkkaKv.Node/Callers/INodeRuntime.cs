@@ -9,6 +9,9 @@ public interface INodeRuntime
     /// <summary>Completes when the node has stopped: null when it was disposed, else why it stopped itself.</summary>
     Task<NodeFailure?> Stopped { get; }
 
+    /// <summary>False when all callers are the server's own protocols.</summary>
+    internal bool IsInProgram => true;
+
     /// <summary>Callers waiting for a reply now.</summary>
     int CallsWaiting { get; }
 

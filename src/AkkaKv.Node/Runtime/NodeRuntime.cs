@@ -156,6 +156,8 @@ public sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
     /// <inheritdoc/>
     public int CallsWaiting => _calls.Waiting;
 
+    bool INodeRuntime.IsInProgram => _options.RunCallersAsynchronously;
+
     /// <inheritdoc/>
     public IReadOnlyList<long> CountedByActors => Counters().OfActors;
 

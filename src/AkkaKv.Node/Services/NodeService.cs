@@ -12,7 +12,6 @@ using AkkaKv.Node.Listings;
 using AkkaKv.Node.Metrics;
 using AkkaKv.Node.Security;
 using AkkaKv.Node.Stores;
-using AkkaKv.Node.Tracing;
 using AkkaKv.Node.Traffic;
 using AkkaKv.Node.Watching;
 using AkkaKv.Serving;
@@ -60,6 +59,7 @@ public abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
         Buckets = new BucketService(this, _gateway, self, plan.Actors.Gateway);
         _checkpoints = new CheckpointService(_store, clock);
         Readiness = new HealthService(runtime, plan, _store, _gateway, _topology, clock);
+        Keys = new KeyCalls(this, runtime, _gateway, events);
         _health = new SharedCall<NodeHealth>(Readiness.MakeAsync, pause: TimeSpan.Zero, clock);
     }
 
@@ -87,6 +87,8 @@ public abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
     /// <summary>The identity of the store.</summary>
     public StoreIdentity StoreIdentity => _store.Identity;
 
+    internal KeyCalls Keys { get; }
+
     internal TrafficMeter Traffic { get; }
 
     internal HealthService Readiness { get; }
@@ -111,36 +113,7 @@ public abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
             return new(refusal);
         if (StrongNames.IsStrong(key.Bucket))
             return StrongKeys.GetAsync(this, key, options, cancellationToken);
-        return RequestSpan.IsWanted ? TracedReadAsync(key, options, cancellationToken) : ReadAsync(key, options, cancellationToken);
-    }
-
-    private async ValueTask<KvResult<EntrySnapshot>> TracedReadAsync(
-        EntryKey key, RequestOptions options, CancellationToken cancellationToken)
-    {
-        using var span = RequestSpan.Start("get", key);
-        return span.End(await ReadAsync(key, options, cancellationToken));
-    }
-
-    private async ValueTask<KvResult<EntrySnapshot>> ReadAsync(EntryKey key, RequestOptions options, CancellationToken cancellationToken)
-    {
-        StoreKey? hashed = GatewayCalls.HashOf(key);
-        if (!_runtime.TryAsk(
-            _gateway.Of(hashed),
-            (key, options, hashed),
-            static (ask, replyTo) => new GatewayGetRequest(ask.key, ask.options, replyTo, ask.hashed),
-            cancellationToken,
-            out var reply))
-            return _gateway.Busy();
-        try
-        {
-            KvResult<EntrySnapshot> result = ((GetResponse)await reply).Result;
-            Traffic.Keys?.Add(key, result.ValueOrDefault);
-            return await PartReads.CompleteAsync(result, this, key, options, cancellationToken);
-        }
-        catch (NodeStoppedException)
-        {
-            return _gateway.Stopped(KvOutcome.NotAttempted);
-        }
+        return Keys.GetAsync(key, options, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -157,17 +130,8 @@ public abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
             return new(UpdateErrors.OlderPeer(older));
         return put.ContentType == ContentTypes.Update && !ContextSeal.IsOfRead(put.Context)
             ? PlainExpiry.UpdateAsync(this, key, put, options, cancellationToken)
-            : SendPutAsync(key, put, options, cancellationToken);
+            : Keys.PutAsync(key, put, options, cancellationToken);
     }
-
-    /// <summary>Sends a put that has been checked, as it is.</summary>
-    internal ValueTask<KvResult<WriteReceipt>> SendPutAsync(
-        EntryKey key, PutRequest put, RequestOptions? options, CancellationToken cancellationToken) => WriteAsync(
-        put.ContentType == ContentTypes.Update ? KeyEventKind.Update : KeyEventKind.Put,
-        key,
-        new PutCall(key, put, ForWrite(options)),
-        static (ask, hashed, replyTo) => new GatewayPutRequest(ask.Key, ask.Put, ask.Options, replyTo, hashed),
-        cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<KvResult<WriteReceipt>> DeleteAsync(
@@ -178,12 +142,7 @@ public abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
             return new(undefined);
         if (StrongNames.IsStrong(key.Bucket))
             return StrongKeys.WriteAsync(_strong, key, put: null, context, options, cancellationToken);
-        return WriteAsync(
-            KeyEventKind.Delete,
-            key,
-            (key, context, options: ForWrite(options)),
-            static (ask, hashed, replyTo) => new GatewayDeleteRequest(ask.key, ask.context, ask.options, replyTo, hashed),
-            cancellationToken);
+        return Keys.DeleteAsync(key, context, options, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -323,60 +282,6 @@ public abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
 
     private static KeyQuery Checked(KeyQuery query) => query?.Bucket is null ? throw new ArgumentNullException(nameof(query)) : query;
 
-    // An event has the context of its write.
-    private RequestOptions ForWrite(RequestOptions? options) => options is { WithoutContext: true } && Events.IsActive
-        ? options with { WithoutContext = false }
-        : options ?? RequestOptions.Default;
-
-    private ValueTask<KvResult<WriteReceipt>> WriteAsync<TAsk>(
-        KeyEventKind kind, EntryKey key, TAsk ask, Func<TAsk, StoreKey?, Address, Message> make, CancellationToken cancellationToken)
-    {
-        // A write takes effect although its caller has stopped waiting, so it still needs its event.
-        bool outlivesCaller = Events.IsActive && cancellationToken is { CanBeCanceled: true, IsCancellationRequested: false };
-        CancellationToken own = outlivesCaller ? default : cancellationToken;
-        ValueTask<KvResult<WriteReceipt>> write =
-            RequestSpan.IsWanted ? TracedWriteAsync(kind, key, ask, make, own) : SendWriteAsync(kind, key, ask, make, own);
-        return outlivesCaller ? new(write.AsTask().WaitAsync(cancellationToken)) : write;
-    }
-
-    private async ValueTask<KvResult<WriteReceipt>> TracedWriteAsync<TAsk>(
-        KeyEventKind kind, EntryKey key, TAsk ask, Func<TAsk, StoreKey?, Address, Message> make, CancellationToken cancellationToken)
-    {
-        using var span = RequestSpan.Start(kind == KeyEventKind.Delete ? "delete" : "put", key);
-        return span.End(await SendWriteAsync(kind, key, ask, make, cancellationToken));
-    }
-
-    private async ValueTask<KvResult<WriteReceipt>> SendWriteAsync<TAsk>(
-        KeyEventKind kind, EntryKey key, TAsk ask, Func<TAsk, StoreKey?, Address, Message> make, CancellationToken cancellationToken)
-    {
-        StoreKey? hashed = GatewayCalls.HashOf(key);
-        if (!_runtime.TryAsk(
-            _gateway.Of(hashed),
-            (ask, hashed, make),
-            static (write, replyTo) => write.make(write.ask, write.hashed, replyTo),
-            cancellationToken,
-            out var reply))
-            return _gateway.Busy();
-        try
-        {
-            KvResult<WriteReceipt> result = ((PutResponse)await reply).Result;
-            Events.Record(kind, key, result);
-            if (Traffic.Keys is { } keys && result.IsSuccess)
-                keys.Add(key, kind == KeyEventKind.Update ? null : ask is PutCall call ? call.Put.Value.Length : 0);
-            Readiness.Siblings.Observe(key, hashed?.Hash ?? 0, result);
-            return result;
-        }
-        catch (NodeStoppedException)
-        {
-            return _gateway.Stopped(KvOutcome.Indeterminate);
-        }
-        catch (OperationCanceledException)
-        {
-            Events.Record(kind, key, NodeErrors.NoResponse("The caller has stopped waiting.", isRead: false));
-            throw;
-        }
-    }
-
     /// <summary>
     /// Completes when every gateway knows a ring, so that requests are not refused because the node has just started.
     /// Ends after a timeout, and when the node has stopped; then the errors of requests have the reason.
@@ -395,6 +300,4 @@ public abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
             await ticks.WaitForNextTickAsync();
         }
     }
-
-    private readonly record struct PutCall(EntryKey Key, PutRequest Put, RequestOptions Options);
 }

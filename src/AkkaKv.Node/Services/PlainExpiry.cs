@@ -17,7 +17,7 @@ internal static class PlainExpiry
     public static async ValueTask<KvResult<WriteReceipt>> UpdateAsync(
         NodeService node, EntryKey key, PutRequest put, RequestOptions? options, CancellationToken cancellation)
     {
-        KvResult<WriteReceipt> result = await node.SendPutAsync(key, put, options, cancellation);
+        KvResult<WriteReceipt> result = await node.Keys.PutAsync(key, put, options, cancellation);
         if (result.Error is not { Code: KvErrorCode.UpdateFailed, Retryable: false } || !Update.IsOnlyExpiry(put))
             return result;
         RequestOptions read = (options ?? RequestOptions.Default) with { WithoutContext = false };
@@ -25,7 +25,7 @@ internal static class PlainExpiry
         if (!found.TryGetValue(out EntrySnapshot? entry, out KvError? error))
             return error;
         return entry.Found
-            ? await node.SendPutAsync(key, put with { Context = entry.Context }, options, cancellation)
+            ? await node.Keys.PutAsync(key, put with { Context = entry.Context }, options, cancellation)
             : UpdateErrors.NothingToExpire();
     }
 }
