@@ -101,7 +101,8 @@ internal sealed partial class KvEndpoint
     private async Task AnswerAfterAsync(Task<ProblemDocument?> admission, HttpContext context, KvTarget target, string rawTarget) =>
         await (await admission is { } refusal ? ProblemWriter.WriteAsync(context, refusal) : AnswerAsync(context, target, rawTarget));
 
-    private async Task GuardAsync(HttpContext context, KvTarget target, string rawTarget, RequestTimer timer = default, Caller? caller = null)
+    private async Task GuardAsync(
+        HttpContext context, KvTarget target, string rawTarget, RequestTimer timer = default, Caller? caller = null)
     {
         var connection = context.Features.Get<OpenConnection>();
         if (Enter(connection) is { } busy)

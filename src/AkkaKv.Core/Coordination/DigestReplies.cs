@@ -17,7 +17,7 @@ internal struct DigestReplies
 
     public void Add(int rank, int owners, ReplicaReadResponse reply) => (_byRank ??= new ReplicaReadResponse?[owners])[rank] ??= reply;
 
-    /// <summary>The object for which an owner's reply stands; empty when the read has not received it.</summary>
+    /// <summary>The object that an owner's reply describes; empty when the read has not received it.</summary>
     public readonly ReadOnlyMemory<byte> Match(int rank, ReadTally tally) => _byRank![rank]! switch
     {
         { IsFromIndex: true, Digest: { } version } => tally.ObjectOf(version),
