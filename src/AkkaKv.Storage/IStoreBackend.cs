@@ -9,7 +9,7 @@ internal interface IStoreBackend
     /// <summary>True when the store refuses all writes until it is reopened.</summary>
     bool IsReadOnly { get; }
 
-    /// <summary>It stores a <see cref="StoreWriteRequest.Patch"/> in the place of its object.</summary>
+    /// <summary>It stores patches as they are: see <see cref="StoreWriteRequest.Whole"/>.</summary>
     bool TakesPatches => false;
 
     /// <summary>Whether the disk has space for a write now.</summary>

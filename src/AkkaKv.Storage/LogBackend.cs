@@ -52,7 +52,7 @@ internal sealed class LogBackend(
         ReadOnlyMemory<byte> patch = default;
         if (PatchOf(read) is { } ofPatch && Read(ofPatch, out patch) is not StoreOutcome.Done and var outcome)
             return outcome;
-        stored = patch.IsEmpty ? value : KeptPayload.Patched(value, patch);
+        stored = patch.IsEmpty ? value : KeptPayload.Patched(value, patch, bytes);
         if (read.Space == StoreSpace.Objects)
             index.Cache.Offer(read.Number, stored, recordBytes);
         return StoreOutcome.Done;

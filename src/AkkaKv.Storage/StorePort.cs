@@ -42,12 +42,13 @@ internal sealed class StorePort(
                 Reads.Answer(read, send);
                 break;
             case StoreWriteRequest write:
+                write = backend.TakesPatches ? write : write.WithoutPatch();
                 var put = new StagedOperation(StagedKind.Put, write.Space, write.Key, write.Object, write.Ticket, write.ReplyTo)
                 {
                     Life = write.Life,
                 };
-                if (write.Patch is { } patch && backend.TakesPatches)
-                    put = put with { Space = StoreSpace.Pages, Key = ObjectPatches.KeyOf(write.Key), Object = patch };
+                if (write.Whole is not null)
+                    put = put with { Space = StoreSpace.Pages, Key = ObjectPatches.KeyOf(write.Key) };
                 backend.MakeSpace(write, send);
                 Stage(put, backend.HasSpace(write.FreesSpace) && HasMemoryFor(write), send);
                 break;

@@ -80,9 +80,12 @@ public sealed record StoreWriteRequest(
     public RecordLife Life { get; init; }
 
     /// <summary>
-    /// The object without a payload that the stored object and all writes under way have; else null. A log may store this instead.
+    /// Set for a patch: the object then lacks a payload that the stored one and all writes under way have. It encodes the whole object.
     /// </summary>
-    public byte[]? Patch { get; init; }
+    public Func<ReadOnlyMemory<byte>>? Whole { get; init; }
+
+    /// <summary>The same write for a store that takes no patches.</summary>
+    public StoreWriteRequest WithoutPatch() => Whole is null ? this : this with { Object = Whole(), Whole = null };
 }
 
 public sealed record StoreWriteResponse(ulong Ticket, StoreOutcome Outcome) : Message;

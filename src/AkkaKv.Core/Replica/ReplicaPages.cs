@@ -184,17 +184,6 @@ internal sealed class ReplicaPages
             ? PageStore.EncodeChange(context, from, set)
             : ObjectHead.EncodeChange(from, set);
 
-    /// <inheritdoc cref="StoreWriteRequest.Patch"/>
-    public byte[]? PatchOf(StagedWrite<SiblingSet, ReplicaChange> write)
-    {
-        (Work work, SiblingSet set, int smallBytes) = (write.Work, write.Record, _options.Shape.InlineBytesMax);
-        return MayPage && work is { Durable: { } durable, Staged: { } staged }
-            && KeptPayload.Between(durable, set, smallBytes) is { IsEmpty: false } kept && !work.Key.IsStrong
-            && !KeptPayload.Between(staged, set, smallBytes).IsEmpty && KeptPayload.Follows(set, staged)
-            ? KeptPayload.Encode(set, kept).ToArray()
-            : null;
-    }
-
     /// <summary>The set and the bytes to store in place of these.</summary>
     public (SiblingSet Set, ReadOnlyMemory<byte> Bytes) Stage(IActorContext context, Work work, SiblingSet set, ReadOnlyMemory<byte> bytes)
     {
@@ -202,7 +191,8 @@ internal sealed class ReplicaPages
         if (bytes.IsEmpty)
             _catchUps.Cancel(context, work.Key);
         set = MayPage ? Store.Paged(work.Key, set) : set;
-        bytes = !set.IsPaged && ObjectHead.NeedsPages(bytes) ? SiblingSetCodec.Encode(set) : bytes;
+        bytes = KeptBy(work, set) is { IsEmpty: false } kept ? KeptPayload.Encode(set, kept)
+            : !set.IsPaged && ObjectHead.NeedsPages(bytes) ? SiblingSetCodec.Encode(set) : bytes;
         if (!set.IsPaged && Store.Values.Find(work.Key) is null)
             return (set, bytes);
         OpenValue value = BeginWrite(work.Key);
@@ -283,6 +273,13 @@ internal sealed class ReplicaPages
             Rebase(work.Key, fetched);
         _records.Write(context, work, merged, SiblingSetCodec.Encode(merged), change);
     }
+
+    // The payload that a write may leave out, because the store has it whichever of the earlier writes succeed.
+    private ReadOnlyMemory<byte> KeptBy(Work work, SiblingSet set) => MayPage && work is { Durable: { } durable, Staged: { } staged }
+        && KeptPayload.Between(durable, set, _options.Shape.InlineBytesMax) is { IsEmpty: false } kept && !work.Key.IsStrong
+        && !KeptPayload.Between(staged, set, _options.Shape.InlineBytesMax).IsEmpty && KeptPayload.Follows(set, staged)
+        ? kept
+        : default;
 
     private OpenValue BeginWrite(StoreKey key)
     {

@@ -181,7 +181,7 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
                 FreesSpace = traits.FreesSpace,
                 IsCopy = traits.IsCopy,
                 Life = traits.Life,
-                Patch = traits.Patch,
+                Whole = space == StoreSpace.Objects && bytes.Span[0] == KeptPayload.Format ? EncoderOf(record) : null,
             });
     }
 
@@ -265,6 +265,8 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
         _works.Remove(work.Key);
         rules.OnForgotten(work.Key);
     }
+
+    private Func<ReadOnlyMemory<byte>> EncoderOf(TRecord record) => () => rules.Encode(record);
 
     private static Address StoreOf(IActorContext context) => new(context.Self.Node, ActorRole.Store, 0);
 }

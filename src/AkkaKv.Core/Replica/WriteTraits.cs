@@ -10,9 +10,6 @@ namespace AkkaKv.Core.Replica;
 [StructLayout(LayoutKind.Auto)]
 internal readonly record struct WriteTraits(bool FreesSpace, bool IsCopy = false, RecordLife Life = default)
 {
-    /// <inheritdoc cref="StoreWriteRequest.Patch"/>
-    public byte[]? Patch { get; init; }
-
     public static WriteTraits Of(NodeId self, StagedWrite<SiblingSet, ReplicaChange> write)
     {
         (StoreKey key, SiblingSet before) = (write.Work.Key, write.Work.Durable ?? SiblingSet.Empty);

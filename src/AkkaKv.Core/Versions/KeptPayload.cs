@@ -55,12 +55,27 @@ public static class KeptPayload
         return null;
     }
 
-    /// <summary>A stored object with its <see cref="StoreWriteRequest.Patch"/>. A crash may have left an outdated patch.</summary>
-    public static ReadOnlyMemory<byte> Patched(ReadOnlyMemory<byte> stored, ReadOnlyMemory<byte> patch) =>
-        SiblingSetCodec.TryDecode(stored, out SiblingSet held) && ObjectHead.TryDecode(patch, out ObjectHead head)
-            && Follows(head.Set, held) && Restore(head, held) is { } set
-            ? SiblingSetCodec.Encode(set)
-            : stored;
+    /// <summary>A stored object with its patch. A crash may have left an outdated patch.</summary>
+    /// <param name="buffer">The memory around the stored object, if it may be overwritten. That saves a copy of the payload.</param>
+    public static ReadOnlyMemory<byte> Patched(ReadOnlyMemory<byte> stored, ReadOnlyMemory<byte> patch, Memory<byte> buffer = default)
+    {
+        if (!SiblingSetCodec.TryDecode(stored, out SiblingSet held) || !ObjectHead.TryDecode(patch, out ObjectHead head)
+            || !Follows(head.Set, held) || Restore(head, held) is not { } set)
+            return stored;
+        if (set is not { StoredPlain: [{ Content.Payload: var kept }], StoredEntries.Count: 0, Intent.IsEmpty: true }
+            || !buffer.Span.Overlaps(kept.Span, out int at))
+            return SiblingSetCodec.Encode(set);
+
+        // The encoding of a lone value ends with its length and its payload.
+        var start = new ByteWriter(128);
+        start.Bytes(SiblingSetCodec.Encode(Convert(set, static one => one with { Payload = default })).Span[..^1]);
+        start.VarInt((ulong)kept.Length);
+        if (start.Written.Length > at)
+            return SiblingSetCodec.Encode(set);
+        Memory<byte> patched = buffer[(at - start.Written.Length)..(at + kept.Length)];
+        start.Written.CopyTo(patched);
+        return patched;
+    }
 
     /// <summary>True when a set is a later version of the held one.</summary>
     public static bool Follows(SiblingSet set, SiblingSet held) => set.Seen.Covers(held.Seen) && !held.Includes(set);

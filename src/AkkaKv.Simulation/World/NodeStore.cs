@@ -68,7 +68,7 @@ internal sealed class NodeStore
     {
         _staged |= message is StoreWriteRequest or StoreRemoveRequest or StoreReserveDotsRequest or FactWriteRequest;
         if (message is StoreWriteRequest write)
-            World.Observers.WriteStaged(_life.Node, this, write);
+            World.Observers.WriteStaged(_life.Node, this, write.WithoutPatch());
         else if (message is StoreRemoveRequest removal)
             World.Observers.RemovalStaged(_life.Node, this, removal);
         else if (message is StoreReadRequest read)

@@ -3,7 +3,7 @@ using AkkaKv.Core.Pages;
 
 namespace AkkaKv.Storage.Index;
 
-/// <summary>The objects of one loop whose newest version is a <see cref="StoreWriteRequest.Patch"/> of their record.</summary>
+/// <summary>The objects of one loop whose newest version is a patch of their record. See ADR 93.</summary>
 /// <remarks>
 /// A patch is stored as a page with a reserved number, which no scan lists. Invariant: it is removed only after the write that replaces it
 /// is complete, because a full disk may refuse that write and take the removal.

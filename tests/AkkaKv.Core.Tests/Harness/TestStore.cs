@@ -232,7 +232,7 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
     {
         if (WriteOutcome == StoreOutcome.Done)
         {
-            _spaces[write.Space][write.Key] = write.Object;
+            _spaces[write.Space][write.Key] = write.WithoutPatch().Object;
             _damaged.Remove((write.Space, write.Key));
             if (write.Space == StoreSpace.Objects)
                 _lives[write.Key] = write.Life;

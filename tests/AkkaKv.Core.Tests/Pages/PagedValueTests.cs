@@ -3,7 +3,6 @@ using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
-using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Replica;
@@ -16,7 +15,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Core.Tests.Pages;
 
 /// <summary>Large values on whole nodes. The bytes are those of objects and records, with generous headers.</summary>
-public sealed class PagedValueTests(ITestOutputHelper output)
+public sealed partial class PagedValueTests(ITestOutputHelper output)
 {
     private const int MessageHeaderBytes = 80;
     private const int RecordHeaderBytes = 24;
@@ -60,48 +59,6 @@ public sealed class PagedValueTests(ITestOutputHelper output)
         Rest();
 
         _world.Stores.Values.Select(static store => store.Waits).ShouldBe([0, 0, 0]);
-        RequireAgreement();
-    }
-
-    [Theory]
-    [InlineData(true, true)]
-    [InlineData(false, true)]
-    [InlineData(true, false)]
-    [InlineData(false, false)]
-    public void A_new_expiry_neither_sends_nor_logs_a_plain_value(bool isSetByCommand, bool expiresByCommand)
-    {
-        string text = new('v', 100_000);
-        if (isSetByCommand)
-            Run($"set k {text}");
-        else
-            Put(Owners[0], new PutRequest(Encoding.UTF8.GetBytes(text)));
-        CausalContext? read = Get(Owners[0], new()).Value.Context;
-        Rest();
-
-        if (expiresByCommand)
-            Run("expireat k 4000000000").ShouldBe("1");
-        else
-            Put(Owners[1], new Update { Context = read }.ToPut() with { ExpiresAt = DateTimeOffset.FromUnixTimeSeconds(4_000_000_000) });
-        _world.Advance(TimeSpan.FromSeconds(1));
-
-        output.WriteLine($"{NetworkBytes()} B between nodes, {Owners.Max(LogBytesOf)} B of log");
-        NetworkBytes().ShouldBeLessThan(4096);
-        Owners.Max(LogBytesOf).ShouldBeLessThan(1024);
-        Sibling found = Get(Owners[2], new()).Value.Siblings.ShouldHaveSingleItem();
-        (Encoding.UTF8.GetString(found.Value.Span), found.ExpiresAt?.ToUnixTimeSeconds()).ShouldBe((text, 4_000_000_000));
-        RequireAgreement();
-    }
-
-    [Fact]
-    public void An_owner_that_has_missed_a_plain_value_fetches_it_for_a_new_expiry()
-    {
-        _world.Loses = (_, to, message) => message is HintStoreRequest || (to.Node == Owners[2] && message is OrderVoteRequest);
-        Run($"set k {new string('v', 100_000)}");
-        _world.Loses = static (_, _, message) => message is HintStoreRequest;
-
-        Run("expire k 1000");
-        _world.Advance(TimeSpan.FromMilliseconds(100));
-
         RequireAgreement();
     }
 
@@ -405,5 +362,5 @@ public sealed class PagedValueTests(ITestOutputHelper output)
 
     // Each page is charged with its later removal.
     private long LogBytesOf(NodeId node) => _world.Trace.Where(one => one.To.Node == node).Select(static one => one.Message).OfType<StoreWriteRequest>()
-        .Sum(static write => (write.Patch?.Length ?? write.Object.Length) + ((write.Space == StoreSpace.Pages ? 2L : 1) * (RecordHeaderBytes + write.Key.Bytes.Length)));
+        .Sum(static write => write.Object.Length + ((write.Space == StoreSpace.Pages ? 2L : 1) * (RecordHeaderBytes + write.Key.Bytes.Length)));
 }

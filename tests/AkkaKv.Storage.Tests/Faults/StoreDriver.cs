@@ -79,10 +79,10 @@ public sealed class StoreDriver : IDisposable
     /// <param name="kept">The payload that the stored object has; empty for none.</param>
     public ulong Stage(string key, SiblingSet set, ReadOnlyMemory<byte> kept = default)
     {
-        var write = new StoreWriteRequest(Key(key), SiblingSetCodec.Encode(set), ++_ticket, Asker)
+        var write = new StoreWriteRequest(Key(key), kept.IsEmpty ? SiblingSetCodec.Encode(set) : KeptPayload.Encode(set, kept), ++_ticket, Asker)
         {
             Life = new() { State = IndexStates.Of(Key(key), set) },
-            Patch = kept.IsEmpty ? null : KeptPayload.Encode(set, kept).ToArray(),
+            Whole = kept.IsEmpty ? null : () => SiblingSetCodec.Encode(set),
         };
         _ports[LoopOf(write.Key.Hash)].Submit(write, Receive);
         return _ticket;
