@@ -54,7 +54,7 @@ internal sealed class BackupDrill(SimWorld world)
         foreach (StoredRecord record in store.Records(damage => world.Fail(Promise, $"the backup of {node.Id} is damaged: {damage}")))
         {
             if (record.Type == "put")
-                Found(record.Key, newest[StoreKey.Of(record.Bucket!, record.Key.Span)] = record.Object);
+                Found(record.Key, newest[StoreKey.Of(record.Bucket!, record.Key.Span)] = record.Object.ToArray());
             else if (record is { Type: "page-put", Object.Span: [KeptPayload.Format, ..] }
                 && PageKeys.OwnerOf(StoreKey.OfStored(record.Key)) is var owner)
                 Found(owner.Name, KeptPayload.Patched(newest.GetValueOrDefault(owner.In(0)), record.Object));
