@@ -270,7 +270,8 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
 
     private void End(IActorContext context, KeyRequest request, KeyHold? hold, KvResult<OperationResult>? result)
     {
-        _isPaused &= request.Step!.Verb is not (TransactionVerb.Apply or TransactionVerb.Discard);
+        // After a refusal the intent is still there. Without the pause, settling it again would fill the turn of the event loop.
+        _isPaused &= request.Step!.Verb is not (TransactionVerb.Apply or TransactionVerb.Discard) || result is not { IsSuccess: true };
         if (request.Step.Verb == TransactionVerb.Apply)
             WakeWaiters();
         if (request.Step.Verb == TransactionVerb.Apply && hold == _hold && hold is { DefersWaiters: true, HasChanges: true })

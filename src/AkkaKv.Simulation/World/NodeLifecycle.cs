@@ -14,6 +14,8 @@ namespace AkkaKv.Simulation.World;
 /// </summary>
 internal sealed class NodeLifecycle : IActorHost
 {
+    private const int TurnMessagesMax = 100_000;
+
     private readonly ActorTable[] _actors;
     private readonly ActorNumbers _numbers;
     private readonly TimerHeap _timers = new();
@@ -174,8 +176,10 @@ internal sealed class NodeLifecycle : IActorHost
     public void EndTurn(int loop)
     {
         _loop = loop;
-        while (_local[loop].TryDequeue(out Delivery next))
+        for (int messages = 0; messages < TurnMessagesMax && _local[loop].TryDequeue(out Delivery next); messages++)
             Dispatch(next);
+        if (_local[loop].Count > 0)
+            World.Fail("every turn of an event loop ends", $"the actors of {Node.Id} keep sending each other messages");
         Store.EndTurn(loop);
     }
 

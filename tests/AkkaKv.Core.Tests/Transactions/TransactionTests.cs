@@ -92,6 +92,25 @@ public sealed class TransactionTests
         Begin(Primary).Commit("get a", "lrange b 0 -1").ShouldBe(values);
     }
 
+    [Theory, MemberData(nameof(Buckets))]
+    public void A_settlement_that_the_store_refuses_is_repeated_only_after_a_pause(string bucket)
+    {
+        _bucket = bucket;
+        CommitUntil(TransactionVerb.Apply, "incr a", "incr b");
+        Array.ForEach(_world.Nodes, node => _world.Stores[node].WriteOutcome = StoreOutcome.Busy);
+        _world.Split(Other);
+        int settlements = 0;
+        Func<Address, Address, Message, bool> split = _world.Loses;
+        _world.Loses = (from, to, message) => split(from, to, message) || (message is IntentAbandoned && ++settlements > 1_000);
+        Begin(Primary).Start(TransactionAction.Execute, "incr a");
+        _world.Advance(TimeSpan.FromSeconds(3));
+
+        settlements.ShouldBeInRange(1, 400);
+
+        Array.ForEach(_world.Nodes, node => _world.Stores[node].WriteOutcome = StoreOutcome.Done);
+        Begin(Primary).Commit("get b").ShouldBe("1");
+    }
+
     [Theory]
     [InlineData(1, true)]
     [InlineData(int.MaxValue, false)]
@@ -314,6 +333,12 @@ public sealed class TransactionTests
 
     private void Abandon(TransactionVerb lost, params string[] lines)
     {
+        CommitUntil(lost, lines);
+        _world.Split(Other);
+    }
+
+    private void CommitUntil(TransactionVerb lost, params string[] lines)
+    {
         _world.Loses = (_, _, message) =>
             ((message as GatewayOperationRequest)?.Operation ?? (message as GatewayStrongRequest)?.Operation) is TransactionOperation step && step.Verb == lost;
         TestTransaction dying = Begin();
@@ -321,6 +346,5 @@ public sealed class TransactionTests
         dying.Start(TransactionAction.Commit);
         _world.Advance(TimeSpan.FromMilliseconds(100));
         dying.HasResponse.ShouldBeFalse();
-        _world.Split(Other);
     }
 }
