@@ -14,6 +14,7 @@ internal sealed class LiveCheckers
         world.Observers.Add(new HintKeepingChecker(world));
         world.Observers.Add(new MarkerChecker(world, Dots));
         world.Observers.Add(new StoreChecker(world));
+        world.Observers.Add(new AcceptChecker(world));
         world.Observers.Add(new PageChecker(world));
         world.Observers.Add(new FullDiskChecker(world));
         if (world.Shape.Lists)

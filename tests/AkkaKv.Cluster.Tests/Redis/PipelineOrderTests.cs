@@ -41,8 +41,8 @@ public sealed class PipelineOrderTests(ITestOutputHelper output)
         (long set, long get) = (BytesOf("set", new string('x', 100)), BytesOf("get"));
 
         output.WriteLine($"bytes allocated by three nodes: {set} for a SET, {get} for a GET");
-        set.ShouldBeLessThan(7_000);
-        get.ShouldBeLessThan(1_000);
+        set.ShouldBeLessThan(2_500);
+        get.ShouldBeLessThan(850);
         Array.ForEach(clients, client => client.Dispose());
 
         // The least of many rounds has optimized code, no election, and the fewest allocations of other work.

@@ -76,9 +76,18 @@ internal sealed class TrustsOwnCopy(string name) : Mutation
 internal sealed class KeepsLaterTime : Mutation
 {
     private readonly Dictionary<StoreKey, (long At, ReadOnlyMemory<byte> Object)> _latest = [];
+    private readonly HashSet<AcceptsRequest> _changed = [];
 
-    public override Message? In(IActorContext context, Message message) =>
-        message is AcceptsRequest batch ? batch with { Accepts = Array.ConvertAll(batch.Accepts, Later) } : message;
+    // As if the primary had sent that value, so that the owner's vote is true.
+    public override Message? In(IActorContext context, Message message)
+    {
+        if (message is not AcceptsRequest batch || _changed.Remove(batch))
+            return message;
+        batch = batch with { Accepts = Array.ConvertAll(batch.Accepts, Later) };
+        _changed.Add(batch);
+        context.Send(context.Self, batch);
+        return null;
+    }
 
     private Accept Later(Accept accept)
     {

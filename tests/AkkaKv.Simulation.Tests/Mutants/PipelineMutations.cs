@@ -14,7 +14,7 @@ internal static class PipelineMutants
     public static Mutant[] All =>
     [
         Of("acknowledges a whole batch of which a part was taken", PipelineChecker.Whole, () => new AcknowledgesWholeBatches()),
-        Of("votes for all accepts of a batch after storing the first", PipelineChecker.Whole, () => new StoresFirstAccept(), ActorRole.Order),
+        Of("votes for all accepts of a batch after storing the first", AcceptChecker.Promise, () => new StoresFirstAccept(), ActorRole.Order),
         Of("lets followers pass a command that waits", PipelineChecker.InOrder, () => new LetsFollowersPass()),
         AfterCrash("reuses a dot", "a dot names exactly one value", () => new IgnoresCrashes(reusesCounters: true)),
         AfterCrash("keeps its early writer id", DotChecker.Remembers, () => new IgnoresCrashes(reusesCounters: false)),
