@@ -109,8 +109,9 @@ internal sealed class OperationBatch
     private void RunCommands(IActorContext context, List<OrderRequest> requests, int commandsMax)
     {
         OrderRequest first = requests[Results.Count];
-        Sibling[]? found =
-            first.Operation.Overwrites ? null : ClientView.SiblingsOf(Set, _nowMillis, withoutValues: false, forCommands: true, withTags: false);
+        Sibling[]? found = first.Operation.Overwrites
+            ? null
+            : ClientView.SiblingsOf(Set, _nowMillis, withoutValues: false, forCommands: true, withTags: false);
         CommandRun run = _view.Loop.Commands ??= new(found, _nowMillis, _view.Gateway.Limits.ValueBytesMax, context.Random);
         run.Restart(found, _nowMillis);
         (run.ReadBytesMax, run.MissesOwner) = (_readBytesMax, _view.Unreachable != 0);

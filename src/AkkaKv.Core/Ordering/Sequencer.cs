@@ -29,7 +29,8 @@ internal sealed class Sequencer(PartitionView view, Election election)
         && view.Ring.Buckets.IsCurrent(request.Key) && !Holds.Has(request.Key);
 
     /// <summary>True when a read need not wait: no client can have seen what follows a waiting command of the key.</summary>
-    public bool Confirms(StoreKey key, ulong term) => Leads(term) && !(UnderWay > 0 && view.Loop.ByKey.TryGetValue(key, out KeyQueue? queue) && queue.IsPipelined);
+    public bool Confirms(StoreKey key, ulong term) =>
+        Leads(term) && !(UnderWay > 0 && view.Loop.ByKey.TryGetValue(key, out KeyQueue? queue) && queue.IsPipelined);
 
     public void Add(IActorContext context, OrderRequest request)
     {

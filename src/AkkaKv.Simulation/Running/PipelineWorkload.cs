@@ -50,7 +50,7 @@ internal sealed class PipelineWorkload : IWorldObserver
     {
         for (int burst = 1; burst <= Bursts; burst++)
         {
-            foreach ((double writes, int pipelines) in new[] { (1.0, 2), (0.5, 2), (0.0, 6) })
+            foreach ((double writes, int pipelines) in new[] { (1.0, 6), (0.5, 2), (0.0, 6) })
             {
                 _sessions++;
                 _world.After((burst * durationTicks / (Bursts + 1)) + _random.Micros(10, 2_000), () => Run(AnyNode(), writes, pipelines));

@@ -59,7 +59,8 @@ internal static class MessageRegistry
         ?? throw new InvariantException($"A message to another node must have a registration; {message.GetType().Name} has none: add one.");
 
     /// <summary>Null for a type that never leaves its node.</summary>
-    public static MessageRegistration? Find(Type type) => ByType.TryGetValue(type.TypeHandle.Value, out MessageRegistration? found) ? found : null;
+    public static MessageRegistration? Find(Type type) =>
+        ByType.TryGetValue(type.TypeHandle.Value, out MessageRegistration? found) ? found : null;
 
     /// <summary>Null for an empty envelope: a newer release sent a message that this one does not know.</summary>
     public static MessageRegistration? Find(V1.Envelope.BodyOneofCase bodyCase) =>
