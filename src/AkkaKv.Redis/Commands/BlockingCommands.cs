@@ -49,7 +49,8 @@ internal static class BlockingCommands
             : await client.Node.Blocked.WaitAsync(keys, () => FirstOfAsync(client, request, attempts, offered: null), ended.Token);
 
         // The client has left, or the node stops: the commands after this one must not run as if it had timed out.
-        return reply ?? unblocking.Reply ?? (timer.IsCancellationRequested ? client.Resp.NullArray : throw new OperationCanceledException());
+        return reply ?? unblocking.Reply
+            ?? (timer.IsCancellationRequested ? client.Resp.NullArray : throw new OperationCanceledException());
     }
 
     private static EntryKey[] KeysOf(RedisClient client, Request attempt) =>
