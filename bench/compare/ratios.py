@@ -211,7 +211,7 @@ def print_young(options: argparse.Namespace, data: str) -> None:
         began = time.monotonic()
         with Cluster(server, f"{data}/young-{number}") as cluster:
             started = time.monotonic()
-            generate(options, cluster.resp, load, 0.01, 0.001, preload=True)
+            generate(options, cluster.resp, load, 0.2, 0.001, preload=True)
             rates = []
             for age, seconds in (10, 2), (options.mature, 4):
                 warmup = round(max(0.1, started + age - seconds - 0.3 - time.monotonic()), 2)
