@@ -14,7 +14,7 @@ namespace AkkaKv.Simulation.World;
 /// </summary>
 internal sealed class NodeLifecycle : IActorHost
 {
-    private const int TurnMessagesMax = 100_000;
+    private const int TurnMessagesMax = 500_000;
 
     private readonly ActorTable[] _actors;
     private readonly ActorNumbers _numbers;
