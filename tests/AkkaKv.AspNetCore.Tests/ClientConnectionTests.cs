@@ -71,6 +71,25 @@ public sealed class ClientConnectionTests : IAsyncLifetime, IDisposable
         Should.Throw<SocketException>(() => _client.Receive(new byte[1])).SocketErrorCode.ShouldBe(SocketError.ConnectionReset);
     }
 
+    [Theory]
+    [InlineData(100)]
+    [InlineData(5_000)]
+    public async Task Output_memory_stays_the_same_until_it_is_advanced(int bytes)
+    {
+        PipeWriter output = _connection.Transport.Output;
+        Memory<byte> chunk = output.GetMemory(bytes);
+        chunk.Span[..bytes].Fill(7);
+
+        output.GetMemory().Equals(chunk).ShouldBeTrue();
+
+        output.Advance(bytes);
+        await output.FlushAsync();
+        await using var stream = new NetworkStream(_client);
+        byte[] got = new byte[bytes];
+        await stream.ReadExactlyAsync(got).AsTask().WaitAsync(Patience);
+        got.ShouldAllBe(one => one == 7);
+    }
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public Task DisposeAsync() => _connection.DisposeAsync().AsTask().WaitAsync(Patience);

@@ -14,7 +14,7 @@ internal sealed class SocketOutput(Socket socket, PipeWriter queue) : PipeWriter
     private const int BufferBytes = 1 << 10;
 
     private byte[]? buffer;
-    private bool isBuffering;
+    private bool isBuffering = true;
     private int buffered;
     private long queued;
 
@@ -28,7 +28,8 @@ internal sealed class SocketOutput(Socket socket, PipeWriter queue) : PipeWriter
 
     public override Memory<byte> GetMemory(int sizeHint = 0)
     {
-        isBuffering = IsQueueEmpty && Math.Max(sizeHint, 1) <= BufferBytes - buffered;
+        // The web server fills a chunk and then asks for that memory again. So the queue keeps its turn until the next flush.
+        isBuffering &= IsQueueEmpty && Math.Max(sizeHint, 1) <= BufferBytes - buffered;
         if (isBuffering)
             return (buffer ??= new byte[BufferBytes]).AsMemory(buffered);
         QueueBuffer(sent: 0);
@@ -52,6 +53,7 @@ internal sealed class SocketOutput(Socket socket, PipeWriter queue) : PipeWriter
     public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
     {
         QueueBuffer(TrySend(buffer.AsSpan(0, buffered)));
+        isBuffering = true;
         return IsQueueEmpty ? default : queue.FlushAsync(cancellationToken);
     }
 
