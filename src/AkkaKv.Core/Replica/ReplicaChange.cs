@@ -17,6 +17,9 @@ internal abstract record ReplicaChange
     /// <summary>How often it has waited for a cold page.</summary>
     public int PageMisses { get; set; }
 
+    /// <summary>When it first waited for a fold or a page.</summary>
+    public TimeSpan? DeferredAt { get; set; }
+
     /// <summary>A client's write.</summary>
     public sealed record Put(ReplicaPutRequest Request) : ReplicaChange
     {

@@ -14,6 +14,9 @@ internal sealed class ReplicaPages
     // Refused writes stay in a journal until the next write undoes them. Past this size the journal is opened again instead.
     private const int RefusedBytesMax = 16 << 10;
 
+    // Clients repeat writes that time out. Without a limit, a slow disk would work only for those who have stopped waiting.
+    private static readonly TimeSpan DeferralMax = TimeSpan.FromSeconds(10);
+
     private readonly PageOptions _options;
     private readonly StagedRecords<SiblingSet, ReplicaChange> _records;
     private readonly PageUpkeep _upkeep;
@@ -116,7 +119,7 @@ internal sealed class ReplicaPages
         if (Store.Cold.TryRun(context, ref misses, new PageArrived(work.Key), () => PageStore.Prepare(compute())))
             return true;
         change.PageMisses = misses;
-        Defer(work.Key, change);
+        Defer(context, work.Key, change);
         return false;
     }
 
@@ -134,10 +137,12 @@ internal sealed class ReplicaPages
             return true;
         if (Store.IsDamaged(work.Key))
             _records.Refuse(context, change, ReplicaOutcome.Corrupt);
+        else if (change is ReplicaChange.Put && context.Now - change.DeferredAt > DeferralMax)
+            _records.Refuse(context, change, ReplicaOutcome.Busy);
         else if (!_deferred.ContainsKey(work.Key) && !_upkeep.IsOverrun(Store.Values.Find(work.Key)?.Journal))
             return true;
         else
-            Defer(work.Key, change);
+            Defer(context, work.Key, change);
         return false;
     }
 
@@ -296,8 +301,9 @@ internal sealed class ReplicaPages
         Resume(context, fold.Key);
     }
 
-    private void Defer(StoreKey key, ReplicaChange change)
+    private void Defer(IActorContext context, StoreKey key, ReplicaChange change)
     {
+        change.DeferredAt ??= context.Now;
         if (!_deferred.TryAdd(key, [change]))
             _deferred[key].Add(change);
     }
