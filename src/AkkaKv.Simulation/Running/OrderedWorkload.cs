@@ -145,6 +145,9 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         // With fewer members than N, the clients' quorum may be all of them.
         if (owners.Length <= (world.Ring.ReplicaCount / 2) + 1 || world.Shape.IsCrowded || !_random.Chance(0.25))
             return;
+
+        // An owner that still recovers lost writes would be a second fault.
+        StrongWorkload.AwaitMembers(world, world.Shape.RepairsItself ? TransferWorkload.IsRefilled : static _ => true, secondsMax: 60);
         (int from, int to) = (owners[0].Index, _random.Of<SimNode>([.. world.Members.Where(node => node != owners[0])]).Index);
         foreach (SimLink link in _random.Of<SimLink[]>([Link(from, to)], [Link(to, from)], [Link(from, to), Link(to, from)]))
             network.Block(link, 600 * Second);

@@ -99,7 +99,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
         network.Cut(link => link.From == node != (link.To == node), Math.Clamp(_end - world.Now, 1, _random.Micros(100_000, 3_000_000)));
     }
 
-    private static bool IsRefilled(SimNode node) => StrongWorkload.HasCaughtUp(node)
+    public static bool IsRefilled(SimNode node) => StrongWorkload.HasCaughtUp(node)
         && (!node.Life!.Store.Log.TryReadFact(RefillRecord.FactName, out ReadOnlyMemory<byte> record)
             || RefillRecord.Decode(record).Completeness != Completeness.Refilling);
 
