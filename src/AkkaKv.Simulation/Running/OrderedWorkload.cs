@@ -147,7 +147,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
             return;
 
         // An owner that still recovers lost writes would be a second fault.
-        StrongWorkload.AwaitMembers(world, world.Shape.RepairsItself ? TransferWorkload.IsRefilled : static _ => true, secondsMax: 60);
+        Recoveries.AwaitMembers(world, world.Shape.RepairsItself ? Recoveries.IsRefilled : static _ => true, secondsMax: 60);
         (int from, int to) = (owners[0].Index, _random.Of<SimNode>([.. world.Members.Where(node => node != owners[0])]).Index);
         foreach (SimLink link in _random.Of<SimLink[]>([Link(from, to)], [Link(to, from)], [Link(from, to), Link(to, from)]))
             network.Block(link, 600 * Second);

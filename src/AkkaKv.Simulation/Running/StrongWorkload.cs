@@ -1,6 +1,5 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Recovery;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
@@ -69,15 +68,6 @@ internal sealed class StrongWorkload
         AbandonLock();
     }
 
-    public static void AwaitMembers(SimWorld world, Func<SimNode, bool> isReady, int secondsMax)
-    {
-        for (int seconds = 0; seconds < secondsMax && world.Violation is null && !world.Members.All(isReady); seconds++)
-            world.RunUntil(static () => false, world.Now + Second);
-    }
-
-    public static bool HasCaughtUp(SimNode node) => node.IsUp
-        && node.Life!.Store.Log.TryReadFact(RecoveryActor.FactName, out ReadOnlyMemory<byte> voter) && voter.Length == sizeof(ulong);
-
     private StrongCalls Register(byte[] key, params byte[][] others)
     {
         var calls = new StrongCalls(_world, [key, .. others]);
@@ -102,7 +92,7 @@ internal sealed class StrongWorkload
     private void AbandonLock()
     {
         // So would one that does not vote yet.
-        AwaitMembers(_world, HasCaughtUp, secondsMax: 30);
+        Recoveries.AwaitMembers(_world, Recoveries.HasCaughtUp, secondsMax: 30);
         var acquire = new StrongStep(StepKind.Acquire, default) { Owner = "first", Lease = TimeSpan.FromSeconds(1) };
         if (_world.Shape.IsCrowded || Call(_abandoned, acquire) is null)
             return;

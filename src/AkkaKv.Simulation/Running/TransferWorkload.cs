@@ -1,8 +1,6 @@
-using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
-using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Checkers;
@@ -99,15 +97,11 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
         network.Cut(link => link.From == node != (link.To == node), Math.Clamp(_end - world.Now, 1, _random.Micros(100_000, 3_000_000)));
     }
 
-    public static bool IsRefilled(SimNode node) => StrongWorkload.HasCaughtUp(node)
-        && (!node.Life!.Store.Log.TryReadFact(RefillRecord.FactName, out ReadOnlyMemory<byte> record)
-            || RefillRecord.Decode(record).Completeness != Completeness.Refilling);
-
     private void KillCoordinator()
     {
         // Beside a node that still refills its disk, the dead one would leave no majority.
-        StrongWorkload.AwaitMembers(world, world.Shape.RepairsItself ? IsRefilled : StrongWorkload.HasCaughtUp, secondsMax: 60);
-        bool neverRefills = !world.Shape.RepairsItself && !world.Members.All(IsRefilled);
+        Recoveries.AwaitMembers(world, world.Shape.RepairsItself ? Recoveries.IsRefilled : Recoveries.HasCaughtUp, secondsMax: 60);
+        bool neverRefills = !world.Shape.RepairsItself && !world.Members.All(Recoveries.IsRefilled);
         (SimNode node, Account[] pair, bool isDue) = (AnyNode, Shuffled[..2], false);
         TransactionVerb last = _random.Of(TransactionVerb.Prepare, TransactionVerb.DecideCommit, TransactionVerb.Apply);
         _bank.Sends = verb => isDue |= verb == last;

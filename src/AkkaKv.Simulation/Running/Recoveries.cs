@@ -1,0 +1,23 @@
+using AkkaKv.Core.AntiEntropy;
+using AkkaKv.Core.Recovery;
+using AkkaKv.Core.Replica;
+using AkkaKv.Simulation.World;
+
+namespace AkkaKv.Simulation.Running;
+
+/// <summary>A drill adds one fault, so it first waits for members that recover from an earlier one.</summary>
+internal static class Recoveries
+{
+    public static void AwaitMembers(SimWorld world, Func<SimNode, bool> isReady, int secondsMax)
+    {
+        for (int seconds = 0; seconds < secondsMax && world.Violation is null && !world.Members.All(isReady); seconds++)
+            world.RunUntil(static () => false, world.Now + TimeSpan.TicksPerSecond);
+    }
+
+    public static bool HasCaughtUp(SimNode node) => node.IsUp
+        && node.Life!.Store.Log.TryReadFact(RecoveryActor.FactName, out ReadOnlyMemory<byte> voter) && voter.Length == sizeof(ulong);
+
+    public static bool IsRefilled(SimNode node) => HasCaughtUp(node)
+        && (!node.Life!.Store.Log.TryReadFact(RefillRecord.FactName, out ReadOnlyMemory<byte> record)
+            || RefillRecord.Decode(record).Completeness != Completeness.Refilling);
+}
