@@ -1,6 +1,7 @@
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Replica;
 
 namespace AkkaKv.Node.Inboxes;
 
@@ -32,8 +33,17 @@ internal readonly struct Delivery
 
     public object Completion => _payload;
 
-    /// <summary>The key of a single command; null for any other entry.</summary>
-    public StoreKey? CommandKey => _payload is GatewayRunRequest { Commands: [var only] } ? only.Key : (_payload as OrderRequest)?.Key;
+    /// <summary>The one key that its handling looks up; else null.</summary>
+    public StoreKey? Key => _payload switch
+    {
+        GatewayRunRequest { Commands: [var only] } => only.Key,
+        OrderRequest order => order.Key,
+        GatewayGetRequest get => get.Hashed,
+        GatewayPutRequest put => put.Hashed,
+        ReplicaReadRequest read => read.Key,
+        ReplicaMergeRequest merge => merge.Key,
+        _ => null,
+    };
 
     // Only the constructor above makes entries that are not completions.
     public Message Message => System.Runtime.CompilerServices.Unsafe.As<Message>(_payload);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Dispatch;
 using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
@@ -7,6 +8,7 @@ using AkkaKv.Node.Options;
 using AkkaKv.Node.Peers;
 using AkkaKv.Node.Polling;
 using AkkaKv.Node.Tracing;
+using AkkaKv.Serving;
 using AkkaKv.Storage;
 using AkkaKv.Wire.Codec;
 
@@ -30,6 +32,7 @@ internal sealed class EventLoop : IActorHost
     private readonly PeerTurn _peers;
     private readonly RequestBatcher _requests;
     private readonly List<(ulong Call, Message Reply)> _replies = [];
+    private readonly SendBatch _sends = new();
     private readonly List<ActorCell> _unstarted = [];
     private readonly ILoopService? _store;
     private readonly Thread _thread;
@@ -194,6 +197,7 @@ internal sealed class EventLoop : IActorHost
         }
         finally
         {
+            _sends.End();
             Inbox.Close();
             Poller.Dispose();
             RunMailboxesElsewhere();
@@ -202,6 +206,7 @@ internal sealed class EventLoop : IActorHost
     }
 
     // Sleeps only without work. The readers post to the inbox, so the next turn handles the input of all sockets together.
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private void Poll()
     {
         int millis = _taken is null && _local.Count == 0 ? MillisUntil(Timers.NextDue) : 0;
@@ -237,6 +242,8 @@ internal sealed class EventLoop : IActorHost
         }
     }
 
+    // Inlined into the endless loop, it would be compiled once, before the runtime has seen any request.
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private void RunTurn()
     {
         Counters.Turns++;
@@ -254,8 +261,12 @@ internal sealed class EventLoop : IActorHost
     // Last in the turn: callers may continue on this thread, and then peers, other loops and the disk already have their work.
     private void CompleteCalls()
     {
-        foreach ((ulong call, Message reply) in _replies)
-            _world.Calls.Complete(call, reply);
+        for (int next = 0; next < _replies.Count; _sends.End())
+        {
+            for (_sends.Begin(); next < _replies.Count && !_sends.IsFull; next++)
+                _world.Calls.Complete(_replies[next].Call, _replies[next].Reply);
+        }
+
         _replies.Clear();
     }
 
@@ -266,7 +277,7 @@ internal sealed class EventLoop : IActorHost
         if (_taken is null)
             return;
         int end = Math.Min(_taken.Count, _takenAt + _options.TurnMessagesMax);
-        (_store as StoreService)?.Reader.Prefetch(_taken.Items[_takenAt..end], static one => one.CommandKey, withObjects: true);
+        (_store as StoreService)?.Reader.Prefetch(_taken.Items[_takenAt..end], static one => one.Key, withObjects: true);
         for (; _takenAt < end; _takenAt++)
         {
             if (!_requests.TryAdd(_taken.Items[_takenAt]))
