@@ -34,8 +34,9 @@ internal sealed class NeededRecords(CompactionScope scope, CompactedFile target,
         {
             if (SpaceOf(record.Type) is not { } space || scope.LoopOfHash(record.Hash) != loop)
                 continue;
-            bool isKnown = index.Of(space).TryFind(piece.KeyOf(record), record.Hash, out LogPosition newest, out _);
-            record.IsNeeded = RecordTypes.IsRemoval(record.Type) ? !isKnown && KeepsRemovals : isKnown && newest == record.At;
+            record.IsNeeded = RecordTypes.IsRemoval(record.Type)
+                ? KeepsRemovals && index.Of(space).NumberOf(piece.KeyOf(record), record.Hash) < 0
+                : index.Of(space).RefersTo(record.At, record.Hash);
         }
     }
 

@@ -52,6 +52,22 @@ internal sealed class KeyBucket(int depth)
         return -1;
     }
 
+    /// <summary>The first entry with these bits of a hash, which nearly always is that of its key; −1 for none.</summary>
+    /// <param name="place">The position that its record must have; null for any.</param>
+    public int Find(IndexEntries entries, uint hashTop, ulong? place = null)
+    {
+        if (Count == 0)
+            return -1;
+        for (int slot = FirstSlotOf(hashTop); _slots[slot] != 0; slot = (slot + 1) & (_slots.Length - 1))
+        {
+            ref IndexEntry entry = ref entries[_slots[slot] - 1];
+            if (entry.HashTop == hashTop && (place is null || entry.Place == place))
+                return _slots[slot] - 1;
+        }
+
+        return -1;
+    }
+
     /// <summary>The entry that a search meets first; −1 for none.</summary>
     public int FirstOf(uint hashTop) => Count == 0 ? -1 : _slots[FirstSlotOf(hashTop)] - 1;
 

@@ -83,10 +83,15 @@ internal sealed class KeyIndex
             numbers[at] = BucketOf(TopOf(hashes[at])).FirstOf(TopOf(hashes[at]));
         foreach (int number in numbers)
             sum += number < 0 ? 0 : _entries[number].KeyBytes + (int)_entries[number].Place;
+        for (int at = 0; at < hashes.Length; at++)
+            numbers[at] = BucketOf(TopOf(hashes[at])).Find(_entries, TopOf(hashes[at]));
         foreach (int number in numbers)
             sum += number < 0 ? 0 : _entries.KeyOf(number)[^1];
         return sum;
     }
+
+    /// <summary>True when a record is the newest of its key. A position names one record, so no key is compared.</summary>
+    public bool RefersTo(LogPosition at, ulong hash) => BucketOf(TopOf(hash)).Find(_entries, TopOf(hash), at.Packed) >= 0;
 
     public bool IsDead(int number) => _entries[number].Has(EntryTraits.Dead);
 
