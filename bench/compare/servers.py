@@ -91,11 +91,11 @@ class Cluster(contextlib.AbstractContextManager["Cluster"]):
             return False
 
     def info(self, name: str) -> int:
-        """The sum of a figure of INFO over the nodes."""
+        """The sum of a figure of the memory over the nodes. The other sections of INFO would count all keys."""
         total = 0
         for port in self.resp.ports:
             with Redis(port) as redis:
-                total += int(redis("INFO").decode().partition(f"\n{name}:")[2].split()[0])
+                total += int(redis("INFO", "memory").decode().partition(f"\n{name}:")[2].split()[0])
         return total
 
 
