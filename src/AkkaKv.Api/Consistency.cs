@@ -72,7 +72,7 @@ public sealed record RequestOptions(int? N = null, int? R = null, int? W = null,
     /// <summary>The value of an unordered put ranks below a concurrent ordered write.</summary>
     internal bool Yields { get; init; }
 
-    /// <summary>A read leaves out the JSON of a structured value, and sets <see cref="Sibling.Decode"/>.</summary>
+    /// <summary>A read leaves out the JSON of a structured value, and sets <see cref="Sibling.Entries"/>.</summary>
     internal bool ForCommands { get; init; }
 
     /// <summary>All defaults.</summary>

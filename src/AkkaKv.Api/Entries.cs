@@ -22,8 +22,8 @@ public sealed record Sibling(
     /// <summary>The size of the value, also when it was left out.</summary>
     public int ValueBytes => Value.Length + OmittedBytes;
 
-    /// <summary>After <see cref="RequestOptions.ForCommands"/>: returns a structured value in the form of the commands.</summary>
-    internal Func<object?>? Decode { get; init; }
+    /// <summary>After <see cref="RequestOptions.ForCommands"/>: a structured value for commands.</summary>
+    internal IStoredEntries? Entries { get; init; }
 }
 
 /// <summary>The result of a read.</summary>

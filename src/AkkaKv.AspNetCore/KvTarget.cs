@@ -46,6 +46,10 @@ internal readonly record struct KvTarget(KvTargetKind Kind, string Bucket, byte[
     private const string Prefix = "/kv/";
     private const string PlacementSegment = "placement";
 
+    // Clients mostly repeat their bucket.
+    [ThreadStatic]
+    private static string? lastBucket;
+
     /// <summary>Reads an origin-form or absolute-form target.</summary>
     public static KvTarget Parse(string rawTarget)
     {
@@ -131,7 +135,7 @@ internal readonly record struct KvTarget(KvTargetKind Kind, string Bucket, byte[
         bucket = "";
         if (!text.Contains('%'))
         {
-            bucket = text.ToString();
+            bucket = lastBucket = lastBucket is { } last && text.SequenceEqual(last) ? last : text.ToString();
             return true;
         }
 

@@ -32,7 +32,7 @@ internal sealed class RefusalPace(RequestGate gate, TimeProvider clock)
             return;
         long bytes = readBytes ?? request.ContentLength ?? gate.Limits.ValueBytesMax;
         if (bytes > RequestGate.SmallBodyBytes && PauseAfter(bytes) is { Ticks: > 0 } pause)
-            context.Response.OnCompleted(() => Task.Delay(pause, clock, CancellationToken.None));
+            context.Response.OnCompleted(delay => Task.Delay((TimeSpan)delay, clock, CancellationToken.None), pause);
     }
 
     internal TimeSpan PauseAfter(long bytes)

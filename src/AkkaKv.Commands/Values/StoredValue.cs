@@ -22,14 +22,14 @@ internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentTy
     /// <summary>Set for a string that is stored as a counter.</summary>
     public Item? Counter { get; private init; }
 
-    /// <summary>Renders a value that was read from the store's entries. A copy needs all that its items leave out.</summary>
-    public Func<ReadOnlyMemory<byte>>? Render { get; init; }
+    /// <summary>Set for a value that was read from the store's entries. A copy needs all that its items leave out.</summary>
+    public IStoredEntries? Entries { get; init; }
 
     public bool IsString => ContentType is not (Hash or List or ContentTypes.Structured);
 
     public bool IsStructured => Counter is not null || ContentType == ContentTypes.Structured;
 
-    /// <summary>The stored size of a value that has only <see cref="Render"/>.</summary>
+    /// <summary>The stored size of a value that has only <see cref="Entries"/>.</summary>
     public long UnreadBytes { get; init; }
 
     /// <summary>About its stored size.</summary>
@@ -65,8 +65,8 @@ internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentTy
     {
         if (ChosenOf(siblings) is not { } chosen)
             return null;
-        if (chosen.Decode is { } decode)
-            return (StoredValue?)decode();
+        if (chosen.Entries is { } entries)
+            return (StoredValue?)entries.Decode();
 
         // Concurrent HyperLogLogs have a join.
         ReadOnlyMemory<byte> bytes = chosen.Value;
@@ -82,10 +82,10 @@ internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentTy
     public static StoredValue Of(Item counter, long? expiresAt) => new(counter.Value, null, expiresAt) { Counter = counter };
 
     /// <returns>Null when the collection is empty.</returns>
-    public static StoredValue? Of(Collection collection, long? expiresAt) => collection switch
+    public static StoredValue? Of(Collection collection, long? expiresAt, IStoredEntries? entries = null) => collection switch
     {
         { Count: 0 } => null,
-        { IsWhole: false } => new(default, ContentTypes.Structured, expiresAt) { Collection = collection },
+        { IsWhole: false } => new(default, ContentTypes.Structured, expiresAt) { Collection = collection, Entries = entries },
         { Type: CollectionType.List } => new(Reply.Bulks(collection.All.Select(static one => one.Item.Value)).Bytes, List, expiresAt),
         _ => new(Reply.Bulks(collection.All.SelectMany(static one => new[] { one.Name, one.Item.Value })).Bytes, Hash, expiresAt),
     };
@@ -109,7 +109,7 @@ internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentTy
         { Counter: { } counter } => (Notation.Write(json => CollectionWriter.WriteItem(json, counter)), ContentTypes.Structured),
         { IsStructured: true, Bytes.IsEmpty: true, Size: > StructureLimits.WalkedBytesMax } =>
             throw RedisException.Of(UpdateErrors.WalksTooMuch(Size)),
-        { Render: { } render } => (render(), ContentType),
+        { Entries: { } entries } => (entries.Render(), ContentType),
         { Collection: { } changed, Bytes.IsEmpty: true } => (Notation.Write(json => CollectionWriter.Write(json, changed)), ContentType),
         _ => (Bytes, ContentType),
     };

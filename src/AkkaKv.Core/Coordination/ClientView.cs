@@ -50,7 +50,7 @@ internal static class ClientView
     public static Sibling[] SiblingsOf(
         SiblingSet set, long nowMillis, bool withoutValues, bool forCommands = false, bool isOutline = false, bool withTags = true)
     {
-        SiblingSet plain = set.WithoutEntries().WithoutHidden(nowMillis);
+        SiblingSet plain = set.Plain.IsEmpty ? SiblingSet.Empty : set.WithoutEntries().WithoutHidden(nowMillis);
         DotView? root = set.HasPaths && StructuredValue.VisibleOf(set, nowMillis) is { Exists: true } visible ? visible : null;
         var siblings = new Sibling[plain.Count + (root is null ? 0 : 1)];
         for (int at = 0; at < plain.Count; at++)
@@ -74,19 +74,16 @@ internal static class ClientView
 
     // Unless they are paged, a reader may decode the entries outside the event loop.
     private static Sibling ForCommands(SiblingSet set, DotView root) =>
-        Show(tag: "", Layers.Ranked(set, StructuredValue.ContentOf(root, payload: default))) with
-        {
-            OmittedBytes = (int)root.Summary.LiveBytes,
-            Decode = () => CommandView.Of(root),
-        };
+        Show(tag: "", Layers.Ranked(set, StructuredValue.ContentOf(root, payload: default)), root);
 
-    private static Sibling Show(string tag, ValueContent content) => new(
+    private static Sibling Show(string tag, ValueContent content, DotView? entries = null) => new(
         tag,
         content.Payload,
         content.ContentType,
         DateTimeOffset.FromUnixTimeMilliseconds(content.WrittenAtMillis),
         content.ExpiryTime())
     {
-        OmittedBytes = content.OmittedBytes,
+        OmittedBytes = (int?)entries?.Summary.LiveBytes ?? content.OmittedBytes,
+        Entries = entries is { } root ? new CommandView(root) : null,
     };
 }

@@ -95,7 +95,7 @@ internal sealed class ViewCoordinator(ReplicaViewRequest request, Address replic
         KvResult<EntrySnapshot> view = ClientView.Of(context, request.Key, set, request.Query, wholeBytesMax);
 
         // Commands decode their value outside the event loop, so they need its entries.
-        bool sendsEntries = view.ValueOrDefault?.Siblings is [.., { Decode: not null }];
+        bool sendsEntries = view.ValueOrDefault?.Siblings is [.., { Entries: not null }];
         return new ReplicaViewResponse(
             request.Ticket, ReplicaOutcome.Done, sendsEntries ? SiblingSetCodec.EncodeWhole(set) : SiblingSetCodec.Encode(set))
         {

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
+using System.Text;
 using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.Core.Kernel;
@@ -85,9 +86,19 @@ public struct ByteReader
     }
 
     /// <summary>UTF-8, preceded by its length in bytes. Other bytes fail: their text would be written with other bytes.</summary>
-    public string Text(int max)
+    public string Text(int max) => Text(max, []);
+
+    /// <param name="frequent">Texts of ASCII for which no string is made.</param>
+    internal string Text(int max, ReadOnlySpan<string> frequent)
     {
-        if (StrictText.TryDecode(Block(max).Span, out string? text))
+        ReadOnlySpan<byte> bytes = Block(max).Span;
+        foreach (string known in frequent)
+        {
+            if (Ascii.Equals(bytes, known))
+                return known;
+        }
+
+        if (StrictText.TryDecode(bytes, out string? text))
             return text;
         Failed = true;
         return "";

@@ -27,6 +27,11 @@ internal sealed class OpenValue(StoreKey key)
     public bool IsAhead { get; set; }
 
     public long CountedBytes { get; set; }
+
+    /// <summary>The index of the version with these entries; −1 for none.</summary>
+    public int PlaceOf(EntryTree entries) => Versions.FindIndex(version => version.Tree == entries);
+
+    public void KeepOnly(StoredVersion kept) => Versions.RemoveAll(version => !ReferenceEquals(version, kept));
 }
 
 /// <summary>The open values of one event loop. Past their share of the memory, the least recently used ones are closed.</summary>

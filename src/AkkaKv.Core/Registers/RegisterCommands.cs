@@ -54,7 +54,7 @@ internal sealed class RegisterCommands(
 
     private static Sibling SiblingOf(KeyEntry key) => new("", key.Value.Payload, key.Value.ContentType, null, key.Value.ExpiryTime())
     {
-        Decode = key.Structure is { } root ? () => CommandView.Of(root) : null,
+        Entries = key.Structure is { } root ? new CommandView(root) : null,
     };
 
     private KvError? Write(CommandRun run, long version)

@@ -222,7 +222,7 @@ internal sealed class ReplicaPages
         _catchUps.OnChanged(context, key);
         if (Store.Values.Find(key) is not { } value)
             return;
-        int at = value.Versions.FindIndex(version => version.Tree == write.Record.StoredEntries);
+        int at = value.PlaceOf(write.Record.StoredEntries);
         bool isReplaced = at < 0 || value.Durable?.Journal != value.Versions[at].Journal;
         value.Durable = at < 0 ? null : value.Versions[at];
         value.Versions.RemoveRange(0, at >= 0 ? at : write.Work.WritesUnderWay == 0 ? value.Versions.Count : 0);
@@ -253,7 +253,7 @@ internal sealed class ReplicaPages
             || (value.IsAhead && journal.TailBytes > RefusedBytesMax))
             Store.Values.Close(key);
         else
-            value.Versions.RemoveAll(version => !ReferenceEquals(version, durable));
+            value.KeepOnly(durable);
     }
 
     public void Apply(IActorContext context, Work work, ReplicaChange.NewBase change)

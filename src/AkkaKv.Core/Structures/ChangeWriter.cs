@@ -23,8 +23,7 @@ internal sealed class ChangeWriter(Draft draft)
                 case Change.Increment increment: Increment(increment, index); break;
                 case Change.Members members: WriteMembers(members); break;
                 case Change.Fields fields: WriteFields(fields); break;
-                case Change.Push(var isAtFront, var added): Splice(length => [new(isAtFront ? 0 : length, 0, added)]); break;
-                case Change.Splice splice: Splice(_ => splice.Ranges); break;
+                case Change.Push or Change.Splice: Splice(changes[index]); break;
                 default: break; // There is nothing to remove.
             }
 
@@ -51,8 +50,9 @@ internal sealed class ChangeWriter(Draft draft)
     {
         DotView set = draft.Root[Part.Set];
         draft.Create(set);
-        foreach (DotView member in members.Names.Select(name => set[BinaryText.EncodeToUtf8(name)]))
+        foreach (byte[] name in members.Names)
         {
+            DotView member = set[BinaryText.EncodeToUtf8(name)];
             draft.Drop(member.All);
             if (members.Adds)
                 draft.Add(member);
@@ -72,7 +72,7 @@ internal sealed class ChangeWriter(Draft draft)
             if (item is not null && isSorted && double.IsFinite(item.Score))
                 draft.Add(slot[Part.Register], Encoding.ASCII.GetBytes(item.Score.ToString(CultureInfo.InvariantCulture)));
             else if (item is not null && isSorted)
-                WriteScalar(slot, json => CollectionWriter.WriteScore(json, item.Score));
+                draft.Add(slot[Part.Register], JsonOf(item.Score));
             else if (item is not null)
                 Write(slot, item);
         }
@@ -87,12 +87,14 @@ internal sealed class ChangeWriter(Draft draft)
         return map;
     }
 
-    private void Splice(Func<int, List<ListRange>> rangesByLength)
+    private void Splice(Change change)
     {
         DotView list = draft.Root[Part.List];
         var elements = new NameOrder(list);
         draft.Create(list);
-        foreach ((int at, int removed, List<Item> added) in rangesByLength(elements.Count))
+        List<ListRange> ranges =
+            change is Change.Push push ? [new(push.IsAtFront ? 0 : elements.Count, 0, push.Added)] : ((Change.Splice)change).Ranges;
+        foreach ((int at, int removed, List<Item> added) in ranges)
         {
             Lists.Remove(draft, list, elements, at, removed);
             Lists.Insert(draft, list, elements, at + removed, added, Write);
@@ -107,7 +109,7 @@ internal sealed class ChangeWriter(Draft draft)
             if (!text.AsSpan().ContainsAnyExceptInRange((byte)' ', (byte)'~') && !text.AsSpan().ContainsAny("\"\\"u8))
                 draft.Add(slot[Part.Register], (byte[])[(byte)'"', .. text, (byte)'"']);
             else
-                WriteScalar(slot, json => CollectionWriter.WriteItem(json, item));
+                draft.Add(slot[Part.Register], JsonOf(item));
         }
         else if (item is { IsCounter: true, ExpiresAt: null } && Request.TryParseInteger(item.Value, out long start))
         {
@@ -117,11 +119,13 @@ internal sealed class ChangeWriter(Draft draft)
         else
         {
             // A copied item may be any document.
-            using JsonDocument value = Notation.Parse(Notation.Write(json => CollectionWriter.WriteItem(json, item)));
+            using JsonDocument value = Notation.Parse(JsonOf(item));
             ValueWriter.Write(draft, slot, value.RootElement, depth: 1);
         }
     }
 
     // The stored form of a register is a JSON scalar.
-    private void WriteScalar(DotView slot, Action<Utf8JsonWriter> write) => draft.Add(slot[Part.Register], Notation.Write(write).ToArray());
+    private static byte[] JsonOf(Item item) => Notation.Write(json => CollectionWriter.WriteItem(json, item)).ToArray();
+
+    private static byte[] JsonOf(double score) => Notation.Write(json => CollectionWriter.WriteScore(json, score)).ToArray();
 }

@@ -11,29 +11,28 @@ namespace AkkaKv.Core.Structures;
 
 /// <summary>Shows entries as the value that commands see. <see cref="ChangeWriter"/> writes their changes back.</summary>
 /// <remarks>A document or a conflict has no type of Redis, so commands see its JSON.</remarks>
-internal static class CommandView
+internal sealed class CommandView(DotView root) : IStoredEntries
 {
     // Commands can only copy, expire or delete a larger value without a type, so it is not rendered in advance.
     private const int RenderedEntriesMax = 1024;
 
     /// <returns>Null for a collection without items.</returns>
     /// <exception cref="RedisException">A scalar is malformed.</exception>
-    public static StoredValue? Of(DotView root)
+    public object? Decode()
     {
         long? expiresAt = Slots.ExpiryOf(root) is not 0 and var end ? end : null;
         (Part type, DotView content) = TypeOf(root);
         if (type == Part.Counter)
             return StoredValue.Of(CounterOf(content), expiresAt);
         RangeSummary summary = root.Summary;
-        StoredValue? value;
         if (SourceOf(type, content, summary) is { } source)
-            value = StoredValue.Of(new Collection(source.Type, source), expiresAt);
-        else if (summary.Live > RenderedEntriesMax)
-            value = new StoredValue(default, ContentTypes.Structured, expiresAt) { UnreadBytes = summary.LiveBytes };
-        else
-            return StoredValue.Of(Render(root), ContentTypes.Structured, expiresAt);
-        return value is null ? null : value with { Render = () => Render(root) };
+            return StoredValue.Of(new Collection(source.Type, source), expiresAt, entries: this);
+        return summary.Live > RenderedEntriesMax
+            ? new StoredValue(default, ContentTypes.Structured, expiresAt) { UnreadBytes = summary.LiveBytes, Entries = this }
+            : StoredValue.Of(Render(), ContentTypes.Structured, expiresAt);
     }
+
+    public ReadOnlyMemory<byte> Render() => Render(root);
 
     /// <param name="summary">That of the content, or of its slot.</param>
     /// <returns>Null when the content is no collection of Redis.</returns>

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace AkkaKv.Core.Versions;
 
 /// <summary>
@@ -10,7 +12,7 @@ public readonly record struct Dot(ulong Writer, ulong Counter) : IComparable<Dot
     public int CompareTo(Dot other) => Writer != other.Writer ? Writer.CompareTo(other.Writer) : Counter.CompareTo(other.Counter);
 
     /// <summary>The tag of a sibling in replies to clients: 16 hex digits of the writer id, a dash, the counter.</summary>
-    public override string ToString() => $"{Writer:x16}-{Counter}";
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, stackalloc char[40], $"{Writer:x16}-{Counter}");
 
     public static bool operator <(Dot left, Dot right) => left.CompareTo(right) < 0;
 

@@ -13,10 +13,13 @@ public static class Layers
 {
     /// <summary>The set to store after an ordered write.</summary>
     /// <param name="changed">The result of the write on the values that readers see.</param>
-    public static SiblingSet AfterOrdered(SiblingSet held, SiblingSet changed, Dot write)
+    public static SiblingSet AfterOrdered(SiblingSet held, SiblingSet changed, Dot write) =>
+        held.Seen.Newest is [] or [{ Writer: OrderBallot.Writer }]
+            ? new SiblingSet(held.Seen.With(write), changed.StoredPlain, changed.StoredEntries, held.Intent)
+            : WithUnorderedMasked(held, changed, write);
+
+    private static SiblingSet WithUnorderedMasked(SiblingSet held, SiblingSet changed, Dot write)
     {
-        if (held.Seen.Newest is [] or [{ Writer: OrderBallot.Writer }])
-            return new SiblingSet(held.Seen.With(write), changed.StoredPlain, changed.StoredEntries, held.Intent);
         (EntryTree stored, var mask) = (held.StoredEntries, new Masks());
         VersionedValue[] hidden = Array.FindAll(MissingFrom(held, changed), static value => !value.IsOrdered);
         mask.Add(hidden);
@@ -51,10 +54,11 @@ public static class Layers
     /// <summary>The set to store after an unordered write.</summary>
     /// <param name="changed">The result of the write on the values that readers see.</param>
     /// <param name="replaces">The writes that it replaces as a whole; empty for an update.</param>
-    public static SiblingSet AfterUnordered(SiblingSet held, SiblingSet changed, Dot write, VersionVector replaces)
+    public static SiblingSet AfterUnordered(SiblingSet held, SiblingSet changed, Dot write, VersionVector replaces) =>
+        OrderBallot.LatestOf(changed.Seen) == 0 ? changed : WithOrderedMasked(held, changed, write, replaces);
+
+    private static SiblingSet WithOrderedMasked(SiblingSet held, SiblingSet changed, Dot write, VersionVector replaces)
     {
-        if (OrderBallot.LatestOf(changed.Seen) == 0)
-            return changed;
         VersionVector seen = changed.Seen.Without(OrderBallot.Writer)
             .With(new Dot(OrderBallot.Writer, held.Ballot))
             .With(new Dot(OrderBallot.ReplacedWriter, replaces.CounterOf(OrderBallot.Writer)));

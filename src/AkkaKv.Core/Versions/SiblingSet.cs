@@ -86,16 +86,17 @@ public sealed class SiblingSet
         Invariant.Require(!Seen.Covers(dot), "a new dot is one that the set has not seen", dot);
         Invariant.Require(!context.Covers(dot), "a new dot is one that the context does not cover", dot);
         Invariant.Require(!HasPaths, "a set with paths is changed by a structured write", dot);
-        var kept = new List<VersionedValue>(_plain.Length + 1);
+        (var values, int count) = (new VersionedValue[CountUnseenBy(context) + 1], 0);
         foreach (VersionedValue value in _plain)
         {
             if (!context.Covers(value.Dot))
-                kept.Add(value);
+                values[count++] = value;
         }
 
-        int place = kept.FindIndex(value => value.Dot > dot);
-        kept.Insert(place < 0 ? kept.Count : place, new VersionedValue(dot, content));
-        return new SiblingSet(Seen.Join(context).With(dot), kept.ToArray());
+        for (; count > 0 && values[count - 1].Dot > dot; count--)
+            values[count] = values[count - 1];
+        values[count] = new VersionedValue(dot, content);
+        return new SiblingSet(Seen.Join(context).With(dot), values);
     }
 
     /// <summary>
@@ -103,8 +104,7 @@ public sealed class SiblingSet
     /// <see cref="Seen"/>, and so does everything that they replaced: none of it returns by a merge.
     /// </summary>
     /// <remarks>A structured value keeps its bookkeeping.</remarks>
-    public SiblingSet WithoutHidden(long nowMillis) => VisibleAt(nowMillis) == Count ? this : new SiblingSet(
-        Seen, Array.FindAll(_plain, value => value.Content.IsVisibleAt(nowMillis)), Entries.Summary.Live > 0 ? Entries : EntryTree.Empty);
+    public SiblingSet WithoutHidden(long nowMillis) => VisibleAt(nowMillis) == Count ? this : CopyVisible(nowMillis);
 
     /// <summary>This set with a marker in the place of each plain value that has expired; the same instance if there is none.</summary>
     /// <remarks>A marker is a tombstone with the value's dot and times. It is the same version, so no replica needs to be told.</remarks>
@@ -201,6 +201,9 @@ public sealed class SiblingSet
     /// <summary>For a value of this set that the other one lacks.</summary>
     internal bool Survives(VersionedValue value, SiblingSet other) =>
         value.IsOrdered ? Ballot > other.Ballot : !other.Seen.Covers(value.Dot);
+
+    private SiblingSet CopyVisible(long nowMillis) => new(
+        Seen, Array.FindAll(_plain, value => value.Content.IsVisibleAt(nowMillis)), Entries.Summary.Live > 0 ? Entries : EntryTree.Empty);
 
     private static VersionedValue[] Concat(VersionedValue[] plain, EntryTree entries) => entries.Count == 0 ? plain
         : plain.Length == 0 && entries.Root.Height == 0 ? entries.Root.Entries : [.. plain, .. entries.In(entries.All)];

@@ -42,6 +42,9 @@ public static class SiblingSetCodec
     private const byte YieldsFlag = 32;
     private const byte StoredFlags = TombstoneFlag | ExpiryFlag | ContentTypeFlag | PathFlag | YieldsFlag;
 
+    private static readonly string[] FrequentTypes =
+        ["application/octet-stream", "application/json", "text/plain", "text/plain; charset=utf-8", "application/json; charset=utf-8"];
+
     /// <summary>The canonical bytes of a set. For a paged one that is its <see cref="ObjectHead"/>.</summary>
     public static ReadOnlyMemory<byte> Encode(SiblingSet set) =>
         set.IsPaged ? ObjectHead.Of(set).Begin(ObjectHead.HeadFormat, restBytes: 0).Written : EncodeWhole(set);
@@ -237,7 +240,7 @@ public static class SiblingSetCodec
         ReadOnlyMemory<byte> path = (flags & PathFlag) != 0 ? reader.Block(int.MaxValue) : default;
         long writtenAt = (long)reader.UInt64();
         long expiresAt = (flags & ExpiryFlag) != 0 ? (long)reader.UInt64() : 0;
-        string? contentType = (flags & ContentTypeFlag) != 0 ? reader.Text(ContentTypeBytesMax) : null;
+        string? contentType = (flags & ContentTypeFlag) != 0 ? reader.Text(ContentTypeBytesMax, FrequentTypes) : null;
         bool isOmitted = (flags & OmittedFlag) != 0;
         int omittedBytes = isOmitted ? reader.Count(int.MaxValue) : 0;
         ReadOnlyMemory<byte> payload = isOmitted ? default : reader.Block(int.MaxValue);

@@ -108,7 +108,16 @@ public sealed class VersionVector : IEquatable<VersionVector>
     }
 
     /// <summary>This vector, extended to cover the write.</summary>
-    public VersionVector With(Dot dot) => Covers(dot) ? this : Join(new VersionVector([dot]));
+    public VersionVector With(Dot dot)
+    {
+        if (Covers(dot))
+            return this;
+        int at = 0;
+        while (at < _newest.Length && _newest[at].Writer < dot.Writer)
+            at++;
+        int after = at < _newest.Length && _newest[at].Writer == dot.Writer ? at + 1 : at;
+        return new([.. Newest[..at], dot, .. Newest[after..]]);
+    }
 
     /// <summary>This vector without the counter of a writer.</summary>
     public VersionVector Without(ulong writer) => new(Array.FindAll(_newest, dot => dot.Writer != writer));

@@ -75,7 +75,7 @@ internal sealed class CallTable
         if (call is null)
             return false;
         ValueTask<Message> task = call.Task;
-        call.CancelWith(number, cancellation);
+        call.CancelWith( cancellation);
         bool isPosted = host.TryPost(to, RequestSpan.Attach(makeRequest(state, caller with { Number = number })));
 
         // If something else has ended the call meanwhile, it has its result, and it can be reused only after it was awaited.

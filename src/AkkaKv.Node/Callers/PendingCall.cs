@@ -15,6 +15,7 @@ internal sealed class PendingCall(CallTable table, int slot, bool runAsynchronou
 {
     private ManualResetValueTaskSourceCore<Message> _core = new() { RunContinuationsAsynchronously = runAsynchronously };
     private CancellationTokenRegistration _registration;
+    private CancellationToken _cancellation;
     private ulong _open;
 
     public int Slot { get; } = slot;
@@ -25,17 +26,12 @@ internal sealed class PendingCall(CallTable table, int slot, bool runAsynchronou
 
     public void Open(ulong number) => Volatile.Write(ref _open, number);
 
-    public void CancelWith(ulong number, CancellationToken cancellation)
+    public void CancelWith(CancellationToken cancellation)
     {
         if (!cancellation.CanBeCanceled)
             return;
-        _registration = cancellation.UnsafeRegister(
-            static (state, token) =>
-            {
-                var (call, open) = ((PendingCall, ulong))state!;
-                call.TryFail(open, new OperationCanceledException(token));
-            },
-            (this, number));
+        _cancellation = cancellation;
+        _registration = cancellation.UnsafeRegister(static call => ((PendingCall)call!).OnCancelled(), this);
     }
 
     public bool TryComplete(ulong number, Message reply)
@@ -84,11 +80,19 @@ internal sealed class PendingCall(CallTable table, int slot, bool runAsynchronou
     public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _core.OnCompleted(continuation, state, token, flags);
 
+    // It may run late, for an earlier caller. The number is read first, so the token is never that of an earlier one than the number.
+    private void OnCancelled()
+    {
+        ulong number = Number;
+        if (_cancellation is { IsCancellationRequested: true } token)
+            TryFail(number, new OperationCanceledException(token));
+    }
+
     private void Recycle()
     {
-        // Unregister does not wait. A cancellation that still runs finds that the number is no longer open.
+        // Unregister does not wait for a cancellation that runs.
         _registration.Unregister();
-        _registration = default;
+        (_registration, _cancellation) = (default, default);
         _core.Reset();
         table.Free(this);
     }

@@ -75,7 +75,7 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
         Sibling? newest = StoredValue.ChosenOf(entry.Siblings);
         if (options.WithoutValues && newest?.ContentType == ContentTypes.Structured)
             return await ReadAsync(key, options with { WithoutValues = false }, lease, withoutContext, withJson);
-        if ((newest?.Decode is null ? newest?.Value.Length : newest.ValueBytes) > InlineBytesMax || entry.Siblings.Count > 1)
+        if ((newest?.Entries is null ? newest?.Value.Length : newest.ValueBytes) > InlineBytesMax || entry.Siblings.Count > 1)
             await Task.Yield();
         StoredValue? value = StoredValue.Of(entry.Siblings);
         return new KeyReading(StateOf(value, Now, hasRemains: value is null && newest is not null), entry);

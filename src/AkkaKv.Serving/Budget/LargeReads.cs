@@ -79,7 +79,7 @@ internal sealed class LargeReads(IKeyValueStore store, ResponseBudget budget)
 
     private static long BytesOf(EntrySnapshot page) => page.Siblings.Sum(HeldBytesOf) + page.Part!.Bytes;
 
-    private static long HeldBytesOf(Sibling sibling) => sibling.Decode is null ? sibling.Value.Length : sibling.ValueBytes;
+    private static long HeldBytesOf(Sibling sibling) => sibling.Entries is null ? sibling.Value.Length : sibling.ValueBytes;
 
     private async ValueTask<KvResult<EntrySnapshot>> ReadWithinBudgetAsync(
         EntryKey key, RequestOptions options, long objectBytes, ResponseLease lease, CancellationToken cancellation)
