@@ -14,7 +14,7 @@ public interface ISocketPoller
 public interface ISocketReadiness : IDisposable
 {
     /// <summary>
-    /// Completes on the loop when the socket has bytes or has ended, at most once in each turn. After the disposal, or the end of the loop,
+    /// Completes on the loop when the socket has bytes or has ended, at most once in each poll. After the disposal, or the end of the loop,
     /// it completes without waiting, and the receive that follows waits instead.
     /// </summary>
     ValueTask WaitAsync();

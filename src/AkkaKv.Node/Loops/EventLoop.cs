@@ -16,12 +16,16 @@ namespace AkkaKv.Node.Loops;
 
 /// <summary>
 /// One thread that owns a set of actors and sockets, and runs them to completion. A turn: read the sockets, take the inbox, run its
-/// handlers, fire due timers, run what the actors of this loop sent each other, end the turn of the service (which hands the turn's
-/// writes to the store as one batch), hand what goes elsewhere to each other loop and each peer connection as one, then give the
-/// callers outside their replies.
+/// handlers, fire due timers, run what the actors of this loop sent each other, hand each peer connection its messages, the store its
+/// writes and each other loop its messages as one batch, then give the callers outside their replies.
 /// </summary>
 internal sealed class EventLoop : IActorHost
 {
+    // A busy loop looks for further input this often in a turn, unless the turn is long already.
+    private const int GatheringsMax = 2;
+    private const int GatheredMessagesMax = 256;
+    private const int YieldsMax = 2;
+
     private readonly int _index;
     private readonly RuntimeOptions _options;
     private readonly LoopWorld _world;
@@ -33,6 +37,7 @@ internal sealed class EventLoop : IActorHost
     private readonly RequestBatcher _requests;
     private readonly List<(ulong Call, Message Reply)> _replies = [];
     private readonly SendBatch _sends = new();
+    private readonly LoopPace _pace = new();
     private readonly List<ActorCell> _unstarted = [];
     private readonly ILoopService? _store;
     private readonly Thread _thread;
@@ -209,7 +214,10 @@ internal sealed class EventLoop : IActorHost
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void Poll()
     {
-        int millis = _taken is null && _local.Count == 0 ? MillisUntil(Timers.NextDue) : 0;
+        bool isIdle = _taken is null && _local.Count == 0;
+        if (isIdle && YieldForInput())
+            return;
+        int millis = isIdle ? MillisUntil(Timers.NextDue) : 0;
         bool parks = millis != 0 && Inbox.TryPark();
         Poller.Wait(parks ? millis : 0);
         if (parks)
@@ -219,6 +227,28 @@ internal sealed class EventLoop : IActorHost
         }
 
         Poller.RunReaders();
+    }
+
+    // Threads that share the core then finish their batches. Otherwise their first message would wake this loop, and interrupt them.
+    private bool YieldForInput()
+    {
+        for (int yields = 0; yields < YieldsMax && _pace.MayYield(_actors.NowTicks); yields++)
+        {
+            if (FindsInput())
+                return true;
+            long before = _world.NowTicks();
+            Thread.Yield();
+            _pace.OnYielded(before, _world.NowTicks());
+        }
+
+        return false;
+    }
+
+    private bool FindsInput()
+    {
+        Poller.Wait(0);
+        Poller.RunReaders();
+        return Inbox.HasMail;
     }
 
     private int MillisUntil(long dueTicks)
@@ -248,12 +278,21 @@ internal sealed class EventLoop : IActorHost
     {
         Counters.Turns++;
         _actors.NowTicks = _world.NowTicks();
-        RunInbox();
+        long handledMax = Counters.Handled + Math.Min(GatheredMessagesMax, _options.TurnMessagesMax);
+        _pace.OnTurn(RunInbox());
         RunTimers();
         RunLocal();
+        for (int times = 0; times < GatheringsMax && _pace.IsBusy && Counters.Handled < handledMax && FindsInput(); times++)
+        {
+            _actors.NowTicks = _world.NowTicks();
+            RunInbox();
+            RunLocal();
+        }
+
+        // The peers first, because the store's writer may take this core when it wakes.
+        _peers.Flush();
         _store?.EndTurn();
         PostToLoops();
-        _peers.Flush();
         _tracer.EndOverdue();
         CompleteCalls();
     }
@@ -271,12 +310,12 @@ internal sealed class EventLoop : IActorHost
     }
 
     // At most one turn's share. The next turn begins with the rest of the batch.
-    private void RunInbox()
+    private int RunInbox()
     {
         _taken ??= Inbox.HasMail ? Inbox.Take() : null;
         if (_taken is null)
-            return;
-        int end = Math.Min(_taken.Count, _takenAt + _options.TurnMessagesMax);
+            return 0;
+        (int start, int end) = (_takenAt, Math.Min(_taken.Count, _takenAt + _options.TurnMessagesMax));
         (_store as StoreService)?.Reader.Prefetch(_taken.Items[_takenAt..end], static one => one.Key, withObjects: true);
         for (; _takenAt < end; _takenAt++)
         {
@@ -285,11 +324,13 @@ internal sealed class EventLoop : IActorHost
         }
 
         _requests.Flush();
-        if (_takenAt < _taken.Count)
-            return;
-        Inbox.GiveBack(_taken);
-        _taken = null;
-        _takenAt = 0;
+        if (_takenAt == _taken.Count)
+        {
+            Inbox.GiveBack(_taken);
+            (_taken, _takenAt) = (null, 0);
+        }
+
+        return end - start;
     }
 
     // One at a time, because a handler may cancel another timer that is due, which then must not fire.
