@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Storage.Index;
@@ -100,15 +101,18 @@ internal sealed class MemoryBackend(
             return;
         }
 
-        // The object may be a view of a larger buffer, which would stay alive uncounted.
         int number = keys.Put(key.Span, key.Hash, default, operation.Object.Length, operation.Life.State);
         keys.SetLife(number, operation.Life);
-        ObjectsOf(operation.Space).Set(number, operation.Object.ToArray(), operation.Life.IsDead);
+        ObjectsOf(operation.Space).Set(number, ArrayOf(operation.Object), operation.Life.IsDead);
         if (MayEvict(operation.Space, key))
             _objects.Link(number, asOldest: operation.Life.IsDead);
     }
 
     public StoreReserveDotsResponse Dots(StoreOutcome outcome, ulong first) => new(outcome, writerId, first, dotsPerBlock);
+
+    // A view of a larger buffer is copied, because the rest would stay alive uncounted.
+    private static byte[] ArrayOf(ReadOnlyMemory<byte> stored) =>
+        MemoryMarshal.TryGetArray(stored, out ArraySegment<byte> view) && view.Array?.Length == view.Count ? view.Array : stored.ToArray();
 
     private bool MayEvict(StoreSpace space, StoreKey key) => EvictorOfHash is not null && space == StoreSpace.Objects && !key.IsStrong;
 

@@ -12,6 +12,9 @@ public struct ByteWriter(int capacity)
     /// <summary>The bytes written so far; valid until the next write.</summary>
     public readonly ReadOnlyMemory<byte> Written => _bytes.AsMemory(0, _length);
 
+    /// <summary>The bytes of a varint.</summary>
+    internal static int SizeOf(ulong value) => ((int)ulong.Log2(value) / 7) + 1;
+
     public void Byte(byte value) => Reserve(1)[0] = value;
 
     public void UInt64(ulong value) => BinaryPrimitives.WriteUInt64LittleEndian(Reserve(8), value);

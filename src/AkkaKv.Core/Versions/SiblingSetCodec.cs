@@ -74,7 +74,8 @@ public static class SiblingSetCodec
     /// <summary>Encodes the set of <see cref="Layers.Overwritten"/> for a value without a content type, without making that set.</summary>
     public static ReadOnlyMemory<byte> EncodeLone(ulong ballot, ReadOnlySpan<byte> payload, long writtenAtMillis, long expiresAtMillis)
     {
-        var writer = new ByteWriter(payload.Length + (expiresAtMillis == 0 ? 36 : 44) + (ballot < 1UL << 42 ? 0 : 8));
+        var writer = new ByteWriter(
+            (expiresAtMillis == 0 ? 21 : 29) + (2 * ByteWriter.SizeOf(ballot)) + ByteWriter.SizeOf((ulong)payload.Length) + payload.Length);
         writer.Bytes([FormatWithOrder, 1]);
         writer.UInt64(OrderBallot.Writer);
         writer.VarInt(ballot);
