@@ -136,26 +136,30 @@ class Bench:
         if load.is_halved:
             # Both builds get the same rate: half of what the base reaches.
             full = dataclasses.replace(load, is_halved=False, of_base=self.options.base is not None)
-            self.measure_all([full])
+            if full not in self.rounds:
+                self.measure_all([full])
             load = dataclasses.replace(load, flags=(f"--rate={round(self.median(full, 'rate') / 2)}",))
         report = checked(generate(self.options, system, load, self.options.seconds, ROUND_WARMUP_SECONDS), load)
         latency = report["reads" if load.reads else "writes"]
         return {"rate": report["operationsPerSecond"], "p50": latency["p50"] / 1000, "p99": latency["p99"] / 1000}
 
     def allocated(self, load: Load) -> float:
-        """Without a warm-up, so that nearly all operations are counted. It includes the connections and the idle work."""
+        """The warm-up is a run of its own, so that nearly all operations are counted. It includes connections and idle work."""
         system, cluster, name = self.system_of(load), self.cluster_of(load), "akkakv_allocated_bytes"
+        generate(self.options, system, load, 2 * self.options.seconds, 0.001)
         before = cluster.info(name)
         report = checked(generate(self.options, system, load, 2 * self.options.seconds, 0.001), load)
         return (cluster.info(name) - before) / int(report["reads"]["count"] + report["writes"]["count"])
 
     def measure_all(self, loads: list[Load]) -> None:
         for load in loads:
-            if load.system in OURS and load.flags and load.flags[0] not in ZIPF:
-                generate(self.options, self.system_of(load), load, round(self.options.warmup / 10, 2), 0.001)
+            # The runtime compiles the path of each command while it is in use. The part "young" measures that time.
+            if load.system in OURS and load not in self.rounds and load.connections > 1 and not load.is_halved:
+                generate(self.options, self.system_of(load), load, round(self.options.warmup / 4, 2), 0.001)
             self.system_of(load)
-        for load in [load for load in loads if load not in self.rounds] * self.options.rounds:
-            self.rounds.setdefault(load, []).append(self.measure(load))
+        self.rounds.update({load: [] for load in loads})
+        for load in loads * self.options.rounds:
+            self.rounds[load].append(self.measure(load))
 
     def median(self, load: Load, figure: str) -> float:
         return self.allocated(load) if figure == "bytes" else statistics.median(each[figure] for each in self.rounds[load])
