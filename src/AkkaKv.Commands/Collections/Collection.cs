@@ -119,11 +119,7 @@ internal sealed class Collection(CollectionType type, ICollectionSource source)
     {
         if (Spliced?.Splices() is { } ranges)
         {
-            // Unlike a splice, a push is never refused because of a concurrent removal.
-            if (ranges.TrueForAll(range => range.Removed == 0 && (range.At == 0 || range.At == source.Count)))
-                changes.AddRange(ranges.Select(range => new Change.Push(IsAtFront: range.At < source.Count, range.Added)));
-            else
-                changes.Add(new Change.Splice(source.Count, ranges));
+            AddListChanges(changes, ranges);
             return;
         }
 
@@ -143,6 +139,21 @@ internal sealed class Collection(CollectionType type, ICollectionSource source)
         {
             changes.Add(new Change.Fields(type, written));
         }
+    }
+
+    // Unlike a splice, a push is never refused because of a concurrent removal.
+    private void AddListChanges(List<Change> changes, List<ListRange> ranges)
+    {
+        foreach ((int at, int removed, _) in ranges)
+        {
+            if (removed == 0 && (at == 0 || at == source.Count))
+                continue;
+            changes.Add(new Change.Splice(source.Count, ranges));
+            return;
+        }
+
+        foreach (ListRange range in ranges)
+            changes.Add(new Change.Push(IsAtFront: range.At < source.Count, range.Added));
     }
 
     private Sequence In(MemberOrder order) => new(source, order, Edits.IsEmpty ? [] : Edits.Values);

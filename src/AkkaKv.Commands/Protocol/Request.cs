@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Numerics;
 using System.Text;
 using AkkaKv.Api.Spelling;
 
@@ -29,7 +30,14 @@ internal sealed class Request(params byte[][] parts)
 
     public static Request Of(string name, params byte[][] arguments) => new([Encoding.ASCII.GetBytes(name), .. arguments]);
 
-    public static byte[] Digits(long number) => Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture));
+    public static byte[] Digits<TNumber>(TNumber number)
+        where TNumber : struct, INumber<TNumber>
+    {
+        // Enough for 128 bits.
+        Span<byte> digits = stackalloc byte[40];
+        _ = number.TryFormat(digits, out int count, format: default, CultureInfo.InvariantCulture);
+        return digits[..count].ToArray();
+    }
 
     /// <summary>As strict as Redis: no plus sign, no spaces, no leading zeros.</summary>
     public static bool TryParseInteger(ReadOnlySpan<byte> text, out long number)

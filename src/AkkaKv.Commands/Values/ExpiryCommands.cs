@@ -52,9 +52,15 @@ internal static class ExpiryCommands
 
     private static Reply Expire(KeyState key, Request request, string unit)
     {
-        HashSet<string> conditions = ConditionsOf(request);
+        string[] conditions = request.Count > 3 ? [.. ConditionsOf(request)] : [];
         long end = TimeOf(key, request, 2, unit);
-        return key.Value is { } value && conditions.All(condition => Holds(condition, value.ExpiresAt, end)) ? SetExpiry(key, end) : 0;
+        foreach (string condition in conditions)
+        {
+            if (!Holds(condition, key.Value?.ExpiresAt, end))
+                return 0;
+        }
+
+        return key.Value is null ? 0 : SetExpiry(key, end);
     }
 
     private static HashSet<string> ConditionsOf(Request request)

@@ -12,7 +12,7 @@ internal static class SetCommands
         KeyCommand.Read("smembers", 2, static (key, _) => key.Resp.Set(key.Bulks(SetOf(key).Count, SetOf(key).Names))),
         KeyCommand.Read("sismember", 3, static (key, request) => Has(key, request[2])),
         KeyCommand.Read("smismember", -3, static (key, request) => Reply.Array([.. request.Parts.Skip(2).Select(name => Has(key, name))])),
-        KeyCommand.Write("sadd", -3, static (key, request) => Add(key, request.Parts.Skip(2))),
+        KeyCommand.Write("sadd", -3, static (key, request) => Add(key, request.Parts.AsSpan(2))),
         KeyCommand.Write("srem", -3, static (key, request) => key.Remove(CollectionType.Set, request.Parts.Skip(2))),
         KeyCommand.Write("spop", -2, Pop),
         KeyCommand.Write("smove", 4, Move, keys: (1, 2, 1)),
@@ -23,10 +23,13 @@ internal static class SetCommands
     private static Reply Has(KeyState key, byte[] name) => SetOf(key)[name] is null ? 0 : 1;
 
     // Without a primary, a member that exists is written again, so that it survives a concurrent removal.
-    private static int Add(KeyState key, params IEnumerable<byte[]> names)
+    private static int Add(KeyState key, params ReadOnlySpan<byte[]> names)
     {
         Collection set = SetOf(key);
-        Collection changed = set.With(names.Select(name => (name, (Item?)((key.IsOrdered ? set[name] : null) ?? new Item([])))));
+        var members = new (byte[], Item?)[names.Length];
+        for (int at = 0; at < names.Length; at++)
+            members[at] = (names[at], (key.IsOrdered ? set[names[at]] : null) ?? new Item([]));
+        Collection changed = set.With(members);
         return key.IsOrdered && changed.Count == set.Count ? 0 : key.Store(changed) - set.Count;
     }
 

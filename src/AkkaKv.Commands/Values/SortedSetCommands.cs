@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
 
@@ -13,6 +14,8 @@ internal static class SortedSetCommands
         ["zrangebyscore"] = new(RangeKind.Score, false), ["zrevrangebyscore"] = new(RangeKind.Score, true),
         ["zrangebylex"] = new(RangeKind.Name, false), ["zrevrangebylex"] = new(RangeKind.Name, true),
     };
+
+    private static readonly FrozenSet<string> OnlyIncrement = ["incr"];
 
     public static KeyCommand[] All =>
     [
@@ -118,7 +121,7 @@ internal static class SortedSetCommands
 
     private static Reply Add(KeyState key, Request request)
     {
-        HashSet<string> options = OptionsOf(request, out Scored[] given);
+        IReadOnlySet<string> options = OptionsOf(request, out Scored[] given);
         Collection read = SetOf(key);
         (Collection set, long counted, double? last) = (read, 0, null);
         foreach ((byte[] name, double amount) in given)
@@ -142,8 +145,15 @@ internal static class SortedSetCommands
 
     private static bool IsOption(string word) => word is "nx" or "xx" or "gt" or "lt" or "ch" or "incr";
 
-    private static HashSet<string> OptionsOf(Request request, out Scored[] members)
+    private static IReadOnlySet<string> OptionsOf(Request request, out Scored[] members)
     {
+        // No option begins with a digit.
+        if (request.Parts is [_, _, [>= (byte)'0' and <= (byte)'9', ..] score, var name])
+        {
+            members = [new Scored(name, Score.Parse(score))];
+            return request.Name == "zincrby" ? OnlyIncrement : FrozenSet<string>.Empty;
+        }
+
         HashSet<string> options = request.Name == "zincrby" ? ["incr"] : [];
         int at = 2;
         while (IsOption(request.Keyword(at)))

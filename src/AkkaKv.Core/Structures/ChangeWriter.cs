@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text;
 using System.Text.Json;
 using AkkaKv.Api.Structures;
 using AkkaKv.Commands.Collections;
@@ -70,11 +68,11 @@ internal sealed class ChangeWriter(Draft draft)
             DotView slot = map[BinaryText.EncodeToUtf8(name)];
             Clear(slot);
             if (item is not null && isSorted && double.IsFinite(item.Score))
-                draft.Add(slot[Part.Register], Encoding.ASCII.GetBytes(item.Score.ToString(CultureInfo.InvariantCulture)));
+                draft.Add(slot[Part.Register], Request.Digits(item.Score));
             else if (item is not null && isSorted)
                 draft.Add(slot[Part.Register], JsonOf(item.Score));
             else if (item is not null)
-                Write(slot, item);
+                Write(draft, slot, item);
         }
     }
 
@@ -101,7 +99,7 @@ internal sealed class ChangeWriter(Draft draft)
         }
     }
 
-    private void Write(DotView slot, Item item)
+    private static void Write(Draft draft, DotView slot, Item item)
     {
         if (item is { IsCounter: false, Json: null, ExpiresAt: null })
         {

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Commands.Collections;
@@ -90,5 +88,5 @@ internal sealed class CommandView(DotView root) : IStoredEntries
             : ValueReader.Read(slot);
 
     private static Item CounterOf(DotView counter) =>
-        new(Encoding.ASCII.GetBytes(CounterRuns.ValueOf(counter).ToString(CultureInfo.InvariantCulture))) { IsCounter = true };
+        new(Request.Digits(CounterRuns.ValueOf(counter))) { IsCounter = true };
 }

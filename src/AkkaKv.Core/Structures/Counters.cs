@@ -15,9 +15,13 @@ internal static class Counters
     /// <returns>False when the writer's total would leave 64 bits.</returns>
     public static bool TryAdd(Draft draft, DotView counter, long amount)
     {
-        (ReadOnlyMemory<byte> run, DotView total) = counter[Part.Totals].Children().LastOrDefault(
-            one => IsOwn(draft, one.View)
-                && (IsOfTerm(one.View.Own[^1], draft.Dot.Counter) || counter[Part.Resets][one.Name.Span].Own is []));
+        (ReadOnlyMemory<byte> run, DotView total) = (default, default);
+        foreach ((ReadOnlyMemory<byte> name, DotView view) in counter[Part.Totals].Children())
+        {
+            if (IsOwn(draft, view) && (IsOfTerm(view.Own[^1], draft.Dot.Counter) || counter[Part.Resets][name.Span].Own is []))
+                (run, total) = (name, view);
+        }
+
         if (run.IsEmpty)
         {
             Begin(draft, counter, amount);
@@ -29,12 +33,8 @@ internal static class Counters
             return false;
         draft.Drop(total.Own);
         draft.Add(total, Payload((long)sum));
-        if (draft.UpdateId.IsEmpty)
-            return true;
-        DotView copies = counter[Part.UpdateIds][draft.UpdateId.Span];
-        ulong first = FirstOf(run.Span);
-        long earlier = copies.Own.Where(copy => copy.Dot == draft.Dot).Select(Read).FirstOrDefault(copy => copy.Counter == first).Amount;
-        draft.AddBookkeeping(copies, Payload(earlier + amount, first));
+        if (!draft.UpdateId.IsEmpty)
+            AddCopy(draft, counter[Part.UpdateIds][draft.UpdateId.Span], FirstOf(run.Span), amount);
         return true;
     }
 
@@ -118,6 +118,12 @@ internal static class Counters
         }
 
         UpdateIds.Prune(draft, counter[Part.UpdateIds], copies => copies.Count == 1 || !copies.Own.Any(copy => IsCounted(counter, copy)));
+    }
+
+    private static void AddCopy(Draft draft, DotView copies, ulong first, long amount)
+    {
+        long earlier = copies.Own.Where(copy => copy.Dot == draft.Dot).Select(Read).FirstOrDefault(copy => copy.Counter == first).Amount;
+        draft.AddBookkeeping(copies, Payload(earlier + amount, first));
     }
 
     private static void Remove(Draft draft, DotView counter, ReadOnlySpan<byte> run, DotView total)

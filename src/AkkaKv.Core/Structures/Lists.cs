@@ -13,11 +13,12 @@ internal static class Lists
     /// <param name="index">0 to the number of elements.</param>
     /// <param name="depth">The nesting of the list's slot.</param>
     public static void Insert(Draft draft, DotView list, NameOrder? elements, int index, IEnumerable<JsonElement> values, int depth) =>
-        Insert(draft, list, elements, index, values, (slot, value) => ValueWriter.Write(draft, slot, value, depth + 1));
+        Insert(draft, list, elements, index, values, (_, slot, value) => ValueWriter.Write(draft, slot, value, depth + 1));
 
     /// <param name="elements">Null for a new list.</param>
     /// <param name="write">Writes a value into its new slot.</param>
-    public static void Insert<T>(Draft draft, DotView list, NameOrder? elements, int index, IEnumerable<T> values, Action<DotView, T> write)
+    public static void Insert<T>(
+        Draft draft, DotView list, NameOrder? elements, int index, IEnumerable<T> values, Action<Draft, DotView, T> write)
     {
         if (!values.Any())
             return;
@@ -30,7 +31,7 @@ internal static class Lists
         {
             ReadOnlyMemory<byte> position = draft.PositionBetween(left, right);
             (left, right) = isBackward ? (left, position) : (position, right);
-            write(empty[position.Span], value);
+            write(draft, empty[position.Span], value);
         }
     }
 

@@ -55,9 +55,10 @@ internal sealed class StoredOrder
         return runs;
     }
 
-    private int StartOf(int rank) => IsFlat ? rank
-        : rank == Count ? _entries.Count
-        : _entries.StartOfChild(_entries.Find(0, (in summary) => summary.ChildrenAt(_entries.Path.Length) > rank));
+    private int StartOf(int rank) => IsFlat ? rank : rank == Count ? _entries.Count : SearchStartOf(rank);
+
+    private int SearchStartOf(int rank) =>
+        _entries.StartOfChild(_entries.Find(0, (in summary) => summary.ChildrenAt(_entries.Path.Length) > rank));
 
     private int CountIn(int start, int end) => IsFlat ? end - start : _entries.Slice(start, end).Summary.ChildrenAt(_entries.Path.Length);
 

@@ -182,7 +182,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     private WriteEffect EffectOf(VersionVector seen, VersionedValue[] plain, Draft draft)
     {
         int siblings = plain.Length + (draft.Root.Exists ? 1 : 0);
-        if (!HasOwnEntry(draft.Root.Tree) && !Array.Exists(plain, value => value.Dot == Dot))
+        if (!HasOwnEntry(draft.Root.Tree) && (plain is [] || !Array.Exists(plain, value => value.Dot == Dot)))
             plain = [.. plain.Append(new(Dot, new ValueContent(default, null, NowMillis, IsTombstone: true))).Order(VersionedValue.Order)];
         return new WriteEffect(new SiblingSet(seen, plain, draft.Root.Tree), siblings);
     }

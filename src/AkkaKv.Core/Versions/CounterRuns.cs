@@ -27,7 +27,7 @@ internal static class CounterRuns
         foreach ((_, DotView copies) in counter[Part.UpdateIds].Children())
         {
             // If one copy was reset, the update was.
-            VersionedValue[] counted = copies.Own.Count > 1 ? [.. copies.Own.Where(copy => IsCounted(counter, copy))] : [];
+            VersionedValue[] counted = copies.Own.Count > 1 ? CountedOf(counter, copies) : [];
             foreach (VersionedValue copy in counted.Skip(counted.Length == copies.Own.Count ? 1 : 0))
                 sum -= Read(copy).Amount;
         }
@@ -48,7 +48,7 @@ internal static class CounterRuns
 
     // Of concurrent resets, the one that has seen most.
     public static (long Amount, ulong Counter) ResetOf(DotView counter, ReadOnlySpan<byte> run) =>
-        counter[Part.Resets][run].Own.Select(Read).DefaultIfEmpty().MaxBy(static reset => reset.Counter);
+        counter[Part.Resets][run].Own is { Count: > 0 } resets ? resets.Select(Read).MaxBy(static reset => reset.Counter) : default;
 
     public static ReadOnlySpan<byte> RunName(Dot first)
     {
@@ -75,4 +75,6 @@ internal static class CounterRuns
         var payload = new ByteReader(entry.Content.Payload);
         return ((long)payload.UInt64(), payload.VarInt());
     }
+
+    private static VersionedValue[] CountedOf(DotView counter, DotView copies) => [.. copies.Own.Where(copy => IsCounted(counter, copy))];
 }

@@ -44,8 +44,10 @@ internal static class EntryIndex
         if (diff.Removed.Sum(static range => range.Count) > after.Count)
             return Of(after, EntryTree.Empty);
         (List<ReadOnlyMemory<byte>> places, EntryKinds kinds) = ([], before.Summary.Kinds | after.Summary.Kinds);
-        diff.Removed.ForEach(range => AddPlaces(places, before, range, kinds));
-        diff.Added.ForEach(range => AddPlaces(places, after, range, kinds));
+        foreach (RankRange range in diff.Removed)
+            AddPlaces(places, before, range, kinds);
+        foreach (RankRange range in diff.Added)
+            AddPlaces(places, after, range, kinds);
         places.Sort(static (left, right) => left.Span.SequenceCompareTo(right.Span));
         (List<VersionedValue> oldKeys, List<VersionedValue> newKeys) = ([], []);
         for (int at = 0; at < places.Count; at++)

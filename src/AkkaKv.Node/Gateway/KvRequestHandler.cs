@@ -1,7 +1,9 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using AkkaKv.Api;
 using AkkaKv.Api.Telemetry;
 using AkkaKv.ClusterClient.Messages;
+using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 using AkkaKv.Serving.Metrics;
 
@@ -94,6 +96,7 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
     }
 
     // Akka does not report when a response has left, so its bytes count only while they are read.
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     private async ValueTask<KvGetResponse> GetAsync(KvGet get, SenderTurn turn)
     {
         using Admission place = Admit(bytes: 0);
@@ -133,6 +136,7 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
         return bytes > get.ValueBytesMax ? RequestErrors.ObjectTooLarge(bytes, get.ValueBytesMax.Value) : null;
     }
 
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     private async ValueTask<KvWriteResponse> PutAsync(KvPut put, SenderTurn turn)
     {
         // The node refuses a larger value for its size, which tells the sender not to retry.
@@ -143,6 +147,7 @@ internal sealed class KvRequestHandler(IAkkaKvNode node, string cluster, Cluster
             : KvWriteResponse.Of(await node.PutAsync(put.Key, put.PutAt(node.Clock.GetUtcNow() + _gate.ClockCorrection), put.Options));
     }
 
+    [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     private async ValueTask<KvWriteResponse> DeleteAsync(KvDelete delete, SenderTurn turn)
     {
         using Admission place = Admit(bytes: 0);
