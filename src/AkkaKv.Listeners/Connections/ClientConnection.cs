@@ -64,7 +64,6 @@ public sealed class ClientConnection : DefaultConnectionContext
     /// <summary>Resets the connection, so that the client cannot take a part of a response for the whole.</summary>
     public override void Abort(ConnectionAbortedException abortReason)
     {
-        output.SendDeferred();
         Close(abortReason);
         unsent.Reader.CancelPendingRead();
     }

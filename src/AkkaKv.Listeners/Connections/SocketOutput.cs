@@ -1,15 +1,11 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.Sockets;
-using AkkaKv.Serving;
 
 namespace AkkaKv.Listeners.Connections;
 
 /// <summary>Sends a small response on the thread that flushes it. Only bytes that must wait for the socket enter the queue.</summary>
-/// <remarks>
-/// Invariants: bytes go directly to the socket only while the queue is empty, so they keep their order. Bytes that were deferred to a
-/// <see cref="SendBatch"/> leave before the writer uses the buffer or the queue again, which it may do on another thread.
-/// </remarks>
+/// <remarks>Invariant: bytes go directly to the socket only while the queue is empty, so they keep their order.</remarks>
 /// <param name="socket">It does not block.</param>
 /// <param name="queue">Its reader sends the bytes, calls <see cref="OnSent"/>, and deals with the failures of the socket.</param>
 internal sealed class SocketOutput(Socket socket, PipeWriter queue) : PipeWriter
@@ -17,14 +13,10 @@ internal sealed class SocketOutput(Socket socket, PipeWriter queue) : PipeWriter
     // Enough for the head of a response and a small value. An idle connection keeps it.
     private const int BufferBytes = 1 << 10;
 
-    private readonly Lock deferring = new();
     private byte[]? buffer;
     private bool isBuffering = true;
     private int buffered;
     private long queued;
-    private volatile bool isDeferred;
-    private int deferredBytes;
-    private Action? sendDeferred;
 
     public override bool CanGetUnflushedBytes => true;
 
@@ -34,30 +26,8 @@ internal sealed class SocketOutput(Socket socket, PipeWriter queue) : PipeWriter
 
     public void OnSent(int bytes) => Interlocked.Add(ref queued, -bytes);
 
-    /// <summary>Sends the bytes that wait for the end of a batch. Any thread may call it.</summary>
-    public void SendDeferred()
-    {
-        if (!isDeferred)
-            return;
-        lock (deferring)
-        {
-            if (!isDeferred)
-                return;
-            ReadOnlySpan<byte> bytes = buffer.AsSpan(0, deferredBytes);
-            deferredBytes = 0;
-
-#pragma warning disable CA2012 // The queue was empty, and these few bytes do not fill it. So no writer needs to wait for this flush.
-            if (Enqueue(bytes[TrySend(bytes)..]))
-                _ = queue.FlushAsync();
-#pragma warning restore CA2012
-            isDeferred = false;
-        }
-    }
-
     public override Memory<byte> GetMemory(int sizeHint = 0)
     {
-        SendDeferred();
-
         // The web server fills a chunk and then asks for that memory again. So the queue keeps its turn until the next flush.
         isBuffering &= IsQueueEmpty && Math.Max(sizeHint, 1) <= BufferBytes - buffered;
         if (isBuffering)
@@ -82,14 +52,6 @@ internal sealed class SocketOutput(Socket socket, PipeWriter queue) : PipeWriter
 
     public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
     {
-        if (buffered > 0 && SendBatch.Current is { } batch)
-        {
-            (deferredBytes, buffered, isDeferred) = (buffered, 0, true);
-            batch.Add(sendDeferred ??= SendDeferred);
-        }
-
-        if (isDeferred)
-            return default;
         QueueBuffer(TrySend(buffer.AsSpan(0, buffered)));
         isBuffering = true;
         return IsQueueEmpty ? default : queue.FlushAsync(cancellationToken);
@@ -97,9 +59,7 @@ internal sealed class SocketOutput(Socket socket, PipeWriter queue) : PipeWriter
 
     public override ValueTask<FlushResult> WriteAsync(ReadOnlyMemory<byte> source, CancellationToken cancellationToken = default)
     {
-        SendDeferred();
-        bool joinsBatch = source.Length <= BufferBytes && SendBatch.Current is not null;
-        int sent = buffered == 0 && IsQueueEmpty && !joinsBatch ? TrySend(source.Span) : 0;
+        int sent = buffered == 0 && IsQueueEmpty ? TrySend(source.Span) : 0;
         return sent > 0 && sent == source.Length ? default : base.WriteAsync(source[sent..], cancellationToken);
     }
 
@@ -107,7 +67,6 @@ internal sealed class SocketOutput(Socket socket, PipeWriter queue) : PipeWriter
 
     public override void Complete(Exception? exception = null)
     {
-        SendDeferred();
         QueueBuffer(sent: 0);
         queue.Complete(exception);
     }
@@ -127,16 +86,11 @@ internal sealed class SocketOutput(Socket socket, PipeWriter queue) : PipeWriter
 
     private void QueueBuffer(int sent)
     {
-        Enqueue(buffer.AsSpan(sent, buffered - sent));
+        ReadOnlySpan<byte> rest = buffer.AsSpan(sent, buffered - sent);
         buffered = 0;
-    }
-
-    private bool Enqueue(ReadOnlySpan<byte> bytes)
-    {
-        if (bytes.IsEmpty)
-            return false;
-        Interlocked.Add(ref queued, bytes.Length);
-        queue.Write(bytes);
-        return true;
+        if (rest.IsEmpty)
+            return;
+        Interlocked.Add(ref queued, rest.Length);
+        queue.Write(rest);
     }
 }

@@ -8,7 +8,6 @@ using AkkaKv.Node.Options;
 using AkkaKv.Node.Peers;
 using AkkaKv.Node.Polling;
 using AkkaKv.Node.Tracing;
-using AkkaKv.Serving;
 using AkkaKv.Storage;
 using AkkaKv.Wire.Codec;
 
@@ -36,7 +35,6 @@ internal sealed class EventLoop : IActorHost
     private readonly PeerTurn _peers;
     private readonly RequestBatcher _requests;
     private readonly List<(ulong Call, Message Reply)> _replies = [];
-    private readonly SendBatch _sends = new();
     private readonly LoopPace _pace = new();
     private readonly List<ActorCell> _unstarted = [];
     private readonly ILoopService? _store;
@@ -202,7 +200,6 @@ internal sealed class EventLoop : IActorHost
         }
         finally
         {
-            _sends.End();
             Inbox.Close();
             Poller.Dispose();
             RunMailboxesElsewhere();
@@ -300,12 +297,8 @@ internal sealed class EventLoop : IActorHost
     // Last in the turn: callers may continue on this thread, and then peers, other loops and the disk already have their work.
     private void CompleteCalls()
     {
-        for (int next = 0; next < _replies.Count; _sends.End())
-        {
-            for (_sends.Begin(); next < _replies.Count && !_sends.IsFull; next++)
-                _world.Calls.Complete(_replies[next].Call, _replies[next].Reply);
-        }
-
+        foreach ((ulong call, Message reply) in _replies)
+            _world.Calls.Complete(call, reply);
         _replies.Clear();
     }
 
