@@ -229,7 +229,7 @@ internal sealed class EventLoop : IActorHost
     // Threads that share the core then finish their batches. Otherwise their first message would wake this loop, and interrupt them.
     private bool YieldForInput()
     {
-        for (int yields = 0; yields < YieldsMax && _pace.MayYield(_actors.NowTicks); yields++)
+        for (int yields = 0; yields < YieldsMax && _pace.MayYield(_actors.NowTicks) && MillisUntil(Timers.NextDue) != 0; yields++)
         {
             if (FindsInput())
                 return true;
@@ -275,14 +275,15 @@ internal sealed class EventLoop : IActorHost
     {
         Counters.Turns++;
         _actors.NowTicks = _world.NowTicks();
-        long handledMax = Counters.Handled + Math.Min(GatheredMessagesMax, _options.TurnMessagesMax);
-        _pace.OnTurn(RunInbox());
+        long handledBefore = Counters.Handled;
+        int inputs = RunInbox();
+        _pace.OnTurn(inputs);
         RunTimers();
         RunLocal();
-        for (int times = 0; times < GatheringsMax && _pace.IsBusy && Counters.Handled < handledMax && FindsInput(); times++)
+        for (int times = 0; times < GatheringsMax && _pace.IsBusy && IsShort() && FindsInput(); times++)
         {
             _actors.NowTicks = _world.NowTicks();
-            RunInbox();
+            inputs += RunInbox();
             RunLocal();
         }
 
@@ -292,6 +293,9 @@ internal sealed class EventLoop : IActorHost
         PostToLoops();
         _tracer.EndOverdue();
         CompleteCalls();
+
+        // A batch of requests is one message, and a pipeline is one input.
+        bool IsShort() => Math.Max(inputs, Counters.Handled - handledBefore) < Math.Min(GatheredMessagesMax, _options.TurnMessagesMax);
     }
 
     // Last in the turn: callers may continue on this thread, and then peers, other loops and the disk already have their work.

@@ -39,17 +39,21 @@ public sealed class PipelineOrderTests(ITestOutputHelper output)
     {
         RawClient[] clients = [.. cluster.Nodes.Select(node => new RawClient(node.ClientPort()))];
         (long set, long get) = (BytesOf("set", new string('x', 100)), BytesOf("get"));
+        (long hset, long incr) = (BytesOf("hset", "field", new string('x', 100)), BytesOf("incr"));
 
-        output.WriteLine($"bytes allocated by three nodes: {set} for a SET, {get} for a GET");
+        output.WriteLine($"bytes allocated by three nodes: {set} for a SET, {get} for a GET, {hset} for an HSET, {incr} for an INCR");
         set.ShouldBeLessThan(2_500);
         get.ShouldBeLessThan(850);
+        hset.ShouldBeLessThan(10_000);
+        incr.ShouldBeLessThan(10_000);
         Array.ForEach(clients, client => client.Dispose());
 
         // The least of many rounds has optimized code, no election, and the fewest allocations of other work.
         long BytesOf(string name, params string[] arguments) => Enumerable.Range(0, 100).Min(_ =>
         {
             const int Pipelines = 30;
-            string[] commands = [.. Enumerable.Range(0, 128).Select(key => Resp([name, $"key:{key}", .. arguments]))];
+            string prefix = name is "set" or "get" ? "key" : name;
+            string[] commands = [.. Enumerable.Range(0, 128).Select(key => Resp([name, $"{prefix}:{key}", .. arguments]))];
             long before = clients.Sum(Allocated);
             for (int at = 0; at < Pipelines; at++)
                 clients[at % clients.Length].Pipeline(commands).Count(reply => reply.Contains('-')).ShouldBe(0);
