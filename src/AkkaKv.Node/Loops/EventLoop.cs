@@ -259,7 +259,7 @@ internal sealed class EventLoop : IActorHost
     // The actor system outlives the loop and waits for its actors to stop: a mailbox that is scheduled here must still run.
     private void RunMailboxesElsewhere()
     {
-        for (DeliveryBatch? left = _taken; left is not null; left = Inbox.HasMail ? Inbox.Take() : null)
+        for (DeliveryBatch? left = _taken ?? Inbox.Take(); left is not null; left = Inbox.HasMail ? Inbox.Take() : null)
         {
             foreach (ref readonly Delivery delivery in left.Items[(left == _taken ? _takenAt : 0)..])
             {

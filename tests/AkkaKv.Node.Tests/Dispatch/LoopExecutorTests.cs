@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Dispatch;
 using AkkaKv.Node.Dispatch;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Tests.Node;
@@ -40,6 +41,21 @@ public sealed class LoopExecutorTests
         await Task.WhenAll(asked).WaitAsync(Patience);
         (await actor.Ask<string>("?", Patience)).ShouldNotBe("a-loop-0");
         await system.Terminate().WaitAsync(Patience);
+    }
+
+    [Fact]
+    public async Task A_mailbox_that_arrives_during_the_last_turn_still_runs()
+    {
+        await using KvNode node = OpenNode.Of(loops: 1);
+        var ran = new TaskCompletionSource();
+
+        node.Loops[0].TryExecute(new ActionRunnable(() =>
+        {
+            node.Loops[0].TryExecute(new ActionRunnable(ran.SetResult));
+            node.Loops[0].Stop();
+        })).ShouldBeTrue();
+
+        await Should.NotThrowAsync(ran.Task.WaitAsync(Patience));
     }
 
     private static ActorSystem Start(KvNode node)
