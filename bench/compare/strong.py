@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures a strong bucket and etcd in turns, each with three nodes and over HTTP, and prints tables. About five minutes.
+"""Measures a strong bucket and etcd in turns, each with three nodes and over HTTP, and prints tables. About six minutes.
 
     dotnet build AkkaKv.sln -c Release && python3 bench/compare/strong.py
 """
@@ -128,10 +128,24 @@ def longest_gap(kind, system, victim, number):
     return 1000 * max(later - earlier for earlier, later in zip(acknowledged, [*acknowledged[1:], end]))
 
 
-def print_gaps(ours, etcd):
+def longest_gap_of_any(ours, nodes, number):
+    """Each node is the victim in turn, so one of them is the key's primary."""
+    gaps = []
+    for victim, node in enumerate(nodes):
+        gaps.append(longest_gap(AkkaKvClient, ours, victim, number))
+        if node.process.poll() is not None:
+            node.start()
+            ours.processes[victim] = node.process
+            asyncio.run(node.wait_ready())
+        # The node has caught up, and has compiled the path of a put, before the next one fails.
+        longest_gap(AkkaKvClient, ours, victim, signal.SIGCONT)
+    return max(gaps)
+
+
+def print_gaps(ours, etcd, nodes):
     print("\n| longest time without a put | AkkaKv ms | etcd ms |\n|---|---:|---:|")
     for title, number in ("no fault", signal.SIGCONT), ("a node hangs", signal.SIGSTOP), ("a node is killed", signal.SIGKILL):
-        print(f"| {title} | {longest_gap(AkkaKvClient, ours, 0, number):,.0f} | {longest_gap(EtcdClient, etcd, leader_of(etcd), number):,.0f} |")
+        print(f"| {title} | {longest_gap_of_any(ours, nodes, number):,.0f} | {longest_gap(EtcdClient, etcd, leader_of(etcd), number):,.0f} |")
 
 
 def main(data):
@@ -148,8 +162,9 @@ def main(data):
         ours.warmup_seconds = 40
         for system in ours, etcd:
             compare.make_ready(OPTIONS, system)
-        for table in print_keys, print_locks, print_gaps:
-            table(ours, etcd)
+        print_keys(ours, etcd)
+        print_locks(ours, etcd)
+        print_gaps(ours, etcd, nodes)
     finally:
         ours.stop()
         etcd.stop()
