@@ -115,9 +115,14 @@ internal sealed class RunningStore : IDisposable
     /// <summary>The length of a key's value.</summary>
     public int Read(int key)
     {
-        int bytes = 0;
-        _port.Submit(new StoreReadRequest(Samples.Key(key), 0, default), (_, read) => bytes = ((StoreReadResponse)read).Object.Length);
-        return bytes;
+        StoreReadResponse? read = null;
+        Action<Address, Message> take = (_, response) => read = (StoreReadResponse)response;
+        _port.Submit(new StoreReadRequest(Samples.Key(key), 0, default), take);
+
+        // A record that has left the page cache arrives as a completion.
+        while (read is null)
+            _port.Complete(_completed.Take(), take);
+        return read.Object.Length;
     }
 
     public long FileBytes() => new DirectoryInfo(_directory).EnumerateFiles().Sum(static file => file.Exists ? file.Length : 0);
