@@ -50,7 +50,8 @@ internal static class ClientView
     public static Sibling[] SiblingsOf(
         SiblingSet set, long nowMillis, bool withoutValues, bool forCommands = false, bool isOutline = false, bool withTags = true)
     {
-        SiblingSet plain = set.Plain is [] or [{ Content.IsTombstone: true }] ? SiblingSet.Empty : set.WithoutEntries().WithoutHidden(nowMillis);
+        SiblingSet plain =
+            set.Plain is [] or [{ Content.IsTombstone: true }] ? SiblingSet.Empty : set.WithoutEntries().WithoutHidden(nowMillis);
         DotView? root = set.HasPaths && StructuredValue.VisibleOf(set, nowMillis) is { Exists: true } visible ? visible : null;
         var siblings = new Sibling[plain.Count + (root is null ? 0 : 1)];
         for (int at = 0; at < plain.Count; at++)
