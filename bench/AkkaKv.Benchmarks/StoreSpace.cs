@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Security.Cryptography;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
 using AkkaKv.Storage;
 using AkkaKv.Storage.Log;
 
@@ -102,6 +103,7 @@ internal sealed class RunningStore : IDisposable
     {
         Node = "node-1",
         Cluster = "bench",
+        Partitions = Token.PartitionsDefault,
         Time = TimeProvider.System,
         DrawId = static () => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))),
         Durability = durability,

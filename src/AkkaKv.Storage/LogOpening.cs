@@ -43,7 +43,7 @@ internal sealed class LogOpening : IDisposable
     {
         Invariant.Require(loops is > 0 and <= ushort.MaxValue, "a store has 1 to 65,535 loops", loops);
         (_disk, _options, _loopOfHash) = (disk, options, loopOfHash);
-        _indexes = Enumerable.Range(0, loops).Select(_ => new LoopIndex(options.Partitions, options.CacheBytesMax / loops)).ToArray();
+        _indexes = Enumerable.Range(0, loops).Select(_ => new LoopIndex(cacheBytesMax: options.CacheBytesMax / loops)).ToArray();
         _loader = new IndexLoader(_indexes, options.WorkBytesMax);
     }
 
@@ -100,7 +100,7 @@ internal sealed class LogOpening : IDisposable
             FreedSliceBytes = _options.FreedSliceBytes,
         };
         LogTail tail = recovery.Run();
-        _loader.Apply();
+        _loader.Finish(_options.Partitions);
         if (keys is not null)
             manifest = BeginEncrypting(manifest, keys, segments);
         string? renewedBecause = ReasonToRenew();

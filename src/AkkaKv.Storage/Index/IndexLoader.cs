@@ -40,22 +40,12 @@ internal sealed class IndexLoader(LoopIndex[] indexes, long batchBytesMax = long
 
     public void Remove(int loop, StoreSpace space, ReadOnlySpan<byte> key, ulong hash) => Put(loop, space, key, hash, default, 0);
 
-    /// <summary>Applies the collected changes. Required after the last one.</summary>
-    public void Apply()
+    /// <summary>Applies the remaining changes, and orders the keys of the objects.</summary>
+    public void Finish(int partitions)
     {
-        SortByHash();
-        if (_count >= ParallelMin && indexes.Length > 1)
-        {
-            Parallel.For(0, indexes.Length, Apply);
-        }
-        else
-        {
-            for (int loop = 0; loop < indexes.Length; loop++)
-                Apply(loop);
-        }
-
-        _count = 0;
-        _keyBytes = 0;
+        Apply();
+        long keys = indexes.Sum(static index => index.Of(StoreSpace.Objects).Count);
+        ForEachLoop(keys, loop => indexes[loop].Of(StoreSpace.Objects).Order(partitions));
     }
 
     public void Dispose()
@@ -64,6 +54,26 @@ internal sealed class IndexLoader(LoopIndex[] indexes, long batchBytesMax = long
         _keys.Dispose();
         _sorted.Dispose();
         _sortedKeys.Dispose();
+    }
+
+    private void Apply()
+    {
+        SortByHash();
+        ForEachLoop(_count, Apply);
+        _count = 0;
+        _keyBytes = 0;
+    }
+
+    private void ForEachLoop(long keys, Action<int> work)
+    {
+        if (keys >= ParallelMin && indexes.Length > 1)
+        {
+            Parallel.For(0, indexes.Length, work);
+            return;
+        }
+
+        for (int loop = 0; loop < indexes.Length; loop++)
+            work(loop);
     }
 
     private void Apply(int loop)

@@ -73,9 +73,9 @@ internal sealed class IndexSearch(KeyIndex index, IndexEntries entries, KeyOrder
         for (int examined = 0; next <= end && numbers.Count < query.Limit && examined < FilteredKeysMax;)
         {
             KeyBucket bucket = index.BucketOf((uint)next);
-            foreach (int value in bucket.Slots)
+            for (int slot = 0; slot < bucket.SlotCount; slot++)
             {
-                int number = value - 1;
+                int number = bucket.NumberAt(slot);
                 if (number >= 0 && entries[number].HashTop >= first && entries[number].HashTop <= end && IsListed(number)
                     && entries.KeyOf(number) is var key && key.SequenceCompareTo(from) >= 0 && key.SequenceCompareTo(before) < 0)
                     numbers.Add(number);

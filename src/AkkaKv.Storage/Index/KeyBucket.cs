@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Numerics;
 
 namespace AkkaKv.Storage.Index;
@@ -7,6 +8,7 @@ namespace AkkaKv.Storage.Index;
 /// slot holds an entry's number + 1. The table shrinks when entries are removed, so iterating costs no more than its
 /// content.
 /// </summary>
+/// <remarks>The bits of a slot that no number needs hold bits of the hash, so that a search seldom loads the entry of another key.</remarks>
 /// <param name="depth">The number of leading hash bits that the entries share.</param>
 internal sealed class KeyBucket(int depth)
 {
@@ -19,6 +21,7 @@ internal sealed class KeyBucket(int depth)
     private const int OverheadBytes = 40 + 24;
 
     private int[] _slots = [];
+    private int _numberMask;
 
     public int Depth => depth;
 
@@ -32,18 +35,16 @@ internal sealed class KeyBucket(int depth)
     /// <summary>True when the next entry requires a split.</summary>
     public bool IsFull => _slots.Length >= SlotsMax && !HasRoom(_slots.Length);
 
-    /// <summary>Entry numbers + 1; empty slots are 0.</summary>
-    public ReadOnlySpan<int> Slots => _slots;
+    public int SlotCount => _slots.Length;
+
+    /// <returns>The number of the slot's entry; −1 for an empty slot.</returns>
+    public int NumberAt(int slot) => (_slots[slot] & _numberMask) - 1;
 
     /// <returns>The entry's number; −1 when the key is not in the bucket.</returns>
     public int Find(IndexEntries entries, ReadOnlySpan<byte> key, uint hashTop)
     {
-        if (Count == 0)
-            return -1;
-        int mask = _slots.Length - 1;
-        for (int slot = FirstSlotOf(hashTop); _slots[slot] != 0; slot = (slot + 1) & mask)
+        for (int slot = FirstSlotOf(hashTop), number; (number = NextCandidate(ref slot, hashTop)) >= 0;)
         {
-            int number = _slots[slot] - 1;
             ref IndexEntry entry = ref entries[number];
             if (entry.HashTop == hashTop && entries.KeyOf(entry).SequenceEqual(key))
                 return number;
@@ -52,31 +53,33 @@ internal sealed class KeyBucket(int depth)
         return -1;
     }
 
-    /// <summary>The first entry with these bits of a hash, which nearly always is that of its key; −1 for none.</summary>
-    /// <param name="place">The position that its record must have; null for any.</param>
-    public int Find(IndexEntries entries, uint hashTop, ulong? place = null)
+    /// <summary>True when an entry with these bits of a hash has its record at this position.</summary>
+    public bool RefersTo(IndexEntries entries, uint hashTop, ulong place)
     {
-        if (Count == 0)
-            return -1;
-        for (int slot = FirstSlotOf(hashTop); _slots[slot] != 0; slot = (slot + 1) & (_slots.Length - 1))
+        for (int slot = FirstSlotOf(hashTop), number; (number = NextCandidate(ref slot, hashTop)) >= 0;)
         {
-            ref IndexEntry entry = ref entries[_slots[slot] - 1];
-            if (entry.HashTop == hashTop && (place is null || entry.Place == place))
-                return _slots[slot] - 1;
+            if (entries[number].Place == place)
+                return true;
         }
 
-        return -1;
+        return false;
     }
 
-    /// <summary>The entry that a search meets first; −1 for none.</summary>
-    public int FirstOf(uint hashTop) => Count == 0 ? -1 : _slots[FirstSlotOf(hashTop)] - 1;
+    /// <summary>The entry that a search loads first, which nearly always is that of its key; −1 for none.</summary>
+    public int FirstOf(uint hashTop)
+    {
+        int slot = FirstSlotOf(hashTop);
+        return NextCandidate(ref slot, hashTop);
+    }
 
     /// <summary>Adds an entry that is not in the bucket.</summary>
     public void Add(IndexEntries entries, int number)
     {
         if (!HasRoom(_slots.Length))
             Resize(entries, Math.Max(SlotsMin, 2 * _slots.Length));
-        Place(entries[number].HashTop, number + 1);
+        if (number + 1 > _numberMask)
+            WidenNumbers((int)(uint.MaxValue >> BitOperations.LeadingZeroCount((uint)number + 1)));
+        Place(entries, number);
         Count++;
     }
 
@@ -87,11 +90,11 @@ internal sealed class KeyBucket(int depth)
     {
         int mask = _slots.Length - 1;
         int hole = FirstSlotOf(entries[number].HashTop);
-        while (_slots[hole] != number + 1)
+        while (NumberAt(hole) != number)
             hole = (hole + 1) & mask;
         for (int next = (hole + 1) & mask; _slots[next] != 0; next = (next + 1) & mask)
         {
-            int first = FirstSlotOf(entries[_slots[next] - 1].HashTop);
+            int first = FirstSlotOf(entries[NumberAt(next)].HashTop);
             if (((next - first) & mask) < ((next - hole) & mask))
                 continue;
             _slots[hole] = _slots[next];
@@ -115,16 +118,40 @@ internal sealed class KeyBucket(int depth)
         foreach (int value in old)
         {
             if (value != 0)
-                Place(entries[value - 1].HashTop, value);
+                Place(entries, (value & _numberMask) - 1);
         }
     }
 
-    private void Place(uint hashTop, int value)
+    private void WidenNumbers(int mask)
     {
+        foreach (ref int value in _slots.AsSpan())
+            value &= _numberMask | ~mask;
+        _numberMask = mask;
+    }
+
+    // The next entry with the tag of this hash; −1 at the first empty slot.
+    private int NextCandidate(ref int slot, uint hashTop)
+    {
+        for (int tag = TagOf(hashTop); Count > 0 && _slots[slot] is not 0 and var value;)
+        {
+            slot = (slot + 1) & (_slots.Length - 1);
+            if ((value & ~_numberMask) == tag)
+                return (value & _numberMask) - 1;
+        }
+
+        return -1;
+    }
+
+    // The last bits come first, because the entries of a bucket share the leading ones.
+    private int TagOf(uint hashTop) => (int)BinaryPrimitives.ReverseEndianness(hashTop) & ~_numberMask;
+
+    private void Place(IndexEntries entries, int number)
+    {
+        uint hashTop = entries[number].HashTop;
         int slot = FirstSlotOf(hashTop);
         while (_slots[slot] != 0)
             slot = (slot + 1) & (_slots.Length - 1);
-        _slots[slot] = value;
+        _slots[slot] = TagOf(hashTop) | (number + 1);
     }
 
     // All entries of a bucket share their leading bits; the multiplication moves the other bits to the top. Source:

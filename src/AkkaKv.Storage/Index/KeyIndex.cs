@@ -39,9 +39,9 @@ internal sealed class KeyIndex
 
     private readonly KeyBucket[][] _directories = new KeyBucket[Directories][];
     private readonly IndexEntries _entries = new();
-    private readonly KeyOrder? _order;
     private readonly FileUse _files;
     private readonly ulong _hashMask;
+    private KeyOrder? _order;
     private long _count;
     private long _deadBytes;
     private long _liveBytes;
@@ -83,15 +83,13 @@ internal sealed class KeyIndex
             numbers[at] = BucketOf(TopOf(hashes[at])).FirstOf(TopOf(hashes[at]));
         foreach (int number in numbers)
             sum += number < 0 ? 0 : _entries[number].KeyBytes + (int)_entries[number].Place;
-        for (int at = 0; at < hashes.Length; at++)
-            numbers[at] = BucketOf(TopOf(hashes[at])).Find(_entries, TopOf(hashes[at]));
         foreach (int number in numbers)
             sum += number < 0 ? 0 : _entries.KeyOf(number)[^1];
         return sum;
     }
 
     /// <summary>True when a record is the newest of its key. A position names one record, so no key is compared.</summary>
-    public bool RefersTo(LogPosition at, ulong hash) => BucketOf(TopOf(hash)).Find(_entries, TopOf(hash), at.Packed) >= 0;
+    public bool RefersTo(LogPosition at, ulong hash) => BucketOf(TopOf(hash)).RefersTo(_entries, TopOf(hash), at.Packed);
 
     public bool IsDead(int number) => _entries[number].Has(EntryTraits.Dead);
 
@@ -104,6 +102,9 @@ internal sealed class KeyIndex
     public ulong? ReplaceableVersionOf(int number) => _entries[number].Has(EntryTraits.Replaceable) ? _entries[number].Version : null;
 
     public IndexState StateOf(int number) => _entries.StateOf(number);
+
+    /// <summary>Lets an index that was made without partitions answer queries. One sort is much faster than a search for each key.</summary>
+    public void Order(int partitions) => _order = KeyOrder.Of(_entries, partitions, BucketOf);
 
     /// <inheritdoc cref="IStoreReader.Query"/>
     public IndexPart Query(string bucket, ulong firstHash, IndexQuery query) =>
@@ -185,9 +186,9 @@ internal sealed class KeyIndex
             if (bucket.Count == 0 || bucket.DueMin > now)
                 continue;
             uint dueMin = uint.MaxValue;
-            foreach (int value in bucket.Slots)
+            for (int slot = 0; slot < bucket.SlotCount; slot++)
             {
-                int number = value - 1;
+                int number = bucket.NumberAt(slot);
                 if (number < 0)
                     continue;
                 if (_entries.DueOf(number) > now || _entries[number].HashTop < first || _entries[number].HashTop > last)
@@ -284,14 +285,14 @@ internal sealed class KeyIndex
     private int Tell(KeyBucket bucket, ulong from, ulong lastHash, bool onlyDead, List<StoreKey> found)
     {
         int bytes = 0;
-        foreach (int value in bucket.Slots)
+        for (int slot = 0; slot < bucket.SlotCount; slot++)
         {
-            if (value == 0)
+            if (bucket.NumberAt(slot) is not (>= 0 and var number))
                 continue;
-            ref IndexEntry entry = ref _entries[value - 1];
+            ref IndexEntry entry = ref _entries[number];
             if (entry.HashTop < TopOf(from) || entry.HashTop > TopOf(lastHash) || (onlyDead && !entry.Has(EntryTraits.Dead)))
                 continue;
-            StoreKey key = KeyOf(value - 1);
+            StoreKey key = KeyOf(number);
             bytes += entry.KeyBytes;
             if (key.Hash >= from && key.Hash <= lastHash)
                 found.Add(key);
@@ -326,10 +327,10 @@ internal sealed class KeyIndex
         if (length == 1 << (bucket.Depth - DirectoryBits))
             directory = Doubled(directory);
         var halves = new[] { new KeyBucket(bucket.Depth + 1), new KeyBucket(bucket.Depth + 1) };
-        foreach (int value in bucket.Slots)
+        for (int slot = 0; slot < bucket.SlotCount; slot++)
         {
-            if (value != 0)
-                halves[(_entries[value - 1].HashTop >> (31 - bucket.Depth)) & 1].Add(_entries, value - 1);
+            if (bucket.NumberAt(slot) is >= 0 and var number)
+                halves[(_entries[number].HashTop >> (31 - bucket.Depth)) & 1].Add(_entries, number);
         }
 
         int places = directory.Length >> (bucket.Depth - DirectoryBits);

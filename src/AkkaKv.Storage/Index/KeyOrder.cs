@@ -11,11 +11,33 @@ internal sealed class KeyOrder(IndexEntries entries, int partitions)
 {
     private const int Half = OrderLeaf.CountMax / 2;
 
+    // Full leaves would all be split by the first new keys.
+    private const int LoadedCount = OrderLeaf.CountMax * 3 / 4;
+
     private readonly List<OrderLeaf>?[] _partitions = new List<OrderLeaf>?[partitions];
     private readonly List<OrderLeaf?> _byId = [];
     private readonly Stack<int> _freeIds = new();
 
     public long Bytes { get; private set; }
+
+    /// <summary>Orders the entries that exist, one partition at a time.</summary>
+    /// <param name="bucketOf">The hash table's bucket for the upper bits of a hash.</param>
+    public static KeyOrder Of(IndexEntries entries, int partitions, Func<uint, KeyBucket> bucketOf)
+    {
+        (KeyOrder order, KeySorter sorter) = (new(entries, partitions), new(entries));
+        for (int partition = 0; partition < partitions; partition++)
+        {
+            ulong first = Token.FirstOf(partition, partitions).Value;
+            ReadOnlySpan<int> sorted = sorter.Sort((uint)(first >> 32), (uint)(order.LastHashOf(first) >> 32), bucketOf);
+            for (int at = 0; at < sorted.Length; at += LoadedCount)
+            {
+                OrderLeaf leaf = order.AddLeaf(order.LeavesOf(first), at / LoadedCount);
+                order.Insert(leaf, 0, sorted[at..Math.Min(sorted.Length, at + LoadedCount)]);
+            }
+        }
+
+        return order;
+    }
 
     public ulong LastHashOf(ulong hash) => Token.LastOf(new Token(hash).PartitionIn(partitions), partitions).Value;
 
@@ -30,9 +52,7 @@ internal sealed class KeyOrder(IndexEntries entries, int partitions)
         List<OrderLeaf> leaves = LeavesOf(hash);
         (int place, int at) = Seek(leaves, entries.KeyOf(number));
         OrderLeaf leaf = leaves.Count == 0 ? AddLeaf(leaves, 0) : leaves[place];
-        Bytes -= leaf.Bytes;
-        leaf.Insert(entries, at, [number]);
-        Bytes += leaf.Bytes;
+        Insert(leaf, at, [number]);
         if (leaf.Count == OrderLeaf.CountMax)
             Move(leaf, Half, AddLeaf(leaves, place + 1));
     }
@@ -81,6 +101,13 @@ internal sealed class KeyOrder(IndexEntries entries, int partitions)
     }
 
     private bool IsBelow(int number, ReadOnlySpan<byte> key) => entries.KeyOf(number).SequenceCompareTo(key) < 0;
+
+    private void Insert(OrderLeaf leaf, int at, ReadOnlySpan<int> numbers)
+    {
+        Bytes -= leaf.Bytes;
+        leaf.Insert(entries, at, numbers);
+        Bytes += leaf.Bytes;
+    }
 
     // Appends the end of one leaf to another.
     private void Move(OrderLeaf from, int at, OrderLeaf to)

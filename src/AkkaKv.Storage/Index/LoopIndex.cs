@@ -12,7 +12,7 @@ internal sealed class LoopIndex
     private readonly KeyIndex _hints;
     private readonly KeyIndex _pages;
 
-    /// <param name="partitions">Q of the ring; 0 when the objects are never listed.</param>
+    /// <param name="partitions">Q of the ring; 0 leaves the objects without an order, until <see cref="KeyIndex.Order"/>.</param>
     public LoopIndex(int partitions = 0, long cacheBytesMax = 0)
     {
         Cache = new ObjectCache(cacheBytesMax);

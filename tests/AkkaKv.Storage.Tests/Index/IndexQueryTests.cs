@@ -27,6 +27,8 @@ public class IndexQueryTests
                 Put(StoreKey.Of(Buckets[random.Next(6)], Name()), random, isExamined: round % 4 != 1 || step % 8 != 0);
             foreach (StoreKey key in _twin.Keys.Where(_ => round % 8 == 7 && random.Next(10) > 0).ToArray())
                 _index.Remove(key.Bytes.Span, key.Hash).ShouldBe(_twin.Remove(key));
+            if (round % 5 == 2)
+                _index.Order(Partitions);
             var query = new IndexQuery(default, 1 + random.Next(300)) { NowMillis = random.Next(2) * random.Next(100) };
             Compare(Buckets[random.Next(6)], random.Next(Partitions), query);
             Compare(Buckets[random.Next(6)], random.Next(Partitions), query with { From = Name(), Before = Name() });
@@ -34,6 +36,27 @@ public class IndexQueryTests
         }
 
         byte[] Name() => Encoding.ASCII.GetBytes($"{random.Next(names)}");
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 1024)]
+    public void One_sort_orders_keys_that_continue_each_other_with_zeros(ulong seed, int partitions)
+    {
+        (RandomSource random, KeyIndex index) = (new(seed), new(new FileUse()));
+        HashSet<StoreKey> keys = [.. Enumerable.Range(0, 3000).Select(_ => StoreKey.Of("b", Name()))];
+        foreach (StoreKey key in keys)
+            index.Put(key.Bytes.Span, key.Hash, default, 1, new IndexState(Presence.Plain, 1));
+
+        index.Order(partitions);
+
+        foreach (var partition in keys.GroupBy(key => new Token(key.Hash).PartitionIn(partitions)))
+        {
+            IndexPart part = index.Query("b", Token.FirstOf(partition.Key, partitions).Value, new IndexQuery(IndexView.ByName, keys.Count));
+            part.Keys.Select(one => one.Key).ShouldBe(partition.OrderBy(key => Convert.ToHexString(key.Bytes.Span), StringComparer.Ordinal));
+        }
+
+        byte[] Name() => [.. Enumerable.Range(0, 1 + random.Next(30)).Select(_ => (byte)(random.Next(8) == 0 ? 255 : 0))];
     }
 
     [Fact]
