@@ -73,6 +73,10 @@ internal sealed class BatchQueue<T>(AkkaKvClientOptions options, TimeProvider ti
         }
     }
 
+    /// <summary>Lets a call go alone, if it still has the time.</summary>
+    public void Release(QueuedCall<T> call) =>
+        call.TrySetResult(IsLate(call) ? KvResult<T>.Failure(ClientErrors.Queued) : (KvResult<T>?)null);
+
     private async Task SendAllAsync(Func<List<QueuedCall<T>>, Task> send)
     {
         while (Take() is { } batch)
@@ -119,9 +123,6 @@ internal sealed class BatchQueue<T>(AkkaKvClientOptions options, TimeProvider ti
         && (batch.Count == 0 || call.Options == batch[0].Options) && (mayRepeatKeys || _taken.Add(call.Key));
 
     private bool IsLate(QueuedCall<T> call) => call.Deadline.Left < options.LeastForAttempt;
-
-    private void Release(QueuedCall<T> call) =>
-        call.TrySetResult(IsLate(call) ? KvResult<T>.Failure(ClientErrors.Queued) : (KvResult<T>?)null);
 
     private async Task WatchAsync()
     {

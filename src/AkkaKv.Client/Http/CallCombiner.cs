@@ -39,7 +39,7 @@ internal sealed class CallCombiner<TCall, TResult>(
                 cancellation.ThrowIfCancellationRequested();
                 var queued = new QueuedCall<TResult>(key, entry, asked, deadline);
                 using CancellationTokenRegistration registration = queued.CancelWith(cancellation);
-                _queue.Add(queued, _sendBatch ??= SendBatchAsync);
+                _queue.Add(queued, _sendBatch ??= SendToOwnersAsync);
                 if (await queued.Task.ConfigureAwait(false) is { } result
                     && (result.Error is not { } error || await IsFinalAsync(error, deadline, cancellation).ConfigureAwait(false)))
                     return Recorded(queued, result);
@@ -79,12 +79,24 @@ internal sealed class CallCombiner<TCall, TResult>(
         return result;
     }
 
-    private async Task SendBatchAsync(List<QueuedCall<TResult>> calls)
+    private async Task SendToOwnersAsync(List<QueuedCall<TResult>> calls)
     {
+        var groups = sender.Endpoints.GroupByOwner(calls, static call => KeyRouting.HashOf(call.Key));
+        await Task.WhenAll(groups.ConvertAll(group => SendBatchAsync(group.Endpoint, group.Calls))).ConfigureAwait(false);
+    }
+
+    private async Task SendBatchAsync(NodeEndpoint endpoint, List<QueuedCall<TResult>> calls)
+    {
+        if (calls is [var alone])
+        {
+            _queue.Release(alone);
+            return;
+        }
+
         CallShape shape = operation.BatchShapeOf(operation.Name, calls[0].Options) with
         {
             Body = BatchEntries.BodyOf(calls.ConvertAll(static call => call.Entry)),
-            KeyHash = KeyRouting.HashOf(calls[0].Key),
+            Endpoint = endpoint,
         };
         Attempt attempt = await sender.AttemptAsync(shape, calls[0].Deadline).ConfigureAwait(false);
         KvResult<KvResult<TResult>[]> response = AnswerReader.Read(

@@ -16,10 +16,10 @@ internal sealed class AttemptRouter(
     /// <summary>The first attempt goes to an owner. Later ones go to any node, because the owner may be cut off from the others.</summary>
     public Task<Attempt> SendAsync(CallShape shape, bool isFirst, Deadline deadline, CancellationToken cancellation)
     {
-        if (shape.KeyHash is not null)
+        if (shape.KeyHash is not null || shape.Endpoint is not null)
             _discovery.Use();
         NodeEndpoint? pinned = isFirst && shape.WrittenAt is not null ? Array.Find(endpoints.Listed, static one => !one.IsSuspect) : null;
-        NodeEndpoint next = pinned ?? endpoints.Next(isFirst ? shape.KeyHash : null);
+        NodeEndpoint next = pinned ?? shape.Endpoint ?? endpoints.Next(isFirst ? shape.KeyHash : null);
         if (options.UseHttp2 && !next.IsSuspect && next.Http2.TryBeginProbe())
             _ = ProbeHttp2Async(next);
         if (endpoints.Count == 1)

@@ -45,6 +45,9 @@ internal sealed record CallShape(
     /// <summary>The hash of the call's key, which chooses an owner; null for a call without one key.</summary>
     public ulong? KeyHash { get; init; }
 
+    /// <summary>The endpoint that was chosen for the keys of combined calls.</summary>
+    public NodeEndpoint? Endpoint { get; init; }
+
     /// <summary>True when the node may wait for an event. Such a call takes no slot, and its silence is no sign of a hang.</summary>
     public bool IsLongPoll { get; init; }
 

@@ -37,7 +37,34 @@ internal sealed class EndpointRing(AkkaKvClientOptions options, TimeProvider tim
         NodeEndpoint? owner = keyHash is { } hash && Routes is { Owners: var owners }
             ? Choose(owners[KeyHash.PartitionOf(hash, owners.Length)], turn)
             : null;
-        return owner ?? Choose(All, turn) ?? Listed[turn % Listed.Length];
+        return owner ?? AnyAt(turn);
+    }
+
+    /// <summary>Divides calls among few owners of their keys. A call without a usable owner joins the first group.</summary>
+    public List<(NodeEndpoint Endpoint, List<T> Calls)> GroupByOwner<T>(List<T> calls, Func<T, ulong?> hashOf)
+    {
+        if (Routes is not { Owners: var byPartition })
+            return [(Next(), calls)];
+        List<(NodeEndpoint Endpoint, List<T> Calls)> groups = [];
+        long turn = Interlocked.Increment(ref _turn);
+        foreach (T call in calls)
+            GroupOf(hashOf(call) is { } hash ? byPartition[KeyHash.PartitionOf(hash, byPartition.Length)] : []).Add(call);
+        return groups;
+
+        List<T> GroupOf(NodeEndpoint[] owners)
+        {
+            foreach ((NodeEndpoint endpoint, List<T> group) in groups)
+            {
+                if (Array.IndexOf(owners, endpoint) >= 0)
+                    return group;
+            }
+
+            NodeEndpoint? owner = Choose(owners, turn);
+            if (owner is null && groups.Count > 0)
+                return groups[0].Calls;
+            groups.Add((owner ?? AnyAt(turn), []));
+            return groups[^1].Calls;
+        }
     }
 
     /// <summary>An endpoint that is not suspect and not one of these; null when there is none.</summary>
@@ -47,6 +74,8 @@ internal sealed class EndpointRing(AkkaKvClientOptions options, TimeProvider tim
     /// <summary>The endpoint with this URL; null if it is not one of the client's endpoints.</summary>
     public NodeEndpoint? Find(Uri url) =>
         Array.Find(All, endpoint => ReferenceEquals(endpoint.Url, url)) ?? Array.Find(Listed, endpoint => endpoint.Url == url);
+
+    private NodeEndpoint AnyAt(long turn) => Choose(All, turn) ?? Listed[turn % Listed.Length];
 
     // A node that has just begun to hang is not suspect yet. In strict turns every caller would reach it within milliseconds, so a
     // node with fewer requests takes its turn. A node that refuses requests has few too, and must not attract more.

@@ -36,6 +36,8 @@ internal sealed class RequestSender : IDisposable
     /// <summary>Attempts beyond the first, over all calls.</summary>
     public long Retries => Interlocked.Read(ref _retries);
 
+    public EndpointRing Endpoints => _endpoints;
+
     public Deadline NewDeadline() => new(_options.Deadline, _time);
 
     public Task<Attempt> SendAsync(CallShape shape, CancellationToken cancellation) => SendAsync(shape, NewDeadline(), cancellation);
