@@ -57,6 +57,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         ["transfers: discards abandoned intents"] = 20,
         ["forwards a write without asking, and again without a response"] = 19,
         ["suspects others because of its own pause"] = 19,
+        ["ages the ids of updates by leaps of the time"] = 18,
         ["formats: activates a level before all have stored it"] = 18,
         ["pipelines: acknowledges a whole batch of which a part was taken"] = 18,
         ["transfers: commits on the changes of an aborted predecessor"] = 15,

@@ -13,6 +13,7 @@ public sealed class ClusterClock
     private readonly long[] _reachable;
     private readonly long[] _voting;
     private readonly int _members;
+    private readonly ClockLeaps _leaps = ClockLeaps.None;
 
     /// <param name="reachable">The readings of the other reachable members.</param>
     /// <param name="absent">The last readings of unreachable members. They may be outdated, so they only break a tie.</param>
@@ -27,6 +28,9 @@ public sealed class ClusterClock
 
         bool IsSet(long reading) => reading + (long)now.TotalMilliseconds >= PeerClocks.FirstPlausibleMillis;
     }
+
+    private ClusterClock(ClusterClock other, ClockLeaps leaps) =>
+        (_reachable, _voting, _members, _leaps) = (other._reachable, other._voting, other._members, leaps);
 
     /// <summary>The node's own clock, which no majority confirms.</summary>
     public static ClusterClock Own { get; } = new([], [], int.MaxValue, TimeSpan.Zero);
@@ -52,6 +56,16 @@ public sealed class ClusterClock
         (int rank, long elapsed) = (_reachable.Length - (_members / 2), (long)now.TotalMilliseconds);
         return rank < 0 ? 0 : elapsed + Ranked(_reachable, wall.ToUnixTimeMilliseconds() - elapsed, rank) - ToleranceMillis;
     }
+
+    /// <summary>This clock as the successor of another one, so that it knows the leaps of the time.</summary>
+    internal ClusterClock After(ClusterClock previous, DateTimeOffset wall, TimeSpan now) =>
+        new(this, previous._leaps.With(ReadingAt(wall, now), now));
+
+    /// <inheritdoc cref="ClockLeaps.MillisWithin"/>
+    internal long LeapMillisWithin(TimeSpan span, DateTimeOffset wall, TimeSpan now) =>
+        _leaps.MillisWithin(span, ReadingAt(wall, now), now);
+
+    private long ReadingAt(DateTimeOffset wall, TimeSpan now) => At(wall, now).ToUnixTimeMilliseconds() - (long)now.TotalMilliseconds;
 
     // The element at this place if the own reading were inserted among the sorted others.
     private static long Ranked(long[] others, long own, int rank) =>

@@ -158,6 +158,9 @@ public sealed class MembershipActor : Actor
             Table.Beat();
         }
 
+        // A node without peers gets no readings, but its own clock may leap.
+        if (_options.SetsClusterClock)
+            SetClock(context, context.Clock);
         JudgeAll(context);
         foreach (MemberOpinion target in _targets!.Draw(context.Random))
             SendDigest(context, target.Node);
@@ -293,10 +296,13 @@ public sealed class MembershipActor : Actor
         SetClock(context);
     }
 
+    private static void SetClock(IActorContext context, ClusterClock clock) =>
+        context.SetClock(clock.After(context.Clock, context.WallNow, context.Now));
+
     private void SetClock(IActorContext context)
     {
         if (_options.SetsClusterClock)
-            context.SetClock(new ClusterClock(Readings(reachable: true), Readings(reachable: false), _members.Length, context.Now));
+            SetClock(context, new ClusterClock(Readings(reachable: true), Readings(reachable: false), _members.Length, context.Now));
 
         IEnumerable<long> Readings(bool reachable) => _opinions
             .Where(opinion => opinion?.ClockReading is not null && opinion.WasPushedReachable == reachable)

@@ -35,6 +35,10 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
     /// <summary>The changes of commands. They take the place of the JSON of the only step's update.</summary>
     public IReadOnlyList<Change>? Changes { get; init; }
 
+    /// <summary>What the cluster's time has gained by leaps within the lifetime of an id. It does not age ids.</summary>
+    /// <remarks>0 in a transaction, whose replay on another node must have the same result.</remarks>
+    public long LeapMillis { get; init; }
+
     private IReadOnlyList<StrongStep> Steps => call.Request.Steps;
 
     private int BytesMax => BytesMaxOf(valueBytesMax);
@@ -100,7 +104,7 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         for (; old < Content.Ids.Length && !call.IsClockAhead && (bytes -= SizeOf(Content.Ids[old])) >= IdBytesMin; old++)
         {
             long age = call.NowMillis - Content.Ids[old].AtMillis;
-            if ((bytes > IdBytesMax / 2 ? Math.Abs(age) : age) <= StrongRequest.IdLifetime.TotalMilliseconds)
+            if ((age < 0 && bytes > IdBytesMax / 2 ? -age : age - LeapMillis) <= StrongRequest.IdLifetime.TotalMilliseconds)
                 break;
         }
 

@@ -79,7 +79,10 @@ internal sealed class RequestBatch(Proposer proposer, RequestBound bound, int va
                 continue;
             }
 
-            var change = new RegisterChange(content, pending.Call, (long)ballot + Count + 1, locks, valueBytesMax);
+            var change = new RegisterChange(content, pending.Call, (long)ballot + Count + 1, locks, valueBytesMax)
+            {
+                LeapMillis = context.Clock.LeapMillisWithin(StrongRequest.IdLifetime, context.WallNow, context.Now),
+            };
             (pending.Result, content) = (change.Run(), change.Content);
         }
 

@@ -51,6 +51,7 @@ internal static class PutRules
                 DefaultExpiryMillis = put.DefaultExpiryMillis,
                 AllowsLarge = mayPage,
                 IsClockAhead = put.IsClockAhead,
+                LeapMillis = put.LeapMillis,
                 UpdatedBytesMax = options.StructureBytesMax,
                 WrittenBytesMax = options.ShareBytesMax,
             }.ApplyTo(staged);

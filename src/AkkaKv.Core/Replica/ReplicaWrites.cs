@@ -276,8 +276,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         long now = context.ClusterNow.ToUnixTimeMilliseconds();
         SiblingSet visible = staged.WithoutHidden(put.IsClockAhead ? 0 : now);
         WriteEffect? effect = staged.IsPaged
-            ? Pages.EffectOf(context, work, change, Later(staged, visible, put.In(_fence.Buckets), dot, now))
-            : PutRules.EffectOf(staged, visible, put.In(_fence.Buckets), dot, now, _options, Pages.MayPage);
+            ? Pages.EffectOf(context, work, change, Later(staged, visible, put.In(context, _fence.Buckets), dot, now))
+            : PutRules.EffectOf(staged, visible, put.In(context, _fence.Buckets), dot, now, _options, Pages.MayPage);
         if (effect is not var (changed, siblings, results, error))
             return;
         if (error is not null)

@@ -45,6 +45,9 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
     /// <summary>Old ids are dropped only where that saves much, because a clock that has jumped makes new ones look old.</summary>
     public bool ForgetsIds { get; set; }
 
+    /// <inheritdoc cref="StructuredWrite.LeapMillis"/>
+    public long LeapMillis { get; set; }
+
     /// <summary>What the client has read, if the write may remove only that.</summary>
     public VersionVector? Read { get; set; }
 

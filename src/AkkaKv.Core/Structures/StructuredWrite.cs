@@ -27,6 +27,9 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     /// <summary>The clock is far ahead of every other member's: nothing counts as expired.</summary>
     public bool IsClockAhead { get; init; }
 
+    /// <summary>What the clock has gained by leaps within the lifetime of an id. It does not age ids.</summary>
+    internal long LeapMillis { get; init; }
+
     /// <summary>The size past which an update may not enlarge a structured value.</summary>
     public int UpdatedBytesMax { get; init; } = 1 << 20;
 
@@ -62,6 +65,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             DotView root = RootPath.IsEmpty ? new DotView(held.Entries) : new DotView(held.Entries).Under(RootPath);
             var draft = new Draft(root, Dot, NowMillis, WrittenBytesMax) { IsClockAhead = IsClockAhead, NextPosition = FirstPosition };
             draft.ForgetsIds = draft.Summary.Live == 0 || draft.Summary.BookkeepingBytes > UpdatedBytesMax / ShareOfOldIds;
+            draft.LeapMillis = LeapMillis;
             Sweep.Run(draft);
             draft.BeginWrite();
             draft.Read = ReplacesAll ? null : Context;

@@ -30,5 +30,5 @@ internal static class UpdateIds
         .SelectMany(static copies => copies.Own.Where(copy => copy.Dot != LatestOf(copies)!.Dot))];
 
     private static bool IsOld(Draft draft, long writtenAtMillis) =>
-        draft.ForgetsIds && draft.NowMillis - writtenAtMillis > (long)Update.IdLifetime.TotalMilliseconds;
+        draft.ForgetsIds && draft.NowMillis - draft.LeapMillis - writtenAtMillis > (long)Update.IdLifetime.TotalMilliseconds;
 }

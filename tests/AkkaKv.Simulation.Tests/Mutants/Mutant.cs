@@ -162,6 +162,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         .. PageMutants.All,
         OfStructure("merges no structured values", StructureChecker.Agreement, () => new MergesNoStructures()),
         OfStructure("ignores the id of a structured update", StructureChecker.Once, ChangesUpdates.IgnoresIds),
+        OfStructure("ages the ids of updates by leaps of the time", StructureChecker.Once, () => new AgesIdsByLeaps()),
         OfStructure("overwrites a structured counter", StructureChecker.Increments, () => ChangesUpdates.Overwrites("/counter", "$counter")),
         OfStructure("overwrites a structured set", StructureChecker.Additions, () => ChangesUpdates.Overwrites("/set", "$set")),
         OfStructure("removes a structured member before it has arrived", StructureChecker.Removals, ChangesUpdates.IgnoresContexts),

@@ -16,6 +16,8 @@ internal abstract class Mutation
 
     /// <summary>The wall clock that the actor reads.</summary>
     public virtual DateTimeOffset WallNow(IActorContext context) => context.WallNow;
+
+    public virtual ClusterClock Clock(IActorContext context) => context.Clock;
 }
 
 /// <summary>An actor of the product whose messages pass through a mutation.</summary>
@@ -37,7 +39,7 @@ internal sealed class MutantActor(Actor inner, Mutation mutation, Func<Actor, Mu
 
         public DateTimeOffset WallNow => mutation.WallNow(host);
 
-        public ClusterClock Clock => host.Clock;
+        public ClusterClock Clock => mutation.Clock(host);
 
         public SharedObjects Shared => host.Shared;
 

@@ -48,3 +48,19 @@ internal sealed class MergesNoStructures : Mutation
         return null;
     }
 }
+
+/// <summary>The time leaps by an hour before each update, and the replica takes that for time that has passed.</summary>
+internal sealed class AgesIdsByLeaps : Mutation
+{
+    private int _updates;
+
+    public override Message? In(IActorContext context, Message message)
+    {
+        _updates += message is ReplicaPutRequest { Content.ContentType: ContentTypes.Update } ? 1 : 0;
+        return message;
+    }
+
+    public override DateTimeOffset WallNow(IActorContext context) => context.ClusterNow.AddHours(_updates);
+
+    public override ClusterClock Clock(IActorContext context) => ClusterClock.Own;
+}
