@@ -8,7 +8,7 @@ namespace AkkaKv.Storage.Index;
 /// slot holds an entry's number + 1. The table shrinks when entries are removed, so iterating costs no more than its
 /// content.
 /// </summary>
-/// <remarks>The bits of a slot that no number needs hold bits of the hash, so that a search seldom loads the entry of another key.</remarks>
+/// <remarks>The bits of a slot that no number needs hold bits of the hash, so a search seldom loads the entry of another key.</remarks>
 /// <param name="depth">The number of leading hash bits that the entries share.</param>
 internal sealed class KeyBucket(int depth)
 {
