@@ -36,9 +36,6 @@ public sealed record WatchQuery(string? Bucket)
         ArgumentNullException.ThrowIfNull(key);
         return new(key.Bucket) { Prefix = key.Name, IsExact = true };
     }
-
-    internal bool Matches(EntryKey key) => (Bucket is null || Bucket == key.Bucket)
-        && (IsExact ? key.Name.Span.SequenceEqual(Prefix.Span) : key.Name.Span.StartsWith(Prefix.Span));
 }
 
 /// <summary>The meaning of an event. The numbers are sent between nodes.</summary>

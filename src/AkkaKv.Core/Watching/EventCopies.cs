@@ -61,7 +61,7 @@ internal sealed class EventCopies(WatchOptions options)
             if (Sources[at].Buffer is not { } buffer)
                 continue;
             ref LogPosition position = ref positions[at].Position;
-            int count = ReadShare(query, buffer.From(position.Next), events);
+            int count = ReadShare(query, buffer, position.Next, events);
             position = position with { Next = position.Next + (ulong)count };
             examined += count;
             hasMore |= position.Next < buffer.End.Next;
@@ -86,15 +86,16 @@ internal sealed class EventCopies(WatchOptions options)
     }
 
     // Each source has its share of a page, so that a busy one does not hold back the others.
-    private int ReadShare(WatchQuery query, ReadOnlySpan<KeyEvent> unread, List<KeyEvent> page)
+    private int ReadShare(WatchQuery query, EventBuffer buffer, ulong next, List<KeyEvent> page)
     {
-        (int count, int countMax) = (0, Math.Min(unread.Length, 1 + (options.ExaminedEventsMax / Sources.Count)));
+        int unread = (int)(buffer.End.Next - Math.Min(next, buffer.End.Next));
+        (int count, int countMax) = (0, Math.Min(unread, 1 + (options.ExaminedEventsMax / Sources.Count)));
         for (int bytesLeft = options.PageBytesMax / Sources.Count; count < countMax && bytesLeft >= 0; count++)
         {
-            if (!query.Matches(unread[count].Key!))
+            if (buffer.Match(next + (ulong)count, query) is not { } one)
                 continue;
-            page.Add(unread[count]);
-            bytesLeft -= EventBuffer.BytesOf(unread[count]);
+            page.Add(one);
+            bytesLeft -= EventBuffer.BytesOf(one);
         }
 
         return count;
