@@ -61,9 +61,7 @@ public sealed class ClusterClock
     internal ClusterClock After(ClusterClock previous, DateTimeOffset wall, TimeSpan now) =>
         new(this, previous._leaps.With(ReadingAt(wall, now), now));
 
-    /// <inheritdoc cref="ClockLeaps.MillisWithin"/>
-    internal long LeapMillisWithin(TimeSpan span, DateTimeOffset wall, TimeSpan now) =>
-        _leaps.MillisWithin(span, ReadingAt(wall, now), now);
+    internal RecentTimes RecentAt(DateTimeOffset wall, TimeSpan now) => new(_leaps, ReadingAt(wall, now), now);
 
     private long ReadingAt(DateTimeOffset wall, TimeSpan now) => At(wall, now).ToUnixTimeMilliseconds() - (long)now.TotalMilliseconds;
 

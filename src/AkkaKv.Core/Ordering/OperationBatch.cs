@@ -182,5 +182,6 @@ internal sealed class OperationBatch
     private WriteEffect EffectOf(IActorContext context, ReplicaPutRequest put, Dot ballot) =>
         PutRules.RefusalOf(Set, put, ballot) is { } refusal
             ? new WriteEffect(Set, 0) { Refusal = WriteRefusals.Of(ReplicaPutResponse.Refused(0, refusal), context.Self.Node) }
-            : PutRules.EffectOf(Set, Set.WithoutHidden(_nowMillis), put.In(context, _view.Ring.Buckets), ballot, _nowMillis, _view.Replica);
+            : PutRules.EffectOf(
+                Set, Set.WithoutHidden(_nowMillis), put.In(_view.Ring.Buckets), ballot, _nowMillis, _view.Replica, RecentTimes.Of(context));
 }

@@ -19,12 +19,6 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
     // The largest value fits beside a lock with a full queue.
     private const int SpareBytes = 64 << 10;
 
-    // About 4,000 ids.
-    private const int IdBytesMax = 384 << 10;
-
-    // So many bytes of ids stay whatever the wall clock says, because it may jump.
-    private const int IdBytesMin = 4 << 10;
-
     private readonly KeyWrites _keys = new(call, version, valueBytesMax);
     private long _updatedBytes;
     private long _renderedBytes;
@@ -35,9 +29,8 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
     /// <summary>The changes of commands. They take the place of the JSON of the only step's update.</summary>
     public IReadOnlyList<Change>? Changes { get; init; }
 
-    /// <summary>What the cluster's time has gained by leaps within the lifetime of an id. It does not age ids.</summary>
-    /// <remarks>0 in a transaction, whose replay on another node must have the same result.</remarks>
-    public long LeapMillis { get; init; }
+    /// <summary>None in a transaction, whose replay on another node must have the same result.</summary>
+    public RecentTimes Recent { get; init; }
 
     private IReadOnlyList<StrongStep> Steps => call.Request.Steps;
 
@@ -51,8 +44,8 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         Expire();
         if (call.Request.Id is { } id && (!call.Request.IsRead || call.TransactionBallot is not null))
             return RunOnce(id, Steps.Aggregate(0UL, static (seed, step) => HashOf(step, seed)));
-        if (!call.Request.IsRead && RecentIds() is var ids && ids.Length < Content.Ids.Length)
-            Content = Content with { Ids = ids };
+        if (!call.Request.IsRead && call.TransactionBallot is null)
+            Content = RecordedIds.WithoutOld(Content, call, Recent);
         return RunWithinLimits();
     }
 
@@ -65,9 +58,12 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         KvResult<StrongResult> result = RunWithinLimits();
         StrongResult? kept = result.ValueOrDefault is { Succeeded: false } failed ? failed with { Steps = [] } : result.ValueOrDefault;
         var recorded = new RecordedId(id, hash, call.NowMillis, kept is null ? default : RegisterCodec.Encode(kept));
-        ImmutableArray<RecordedId> ids = RecentIds().Add(recorded);
+
+        // A transaction forgets ids only when it has ended, unless it needs their space.
+        bool forgets = call.TransactionBallot is null || RecordedIds.AreTooMany(Content.Ids.Add(recorded));
+        ImmutableArray<RecordedId> ids = (forgets ? RecordedIds.WithoutOld(Content, call, Recent) : Content).Ids.Add(recorded);
         KvError? error = recorded.Result.Length > SpareBytes ? StrongErrors.ResultTooLarge(SpareBytes)
-            : ids.Sum(SizeOf) > IdBytesMax ? StrongErrors.TooManyIds()
+            : RecordedIds.AreTooMany(ids) ? StrongErrors.TooManyIds()
             : null;
         Content = error is null ? Content with { Ids = ids } : before;
         return error ?? result;
@@ -88,27 +84,11 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
         return StableHash.Of(step.Value.Span, StableHash.Of(step.Key.Span, StableHash.Of(Encoding.ASCII.GetBytes(fields), seed)));
     }
 
-    private static int SizeOf(RecordedId id) => RegisterContent.OverheadBytes + id.Id.Length + id.Result.Length;
-
     private void Expire()
     {
         Content = _keys.Expire(Content);
         if (!Content.Locks.IsEmpty && Content.Leases.Any(locks.HasEnded))
             Content = Content with { Locks = [.. Content.Locks.Select(locks.Expire).Where(static entry => !entry.Leases.IsEmpty)] };
-    }
-
-    // An id from the future shows a wrong clock, which may be this one. It stays until its space is needed.
-    private ImmutableArray<RecordedId> RecentIds()
-    {
-        int bytes = Content.Ids.Sum(SizeOf), old = 0;
-        for (; old < Content.Ids.Length && !call.IsClockAhead && (bytes -= SizeOf(Content.Ids[old])) >= IdBytesMin; old++)
-        {
-            long age = call.NowMillis - Content.Ids[old].AtMillis;
-            if ((age < 0 && bytes > IdBytesMax / 2 ? -age : age - LeapMillis) <= StrongRequest.IdLifetime.TotalMilliseconds)
-                break;
-        }
-
-        return Content.Ids[old..];
     }
 
     private KvResult<StrongResult> RunWithinLimits()

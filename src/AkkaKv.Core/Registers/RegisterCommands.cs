@@ -15,6 +15,9 @@ internal sealed class RegisterCommands(
     /// <summary>The same instance as before when nothing has changed.</summary>
     public RegisterContent Content { get; private set; } = content;
 
+    /// <inheritdoc cref="RegisterChange.Recent"/>
+    public RecentTimes Recent { get; init; }
+
     private ReadOnlyMemory<byte> Key => calls[0].Request.Steps[0].Key;
 
     public static bool ShareKey(RegisterRequest one, RegisterRequest other) =>
@@ -66,7 +69,7 @@ internal sealed class RegisterCommands(
             ? new(StepKind.Delete, Key)
             : new(StepKind.Put, Key) { Value = put.Value, ContentType = put.ContentType, ExpiresAt = put.ExpiresAt };
         RegisterRequest call = calls[^1] with { Request = new StrongRequest(calls[0].Request.Bucket, [step]) };
-        var change = new RegisterChange(Content, call, version, locks, valueBytesMax) { Changes = changes };
+        var change = new RegisterChange(Content, call, version, locks, valueBytesMax) { Changes = changes, Recent = Recent };
         KvResult<StrongResult> result = change.Run();
         Content = change.Content;
         return result.Error;

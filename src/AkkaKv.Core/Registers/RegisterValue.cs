@@ -60,9 +60,12 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
             Key = call.Key,
             NowMillis = call.NowMillis,
         };
-        return ((KeyAccess)call.Operation!).Run(context, value).TryGetValue(out AccessResult? done, out KvError? error)
-            ? (HeldRegisterRequest.ResultOf(TransactionCodec.Encode(done.Reply)), ((RegisterValue)done.Value).Content)
-            : (error, content);
+        if (!((KeyAccess)call.Operation!).Run(context, value).TryGetValue(out AccessResult? done, out KvError? error))
+            return (error, content);
+        RegisterContent after = ((RegisterValue)done.Value).Content;
+        if (!ReferenceEquals(after, content) && after.Intent.IsEmpty)
+            after = RecordedIds.WithoutOld(after, call, RecentTimes.Of(context));
+        return (HeldRegisterRequest.ResultOf(TransactionCodec.Encode(done.Reply)), after);
     }
 
     public override KvResult<HeldValue> Run(IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results) =>

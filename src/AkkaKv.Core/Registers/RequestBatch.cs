@@ -75,13 +75,13 @@ internal sealed class RequestBatch(Proposer proposer, RequestBound bound, int va
 
             if (pending.Call.Operation is CommandOperation)
             {
-                content = RunCommands(content, (long)ballot + Count + 1, locks, context.Random);
+                content = RunCommands(context, content, (long)ballot + Count + 1, locks);
                 continue;
             }
 
             var change = new RegisterChange(content, pending.Call, (long)ballot + Count + 1, locks, valueBytesMax)
             {
-                LeapMillis = context.Clock.LeapMillisWithin(StrongRequest.IdLifetime, context.WallNow, context.Now),
+                Recent = RecentTimes.Of(context),
             };
             (pending.Result, content) = (change.Run(), change.Content);
         }
@@ -120,13 +120,13 @@ internal sealed class RequestBatch(Proposer proposer, RequestBound bound, int va
         pending => call is null || ReferenceEquals(pending.Call, call) ? StrongErrors.NoMajority(pending.MayAppear, missing) : null);
 
     // The requests of an adopted attempt come first, so none of these has taken effect.
-    private RegisterContent RunCommands(RegisterContent content, long version, LockRules locks, RandomSource random)
+    private RegisterContent RunCommands(IActorContext context, RegisterContent content, long version, LockRules locks)
     {
         RegisterRequest first = _requests[Count].Call;
         RegisterRequest[] calls = [.. _requests.Take(Count..RequestsMax)
             .TakeWhile(next => next.IsAdmitted && RegisterCommands.ShareKey(first, next.Call)).Select(static next => next.Call)];
-        var commands = new RegisterCommands(content, calls, version, locks, valueBytesMax);
-        foreach ((int index, KvResult<StrongResult> result) in commands.Run(random, calls.Length).Index())
+        var commands = new RegisterCommands(content, calls, version, locks, valueBytesMax) { Recent = RecentTimes.Of(context) };
+        foreach ((int index, KvResult<StrongResult> result) in commands.Run(context.Random, calls.Length).Index())
             _requests[Count + index].Result = result;
         return commands.Content;
     }

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 
@@ -26,10 +27,11 @@ internal static class PutRules
     /// <param name="nowMillis">The wall clock, Unix milliseconds.</param>
     /// <param name="mayPage">All members read paged values, as they do wherever writes are ordered.</param>
     public static WriteEffect EffectOf(
-        SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long nowMillis, ReplicaOptions options, bool mayPage = true)
+        SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long nowMillis, ReplicaOptions options,
+        RecentTimes recent = default, bool mayPage = true)
     {
         bool replacesAll = ReplacesAll(visible, put);
-        WriteEffect effect = VisibleEffectOf(staged, visible, put, dot, nowMillis, options, mayPage);
+        WriteEffect effect = VisibleEffectOf(staged, visible, put, dot, nowMillis, options, recent, mayPage);
         if (effect.Refusal is not null)
             return effect;
         if (dot.Writer == OrderBallot.Writer)
@@ -40,7 +42,8 @@ internal static class PutRules
     }
 
     private static WriteEffect VisibleEffectOf(
-        SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long nowMillis, ReplicaOptions options, bool mayPage)
+        SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long nowMillis, ReplicaOptions options,
+        RecentTimes recent, bool mayPage)
     {
         bool replacesAll = ReplacesAll(visible, put);
         if (StructuredWrite.Concerns(staged, put.Content))
@@ -51,7 +54,7 @@ internal static class PutRules
                 DefaultExpiryMillis = put.DefaultExpiryMillis,
                 AllowsLarge = mayPage,
                 IsClockAhead = put.IsClockAhead,
-                LeapMillis = put.LeapMillis,
+                Recent = recent,
                 UpdatedBytesMax = options.StructureBytesMax,
                 WrittenBytesMax = options.ShareBytesMax,
             }.ApplyTo(staged);

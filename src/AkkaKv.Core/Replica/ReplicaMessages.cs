@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Structures;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
@@ -119,16 +118,9 @@ public sealed record ReplicaPutRequest(
     /// <summary>For an update of a value that has no expiry, in Unix milliseconds; 0 for none.</summary>
     internal long DefaultExpiryMillis { get; private init; }
 
-    /// <summary>What the cluster's time has gained by leaps within the lifetime of an update's id.</summary>
-    internal long LeapMillis { get; private init; }
-
-    /// <summary>The same write with the default lifetime of its bucket, and with the leaps that this node has seen.</summary>
-    internal ReplicaPutRequest In(IActorContext context, BucketCatalog buckets)
-    {
-        long end = buckets.DefaultExpiryOf(Key, Content.WrittenAtMillis);
-        long leap = context.Clock.LeapMillisWithin(Update.IdLifetime, context.WallNow, context.Now);
-        return end > 0 || leap > 0 ? this with { DefaultExpiryMillis = end, LeapMillis = leap } : this;
-    }
+    /// <summary>The same write with the default lifetime of its bucket.</summary>
+    internal ReplicaPutRequest In(BucketCatalog buckets) =>
+        buckets.DefaultExpiryOf(Key, Content.WrittenAtMillis) is > 0 and var end ? this with { DefaultExpiryMillis = end } : this;
 }
 
 /// <summary>The object of a put may go to the other owners although it is not durable yet. Sent only within a node.</summary>

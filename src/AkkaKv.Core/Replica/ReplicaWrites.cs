@@ -276,8 +276,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         long now = context.ClusterNow.ToUnixTimeMilliseconds();
         SiblingSet visible = staged.WithoutHidden(put.IsClockAhead ? 0 : now);
         WriteEffect? effect = staged.IsPaged
-            ? Pages.EffectOf(context, work, change, Later(staged, visible, put.In(context, _fence.Buckets), dot, now))
-            : PutRules.EffectOf(staged, visible, put.In(context, _fence.Buckets), dot, now, _options, Pages.MayPage);
+            ? Pages.EffectOf(context, work, change, Later(staged, visible, put.In(_fence.Buckets), dot, now, RecentTimes.Of(context)))
+            : PutRules.EffectOf(staged, visible, put.In(_fence.Buckets), dot, now, _options, RecentTimes.Of(context), Pages.MayPage);
         if (effect is not var (changed, siblings, results, error))
             return;
         if (error is not null)
@@ -368,8 +368,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     }
 
     // A method of its own, so that small values allocate no closure.
-    private Func<WriteEffect> Later(SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long now) =>
-        () => PutRules.EffectOf(staged, visible, put, dot, now, _options, Pages.MayPage);
+    private Func<WriteEffect> Later(SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long now, RecentTimes recent) =>
+        () => PutRules.EffectOf(staged, visible, put, dot, now, _options, recent, Pages.MayPage);
 
     private void Refuse(IActorContext context, ReplicaPutRequest put, ReplicaOutcome outcome, int siblings = 0)
     {

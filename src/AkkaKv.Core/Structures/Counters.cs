@@ -103,7 +103,7 @@ internal static class Counters
     {
         foreach ((int newer, VersionedValue reset) in idleResets.OrderByDescending(static one => one.Content.WrittenAtMillis).Index())
         {
-            if (newer >= IdleResetsMax || draft.NowMillis - reset.Content.WrittenAtMillis > ResetLifetimeMillis)
+            if (newer >= IdleResetsMax || IsOld(draft, reset.Content.WrittenAtMillis))
                 draft.Drop(reset);
         }
     }
@@ -119,6 +119,9 @@ internal static class Counters
 
         UpdateIds.Prune(draft, counter[Part.UpdateIds], copies => copies.Count == 1 || !copies.Own.Any(copy => IsCounted(counter, copy)));
     }
+
+    private static bool IsOld(Draft draft, long resetAtMillis) => draft.NowMillis - resetAtMillis > ResetLifetimeMillis
+        && !draft.Recent.Include(resetAtMillis, TimeSpan.FromMilliseconds(ResetLifetimeMillis));
 
     private static void AddCopy(Draft draft, DotView copies, ulong first, long amount)
     {

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
+using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Structures;
@@ -45,8 +46,11 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
     /// <summary>Old ids are dropped only where that saves much, because a clock that has jumped makes new ones look old.</summary>
     public bool ForgetsIds { get; set; }
 
-    /// <inheritdoc cref="StructuredWrite.LeapMillis"/>
-    public long LeapMillis { get; set; }
+    /// <summary>The write has a known id. It forgets none, because its own may look old.</summary>
+    public bool IsRepetition { get; set; }
+
+    /// <inheritdoc cref="StructuredWrite.Recent"/>
+    public RecentTimes Recent { get; set; }
 
     /// <summary>What the client has read, if the write may remove only that.</summary>
     public VersionVector? Read { get; set; }

@@ -4,6 +4,7 @@ using System.Text.Unicode;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Commands.Collections;
+using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Structures;
@@ -27,8 +28,8 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     /// <summary>The clock is far ahead of every other member's: nothing counts as expired.</summary>
     public bool IsClockAhead { get; init; }
 
-    /// <summary>What the clock has gained by leaps within the lifetime of an id. It does not age ids.</summary>
-    internal long LeapMillis { get; init; }
+    /// <summary>Ids and resets of these times stay.</summary>
+    internal RecentTimes Recent { get; init; }
 
     /// <summary>The size past which an update may not enlarge a structured value.</summary>
     public int UpdatedBytesMax { get; init; } = 1 << 20;
@@ -65,7 +66,9 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             DotView root = RootPath.IsEmpty ? new DotView(held.Entries) : new DotView(held.Entries).Under(RootPath);
             var draft = new Draft(root, Dot, NowMillis, WrittenBytesMax) { IsClockAhead = IsClockAhead, NextPosition = FirstPosition };
             draft.ForgetsIds = draft.Summary.Live == 0 || draft.Summary.BookkeepingBytes > UpdatedBytesMax / ShareOfOldIds;
-            draft.LeapMillis = LeapMillis;
+            draft.Recent = Recent;
+            using JsonDocument? update = Changes is null && Content.ContentType == ContentTypes.Update ? Parse() : null;
+            draft.IsRepetition = update is not null && IsRepetition(draft, update.RootElement);
             Sweep.Run(draft);
             draft.BeginWrite();
             draft.Read = ReplacesAll ? null : Context;
@@ -74,7 +77,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             if (!held.Seen.Covers(Context) && Concerns(held, Content))
                 throw new RefusedException(UpdateErrors.Behind());
             return Changes is not null ? RunChanges(held, draft, Changes)
-                : Content.ContentType == ContentTypes.Update ? RunUpdate(held, draft)
+                : update is not null ? RunUpdate(held, draft, update.RootElement)
                 : Replace(held, draft);
         }
         catch (RefusedException refused)
@@ -115,10 +118,15 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         return EffectOf(plain.Seen, [.. plain.Values.ToArray().Where(other => other.Dot != Dot)], draft);
     }
 
-    private WriteEffect RunUpdate(SiblingSet held, Draft draft)
+    private static bool IsRepetition(Draft draft, JsonElement body)
     {
-        using JsonDocument body = Parse();
-        JsonElement operations = OperationsOf(body.RootElement, out string? id);
+        _ = OperationsOf(body, out string? id);
+        return id is not null && draft.Root[Part.UpdateIds][Encoding.UTF8.GetBytes(id)].Count > 0;
+    }
+
+    private WriteEffect RunUpdate(SiblingSet held, Draft draft, JsonElement body)
+    {
+        JsonElement operations = OperationsOf(body, out string? id);
         id = HasOneValue ? null : id; // A register keeps the ids of whole requests.
         RangeSummary before = draft.Summary;
         draft.UpdateId = id is null ? default : Encoding.UTF8.GetBytes(id);

@@ -17,7 +17,8 @@ internal static class UpdateIds
     {
         foreach (DotView copies in ids.ChildrenWith((in summary) => HasOld(draft, summary)))
         {
-            if (IsOld(draft, copies.Summary.ChangedAtMillis) && isIdle(copies))
+            long writtenAt = copies.Summary.ChangedAtMillis;
+            if (IsOld(draft, writtenAt) && !draft.Recent.Include(writtenAt, Update.IdLifetime) && isIdle(copies))
                 draft.Drop(copies.All);
         }
     }
@@ -30,5 +31,5 @@ internal static class UpdateIds
         .SelectMany(static copies => copies.Own.Where(copy => copy.Dot != LatestOf(copies)!.Dot))];
 
     private static bool IsOld(Draft draft, long writtenAtMillis) =>
-        draft.ForgetsIds && draft.NowMillis - draft.LeapMillis - writtenAtMillis > (long)Update.IdLifetime.TotalMilliseconds;
+        draft.ForgetsIds && !draft.IsRepetition && draft.NowMillis - writtenAtMillis > (long)Update.IdLifetime.TotalMilliseconds;
 }

@@ -104,7 +104,7 @@ internal sealed class KeyIndex
     public IndexState StateOf(int number) => _entries.StateOf(number);
 
     /// <summary>Lets an index that was made without partitions answer queries. One sort is faster than a search for each key.</summary>
-    public void Order(int partitions) => _order = KeyOrder.Of(_entries, partitions, BucketOf);
+    public void Order(int partitions) => _order = partitions == 0 ? null : KeyOrder.Of(_entries, partitions, BucketOf);
 
     /// <inheritdoc cref="IStoreReader.Query"/>
     public IndexPart Query(string bucket, ulong firstHash, IndexQuery query) =>

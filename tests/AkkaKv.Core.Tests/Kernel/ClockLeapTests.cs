@@ -12,46 +12,51 @@ public sealed class ClockLeapTests
 
     public ClockLeapTests() => Pass(minutes: 1);
 
-    [Fact]
-    public void Each_leap_counts_at_once_and_for_the_span_that_is_asked_about()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(-1)]
+    public void A_time_stays_recent_for_the_span_that_is_asked_about_whatever_leaps_follow(int hours)
     {
-        _wall = _wall.AddHours(1);
-        LeapWithin(minutes: 10).ShouldBe(Hour);
+        DateTimeOffset first = _wall, second = _wall = _wall.AddHours(hours);
+        IsRecent(first).ShouldBeTrue();
         Pass(minutes: 6);
-        _wall = _wall.AddHours(2);
+        DateTimeOffset third = _wall;
+        _wall = _wall.AddHours(2 * hours);
         Pass(minutes: 2);
 
-        (LeapWithin(minutes: 10), LeapWithin(minutes: 1)).ShouldBe((3 * Hour, 0));
+        (IsRecent(first), IsRecent(second), IsRecent(third), IsRecent(third, minutes: 1)).ShouldBe((true, true, true, false));
         Pass(minutes: 3);
-        LeapWithin(minutes: 10).ShouldBe(2 * Hour);
+        (IsRecent(first), IsRecent(second), IsRecent(third)).ShouldBe((false, false, true));
         Pass(minutes: 6);
-        LeapWithin(minutes: 10).ShouldBe(0);
+        IsRecent(third).ShouldBeFalse();
     }
 
     [Fact]
-    public void Only_the_return_of_a_clock_that_was_set_back_is_a_leap()
+    public void A_clock_that_dips_again_and_again_does_not_keep_other_times_recent()
     {
-        _wall = _wall.AddHours(-1);
-        Pass(minutes: 1);
-        LeapWithin(minutes: 10).ShouldBe(0);
+        DateTimeOffset first = _wall;
+        for (int minute = 0; minute < 12; minute++)
+        {
+            _wall = _wall.AddHours(minute % 2 == 0 ? -1 : 1);
+            Pass(minutes: 1);
+        }
 
-        _wall = _wall.AddHours(1);
-        Pass(minutes: 1);
-        LeapWithin(minutes: 10).ShouldBe(Hour);
+        (IsRecent(first), IsRecent(first.AddMinutes(10.5 - 60))).ShouldBe((false, true));
     }
 
     [Fact]
     public void A_new_median_is_a_leap_and_an_outvoted_clock_is_none()
     {
-        long ahead = (_wall - _now).ToUnixTimeMilliseconds() + Hour;
+        (DateTimeOffset first, long ahead) = (_wall, (_wall - _now).ToUnixTimeMilliseconds() + Hour);
 
         _clock = new ClusterClock([ahead, ahead], [], members: 3, _now).After(_clock, _wall, _now);
         _wall = _wall.AddDays(1);
 
-        LeapWithin(minutes: 10).ShouldBe(Hour);
+        (IsRecent(first), IsRecent(first.AddHours(1)), IsRecent(_wall)).ShouldBe((true, true, false));
     }
 
-    private long LeapWithin(int minutes) => _clock.LeapMillisWithin(TimeSpan.FromMinutes(minutes), _wall, _now);
+    private bool IsRecent(DateTimeOffset time, int minutes = 10) =>
+        _clock.RecentAt(_wall, _now).Include(time.ToUnixTimeMilliseconds(), TimeSpan.FromMinutes(minutes));
 
     private void Pass(int minutes)
     {

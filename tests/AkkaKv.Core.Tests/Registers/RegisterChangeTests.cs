@@ -69,24 +69,6 @@ public sealed class RegisterChangeTests
     }
 
     [Fact]
-    public void An_id_ages_with_the_time_that_passes_and_not_by_a_leap_of_all_clocks()
-    {
-        _world.ClockOf = _ => _world.WallNow + _world.Now;
-        _world.Execute(0, Put("a"), "first");
-        _world.WallNow += TimeSpan.FromHours(1);
-        _world.Advance(TimeSpan.FromSeconds(10));
-        for (int id = 0; id < 200; id++)
-            _world.Execute(0, Step(StepKind.Delete), $"{id}");
-
-        _world.Execute(1, Put("a"), "first").Value.Succeeded.ShouldBeTrue();
-        _world.Read(2).ShouldBe("");
-
-        _world.Advance(StrongRequest.IdLifetime);
-        _world.Execute(0, Step(StepKind.Delete), "last");
-        _world.Execute(1, Put("other"), "first").Value.Succeeded.ShouldBeTrue();
-    }
-
-    [Fact]
     public void A_lease_ends_one_percent_late_whatever_the_wall_clock_does()
     {
         long first = Acquire("a").Steps[0].Version;

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
+using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 
@@ -23,6 +24,8 @@ internal sealed class Owner(ulong writer)
     public Action<StructuredWrite, SiblingSet, WriteEffect>? OnWrite { get; init; }
 
     public bool IsClockAhead { get; set; }
+
+    public RecentTimes Recent { get; set; }
 
     /// <summary>Null when there is no structured value.</summary>
     public string? Value => StructuredValue.Read(Set, Now) is { } value ? Text(value.Payload) : null;
@@ -84,6 +87,7 @@ internal sealed class Owner(ulong writer)
             UpdatedBytesMax = BytesMax,
             WrittenBytesMax = 3 * BytesMax,
             IsClockAhead = IsClockAhead,
+            Recent = Recent,
         };
         WriteEffect effect = write.ApplyTo(Set);
         OnWrite?.Invoke(write, Set, effect);

@@ -1,0 +1,46 @@
+using AkkaKv.Api.Structures;
+using AkkaKv.Core.Kernel;
+
+namespace AkkaKv.Core.Tests.Structures;
+
+public sealed class LeapTests
+{
+    private const long Year = 365 * TimeSpan.MillisecondsPerDay;
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_update_counts_once_after_a_leap_if_the_owner_knows_it_or_no_write_came_between(bool knowsLeap)
+    {
+        var owner = new Owner(1) { BytesMax = 1000 };
+        Update update = new Update { Id = "once" }.Increment("/n");
+        owner.Run(update);
+
+        owner.Now += Year;
+        if (knowsLeap)
+            WriteAfterLeap(owner);
+
+        owner.Run(update).ShouldBe("[1]");
+    }
+
+    [Fact]
+    public void A_reset_outlasts_a_leap()
+    {
+        (Owner a, Owner b, _) = Owner.Three();
+        a.Run(new Update().Increment("/n", 100));
+        Owner.Sync(a, b);
+        b.Run(new Update().Reset("/n"));
+        a.Run(new Update().Increment("/n"));
+
+        b.Now += Year;
+        WriteAfterLeap(b);
+
+        Owner.Sync(a, b).ShouldBe("{'n':{'$counter':1},'other':1}");
+    }
+
+    private static void WriteAfterLeap(Owner owner)
+    {
+        owner.Recent = new RecentTimes(ClockLeaps.None.With(Owner.Start, default).With(owner.Now, default), owner.Now, default);
+        owner.Run(new Update().Set("/other", 1));
+    }
+}
