@@ -40,7 +40,8 @@ public sealed class LeapTests
 
     private static void WriteAfterLeap(Owner owner)
     {
-        owner.Recent = new RecentTimes(ClockLeaps.None.With(Owner.Start, default).With(owner.Now, default), owner.Now, default);
+        var recent = new RecentTimes(ClockLeaps.None.With(Owner.Start, default).With(owner.Now, default), owner.Now, default);
+        owner.Adjust = write => write with { Recent = recent };
         owner.Run(new Update().Set("/other", 1));
     }
 }

@@ -1,7 +1,6 @@
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
-using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 
@@ -25,7 +24,7 @@ internal sealed class Owner(ulong writer)
 
     public bool IsClockAhead { get; set; }
 
-    public RecentTimes Recent { get; set; }
+    public Func<StructuredWrite, StructuredWrite> Adjust { get; set; } = write => write;
 
     /// <summary>Null when there is no structured value.</summary>
     public string? Value => StructuredValue.Read(Set, Now) is { } value ? Text(value.Payload) : null;
@@ -87,9 +86,8 @@ internal sealed class Owner(ulong writer)
             UpdatedBytesMax = BytesMax,
             WrittenBytesMax = 3 * BytesMax,
             IsClockAhead = IsClockAhead,
-            Recent = Recent,
         };
-        WriteEffect effect = write.ApplyTo(Set);
+        WriteEffect effect = Adjust(write).ApplyTo(Set);
         OnWrite?.Invoke(write, Set, effect);
         Keep(effect.Set);
         return effect;
