@@ -38,8 +38,14 @@ internal sealed class Dispatcher(RedisClient client)
     private ValueTask RunNextAsync()
     {
         client.UsedAt = client.Node.Clock.GetTimestamp();
+        if (IsAbandonedRead(_requests[_next]))
+        {
+            _next++;
+            return default;
+        }
+
         int end = _next;
-        while (end < _requests.Count && OnOneKey(_requests[end]) is { } command
+        while (end < _requests.Count && !IsAbandonedRead(_requests[end]) && OnOneKey(_requests[end]) is { } command
             && Pipeline.TryAdd(_requests[end], command, client.Bucket, client.Options, client.Resp))
             end++;
         if (end > _next)
@@ -48,9 +54,13 @@ internal sealed class Dispatcher(RedisClient client)
             return ReplyToScriptsAsync();
         if (OnOneKey(_requests[_next]) is null)
             return ReplyAloneAsync(_requests[_next++], client.UsedAt);
-        return client.Node.Router.RunAllAsync(
-            _requests.Skip(_next).TakeWhile(one => OnOneKey(one) is not null).Select(one => client.OperationOf(one)), ReplyToNextAsync);
+        var run = _requests.Skip(_next).TakeWhile(one => !IsAbandonedRead(one) && OnOneKey(one) is not null);
+        return client.Node.Router.RunAllAsync(run.Select(one => client.OperationOf(one)), ReplyToNextAsync);
     }
+
+    // The writes of a client that has left still run, because it need not wait for their replies.
+    private bool IsAbandonedRead(Request request) => client.Output.IsClosed && !client.Transaction.IsOpen
+        && CommandTable.ByName.GetValueOrDefault(request.Name) is KeyCommand { Writes: false };
 
     private ValueTask ReplyToNextAsync(Reply reply) => client.RepliesToSkip == 0 && StreamedReply.Replaces(_requests[_next], reply)
         ? StreamAsync(_requests[_next++])

@@ -44,7 +44,10 @@ internal sealed class MemcachedDispatcher(RedisClient client)
                 ItemRequest? onItems = client.Login.IsMissing ? null : ItemRequest.Of(request);
                 if (onItems is not null)
                 {
-                    _waiting.Enqueue(new Pending(request.Name, onItems, Authorize(request, onItems), hasNoReply));
+                    _waiting.Enqueue(new Pending(request.Name, onItems, Authorize(request, onItems), hasNoReply)
+                    {
+                        OnlyReads = request.Name is "get" or "gets" || (request.Name is "mg" && !ItemRequest.ChangesItem(request)),
+                    });
                     continue;
                 }
 
@@ -72,6 +75,9 @@ internal sealed class MemcachedDispatcher(RedisClient client)
     {
         while (_waiting.TryDequeue(out Pending? pending))
         {
+            if (client.Output.IsClosed && pending.OnlyReads)
+                continue;
+
             // The remaining keys of a get are not read after an error, or for a client that has left.
             ItemRequest request = pending.Request;
             foreach (byte[] key in request.Keys.TakeWhile((_, at) => at == 0 || !(pending.HasFailed || client.Output.IsClosed)))
@@ -159,6 +165,8 @@ internal sealed class MemcachedDispatcher(RedisClient client)
     private sealed record Pending(string Name, ItemRequest Request, Permissions Needed, bool HasNoReply)
     {
         public int Replies { get; set; }
+
+        public bool OnlyReads { get; init; }
 
         public bool HasFailed { get; set; }
     }

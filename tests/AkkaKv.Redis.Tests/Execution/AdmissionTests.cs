@@ -82,6 +82,28 @@ public sealed class AdmissionTests
         _primary.Gate.Responses.Bytes.ShouldBe(0);
     }
 
+    [Theory]
+    [InlineData(false, "get a;incr n;mget a b;multi;get;incr n;exec;get a", "incr n")]
+    [InlineData(true, "get a b;incr n 1;gets a;mg a v", "incr n 1")]
+    public async Task Of_a_client_that_has_left_only_the_writes_run(bool isMemcached, string pipeline, string write)
+    {
+        ClientProtocol protocol = isMemcached ? ClientProtocol.Memcached : ClientProtocol.Redis;
+        int ofWrite = await CountCallsAsync(write);
+
+        ofWrite.ShouldBePositive();
+        (await CountCallsAsync(pipeline)).ShouldBe(ofWrite);
+
+        async Task<int> CountCallsAsync(string lines)
+        {
+            int calls = 0;
+            _store.Before = _ => Task.FromResult(Interlocked.Increment(ref calls));
+            using var client = new RedisClient(1, _primary, new DefaultConnectionContext());
+            client.Output.Abort();
+            await protocol.DispatcherOf(client)([.. lines.Split(';').Select(line => new Request(PartsOf(line)))]);
+            return calls;
+        }
+    }
+
     [Fact]
     public async Task Large_writes_past_their_window_are_refused_at_once_and_small_ones_are_not()
     {
@@ -160,10 +182,12 @@ public sealed class AdmissionTests
 
     private static KeyOperation OperationOf(string command, int keys = 1, string bucket = "db0")
     {
-        byte[][] parts = [.. command.Split(' ').Select(Encoding.ASCII.GetBytes)];
+        byte[][] parts = PartsOf(command);
         UsedKey[] used = [.. parts.Skip(1).Take(keys).Select(name => new UsedKey(new EntryKey(bucket, name)))];
         return new(used, RequestOptions.Default, default, [new Request(parts)]);
     }
+
+    private static byte[][] PartsOf(string command) => [.. command.Split(' ').Select(Encoding.ASCII.GetBytes)];
 
     private static string TextOf(Reply reply) => Encoding.ASCII.GetString(reply.Bytes.Span).TrimEnd();
 
