@@ -96,7 +96,7 @@ internal static class Counters
 
     /// <summary>False when <see cref="Forget"/> would drop none of these entries.</summary>
     public static bool MayForget(Draft draft, in RangeSummary summary) =>
-        summary.Resets > IdleResetsMax || (summary.Resets > 0 && draft.NowMillis - summary.OldestResetMillis > ResetLifetimeMillis);
+        summary.Resets > IdleResetsMax || (summary.Resets > 0 && IsOld(draft, summary.OldestResetMillis));
 
     /// <summary>Drops the old ones of the resets that have no effect now.</summary>
     public static void Forget(Draft draft, List<VersionedValue> idleResets)

@@ -46,6 +46,9 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
     /// <summary>Old ids are dropped only where that saves much, because a clock that has jumped makes new ones look old.</summary>
     public bool ForgetsIds { get; set; }
 
+    /// <summary>The write is refused unless it forgets an id.</summary>
+    public bool NeedsIdSpace { get; set; }
+
     /// <summary>The write has a known id. It forgets none, because its own may look old.</summary>
     public bool IsRepetition { get; set; }
 

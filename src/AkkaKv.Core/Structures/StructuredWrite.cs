@@ -68,7 +68,8 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             draft.ForgetsIds = draft.Summary.Live == 0 || draft.Summary.BookkeepingBytes > UpdatedBytesMax / ShareOfOldIds;
             draft.Recent = Recent;
             using JsonDocument? update = Changes is null && Content.ContentType == ContentTypes.Update ? Parse() : null;
-            draft.IsRepetition = update is not null && IsRepetition(draft, update.RootElement);
+            if (update is not null)
+                LookUpId(draft, update.RootElement);
             Sweep.Run(draft);
             draft.BeginWrite();
             draft.Read = ReplacesAll ? null : Context;
@@ -118,11 +119,14 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         return EffectOf(plain.Seen, [.. plain.Values.ToArray().Where(other => other.Dot != Dot)], draft);
     }
 
-    private static bool IsRepetition(Draft draft, JsonElement body)
+    private void LookUpId(Draft draft, JsonElement body)
     {
         _ = OperationsOf(body, out string? id);
-        return id is not null && draft.Root[Part.UpdateIds][Encoding.UTF8.GetBytes(id)].Count > 0;
+        draft.IsRepetition = id is not null && draft.Root[Part.UpdateIds][Encoding.UTF8.GetBytes(id)].Count > 0;
+        draft.NeedsIdSpace = id is not null && HasTooManyIds(draft);
     }
+
+    private bool HasTooManyIds(Draft draft) => draft.Root[Part.UpdateIds].Summary.BookkeepingBytes > UpdatedBytesMax / 2;
 
     private WriteEffect RunUpdate(SiblingSet held, Draft draft, JsonElement body)
     {
@@ -131,7 +135,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         RangeSummary before = draft.Summary;
         draft.UpdateId = id is null ? default : Encoding.UTF8.GetBytes(id);
         VersionedValue? earlier = id is null ? null : UpdateIds.LatestOf(draft.Root[Part.UpdateIds][draft.UpdateId.Span]);
-        if (id is not null && earlier is null && draft.Root[Part.UpdateIds].Summary.BookkeepingBytes > UpdatedBytesMax / 2)
+        if (id is not null && earlier is null && HasTooManyIds(draft))
             throw new RefusedException(UpdateErrors.TooManyIds(UpdatedBytesMax / 2));
         SiblingSet plain = VisiblePlainOf(held);
         draft.HasPlainValue = plain.Count > 0;

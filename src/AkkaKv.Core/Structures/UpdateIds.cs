@@ -10,7 +10,9 @@ namespace AkkaKv.Core.Structures;
 /// </remarks>
 internal static class UpdateIds
 {
-    public static bool HasOld(Draft draft, in RangeSummary summary) => summary.OldestIdMillis != 0 && IsOld(draft, summary.OldestIdMillis);
+    /// <remarks>After a leap of the time all ids look old. Searching them in each write is worth it only when space is needed.</remarks>
+    public static bool HasOld(Draft draft, in RangeSummary summary) => summary.OldestIdMillis != 0 && IsOld(draft, summary.OldestIdMillis)
+        && (draft.NeedsIdSpace || !draft.Recent.Include(summary.OldestIdMillis, Update.IdLifetime));
 
     /// <param name="isIdle">Whether the copies of an id have no effect on the value.</param>
     public static void Prune(Draft draft, DotView ids, Func<DotView, bool> isIdle)

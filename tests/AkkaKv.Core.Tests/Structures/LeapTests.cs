@@ -24,6 +24,23 @@ public sealed class LeapTests
     }
 
     [Fact]
+    public void An_id_from_a_dip_of_the_time_stays_and_does_not_fill_the_key_with_old_ones()
+    {
+        var owner = new Owner(1) { BytesMax = 2000 };
+        Update update = new Update { Id = "dip" }.Increment("/n");
+        owner.Run(update);
+        owner.Now += Year;
+
+        for (int id = 0; id < 100; id++, owner.Now += TimeSpan.MillisecondsPerHour)
+        {
+            WriteAfterLeap(owner);
+            owner.Run(new Update { Id = $"{id}" }.Increment("/n"));
+        }
+
+        owner.Run(update).ShouldBe("[1]");
+    }
+
+    [Fact]
     public void A_reset_outlasts_a_leap()
     {
         (Owner a, Owner b, _) = Owner.Three();
