@@ -63,6 +63,6 @@ internal sealed class EventBuffer(LogPosition start)
         while (_bytes > bytesMax / 4 * 3)
             _bytes -= _events[dropped++].Bytes;
         _events.RemoveRange(0, dropped);
-        _first += (ulong)dropped;
+        (_first, _shared) = (_first + (ulong)dropped, null);
     }
 }
