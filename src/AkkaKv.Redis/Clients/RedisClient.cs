@@ -30,6 +30,7 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
 
     public long UsedAt { get; set; } = node.Clock.GetTimestamp();
 
+    /// <summary>Only for waits: it also fires for a client that has sent its last command and still reads.</summary>
     public CancellationToken Closed { get; } = connection.ConnectionClosed;
 
     public ClientOutput Output { get; } = new(connection, node.Gate, node.Clock);

@@ -22,7 +22,8 @@ internal static class BlockingCommands
         TimeSpan timeout = command.TimeoutOf(request);
 
         // An element that is taken for a client that has left is lost.
-        client.Closed.ThrowIfCancellationRequested();
+        if (command.TimeoutIndex != 0)
+            client.Closed.ThrowIfCancellationRequested();
         Reply first = await MultiKeyCommands.RunAsync(client, command, request);
         return first.IsNull && command.TimeoutIndex != 0 ? await WaitAsync(client, request, command.Attempts!(request), timeout) : first;
     }

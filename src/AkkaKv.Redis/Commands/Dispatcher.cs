@@ -40,7 +40,8 @@ internal sealed class Dispatcher(RedisClient client)
         client.UsedAt = client.Node.Clock.GetTimestamp();
         if (IsAbandonedRead(_requests[_next]))
         {
-            _next++;
+            if (_requests[_next++].Name == "exec")
+                client.Transaction.Dispose();
             return default;
         }
 
@@ -58,9 +59,14 @@ internal sealed class Dispatcher(RedisClient client)
         return client.Node.Router.RunAllAsync(run.Select(one => client.OperationOf(one)), ReplyToNextAsync);
     }
 
-    // The writes of a client that has left still run, because it need not wait for their replies.
-    private bool IsAbandonedRead(Request request) => client.Output.IsClosed && !client.Transaction.IsOpen
-        && CommandTable.ByName.GetValueOrDefault(request.Name) is KeyCommand { Writes: false };
+    // Writes that have been parsed still run, because a client need not wait for their replies.
+    private bool IsAbandonedRead(Request request) => client.Output.IsClosed && (client.Transaction.IsOpen
+        ? request is { Name: "exec", Count: 1 } && client.Transaction.Commands.All(static queued => OnlyReads(queued.Request))
+        : OnlyReads(request));
+
+    private static bool OnlyReads(Request request) => CommandTable.ByName.GetValueOrDefault(request.Name) is KeyCommand { Writes: false }
+        || request.Name is "xread" or "sort_ro" or "eval_ro" or "evalsha_ro" or "lcs" or "kv.get"
+            or "keys" or "scan" or "dbsize" or "randomkey";
 
     private ValueTask ReplyToNextAsync(Reply reply) => client.RepliesToSkip == 0 && StreamedReply.Replaces(_requests[_next], reply)
         ? StreamAsync(_requests[_next++])

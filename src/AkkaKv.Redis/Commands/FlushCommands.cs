@@ -21,7 +21,8 @@ internal static class FlushCommands
         client.Login.AuditChange(action, $"Deletes all keys of {string.Join(' ', buckets)}.");
         // The W of this connection says nothing about those of others.
         RequestOptions options = client.Options with { W = null };
-        KvError? error = await client.Node.AdmitAsync(() => client.Node.Api.Buckets.EmptyAllAsync(buckets, options, client.Closed));
+        KvError? error =
+            await client.Node.AdmitAsync(() => client.Node.Api.Buckets.EmptyAllAsync(buckets, options, CancellationToken.None));
         return error is null ? Reply.Ok : RedisException.Of(error).Reply;
     }
 
@@ -43,7 +44,7 @@ internal static class FlushCommands
         {
             for (ulong? cursor = 0; cursor is { } from && found.Count <= TransactionErrors.KeysMax;)
             {
-                if (!(await client.Node.Api.ScanAsync(bucket, from, client.Closed)).TryGetValue(out KeyPage? page, out KvError? error))
+                if (!(await client.Node.Api.ScanAsync(bucket, from)).TryGetValue(out KeyPage? page, out KvError? error))
                     throw transaction.Fail(RedisException.Of(error));
                 found.UnionWith(page.IsComplete ? page.Keys : throw transaction.Fail(RedisException.Of(OrderErrors.NoMajority())));
                 cursor = page.NextCursor;

@@ -93,7 +93,7 @@ internal static class ScanCommands
     {
         (RedisNode node, KeyQuery query, long count) = (client.Node, QueryOf(client, pattern: null), 0);
         if (client.Login.Allows(Permissions.Read, query.Bucket, []))
-            return Unless(await node.AdmitAsync(() => node.Api.CountKeysAsync(query, client.Closed))).Counted;
+            return Unless(await node.AdmitAsync(() => node.Api.CountKeysAsync(query))).Counted;
         await foreach (KeyList page in PagesAsync(client, query))
             count += NamesOf(client, page.Keys).Length;
         return count;
@@ -127,9 +127,10 @@ internal static class ScanCommands
         using ResponseLease lease = node.Gate.Responses.Open();
         for (KeyQuery? next = first; next is { } query;)
         {
-            client.Closed.ThrowIfCancellationRequested();
+            if (client.Output.IsClosed)
+                throw new OperationCanceledException();
             Hold(PageBytes);
-            KeyList page = Unless(await node.AdmitAsync(() => node.Api.ListKeysAsync(query, client.Closed)));
+            KeyList page = Unless(await node.AdmitAsync(() => node.Api.ListKeysAsync(query)));
             Hold(page.Keys.Sum(static key => (2L * key.Name.Length) + KeyOverheadBytes));
             yield return page;
             next = query.After(page);

@@ -30,6 +30,8 @@ internal sealed class RawClient : IDisposable
     public void Send(params IEnumerable<string> commands) =>
         _socket.GetStream().Write(Encoding.Latin1.GetBytes(string.Join("\r\n", commands) + "\r\n"));
 
+    public void EndSending() => _socket.Client.Shutdown(SocketShutdown.Send);
+
     public string ReadLine()
     {
         var bytes = new List<byte>();

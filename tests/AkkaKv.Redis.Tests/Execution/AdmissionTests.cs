@@ -84,6 +84,7 @@ public sealed class AdmissionTests
 
     [Theory]
     [InlineData(false, "get a;incr n;mget a b;multi;get;incr n;exec;get a", "incr n")]
+    [InlineData(false, "multi;get a;exec;xread streams s 0;lcs a b;keys *;multi;incr n;exec", "multi;incr n;exec")]
     [InlineData(true, "get a b;incr n 1;gets a;mg a v", "incr n 1")]
     public async Task Of_a_client_that_has_left_only_the_writes_run(bool isMemcached, string pipeline, string write)
     {
