@@ -13,7 +13,6 @@ public sealed class ClusterClock
     private readonly long[] _reachable;
     private readonly long[] _voting;
     private readonly int _members;
-    private readonly ClockLeaps _leaps = ClockLeaps.None;
 
     /// <param name="reachable">The readings of the other reachable members.</param>
     /// <param name="absent">The last readings of unreachable members. They may be outdated, so they only break a tie.</param>
@@ -29,11 +28,13 @@ public sealed class ClusterClock
         bool IsSet(long reading) => reading + (long)now.TotalMilliseconds >= PeerClocks.FirstPlausibleMillis;
     }
 
-    private ClusterClock(ClusterClock other, ClockLeaps leaps) =>
-        (_reachable, _voting, _members, _leaps) = (other._reachable, other._voting, other._members, leaps);
+    private ClusterClock(ClusterClock other, ClockHistory history) =>
+        (_reachable, _voting, _members, History) = (other._reachable, other._voting, other._members, history);
 
     /// <summary>The node's own clock, which no majority confirms.</summary>
     public static ClusterClock Own { get; } = new([], [], int.MaxValue, TimeSpan.Zero);
+
+    internal ClockHistory History { get; } = ClockHistory.Empty;
 
     /// <summary>The median. Of two in the middle it is the earlier one, by which no value expires too soon.</summary>
     /// <param name="wall">This node's wall clock.</param>
@@ -57,13 +58,11 @@ public sealed class ClusterClock
         return rank < 0 ? 0 : elapsed + Ranked(_reachable, wall.ToUnixTimeMilliseconds() - elapsed, rank) - ToleranceMillis;
     }
 
-    /// <summary>This clock as the successor of another one, so that it knows the leaps of the time.</summary>
+    /// <summary>This clock as the successor of another one, whose history it continues.</summary>
     internal ClusterClock After(ClusterClock previous, DateTimeOffset wall, TimeSpan now) =>
-        new(this, previous._leaps.With(ReadingAt(wall, now), now));
+        new(this, previous.History.With([.. _reachable, ReadingOf(wall, now), ReadingOf(At(wall, now), now)], now));
 
-    internal RecentTimes RecentAt(DateTimeOffset wall, TimeSpan now) => new(_leaps, ReadingAt(wall, now), now);
-
-    private long ReadingAt(DateTimeOffset wall, TimeSpan now) => At(wall, now).ToUnixTimeMilliseconds() - (long)now.TotalMilliseconds;
+    private static long ReadingOf(DateTimeOffset time, TimeSpan now) => time.ToUnixTimeMilliseconds() - (long)now.TotalMilliseconds;
 
     // The element at this place if the own reading were inserted among the sorted others.
     private static long Ranked(long[] others, long own, int rank) =>

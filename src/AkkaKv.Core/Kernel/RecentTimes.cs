@@ -1,28 +1,26 @@
 namespace AkkaKv.Core.Kernel;
 
-/// <summary>The times that the cluster's clock has lately shown on this node, before and after its leaps. The default has none.</summary>
+/// <summary>The times that the clocks of the members have lately shown, as far as this node knows. The default has none.</summary>
 /// <remarks>What has such a time may be new, however old it looks by the time of a request, so it must not be forgotten.</remarks>
-/// <param name="reading">The present one, as in <see cref="ClusterClock"/>.</param>
 /// <param name="now">The monotonic clock.</param>
-internal readonly struct RecentTimes(ClockLeaps? leaps, long reading, TimeSpan now)
+internal readonly struct RecentTimes(ClockHistory? history, TimeSpan now)
 {
-    public static RecentTimes Of(IActorContext context) => context.Clock.RecentAt(context.WallNow, context.Now);
+    // Two nodes read a clock, each with an error, and the history joins near readings.
+    private const long ErrorMillisMax = 4 * ClusterClock.ToleranceMillis;
+
+    public static RecentTimes Of(IActorContext context) => new(context.Clock.History, context.Now);
 
     /// <summary>True when a node may have read these Unix milliseconds within a span before now.</summary>
     public bool Include(long millis, TimeSpan span)
     {
-        if (leaps is null)
-            return false;
-        foreach ((long earlier, TimeSpan leftAt) in leaps.Earlier)
+        foreach ((long reading, TimeSpan seenAt) in history?.Clocks ?? [])
         {
-            if (now - leftAt <= span && IsRecentBy(earlier, millis, span))
+            // A clock that was set runs on here, because other nodes learn that later.
+            long age = reading + (long)now.TotalMilliseconds - millis;
+            if (now - seenAt <= span && age >= -ErrorMillisMax && age <= span.TotalMilliseconds)
                 return true;
         }
 
-        return IsRecentBy(reading, millis, span) || (leaps.Last is { } last && IsRecentBy(last, millis, span));
+        return false;
     }
-
-    // An earlier clock runs on, because other nodes leap later.
-    private bool IsRecentBy(long clock, long millis, TimeSpan span) =>
-        clock + (long)now.TotalMilliseconds - millis is >= -ClockLeaps.LeapMillisMin and var age && age <= span.TotalMilliseconds;
 }

@@ -45,18 +45,18 @@ public sealed class ClockLeapTests
     }
 
     [Fact]
-    public void A_new_median_is_a_leap_and_an_outvoted_clock_is_none()
+    public void The_time_of_an_outvoted_member_is_recent_because_it_uses_it_after_a_start()
     {
-        (DateTimeOffset first, long ahead) = (_wall, (_wall - _now).ToUnixTimeMilliseconds() + Hour);
+        long own = (_wall - _now).ToUnixTimeMilliseconds();
 
-        _clock = new ClusterClock([ahead, ahead], [], members: 3, _now).After(_clock, _wall, _now);
-        _wall = _wall.AddDays(1);
+        _clock = new ClusterClock([own - Hour, own + 100], [], members: 3, _now).After(_clock, _wall, _now);
 
-        (IsRecent(first), IsRecent(first.AddHours(1)), IsRecent(_wall)).ShouldBe((true, true, false));
+        (IsRecent(_wall), IsRecent(_wall.AddHours(-1)), IsRecent(_wall.AddHours(-0.5))).ShouldBe((true, true, false));
+        _clock.History.Clocks.Length.ShouldBe(2);
     }
 
     private bool IsRecent(DateTimeOffset time, int minutes = 10) =>
-        _clock.RecentAt(_wall, _now).Include(time.ToUnixTimeMilliseconds(), TimeSpan.FromMinutes(minutes));
+        new RecentTimes(_clock.History, _now).Include(time.ToUnixTimeMilliseconds(), TimeSpan.FromMinutes(minutes));
 
     private void Pass(int minutes)
     {

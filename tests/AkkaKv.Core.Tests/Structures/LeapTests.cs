@@ -57,7 +57,7 @@ public sealed class LeapTests
 
     private static void WriteAfterLeap(Owner owner)
     {
-        var recent = new RecentTimes(ClockLeaps.None.With(Owner.Start, default).With(owner.Now, default), owner.Now, default);
+        var recent = new RecentTimes(ClockHistory.Empty.With([Owner.Start, owner.Now], default), default);
         owner.Adjust = write => write with { Recent = recent };
         owner.Run(new Update().Set("/other", 1));
     }
