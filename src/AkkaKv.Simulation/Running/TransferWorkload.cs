@@ -124,8 +124,10 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
 
     private void AwaitSweep()
     {
-        // A clock that was ahead during the faults has made its records due later.
-        long now = world.Members.Max(static node => node.ClusterNow).ToUnixTimeMilliseconds();
+        // A clock that was ahead during the faults has made its records due later. The sweep goes by the time that a majority's clocks
+        // have passed. Just after a restart, the members' own views of that time lack some of the clocks.
+        long now = world.Members.Select(static node => node.Clock.GetUtcNow().ToUnixTimeMilliseconds())
+            .OrderDescending().ElementAt(world.Members.Count / 2);
         for (int tries = 1; CanCommit && world.Members.Any(HasOne); tries++)
         {
             if (tries == 30)
