@@ -23,7 +23,7 @@ internal sealed class OrderedWrite
 {
     // The wait for the last owners, whose answers can save a write.
     private static readonly TimeSpan ReadPatience = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan BadDiskPause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan AsidePause = TimeSpan.FromSeconds(5);
 
     private readonly List<OrderRequest> _requests = new(capacity: 1);
     private readonly OperationBatch _reusedBatch = new();
@@ -147,7 +147,7 @@ internal sealed class OrderedWrite
     {
         // A disk that hangs refuses nothing, and pre-votes do not need it.
         if (!Round.HasOwnVote && context.Now - _openedAt > _view.Gateway.Timeout * 0.75)
-            _election.TryStepAside(context, context.Now + BadDiskPause);
+            _election.TryStepAside(context, context.Now + AsidePause);
         if (!TryDropLate(context))
             return;
         Round.OnTick(context);
@@ -222,6 +222,9 @@ internal sealed class OrderedWrite
         }
         else if (Round.IsComplete || !Round.CanReach(Quorum))
         {
+            // This owner cannot catch up while a link is cut. Another one may reach enough complete copies.
+            if (isRead && Round.IsOwnCopyRefilling && _view.Unreachable != 0 && Quorum.IsReachedBy(Round.Granted))
+                _election.TryStepAside(context, context.Now + AsidePause);
             Fail(context, Round.IsOutbid || _election.IsHandingOver ? null : OrderErrors.NoMajority());
         }
     }
@@ -376,7 +379,7 @@ internal sealed class OrderedWrite
         {
             RegisterOutcome.Outbid or RegisterOutcome.Unsure => null,
             RegisterOutcome.Busy => ReplicaErrors.Busy(self),
-            _ when _election.TryStepAside(context, context.Now + BadDiskPause) => null,
+            _ when _election.TryStepAside(context, context.Now + AsidePause) => null,
             RegisterOutcome.DiskFull => ReplicaErrors.DiskNearlyFull(self),
             _ => StrongErrors.CannotVote(self),
         });

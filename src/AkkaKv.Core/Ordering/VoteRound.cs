@@ -53,6 +53,8 @@ internal sealed class VoteRound
     /// <summary>The owners that have answered a read hold every committed write between them.</summary>
     public bool HasReadAll => Granted == _view.All || _view.Owners.Majorities.IsReachedBy(Granted & ~_refilling);
 
+    public bool IsOwnCopyRefilling => (_refilling & (1u << _view.OwnRank)) != 0;
+
     private uint Refused { get; set; }
 
     /// <summary>Forgets the previous request and its votes.</summary>
