@@ -99,10 +99,10 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
 
     private void KillCoordinator()
     {
-        // Beside a node that still refills its disk, the dead one would leave no majority.
-        Recoveries.AwaitMembers(world, world.Shape.RepairsItself ? Recoveries.IsRefilled : Recoveries.HasCaughtUp, secondsMax: 60);
-        bool neverRefills = !world.Shape.RepairsItself && !world.Members.All(Recoveries.IsRefilled);
+        AwaitRecoveries();
         (SimNode node, Account[] pair, bool isDue) = (AnyNode, Shuffled[..2], false);
+        FinishStops(victim: node);
+        bool neverRefills = !world.Shape.RepairsItself && !world.Members.All(Recoveries.IsRefilled);
         TransactionVerb last = _random.Of(TransactionVerb.Prepare, TransactionVerb.DecideCommit, TransactionVerb.Apply);
         _bank.Sends = verb => isDue |= verb == last;
         _bank.Run(node, pair, written: 2, _ => isDue = true);
@@ -120,6 +120,29 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
         Audit(within: 6 * Second);
         if (!node.IsUp)
             world.Boot(node);
+    }
+
+    // Beside a node that still refills its disk, the dead one would leave no majority.
+    private void AwaitRecoveries() =>
+        Recoveries.AwaitMembers(world, world.Shape.RepairsItself ? Recoveries.IsRefilled : Recoveries.HasCaughtUp, secondsMax: 60);
+
+    // A real drain ends with its process. If all remaining owners of a register drained for ever, each step would take half a second.
+    private void FinishStops(SimNode victim)
+    {
+        foreach (Account account in _bank.Accounts.Where(static one => one.Stored.IsStrong))
+        {
+            SimNode[] remaining = [.. world.Ring.OwnersOf(world.Ring.PartitionOf(account.Stored))
+                .Select(owner => world.Nodes[SimNode.IndexOf(owner)]).Where(owner => owner != victim)];
+            if (!Array.TrueForAll(remaining, static owner => owner.Life is { DelaysOffers: true }))
+                continue;
+            foreach (SimNode owner in remaining)
+            {
+                world.Crash(owner, losesPower: false);
+                world.Boot(owner);
+                Pause(Second);
+                AwaitRecoveries();
+            }
+        }
     }
 
     private void AwaitSweep()

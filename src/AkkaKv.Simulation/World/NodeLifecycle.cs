@@ -59,6 +59,9 @@ internal sealed class NodeLifecycle : IActorHost
 
     public NodeStore Store { get; }
 
+    /// <summary>The gateway that takes the offers of other nodes was told that the process stops soon.</summary>
+    public bool DelaysOffers { get; set; }
+
     /// <summary>
     /// The number of event loops: a partition belongs to one, an actor stays on one, messages between two take time.
     /// </summary>
