@@ -126,7 +126,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
     private void AwaitRecoveries() =>
         Recoveries.AwaitMembers(world, world.Shape.RepairsItself ? Recoveries.IsRefilled : Recoveries.HasCaughtUp, secondsMax: 60);
 
-    // A real drain ends with its process. If all remaining owners of a register drained for ever, each step would take half a second.
+    // A real drain ends with its process. If all remaining owners of a register kept draining, each step would take half a second.
     private void FinishStops(SimNode victim)
     {
         foreach (Account account in _bank.Accounts.Where(static one => one.Stored.IsStrong))
