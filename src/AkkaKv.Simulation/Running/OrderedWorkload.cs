@@ -146,8 +146,13 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         if (owners.Length <= (world.Ring.ReplicaCount / 2) + 1 || world.Shape.IsCrowded || !_random.Chance(0.25))
             return;
 
-        // An owner that still recovers lost writes would be a second fault.
-        Recoveries.AwaitMembers(world, world.Shape.RepairsItself ? Recoveries.IsRefilled : static _ => true, secondsMax: 60);
+        // An owner that still recovers lost writes would be a second fault, unless it is the one that loses the link.
+        if (world.Shape.RepairsItself)
+        {
+            Recoveries.AwaitMembers(
+                world, node => node == owners[0] ? Recoveries.HasCaughtUp(node) : Recoveries.IsRefilled(node), secondsMax: 60);
+        }
+
         (int from, int to) = (owners[0].Index, _random.Of<SimNode>([.. world.Members.Where(node => node != owners[0])]).Index);
         foreach (SimLink link in _random.Of<SimLink[]>([Link(from, to)], [Link(to, from)], [Link(from, to), Link(to, from)]))
             network.Block(link, 600 * Second);
