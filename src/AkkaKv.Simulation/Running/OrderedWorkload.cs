@@ -153,6 +153,8 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
                 world, node => node == owners[0] ? Recoveries.HasCaughtUp(node) : Recoveries.IsRefilled(node), secondsMax: 60);
         }
 
+        // So would a link that still waits for its next dial.
+        world.RunUntil(() => network.IsWhole, world.Now + (10 * Second));
         (int from, int to) = (owners[0].Index, _random.Of<SimNode>([.. world.Members.Where(node => node != owners[0])]).Index);
         foreach (SimLink link in _random.Of<SimLink[]>([Link(from, to)], [Link(to, from)], [Link(from, to), Link(to, from)]))
             network.Block(link, 600 * Second);
