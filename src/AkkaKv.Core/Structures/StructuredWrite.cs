@@ -68,8 +68,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             draft.ForgetsIds = draft.Summary.Live == 0 || draft.Summary.BookkeepingBytes > UpdatedBytesMax / ShareOfOldIds;
             draft.Recent = Recent;
             using JsonDocument? update = Changes is null && Content.ContentType == ContentTypes.Update ? Parse() : null;
-            if (update is not null)
-                LookUpId(draft, update.RootElement);
+            JsonElement operations = update is null ? default : BeginUpdate(draft, update.RootElement);
             Sweep.Run(draft);
             draft.BeginWrite();
             draft.Read = ReplacesAll ? null : Context;
@@ -78,7 +77,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             if (!held.Seen.Covers(Context) && Concerns(held, Content))
                 throw new RefusedException(UpdateErrors.Behind());
             return Changes is not null ? RunChanges(held, draft, Changes)
-                : update is not null ? RunUpdate(held, draft, update.RootElement)
+                : update is not null ? RunUpdate(held, draft, operations)
                 : Replace(held, draft);
         }
         catch (RefusedException refused)
@@ -119,23 +118,25 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         return EffectOf(plain.Seen, [.. plain.Values.ToArray().Where(other => other.Dot != Dot)], draft);
     }
 
-    private void LookUpId(Draft draft, JsonElement body)
+    /// <summary>Gives the update's id to the draft, which the sweep needs, and returns the operations.</summary>
+    private JsonElement BeginUpdate(Draft draft, JsonElement body)
     {
-        _ = OperationsOf(body, out string? id);
-        draft.IsRepetition = id is not null && draft.Root[Part.UpdateIds][Encoding.UTF8.GetBytes(id)].Count > 0;
-        draft.NeedsIdSpace = id is not null && HasTooManyIds(draft);
+        JsonElement operations = OperationsOf(body, out string? id);
+        if (id is null || HasOneValue)
+            return operations; // A register keeps the ids of whole requests.
+        draft.UpdateId = Encoding.UTF8.GetBytes(id);
+        draft.IsRepetition = draft.Root[Part.UpdateIds][draft.UpdateId.Span].Count > 0;
+        draft.NeedsIdSpace = HasTooManyIds(draft);
+        return operations;
     }
 
     private bool HasTooManyIds(Draft draft) => draft.Root[Part.UpdateIds].Summary.BookkeepingBytes > UpdatedBytesMax / 2;
 
-    private WriteEffect RunUpdate(SiblingSet held, Draft draft, JsonElement body)
+    private WriteEffect RunUpdate(SiblingSet held, Draft draft, JsonElement operations)
     {
-        JsonElement operations = OperationsOf(body, out string? id);
-        id = HasOneValue ? null : id; // A register keeps the ids of whole requests.
         RangeSummary before = draft.Summary;
-        draft.UpdateId = id is null ? default : Encoding.UTF8.GetBytes(id);
-        VersionedValue? earlier = id is null ? null : UpdateIds.LatestOf(draft.Root[Part.UpdateIds][draft.UpdateId.Span]);
-        if (id is not null && earlier is null && HasTooManyIds(draft))
+        VersionedValue? earlier = draft.IsRepetition ? UpdateIds.LatestOf(draft.Root[Part.UpdateIds][draft.UpdateId.Span]) : null;
+        if (draft.NeedsIdSpace && earlier is null && HasTooManyIds(draft))
             throw new RefusedException(UpdateErrors.TooManyIds(UpdatedBytesMax / 2));
         SiblingSet plain = VisiblePlainOf(held);
         draft.HasPlainValue = plain.Count > 0;
