@@ -46,7 +46,7 @@ internal sealed class MemcachedDispatcher(RedisClient client)
                 {
                     _waiting.Enqueue(new Pending(request.Name, onItems, Authorize(request, onItems), hasNoReply)
                     {
-                        OnlyReads = request.Name is "get" or "gets" or "me" || (request.Name is "mg" && !ItemRequest.ChangesItem(request)),
+                        OnlyReads = MemcachedAccess.Rules.GetValueOrDefault(request.Name)?.NeededBy(request) == Permissions.Read,
                     });
                     continue;
                 }
