@@ -64,7 +64,11 @@ public sealed record WorkerInfo(int Worker, string Node, DateTimeOffset? From, D
 /// <param name="Required">The level that a program must read to be a member; above <paramref name="Level"/> while that rises.</param>
 /// <param name="CanRollBack">Whether a release that lacks the answering node's newest level can still run in the cluster.</param>
 /// <param name="Waiting">Why the level does not rise; empty when it is the newest, or about to rise.</param>
-public sealed record FormatStatus(int Level, int Required, bool CanRollBack, string Waiting);
+public sealed record FormatStatus(int Level, int Required, bool CanRollBack, string Waiting)
+{
+    /// <summary>The highest level that the answering node's release reads; null from releases whose highest is 2.</summary>
+    public int? Newest { get; init; }
+}
 
 /// <summary>The members of the cluster and the progress of a change, as the answering node knows them.</summary>
 /// <param name="Epoch">The number of the configuration.</param>

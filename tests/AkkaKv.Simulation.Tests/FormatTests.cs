@@ -14,4 +14,13 @@ public sealed class FormatTests
         .Select(result => FailureReport.Of(result))
         .ToArray()
         .ShouldBeEmpty();
+
+    [Fact]
+    public void Ordered_writes_and_transfers_stay_right_while_the_previous_level_rises() => Enumerable.Range(1, 12).AsParallel()
+        .Select(seed => new SimulationOptions((ulong)seed, 3, 40) { Ordered = seed % 2 == 0, Transfers = seed % 2 == 1 })
+        .Select(options => SimulationRun.Of(options with { Formats = FormatScenario.Previous }))
+        .Where(result => result.Violation is not null)
+        .Select(result => FailureReport.Of(result))
+        .ToArray()
+        .ShouldBeEmpty();
 }

@@ -11,5 +11,8 @@ internal static class FormatReasons
 
     public static Reason HeldBack(string node, long level) => new($"{node} allows only level {level} (Cluster:FormatLevelMax).");
 
+    public static Reason OlderOrHeldBack(string node, long level) =>
+        new($"{node} allows only level {level} (an older release, or Cluster:FormatLevelMax).");
+
     public static Reason NotStored(string node) => new($"{node} has not stored the new level yet. It must run this release.");
 }

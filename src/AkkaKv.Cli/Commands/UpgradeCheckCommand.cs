@@ -79,8 +79,16 @@ internal sealed class UpgradeCheckCommand(Terminal terminal, ConnectionFlags con
         if (!(await client.Diagnostics.MembersAsync(cancellation)).TryGetValue(out IReadOnlyList<MemberInfo>? members, out error))
             return error;
         NodeAnswer[] answers = await MemberInquiry.AllAsync(client, members, cancellation);
-        return new Findings(answers, UpgradeBlockers.Of(cluster, answers, terminal.Time.GetUtcNow()), cluster.Formats ?? BeforeLevels);
+        return new Findings(answers, UpgradeBlockers.Of(cluster, answers, terminal.Time.GetUtcNow()), FormatsOf(cluster));
     }
+
+    // An older node speaks of a rollback to the release before its own. That it runs shows that the rollback to its own is possible.
+    private static FormatStatus FormatsOf(ClusterStatus cluster) => cluster.Formats switch
+    {
+        null => BeforeLevels,
+        { Newest: null, CanRollBack: false } older => older with { CanRollBack = true, Waiting = BeforeLevels.Waiting },
+        { } formats => formats,
+    };
 
     private static async Task<NodeVersion> VersionAsync(AkkaKvClient client, NodeAnswer answer, CancellationToken cancellation) => new(
         answer.Member.Name,

@@ -11,11 +11,17 @@ public enum FormatLevel : byte
 
     /// <summary>The messages and objects of ordered writes.</summary>
     OrderedWrites = 2,
+
+    /// <summary>The messages and objects of peer protocol 8.</summary>
+    ParallelCommits = 3,
 }
 
 /// <summary>The format levels of this release.</summary>
 public static class FormatLevels
 {
     /// <summary>The highest level that it reads.</summary>
-    public const FormatLevel Newest = FormatLevel.OrderedWrites;
+    public const FormatLevel Newest = FormatLevel.ParallelCommits;
+
+    /// <summary>The highest level that the previous release reads.</summary>
+    public const FormatLevel Previous = FormatLevel.OrderedWrites;
 }

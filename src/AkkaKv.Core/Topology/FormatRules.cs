@@ -72,7 +72,8 @@ internal static class FormatRules
     {
         null => FormatReasons.NotReported(node.Name),
         FormatLevel.None => FormatReasons.OlderRelease(node.Name),
-        < FormatLevels.Newest and { } level => FormatReasons.HeldBack(node.Name, (long)level),
+        FormatLevel.Baseline => FormatReasons.HeldBack(node.Name, (long)FormatLevel.Baseline),
+        < FormatLevels.Newest and { } level => FormatReasons.OlderOrHeldBack(node.Name, (long)level),
         _ => Reason.None,
     };
 

@@ -29,7 +29,7 @@ internal sealed class TopologyEvents(ClusterConfiguration? known, Action<NodeEve
             return;
         if (formats.Active > _formats)
         {
-            string text = $"The cluster now writes format level {(int)formats.Active}. A rollback is no longer possible.";
+            string text = $"The cluster now writes format level {(int)formats.Active}. A rollback to a release without it is impossible.";
             log(new NodeEvent(NodeEventId.TopologyChanged, NodeEventLevel.Information, text));
         }
 

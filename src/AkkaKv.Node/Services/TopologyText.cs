@@ -34,7 +34,7 @@ internal static class TopologyText
                 (int)configuration.Formats.Active,
                 (int)configuration.Formats.Required,
                 CanRollBack: configuration.Formats.Required < FormatLevels.Newest && !told.FormatsWaiting.IsNone,
-                told.FormatsWaiting.Text),
+                told.FormatsWaiting.Text) { Newest = (int)FormatLevels.Newest },
             Encoded = ConfigurationCodec.Encode(configuration),
         };
     }

@@ -11,14 +11,14 @@ internal sealed class FormatChecker(SimWorld world) : IWorldObserver
     public const string Allowed = "a format level is required only after every member has allowed it";
     public const string Stored = "a format level is active only after every member's directory refuses older programs";
 
-    private readonly HashSet<NodeId> _haveAllowed = [];
-    private readonly HashSet<ulong> _refusingDirectories = [];
+    private readonly Dictionary<NodeId, FormatLevel> _haveAllowed = [];
+    private readonly Dictionary<ulong, FormatLevel> _requiredByDirectory = [];
     private ClusterFormats _checked = ClusterFormats.Baseline;
 
     public void StoreOpened(SimNode node, NodeStore store)
     {
-        if (node.FormatsMax == FormatLevels.Newest)
-            _haveAllowed.Add(node.Id);
+        if (node.FormatsMax > _haveAllowed.GetValueOrDefault(node.Id, FormatLevel.Baseline))
+            _haveAllowed[node.Id] = node.FormatsMax;
     }
 
     // A disk may be lost later, so it is read whenever the topology actor acts.
@@ -26,8 +26,9 @@ internal sealed class FormatChecker(SimWorld world) : IWorldObserver
     {
         if (from.Role != ActorRole.Topology || _haveAllowed.Count == 0 || _checked.Active == FormatLevels.Newest)
             return;
-        if (StoredConfiguration.Of(process.Store)?.Formats.Required == FormatLevels.Newest)
-            _refusingDirectories.Add(process.Node.StoreId);
+        FormatLevel stored = StoredConfiguration.Of(process.Store)?.Formats.Required ?? FormatLevel.None;
+        if (stored > _requiredByDirectory.GetValueOrDefault(process.Node.StoreId))
+            _requiredByDirectory[process.Node.StoreId] = stored;
         if (message is FactWriteRequest write && ConfigurationCodec.TryDecode(write.Value, out ClusterConfiguration? decided))
             ConfigurationSeen(decided);
     }
@@ -39,9 +40,9 @@ internal sealed class FormatChecker(SimWorld world) : IWorldObserver
             return;
         foreach (RingMember member in configuration.Everyone)
         {
-            if (formats.Required > _checked.Required && !_haveAllowed.Contains(member.Node))
+            if (formats.Required > _checked.Required && _haveAllowed.GetValueOrDefault(member.Node) < formats.Required)
                 world.Fail(Allowed, $"epoch {epoch} requires {formats.Required}, which no process of {member.Node} allowed");
-            if (formats.Active > _checked.Active && !_refusingDirectories.Contains(member.StoreId))
+            if (formats.Active > _checked.Active && _requiredByDirectory.GetValueOrDefault(member.StoreId) < formats.Active)
                 world.Fail(Stored, $"epoch {epoch} writes {formats.Active}, but an older program opens the directory of {member.Node}");
         }
 

@@ -4,7 +4,7 @@ using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Operators;
 
-/// <summary>The restarts of <see cref="FormatScenario.Upgrade"/>. The operator checks nothing before them.</summary>
+/// <summary>The restarts of an upgrade. The operator checks nothing before them.</summary>
 internal static class RollingUpgrade
 {
     /// <param name="ticks">All machines allow the newest level before this time has passed.</param>
@@ -14,7 +14,7 @@ internal static class RollingUpgrade
         foreach (SimNode node in world.Nodes)
         {
             FormatLevel[] levels = random.Chance(0.3)
-                ? [FormatLevels.Newest, FormatLevel.Baseline, FormatLevels.Newest]
+                ? [FormatLevels.Newest, world.Shape.FirstFormats, FormatLevels.Newest]
                 : [FormatLevels.Newest];
             long[] delays = [.. levels.Select(_ => (long)(ticks * random.NextDouble())).Order()];
             foreach ((FormatLevel level, long delay) in levels.Zip(delays))

@@ -178,7 +178,7 @@ public sealed class SimulationRun
     {
         _backups.Start();
         _faults.Start(_schedule);
-        if (_world.Shape.Formats == FormatScenario.Upgrade)
+        if (_world.Shape.Formats is FormatScenario.Upgrade or FormatScenario.Previous)
             RollingUpgrade.Start(_world, _plan.FaultTicks / 2);
         foreach (ClientSession session in _sessions)
             session.StartBusy();

@@ -58,8 +58,8 @@ internal sealed class SweepArguments
     private readonly Option<FormatScenario?> _formats = CheckedOption.Of<FormatScenario?>(
         "--formats",
         "WHICH",
-        "The format level: held at 1 (the default), the newest, or an upgrade under faults.",
-        "held, newest or upgrade",
+        "The format level: held at 1 (the default), the newest, or an upgrade under faults from 1 or from the previous.",
+        "held, newest, upgrade or previous",
         text => NameOf<FormatScenario>(text));
 
     private readonly Option<int[]?> _without = CheckedOption.Of(

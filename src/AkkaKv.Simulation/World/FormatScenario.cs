@@ -11,4 +11,7 @@ public enum FormatScenario
 
     /// <summary>Level 1 at first. Under faults, each node restarts with the newest level; some go back for a while.</summary>
     Upgrade,
+
+    /// <summary>As <see cref="Upgrade"/>, but from the level of the previous release, so the level rises while terms are held.</summary>
+    Previous,
 }

@@ -36,7 +36,7 @@ internal sealed class SimWorld
         for (int i = 0; i < Nodes.Length; i++)
             Nodes[i] = new SimNode(i, ClockOf(clocks)) { Disk = Disks.Make(i, 1), Member = MemberOf(i), IsDeployed = i < shape.Nodes };
         foreach (SimNode node in Nodes)
-            node.FormatsMax = shape.Formats == FormatScenario.Newest ? FormatLevels.Newest : FormatLevel.Baseline;
+            node.FormatsMax = shape.FirstFormats;
         Founding = new RingTopology(1, shape.Partitions, shape.Replicas, [.. Nodes.Take(shape.Nodes).Select(node => node.Member)]);
         LivingDead = new LivingDead(this);
         Damaged = new DamagedRecords(this);

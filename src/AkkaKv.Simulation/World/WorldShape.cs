@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
 using AkkaKv.Storage;
 using AkkaKv.Storage.Log;
 
@@ -91,6 +92,14 @@ internal sealed record WorldShape
     public IdShape? Ids { get; init; }
 
     public FormatScenario Formats { get; init; }
+
+    /// <summary>The level that the first processes allow.</summary>
+    public FormatLevel FirstFormats => Formats switch
+    {
+        FormatScenario.Newest => FormatLevels.Newest,
+        FormatScenario.Previous => FormatLevels.Previous,
+        _ => FormatLevel.Baseline,
+    };
 
     /// <summary>Values expire by the cluster's time, and markers replace them.</summary>
     public bool FreesExpired { get; init; }

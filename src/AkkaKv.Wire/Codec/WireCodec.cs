@@ -22,6 +22,9 @@ public sealed class WireCodec : IMessageCodec
     /// <summary>The first version with format levels and ordered writes.</summary>
     public const int VersionOfOrderedWrites = 7;
 
+    /// <summary>The first version with format level 3.</summary>
+    public const int VersionOfParallelCommits = 8;
+
     /// <summary>The codec has no state, so one instance serves all.</summary>
     public static WireCodec Instance { get; } = new();
 

@@ -31,7 +31,9 @@ public sealed class UpgradeCheckTests : IDisposable
     [Theory]
     [InlineData("null", true, "level 1: a rollback is still possible. The node that answered runs an older release.")]
     [InlineData("{'level':1,'required':1,'canRollBack':true,'waiting':'Held.'}", true, "level 1: a rollback is still possible. Held.")]
-    [InlineData("{'level':2,'required':2,'canRollBack':false,'waiting':''}", false, "level 2: a rollback is no longer possible.")]
+    [InlineData("{'level':2,'required':2,'canRollBack':false,'waiting':''}", true, "level 2: a rollback is still possible. The node that")]
+    [InlineData("{'level':2,'required':2,'canRollBack':false,'waiting':'','newest':3}", false, "2: a rollback is no longer possible.")]
+    [InlineData("{'level':3,'required':3,'canRollBack':false,'waiting':'','newest':3}", false, "3: a rollback is no longer possible.")]
     public async Task The_check_says_whether_a_rollback_is_possible(string formats, bool canRollBack, string expected)
     {
         Replace("'n':3", $"'n':3,'formats':{formats}");

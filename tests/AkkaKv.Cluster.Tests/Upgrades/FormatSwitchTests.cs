@@ -23,7 +23,7 @@ public sealed class FormatSwitchTests(ITestOutputHelper output)
             await last.RestartAsync();
             await cluster.WaitWholeAsync();
 
-            await CheckAsync(cluster, FormatLevel.OrderedWrites);
+            await CheckAsync(cluster, FormatLevels.Newest);
         });
 
     private static void Prepare(NodeProcess node)

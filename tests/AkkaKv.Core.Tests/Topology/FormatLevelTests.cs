@@ -37,6 +37,19 @@ public sealed class FormatLevelTests
     }
 
     [Fact]
+    public void The_level_of_the_previous_release_rises_with_the_last_member_and_keeps_the_owners()
+    {
+        TopologyWorld world = Founded(FormatLevels.Previous);
+
+        Upgrade(world, 1, 2);
+
+        world.History.Values.Last().Formats.Required.ShouldBe(FormatLevels.Previous);
+        world.View(Named(2)).FormatsWaiting.Text.ShouldBe("node-3 allows only level 2 (an older release, or Cluster:FormatLevelMax).");
+        Upgrade(world, 3);
+        world.Alive.Select(world.RingOf).ShouldAllBe(ring => ring.Formats == FormatLevels.Newest && ring.OwnersEpoch == 1);
+    }
+
+    [Fact]
     public void The_report_of_a_member_that_has_stopped_does_not_count()
     {
         TopologyWorld world = Founded(FormatLevel.Baseline);

@@ -98,7 +98,7 @@ public sealed class ProgramClusterTests : IAsyncLifetime
             (node.Bootstrap, node.Partitions, node.Settings["Buckets:carts:N"]) = (true, Partitions, $"{own}");
         }).WithRemoting(ProgramNode.AnyPort).WithClustering());
         await AkkaKvExtension.Of(program.System).Started.WaitAsync(Patience);
-        await UntilAsync(program, status => status.Formats!.Level == 2);
+        await UntilAsync(program, status => status.Formats!.Level >= 2);
 
         KvResult<ChangeReceipt> staged = await program.Api.StageAsync(ClusterChange.OfReplicas(wanted));
         (staged.Error?.Detail ?? staged.Value.Detail).ShouldContain(isRefused ? "Remove Buckets:carts:N" : "is staged");
@@ -110,7 +110,7 @@ public sealed class ProgramClusterTests : IAsyncLifetime
         ProgramNode first = await StartAsync(builder => builder.WithAkkaKvSingleNode(Path.Combine(_directory, "node-1")));
         await AkkaKvExtension.Of(first.System).Started.WaitAsync(Patience);
         var key = EntryKey.FromText("b", "k");
-        await UntilAsync(first, status => status.Formats!.Level == 2);
+        await UntilAsync(first, status => status.Formats!.Level >= 2);
         (await first.Api.PutAsync(key, new PutRequest("v"u8.ToArray()))).Error.ShouldBeNull();
         _programs.Remove(first);
         await first.DisposeAsync();
