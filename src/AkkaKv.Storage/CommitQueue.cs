@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using AkkaKv.Core.Backups;
 
 namespace AkkaKv.Storage;
 
@@ -22,6 +23,7 @@ internal sealed class CommitQueue(long bytesMax)
 
     // By the hash of its key, how often a key occurs in the large batches.
     private readonly Dictionary<ulong, int> _largeKeys = [];
+    private (WritePause State, Func<TimeSpan> Clock)? _pause;
     private bool _stopping;
     private long _pendingBytes;
     private long _bytesLeft = long.MaxValue;
@@ -72,12 +74,35 @@ internal sealed class CommitQueue(long bytesMax)
         }
     }
 
+    /// <summary>Hands out no batch until the pause ends. To the loops that is a slow sync. Call it on the writer's thread.</summary>
+    /// <returns>Ends the pause from any thread, as <see cref="WritePause.Resume"/>.</returns>
+    public Func<bool> Pause(TimeProvider time)
+    {
+        (long began, var pause) = (time.GetTimestamp(), new WritePause(TimeSpan.Zero));
+        lock (_gate)
+        {
+            _pause?.State.Break();
+            _pause = (pause, () => time.GetElapsedTime(began));
+        }
+
+        return () =>
+        {
+            lock (_gate)
+            {
+                Monitor.Pulse(_gate);
+                return pause.Resume();
+            }
+        };
+    }
+
     /// <summary>Swaps the given empty list with the batches of the next commit; all that wait when the store is closing.</summary>
     /// <returns>False when no batch was waiting.</returns>
     public bool TakeAll(ref List<StoreCompletion> batches)
     {
         lock (_gate)
         {
+            if (PauseLeft() > TimeSpan.Zero)
+                return false;
             (_waiting, batches) = (batches, _waiting);
             for (long bytes = 0; _large.Count > 0 && (bytes <= bytesMax / 16 || _stopping); bytes += batches[^1].Bytes)
                 batches.Add(TakeLarge());
@@ -91,6 +116,8 @@ internal sealed class CommitQueue(long bytesMax)
     {
         lock (_gate)
         {
+            while (PauseLeft() is { Ticks: > 0 } left)
+                Monitor.Wait(_gate, (int)Math.Ceiling(left.TotalMilliseconds));
             if (!HasBatches && !_stopping)
                 Monitor.Wait(_gate, atMost is { } delay ? (int)Math.Ceiling(delay.TotalMilliseconds) : Timeout.Infinite);
             return HasBatches || !_stopping;
@@ -104,6 +131,17 @@ internal sealed class CommitQueue(long bytesMax)
             _stopping = true;
             Monitor.PulseAll(_gate);
         }
+    }
+
+    private TimeSpan PauseLeft()
+    {
+        if (_pause is not var (pause, clock))
+            return TimeSpan.Zero;
+        if (_stopping)
+            pause.Break();
+        TimeSpan left = pause.WaitAt(clock());
+        _pause = left > TimeSpan.Zero ? _pause : null;
+        return left;
     }
 
     private bool FollowsLarge(StoreCompletion batch)

@@ -197,7 +197,8 @@ public sealed class LogStore : INodeStore
     internal void Abandon() => Shut(cleanly: false);
 
     // The manifest lists the keys of all files: it is read before they are held, and no file gets a newer key before the next commit.
-    private StoreCheckpoint MakeCheckpoint() => new(_log.Disk, _log.Encryption?.Manifest ?? _log.Manifest, _log.Engine);
+    private StoreCheckpoint MakeCheckpoint() =>
+        new(_log.Disk, _log.Encryption?.Manifest ?? _log.Manifest, _log.Engine, () => _queue.Pause(_options.Time));
 
     private void Shut(bool cleanly)
     {

@@ -30,6 +30,7 @@ public sealed class CoreRoomTests
         ["Transfer"] = ["Topology", "AntiEntropy", "Reaping", "Hints", "Replica", "Versions", "Membership", "Ring"],
         ["Holds"] = ["Pages", "Operations", "Versions"],
         ["Transactions"] = ["Holds", "Gateway", "Coordination", "Registers", "Operations", "Ring"],
+        ["Backups"] = ["Holds", "Coordination", "Operations", "Registers", "Replica", "Structures", "Versions", "Ring"],
         ["Legacy"] = [],
         ["Watching"] = ["Legacy", "Topology", "Membership", "Ring"],
         ["Ids"] = [],

@@ -110,6 +110,14 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
             return;
         }
 
+        if (done.IsUploadStep)
+        {
+            var receipt = new WriteReceipt(Tag: null, Context: null, Siblings: 0, _plan.Report(1, 1, context.Self.Node));
+            context.Send(_plan.ReplyTo, new PutResponse(receipt, _plan.ReplyTicket));
+            Finish(context);
+            return;
+        }
+
         _put = done;
         context.Count(Counter.ConflictingWrites, done.Siblings > 1 ? 1 : 0);
         int own = _plan.Targets.RankOf(context.Self.Node);

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Backups;
 using AkkaKv.Api.Structures;
 
 namespace AkkaKv.Core.Gateway;
@@ -17,7 +18,7 @@ public static class RequestChecks
     /// <summary>The error in a write's value and metadata, or null.</summary>
     public static KvError? CheckPut(PutRequest put, KvLimits limits, DateTimeOffset now)
     {
-        if (put.Value.Length > limits.ValueBytesMax)
+        if (put.Value.Length > CopyLimits.BytesMaxOf(limits, put.ContentType, put.WrittenAt))
             return RequestErrors.ValueTooLarge(put.Value.Length, limits.ValueBytesMax);
         if (put.ContentType is { } contentType && !IsVisibleAscii(contentType))
             return RequestErrors.ContentType(contentType.Length, PutRequest.ContentTypeCharsMax);

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Backups;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Coordination;
 
@@ -27,7 +28,8 @@ public static class StrongChecks
                 return error;
         }
 
-        return bytes > limits.ValueBytesMax ? RequestErrors.ValueTooLarge(bytes, limits.ValueBytesMax) : null;
+        int max = request.Steps is [var only] ? CopyLimits.BytesMaxOf(limits, only.ContentType, only.WrittenAt) : limits.ValueBytesMax;
+        return bytes > max ? RequestErrors.ValueTooLarge(bytes, limits.ValueBytesMax) : null;
     }
 
     // An expiry in the past is valid: a repeated request must still find its id.
@@ -41,7 +43,7 @@ public static class StrongChecks
         bool stores = step.Kind is StepKind.Put or StepKind.Acquire;
         return RequestChecks.CheckKey(new EntryKey(request.Bucket, step.Key), limits, stores) ?? step.Kind switch
         {
-            StepKind.Put => RequestChecks.CheckPut(new PutRequest(step.Value, step.ContentType), limits, now: default),
+            StepKind.Put => RequestChecks.CheckPut(new(step.Value, step.ContentType) { WrittenAt = step.WrittenAt }, limits, now: default),
             StepKind.Acquire or StepKind.Renew or StepKind.Release when !IsName(step.Owner) => StrongErrors.Owner(index),
             StepKind.Acquire when request.Steps.Count > 1 || request.Id is not null => StrongErrors.AcquireAlone(),
             StepKind.Acquire when step.Lease.TotalMilliseconds < 1 || step.Lease > StrongStep.LeaseMax => StrongErrors.Lease(step.Lease),

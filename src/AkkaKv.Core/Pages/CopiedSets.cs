@@ -14,6 +14,15 @@ public static class CopiedSets
         objects.Concat(hints.Select(static hint => hint.Set)).Aggregate(
             SiblingSet.Empty, static (all, one) => all.IsPaged && ObjectHead.Of(all).Includes(ObjectHead.Of(one)) ? all : all.Merge(one));
 
+    /// <summary>The entries of a structured value of any size, from its JSON. Nothing in it counts as expired.</summary>
+    public static KvResult<SiblingSet> Parse(ReadOnlyMemory<byte> json)
+    {
+        var content = new ValueContent(json, ContentTypes.Structured, WrittenAtMillis: 0);
+        var write = new StructuredWrite(content, VersionVector.Empty, ReplacesAll: true, new Dot(1, 1), NowMillis: 0);
+        WriteEffect effect = (write with { WrittenBytesMax = int.MaxValue }).ApplyTo(SiblingSet.Empty);
+        return effect.Refusal is { } refusal ? refusal : effect.Set;
+    }
+
     /// <summary>The structured value at the time of the last write, because a copy does not know the time of its restore.</summary>
     /// <returns>Null for none. A large one has a reader instead of a payload.</returns>
     public static (ValueContent Content, Func<PartQuery, KvResult<ValuePart>>? ReadPart)? StructureOf(SiblingSet set)

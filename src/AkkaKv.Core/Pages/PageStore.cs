@@ -25,6 +25,8 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
 
     internal Snapshots Snapshots { get; } = new();
 
+    internal List<UnfinishedTree> Unfinished { get; } = [];
+
     /// <summary>The store of the actor's event loop.</summary>
     /// <param name="options">The first replica gives them when it starts.</param>
     public static PageStore Of(IActorContext context, PageOptions? options = null) =>

@@ -70,6 +70,7 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
             _marked.Add(journal.Spilling ?? 0);
         }
 
+        pages.Unfinished.FindAll(tree => tree.Key.Equals(key)).ForEach(tree => Add(tree.Entries));
         EntryTree[] snapshots = pages.Snapshots.TreesOf(context, key);
         Array.ForEach(snapshots, Add);
         _leavesPages = snapshots.Length > 0 || value is { Journal: not null, Durable: null }

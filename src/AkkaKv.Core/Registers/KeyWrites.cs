@@ -83,7 +83,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
             return effect;
         DotView written = StructuredValue.VisibleOf(new DotView(effect.Set.Entries).Under(root.Path), TrustedMillis);
         content = written.Exists
-            ? Store(content, step, written, value.ContentType == ContentTypes.Update ? call.NowMillis : value.WrittenAtMillis)
+            ? Store(content, step, written, value.WrittenAtMillis)
             : Store(content, step, effect.Set.WithoutHidden(TrustedMillis).Plain is [var only] ? only.Content : null);
         return effect;
     }

@@ -90,6 +90,8 @@ public sealed class ReplicaActor : Actor
             case ReplicaViewRequest view: OnView(context, view); break;
             case StoreRecordDamaged damaged: _writes.Verify(context, damaged.Key); break;
             case ReplicaHealResponse done: _writes.OnHealed(context, done); break;
+            case UploadSaved saved: _writes.Uploads.OnSaved(context, saved); break;
+            case UploadsDue: _writes.Uploads.OnDue(context); break;
             case HealDue: _writes.OnHealDue(context); break;
             case TreeNodesRequest or TreeKeysRequest or TreeKeysEnd or TreeDiscard: _tree.Receive(context, message); break;
             case StoreScanResponse done when _scans.Asked(done): _scans.OnScanned(context, done, Completeness); break;
@@ -155,10 +157,10 @@ public sealed class ReplicaActor : Actor
             return;
         if (put.Key.IsStrong) // A sibling would destroy the register.
             context.Send(put.ReplyTo, ReplicaPutResponse.Refused(put.Ticket, ReplicaOutcome.Corrupt));
-        else if (_bound.TryEnter())
-            _writes.Put(context, put);
-        else
+        else if (!_bound.TryEnter())
             context.Send(put.ReplyTo, ReplicaPutResponse.Refused(put.Ticket, ReplicaOutcome.Busy));
+        else if (!_writes.Uploads.TryTake(context, put))
+            _writes.Put(context, put);
     }
 
     private void OnMerge(IActorContext context, ReplicaMergeRequest merge)

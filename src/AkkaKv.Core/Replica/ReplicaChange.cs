@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Versions;
 
@@ -28,6 +29,9 @@ internal abstract record ReplicaChange
 
         /// <summary>The replica's count of lookups when the object left before its sync; null if it did not.</summary>
         public uint? LeftAtLookups { get; set; }
+
+        /// <summary>The last step of an upload; null for any other write.</summary>
+        public UploadStep? Commits { get; init; }
     }
 
     /// <summary>An object of another node.</summary>

@@ -151,6 +151,9 @@ public sealed record ReplicaPutResponse(
     /// <inheritdoc cref="OrderVoteResponse.WasMissed"/>
     internal bool WasMissed { get; init; }
 
+    /// <summary>A step of an upload has left the key as it was, so the other owners get nothing.</summary>
+    internal bool IsUploadStep { get; init; }
+
     /// <summary>The response to a write that was refused before a dot was made.</summary>
     public static ReplicaPutResponse Refused(ulong ticket, ReplicaOutcome outcome, int siblings = 0) =>
         new(ticket, outcome, default, default, VersionVector.Empty, siblings);

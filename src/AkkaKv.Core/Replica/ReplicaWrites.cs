@@ -45,6 +45,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         _records = new StagedRecords<SiblingSet, ReplicaChange>(this, StoreSpace.Objects);
         Pages = new ReplicaPages(options.Pages, _records);
         Space = new ReplicaSpace(_records);
+        Uploads = new ReplicaUploads(options, bound, _records, Pages);
         _damaged = new DamagedRecords(options, dots)
         {
             GaveUp = (context, work) => _records.GiveUp(context, work, ReplicaOutcome.Corrupt),
@@ -58,6 +59,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     public ReplicaPages Pages { get; }
 
     public ReplicaSpace Space { get; }
+
+    public ReplicaUploads Uploads { get; }
 
     public Completeness Completeness { get => Order.Completeness; set => Order.Completeness = value; }
 
@@ -179,6 +182,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             return;
         switch (change)
         {
+            case ReplicaChange.Put { Commits: not null } commit: Uploads.Commit(context, work, commit); break;
             case ReplicaChange.Put put: Apply(context, work, put); break;
             case ReplicaChange.Merge merge: Apply(context, work, merge); break;
             case ReplicaChange.Forget forget: Apply(context, work, forget); break;

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Versions;
 
@@ -91,6 +92,20 @@ public static class Layers
     public static SiblingSet Committed(SiblingSet set) =>
         set.StoredPlain.Length + set.StoredEntries.Count == set.Count ? set
             : new SiblingSet(set.Seen, [.. set.Plain], set.Entries, set.Intent);
+
+    /// <summary>The set without the unordered writes that have arrived since an intent was made; the same instance for none.</summary>
+    /// <param name="basis">The encoded vector of the unordered writes that the intent has seen.</param>
+    public static SiblingSet AtBasis(SiblingSet set, ReadOnlyMemory<byte> basis)
+    {
+        var input = new ByteReader(basis);
+        if (!SiblingSetCodec.TryReadVector(ref input, out VersionVector unordered))
+            return set;
+        (VersionVector known, EntryTree entries) = (unordered.With(new Dot(OrderBallot.Writer, set.Ballot)), set.StoredEntries);
+        return known.Covers(set.Seen) ? set : new SiblingSet(
+            known,
+            Array.FindAll(set.StoredPlain, value => known.Covers(value.Dot)),
+            entries.Splice(entries.Select([entries.All], new DotFilter(known, IsCovered: false)), []));
+    }
 
     /// <summary>Merges the unordered layer of another set, which leaves the ballot as it is.</summary>
     public static SiblingSet WithUnorderedOf(SiblingSet set, SiblingSet other) =>

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Backups;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Node;
 using AkkaKv.Core.Pages;
@@ -12,6 +13,7 @@ using AkkaKv.Storage.Inspection;
 namespace AkkaKv.Storage.Backup;
 
 /// <summary>The copies of all nodes of a cluster, read as one store: a key's values are the merge of all its replicas and hints.</summary>
+/// <remarks>For one thread at a time.</remarks>
 /// <param name="keys">The keys of all encrypted copies.</param>
 public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
 {
@@ -20,10 +22,14 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     // The newest of all copies. A node that was away still has the keys of buckets that were emptied.
     private BucketCatalog _buckets = BucketCatalog.Empty;
 
+    // The keys of a register are read one after the other.
+    private (StoreKey Key, RegisterContent Content)? _register;
+
     /// <summary>The buckets that have agreed settings.</summary>
     public IEnumerable<(string Bucket, int? R, int? W, bool? LastWriteWins, TimeSpan? DefaultTtl)> Settings => _buckets.Settings;
 
-    private List<(StoreCopy Node, StoreSpace Space)> Sources { get; } = [];
+    /// <summary>The generations and settings of the buckets.</summary>
+    public BucketCatalog Buckets => _buckets;
 
     /// <summary>Adds the copy of a node, and verifies every checksum in it. The directory is not changed.</summary>
     /// <exception cref="StoreOpenException">The copy is damaged, or has a newer format.</exception>
@@ -34,18 +40,20 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     public void Add(IStoreDisk disk)
     {
         _nodes.Add(new StoreCopy(disk, keys));
-        Sources.AddRange((_nodes[^1], StoreSpace.Objects), (_nodes[^1], StoreSpace.Hints));
         if (StoredNumbers.BucketsOf(_nodes[^1].FactOf) is var known && known.Epoch > _buckets.Epoch)
             _buckets = known;
     }
 
-    public bool HasBucket(string bucket) => Sources.Exists(source => source.Node.Keys(source.Space).Any(key => key.Bucket == bucket));
-
     /// <summary>Every key once, including deleted ones. The same copies give the same order.</summary>
-    public IEnumerable<(string Bucket, ReadOnlyMemory<byte> Name)> Keys() => Sources.SelectMany((source, earlier) =>
-        source.Node.Keys(source.Space)
-            .Where(key => !key.IsDecision && _buckets.IsCurrent(key) && !IsInFirst(earlier, key))
-            .SelectMany(key => key.IsStrong ? RegisterOf(key).Names.Select(name => (key.Bucket, name)) : [(key.Bucket, key.Name)]));
+    /// <exception cref="IOException">A record cannot be read.</exception>
+    public IEnumerable<(string Bucket, ReadOnlyMemory<byte> Name)> Keys() => StoredKeys()
+        .Where(key => !key.IsDecision && _buckets.IsCurrent(key))
+        .SelectMany(key => key.IsStrong ? RegisterOf(key).Names.Select(name => (key.Bucket, name)) : [(key.Bucket, key.Name)]);
+
+    /// <summary>The merge of all replicas and hints of a key. Its intent is not settled: see <see cref="SettledCopy"/>.</summary>
+    /// <exception cref="IOException">A record cannot be read.</exception>
+    public SiblingSet MergedOf(StoreKey key) =>
+        AgreedOf(key) ?? CopiedSets.Merge(_nodes.Select(node => node.Read(key)), [.. _nodes.Select(node => node.ReadHint(key))]);
 
     /// <summary>The concurrent values of a key, including expired ones; none when it is deleted or absent.</summary>
     /// <exception cref="IOException">A record cannot be read.</exception>
@@ -54,7 +62,7 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
         StoreKey key = _buckets.Current(StoreKey.Holding(bucket, name));
         if (key.IsStrong)
             return RegisterOf(key).KeyOf(name.ToArray()) is { } entry ? [CopyOf(entry) with { Token = entry.FencingToken }] : [];
-        SiblingSet merged = MergedOf(key);
+        SiblingSet merged = Settle(key, static (copy, key) => copy.ObjectOf(key));
         var copies = new List<CopiedValue>(merged.Plain.Length);
         foreach (VersionedValue value in merged.Plain)
         {
@@ -70,8 +78,8 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     /// <summary>The highest round of a register, bound of a counter, and timestamp of a Snowflake id; 0 for none.</summary>
     public (long Round, long Counter, long Millis) HighestNumbers()
     {
-        NumberFloors highest = _nodes.SelectMany(static node => node.Keys(StoreSpace.Objects).Where(static key => key.IsStrong)
-                .Select(key => StoredNumbers.OfStrongKey(key, node.Read(key)))
+        NumberFloors highest = _nodes.SelectMany(static node => node.Entries.Where(static entry => entry.IsStrong)
+                .Select(node.KeyOf).Select(key => StoredNumbers.OfStrongKey(key, node.Read(key)))
                 .Append(StoredNumbers.OfFacts(node.FactOf)))
             .Aggregate(NumberFloors.None, static (all, one) => all.Merge(one));
         return ((long)highest.Round, highest.Counter, highest.Millis);
@@ -79,37 +87,56 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
 
     public void Dispose() => _nodes.ForEach(static node => node.Dispose());
 
-    private bool IsInFirst(int sources, StoreKey key)
+    private IEnumerable<StoreKey> StoredKeys()
     {
-        while (sources-- > 0)
+        KeyPrint? last = null;
+        foreach ((CopyEntry entry, int node) in CopyIndex.Merge(
+            _nodes.Select(static (copy, node) => copy.Entries.Select(entry => (Entry: entry, Node: node))),
+            static (left, right) => KeyPrint.Compare(left.Entry.Key, right.Entry.Key) is not 0 and var by ? by : left.Node - right.Node))
         {
-            if (Sources[sources].Node.Has(key, Sources[sources].Space))
-                return true;
+            if (entry.Key != last)
+                yield return _nodes[node].KeyOf(entry);
+            last = entry.Key;
         }
-
-        return false;
     }
 
-    // Nearly all keys have equal copies and no hint, so they need no merge.
+    // Nearly all keys have equal copies and no hint, so they need one read and no merge. Encrypted copies have different digests.
     private SiblingSet? AgreedOf(StoreKey key)
     {
-        ReadOnlyMemory<byte> first = default;
+        (var print, ulong digest, ReadOnlyMemory<byte> first) = (KeyPrint.Of(key.Span), 0, default);
         foreach (StoreCopy node in _nodes)
         {
-            ReadOnlyMemory<byte> stored = node.BytesOf(key, StoreSpace.Objects);
-            first = first.IsEmpty ? stored : first;
-            if (node.Has(key, StoreSpace.Hints) || !(stored.IsEmpty || stored.Span.SequenceEqual(first.Span)))
+            if ((node.Find(print, CopyKind.Hint) ?? node.Find(print, CopyKind.Patch)) is not null)
+                return null;
+            if (node.Find(print, CopyKind.Object) is not { } entry)
+                continue;
+            if (first.IsEmpty)
+                (first, digest) = (node.ContentOf(entry), entry.Digest);
+            else if (entry.Digest != digest && !node.ContentOf(entry).Span.SequenceEqual(first.Span))
                 return null;
         }
 
         return SiblingSetCodec.TryDecode(first, out SiblingSet set) ? set : null;
     }
 
-    private SiblingSet MergedOf(StoreKey key) =>
-        AgreedOf(key) ?? CopiedSets.Merge(_nodes.Select(node => node.Read(key)), [.. _nodes.Select(node => node.ReadHint(key))]);
+    private RegisterContent RegisterOf(StoreKey key)
+    {
+        if (_register is not { } last || !key.Equals(last.Key))
+            _register = last = (key, Settle(key, static (copy, key) => copy.RegisterOf(key)));
+        return last.Content;
+    }
 
-    private RegisterContent RegisterOf(StoreKey key) => RegisterState.Of(MergedOf(key)).Decode()
-        ?? throw new IOException($"A newer release wrote {key}. Restore the backup with that release.");
+    private T Settle<T>(StoreKey key, Func<SettledCopy, StoreKey, T> read)
+    {
+        try
+        {
+            return read(new SettledCopy(MergedOf, _buckets), key);
+        }
+        catch (FormatException unknown)
+        {
+            throw new IOException($"A newer release wrote {unknown.Message}. Restore the backup with that release.", unknown);
+        }
+    }
 
     private static CopiedValue CopyOf(KeyEntry entry) =>
         entry.StructureBytes > CopiedSets.WholeBytesMax ? CopyOf(entry.Value) with { ReadPart = entry.ReadPart } : CopyOf(entry.Render());

@@ -20,12 +20,14 @@ public sealed class StoreCheckpoint : IDisposable
     private readonly IReadOnlyList<LogFile> _log;
     private readonly LogPosition _floor;
     private readonly (string Name, byte[] Content)[] _small;
+    private readonly Func<Func<bool>> _pause;
+    private volatile Func<bool>? _resume;
     private int _isDisposed;
 
     /// <summary>Call it on the writer's thread after a sync: then the floor is in the last file and covers all writes.</summary>
-    internal StoreCheckpoint(IStoreDisk disk, Manifest manifest, LogEngine engine)
+    internal StoreCheckpoint(IStoreDisk disk, Manifest manifest, LogEngine engine, Func<Func<bool>> pause)
     {
-        (_disk, _log, _floor) = (disk, engine.Segments.Hold(), engine.Floor);
+        (_disk, _log, _floor, _pause) = (disk, engine.Segments.Hold(), engine.Floor, pause);
         _small =
         [
             (MarkerName, "This directory is part of a backup. Restore it with 'akkakv restore'.\n"u8.ToArray()),
@@ -33,6 +35,13 @@ public sealed class StoreCheckpoint : IDisposable
             (SyncedMark.FileName, SyncedMark.BytesOf(manifest.StoreId, _floor)),
         ];
     }
+
+    /// <summary>Begins a <see cref="Core.Backups.WritePause"/>. Only the callback that receives the checkpoint may call it.</summary>
+    public void PauseWrites() => _resume = _pause();
+
+    /// <summary>Ends the pause.</summary>
+    /// <returns>True when the checkpoint has had every completed write until now.</returns>
+    public bool ResumeWrites() => _resume?.Invoke() is true;
 
     /// <summary>The names and lengths of the files. Files with the same name and a tag that is not null have the same content.</summary>
     public IEnumerable<(string Name, long Bytes, string? Tag)> Files() => _small

@@ -4,22 +4,24 @@ using AkkaKv.Core.Pages;
 using AkkaKv.Core.Versions;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Encryption;
-using AkkaKv.Storage.Index;
 using AkkaKv.Storage.Inspection;
 using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Storage.Backup;
 
-/// <summary>The objects and hints in a copy of one node's store. It needs as much memory as the node's index.</summary>
+/// <summary>The objects and hints in a copy of one node's store. Its memory does not grow with the keys.</summary>
 internal sealed class StoreCopy : IRecordReader, IDisposable
 {
     private readonly SegmentTable _files = new();
-    private readonly LoopIndex _index;
-    private readonly FactTable _facts;
+    private readonly CopyIndex _index;
+    private readonly Dictionary<string, byte[]> _facts;
     private readonly PageStore _pages;
     private readonly uint _seed;
     private readonly string _directory;
     private readonly RecordDecryptor? _decryptor;
+
+    // A listing reads a record for its key, and its caller then asks for the object.
+    private (CopyEntry Entry, ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Content) _last;
 
     /// <exception cref="StoreOpenException">The copy is damaged, or has a newer format.</exception>
     public StoreCopy(IStoreDisk disk, KeyRing? keys)
@@ -27,29 +29,41 @@ internal sealed class StoreCopy : IRecordReader, IDisposable
         using StoppedStore store = StoppedStore.Open(disk, keys);
         if (keys is null && store.NeededKeys is { Count: > 0 } needed)
             throw new EncryptionKeyException($"{disk.Directory} is encrypted with key {string.Join(" and ", needed)}. Add --key-file.");
+        store.RequireAllFiles();
         _decryptor = keys is null ? null : new RecordDecryptor(store.StoreId, keys.Find);
         _pages = new PageStore(this, new PageOptions { CacheBytes = 16 << 20 });
-        LiveRecords live = store.ReadLive();
-        (_index, _facts, _seed, _directory) = (live.Index, live.Facts, RecordFormat.StoreSeed(store.StoreId), disk.Directory);
-        foreach (LogFileName name in LogLayout.Of(disk).Files)
-            _files.Add(LogFile.Open(disk, name, store.StoreId));
-    }
-
-    /// <summary>Empty when the node has no such fact.</summary>
-    public ReadOnlyMemory<byte> FactOf(string name) => _facts.TryRead(name, out ReadOnlyMemory<byte> value) ? value : default;
-
-    public bool Has(StoreKey key, StoreSpace space) => _index.Of(space).TryFind(key.Bytes.Span, key.Hash, out _, out _);
-
-    public IEnumerable<StoreKey> Keys(StoreSpace space)
-    {
-        for (long cursor = 0; cursor >= 0;)
+        var scan = new CopyScan(store, _decryptor);
+        (_facts, _seed, _directory) = (scan.Facts, RecordFormat.StoreSeed(store.StoreId), disk.Directory);
+        try
         {
-            var part = new List<StoreKey>();
-            cursor = _index.Of(space).Scan(0, ulong.MaxValue, cursor, part);
-            foreach (StoreKey key in part)
-                yield return key;
+            foreach (LogFileName name in LogLayout.Of(disk).Files)
+                _files.Add(LogFile.Open(disk, name, store.StoreId));
+            _index = new CopyIndex(scan.Read(_files.Files));
+            if (_index.Entries.FirstOrDefault(static entry => entry.IsAltered) is { IsAltered: true } altered)
+                throw store.Altered(_files.Files[altered.File].Name, altered.Offset);
+        }
+        catch
+        {
+            Dispose();
+            throw;
         }
     }
+
+    /// <summary>The objects and the hints, in the order of their <see cref="KeyPrint"/>.</summary>
+    public IEnumerable<CopyEntry> Entries => _index.Entries.Where(static entry => entry.Kind <= CopyKind.Hint);
+
+    public static CopyKind KindOf(StoreSpace space) =>
+        space switch { StoreSpace.Objects => CopyKind.Object, StoreSpace.Hints => CopyKind.Hint, _ => CopyKind.Page };
+
+    /// <summary>Empty when the node has no such fact.</summary>
+    public ReadOnlyMemory<byte> FactOf(string name) => _facts.GetValueOrDefault(name);
+
+    public CopyEntry? Find(KeyPrint key, CopyKind kind) => _index.Find(key, kind);
+
+    public StoreKey KeyOf(CopyEntry entry) => StoreKey.OfStored(RecordOf(entry).Key.ToArray());
+
+    /// <exception cref="IOException">The record cannot be read.</exception>
+    public ReadOnlyMemory<byte> ContentOf(CopyEntry entry) => RecordOf(entry).Content;
 
     /// <summary>The object of a key; empty when there is none.</summary>
     /// <exception cref="IOException">The record cannot be read.</exception>
@@ -75,29 +89,36 @@ internal sealed class StoreCopy : IRecordReader, IDisposable
     public void Dispose()
     {
         _decryptor?.Dispose();
+        _index?.Dispose();
         _files.Dispose();
     }
 
-    /// <exception cref="IOException">The record cannot be read.</exception>
-    public ReadOnlyMemory<byte> BytesOf(StoreKey key, StoreSpace space) =>
-        space == StoreSpace.Objects && _index.Of(StoreSpace.Pages).Count > 0
-            && RecordOf(ObjectPatches.KeyOf(key), StoreSpace.Pages) is { IsEmpty: false } patch
-            ? KeptPayload.Patched(RecordOf(key, space), patch)
-            : RecordOf(key, space);
-
-    private ReadOnlyMemory<byte> RecordOf(StoreKey key, StoreSpace space)
+    private ReadOnlyMemory<byte> BytesOf(StoreKey key, StoreSpace space)
     {
-        if (!_index.Of(space).TryFind(key.Bytes.Span, key.Hash, out LogPosition at, out int recordBytes))
+        var print = KeyPrint.Of(key.Span);
+        if (Find(print, KindOf(space)) is not { } entry)
             return default;
-        var bytes = new byte[recordBytes];
-        return _files.TryRead(at, bytes) && RecordFormat.TryRead(bytes, _seed, at, out RecordView record)
-            && RecordDecryptor.TryTakeObject(_decryptor, record, bytes, out Memory<byte> content) ? content : throw Unreadable(key, space);
+        return space == StoreSpace.Objects && Find(print, CopyKind.Patch) is { } patch
+            ? KeptPayload.Patched(ContentOf(entry), ContentOf(patch))
+            : ContentOf(entry);
     }
 
-    private IOException Unreadable(StoreKey key, StoreSpace space)
+    private (CopyEntry Entry, ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Content) RecordOf(CopyEntry entry)
     {
-        _index.Of(space).TryFind(key.Bytes.Span, key.Hash, out LogPosition at, out _);
-        return new IOException(
-            $"The record at offset {at.Offset} of {Path.Combine(_directory, _files.NameOf(at))} is damaged, or a newer release wrote it.");
+        if (entry == _last.Entry)
+            return _last;
+        (var bytes, var at) = (new byte[entry.Bytes], new LogPosition(_files.Files[entry.File].Name.Id, entry.Offset));
+        return _files.TryRead(at, bytes) && RecordFormat.TryRead(bytes, _seed, at, out RecordView record)
+            && RecordDecryptor.TryTakeObject(_decryptor, record, bytes, out Memory<byte> content)
+            ? _last = (entry, bytes.AsMemory(RecordFormat.HeaderBytes, record.Key.Length), content)
+            : throw Unreadable(entry);
+    }
+
+    private IOException Unreadable(StoreKey key, StoreSpace space) => Unreadable(Find(KeyPrint.Of(key.Span), KindOf(space))!.Value);
+
+    private IOException Unreadable(CopyEntry entry)
+    {
+        string path = Path.Combine(_directory, _files.Files[entry.File].Name.ToString());
+        return new IOException($"The record at offset {entry.Offset} of {path} is damaged, or a newer release wrote it.");
     }
 }

@@ -20,16 +20,21 @@ internal record struct FoundRecord(RecordType Type, LogPosition At, int Start, i
 /// Reads the records of a sealed or compacted file, one piece after the other. A piece is valid until any reader of the scope reads
 /// another one; several threads may read it.
 /// </summary>
-internal sealed class RecordReader(CompactionScope scope, LogFile file)
+internal sealed class RecordReader(ulong storeId, byte[] pieceBuffer, LogFile file)
 {
     // The unit in which the system fails to read a file.
     private const int PageBytes = 4096;
 
     private readonly List<FoundRecord> _records = [];
-    private readonly uint _seed = RecordFormat.StoreSeed(scope.StoreId);
-    private byte[] _buffer = scope.ReadBuffer;
+    private readonly uint _seed = RecordFormat.StoreSeed(storeId);
+    private byte[] _buffer = pieceBuffer;
     private uint _offset = SegmentHeader.Bytes;
     private bool _isAtEnd;
+
+    public RecordReader(CompactionScope scope, LogFile file)
+        : this(scope.StoreId, scope.ReadBuffer, file)
+    {
+    }
 
     /// <summary>The offset at which the records end, unless a seal comes first.</summary>
     public long End { get; init; } = file.Bytes;

@@ -14,10 +14,6 @@ internal sealed class LiveRecords
     private readonly FactTable _facts = new();
     private readonly Dictionary<(uint File, StoreSpace Space), long> _keys = [];
 
-    public LoopIndex Index => _index;
-
-    public FactTable Facts => _facts;
-
     public void Apply(FileScan file)
     {
         foreach (ref readonly FoundRecord record in CollectionsMarshal.AsSpan(file.Records))

@@ -4,7 +4,6 @@ using AkkaKv.Storage.Compaction;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Identity;
-using AkkaKv.Storage.Index;
 using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Storage.Inspection;
@@ -138,33 +137,30 @@ public sealed class StoppedStore : IDisposable
         _held.Dispose();
     }
 
-    /// <summary>The position of each key's newest record, and the facts.</summary>
-    /// <exception cref="StoreOpenException">The log is damaged, so some of them are unknown or do not decrypt.</exception>
-    internal LiveRecords ReadLive()
+    /// <exception cref="StoreOpenException">The manifest or a file of the log is missing.</exception>
+    internal void RequireAllFiles()
     {
-        var live = new LiveRecords();
-        var altered = new List<(LogFileName Name, FoundRecord Record, byte[] Key)>();
-        List<StoreDamage> found = [.. _damage];
-        found.ForEach(Refuse);
-        foreach (LogFileName name in _files)
-        {
-            FileScan file = ScanChecksums(name, found);
-            found.ForEach(Refuse);
-            live.Apply(file);
-            altered.AddRange(AlteredIn(file).Select(record => (name, record, file.KeyOf(record).ToArray())));
-        }
-
-        foreach ((LogFileName name, FoundRecord record, byte[] key) in altered)
-        {
-            KeyIndex index = live.Index.Of(NeededRecords.SpaceOf(record.Type)!.Value);
-            if (index.TryFind(key, StoreKey.HashOf(key), out LogPosition newest, out _) && newest == record.At)
-                Refuse(Alteration(name, record));
-        }
-
-        return live;
-
-        static void Refuse(StoreDamage damage) => throw new StoreOpenException(damage.ToString()) { Damage = damage };
+        if (_damage is [var first, ..])
+            throw Refusal(first);
     }
+
+    /// <summary>A reader of a file has found no valid record at an offset.</summary>
+    /// <exception cref="StoreOpenException">That is damage, and not the end of the log.</exception>
+    internal void RequireEndAt(LogFileName name, uint offset)
+    {
+        // The log of a backup ends exactly at its mark. Any other case needs the whole file in memory.
+        if (name == _files[^1] && new LogPosition(name.Id, offset) == _synced)
+            return;
+        List<StoreDamage> found = [];
+        if (ScanChecksums(name, found).Records is [.., var last] && last.At.Offset >= offset)
+            found.Add(new StoreDamage(PathOf(name.ToString()), offset, "the record could not be read"));
+        if (found is [var first, ..])
+            throw Refusal(first);
+    }
+
+    internal StoreOpenException Altered(LogFileName name, uint offset) => Refusal(Alteration(name, offset));
+
+    private static StoreOpenException Refusal(StoreDamage damage) => new(damage.ToString()) { Damage = damage };
 
     private string PathOf(string name) => Path.Combine(_disk.Directory, name);
 
@@ -193,8 +189,8 @@ public sealed class StoppedStore : IDisposable
     private IEnumerable<FoundRecord> AlteredIn(FileScan file) =>
         _decryptor is null ? [] : file.Records.Where(record => RecordTypes.IsEncrypted(record.Type) && !TryDecrypt(file, record, out _));
 
-    private StoreDamage Alteration(LogFileName name, in FoundRecord record) =>
-        new(PathOf(name.ToString()), record.At.Offset, "the record fails its authentication");
+    private StoreDamage Alteration(LogFileName name, uint offset) =>
+        new(PathOf(name.ToString()), offset, "the record fails its authentication");
 
     private static string TextOf(RecordType type) => type switch
     {
@@ -272,7 +268,7 @@ public sealed class StoppedStore : IDisposable
     private FileScan Scan(LogFileName name, List<StoreDamage> damage)
     {
         FileScan file = ScanChecksums(name, damage);
-        damage.AddRange(AlteredIn(file).Select(record => Alteration(name, record)));
+        damage.AddRange(AlteredIn(file).Select(record => Alteration(name, record.At.Offset)));
         return file;
     }
 

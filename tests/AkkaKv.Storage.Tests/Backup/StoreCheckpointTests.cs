@@ -63,6 +63,41 @@ public class StoreCheckpointTests
         first.Read("../manifest", 0, 100).ShouldBeNull();
     }
 
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(1000, false)]
+    public void A_pause_holds_writes_until_its_end_and_for_less_than_a_second(int millis, bool lasts)
+    {
+        var driver = new StoreDriver(_log.Disk);
+        StoreCheckpoint? checkpoint = null;
+        driver.Store.TryBeginCheckpoint(made => (checkpoint = made).PauseWrites());
+        driver.Commit();
+        ulong write = driver.Stage("later", [1]);
+
+        driver.Time.Advance(TimeSpan.FromMilliseconds(millis));
+        driver.Commit();
+
+        driver.Answers.ContainsKey(write).ShouldBe(!lasts);
+        checkpoint!.ResumeWrites().ShouldBe(lasts);
+        driver.Commit();
+        driver.Value("later").ShouldBe([1]);
+    }
+
+    [Fact]
+    public void A_copy_with_a_damaged_last_record_is_refused()
+    {
+        var driver = new StoreDriver(_log.Disk);
+        driver.Write("last", [1]);
+        using StoreCheckpoint checkpoint = Checkpoint(driver);
+        (FakeDisk disk, string last) = (CopyOf(checkpoint), checkpoint.Files().Last().Name);
+        new StoreCopy(disk, keys: null).Dispose();
+
+        using (IStoreFile file = disk.Open(last))
+            file.WriteAt(checkpoint.Read(last, 0, int.MaxValue).AsSpan().LastIndexOf("last"u8), [0]);
+
+        Should.Throw<StoreOpenException>(() => new StoreCopy(disk, keys: null)).Message.ShouldContain(last);
+    }
+
     private static StoreCheckpoint Checkpoint(StoreDriver driver)
     {
         StoreCheckpoint? checkpoint = null;

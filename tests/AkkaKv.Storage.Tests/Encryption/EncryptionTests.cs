@@ -128,7 +128,7 @@ public class EncryptionTests
         Should.Throw<StoreOpenException>(() => Copy()).Message.ShouldContain("authentication");
         driver.Write("b", Secret(3));
         using StoreCopy copy = Copy();
-        copy.Keys(StoreSpace.Objects).Count().ShouldBe(2);
+        copy.Entries.Count().ShouldBe(2);
 
         StoreCopy Copy() => new(driver.Disk.Restart(Survival.All), RingOf(Old));
     }

@@ -1,0 +1,17 @@
+namespace AkkaKv.Api.Backups;
+
+/// <summary>Errors of the uploads by which a restore replaces a large value.</summary>
+internal static class UploadErrors
+{
+    private const string Lost = "No reachable owner has the earlier pieces of the value.";
+
+    /// <summary>It is retryable, so the other owners are asked.</summary>
+    public static KvError Unknown() =>
+        new(KvErrorCode.UpdateFailed, $"{Lost} An owner may have restarted. Write the value again.", Retryable: true);
+
+    public static bool IsUnknown(KvError error) => error.Detail.Contains(Lost, StringComparison.Ordinal);
+
+    public static KvError TooManySiblings(int max, long bytesMax) => new(
+        KvErrorCode.TooManySiblings,
+        $"A restored key may have at most {max} values with {bytesMax} bytes together. Raise Limits:SiblingsMax or Limits:ValueBytesMax.");
+}

@@ -1,0 +1,53 @@
+using AkkaKv.Core.Holds;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Registers;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Backups;
+
+/// <summary>The keys of a backup as a recovery would leave them: each intent is applied or dropped by its decision. See ADR 106.</summary>
+/// <param name="mergedOf">Returns the merge of all copies of any key of the backup, with its intent.</param>
+/// <param name="buckets">The newest that a node of the backup knew.</param>
+public sealed class SettledCopy(Func<StoreKey, SiblingSet> mergedOf, BucketCatalog buckets)
+{
+    /// <summary>The object of an ordinary key.</summary>
+    /// <exception cref="FormatException">A newer release wrote its intent or the decision.</exception>
+    public SiblingSet ObjectOf(StoreKey key)
+    {
+        SiblingSet set = mergedOf(key);
+        return CommittedOf(key, set.Intent) is { } intent ? new IntentReplay(key, intent, buckets).On(set) : set.WithIntent(default);
+    }
+
+    /// <summary>The keys of a register.</summary>
+    /// <exception cref="FormatException">A newer release wrote the register, its intent or the decision.</exception>
+    public RegisterContent RegisterOf(StoreKey key)
+    {
+        var state = RegisterState.Of(mergedOf(key));
+        RegisterContent content = state.Decode() ?? throw Unknown(key);
+        return CommittedOf(key, content.Intent) is { } intent ? new IntentReplay(key, intent, buckets).On(content, state) : content;
+    }
+
+    private static FormatException Unknown(StoreKey key) => new(key.ToString());
+
+    private Intent? CommittedOf(StoreKey key, ReadOnlyMemory<byte> encoded)
+    {
+        if (encoded.IsEmpty)
+            return null;
+        Intent intent = Intent.Decode(encoded) ?? throw Unknown(key);
+        return HasCommitted(intent.Decision) ? intent : null;
+    }
+
+    // A record outlives the intents of its commit, so an absent or reused one means an abort.
+    private bool HasCommitted(DecisionId decision)
+    {
+        StoreKey key = DecisionRecord.KeyOf(decision.Record);
+        if (IntentOf(key) is not { IsEmpty: false } encoded)
+            return false;
+        DecisionRecord record = DecisionRecord.Decode(encoded) ?? throw Unknown(key);
+        return record.Commits(decision);
+    }
+
+    /// <summary>The encoded intent or decision of any key; empty for none.</summary>
+    private ReadOnlyMemory<byte> IntentOf(StoreKey key) => RegisterState.IntentOf(key, mergedOf(key));
+}

@@ -1,0 +1,105 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Backups;
+using AkkaKv.Core.Pages;
+using AkkaKv.Core.Structures;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Replica;
+
+/// <summary>The stages of an upload.</summary>
+internal enum UploadStage
+{
+    /// <summary>All its pages are saved, and it takes the next step.</summary>
+    Open,
+
+    /// <summary>The pages of its last step are being written.</summary>
+    Saving,
+
+    /// <summary>It has been committed or abandoned, so sweeps no longer keep its pages.</summary>
+    Ended,
+}
+
+/// <summary>The next values of a key, which no reader sees before their commit. See ADR 106.</summary>
+/// <param name="writer">Makes all its dots and no others, so no write during the upload covers them.</param>
+internal sealed class Upload(ulong id, ulong writer, UnfinishedTree tree, ReplicaOptions options)
+{
+    /// <summary>An upload counts as at least this much memory, which bounds their number.</summary>
+    public const int OverheadBytes = 16 << 10;
+
+    private readonly List<VersionedValue> _plain = [];
+    private long _plainBytes;
+    private long _structureMillis;
+
+    public ulong Id => id;
+
+    public UnfinishedTree Tree => tree;
+
+    public UploadStage Stage { get; set; }
+
+    /// <summary>The number of the last step that it has taken.</summary>
+    public int Steps { get; private set; }
+
+    public TimeSpan UsedAt { get; set; }
+
+    /// <summary>The bytes of the pages that were written since the last sweep.</summary>
+    public long UnsweptBytes { get; set; }
+
+    /// <summary>The dot of the next step, or of the commit.</summary>
+    public Dot NextDot => new(writer, (ulong)Steps + 1);
+
+    /// <summary>Its structured value alone.</summary>
+    public SiblingSet Structure =>
+        new(Steps == 0 ? VersionVector.Empty : VersionVector.Of(new Dot(writer, (ulong)Steps)), [], tree.Entries);
+
+    /// <summary>Its memory while no pages are being written.</summary>
+    public long RestingBytes => OverheadBytes + _plainBytes;
+
+    /// <returns>Why the upload cannot take the value or the update; null when it has.</returns>
+    public KvError? Add(ValueContent content, long nowMillis, PageStore pages)
+    {
+        content = content with { WrittenAtMillis = Math.Min(content.WrittenAtMillis, nowMillis) };
+        KvError? refusal = ContentTypes.IsStructured(content.ContentType) ? AddToStructure(content, pages) : AddPlain(content);
+        Steps++;
+        return refusal;
+    }
+
+    /// <summary>Its values, beside the bookkeeping that a delete of all earlier values has left.</summary>
+    /// <param name="deleted">The key after a delete with <see cref="NextDot"/>.</param>
+    public SiblingSet After(SiblingSet deleted)
+    {
+        if (_plain.Count + tree.Entries.Summary.Live == 0)
+            return deleted;
+        EntryTree left = deleted.StoredEntries;
+        VersionedValue[] plain = [.. deleted.StoredPlain.Where(value => value.Dot != NextDot).Concat(_plain).Order(VersionedValue.Order)];
+        return new SiblingSet(deleted.Seen, plain, tree.Entries.Splice([], [.. left.In(left.All)]), deleted.Intent);
+    }
+
+    // Merges may have given the key more values than one owner accepts.
+    private KvError? AddPlain(ValueContent content)
+    {
+        if (content.Payload.Length > options.StructureBytesMax)
+            return RequestErrors.ValueTooLarge(content.Payload.Length, options.StructureBytesMax);
+        _plain.Add(new VersionedValue(NextDot, content));
+        _plainBytes += content.Payload.Length;
+        long bytesMax = Math.Min(options.ObjectBytesMax, (long)CopyLimits.Owners * options.ShareBytesMax);
+        return _plain.Count > CopyLimits.Owners * options.SiblingsMax || _plainBytes > bytesMax
+            ? UploadErrors.TooManySiblings(CopyLimits.Owners * options.SiblingsMax, bytesMax)
+            : null;
+    }
+
+    // All pieces run at the time of the original write. So the value keeps that time, and nothing expires between two pieces.
+    private KvError? AddToStructure(ValueContent content, PageStore pages)
+    {
+        SiblingSet before = Structure;
+        _structureMillis = before.HasPaths ? _structureMillis : content.WrittenAtMillis;
+        WriteEffect effect = new StructuredWrite(content, before.Seen, ReplacesAll: true, NextDot, _structureMillis)
+        {
+            AllowsLarge = true,
+            WrittenBytesMax = 2 * options.ShareBytesMax,
+        }.ApplyTo(before);
+        SiblingSet after = pages.Paged(tree.Key, effect.Set);
+        PageStore.Prepare(after);
+        tree.Entries = after.StoredEntries;
+        return effect.Refusal;
+    }
+}

@@ -1,0 +1,53 @@
+using System.Text;
+using AkkaKv.Core.Backups;
+using AkkaKv.Core.Holds;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Registers;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Tests.Backups;
+
+public sealed class SettledCopyTests
+{
+    private static readonly DecisionId Decision = new(Record: 9, Sequence: 2);
+    private static readonly StoreKey Ordinary = StoreKey.Of("db0", "k"u8);
+    private static readonly StoreKey Strong = StoreKey.Of("strong:db16", "k"u8);
+    private static readonly ValueContent Ten = new("10"u8.ToArray(), null, 1);
+    private static readonly SiblingSet Ordered = SiblingSet.Empty.Put(VersionVector.Empty, new Dot(OrderBallot.Writer, 5), Ten);
+
+    private readonly Dictionary<StoreKey, SiblingSet> _backup = [];
+
+    private SettledCopy Copy => new(key => _backup.GetValueOrDefault(key, SiblingSet.Empty), BucketCatalog.Empty);
+
+    [Theory]
+    [InlineData(2, true, "10ab")]
+    [InlineData(2, false, "10")]
+    [InlineData(1, true, "10")]
+    [InlineData(3, true, "10")]
+    [InlineData(null, false, "10")]
+    public void An_intent_counts_only_with_the_commit_of_its_own_transaction(int? sequence, bool isCommitted, string expected)
+    {
+        _backup[Ordinary] = Ordered.WithIntent(IntentOf(basis: [0]));
+        KeyEntry intent = new(default, 0, 0, new(IntentOf(basis: BitConverter.GetBytes(6L)), null, 1)), key = new(Strong.Name, 5, 0, Ten);
+        _backup[Strong] = new RegisterState(1, RegisterState.StartOf(1), (RegisterContent.Empty with { Keys = [intent, key] }).ToValue(1)).ToSet();
+        if (sequence is { } decided)
+            _backup[DecisionRecord.KeyOf(Decision.Record)] = Ordered.WithIntent(new DecisionRecord((ulong)decided, isCommitted, 1, []).Encode());
+
+        Encoding.ASCII.GetString(Copy.ObjectOf(Ordinary).Plain.ToArray().ShouldHaveSingleItem().Content.Payload.Span).ShouldBe(expected);
+        Encoding.ASCII.GetString(Copy.RegisterOf(Strong).KeyOf(Strong.Name)!.Value.Payload.Span).ShouldBe(expected);
+    }
+
+    [Fact]
+    public void The_intent_of_a_newer_release_is_refused()
+    {
+        _backup[Ordinary] = Ordered.WithIntent(new byte[] { 99 });
+
+        Should.Throw<FormatException>(() => Copy.ObjectOf(Ordinary));
+    }
+
+    private static ReadOnlyMemory<byte> IntentOf(byte[] basis) => new Intent(Decision, 2, basis, [Append("a"), Append("b")], Grows: true).Encode();
+
+    private static CommandOperation Append(string text) => new([.. new[] { "append", "k", text }.Select(Encoding.ASCII.GetBytes)], false);
+}
