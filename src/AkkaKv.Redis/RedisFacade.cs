@@ -3,6 +3,7 @@ using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Listeners.Connections;
 using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Scripting;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 using Microsoft.AspNetCore.Connections;
@@ -18,11 +19,15 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
 {
     private volatile RedisNode? _node;
 
+    /// <summary>The longest run of a script.</summary>
+    public TimeSpan ScriptTimeout { get; init; } = new ScriptOptions().Timeout;
+
     /// <summary>Begins to serve clients, and the calls of other nodes.</summary>
     /// <param name="services">The services of the application that <c>HttpFacade.Build</c> made.</param>
     public void Open(IAkkaKvNode node, INodePeers peers, IServiceProvider services, TimeProvider clock)
     {
-        _node = new RedisNode(node, peers, services.GetRequiredService<RequestGate>(), clock, clusterEndpoint)
+        var scripts = new ScriptOptions { Timeout = ScriptTimeout };
+        _node = new RedisNode(node, peers, services.GetRequiredService<RequestGate>(), clock, clusterEndpoint, scripts)
         {
             Stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping,
         };

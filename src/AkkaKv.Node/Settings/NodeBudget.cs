@@ -72,9 +72,11 @@ public sealed record NodeBudget(long MemoryBytes, long Files)
     /// <summary>The highest descriptor of a client's connection. Those above are for operators, peers and the store.</summary>
     public int ClientDescriptorMax => (int)Math.Min(int.MaxValue, Files - Reserve);
 
-    /// <summary>Clients' connections.</summary>
-    public int Connections =>
-        (int)Math.Clamp(Files - Reserve - FilesOfIdleNode - (IsShortOfFiles ? 0 : FilesOfAssemblies), 16, IsShortOfFiles ? 128 : 1024);
+    /// <summary>Clients' connections. The buffers of a stalled one take up to 128 KiB.</summary>
+    public int Connections => (int)Math.Clamp(
+        Files - Reserve - FilesOfIdleNode - (IsShortOfFiles ? 0 : FilesOfAssemblies),
+        16,
+        IsShortOfFiles ? 128 : Math.Clamp(MemoryBytes / (256 << 10), 1024, 10_000));
 
     /// <summary>The most event loops that may poll sockets themselves. Each takes two descriptors.</summary>
     public long PollingLoopsMax => Files / 32;

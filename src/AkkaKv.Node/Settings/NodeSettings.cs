@@ -205,6 +205,9 @@ public sealed record LimitsOptions
 
     /// <summary>Pending requests of one event loop, including those whose client already has the response.</summary>
     public required int RequestsPerLoopMax { get; init; }
+
+    /// <summary>The longest run of a Lua script.</summary>
+    public int ScriptTimeoutMillis { get; init; } = 5000;
 }
 
 /// <summary>A bucket's own defaults; null for those of the cluster.</summary>

@@ -188,6 +188,7 @@ internal sealed class OptionsBuilder
         ResponseBytesInFlightMax = LongOrAuto("Limits:ResponseBytesInFlightMax"),
         ConnectionsMax = (int)LongOrAuto("Limits:ConnectionsMax"),
         RequestsPerLoopMax = Number("Limits:RequestsPerLoopMax"),
+        ScriptTimeoutMillis = Number("Limits:ScriptTimeoutMillis"),
     };
 
     private UpkeepOptions Upkeep() => new()

@@ -18,10 +18,12 @@ internal static class RequestLimitSettings
         new("Limits:ResponseBytesInFlightMax", NodeBudget.Auto, SettingRule.WholeOrAuto(1, 1L << 40),
             "Bytes of responses in memory; beyond it the response is 429. auto: an eighth of the memory, at most 256 MiB."),
         new("Limits:ConnectionsMax", NodeBudget.Auto, SettingRule.WholeOrAuto(1, 1_000_000),
-            "Open client connections; beyond it the one that was silent for longest is closed. auto: depends on the limit of open files, "
-                + "at most 1024."),
+            "Open client connections; beyond it the one that was silent for longest is closed. auto: by the memory and the limit of open "
+                + "files, at most 10000."),
         new("Limits:RequestsPerLoopMax", "131072", SettingRule.Whole(1, 10_000_000),
             "Pending requests of one event loop, including those that only wait for an unresponsive owner; beyond it the response "
                 + "is 429."),
+        new("Limits:ScriptTimeoutMillis", "5000", SettingRule.Whole(100, 60_000),
+            "A Lua script that runs for longer is stopped, and changes nothing. Other clients wait so long for its keys."),
     ];
 }

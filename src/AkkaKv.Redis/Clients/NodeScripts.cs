@@ -10,21 +10,23 @@ internal sealed class NodeScripts
     private const string FindCall = "script.find";
     private const string LoadCall = "script.load";
     private const string FlushCall = "script.flush";
+    private const string KillCall = "script.kill";
     private const int ShaDigits = 40;
 
     private readonly PeerNodes _peers;
 
-    public NodeScripts(PeerNodes peers, TimeProvider clock)
+    public NodeScripts(PeerNodes peers, ScriptOptions options, TimeProvider clock)
     {
-        (_peers, Threads) = (peers, new ScriptThreads(new ScriptOptions(), clock));
+        (_peers, Runner) = (peers, new ScriptRunner(options, clock));
         peers.Serve(FindCall, 2, call => Cache.Find(call.Keyword(1)) is { } script ? [script.Source] : []);
         peers.Serve(LoadCall, 2, call => Cache.Add(new Script(call[1]), isLoaded: true));
         peers.Serve(FlushCall, 1, _ => Cache.Clear());
+        peers.Serve(KillCall, 1, _ => [Request.Digits(Runner.KillLongRuns())]);
     }
 
     public ScriptCache Cache { get; } = new();
 
-    public ScriptThreads Threads { get; }
+    public ScriptRunner Runner { get; }
 
     /// <exception cref="RedisException">The script does not compile.</exception>
     public async ValueTask<Script> CompileAsync(byte[] source)
@@ -32,7 +34,7 @@ internal sealed class NodeScripts
         var script = new Script(source);
         if (Cache.Find(script.Sha) is { } known)
             return known;
-        (await Threads.CompileAsync(script)).UnlessError();
+        (await Runner.CompileAsync(script)).UnlessError();
         Cache.Add(script, isLoaded: false);
         return script;
     }
@@ -57,6 +59,10 @@ internal sealed class NodeScripts
             Cache.Add(script, isLoaded: true);
         return script;
     }
+
+    /// <returns>The number of long scripts that will stop, on all reachable nodes.</returns>
+    public async Task<int> KillAsync() => (await _peers.AskAllAsync(Request.Of(KillCall))).SelectMany(static counts => counts)
+        .Sum(static count => Request.TryParseInteger(count, out long killed) ? (int)killed : 0);
 
     public Task FlushAsync() => _peers.AskAllAsync(Request.Of(FlushCall));
 }

@@ -5,6 +5,7 @@ using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Legacy;
+using AkkaKv.Redis.Scripting;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 using AkkaKv.Serving.Legacy;
@@ -19,7 +20,9 @@ internal sealed class RedisNode
 
     private readonly KeyQueues _queues;
 
-    public RedisNode(IAkkaKvNode api, INodePeers peers, RequestGate gate, TimeProvider clock, DnsEndPoint? clusterEndpoint)
+    public RedisNode(
+        IAkkaKvNode api, INodePeers peers, RequestGate gate, TimeProvider clock, DnsEndPoint? clusterEndpoint,
+        ScriptOptions? scripts = null)
     {
         ILegacyRelay relay = peers.Relay;
         (Api, Members, Gate, Clock, StartedAt) = (api, peers, gate, clock, clock.GetTimestamp());
@@ -35,7 +38,8 @@ internal sealed class RedisNode
         Notifier = new KeyspaceNotifier(api, relay, Subscriptions);
         IsCluster = clusterEndpoint is not null;
         Channels = new ClusterChannels(Peers, Subscriptions, IsCluster);
-        (Scripts, Expiries, Counts) = (new NodeScripts(Peers, clock), new ExpiryNotifier(this), new CommandCounts(clock));
+        Scripts = new NodeScripts(Peers, scripts ?? new(), clock);
+        (Expiries, Counts) = (new ExpiryNotifier(this), new CommandCounts(clock));
         Keyspace = new KeyspaceCounts(api as IBucketCounter, clock);
         Access = api.Access is { RequiresLogin: true } access ? access : null;
     }

@@ -12,12 +12,12 @@ internal sealed class ScriptCalls(RedisClient client, LockAccess locks, bool isR
     public HashSet<byte[]> Used { get; } = new(BytesComparer.Instance);
 
     /// <inheritdoc cref="ScriptRun.Call"/>
-    public Reply Run(Request request, RespVersion resp) => Run(request, resp, needsReply: true);
+    public ValueTask<Reply> Run(Request request, RespVersion resp) => RunAsync(request, resp, needsReply: true);
 
     /// <inheritdoc cref="ScriptRun.CallUnread"/>
-    public Reply RunUnread(Request request, RespVersion resp) => Run(request, resp, needsReply: false);
+    public ValueTask<Reply> RunUnread(Request request, RespVersion resp) => RunAsync(request, resp, needsReply: false);
 
-    private Reply Run(Request request, RespVersion resp, bool needsReply)
+    private async ValueTask<Reply> RunAsync(Request request, RespVersion resp, bool needsReply)
     {
         bool isOnLock = locks.Allows(request);
         if (RefusalOf(request, isOnLock) is { } refusal)
@@ -27,11 +27,8 @@ internal sealed class ScriptCalls(RedisClient client, LockAccess locks, bool isR
             return absent;
         if (!needsReply && !isOnLock && Atomic.TryDefer(client, request))
             return 0;
-        ValueTask<Reply> call =
-            needsReply && request.Name is "publish" or "spublish" ? PublishAsync(request) : Atomic.CallAsync(client, request);
-
-        // This is the script's own thread, and Lua cannot yield from every place.
-        Reply reply = call.IsCompleted ? call.Result : call.AsTask().GetAwaiter().GetResult();
+        Reply reply =
+            await (needsReply && request.Name is "publish" or "spublish" ? PublishAsync(request) : Atomic.CallAsync(client, request));
         return isOnLock ? locks.Filter(request, reply) : reply;
     }
 

@@ -50,7 +50,7 @@ internal static class ScriptCommands
             };
             try
             {
-                Reply reply = await scripts.Threads.RunAsync(run);
+                Reply reply = await scripts.Runner.RunAsync(run);
                 script.Forecast.Learn(keys, calls.Used);
                 return locks.Check(reply);
             }
@@ -93,7 +93,7 @@ internal static class ScriptCommands
                 await scripts.FlushAsync();
                 return Reply.Ok;
             case ("kill", 2):
-                int killed = scripts.Threads.KillAll();
+                int killed = await scripts.KillAsync();
                 client.Login.AuditChange("SCRIPT KILL", $"Scripts stopped: {killed}.");
                 return killed > 0 ? Reply.Ok : Reply.Error("NOTBUSY No scripts in execution right now.");
             default:

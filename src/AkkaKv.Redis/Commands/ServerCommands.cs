@@ -63,7 +63,7 @@ internal static class ServerCommands
         ("databases", RedisClient.Buckets.Count), ("timeout", 0), ("save", ""), ("appendonly", "yes"), ("maxmemory", 0),
         ("maxmemory-policy", InfoCommand.PolicyOf(node)), ("proto-max-bulk-len", node.Api.Limits.ValueBytesMax),
         (SlowThreshold, node.SlowLog.ThresholdMicros), ("slowlog-max-len", SlowLog.EntriesMax), (KeyspaceEvents, "KEg$lshztx"),
-        ("lua-time-limit", node.Scripts.Threads.Options.Timeout.TotalMilliseconds),
+        ("lua-time-limit", node.Scripts.Runner.Options.Timeout.TotalMilliseconds),
     ];
 
     private static Reply Time(RedisClient client, Request request)

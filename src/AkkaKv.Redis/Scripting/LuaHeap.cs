@@ -12,7 +12,7 @@ namespace AkkaKv.Redis.Scripting;
 internal sealed class LuaHeap(ScriptOptions options, StrongBox<long> sharedBytes, Func<bool> isLate, Action<long> onLargeString)
 {
     /// <summary>An ordinary script needs less, so other scripts cannot make it fail.</summary>
-    public const long OwnBytes = 4 << 20;
+    public const long OwnBytes = 2 << 20;
 
     private const int BlockOverheadBytes = 16;
     private const int LargeBlockBytes = 64 << 10;
@@ -25,14 +25,15 @@ internal sealed class LuaHeap(ScriptOptions options, StrongBox<long> sharedBytes
     /// <summary>False while managed code calls Lua: a refusal would make Lua jump over managed frames, which .NET does not allow.</summary>
     public bool MayRefuse { get; set; }
 
-    public bool IsFull => !HasRoomFor(0);
-
     public RedisException? Refusal => _refused is { } refused ? ErrorOf(refused.IsShared) : null;
 
-    public RedisException FullError => ErrorOf(isShared: Bytes <= options.MemoryBytesMax);
+    public bool HasRoomFor(long more) => Bytes + more <= OwnBytes
+        || (Bytes + more <= options.MemoryBytesMax && Volatile.Read(ref sharedBytes.Value) + more <= options.SharedBytesMax);
+
+    public RedisException ErrorFor(long more) => ErrorOf(isShared: Bytes + more <= options.MemoryBytesMax);
 
     /// <summary>A lua_Alloc. For a new block, the old size is a type code.</summary>
-    public unsafe nint Resize(nint unused, nint block, nuint oldSize, nuint newSize)
+    public unsafe nint Resize(nint block, nuint oldSize, nuint newSize)
     {
         long more = CostOf(newSize) - (block == 0 ? 0 : CostOf(oldSize));
         if (newSize == 0)
@@ -58,9 +59,6 @@ internal sealed class LuaHeap(ScriptOptions options, StrongBox<long> sharedBytes
     }
 
     private static long CostOf(nuint size) => size == 0 ? 0 : (long)Math.Min(size, uint.MaxValue) + BlockOverheadBytes;
-
-    private bool HasRoomFor(long more) => Bytes + more <= OwnBytes
-        || (Bytes + more <= options.MemoryBytesMax && Volatile.Read(ref sharedBytes.Value) + more <= options.SharedBytesMax);
 
     private void Count(long more)
     {

@@ -1,121 +1,178 @@
 using System.Runtime.CompilerServices;
-using System.Runtime.ExceptionServices;
+using System.Runtime.InteropServices;
 using System.Text;
 using AkkaKv.Commands.Protocol;
 using KeraLua;
+using static AkkaKv.Redis.Scripting.LuaInterop;
 
 namespace AkkaKv.Redis.Scripting;
 
-/// <summary>One state of Lua with the sandbox, for one thread. See ADR 100.</summary>
-/// <remarks>
-/// Lua raises errors by longjmp, which must not cross a managed frame. So managed code uses only raw access, and its allocations never
-/// fail. A host function returns true and its results, or false and a message that the Lua files of this folder raise. Once the run has a
-/// reason to stop, every host function fails, and so do the instruction hook and each pcall.
-/// </remarks>
+/// <summary>One state of Lua with the sandbox. It runs one script at a time, as a coroutine. See ADR 100.</summary>
+/// <remarks>Once a run has a reason to stop, every host function fails, and the hook suspends it. It is never resumed.</remarks>
 internal sealed class LuaInterpreter : IDisposable
 {
-    // The table that the modules share stays at the bottom of the stack.
+    // The main stack keeps the table that the modules share, and the coroutine of the runs.
     private const int Host = 1;
+    private const int Coroutine = 2;
 
-    private const int InstructionsPerCheckMax = 200;
-    private const int InstructionsPerCheckMin = 12;
-    private const long ComparedBytesPerCheck = 64 << 20;
+    // The script's number, KEYS and ARGV.
+    private const int RunArguments = 3;
 
     private static readonly (string Name, byte[] Source)[] Modules =
-        [.. "sandbox base string table math bit struct cjson cmsgpack redis".Split(' ').Select(static name => (name, SourceOf(name)))];
+    [
+        .. "sandbox base pairs string table math bit struct cjson cmsgpack redis".Split(' ').Select(static name => (name, SourceOf(name))),
+    ];
 
     private readonly ScriptOptions _options;
-    private readonly TimeProvider _clock;
-    private readonly LuaHeap _heap;
-    private readonly Lua _lua;
+    private readonly LuaLibraries _libraries;
+    private readonly LuaStack _lua;
 
-    // Native code holds pointers to these.
-    private readonly List<Delegate> _callbacks = [];
-    private readonly HashSet<string> _compiled = new(StringComparer.Ordinal);
-    private volatile ScriptRun? _run;
-    private volatile ScriptRun? _killed;
-    private Exception? _stop;
-    private long _startedAt;
+    // The numbers under which redis.lua keeps the scripts, by SHA-1.
+    private readonly Dictionary<string, int> _loaded = new(StringComparer.Ordinal);
+    private GCHandle<LuaLimits> _handle;
+    private LuaStack _coroutine;
+    private Stage _stage;
 
-    public LuaInterpreter(ScriptOptions options, TimeProvider clock, StrongBox<long> sharedBytes)
+    public unsafe LuaInterpreter(ScriptOptions options, TimeProvider clock, StrongBox<long> sharedBytes)
     {
-        (_options, _clock, _heap) = (options, clock, new LuaHeap(options, sharedBytes, IsLate, CheckMoreOften));
-        _startedAt = clock.GetTimestamp();
-        LuaAlloc allocate = _heap.Resize;
-        _callbacks.Add(allocate);
-        _lua = new Lua(allocate, 0);
-        _lua.OpenLibs();
-        _lua.NewTable();
-        _lua.PushLightUserData(0);
-        _lua.SetField(Host, "null");
-        _lua.PushInteger(InstructionsPerCheckMin);
-        _lua.SetField(Host, "instructions_per_check");
-        Register("check", static _ => { });
-        Register("call", lua => Call(lua, _run!.Call));
-        Register("call_unread", lua => Call(lua, _run!.CallUnread));
-        Register("allows", Allows);
-        Register("search", Search);
-        Register("sha1", static lua => lua.PushString(Script.ShaOf(lua.BytesAt(1))));
-        Register("translate", static lua => lua.PushBytes(LuaTranslator.Translate(lua.BytesAt(1))));
-        foreach ((string name, byte[] source) in Modules)
+        (_options, Limits) = (options, new LuaLimits(options, clock, sharedBytes, bytes => LuaHook.AllowFor(_coroutine, bytes)));
+        Commands = new LuaCommands(Limits, options.MessageBytesMax);
+        (_libraries, _handle) = (new LuaLibraries(Limits, Commands), new(Limits));
+        try
         {
-            LuaStatus status = _lua.LoadBuffer(source, $"={name}.lua", "t");
-            _lua.PushCopy(Host);
-            if (status != LuaStatus.OK || _lua.PCall(1, 0, 0) != LuaStatus.OK)
-                throw new InvalidOperationException($"The sandbox of scripts does not load: {_lua.ToString(Host + 1, false)}");
+            _lua = new LuaStack(lua_newstate(&Allocate, GCHandle<LuaLimits>.ToIntPtr(_handle)));
         }
+        catch (DllNotFoundException)
+        {
+            _handle.Dispose();
+            throw;
+        }
+
+        _lua.CreateTable(0, 0);
+        ReplaceCoroutine();
+        LoadSandbox();
     }
 
-    /// <inheritdoc cref="ScriptThreads.CompileAsync"/>
+    private enum Stage
+    {
+        /// <summary>The coroutine has no frames. Its stack has the value of the last script, until the reset.</summary>
+        Returned,
+
+        /// <summary>Its stack has the function and the arguments of a run.</summary>
+        Prepared,
+
+        /// <summary>It is suspended or has failed, and its stack must not be touched.</summary>
+        Started,
+    }
+
+    public LuaLimits Limits { get; }
+
+    public LuaCommands Commands { get; }
+
+    private LuaHeap Heap => Limits.Heap;
+
+    public bool CompilesQuickly(Script script) =>
+        script.Source.Length <= LuaTranslator.QuickBytesMax || script.Bytecode is not null || _loaded.ContainsKey(script.Sha);
+
+    /// <returns>OK, or the syntax error.</returns>
     public Reply Compile(Script script)
     {
-        _startedAt = _clock.GetTimestamp();
-        if (_compiled.Contains(script.Sha))
+        if (_loaded.ContainsKey(script.Sha))
             return Reply.Ok;
-        _lua.GetField(Host, "compile");
+        Limits.Begin(run: null);
+        byte[]? bytecode = script.Bytecode;
+        _lua.RawGetField(Host, bytecode is null ? "compile"u8 : "load_compiled"u8);
+        _lua.PushInteger(_loaded.Count + 1);
         _lua.PushString(script.Sha);
-        _lua.PushBytes(script.Body);
-        Reply reply = Invoke(arguments: 2, default);
-        if (!reply.IsError)
-            _compiled.Add(script.Sha);
-        return reply;
+        _lua.PushBytes(bytecode is null ? script.Body : bytecode);
+        RequireSuccess(_lua, Invoke(arguments: 3));
+        if (_lua.Type(-1) == LuaType.Table)
+            return PopReply(_lua, default);
+        if (bytecode is null)
+            script.KeepBytecode(_lua.BytesAt(-1));
+        _lua.Pop(1);
+        _loaded.Add(script.Sha, _loaded.Count + 1);
+        return Reply.Ok;
     }
 
-    /// <inheritdoc cref="ScriptThreads.RunAsync"/>
-    public Reply Run(ScriptRun run)
+    /// <summary>Call <see cref="TryReset"/> after the run, however it ends.</summary>
+    /// <exception cref="RedisException">The script does not compile.</exception>
+    public void Begin(ScriptRun run)
     {
-        Compile(run.Script).UnlessError();
-        _run = run;
-        _lua.SetHookCount(InstructionsPerCheckMax);
-        _lua.GetField(Host, "run");
-        _lua.PushString(run.Script.Sha);
+        if (!_loaded.TryGetValue(run.Script.Sha, out int number))
+        {
+            Compile(run.Script).UnlessError();
+            number = _loaded.Count;
+        }
+
+        Limits.Begin(run);
+        LuaHook.Install(_coroutine);
+        _coroutine.RawGetField(LuaStack.Registry, "run"u8);
+        _coroutine.PushInteger(number);
         PushList(run.Keys);
         PushList(run.Arguments);
-        return Invoke(arguments: 3, run.Resp);
+        _stage = Stage.Prepared;
     }
 
-    /// <summary>Stops the running script, from any thread.</summary>
-    public bool TryKill() => (_killed = _run) is not null;
+    /// <summary>Continues the run on this thread.</summary>
+    /// <param name="reply">The script's reply, which may be its error.</param>
+    /// <returns>False when the run waits for a command, or for a thread of its own.</returns>
+    /// <exception cref="RedisException">The script was stopped, so its writes must be discarded.</exception>
+    public bool TryFinish(out Reply reply)
+    {
+        reply = default;
+        Limits.Resume();
+        if (_stage != Stage.Returned)
+            Resume();
+        if (_stage != Stage.Returned)
+            return false;
+        Commands.RequireNoPending();
+        try
+        {
+            Limits.IsRepeatable = true;
+            _coroutine.SetTop(1);
+            _coroutine.PushCopy(1);
+            reply = PopReply(_coroutine, Limits.Run!.Resp);
+            return true;
+        }
+        catch (OperationCanceledException)
+        {
+            return false;
+        }
+    }
 
     /// <summary>Prepares the next run.</summary>
     /// <returns>False when this interpreter must be replaced. That also bounds its compiled scripts.</returns>
     public bool TryReset()
     {
-        (_run, _killed, _stop) = (null, null, null);
-        _lua.SetTop(Host);
-        if (_heap.Refusal is not null)
+        Limits.End();
+        Commands.Reset();
+        _libraries.Keys.Clear();
+        _lua.SetTop(Coroutine);
+        if (_stage == Stage.Returned)
+            _coroutine.SetTop(0);
+        else
+            ReplaceCoroutine();
+        if (Heap.Refusal is not null)
             return false;
-        if (_heap.Bytes <= LuaHeap.OwnBytes)
+        if (Heap.Bytes <= LuaHeap.OwnBytes)
             return true;
-        _lua.GarbageCollector(LuaGC.Collect, 0);
-        return _heap.Bytes <= LuaHeap.OwnBytes * 3 / 4;
+        _lua.CollectGarbage();
+        return Heap.Bytes <= LuaHeap.OwnBytes * 3 / 4;
     }
 
     public void Dispose()
     {
-        _lua.Dispose();
-        _callbacks.Clear();
+        if (!_handle.IsAllocated)
+            return;
+        lua_close(_lua.Handle);
+        _libraries.Dispose();
+        _handle.Dispose();
     }
+
+    [UnmanagedCallersOnly]
+    private static nint Allocate(nint limits, nint block, nuint oldSize, nuint newSize) =>
+        GCHandle<LuaLimits>.FromIntPtr(limits).Target.Heap.Resize(block, oldSize, newSize);
 
     private static byte[] SourceOf(string module)
     {
@@ -125,147 +182,72 @@ internal sealed class LuaInterpreter : IDisposable
         return source;
     }
 
-    // The function returns a reply, and the version of RESP that the script has chosen.
-    private Reply Invoke(int arguments, RespVersion resp)
+    private void LoadSandbox()
     {
-        _heap.MayRefuse = true;
-        LuaStatus status = _lua.PCall(arguments, 2, 0);
-        _heap.MayRefuse = false;
-        if (ReasonToStop() is { } reason)
-            ExceptionDispatchInfo.Throw(reason);
-        if (status != LuaStatus.OK)
-            throw new RedisException($"ERR the script has failed: {Encoding.UTF8.GetString(_lua.BytesAt(-1))}. Nothing was changed.");
-        var writer = new LuaReplyWriter(_lua, resp, hasBooleans: _lua.ToInteger(-1) == 3, _options.MessageBytesMax, RequireLimits);
-        _lua.Pop(1);
-        return writer.Pop();
-    }
-
-    // One instruction can compare two strings. Coroutines always have the lowest count.
-    private void CheckMoreOften(long stringBytes)
-    {
-        if (Math.Max(InstructionsPerCheckMin, ComparedBytesPerCheck / stringBytes) is var count && count < _lua.HookCount)
-            _lua.SetHookCount((int)count);
-    }
-
-    private bool IsLate() => _clock.GetElapsedTime(_startedAt) > _options.Timeout;
-
-    private Exception? ReasonToStop() => _stop ??=
-        IsLate() ? RedisException.TooMuchWork($"the script ran for more than {_options.Timeout.TotalMilliseconds} ms. Nothing was changed.")
-        : _killed is { } killed && ReferenceEquals(killed, _run) ? RedisException.TooMuchWork("Script killed by user with SCRIPT KILL...")
-        : _heap.Refusal;
-
-    private void RequireLimits(Lua lua)
-    {
-        if (ReasonToStop() is { } reason)
-            ExceptionDispatchInfo.Throw(reason);
-        if (!_heap.IsFull)
-            return;
-        lua.GarbageCollector(LuaGC.Collect, 0);
-        if (_heap.IsFull)
-            throw _heap.FullError;
-    }
-
-    /// <param name="function">Finds its arguments on the stack, followed by true, and pushes its results.</param>
-    private void Register(string name, Action<Lua> function)
-    {
-        LuaFunction callback = state => Serve(state == _lua.Handle ? _lua : Lua.FromIntPtr(state), function);
-        _callbacks.Add(callback);
-        _lua.PushCFunction(callback);
-        _lua.SetField(Host, name);
-    }
-
-    private int Serve(Lua lua, Action<Lua> function)
-    {
-        int arguments = lua.GetTop();
-        string message = "the script was stopped";
-        _heap.MayRefuse = false;
-        try
+        luaL_openlibs(_lua.Handle);
+        _lua.PushString("null");
+        _lua.PushNull();
+        _lua.RawSet(Host);
+        _lua.PushString("again");
+        _lua.PushAgain();
+        _lua.RawSet(Host);
+        _libraries.AddTo(_lua, Host);
+        foreach ((string name, byte[] source) in Modules)
         {
-            if (ReasonToStop() is null)
-            {
-                RequireLimits(lua);
-                lua.PushBoolean(true);
-                function(lua);
-                _heap.MayRefuse = true;
-                return lua.GetTop() - arguments;
-            }
-        }
-        catch (LuaException error)
-        {
-            message = error.Message;
-        }
-        catch (Exception failure)
-        {
-            // It must not cross native frames. Invoke throws it.
-            _stop ??= failure;
-        }
-
-        lua.SetTop(0);
-        lua.PushBoolean(false);
-        lua.PushString(message);
-        _heap.MayRefuse = true;
-        return 2;
-    }
-
-    // The arguments are the version of RESP and the parts of the command.
-    private void Call(Lua lua, Func<Request, RespVersion, Reply> run)
-    {
-        Reply reply = run(RequestOf(lua, first: 2), new RespVersion(lua.ToInteger(1) == 3));
-        new LuaReplyReader(lua, reply.Bytes.Span, RequireLimits).Push();
-    }
-
-    private void Allows(Lua lua) =>
-        lua.PushBoolean(_run!.Allows(RequestOf(lua, first: 1))
-            ?? throw new LuaException("Invalid command passed to redis.acl_check_cmd()"));
-
-    // The arguments are the subject, the pattern, the position from 1, and whether the pattern is plain text.
-    private void Search(Lua lua)
-    {
-        ReadOnlySpan<byte> subject = lua.BytesAt(1);
-        var pattern = new LuaPattern(subject, lua.BytesAt(2), () => RequireLimits(lua));
-        if (pattern.Search((int)Math.Clamp(lua.ToInteger(3) - 1, 0, subject.Length), isPlain: lua.ToBoolean(4)) is not var (start, end))
-            return;
-        if (!lua.CheckStack(2 + pattern.Captures.Count))
-            throw new LuaException("stack overflow");
-        lua.PushInteger(start + 1);
-        lua.PushInteger(end);
-        foreach ((int from, int length) in pattern.Captures)
-        {
-            if (length == LuaPattern.Position)
-                lua.PushInteger(from + 1);
-            else
-                lua.PushBytes(subject.Slice(from, length >= 0 ? length : throw new LuaException("unfinished capture")));
-            RequireLimits(lua);
+            LuaStatus status = luaL_loadbufferx(_lua.Handle, source, (nuint)source.Length, Encoding.ASCII.GetBytes($"={name}.lua\0"), 0);
+            if (status == LuaStatus.OK)
+                _lua.PushCopy(Host);
+            if (status != LuaStatus.OK || Invoke(arguments: 1) != LuaStatus.OK)
+                throw new InvalidOperationException($"The sandbox of scripts does not load: {Encoding.UTF8.GetString(_lua.BytesAt(-1))}");
+            _lua.Pop(1);
         }
     }
 
-    private Request RequestOf(Lua lua, int first)
+    private LuaStatus Invoke(int arguments)
     {
-        var parts = new byte[lua.GetTop() - first][];
-        long bytes = 0;
-        for (int at = 0; at < parts.Length; at++)
-        {
-            ReadOnlySpan<byte> part = lua.Type(first + at) switch
-            {
-                LuaType.String => lua.BytesAt(first + at),
-                LuaType.Number => Encoding.ASCII.GetBytes(LuaReplyWriter.TextOf(lua.ToNumber(first + at))),
-                _ => throw new LuaException("Lua redis lib command arguments must be strings or integers"),
-            };
-            if ((bytes += part.Length + Request.PartOverheadBytes) > _options.MessageBytesMax)
-                throw RedisException.TooMuchWork($"a command had more than {_options.MessageBytesMax} bytes. Nothing was changed.");
-            parts[at] = part.ToArray();
-        }
-
-        return parts.Length > 0 ? new(parts) : throw new LuaException("Please specify at least one argument for this redis lib call");
+        Heap.MayRefuse = true;
+        LuaStatus status = lua_pcallk(_lua.Handle, arguments, results: 1, handler: 0, context: 0, continuation: 0);
+        Heap.MayRefuse = false;
+        return status;
     }
+
+    private void ReplaceCoroutine()
+    {
+        _lua.SetTop(Coroutine - 1);
+        (_coroutine, _stage) = (new LuaStack(lua_newthread(_lua.Handle)), Stage.Returned);
+    }
+
+    private void Resume()
+    {
+        Heap.MayRefuse = true;
+        LuaStatus status = lua_resume(_coroutine.Handle, from: 0, _stage == Stage.Prepared ? RunArguments : 0, out _);
+        Heap.MayRefuse = false;
+        _stage = status == LuaStatus.OK ? Stage.Returned : Stage.Started;
+
+        // A stop waits for the running command, so that the caller's transaction is not in use when it aborts.
+        if (status == LuaStatus.Yield && Commands.HasPending)
+            Limits.MayContinue(_lua);
+        else
+            RequireSuccess(_coroutine, status);
+    }
+
+    private void RequireSuccess(LuaStack lua, LuaStatus status)
+    {
+        Limits.Require(_lua);
+        if (status is not (LuaStatus.OK or LuaStatus.Yield))
+            throw new RedisException($"ERR the script has failed: {Encoding.UTF8.GetString(lua.BytesAt(-1))}. Nothing was changed.");
+    }
+
+    private Reply PopReply(LuaStack lua, RespVersion resp) =>
+        new LuaReplyWriter(lua, resp, hasBooleans: Commands.Resp.IsThree, _options.MessageBytesMax, Limits, _libraries.Keys).Pop();
 
     private void PushList(byte[][] values)
     {
-        _lua.CreateTable(values.Length, 0);
+        _coroutine.CreateTable(values.Length, 0);
         for (int at = 0; at < values.Length; at++)
         {
-            _lua.PushBytes(values[at]);
-            _lua.RawSetInteger(-2, at + 1);
+            _coroutine.PushBytes(values[at]);
+            _coroutine.RawSetInteger(-2, at + 1);
         }
     }
 }

@@ -1,8 +1,7 @@
 namespace AkkaKv.Redis.Scripting;
 
 /// <summary>The patterns of Lua 5.1 (its manual, section 5.4.1). Lua's own matcher can backtrack for years, and no hook stops it.</summary>
-/// <param name="requireLimits">Throws when the script has no time left.</param>
-internal ref struct LuaPattern(ReadOnlySpan<byte> subject, ReadOnlySpan<byte> pattern, Action requireLimits)
+internal ref struct LuaPattern(ReadOnlySpan<byte> subject, ReadOnlySpan<byte> pattern, LuaStack lua, LuaLimits limits)
 {
     /// <summary>The length of the capture "()", which yields its position.</summary>
     public const int Position = -2;
@@ -58,6 +57,8 @@ internal ref struct LuaPattern(ReadOnlySpan<byte> subject, ReadOnlySpan<byte> pa
     {
         if (++_depth > DepthMax)
             throw new LuaException("pattern too complex");
+        if (_depth > LuaLimits.InlineDepthMax)
+            limits.RequireThread();
         while (at != NoMatch && item < _pattern.Length)
             (at, item) = MatchItem(at, item);
         _depth--;
@@ -219,6 +220,6 @@ internal ref struct LuaPattern(ReadOnlySpan<byte> subject, ReadOnlySpan<byte> pa
         if ((_steps += steps) < StepsPerCheck)
             return;
         _steps = 0;
-        requireLimits();
+        limits.Require(lua);
     }
 }

@@ -1,22 +1,16 @@
 using System.Globalization;
 using AkkaKv.Commands.Protocol;
-using KeraLua;
 
 namespace AkkaKv.Redis.Scripting;
 
 /// <summary>Makes a value of Lua from the reply of a command, by the conversion rules of Redis.</summary>
-/// <param name="requireLimits">Throws when the script has no memory or time left.</param>
-internal ref struct LuaReplyReader(Lua lua, ReadOnlySpan<byte> reply, Action<Lua> requireLimits)
+internal ref struct LuaReplyReader(LuaStack lua, ReadOnlySpan<byte> reply, LuaLimits limits)
 {
-    private const int ValuesPerCheck = 256;
-
     private ReadOnlySpan<byte> _rest = reply;
-    private int _values;
 
     public void Push()
     {
-        if (++_values % ValuesPerCheck == 0)
-            requireLimits(lua);
+        limits.Step(lua);
         if (!lua.CheckStack(4))
             throw new LuaException("stack overflow");
         char type = (char)_rest[0];

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text;
 using AkkaKv.Commands.Protocol;
 using KeraLua;
 
@@ -7,8 +5,7 @@ namespace AkkaKv.Redis.Scripting;
 
 /// <summary>Makes the reply of a script from its value, by the conversion rules of Redis.</summary>
 /// <param name="hasBooleans">The script has chosen RESP3, so false does not mean null.</param>
-/// <param name="requireLimits">Throws when the script has no time left. A small table may contain another one many times.</param>
-internal sealed class LuaReplyWriter(Lua lua, RespVersion resp, bool hasBooleans, int bytesMax, Action<Lua> requireLimits)
+internal sealed class LuaReplyWriter(LuaStack lua, RespVersion resp, bool hasBooleans, int bytesMax, LuaLimits limits, LuaKeys keys)
 {
     private const int DepthMax = 200;
 
@@ -16,9 +13,8 @@ internal sealed class LuaReplyWriter(Lua lua, RespVersion resp, bool hasBooleans
     private int _depth;
 
     /// <summary>As C prints it with %.17g.</summary>
-    public static string TextOf(double number) => double.IsNaN(number) ? "nan"
-        : double.IsInfinity(number) ? Score.Format(number)
-        : number.ToString("g17", CultureInfo.InvariantCulture);
+    public static ReadOnlySpan<byte> TextOf(double number, Span<byte> buffer) =>
+        double.IsNaN(number) ? "nan"u8 : LuaNumbers.Format(number, LuaNumbers.AllDigits, buffer);
 
     /// <summary>Takes the value from the top of the stack.</summary>
     /// <exception cref="RedisException">The reply is too large.</exception>
@@ -54,13 +50,14 @@ internal sealed class LuaReplyWriter(Lua lua, RespVersion resp, bool hasBooleans
 
     private void WriteTable(int table)
     {
-        requireLimits(lua);
+        // A small table may contain another one many times.
+        limits.Step(lua);
         if (TryPush(table, "err"u8, LuaType.String))
             WriteLine('-', TopText().TrimEnd("\r\n"u8));
         else if (TryPush(table, "ok"u8, LuaType.String))
             WriteLine('+', TopText());
         else if (TryPush(table, "double"u8, LuaType.Number))
-            WriteNumber(',', Encoding.ASCII.GetBytes(TextOf(lua.ToNumber(-1))));
+            WriteNumber(',', TextOf(lua.ToNumber(-1), stackalloc byte[LuaNumbers.TextBytesMax]));
         else if (TryPush(table, "big_number"u8, LuaType.String))
             WriteNumber('(', TopText());
         else if (TryPush(table, "map"u8, LuaType.Table))
@@ -89,17 +86,20 @@ internal sealed class LuaReplyWriter(Lua lua, RespVersion resp, bool hasBooleans
 
     private void WriteMap(int table, bool hasValues)
     {
-        int count = 0;
-        for (lua.PushNil(); lua.Next(table); count++)
-            lua.Pop(1);
+        (int first, int end) = keys.Sort(lua, table);
+        (int count, int top) = (end - first, lua.GetTop());
         _output.Header(!resp.IsThree ? '*' : hasValues ? '%' : '~', hasValues && !resp.IsThree ? 2 * count : count);
-        for (lua.PushNil(); lua.Next(table); lua.SetTop(table + 1))
+        for (int at = first; at < end; at++)
         {
+            keys.PushEntry(lua, table, at);
             lua.PushCopy(-2);
             Write();
             if (hasValues)
                 Write();
+            lua.SetTop(top);
         }
+
+        keys.Release(first);
     }
 
     private void WriteNumber(char type, ReadOnlySpan<byte> text)
@@ -122,8 +122,7 @@ internal sealed class LuaReplyWriter(Lua lua, RespVersion resp, bool hasBooleans
 
     private bool TryPush(int table, ReadOnlySpan<byte> field, LuaType type)
     {
-        lua.PushBytes(field);
-        if (lua.RawGet(table) == type)
+        if (lua.RawGetField(table, field) == type)
             return true;
         lua.Pop(1);
         return false;

@@ -6,10 +6,14 @@ namespace AkkaKv.Redis.Scripting;
 /// <remarks>
 /// Lua 5.1 has no integers, so each numeral becomes a float, and no product wraps around. Lua 5.4 would concatenate that as "5.0", so
 /// each operand of ".." passes through _TEXT. Only expressions and nesting are parsed; the compiler finds the syntax errors.
+/// The two versions round "%" differently, so it becomes a call of _MOD.
 /// A redis.call that is a statement passes through _UNREAD, so that the script need not wait for its reply.
 /// </remarks>
 internal sealed class LuaTranslator
 {
+    /// <summary>Longer sources are not compiled on an event loop.</summary>
+    public const int QuickBytesMax = 2 << 10;
+
     private const int DepthMax = 200;
 
     // The compiler's time is quadratic in the length of a chain of jumps, and no hook stops it.
@@ -87,13 +91,8 @@ internal sealed class LuaTranslator
         for (bool isOperand = false; ; isOperand = true)
         {
             (int first, bool isString) = (_output.Count + 1, _lexer.IsString);
-            CopyValue();
-            while (Token is "+" or "-" or "*" or "/" or "%" or "^")
-            {
+            for (CopyProduct(); Token is "+" or "-"; CopyProduct())
                 Copy();
-                CopyValue();
-            }
-
             int tokens = (_output.Count + 1 - first) / 2;
             if ((isOperand || Token == "..") && tokens > (isString ? 1 : 0))
                 Enclose(first, " _TEXT(");
@@ -103,6 +102,33 @@ internal sealed class LuaTranslator
                 return;
             Copy();
         }
+    }
+
+    private void CopyProduct()
+    {
+        (int first, int remainders) = (_output.Count + 1, 0);
+        CopyPower();
+        while (Token is "*" or "/" or "%")
+        {
+            int sign = _output.Count + 1;
+            Copy();
+            CopyPower();
+            if (_output[sign] != "%")
+                continue;
+            if (++remainders > DepthMax)
+                throw new LuaException("chunk has too many syntax levels");
+            _output[sign] = ",";
+
+            // The outer parentheses prevent a tail call, which would lose the line of an error.
+            Enclose(first, "_MOD(");
+            Enclose(first, "(");
+        }
+    }
+
+    private void CopyPower()
+    {
+        for (CopyValue(); Token == "^"; CopyValue())
+            Copy();
     }
 
     private void CopyValue()
@@ -131,7 +157,7 @@ internal sealed class LuaTranslator
 
     private void CopyCallsAndFields()
     {
-        // These libraries are written in Lua here. A tail call of them would lose the line that an error reports.
+        // These libraries are partly written in Lua here. A tail call of them would lose the line that an error reports.
         (int first, bool isTailCall) = (_output.Count + 1, _output[^1] == "return" && Token is "redis" or "cjson");
         (bool isStatement, int last) = (_mayBeginStatement, 0);
         do

@@ -42,6 +42,12 @@ internal sealed class Script
 
     public ReadOnlySpan<byte> Body => Source.AsSpan(_bodyStart);
 
+    /// <summary>From the first interpreter that compiled it, for the others. It never leaves the process: Lua trusts bytecode.</summary>
+    public byte[]? Bytecode { get; private set; }
+
+    /// <summary>The cache counts only the source, so code of an unusual size is not kept.</summary>
+    public void KeepBytecode(ReadOnlySpan<byte> code) => Bytecode = code.Length <= 512 + (3 * Source.Length) ? code.ToArray() : null;
+
 #pragma warning disable CA5350 // The protocol names scripts by SHA-1.
     public static string ShaOf(ReadOnlySpan<byte> source) => Convert.ToHexStringLower(SHA1.HashData(source));
 #pragma warning restore CA5350

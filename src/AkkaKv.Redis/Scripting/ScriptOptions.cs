@@ -14,6 +14,12 @@ internal sealed record ScriptOptions
     /// <summary>Of a script's reply, and of the arguments of one of its commands.</summary>
     public int MessageBytesMax { get; init; } = 16 << 20;
 
-    /// <summary>Further scripts wait. A thread spends most of its time waiting for keys, so there are more than processors.</summary>
+    /// <summary>A run that has worked for longer leaves its caller's thread. Its waits for commands do not count.</summary>
+    public TimeSpan InlineTimeMax { get; init; } = TimeSpan.FromMilliseconds(2);
+
+    /// <summary>Each has an interpreter. Further scripts wait.</summary>
+    public int RunsMax { get; init; } = 128;
+
+    /// <summary>For long runs. There are more than processors, so that a few endless scripts do not stop the other long ones.</summary>
     public int ThreadsMax { get; init; } = 32;
 }

@@ -1,141 +1,75 @@
 using System.Runtime.CompilerServices;
-using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Redis.Scripting;
 
-/// <summary>Runs scripts on threads of their own, so that endless ones take neither an event loop nor the thread pool.</summary>
-/// <remarks>Each thread has an interpreter. The last one used is used next, because it has compiled the script. Idle threads end.</remarks>
-internal sealed class ScriptThreads(ScriptOptions options, TimeProvider clock)
+/// <summary>Threads for long scripts, so that endless ones take neither an event loop nor the thread pool. Idle threads end.</summary>
+/// <remarks>A method that awaits this object continues on one of them.</remarks>
+internal sealed class ScriptThreads(int threadsMax) : INotifyCompletion
 {
-    // Lua nests at most 200 calls through C, and this folder has limits of the same kind.
-    private const int StackBytes = 4 << 20;
+    // For the deepest values and patterns that this folder allows.
+    private const int StackBytes = 8 << 20;
 
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly Lock _lock = new();
-    private readonly StrongBox<long> _sharedBytes = new();
-    private readonly List<Worker> _workers = [];
-    private readonly List<Worker> _idle = [];
+    // An interpreter has at most one continuation.
+    private readonly Queue<Action> _waiting = new();
+    private int _threads;
+    private int _idle;
 
-    // A connection has at most one job.
-    private readonly Queue<Job> _waiting = new();
+#pragma warning disable CA1822, MA0038, MA0041 // The compiler needs these on the instance.
+    public bool IsCompleted => false;
 
-    public ScriptOptions Options => options;
-
-    /// <returns>The script's reply, which may be its error.</returns>
-    /// <exception cref="RedisException">The script was stopped, so its writes must be discarded.</exception>
-    public Task<Reply> RunAsync(ScriptRun run) => Start(lua => lua.Run(run));
-
-    /// <returns>OK, or the syntax error.</returns>
-    public Task<Reply> CompileAsync(Script script) => Start(lua => lua.Compile(script));
-
-    /// <returns>The number of scripts that were running.</returns>
-    public int KillAll()
+    public void GetResult()
     {
-        lock (_lock)
-            return _workers.Count(static worker => worker.Interpreter?.TryKill() is true);
     }
+#pragma warning restore CA1822, MA0038, MA0041
 
-    private Task<Reply> Start(Func<LuaInterpreter, Reply> work)
+    public ScriptThreads GetAwaiter() => this;
+
+    public void OnCompleted(Action continuation)
     {
-        var job = new Job(work, new TaskCompletionSource<Reply>(TaskCreationOptions.RunContinuationsAsynchronously));
-        lock (_lock)
+        lock (_waiting)
         {
-            if (_idle is [.., var idle])
-            {
-                _idle.RemoveAt(_idle.Count - 1);
-                idle.Job = job;
-                idle.Signal.Set();
-            }
-            else if (_workers.Count < options.ThreadsMax)
-            {
-                var worker = new Worker { Job = job };
-                new Thread(() => Serve(worker), StackBytes) { IsBackground = true, Name = "akkakv-script" }.UnsafeStart();
-                _workers.Add(worker);
-            }
-            else
-            {
-                _waiting.Enqueue(job);
-            }
-        }
-
-        return job.Result.Task;
-    }
-
-    private void Serve(Worker worker)
-    {
-        using (worker)
-        {
-            while (NextJob(worker) is { } job)
-            {
-                Task<Reply> result = Run(worker, job);
-
-                // Before the reply, so that the client's next script finds this thread.
-                lock (_lock)
-                {
-                    worker.Job = _waiting.TryDequeue(out Job? next) ? next : null;
-                    if (worker.Job is null)
-                    {
-                        worker.Signal.Reset();
-                        _idle.Add(worker);
-                    }
-                }
-
-                job.Result.SetFromTask(result);
-            }
+            _waiting.Enqueue(continuation);
+            if (_waiting.Count <= _idle)
+                Monitor.Pulse(_waiting);
+            else if (_threads < threadsMax)
+                AddThread();
         }
     }
 
-    private Task<Reply> Run(Worker worker, Job job)
+    private void AddThread()
     {
         try
         {
-            return Task.FromResult(job.Work(worker.Interpreter ??= new LuaInterpreter(options, clock, _sharedBytes)));
+            new Thread(Serve, StackBytes) { IsBackground = true, Name = "akkakv-script" }.UnsafeStart();
+            _threads++;
         }
-        catch (DllNotFoundException)
+        catch (OutOfMemoryException)
         {
-            return Task.FromException<Reply>(new RedisException("ERR scripts need the library lua54, which does not load on this system"));
-        }
-        catch (Exception failure)
-        {
-            return Task.FromException<Reply>(failure);
-        }
-        finally
-        {
-            if (worker.Interpreter?.TryReset() is false)
-            {
-                worker.Interpreter.Dispose();
-                worker.Interpreter = null;
-            }
+            // The system has no thread left, and an exception of an awaiter would end the process.
+            if (_threads == 0)
+                _ = Task.Run(_waiting.Dequeue());
         }
     }
 
-    private Job? NextJob(Worker worker)
+    private void Serve()
     {
-        worker.Signal.Wait(IdleTimeout);
-        lock (_lock)
-        {
-            if (worker.Job is null && _idle.Remove(worker))
-                _workers.Remove(worker);
-            return worker.Job;
-        }
+        while (Take() is { } continuation)
+            continuation();
     }
 
-    private sealed record Job(Func<LuaInterpreter, Reply> Work, TaskCompletionSource<Reply> Result);
-
-    private sealed class Worker : IDisposable
+    private Action? Take()
     {
-        /// <summary>Set while there is a job.</summary>
-        public ManualResetEventSlim Signal { get; } = new(initialState: true, spinCount: 0);
-
-        public Job? Job { get; set; }
-
-        public LuaInterpreter? Interpreter { get; set; }
-
-        public void Dispose()
+        lock (_waiting)
         {
-            Signal.Dispose();
-            Interpreter?.Dispose();
+            _idle++;
+            for (bool isNeeded = true; isNeeded && _waiting.Count == 0;)
+                isNeeded = Monitor.Wait(_waiting, IdleTimeout);
+            _idle--;
+            if (!_waiting.TryDequeue(out Action? continuation))
+                _threads--;
+            return continuation;
         }
     }
 }

@@ -7,7 +7,7 @@ local environment = host.readonly(setmetatable(globals, {
 }))
 
 globals._G, globals._VERSION, globals._TEXT = environment, "Lua 5.1", text
-globals.error, globals.rawequal, globals.type = error, rawequal, type
+globals.error, globals.rawequal, globals.type, globals.tonumber = error, rawequal, type, host.to_number
 
 function globals.assert(...)
   local holds, message = ...
@@ -15,20 +15,9 @@ function globals.assert(...)
   return ...
 end
 
-function globals.next(list, key)
-  -- Lua 5.4 stores the key 1.0 as an integer, and next does not convert it.
-  return next(host.table(list, 1, "next"), math.type(key) and math.tointeger(key) or key)
-end
-
--- The contents of a view must not reach the script.
-function globals.pairs(list)
-  return rawequal(host.table(list, 1, "pairs"), list) and next or globals.next, list, nil
-end
-
 function globals.rawget(list, key) return rawget(host.table(list, 1, "rawget"), key) end
 function globals.rawset(list, key, value) return rawset(host.writable(list, 1, "rawset"), key, value) end
 function globals.select(index, ...) return select(index == "#" and index or integer(index, 1, "select"), ...) end
-function globals.tostring(value) return tostring(text(value)) end
 function globals.gcinfo() return collectgarbage("count") // 1 end
 
 local function next_raw(list, index)
@@ -41,12 +30,6 @@ function globals.ipairs(list)
   return ipairs(list)
 end
 
-function globals.tonumber(value, base)
-  if base == nil or base == 10 then return host.to_number(value) end
-  local digits = host.string(value, 1, "tonumber")
-  return host.to_number(tonumber(base == 16 and string.match(digits, "^0[xX](.*)") or digits, integer(base, 2, "tonumber")))
-end
-
 -- The settings of the collector would outlast the run.
 function globals.collectgarbage(option)
   host.require_limits()
@@ -55,8 +38,8 @@ function globals.collectgarbage(option)
 end
 
 function host.load(source, name)
-  local ok, translated = host.translate(source)
-  if not ok then return nil, translated end
+  local translated, message = host.translate(source)
+  if not translated then return nil, message end
   return load(translated, name, "t", environment)
 end
 
@@ -81,11 +64,32 @@ end
 
 function globals.pcall(...) return handled(message_of, pcall(...)) end
 
--- The real xpcall would run the handler inside the hook, where no hook stops it.
+-- The real xpcall would run the handler where the hook cannot yield.
 function globals.xpcall(action, handler) return handled(handler, pcall(action)) end
 
-local function create(action) return host.limit(coroutine.create(action)) end
-local function resume(...) return caught(coroutine.resume(...)) end
+-- A yield without this mark is for the host, and passes through all coroutines of the script.
+local OF_SCRIPT = {}
+local created = setmetatable({}, { __mode = "k" })
+
+local function create(action)
+  local thread = host.limit(coroutine.create(action))
+  created[thread] = true
+  return thread
+end
+
+local function resumed(thread, ok, ...)
+  if not ok or coroutine.status(thread) == "dead" then return caught(ok, ...) end
+  if ... == OF_SCRIPT then return ok, select(2, ...) end
+  coroutine.yield()
+  return resumed(thread, coroutine.resume(thread))
+end
+
+local function resume(thread, ...) return resumed(thread, coroutine.resume(thread, ...)) end
+
+local function running()
+  local thread = coroutine.running()
+  return created[thread] and thread
+end
 
 local function raised(ok, ...)
   if not ok then error(..., 0) end
@@ -96,10 +100,10 @@ globals.coroutine = host.readonly({
   create = create,
   resume = resume,
   status = coroutine.status,
-  yield = coroutine.yield,
-  running = function()
-    local thread, is_main = coroutine.running()
-    return not is_main and thread or nil
+  running = running,
+  yield = function(...)
+    if not running() then error("attempt to yield across metamethod/C-call boundary", 0) end
+    return coroutine.yield(OF_SCRIPT, ...)
   end,
   wrap = function(action)
     local thread = create(action)
@@ -137,9 +141,9 @@ function forwarders.__call(list, ...)
   return (handler_of(list, "__call") or fail("attempt to call a table value"))(list, ...)
 end
 
-function forwarders.__tostring(list)
-  local handler = handler_of(list, "__tostring")
-  return handler and text(handler(list)) or string.format("table: %p", list)
+function globals.tostring(value)
+  local handler = type(value) == "table" and handler_of(value, "__tostring")
+  return tostring(text(handler and handler(value) or value))
 end
 
 function forwarders.__eq(left, right)
@@ -153,10 +157,25 @@ function forwarders.__le(left, right)
   return not (right < left)
 end
 
-for event in string.gmatch("__add __sub __mul __div __mod __pow __unm __concat __lt", "%S+") do
+for event in string.gmatch("__add __sub __mul __div __pow __unm __concat __lt", "%S+") do
   forwarders[event] = function(left, right)
     return (handler_of(left, event) or handler_of(right, event) or fail("attempt to use a table without %s", event))(left, right)
   end
+end
+
+function host.operand(value)
+  return host.to_number(value) or fail("attempt to perform arithmetic on a %s value", type(value))
+end
+
+local mathtype = math.type
+
+function globals._MOD(left, right)
+  if not (mathtype(left) and mathtype(right)) then
+    local handler = handler_of(left, "__mod") or handler_of(right, "__mod")
+    if handler then return handler(left, right) end
+    left, right = host.operand(left), host.operand(right)
+  end
+  return left - left / right // 1 * right
 end
 
 function globals.getmetatable(value)

@@ -1,4 +1,4 @@
--- The table "redis", and the two functions that the host calls.
+-- The table "redis", and the functions that the host calls.
 local host = ...
 local globals = host.globals
 
@@ -10,27 +10,11 @@ local library = {
 
 local function failure(message) return { err = "ERR " .. message } end
 
-local function try_call(call, ...)
-  local ok, reply = call(host.state.resp, ...)
-  if ok then return reply end
-  host.require_limits()
-  return failure(reply)
-end
-
-function library.pcall(...) return try_call(host.call, ...) end
-
-local function raising(call)
-  return function(...)
-    local reply = try_call(call, ...)
-    if type(reply) == "table" and reply.err then error(reply) end
-    return reply
-  end
-end
-library.call = raising(host.call)
+local call, call_unread = host.call, host.call_unread
+library.call, library.pcall, library.acl_check_cmd = call, host.try_call, host.allows
 
 -- The translator passes it the function of a call whose result is dropped.
-local call_unread = raising(host.call_unread)
-function globals._UNREAD(callee) return rawequal(callee, library.call) and call_unread or callee end
+function globals._UNREAD(callee) return callee == call and call_unread or callee end
 
 function library.error_reply(message)
   if type(message) ~= "string" then return failure("wrong number or type of arguments") end
@@ -44,19 +28,13 @@ end
 
 function library.sha1hex(...)
   if select("#", ...) ~= 1 then error(failure("wrong number of arguments")) end
-  return host.results(host.sha1(host.text(...)))
+  return host.sha1(host.text(...))
 end
 
 function library.setresp(version)
   version = tonumber(version)
   if version ~= 2 and version ~= 3 then error(failure("RESP version must be 2 or 3.")) end
-  host.state.resp = version
-end
-
-function library.acl_check_cmd(...)
-  local ok, result = host.allows(...)
-  if not ok then error(failure(result)) end
-  return result
+  host.choose_resp(version == 3)
 end
 
 -- All effects are always replicated. The node's log is for operators, and holds no data of clients.
@@ -69,15 +47,21 @@ function library.breakpoint() return false end
 globals.redis = host.readonly(library)
 globals.server = globals.redis
 
-local compiled = {}
+-- By the numbers that the host gives the scripts.
+local scripts, hashes, running = {}, {}, nil
 
-function host.compile(sha, source)
+-- Returns the bytecode, or an error reply.
+function host.compile(number, sha, source)
   local script, message = host.load(source, "@user_script")
-  compiled[sha] = script
-  return script and { ok = "OK" } or failure("Error compiling script (new function): " .. message)
+  scripts[number], hashes[number] = script, sha
+  return script and string.dump(script) or failure("Error compiling script (new function): " .. message)
 end
 
--- It may run inside the hook, where no hook stops it. So it calls nothing of the script.
+function host.load_compiled(number, sha, bytecode)
+  scripts[number], hashes[number] = assert(load(bytecode, "@user_script", "b", globals._G)), sha
+end
+
+-- The hook cannot yield in a handler of errors. So it calls nothing of the script.
 local function describe(cause)
   local message = host.text(cause)
   if type(cause) == "table" then
@@ -86,16 +70,13 @@ local function describe(cause)
     message = "ERR " .. tostring(message)
   end
   if type(message) ~= "string" then message = "ERR unknown error" end
-  return { err = string.format("%s script: %s, on @user_script:%d.", message, host.state.sha, host.line()) }
+  return { err = string.format("%s script: %s, on @user_script:%d.", message, hashes[running], host.line()) }
 end
 
-function host.run(sha, keys, arguments)
-  local state = { sha = sha, resp = 2 }
-  host.state, globals.KEYS, globals.ARGV = state, keys, arguments
-  local ok, reply = xpcall(compiled[sha], describe)
+debug.getregistry().run = function(number, keys, arguments)
+  running, host.state, globals.KEYS, globals.ARGV = number, {}, keys, arguments
+  local ok, reply = xpcall(scripts[number], describe)
   host.state, globals.KEYS, globals.ARGV = nil
   if not ok and type(reply) ~= "table" then error(reply, 0) end
-  return reply, state.resp
+  return reply
 end
-
-host.limit(coroutine.running())

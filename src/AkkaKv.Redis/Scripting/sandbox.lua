@@ -1,9 +1,11 @@
 -- What the other modules share. They run in Lua 5.4 with its real libraries, and give scripts only what they put in host.globals.
 --
 -- The hook sees only instructions of Lua. So scripts get no function of C whose time is more than linear in the memory that it uses.
+-- It stops a script by a yield. So no function of C, except pcall, may call a script's function or metamethod.
 -- Methods of strings are those of the scripts; modules call string.sub(s), never s:sub().
 local host = ...
 local format, mathtype, modf, tointeger = string.format, math.type, math.modf, math.tointeger
+local type, text, to_number = type, host.text, host.to_number
 
 local FRAMES_SEARCHED_MAX = 20
 
@@ -30,28 +32,39 @@ local function fail(message, ...)
 end
 host.fail = fail
 
--- Takes the results of a host function.
-function host.results(ok, ...)
-  if not ok then fail("%s", ...) end
-  return ...
+-- A host function that fails puts its error here, and Lua closes this table when that function has returned.
+debug.getregistry().pending_error = setmetatable({ false }, {
+  __close = function(pending)
+    local cause = pending[1]
+    pending[1] = false
+    if type(cause) == "table" then error(cause) end
+    fail("%s", cause)
+  end,
+})
+
+-- A host function returns AGAIN when it needs the reply of a command, or another thread. The host resumes the run when it has that.
+local AGAIN, yield = host.again, coroutine.yield
+
+for name in string.gmatch("call call_unread try_call sorted_keys encode_json decode_json encode_message_pack", "%S+") do
+  local attempt = host[name]
+  host[name] = function(...)
+    local result = attempt(...)
+    if result ~= AGAIN then return result end
+    yield()
+    return attempt(...)
+  end
 end
 
-local check = host.check
-local function require_limits()
-  if not check() then error("the script was stopped", 0) end
+-- The same for those with several results. They have at most four arguments.
+for name in string.gmatch("search translate decode_message_pack", "%S+") do
+  local attempt = host[name]
+  local function results(a, b, c, d, ...)
+    if ... ~= AGAIN then return ... end
+    yield()
+    return attempt(a, b, c, d)
+  end
+  host[name] = function(a, b, c, d) return results(a, b, c, d, attempt(a, b, c, d)) end
 end
-host.require_limits = require_limits
-
-function host.limit(thread)
-  debug.sethook(thread, require_limits, "", host.instructions_per_check)
-  return thread
-end
-
-local function text(value)
-  if mathtype(value) then return format("%.14g", value) end
-  return value
-end
-host.text = text
 
 local function bad_type(value, position, name, expected)
   fail("bad argument #%d to '%s' (%s expected, got %s)", position, name, expected, type(value))
@@ -72,26 +85,13 @@ function host.writable(value, position, name)
   return host.table(value, position, name)
 end
 
-local NAMED_NUMBERS = { inf = math.huge, infinity = math.huge, nan = -(0 / 0) }
-
--- Always a float. As strtod, it reads "inf", which is a score.
-local function to_number(value)
-  local number = tonumber(value)
-  if number then return number * 1.0 end
-  if type(value) ~= "string" or #value > 16 then return nil end
-  local sign, word = string.match(string.lower(value), "^%s*([+-]?)(%a+)%s*$")
-  number = NAMED_NUMBERS[word]
-  return number and (sign == "-" and -number or number)
-end
-host.to_number = to_number
-
 function host.number(value, position, name)
   return to_number(value) or bad_type(value, position, name, "number")
 end
 
 -- Lua 5.1 truncates where Lua 5.4 refuses a fraction.
 function host.integer(value, position, name)
-  return tointeger(value) or tointeger((modf(host.number(value, position, name)))) or math.mininteger
+  return mathtype(value) and tointeger(value) or tointeger((modf(host.number(value, position, name)))) or math.mininteger
 end
 
 local function refuse_write()

@@ -1,6 +1,6 @@
 -- The string library of Lua 5.1. Patterns of scripts go to the host, whose matcher obeys the time limit.
 local host = ...
-local fail, integer, checked, results, search = host.fail, host.integer, host.string, host.results, host.search
+local fail, integer, checked, search = host.fail, host.integer, host.string, host.search
 local sub, find, format = string.sub, string.find, string.format
 local library = {}
 
@@ -29,19 +29,49 @@ function library.rep(s, count)
 end
 
 local QUOTED = { ['"'] = '\\"', ["\\"] = "\\\\", ["\n"] = "\\\n", ["\r"] = "\\r", ["\0"] = "\\000" }
-local CONVERSIONS = { s = checked }
-for letter in string.gmatch("cdiouxX", ".") do CONVERSIONS[letter] = integer end
+
+local function unsigned(value, position, name)
+  local number = host.number(value, position, name)
+  return number >= 2 ^ 64 and 0 or integer(number >= 2 ^ 63 and number - 2 ^ 64 or number, position, name)
+end
+
+local CONVERSIONS = { q = checked, s = checked, c = integer, d = integer, i = integer }
+for letter in string.gmatch("ouxX", ".") do CONVERSIONS[letter] = unsigned end
 for letter in string.gmatch("eEfgG", ".") do CONVERSIONS[letter] = host.number end
 
+-- C ignores these flags, and Lua 5.4 refuses them.
+local IGNORED_FLAGS = { s = "[+ #0]", c = "[+ #0]", d = "#", i = "#", u = "[+ #]", o = "[+ ]", x = "[+ ]", X = "[+ ]" }
+
+local function without_ignored_flags(option, letter)
+  local flags, width, precision = string.match(option, "^%%([-+ #0]*)(%d?%d?)(.*).$")
+  if #flags > 5 then fail("invalid format (repeated flags)") end
+  if precision ~= "" and not find(precision, "^%.%d?%d?$") then fail("invalid format (width or precision too long)") end
+  return "%" .. string.gsub(flags, IGNORED_FLAGS[letter] or "", "") .. width .. (letter == "c" and "" or precision) .. letter
+end
+
+local function before_zero(s) return find(s, "\0", 1, true) and string.match(s, "^[^\0]*") or s end
+
+-- Lua 5.1 passes all but long strings through sprintf, for which a zero byte ends a string.
+local function formatted(option, letter, value)
+  if letter == "q" then return '"' .. string.gsub(value, '["\\\n\r\0]', QUOTED) .. '"' end
+  if #option > 2 then option = without_ignored_flags(option, letter) end
+  if letter == "c" then return before_zero(format(option, value)) end
+  if letter ~= "s" then return format(option, value) end
+  return #value >= 100 and not find(option, ".", 1, true) and value or format(option, before_zero(value))
+end
+
 function library.format(...)
-  local values, at = { ... }, 1
-  return (string.gsub(checked(values[1], 1, "format"), "(%%[-+ #%d.]*(.?))", function(option, letter)
-    if option == "%%" then return "%" end
-    at = at + 1
-    if letter == "q" then return '"' .. string.gsub(checked(values[at], at, "format"), '["\\\n\r\0]', QUOTED) .. '"' end
-    local convert = CONVERSIONS[letter] or fail("invalid option '%%%s' to 'format'", letter)
-    return format(option, convert(values[at], at, "format"))
-  end))
+  local values, at, pieces = { ... }, 1, {}
+  for plain, option, letter in string.gmatch(checked(values[1], 1, "format"), "([^%%]*)(%%?[-+ #%d.]*(.?))") do
+    local piece = letter
+    if option ~= "" and option ~= "%%" then
+      at = at + 1
+      local convert = CONVERSIONS[letter] or fail("invalid option '%%%s' to 'format'", letter)
+      piece = formatted(option, letter, convert(values[at], at, "format"))
+    end
+    pieces[#pieces + 1] = plain .. piece
+  end
+  return table.concat(pieces)
 end
 
 local function start_of(s, position, name)
@@ -60,12 +90,12 @@ end
 
 function library.find(s, pattern, position, is_plain)
   s, pattern = checked(s, 1, "find"), checked(pattern, 2, "find")
-  return or_nil(results(search(s, pattern, start_of(s, position, "find"), is_plain or not find(pattern, "[$^*+?.([%%-]"))))
+  return or_nil(search(s, pattern, start_of(s, position, "find"), is_plain or not find(pattern, "[$^*+?.([%%-]")))
 end
 
 function library.match(s, pattern, position)
   s = checked(s, 1, "match")
-  return captures(s, results(search(s, checked(pattern, 2, "match"), start_of(s, position, "match"), false)))
+  return captures(s, search(s, checked(pattern, 2, "match"), start_of(s, position, "match"), false))
 end
 
 function library.gmatch(s, pattern)
@@ -76,7 +106,7 @@ function library.gmatch(s, pattern)
     return captures(s, first, last, ...)
   end
   return function()
-    if position <= #s + 1 then return advance(results(search(s, pattern, position, false))) end
+    if position <= #s + 1 then return advance(search(s, pattern, position, false)) end
   end
 end
 library.gfind = library.gmatch
@@ -88,11 +118,12 @@ local function replacer_of(replacement)
   replacement = checked(replacement, 3, "gsub")
   if not find(replacement, "%", 1, true) then return function() return replacement end end
   return function(...)
-    local values = { ... }
-    return string.gsub(replacement, "%%(.)", function(letter)
+    local values, pieces = { ... }, {}
+    for plain, escape, letter in string.gmatch(replacement, "([^%%]*)(%%?)(.?)") do
       local index = tonumber(letter)
-      return index and (values[index + 1] or fail("invalid capture index")) or letter
-    end)
+      pieces[#pieces + 1] = plain .. (index and (values[index + 1] or fail("invalid capture index")) or letter == "" and escape or letter)
+    end
+    return table.concat(pieces)
   end
 end
 
@@ -109,14 +140,12 @@ function library.gsub(s, pattern, replacement, limit)
     count, copied, position = count + 1, last, math.max(first, last) + 1
     return position <= #s + 1
   end
-  while count < limit and take(results(search(s, pattern, position, false))) do end
+  while count < limit and take(search(s, pattern, position, false)) do end
   return table.concat(pieces) .. sub(s, copied + 1), count
 end
 
 -- Arithmetic on strings, as in ARGV[1] * ARGV[2], must yield floats too.
-local function operand(value)
-  return host.to_number(value) or fail("attempt to perform arithmetic on a %s value", type(value))
-end
+local operand = host.operand
 
 debug.setmetatable("", {
   __index = library,
@@ -124,7 +153,6 @@ debug.setmetatable("", {
   __sub = function(left, right) return operand(left) - operand(right) end,
   __mul = function(left, right) return operand(left) * operand(right) end,
   __div = function(left, right) return operand(left) / operand(right) end,
-  __mod = function(left, right) return operand(left) % operand(right) end,
   __pow = function(left, right) return operand(left) ^ operand(right) end,
   __unm = function(value) return -operand(value) end,
 })

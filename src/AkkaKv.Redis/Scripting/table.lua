@@ -50,13 +50,44 @@ function library.concat(list, separator, first, last)
   return table.concat(texts, separator and host.string(separator, 2, "concat"))
 end
 
--- Each comparison runs instructions, so the hook can stop a sort.
-function library.sort(list, precedes)
-  table.sort(writable(list, 1, "sort"), function(left, right)
-    if precedes then return precedes(left, right) end
-    return left < right
-  end)
+local function is_less(left, right) return left < right end
+
+local function partition(list, low, high, middle, precedes)
+  local pivot, left, right = list[middle], low, high - 1
+  list[middle], list[right] = list[right], pivot
+  while true do
+    repeat left = left + 1 until not precedes(list[left], pivot) or left > high and host.fail("invalid order function for sorting")
+    repeat right = right - 1 until not precedes(pivot, list[right]) or right < low and host.fail("invalid order function for sorting")
+    if right < left then break end
+    list[left], list[right] = list[right], list[left]
+  end
+  list[left], list[high - 1] = list[high - 1], list[left]
+  return left
 end
+
+local function order_two(list, first, second, precedes)
+  if not precedes(list[second], list[first]) then return false end
+  list[first], list[second] = list[second], list[first]
+  return true
+end
+
+-- Quicksort with the median of three, so that equal elements end where they do in Lua 5.1. Lua 5.4 draws some pivots from the clock.
+local function sort(list, low, high, precedes)
+  if high <= low then return end
+  local middle = (low + high) // 2
+  order_two(list, low, high, precedes)
+  if middle > low and not order_two(list, low, middle, precedes) then order_two(list, middle, high, precedes) end
+  if high - low < 3 then return end
+  middle = partition(list, low, high, middle, precedes)
+  if middle - low < high - middle then
+    sort(list, low, middle - 1, precedes)
+    return sort(list, middle + 1, high, precedes)
+  end
+  sort(list, middle + 1, high, precedes)
+  return sort(list, low, middle - 1, precedes)
+end
+
+function library.sort(list, precedes) sort(list, 1, #writable(list, 1, "sort"), precedes or is_less) end
 
 function library.getn(list) return #readable(list, 1, "getn") end
 
@@ -68,7 +99,7 @@ function library.maxn(list)
   return largest
 end
 
-for name, iterate in next, { foreach = pairs, foreachi = ipairs } do
+for name, iterate in next, { foreach = host.globals.pairs, foreachi = ipairs } do
   library[name] = function(list, visit)
     for key, value in iterate(readable(list, 1, name)) do
       local result = visit(key, value)
@@ -81,7 +112,10 @@ function host.globals.unpack(list, first, last)
   list = readable(list, 1, "unpack")
   first, last = first and integer(first, 2, "unpack") or 1, last and integer(last, 3, "unpack") or #list
   if last - first >= UNPACKED_MAX then host.fail("too many results to unpack") end
-  return table.unpack(list, first, last)
+  if not getmetatable(list) then return table.unpack(list, first, last) end
+  local values = {}
+  for at = first, last do values[at] = rawget(list, at) end
+  return table.unpack(values, first, last)
 end
 
 host.globals.table = host.readonly(library)

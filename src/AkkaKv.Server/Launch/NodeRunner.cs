@@ -26,7 +26,9 @@ namespace AkkaKv.Server.Launch;
 /// </summary>
 internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, TextWriter errors)
 {
-    private readonly RedisFacade _redis = new(options.Node.RedisClusterEndpoint);
+    private readonly RedisFacade _redis =
+        new(options.Node.RedisClusterEndpoint) { ScriptTimeout = TimeSpan.FromMilliseconds(options.Limits.ScriptTimeoutMillis) };
+
     private readonly SystemdService? _systemd = SystemdService.OfProcess(errors);
     private volatile INodePeers? _peers;
     private volatile ISocketPoller? _poller;

@@ -8,7 +8,7 @@ public sealed class ScriptLimitTests
 {
     private static readonly ScriptOptions Small = new() { MemoryBytesMax = 8 << 20, MessageBytesMax = 1 << 20, ThreadsMax = 2 };
 
-    private ScriptThreads _threads = new(Small, new SteppingClock(TimeSpan.Zero));
+    private ScriptRunner _runner = new(Small, new SteppingClock(TimeSpan.Zero));
     private Func<Reply> _call = () => Reply.Ok;
 
     [Theory]
@@ -24,11 +24,14 @@ public sealed class ScriptLimitTests
     [InlineData("local s = ('x'):rep(2e6) for i = 1, 2000 do local _ = s < s end")]
     [InlineData("table.insert({}, -2^60, 1)")]
     [InlineData("table.sort({1, 2}, function() while true do end end)")]
+    [InlineData("tostring(setmetatable({}, {__tostring = function() while true do end end}))")]
+    [InlineData("local function f() while true do end end local t = setmetatable({}, {__index = f, __tostring = f}) unpack(t, 1, 2) pcall(assert, false, t) f()")]
+    [InlineData("local t = {} for i = 1, 60 do t = {t, t} end pcall(cjson.encode, t)")]
     [InlineData("loadstring('while true do end')()")]
     [InlineData("local t = {} for i = 1, 60 do t = {t, t} end return t")]
     public async Task An_endless_script_is_stopped(string source)
     {
-        _threads = new(Small, new SteppingClock(Small.Timeout / 100));
+        _runner = new(Small, new SteppingClock(Small.Timeout / 100));
 
         await ShouldStopAsync(source, "ran for more than 5000 ms");
     }
@@ -40,6 +43,9 @@ public sealed class ScriptLimitTests
     [InlineData("local t = {} while true do pcall(function() t[#t + 1] = ('x'):rep(1e5) end) end", "of memory")]
     [InlineData("local t = {} while true do t[#t + 1] = redis.pcall('get', 'large') end", "of memory")]
     [InlineData("local t = {('x'):rep(1e4)} for i = 1, 60 do t = {t, t} end return cjson.encode(t)", "of memory")]
+    [InlineData("local t = {} for i = 1, 20000 do t['k' .. i] = t end return cjson.encode(t)", "of memory")]
+    [InlineData("local t = {} for i = 1, 9 do t[i] = t end t[1] = ('x'):rep(1e4) return cmsgpack.pack(t)", "of memory")]
+    [InlineData("pcall(cjson.decode, '[' .. ('[1],'):rep(2e5) .. '1]')", "of memory")]
     [InlineData("local function f() return 1 + f() end return f()", "of memory")]
     [InlineData("local t = {} t[1] = t return t", "the reply of a script")]
     [InlineData("local s = ('x'):rep(1e6) return {s, s}", "the reply of a script")]
@@ -61,7 +67,7 @@ public sealed class ScriptLimitTests
     public async Task All_scripts_share_a_limit_of_memory()
     {
         const string Large = "local s = ('x'):rep(1e6) local t = {} for i = 1, 5 do t[i] = s .. i end return redis.call('ping')";
-        _threads = new(Small with { SharedBytesMax = 3 << 20 }, new SteppingClock(TimeSpan.Zero));
+        _runner = new(Small with { SharedBytesMax = 5 << 20 }, new SteppingClock(TimeSpan.Zero));
         _call = () => Should.Throw<RedisException>(() => RunAsync(Large)).Reply;
 
         (await RunAsync(Large)).ShouldStartWith("-BUSY");
@@ -73,6 +79,7 @@ public sealed class ScriptLimitTests
     [Fact]
     public async Task Other_scripts_run_beside_an_endless_one_until_it_is_killed()
     {
+        _runner = new(Small with { Timeout = TimeSpan.MaxValue }, new SteppingClock(Small.InlineTimeMax * 2));
         var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _call = () => started.TrySetResult() ? 1 : 0;
         Task endless = ShouldStopAsync("redis.call('ping') while true do end", "SCRIPT KILL");
@@ -80,7 +87,7 @@ public sealed class ScriptLimitTests
 
         (await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => RunAsync("return 1")))).ShouldAllBe(reply => reply == ":1");
 
-        _threads.KillAll().ShouldBe(1);
+        _runner.KillLongRuns().ShouldBe(1);
         await endless;
     }
 
@@ -114,7 +121,7 @@ public sealed class ScriptLimitTests
     [Fact]
     public async Task Scripts_see_no_files_and_no_process() =>
         (await RunAsync("local t = {} for name in pairs(_G) do t[#t + 1] = name end table.sort(t) return {ok = table.concat(t, ' ')}")).ShouldBe(
-            "+ARGV KEYS _G _TEXT _UNREAD _VERSION assert bit cjson cmsgpack collectgarbage coroutine error gcinfo getmetatable ipairs loadstring math next "
+            "+ARGV KEYS _G _MOD _TEXT _UNREAD _VERSION assert bit cjson cmsgpack collectgarbage coroutine error gcinfo getmetatable ipairs loadstring math next "
             + "pairs pcall rawequal rawget rawset redis select server setmetatable string struct table tonumber tostring type unpack xpcall");
 
     [Fact]
@@ -124,7 +131,7 @@ public sealed class ScriptLimitTests
         var random = new Random(1);
         IEnumerable<string> drawn = Enumerable.Range(0, 1000).Select(_ => "until " + string.Concat(random.GetItems(tokens, 6)));
         foreach (string source in drawn.Append(new string('(', 100_000)).Append("return 1" + string.Concat(Enumerable.Repeat(" or x", 20_000))))
-            (await _threads.CompileAsync(ScriptOf(source))).Text.ShouldStartWith("ERR Error compiling script", Case.Sensitive, source);
+            (await _runner.CompileAsync(ScriptOf(source))).Text.ShouldStartWith("ERR Error compiling script", Case.Sensitive, source);
     }
 
     [Fact]
@@ -148,17 +155,7 @@ public sealed class ScriptLimitTests
 
     private async Task<string> RunAsync(string source)
     {
-        var run = new ScriptRun(ScriptOf(source), [], [], default) { Call = (_, _) => _call(), Allows = _ => true };
-        return Encoding.UTF8.GetString((await _threads.RunAsync(run).WaitAsync(TimeSpan.FromSeconds(30))).Bytes.Span).TrimEnd();
-    }
-
-    /// <summary>Advances whenever it is read, so a script is late after a number of checks.</summary>
-    private sealed class SteppingClock(TimeSpan step) : TimeProvider
-    {
-        private long _ticks;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Interlocked.Add(ref _ticks, step.Ticks);
+        var run = new ScriptRun(ScriptOf(source), [], [], default) { Call = (_, _) => new(_call()), Allows = _ => true };
+        return Encoding.UTF8.GetString((await _runner.RunAsync(run).AsTask().WaitAsync(TimeSpan.FromSeconds(30))).Bytes.Span).TrimEnd();
     }
 }

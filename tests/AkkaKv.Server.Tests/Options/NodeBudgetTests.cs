@@ -40,7 +40,9 @@ public class NodeBudgetTests
     public void A_large_machine_does_not_raise_the_limits_without_end()
     {
         (Large.RequestBytes, Large.ResponseBytes, Large.ObjectBytes).ShouldBe((64L << 20, 256L << 20, 48 << 20));
-        (Large.Requests, Large.Connections, Large.PeerConnections).ShouldBe((1024, 1024, 1024));
+        (Large.Requests, Large.Connections, Large.PeerConnections).ShouldBe((1024, 10_000, 1024));
+        (Large with { Files = 20_000 }).Connections.ShouldBe(10_000);
+        (Large with { MemoryBytes = 256 << 20 }).Connections.ShouldBe(1024);
     }
 
     [Fact]

@@ -1,0 +1,59 @@
+using AkkaKv.Commands.Protocol;
+
+namespace AkkaKv.Redis.Scripting;
+
+/// <summary>Runs a script on its caller's thread, which may be an event loop. A long one moves to a thread of its own.</summary>
+/// <remarks>A script that waits for a command has no thread. It continues on the one that completes the command.</remarks>
+internal sealed class ScriptRunner(ScriptOptions options, TimeProvider clock)
+{
+    private readonly InterpreterPool _interpreters = new(options, clock);
+    private readonly ScriptThreads _threads = new(options.ThreadsMax);
+
+    public ScriptOptions Options => options;
+
+    /// <returns>The script's reply, which may be its error.</returns>
+    /// <exception cref="RedisException">The script was stopped, so its writes must be discarded.</exception>
+    public async ValueTask<Reply> RunAsync(ScriptRun run)
+    {
+        LuaInterpreter lua = await _interpreters.TakeAsync();
+        try
+        {
+            if (!lua.CompilesQuickly(run.Script))
+                await _threads;
+            lua.Begin(run);
+            Reply reply;
+            while (!lua.TryFinish(out reply))
+            {
+                if (lua.Commands.TakePending() is { } command)
+                    lua.Commands.Complete(await command);
+                if (lua.Limits.IsLong)
+                    await _threads;
+            }
+
+            return reply;
+        }
+        finally
+        {
+            _interpreters.Return(lua);
+        }
+    }
+
+    /// <returns>OK, or the syntax error.</returns>
+    public async ValueTask<Reply> CompileAsync(Script script)
+    {
+        LuaInterpreter lua = await _interpreters.TakeAsync();
+        try
+        {
+            if (!lua.CompilesQuickly(script))
+                await _threads;
+            return lua.Compile(script);
+        }
+        finally
+        {
+            _interpreters.Return(lua);
+        }
+    }
+
+    /// <inheritdoc cref="InterpreterPool.KillLongRuns"/>
+    public int KillLongRuns() => _interpreters.KillLongRuns();
+}
