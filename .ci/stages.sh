@@ -6,7 +6,7 @@ source .ci/tools.sh
 export CI=true DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 
 ci_stages=(lint build dependencies quick-tests packages compat ci-tests fresh-seeds)
-extra_stages=(site introductions deploy full-tests fixed-seeds ordered-seeds)
+extra_stages=(site introductions deploy full-tests fixed-seeds)
 declare -A simulators=()
 
 run_stage() {
@@ -44,12 +44,11 @@ run_tier() {
 
 # Arguments: the stage, and a prefix for the command. Fresh seeds follow from the commit, so a repeated run begins with the same ones.
 start_simulator() {
-  local first=1 minutes=5 workload=()
+  local first=1 minutes=10
   [ -z "${simulators[$1]:-}" ] || return 0
   if [ "$1" = fresh-seeds ]; then first=$((16#$(git rev-parse HEAD | cut -c 1-8))) minutes=1; fi
-  if [ "$1" = ordered-seeds ]; then workload=(--ordered --expiry --structures --pages --transfers --buckets --listings --batches --operations 20 --ids never); fi
   echo "The simulator begins with seed $first; its progress is in $results/$1.log."
-  timeout 65m "${@:2}" dotnet run -c Release --no-build --project src/AkkaKv.Simulation -- "${workload[@]}" \
+  timeout 65m "${@:2}" dotnet run -c Release --no-build --project src/AkkaKv.Simulation -- \
     --first "$first" --processor-minutes "${AKKAKV_SIMULATION_MINUTES:-$minutes}" --minutes 60 >"$results/$1.log" 2>&1 &
   simulators[$1]=$!
 }

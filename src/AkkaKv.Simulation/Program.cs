@@ -15,7 +15,7 @@ catch (UsageException error)
 }
 
 static int Run(SweepOptions options) =>
-    options.Replay is { } seed ? Replay(options.Run with { Seed = seed }, options.Tell) : Sweep(options);
+    options.Replay is { } seed ? Replay(options.Draw.Of(seed), options.Tell) : Sweep(options);
 
 static int Replay(SimulationOptions options, string? tell)
 {

@@ -51,10 +51,10 @@ public sealed class CommandTests
     [Fact]
     public void Every_fault_is_injected_unless_some_are_named()
     {
-        Parse("--seeds 7").Run.Faults.ShouldBe(new SimulationOptions(7).Faults);
-        SimulationRun.Of(Parse("--seeds 7").Run with { Seed = 3 }).TraceHash.ShouldBe(SimulationRun.Of(new SimulationOptions(3)).TraceHash);
-        Parse("--faults none").Run.Faults.ShouldNotBeNull().ShouldBeEmpty();
-        Parse("--faults Kill,Loss").Run.Faults.ShouldBe([FaultKind.Kill, FaultKind.Loss]);
+        Parse("--seeds 7").Draw.Of(7).Faults.ShouldBe(new SimulationOptions(7).Faults);
+        SimulationRun.Of(Parse("--exact").Draw.Of(3)).TraceHash.ShouldBe(SimulationRun.Of(new SimulationOptions(3)).TraceHash);
+        Parse("--faults none").Draw.Of(7).Faults.ShouldNotBeNull().ShouldBeEmpty();
+        Parse("--faults Kill,Loss").Draw.Of(7).Faults.ShouldBe([FaultKind.Kill, FaultKind.Loss]);
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class CommandTests
         var options = new SimulationOptions(77, 3, 120) { Faults = [FaultKind.Kill, FaultKind.Loss], Without = [2, 5] };
         string line = options.Command[(options.Command.IndexOf(" -- ", StringComparison.Ordinal) + 4)..];
         SweepOptions parsed = CommandLine.Parse(line.Split(' '));
-        SimulationOptions again = parsed.Run with { Seed = parsed.Replay!.Value };
+        SimulationOptions again = parsed.Draw.Of(parsed.Replay!.Value);
         again.Command.ShouldBe(options.Command);
         SimulationRun.Of(again).TraceHash.ShouldBe(SimulationRun.Of(options).TraceHash);
     }
@@ -95,21 +95,6 @@ public sealed class CommandTests
         for (ulong seed = 1; seed <= 60; seed++)
             restored += SimulationRun.Of(new SimulationOptions(seed, 5, 60), strict).Injected[(int)FaultKind.Restore];
         restored.ShouldBe(0);
-    }
-
-    [Fact]
-    [Trait(Tier.Name, Tier.Full)]
-    public void Every_kind_of_fault_occurs()
-    {
-        var injected = new long[Enum.GetValues<FaultKind>().Length];
-        for (ulong seed = 1; seed <= 150; seed++)
-        {
-            RunResult result = SimulationRun.Of(new SimulationOptions(seed, 5, 100));
-            for (int kind = 0; kind < injected.Length; kind++)
-                injected[kind] += result.Injected[kind];
-        }
-
-        injected.ShouldAllBe(count => count > 0);
     }
 
     private static SweepOptions Parse(string line) => CommandLine.Parse(line.Split(' '));

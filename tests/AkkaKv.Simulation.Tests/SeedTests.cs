@@ -20,7 +20,7 @@ public sealed class SeedTests(ITestOutputHelper output)
         var failures = new List<string>();
         Parallel.For(1L, seeds + 1, seed =>
         {
-            RunResult result = SimulationRun.Of(new SimulationOptions((ulong)seed));
+            RunResult result = SimulationRun.Of(new SeedDraw().Of((ulong)seed));
             if (result.Violation is null)
                 return;
             lock (failures)
@@ -69,7 +69,8 @@ public sealed class SeedTests(ITestOutputHelper output)
         {
             string command = File.ReadLines(path).First(line => line.StartsWith("replay: ", StringComparison.Ordinal))["replay: ".Length..];
             SweepOptions options = CommandLine.Parse(command.Split(' '));
-            RunResult result = SimulationRun.Of(options.Run with { Seed = options.Replay!.Value });
+            options.Draw.IsExact.ShouldBeTrue(path);
+            RunResult result = SimulationRun.Of(options.Draw.Of(options.Replay!.Value));
             output.WriteLine($"{Path.GetFileNameWithoutExtension(path)}: {result.Events} events");
             result.Violation.ShouldBeNull(result.Violation is null ? null : $"{path}: {FailureReport.Of(result)}");
         }

@@ -24,7 +24,7 @@ internal sealed class FormatChecker(SimWorld world) : IWorldObserver
     // A disk may be lost later, so it is read whenever the topology actor acts.
     public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
     {
-        if (from.Role != ActorRole.Topology || _haveAllowed.Count == 0 || _checked.Active == FormatLevels.Newest)
+        if (from.Role != ActorRole.Topology || _haveAllowed.Count == 0 || _checked.Active == world.Shape.LastFormats)
             return;
         FormatLevel stored = StoredConfiguration.Of(process.Store)?.Formats.Required ?? FormatLevel.None;
         if (stored > _requiredByDirectory.GetValueOrDefault(process.Node.StoreId))

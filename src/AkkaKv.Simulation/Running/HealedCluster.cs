@@ -41,12 +41,7 @@ internal sealed class HealedCluster(
     {
         faults.Heal();
         Settle();
-        Require(
-            world.RunUntil(() => AllUp() && network.IsWhole, world.Now + (10 * Second)), "nodes and connections did not come back in 10 s");
-        world.RunUntil(static () => false, world.Now + (Second / 100));
-        Require(
-            world.RunUntil(() => reachability.AllBelieve(world.Members), world.Now + (10 * Second)),
-                "10 s after healing somebody was still believed unreachable");
+        AwaitConnections();
         Require(world.RunUntil(IsQuiet, world.Now + (30 * Second)), "requests were still under way 30 s after healing");
         HealRecords();
         if (world.Shape.RepairsItself)
@@ -84,6 +79,23 @@ internal sealed class HealedCluster(
         if (world is { Violation: null, Shape.StoresAreItsOwn: true })
             new ScanInspection(world).Run();
         return world.Violation is null;
+    }
+
+    /// <summary>Ends the faults that a check has added.</summary>
+    public void Reconnect()
+    {
+        network.Heal();
+        AwaitConnections();
+    }
+
+    private void AwaitConnections()
+    {
+        Require(
+            world.RunUntil(() => AllUp() && network.IsWhole, world.Now + (10 * Second)), "nodes and connections did not come back in 10 s");
+        world.RunUntil(static () => false, world.Now + (Second / 100));
+        Require(
+            world.RunUntil(() => reachability.AllBelieve(world.Members), world.Now + (10 * Second)),
+                "10 s after healing somebody was still believed unreachable");
     }
 
     // Scrubs find the damaged records that no request reads.

@@ -161,6 +161,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
 
         // A primary with clients of its own is not replaced, so the other end of the link must reach it.
         var busy = new OrderedCalls(world, "log", merges: false) { Through = owners[0] };
+        bool isCut = true;
         KeepBusy();
         foreach (SimNode node in world.Members.Concat(world.Members))
         {
@@ -168,7 +169,14 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
             End(_log, "append #,", triesMax: 3);
         }
 
-        void KeepBusy() => busy.Run("getex", () => world.After(Second / 4, KeepBusy));
+        isCut = false;
+
+        void KeepBusy()
+        {
+            if (isCut)
+                busy.Run("getex", () => world.After(Second / 4, KeepBusy));
+        }
+
 
         SimLink Link(int sender, int receiver) => network.Link(sender, receiver);
     }

@@ -53,7 +53,7 @@ internal sealed class SeedSweep(SweepOptions options)
     {
         while (TryTake(out ulong seed))
         {
-            RunResult result = SimulationRun.Of(options.Run with { Seed = seed });
+            RunResult result = SimulationRun.Of(options.Draw.Of(seed));
             if (options.TwiceEvery > 0 && seed % (ulong)options.TwiceEvery == 0)
                 result = CompareWithSecond(result);
             lock (_gate)

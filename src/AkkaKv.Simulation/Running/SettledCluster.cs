@@ -68,7 +68,7 @@ internal sealed class SettledCluster(SimWorld world)
                 return $"{node.Id} is known by the directory {member.StoreId:x}, but has {node.StoreId:x}";
         }
 
-        return MayRaiseFormats(newest) && newest.Formats.Active < FormatLevels.Newest ? "the format level has not risen" : null;
+        return MayRaiseFormats(newest) && newest.Formats.Active < world.Shape.LastFormats ? "the format level has not risen" : null;
     }
 
     // Without a majority of the recorded directories nothing can be decided.

@@ -59,6 +59,15 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Clients send several reads and writes at once.</summary>
     public bool Batches { get; init; }
 
+    /// <summary>No queue is so short that it refuses requests without a fault.</summary>
+    public bool Roomy { get; init; }
+
+    /// <summary>Leaves out the drills that write and restore a backup.</summary>
+    public bool NoRestore { get; init; }
+
+    /// <summary>The most event loops of a process; null for 1 to 3.</summary>
+    public int? Loops { get; init; }
+
     /// <summary>The format levels that the nodes allow.</summary>
     public FormatScenario Formats { get; init; }
 
@@ -71,7 +80,7 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
         get
         {
             string command =
-                $"dotnet run -c Release --project src/AkkaKv.Simulation -- --replay {Seed} --nodes {Nodes} --operations {Operations}";
+                $"dotnet run -c Release --project src/AkkaKv.Simulation -- --replay {Seed} --exact --nodes {Nodes} --operations {Operations}";
             if (Faults.Count < Enum.GetValues<FaultKind>().Length)
                 command += $" --faults {(Faults.Count == 0 ? "none" : string.Join(',', Faults))}";
             if (Changes != Occurrence.Sometimes)
@@ -80,28 +89,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
                 command += $" --ids {Ids.ToString().ToLowerInvariant()}";
             if (Formats != FormatScenario.Held)
                 command += $" --formats {Formats.ToString().ToLowerInvariant()}";
-            if (Structures)
-                command += " --structures";
-            if (Pages)
-                command += " --pages";
-            if (Strong)
-                command += " --strong";
-            if (Transfers)
-                command += " --transfers";
-            if (Expiry)
-                command += " --expiry";
-            if (Ordered)
-                command += NoWatches ? " --ordered --no-watches" : " --ordered";
-            if (Buckets)
-                command += " --buckets";
-            if (Resize)
-                command += " --resize";
-            if (Encryption)
-                command += " --encryption";
-            if (Listings)
-                command += " --listings";
-            if (Batches)
-                command += " --batches";
+            if (Loops is not null)
+                command += $" --loops {Loops}";
+            command += string.Concat(RunFlag.All.Where(flag => flag.IsSet(this)).Select(static flag => " " + flag.Name));
             return Without.Count == 0 ? command : $"{command} --without {string.Join(',', Without)}";
         }
     }

@@ -85,6 +85,9 @@ public sealed class SimulationRun
         return shape with
         {
             Watches = options is { Ordered: true, NoWatches: false },
+            LoopsMax = options.Loops ?? shape.LoopsMax,
+            PendingBytesMax = options.Roomy ? 1 << 20 : shape.PendingBytesMax,
+            UnderWayMax = options.Roomy ? 16_384 : shape.UnderWayMax,
             HasTinyPages = options.Pages,
             Lists = options.Listings,
             Batches = options.Batches,
@@ -138,19 +141,22 @@ public sealed class SimulationRun
             _ordered?.Check();
             if (_options.Pages)
                 new PageChecker(_world).Check();
-            if (!_world.Shape.Strong)
-                RunDrills();
+            RunDrills();
         }
 
         return ResultOf(evidence?.NewThenOld ?? 0, evidence?.SessionMisses ?? 0);
     }
 
-    // They use no strong keys.
     private void RunDrills()
     {
+        // The last checks of these workloads cut links and restart nodes.
+        if (_ordered is not null || _transfers is not null)
+            _healed.Reconnect();
         new IdRevival(_world).Run();
         new SilenceDrill(_world, _network, _checkers.Reachability).Run();
         new DeclaredDeadDrill(_world).Run();
+        if (_options.NoRestore)
+            return;
         new BackupCrashDrill(_world, _backups.Checkpoints).Run();
         new RestoreDrill(_world).Run();
     }

@@ -19,9 +19,9 @@ internal sealed class SweepArguments
         Minutes("--processor-minutes", "Stop after so many minutes of processor time for each worker, however busy the machine is.");
 
     private readonly Option<bool> _soak = CheckedOption.Flag("--soak", "Run until stopped; report failures and continue.");
-    private readonly Option<long> _nodes = CheckedOption.Whole("--nodes", "S", "The nodes of each cluster, 1 to 32.", 1, 32, 5);
-    private readonly Option<long> _operations =
-        CheckedOption.Whole("--operations", "K", "The client operations of each run.", 1, 1_000_000, 500);
+    private readonly Option<int?> _nodes = Count("--nodes", "S", "The nodes of each cluster. Default: 3 to 7.", 32);
+    private readonly Option<int?> _loops = Count("--loops", "L", "The most event loops of a node. Default: 1 to 4.", 16);
+    private readonly Option<int?> _operations = Count("--operations", "K", "The plain reads and writes of each run.", 1_000_000);
 
     private readonly Option<FaultKind[]?> _faults = CheckedOption.Of(
         "--faults",
@@ -35,31 +35,14 @@ internal sealed class SweepArguments
     private readonly Option<Occurrence?> _ids =
         When("--ids", "Whether clients ask for unique ids: always, never or sometimes (the default).");
 
-    private readonly Option<bool> _structures = CheckedOption.Flag("--structures", "Further clients update structured values.");
-
-    private readonly Option<bool> _buckets = CheckedOption.Flag("--buckets", "Buckets are emptied while members are away.");
-    private readonly Option<bool> _pages = CheckedOption.Flag("--pages", "Structured values have tiny pages.");
-
-    private readonly Option<bool> _resize = CheckedOption.Flag("--resize", "Operators change N as well as the members.");
-    private readonly Option<bool> _strong = CheckedOption.Flag("--strong", "Further clients use strong keys and a lock.");
-
-    private readonly Option<bool> _expiry = CheckedOption.Flag("--expiry", "Values expire by the cluster's time, and become markers.");
-
-    private readonly Option<bool> _ordered = CheckedOption.Flag("--ordered", "Further clients send commands and conditional puts.");
-
-    private readonly Option<bool> _transfers = CheckedOption.Flag("--transfers", "Further clients move money in transactions.");
-
-    private readonly Option<bool> _noWatches = CheckedOption.Flag("--no-watches", "Leaves out the watchers that --ordered adds.");
-
-    private readonly Option<bool> _listings = CheckedOption.Flag("--listings", "Clients list keys, and some reads wait for the disk.");
-    private readonly Option<bool> _batches = CheckedOption.Flag("--batches", "Clients send several reads and writes at once.");
-    private readonly Option<bool> _encryption = CheckedOption.Flag("--encryption", "Nodes encrypt their values and rotate their keys.");
+    private readonly Option<bool>[] _flags = [.. RunFlag.All.Select(static flag => CheckedOption.Flag(flag.Name, flag.Description))];
+    private readonly Option<bool> _exact = CheckedOption.Flag("--exact", "The seed adds no flag, and draws neither nodes nor level.");
 
     private readonly Option<FormatScenario?> _formats = CheckedOption.Of<FormatScenario?>(
         "--formats",
         "WHICH",
-        "The format level: held at 1 (the default), the newest, or an upgrade under faults from 1 or from the previous.",
-        "held, newest, upgrade or previous",
+        "The format level: held at 1, the second, the newest, or an upgrade under faults from 1 or from the previous.",
+        "held, second, newest, upgrade or previous",
         text => NameOf<FormatScenario>(text));
 
     private readonly Option<int[]?> _without = CheckedOption.Of(
@@ -79,9 +62,8 @@ internal sealed class SweepArguments
     {
         Option[] all =
         [
-            _seeds, _buckets, _listings, _batches, _pages, _resize, _noWatches,
-            _first, _minutes, _processorMinutes, _soak, _nodes, _operations, _faults, _changes, _ids, _structures, _without,
-            _workers, _twiceEvery, _noShrink, _replay, _tell, _strong, _transfers, _expiry, _ordered, _encryption, _formats,
+            _seeds, _first, _minutes, _processorMinutes, _soak, _workers, _twiceEvery, _noShrink, _replay, _tell,
+            _exact, _nodes, _loops, _operations, _formats, _faults, _without, _changes, _ids, .. _flags,
         ];
         foreach (Option option in all)
             command.Options.Add(option);
@@ -102,35 +84,39 @@ internal sealed class SweepArguments
             TwiceEvery = (int)parse.GetValue(_twiceEvery),
             Shrinks = !parse.GetValue(_noShrink),
             Tell = parse.GetValue(_tell),
-            Run = ReadRun(parse),
+            Draw = new SeedDraw
+            {
+                Given = ReadRun(parse),
+                Nodes = parse.GetValue(_nodes),
+                Operations = parse.GetValue(_operations),
+                Formats = parse.GetValue(_formats),
+                IsExact = parse.GetValue(_exact),
+            },
         };
     }
 
     private SimulationOptions ReadRun(ParseResult parse)
     {
-        var run = new SimulationOptions(0, (int)parse.GetValue(_nodes), (int)parse.GetValue(_operations))
+        var run = new SimulationOptions(0)
         {
             Changes = parse.GetValue(_changes) ?? Occurrence.Sometimes,
-            Buckets = parse.GetValue(_buckets),
-            Resize = parse.GetValue(_resize),
             Ids = parse.GetValue(_ids) ?? Occurrence.Sometimes,
-            Pages = parse.GetValue(_pages),
-            Structures = parse.GetValue(_structures),
-            Strong = parse.GetValue(_strong),
-            Transfers = parse.GetValue(_transfers),
-            Expiry = parse.GetValue(_expiry),
-            Ordered = parse.GetValue(_ordered),
-            NoWatches = parse.GetValue(_noWatches),
-            Listings = parse.GetValue(_listings),
-            Batches = parse.GetValue(_batches),
-            Encryption = parse.GetValue(_encryption),
-            Formats = parse.GetValue(_formats) ?? FormatScenario.Held,
+            Loops = parse.GetValue(_loops),
             Without = parse.GetValue(_without) ?? [],
         };
+        foreach ((RunFlag flag, Option<bool> option) in RunFlag.All.Zip(_flags))
+            run = flag.With(run, parse.GetValue(option));
 
         // An array option that is not given has an empty value, which would mean no faults.
         return parse.IsGiven(_faults) ? run with { Faults = parse.GetValue(_faults)! } : run;
     }
+
+    private static Option<int?> Count(string name, string value, string description, int max) => CheckedOption.Of<int?>(
+        name,
+        value,
+        description,
+        $"a whole number from 1 to {max}",
+        text => int.TryParse(text, CultureInfo.InvariantCulture, out int count) && count >= 1 && count <= max ? count : null);
 
     private static Option<double?> Minutes(string name, string description) => CheckedOption.Of<double?>(
         name,

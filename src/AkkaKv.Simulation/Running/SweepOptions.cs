@@ -30,5 +30,5 @@ internal sealed record SweepOptions
     /// </summary>
     public string? Tell { get; init; }
 
-    public SimulationOptions Run { get; init; } = new(0);
+    public SeedDraw Draw { get; init; } = new();
 }

@@ -9,6 +9,7 @@ internal sealed class SweepSummary
 {
     private readonly long[] _faults = new long[Enum.GetValues<FaultKind>().Length];
     private readonly long[] _counted = new long[Enum.GetValues<Counter>().Length];
+    private readonly SortedDictionary<string, long> _drawn = new(StringComparer.Ordinal);
     private long _seeds;
     private long _failures;
     private long _operations;
@@ -43,6 +44,10 @@ internal sealed class SweepSummary
     public void Add(RunResult result)
     {
         _seeds++;
+        SimulationOptions run = result.Options;
+        string[] sizes = [$"--nodes {run.Nodes}", $"--formats {run.Formats}", $"--changes {run.Changes}", $"--ids {run.Ids}"];
+        foreach (string choice in RunFlag.All.Where(flag => flag.IsSet(run)).Select(static flag => flag.Name).Concat(sizes))
+            _drawn[choice] = _drawn.GetValueOrDefault(choice) + 1;
         _failures += result.Violation is null ? 0 : 1;
         _operations += result.Counts.Operations;
         _succeeded += result.Counts.Succeeded;
@@ -90,6 +95,7 @@ internal sealed class SweepSummary
             $"{_events} events; {_lostDisks} disks lost; {_orders} orders of operators taken, {_changes} changes of members ended, " +
             $"{_livingDead} nodes declared dead that lived; {_compactions} compactions; {RunTwice} seeds run twice; " +
             $"trace hash {_hash:x16}");
+        text.AppendLine("seeds with: " + string.Join(", ", _drawn.Select(static one => $"{one.Key.ToLowerInvariant()} ({one.Value})")));
         if (_buckets != default)
             text.AppendLine($"buckets: {_buckets.Emptyings} emptyings; {_buckets.Kept} later writes found at the end");
         if (_watches != default)

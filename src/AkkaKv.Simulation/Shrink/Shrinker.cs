@@ -19,7 +19,7 @@ public sealed class Shrinker(Func<SimulationOptions, RunResult> run, int triesMa
         _smallest = failed;
         bool smaller = true;
         while (smaller && _tries < triesMax)
-            smaller = DropChanges() | DropIds() | DropKinds() | DropFaults() | DropOperations() | DropNodes();
+            smaller = DropFlags() | DropChanges() | DropIds() | DropKinds() | DropFaults() | DropOperations() | DropNodes();
         return _smallest;
     }
 
@@ -27,6 +27,18 @@ public sealed class Shrinker(Func<SimulationOptions, RunResult> run, int triesMa
         _smallest.Options.Changes != Occurrence.Never && Try(_smallest.Options with { Changes = Occurrence.Never });
 
     private bool DropIds() => _smallest.Options.Ids != Occurrence.Never && Try(_smallest.Options with { Ids = Occurrence.Never });
+
+    private bool DropFlags()
+    {
+        bool smaller = false;
+        foreach (RunFlag flag in RunFlag.All)
+        {
+            bool leavesOut = flag.Name.StartsWith("--no-", StringComparison.Ordinal);
+            smaller |= flag.IsSet(_smallest.Options) != leavesOut && Try(flag.With(_smallest.Options, leavesOut));
+        }
+
+        return smaller;
+    }
 
     private bool DropKinds()
     {

@@ -38,6 +38,9 @@ internal sealed class ConfigurationHistory
     public IReadOnlyList<RingMember> Deciders =>
         _known.TryGetValue(Newest.Epoch - 1, out ClusterConfiguration? before) ? before.Members : Newest.Members;
 
+    /// <summary>The machines of the newest configuration.</summary>
+    public IReadOnlyList<SimNode> Members { get; private set; } = [];
+
     /// <summary>The ring of the newest configuration.</summary>
     public RingSnapshot Ring { get; private set; }
 
@@ -81,6 +84,7 @@ internal sealed class ConfigurationHistory
             return;
         Changes += Newest.Phase != TopologyPhase.Settled && configuration.Phase == TopologyPhase.Settled ? 1 : 0;
         Newest = configuration;
+        Members = MembersOf(Newest);
         Ring = RingSnapshot.Of(configuration.Ring);
         foreach (NodeId gone in configuration.Gone)
             _declaredDead.Add(SimNode.IndexOf(gone));
@@ -96,6 +100,7 @@ internal sealed class ConfigurationHistory
         RingTopology founding = _world.Founding;
         RingMember[] members = [.. founding.Members.OrderBy(static member => member.Node)];
         Newest = new ClusterConfiguration(1, 0, founding.Partitions, founding.ReplicaCount, members);
+        Members = MembersOf(Newest);
         Ring = RingSnapshot.Of(Newest.Ring);
     }
 

@@ -14,4 +14,7 @@ public enum FormatScenario
 
     /// <summary>As <see cref="Upgrade"/>, but from the level of the previous release, so the level rises while terms are held.</summary>
     Previous,
+
+    /// <summary>Level 2 throughout.</summary>
+    Second,
 }

@@ -87,7 +87,7 @@ internal sealed class SimWorld
     public IEnumerable<SimNode> Deployed => Nodes.Where(static node => node.IsDeployed);
 
     /// <summary>The members of the newest adopted configuration, in the order of the machines.</summary>
-    public IReadOnlyList<SimNode> Members => Line.MembersOf(Line.Newest);
+    public IReadOnlyList<SimNode> Members => Line.Members;
 
     /// <summary>The newest adopted ring.</summary>
     public RingSnapshot Ring => Line.Ring;

@@ -98,8 +98,12 @@ internal sealed record WorldShape
     {
         FormatScenario.Newest => FormatLevels.Newest,
         FormatScenario.Previous => FormatLevels.Previous,
+        FormatScenario.Second => FormatLevel.OrderedWrites,
         _ => FormatLevel.Baseline,
     };
+
+    /// <summary>The level that all processes allow in the end.</summary>
+    public FormatLevel LastFormats => Formats is FormatScenario.Held or FormatScenario.Second ? FirstFormats : FormatLevels.Newest;
 
     /// <summary>Values expire by the cluster's time, and markers replace them.</summary>
     public bool FreesExpired { get; init; }

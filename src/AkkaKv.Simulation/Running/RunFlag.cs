@@ -1,0 +1,45 @@
+namespace AkkaKv.Simulation.Running;
+
+/// <summary>A switch of a run. The command line, the draw, the reduction and the report all use this table.</summary>
+/// <param name="Chance">The share of seeds that draw it. With all workloads at once, each would mostly wait for the others' faults.</param>
+/// <param name="NeedsOrder">It does not exist at format level 1.</param>
+internal sealed record RunFlag(
+    string Name,
+    double Chance,
+    bool NeedsOrder,
+    Func<SimulationOptions, bool> IsSet,
+    Func<SimulationOptions, bool, SimulationOptions> With,
+    string Description)
+{
+    public static IReadOnlyList<RunFlag> All { get; } =
+    [
+        new("--structures", 0.2, NeedsOrder: false, run => run.Structures, (run, on) => run with { Structures = on },
+            "Further clients update structured values."),
+        new("--pages", 0.2, NeedsOrder: true, run => run.Pages, (run, on) => run with { Pages = on },
+            "Structured values have tiny pages."),
+        new("--strong", 0.2, NeedsOrder: false, run => run.Strong, (run, on) => run with { Strong = on },
+            "Further clients use strong keys and a lock."),
+        new("--transfers", 0.8, NeedsOrder: true, run => run.Transfers, (run, on) => run with { Transfers = on },
+            "Further clients run transactions, and commands on their keys."),
+        new("--expiry", 0.6, NeedsOrder: true, run => run.Expiry, (run, on) => run with { Expiry = on },
+            "Values expire by the cluster's time, and become markers."),
+        new("--ordered", 0.35, NeedsOrder: true, run => run.Ordered, (run, on) => run with { Ordered = on },
+            "Further clients send commands and conditional puts."),
+        new("--no-watches", 0.6, NeedsOrder: true, run => run.NoWatches, (run, on) => run with { NoWatches = on },
+            "Leaves out the watchers that --ordered adds."),
+        new("--buckets", 0.15, NeedsOrder: true, run => run.Buckets, (run, on) => run with { Buckets = on },
+            "Buckets are emptied while members are away."),
+        new("--resize", 0.1, NeedsOrder: true, run => run.Resize, (run, on) => run with { Resize = on },
+            "Operators change N as well as the members."),
+        new("--encryption", 0.1, NeedsOrder: false, run => run.Encryption, (run, on) => run with { Encryption = on },
+            "Nodes encrypt their values and rotate their keys."),
+        new("--listings", 0.25, NeedsOrder: false, run => run.Listings, (run, on) => run with { Listings = on },
+            "Clients list keys, and some reads wait for the disk."),
+        new("--batches", 0.25, NeedsOrder: false, run => run.Batches, (run, on) => run with { Batches = on },
+            "Clients send several reads and writes at once."),
+        new("--roomy", 0.6, NeedsOrder: false, run => run.Roomy, (run, on) => run with { Roomy = on },
+            "No queue is so short that it refuses requests without a fault."),
+        new("--no-restore", 0.85, NeedsOrder: false, run => run.NoRestore, (run, on) => run with { NoRestore = on },
+            "Leaves out the drills that write and restore a backup."),
+    ];
+}
