@@ -12,7 +12,7 @@ public enum QuorumMode
 
 /// <summary>How a write to an ordinary bucket relates to the other writes of its key. See docs/concepts/guarantees.md.</summary>
 /// <remarks>
-/// An ordered write needs the cluster's N, R + W &gt; N, and a majority of the key's owners. Without them it still succeeds, and a
+/// An ordered write needs the cluster's N and a majority of the key's owners. Without them it still succeeds, and a
 /// concurrent write becomes its sibling.
 /// </remarks>
 public enum WriteOrder
@@ -74,6 +74,9 @@ public sealed record RequestOptions(int? N = null, int? R = null, int? W = null,
 
     /// <summary>A read leaves out the JSON of a structured value, and sets <see cref="Sibling.Entries"/>.</summary>
     internal bool ForCommands { get; init; }
+
+    /// <summary>A command of Redis or memcached reads, so the bucket's <see cref="WithoutMajority"/> applies.</summary>
+    internal bool IsCommand { get; init; }
 
     /// <summary>All defaults.</summary>
     public static RequestOptions Default { get; } = new();

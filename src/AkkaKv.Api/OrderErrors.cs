@@ -15,6 +15,11 @@ internal static class OrderErrors
         "Too few owners of the key can vote, so the result of this command could be lost. Nothing was changed. Retry when they are back.",
         Retryable: true);
 
+    public static KvError ReadUnconfirmed() => new(
+        KvErrorCode.QuorumNotReached,
+        "No majority of the key's owners confirmed the value, so it could be outdated. Retry.",
+        Retryable: true);
+
     public static KvError NotBegun() => new(
         KvErrorCode.QuorumNotReached,
         "No primary of the key began the write in time. Nothing was changed. Retry.",

@@ -24,11 +24,14 @@ internal record struct PipelinedCommand(byte[] Key, byte[][] Parts)
 /// <summary>Runs commands of Redis and memcached at the primary of their key.</summary>
 internal interface ICommandStore
 {
-    /// <summary>False when commands that do not merge run without a majority too, at the risk of their results.</summary>
-    bool NeedsMajority { get; }
-
-    /// <summary>False for quorums that allow no order, and until all members are upgraded.</summary>
+    /// <summary>False for a bucket with its own N, and until the members are upgraded.</summary>
     bool Orders(string bucket, RequestOptions options);
+
+    /// <summary>False also where a read of one key asks only one replica.</summary>
+    bool OrdersReads(string bucket, RequestOptions options);
+
+    /// <summary>True where the user has chosen that all commands run without a majority, at the risk of their results.</summary>
+    bool AllowsUnordered(string bucket, RequestOptions options);
 
     /// <summary>The least number of nodes that have an acknowledged write.</summary>
     int CopiesOf(string bucket, RequestOptions options);

@@ -27,7 +27,10 @@ public readonly record struct NamedQuorum(byte R, byte W);
 
 /// <summary>A bucket's settings for requests that name none; null takes the cluster's.</summary>
 /// <param name="LastWriteWins">Each write and delete replaces all values that its coordinating replica holds.</param>
-public sealed record BucketDefaults(int? N = null, int? R = null, int? W = null, bool LastWriteWins = false);
+public sealed record BucketDefaults(int? N = null, int? R = null, int? W = null, bool LastWriteWins = false)
+{
+    public WithoutMajority? WithoutMajority { get; init; }
+}
 
 /// <summary>The quorum of one request, checked: 1 ≤ R, W ≤ N.</summary>
 public readonly record struct Quorum(int N, int R, int W, bool Strict, TimeSpan Timeout)

@@ -81,6 +81,8 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             context.Send(get.ReplyTo, new GetResponse(busy));
         else if (!TryResolve(get, out StoreKey? key, out Quorum quorum, out KvError? error))
             context.Send(get.ReplyTo, new GetResponse(error!));
+        else if (get is { IsCommand: true, Options.Part: not { Snapshot: not null } } && OrderOf(get, quorum).Reads == OrderNeed.Required)
+            context.Spawn(ActorRole.Request, new ConfirmedRead(get, PlanOf(context, key!, quorum, get.ReplyTo), Ring.Formats));
         else
             Begin(new QuorumRead(PlanOf(context, key!, quorum, get.ReplyTo), _options.PolicyOf(get.Options, _late.ReadsLate)));
     }
@@ -180,7 +182,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         RequestPlan plan = PlanOf(context, key!, quorum, request.ReplyTo, content: content);
         if (OrderedCall.OperationOf(request.Options, content, seen) is { } ordered)
         {
-            Order(context, new OrderedCall(request, ordered, plan));
+            Order(context, request, ordered, plan);
             return;
         }
 
@@ -196,7 +198,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     {
         KvError? error = Shed(context);
         if (error is null && TryResolve(request, out StoreKey? key, out Quorum quorum, out error))
-            Order(context, new OrderedCall(request, request.Operation, PlanOf(context, key!, quorum, request.ReplyTo)));
+            Order(context, request, request.Operation, PlanOf(context, key!, quorum, request.ReplyTo));
         else
             context.Send(request.ReplyTo, new GatewayOperationResponse(error!));
     }
@@ -205,8 +207,8 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private void OnRun(IActorContext context, GatewayRunRequest run)
     {
         if (_runs?.Fits(run, Ring) is not true)
-            _runs = TryResolve(run, out _, out var quorum, out _) ? new(run.Bucket, run.Options, Ring, quorum, _seal) : null;
-        if (_adoption.UnderWay >= _options.RequestsMax || _runs is null || !IsOrdered(_runs.Quorum))
+            _runs = TryResolve(run, out _, out var own, out _) ? new(run.Bucket, run.Options, Ring, own, OrderOf(run, own), _seal) : null;
+        if (_adoption.UnderWay >= _options.RequestsMax || _runs is null or { Policy.Writes: OrderNeed.None })
         {
             context.Send(run.ReplyTo, new GatewayRunResponse([default]));
             return;
@@ -216,13 +218,14 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         context.Send(context.Self with { Role = ActorRole.Runs }, new OrderedRun(run, _runs));
     }
 
-    private bool IsOrdered(Quorum quorum) => _options.Votes && OrderedCall.IsPossible(Ring, quorum);
+    private OrderPolicy OrderOf(IKeyRequest request, Quorum quorum) => _options.OrderOf(request, Ring, quorum);
 
-    private void Order(IActorContext context, OrderedCall call)
+    private void Order(IActorContext context, IKeyRequest request, OrderedOperation operation, RequestPlan plan)
     {
+        var call = new OrderedCall(request, operation, plan, OrderOf(request, plan.Quorum).NeedOf(operation));
         _adoption.Begin();
         TimeSpan deadline = context.Now + call.Plan.Quorum.Timeout;
-        if (IsOrdered(call.Plan.Quorum))
+        if (call.Need != OrderNeed.None)
             context.Send(context.Self with { Role = ActorRole.Runs }, call);
         else
             context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, _options.Limits.ValueBytesMax, deadline));
@@ -359,7 +362,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             return false;
         key = request.Hashed ?? StoreKey.Holding(request.Key.Bucket, request.Key.Name.Span);
         quorum = _options.QuorumOf(request.Key.Bucket, request.Options, Ring.ReplicaCount);
-        quorum = step is null || IsOrdered(quorum) ? quorum : OrderedCall.MajorityOf(Ring, quorum.Timeout);
+        quorum = step is null || OrderOf(request, quorum).Writes != OrderNeed.None ? quorum : OrderedCall.MajorityOf(Ring, quorum.Timeout);
         error = QuorumRules.Check(request.Options, quorum, Ring.MembersInOrder.Count);
         return error is null;
     }

@@ -22,7 +22,11 @@ public interface IKeyRequest
 
 /// <summary>A client's read, from a facade of this node. Answered by <see cref="GetResponse"/>.</summary>
 public sealed record GatewayGetRequest(EntryKey Key, RequestOptions Options, Address ReplyTo, StoreKey? Hashed = null)
-    : Message, IKeyRequest;
+    : Message, IKeyRequest
+{
+    /// <summary>A command of Redis or memcached reads, so <see cref="OrderPolicy.Reads"/> applies.</summary>
+    public bool IsCommand { get; init; } = Options.IsCommand;
+}
 
 /// <summary>A client's write, from a facade of this node. Answered by <see cref="PutResponse"/>.</summary>
 public sealed record GatewayPutRequest(EntryKey Key, PutRequest Put, RequestOptions Options, Address ReplyTo, StoreKey? Hashed = null)

@@ -66,6 +66,9 @@ public sealed record GatewayOptions
     /// <summary>False lets the commands of Redis and memcached that do not merge run without a majority too. Default true.</summary>
     public bool CommandsNeedMajority { get; init; } = true;
 
+    /// <summary>For buckets without a choice of their own. Null, the default, accepts.</summary>
+    public WithoutMajority? WithoutMajority { get; init; }
+
     /// <summary>The node has the actors that order writes.</summary>
     internal bool Votes { get; init; }
 
@@ -92,9 +95,15 @@ public sealed record GatewayOptions
     {
         BucketDefaults own = Buckets.GetValueOrDefault(bucket) ?? NoBucket;
         return Agreed.Find(bucket)?.Settings is { } agreed
-            ? new BucketDefaults(own.N, agreed.R ?? own.R, agreed.W ?? own.W, agreed.LastWriteWins ?? own.LastWriteWins)
+            ? own with { R = agreed.R ?? own.R, W = agreed.W ?? own.W, LastWriteWins = agreed.LastWriteWins ?? own.LastWriteWins }
             : own;
     }
+
+    /// <summary>Null when neither the bucket nor the cluster has a choice.</summary>
+    public WithoutMajority? WithoutMajorityOf(string bucket) => Buckets.GetValueOrDefault(bucket)?.WithoutMajority ?? WithoutMajority;
+
+    internal OrderPolicy OrderOf(IKeyRequest request, RingSnapshot ring, Quorum quorum) =>
+        Votes ? OrderPolicy.Of(this, ring, request.Key.Bucket, quorum) : OrderPolicy.Unordered;
 
     private IEnumerable<string> NamedBuckets => Buckets.Select(static one => one.Key).Concat(Agreed.Entries.Select(static one => one.Name));
 

@@ -15,12 +15,8 @@ public sealed record GatewayOperationRequest(
 public sealed record GatewayOperationResponse(KvResult<OperationResult> Result, WriteReceipt? Receipt = null) : Message;
 
 /// <summary>A checked request for an ordered write, from the gateway to the coordinator on its loop.</summary>
-public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation, RequestPlan Plan) : Message
+public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation, RequestPlan Plan, OrderNeed Need) : Message
 {
-    /// <summary>Only the ring's owners vote, and only overlapping quorums read what a primary has written.</summary>
-    public static bool IsPossible(RingSnapshot ring, Quorum quorum) =>
-        ring.Formats >= FormatLevel.OrderedWrites && quorum.N == ring.ReplicaCount && quorum.Overlapping;
-
     /// <summary>The smallest quorum with an order.</summary>
     internal static Quorum MajorityOf(RingSnapshot ring, TimeSpan timeout) =>
         new(ring.ReplicaCount, (ring.ReplicaCount / 2) + 1, (ring.ReplicaCount / 2) + 1, Strict: true, timeout);

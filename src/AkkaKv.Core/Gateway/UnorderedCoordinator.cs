@@ -16,16 +16,36 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
     private CommandEffect? _effect;
     private KeyEventKind _change;
 
+    /// <summary>The user has chosen that one node is enough.</summary>
+    private bool MayBeAlone => call is { Need: OrderNeed.Optional, Plan.Quorum.W: 1, Operation: not CommandOperation { IsRead: true } };
+
     public override void Start(IActorContext context)
     {
-        if (call.Operation is not (CommandOperation or WriteOperation))
-        {
+        if (call.Need == OrderNeed.Required || call.Operation is not (CommandOperation or WriteOperation))
             Fail(context, OrderErrors.NoMajority());
-            return;
-        }
+        else if (!MayBeAlone || UnorderedTurns.Of(context).TryEnter(context, call.Plan.Key))
+            Begin(context);
+    }
 
+    public override void Receive(IActorContext context, Message message)
+    {
+        switch (message)
+        {
+            case TurnCame when context.Now >= deadline: Fail(context, OrderErrors.NotBegun()); break;
+            case TurnCame: Begin(context); break;
+            case GetResponse { Result.Error: { } error }: Fail(context, error); break;
+            case GetResponse read: OnRead(context, read.Result.Value); break;
+            case PutResponse { Result.Error: { } error }: Fail(context, error); break;
+            case PutResponse written: OnWritten(context, written.Result.Value); break;
+            default: break; // Reply to a different request; ignore.
+        }
+    }
+
+    private void Begin(IActorContext context)
+    {
         RequestOptions read = OptionsOf(context) with
         {
+            R = MayBeAlone && call.Plan.Shortage(call.Plan.Quorum.R) is not null ? 1 : call.Request.Options.R,
             WithoutContext = false,
             WithoutValues = call.Operation is WriteOperation || call.Operation.Overwrites,
             ForCommands = call.Operation is not CommandOperation { Overwrites: false },
@@ -37,18 +57,6 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
             case GatewayPutRequest { Options.Order: WriteOrder.IfUnchanged } put: Write(context, put.Put, put.Put.Context); break;
             case GatewayDeleteRequest { Options.Order: WriteOrder.IfUnchanged } delete: Write(context, put: null, delete.Context); break;
             default: context.Send(call.Plan.Gateway, new GatewayGetRequest(call.Request.Key, read, context.Self, call.Plan.Key)); break;
-        }
-    }
-
-    public override void Receive(IActorContext context, Message message)
-    {
-        switch (message)
-        {
-            case GetResponse { Result.Error: { } error }: Fail(context, error); break;
-            case GetResponse read: OnRead(context, read.Result.Value); break;
-            case PutResponse { Result.Error: { } error }: Fail(context, error); break;
-            case PutResponse written: OnWritten(context, written.Result.Value); break;
-            default: break; // Reply to a different request; ignore.
         }
     }
 
@@ -102,12 +110,19 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
     private void Fail(IActorContext context, KvError error)
     {
         call.Fail(context, error);
-        context.Stop();
+        Stop(context);
     }
 
     private void End(IActorContext context, Message response)
     {
         call.End(context, response, latency: null);
+        Stop(context);
+    }
+
+    private void Stop(IActorContext context)
+    {
+        if (MayBeAlone)
+            UnorderedTurns.Of(context).Leave(context, call.Plan.Key);
         context.Stop();
     }
 }

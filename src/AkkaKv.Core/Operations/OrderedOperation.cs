@@ -69,6 +69,12 @@ public sealed record CommandOperation : OrderedOperation
 
     /// <summary>Null for a command of another release.</summary>
     internal KeyCommand? Command { get; }
+
+    /// <summary>Unless its request needs no context, its result has the key's committed <see cref="OperationResult.Seen"/>.</summary>
+    internal bool IsBarrier => Request.Name == "exists";
+
+    /// <summary>The cheapest read that waits for the key's earlier writes, and for its intent.</summary>
+    internal static CommandOperation BarrierOf(ReadOnlyMemory<byte> name) => new(["exists"u8.ToArray(), name.ToArray()], IsResp3: false);
 }
 
 /// <summary>The result of an operation that has run.</summary>

@@ -89,6 +89,12 @@ internal sealed class OperationBatch
         Set = Layers.WrittenBack(Set, _election.NextBallot(context), new(default, null, _nowMillis, IsTombstone: true) { Yields = yields });
     }
 
+    /// <summary>The result of an operation, once <see cref="Set"/> is committed.</summary>
+    public KvResult<OperationResult> CommittedResultOf(int index, OrderRequest request) =>
+        request is { WithoutContext: false, Operation: CommandOperation { IsBarrier: true } } && Results[index].ValueOrDefault is { } read
+            ? read with { Seen = Set.Seen }
+            : Results[index];
+
     private bool IsMet(WriteOperation write) => write.Requires switch
     {
         WriteRequirement.None => true,

@@ -237,7 +237,7 @@ internal sealed class OrderedWrite
 
         // An owner that has not answered may have the write of a deposed primary. It loses only against a ballot of this term.
         bool isFenced = Round.Granted == _view.All || OrderBallot.TermOf(_start.Ballot) == _election.Term
-            || _requests.TrueForAll(static one => one.Operation is CommandOperation { IsRead: true });
+            || (_start.Ballot == 0 && _requests.TrueForAll(static one => one.Operation is CommandOperation { IsRead: true }));
         if (!_batch!.IsChanged && isFenced && Round.IsOnMajority(VersionHash.Of(_start)))
             Complete(context);
         else if (_batch.IsChanged || Round.IsComplete || context.Now - Round.AskedAt > ReadPatience)
@@ -388,7 +388,7 @@ internal sealed class OrderedWrite
     private void Complete(IActorContext context)
     {
         for (int index = 0; index < _requests.Count; index++)
-            _sequencer.Answer(context, _requests[index], _batch!.Results[index]);
+            _sequencer.Answer(context, _requests[index], _batch!.CommittedResultOf(index, _requests[index]));
         _sequencer.End(context, _queue);
     }
 }

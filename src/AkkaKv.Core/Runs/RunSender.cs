@@ -190,14 +190,13 @@ internal sealed class RunSender(RouteTable routes)
         Span<Step> steps = run.Steps;
         PrimaryRoute target = steps[first].Route!;
 
-        // The votes also stand for the read: with a larger R, unordered writes may be on fewer owners.
-        int votes = Math.Max(run.Quorum.R, run.Quorum.W);
         foreach (int at in _chosen)
         {
             (StoreKey key, OrderedOperation operation, PrimaryRoute route) = (steps[at].Key, steps[at].Operation, steps[at].Route!);
             if (!route.SharesLoopWith(target))
                 continue;
             steps[at].Batch = first;
+            int votes = VotesOf(context, run.Quorum, operation, route);
             _batch.Add(new(route.Way, key, operation, votes, route.Term, run.Deadline + route.ClockOffset, TicketOf(context, run, at))
             {
                 WithoutContext = run.Request is OrderedRun { Request.Options.WithoutContext: true },
@@ -213,6 +212,12 @@ internal sealed class RunSender(RouteTable routes)
             context.Send(BatchesOf(target), new BatchRequest([.. _batch], reserves));
         _batch.Clear();
     }
+
+    // The primary raises them to a majority. They also stand for a write's read: with a larger R, unordered writes may be on fewer owners.
+    private int VotesOf(IActorContext context, Quorum quorum, OrderedOperation operation, PrimaryRoute route) =>
+        operation is CommandOperation { IsRead: true } ? quorum.R
+        : quorum.R <= quorum.W ? quorum.W
+        : Math.Clamp(routes.OwnersOf(context, route.Partition).Length, quorum.W, quorum.R);
 
     private static int IndexOf(ulong ticket) => (int)(ticket % TicketsOfAttempt / OrderRequest.LoopsMax);
 

@@ -30,15 +30,19 @@ internal sealed class CommandService(
 
     private GatewayOptions _settings = settings;
 
-    public bool NeedsMajority => _settings.CommandsNeedMajority;
+    public bool Orders(string bucket, RequestOptions options) => PolicyOf(bucket, options).Writes != OrderNeed.None;
 
-    public bool Orders(string bucket, RequestOptions options) => StrongNames.IsStrong(bucket)
-        ? ring()?.Formats >= FormatLevel.OrderedWrites
-        : ring() is { } known && OrderedCall.IsPossible(known, SettingsOf(known).QuorumOf(bucket, options, known.ReplicaCount));
+    public bool OrdersReads(string bucket, RequestOptions options) => PolicyOf(bucket, options).Reads != OrderNeed.None;
+
+    public bool AllowsUnordered(string bucket, RequestOptions options) => PolicyOf(bucket, options).Writes <= OrderNeed.Optional;
 
     public int CopiesOf(string bucket, RequestOptions options) => ring() is not { } known ? 1
         : StrongNames.IsStrong(bucket) ? (known.ReplicaCount / 2) + 1
         : SettingsOf(known).QuorumOf(bucket, options, known.ReplicaCount).W;
+
+    private OrderPolicy PolicyOf(string bucket, RequestOptions options) => ring() is { } known && SettingsOf(known) is var now
+        ? OrderPolicy.Of(now, known, bucket, now.QuorumOf(bucket, options, known.ReplicaCount))
+        : OrderPolicy.Unordered;
 
     // Kept, so that the options are copied only after a change of buckets.
     private GatewayOptions SettingsOf(RingSnapshot known) => _settings = _settings.With(known.Buckets);

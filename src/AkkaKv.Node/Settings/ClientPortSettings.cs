@@ -10,8 +10,12 @@ internal static class ClientPortSettings
         new("Node:RedisCluster", "false", SettingRule.OneOf("true", "false"),
             "The nodes appear as a Redis Cluster, so that its clients find all of them. Set it on all nodes or on none."),
         new("Node:CommandsNeedMajority", "true", SettingRule.OneOf("true", "false"),
-            "With false, commands such as APPEND, LPOP and cas also run without a majority of a key's owners, and may be lost."),
+            "With false, all commands run without a majority of a key's owners, unless its bucket refuses them. They may be lost, and "
+                + "transactions half done."),
         new("Node:MemcachedListen", null, SettingRule.AddressPort,
             "Where a server listens for memcached clients; by default it does not. Set it on all nodes or on none."),
+        new("Cluster:WithoutMajority", null, SettingRule.OneOf("refuse", "accept"),
+            "What commands of Redis and memcached on one key do without a majority of its owners. With refuse they are linearizable; "
+                + "with accept, or unset, a split can lose acknowledged writes."),
     ];
 }

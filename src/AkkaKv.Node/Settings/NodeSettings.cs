@@ -1,4 +1,5 @@
 using System.Net;
+using AkkaKv.Api;
 using AkkaKv.Node.Security;
 using Microsoft.Extensions.Logging;
 
@@ -57,6 +58,9 @@ public sealed record ClusterOptions
 
     /// <summary>Q: a power of two, fixed for the cluster's life.</summary>
     public required int Partitions { get; init; }
+
+    /// <summary>What commands on one key do without a majority; null for no choice, which accepts them.</summary>
+    public WithoutMajority? WithoutMajority { get; init; }
 
     public required int N { get; init; }
 
@@ -212,4 +216,8 @@ public sealed record LimitsOptions
 
 /// <summary>A bucket's own defaults; null for those of the cluster.</summary>
 /// <param name="LastWriteWins">Each write and delete replaces all values that its coordinating replica holds.</param>
-public sealed record BucketOptions(int? N = null, int? R = null, int? W = null, bool LastWriteWins = false);
+public sealed record BucketOptions(int? N = null, int? R = null, int? W = null, bool LastWriteWins = false)
+{
+    /// <inheritdoc cref="Api.WithoutMajority"/>
+    public WithoutMajority? WithoutMajority { get; init; }
+}

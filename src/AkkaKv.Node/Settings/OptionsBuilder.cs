@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using AkkaKv.Api;
 using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Node.Settings;
@@ -34,6 +35,7 @@ internal sealed class OptionsBuilder
             N = Number("Cluster:N"),
             R = Number("Cluster:R"),
             W = Number("Cluster:W"),
+            WithoutMajority = ChoiceOf(Optional("Cluster:WithoutMajority")),
             ContextSecret = Optional(SettingsCatalog.ContextSecret),
             FormatLevelMax = Optional("Cluster:FormatLevelMax") is null ? null : Number("Cluster:FormatLevelMax"),
             Members = pattern is null ? Members() : MembersOf(pattern),
@@ -215,11 +217,16 @@ internal sealed class OptionsBuilder
         foreach (var (bucket, parts) in Groups(SettingsCatalog.BucketsPrefix))
         {
             bool lastWriteWins = parts.TryGetValue("LastWriteWins", out var value) && bool.Parse(value.Text);
-            buckets[bucket] = new BucketOptions(Part(parts, "N"), Part(parts, "R"), Part(parts, "W"), lastWriteWins);
+            buckets[bucket] = new BucketOptions(Part(parts, "N"), Part(parts, "R"), Part(parts, "W"), lastWriteWins)
+            {
+                WithoutMajority = ChoiceOf(parts.GetValueOrDefault("WithoutMajority")?.Text),
+            };
         }
 
         return buckets;
     }
+
+    private static WithoutMajority? ChoiceOf(string? text) => text is null ? null : Enum.Parse<WithoutMajority>(text, ignoreCase: true);
 
     private Dictionary<string, Dictionary<string, SettingValue>> Groups(string prefix)
     {

@@ -71,6 +71,7 @@ internal static class SettingsCatalog
         new("Buckets:*:W", null, SettingRule.Whole(1, 15), "A bucket's own W."),
         new("Buckets:*:LastWriteWins", null, SettingRule.OneOf("true", "false"),
             "true: each write and delete replaces all values that its coordinating replica holds, read or not; a put may say lww=false."),
+        new("Buckets:*:WithoutMajority", null, SettingRule.OneOf("refuse", "accept"), "A bucket's own Cluster:WithoutMajority."),
         new("Metrics:OtlpEndpoint", null, SettingRule.CollectorUrl,
             "The OpenTelemetry collector for metrics as http/protobuf; when unset, the variable OTEL_EXPORTER_OTLP_ENDPOINT; "
                 + "without both nothing is sent."),

@@ -164,7 +164,10 @@ internal static class SettingsPlan
             Quorum = new QuorumDefaults(cluster.N, cluster.R, cluster.W),
             Buckets = settings.Buckets.ToDictionary(
                 bucket => bucket.Key,
-                bucket => new BucketDefaults(bucket.Value.N, bucket.Value.R, bucket.Value.W, bucket.Value.LastWriteWins),
+                bucket => new BucketDefaults(bucket.Value.N, bucket.Value.R, bucket.Value.W, bucket.Value.LastWriteWins)
+                {
+                    WithoutMajority = bucket.Value.WithoutMajority,
+                },
                 StringComparer.Ordinal),
             Timeout = TimeSpan.FromMilliseconds(settings.Limits.RequestTimeoutMillis),
             ContextSecret = SecretOf(cluster),
@@ -172,6 +175,7 @@ internal static class SettingsPlan
             RequestsMax = settings.Limits.RequestsPerLoopMax,
             Gateways = loops,
             CommandsNeedMajority = settings.Node.CommandsNeedMajority,
+            WithoutMajority = cluster.WithoutMajority,
         };
         var actors = new NodeOptions(
             self, new RingTopology(1, cluster.Partitions, cluster.N, members), gateway, ReplicaOf(settings.Limits, loops))

@@ -36,14 +36,14 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     /// <summary>The attempt in which a blocked client has got its key; null for none.</summary>
     public ICommandTransaction? Offered { get; init; }
 
-    /// <summary>Takes its place without primaries, and without a majority. Null when it must be atomic.</summary>
+    /// <summary>Takes its place where the store <see cref="ICommandStore.AllowsUnordered"/>. Null runs its body on one slot.</summary>
     public Func<ValueTask<Reply>>? Unordered { get; init; }
 
     private RedisNode Node => client.Node;
 
     private bool HasStrongKey => _keys.Concat(_used).Any(static key => StrongNames.IsStrong(key.Bucket));
 
-    /// <summary>False for quorums that allow no order, and until all members are upgraded.</summary>
+    /// <inheritdoc cref="ICommandStore.Orders"/>
     public static bool AreOrdered(RedisClient client, IEnumerable<EntryKey> keys) => client.Node.Commands is { } commands
         && keys.Select(static key => key.Bucket).DefaultIfEmpty(client.Bucket).Distinct().All(one => commands.Orders(one, client.Options));
 
@@ -122,9 +122,9 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
                 return await Node.AdmitAsync(AttemptAtPrimariesAsync);
         }
         catch (RedisException error) when (error.Refusal == KvErrorCode.NotEnoughReplicas && !_isGrouped
-            && (Unordered is not null || !Node.Commands!.NeedsMajority) && !HasStrongKey)
+            && _keys.Concat(_used).All(key => Node.Commands!.AllowsUnordered(key.Bucket, client.Options)))
         {
-            // Nothing has changed, and the commands may run without a majority.
+            // Nothing has changed, and the user prefers a result to atomicity.
         }
 
         if (Unordered is not null)

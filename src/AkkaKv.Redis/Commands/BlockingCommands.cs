@@ -14,6 +14,7 @@ internal static class BlockingCommands
     private const int KeyOverheadBytes = 2048;
 
     private static readonly TimeSpan InputCheck = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MajorityCheck = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ErrorPause = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Runs one of the <see cref="PopCommands"/> outside of a transaction.</summary>
@@ -43,11 +44,13 @@ internal static class BlockingCommands
         using var ended =
             CancellationTokenSource.CreateLinkedTokenSource(timer.Token, unblocking.Token, client.Closed, client.Node.Stopping);
         EntryKey[] keys = [.. attempts.Select(attempt => KeysOf(client, attempt)[0]).Distinct()];
-        bool areOrdered = Attempts.AreOrdered(client, keys);
-        client.IsWaiting = !areOrdered;
-        Reply? reply = areOrdered
-            ? await WaitAtPrimariesAsync(client, request, attempts, ended.Token)
-            : await client.Node.Blocked.WaitAsync(keys, () => FirstOfAsync(client, request, attempts, offered: null), ended.Token);
+        Reply? reply = Attempts.AreOrdered(client, keys) ? await WaitOrderedAsync(client, request, attempts, keys, ended.Token) : null;
+        if (reply is null && !ended.IsCancellationRequested)
+        {
+            client.IsWaiting = true;
+            reply = await client.Node.Blocked.WaitAsync(keys, () => FirstOfAsync(client, request, attempts, offered: null), ended.Token);
+        }
+
 
         // The client has left, or the node stops: the commands after this one must not run as if it had timed out.
         return reply ?? unblocking.Reply
@@ -56,6 +59,32 @@ internal static class BlockingCommands
 
     private static EntryKey[] KeysOf(RedisClient client, Request attempt) =>
         [.. KeyCommand.ByName[attempt.Name].KeysOf(attempt).Select(client.KeyOf)];
+
+    // Where the user allows unordered commands, the wait leaves the primaries when a key loses its majority.
+    private static async Task<Reply?> WaitOrderedAsync(
+        RedisClient client, Request request, Request[] attempts, EntryKey[] keys, CancellationToken ended)
+    {
+        if (!client.Node.Commands!.AllowsUnordered(client.Bucket, client.Options))
+            return await WaitAtPrimariesAsync(client, request, attempts, ended);
+        using var leaves = CancellationTokenSource.CreateLinkedTokenSource(ended);
+        Task<Reply?> wait = WaitAtPrimariesAsync(client, request, attempts, leaves.Token);
+        while (!wait.IsCompleted && await HaveMajoritiesAsync(client, keys))
+            await Task.WhenAny(wait, Task.Delay(MajorityCheck, client.Node.Clock, CancellationToken.None));
+        await leaves.CancelAsync();
+        return await wait;
+    }
+
+    private static async ValueTask<bool> HaveMajoritiesAsync(RedisClient client, EntryKey[] keys)
+    {
+        foreach (EntryKey key in keys)
+        {
+            if ((await client.Node.Api.PlacementAsync(key, client.Options, CancellationToken.None)).ValueOrDefault is { Owners: var owners }
+                && 2 * owners.Count(static owner => owner.Reachable) <= owners.Count)
+                return false;
+        }
+
+        return true;
+    }
 
     private static async Task<Reply?> WaitAtPrimariesAsync(RedisClient client, Request request, Request[] attempts, CancellationToken ended)
     {

@@ -81,7 +81,7 @@ internal sealed class Dispatcher(RedisClient client)
         {
             await _replies.FlushAsync();
             ValueSnapshot value = (await new LargeReads(client.Node.Api, client.Node.Gate.Responses)
-                .OpenAsync(client.KeyOf(request[1]), "", client.Options, lease, CancellationToken.None)).Value;
+                .OpenAsync(client.KeyOf(request[1]), "", client.Options with { IsCommand = true }, lease, CancellationToken.None)).Value;
             await client.Output.WriteAsync(await new StreamedReply(value, request, client.Resp).BeginAsync());
         }
         catch (RedisException error)

@@ -2,12 +2,13 @@ using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
+using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Commands;
 
 /// <summary>Commands with several keys where no transaction is possible. Other clients may see them half done.</summary>
-/// <remarks>That is during a rolling upgrade, with quorums that allow no order, without a majority, and past the limit of keys.</remarks>
+/// <remarks>That is past the limit of keys, and where the store <see cref="ICommandStore.AllowsUnordered"/>.</remarks>
 internal static class KeyByKeyCommands
 {
     public static async ValueTask<Reply> RunAsync(RedisClient client, KeyCommand command, Request request)

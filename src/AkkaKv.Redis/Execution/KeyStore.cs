@@ -67,7 +67,13 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
     public async ValueTask<KeyReading> ReadAsync(
         EntryKey key, RequestOptions options, ResponseLease lease, bool withoutContext = false, bool withJson = false)
     {
-        options = options with { ObjectBytesMax = ResponseBudget.SmallBytes, WithoutContext = withoutContext, ForCommands = !withJson };
+        options = options with
+        {
+            ObjectBytesMax = ResponseBudget.SmallBytes,
+            WithoutContext = withoutContext,
+            ForCommands = !withJson,
+            IsCommand = !withJson,
+        };
         KvResult<EntrySnapshot> result = await store.GetAsync(key, options);
         if (result.Error is { Code: KvErrorCode.ObjectTooLarge } large)
             result = await _largeReads.ReadAsync(key, options, large.ObjectBytes, lease, CancellationToken.None);
@@ -91,6 +97,7 @@ internal sealed class KeyStore(IKeyValueStore store, IStrongStore strong, ILegac
             ObjectBytesMax = ResponseBudget.SmallBytes,
             WithoutContext = true,
             WithoutValues = false,
+            IsCommand = true,
             Part = new PartQuery { Command = command },
         };
         KvResult<EntrySnapshot> result = await store.GetAsync(read.Key, options);

@@ -52,6 +52,8 @@ internal sealed class OperationRunner(
                 if (window.Count == 0 && pipeline.TryAdd(next))
                     continue;
                 await pipeline.FinishAsync();
+                if (pipeline.CanBeginWith(next.Writes, next.Key.Bucket, next.Options))
+                    await FinishAsync(window, take);
                 if (window.Count == 0 && pipeline.TryAdd(next))
                     continue;
                 if (window.Count == WindowMax || gate.IsCrowded || DependsOnAny(next, window))

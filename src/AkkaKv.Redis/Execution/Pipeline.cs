@@ -25,10 +25,13 @@ internal sealed class Pipeline(
 
     public bool IsEmpty => _added.Count == 0;
 
+    public bool CanBeginWith(bool writes, string bucket, RequestOptions options) => commands is not null && !StrongNames.IsStrong(bucket)
+        && (writes ? commands.Orders(bucket, options) : commands.OrdersReads(bucket, options));
+
     /// <returns>False when the earlier commands must finish first, or the store does not order this one.</returns>
     public bool TryAdd(Request request, KeyCommand command, string bucket, RequestOptions options, RespVersion resp)
     {
-        if (IsEmpty && !StrongNames.IsStrong(bucket) && commands?.Orders(bucket, options) is true)
+        if (IsEmpty && CanBeginWith(command.Writes, bucket, options))
             _settings = (bucket, options, resp);
         else if (_added.Count is 0 or CommandsMax || _settings != (bucket, options, resp))
             return false;

@@ -200,7 +200,7 @@ internal sealed class KeyQueues(KeyStore store, RequestGate gate, TimeProvider c
     }
 
     private async ValueTask RunOnSeveralKeysAsync(Pending pending) =>
-        pending.Reply = await new ReadAndWrite(store, gate).RunAsync(pending.Operation, _ => RequireTimeToWrite(pending));
+        pending.Reply = await new ReadAndWrite(store, gate).RunAsync(pending.Operation, () => RequireTimeToWrite(pending));
 
     // The node that relayed the operation stops waiting after three timeouts, and the write may take one.
     private void RequireTimeToWrite(Pending oldest) => RequireTime(oldest, 2 * gate.Limits.RequestTimeout);

@@ -19,8 +19,9 @@ internal sealed class SlotTransaction(KeyStore store, OperationRunner router, Re
         && keys.All(key => HashSlot.Of(key.Name.Span) == HashSlot.Of(keys[0].Name.Span)) ? null : Scattered;
 
     private static RedisException Scattered => new(
-        $"CROSSSLOT Until all nodes are upgraded, and unless R + W > N, a transaction must have at most {KeyOperation.KeysMax} keys, in "
-        + "one database and one slot. Give them the same tag, as in {user}:a and {user}:b, or use a pipeline without MULTI.");
+        "CROSSSLOT Where commands are not ordered (docs/concepts/guarantees.md), a transaction must have at most "
+        + $"{KeyOperation.KeysMax} keys, in one database and one slot. "
+        + "Give them the same tag, as in {user}:a and {user}:b, or use a pipeline without MULTI.");
 
     public override async ValueTask<string[]> VersionsAsync(IReadOnlyList<EntryKey> keys, bool isLast)
     {

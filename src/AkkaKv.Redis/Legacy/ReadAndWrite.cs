@@ -1,8 +1,9 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
+using AkkaKv.Redis.Execution;
 using AkkaKv.Serving.Budget;
 
-namespace AkkaKv.Redis.Execution;
+namespace AkkaKv.Redis.Legacy;
 
 /// <summary>Reads the keys of an operation, runs it on this node, and writes each changed key. The caller keeps others away.</summary>
 internal sealed class ReadAndWrite(KeyStore store, RequestGate gate)
@@ -10,8 +11,8 @@ internal sealed class ReadAndWrite(KeyStore store, RequestGate gate)
     // A large value takes three times its size while it is read.
     private const int ConcurrentReadsMax = 4;
 
-    /// <param name="check">Is called with the keys read so far, before each further step. It throws to end the operation.</param>
-    public async ValueTask<Reply> RunAsync(KeyOperation operation, Action<List<KeyReading>> check)
+    /// <param name="check">Is called before each step. It throws to end the operation.</param>
+    public async ValueTask<Reply> RunAsync(KeyOperation operation, Action check)
     {
         (UsedKey[] keys, RequestOptions options, _, _) = operation;
         if (!gate.TryEnterKeys(keys.Length, out int places))
@@ -22,7 +23,7 @@ internal sealed class ReadAndWrite(KeyStore store, RequestGate gate)
             var readings = new List<KeyReading>();
             foreach ((UsedKey Used, ResponseLease Lease)[] some in keys.Zip(leases).Chunk(ConcurrentReadsMax))
             {
-                check(readings);
+                check();
                 readings.AddRange(await Task.WhenAll(some.Select(one => store.ReadAsync(one.Used.Key, options, one.Lease).AsTask())));
             }
 
@@ -30,7 +31,7 @@ internal sealed class ReadAndWrite(KeyStore store, RequestGate gate)
             Reply reply = operation.Apply([.. readings]);
             if (!readings.Zip(leases).All(static one => one.Second.TryHold(one.First.State.Value?.Size ?? 0)))
                 throw RedisException.Of(gate.Responses.Busy());
-            check(readings);
+            check();
             if (Array.Exists(keys, static used => StrongNames.IsStrong(used.Key.Bucket)))
                 await store.CommitAsync(keys, readings);
             else

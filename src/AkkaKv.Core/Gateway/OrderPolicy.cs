@@ -1,0 +1,61 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Gateway;
+
+/// <summary>How much a request depends on the primary of its key, and so on a majority of the owners.</summary>
+public enum OrderNeed : byte
+{
+    /// <summary>It never asks a primary.</summary>
+    None,
+
+    /// <summary>Without a majority it runs unordered. A command on several keys may then be split.</summary>
+    Optional,
+
+    /// <summary>Without a majority only a command on one key runs, and only if its effect survives a merge.</summary>
+    UnlessMerging,
+
+    /// <summary>Without a majority it is refused.</summary>
+    Required,
+}
+
+/// <summary>The one decision whether a request runs ordered, runs unordered, or is refused. See ADR 102.</summary>
+/// <param name="Writes">For commands that change a key, and for all commands on several keys.</param>
+/// <param name="Reads">For commands that read one key.</param>
+public readonly record struct OrderPolicy(OrderNeed Writes, OrderNeed Reads)
+{
+    public static OrderPolicy Unordered => new(OrderNeed.None, OrderNeed.None);
+
+    /// <summary>It depends on settings and on the ring, never on who is reachable.</summary>
+    public static OrderPolicy Of(GatewayOptions settings, RingSnapshot ring, string bucket, Quorum quorum)
+    {
+        if (ring.Formats < FormatLevel.OrderedWrites)
+            return Unordered;
+        // A register orders its reads by itself.
+        if (StrongNames.IsStrong(bucket))
+            return new(OrderNeed.Required, OrderNeed.None);
+        // Only the ring's owners vote. And a member of an earlier release would bypass the primary unless the quorums overlap.
+        if (quorum.N != ring.ReplicaCount || (!quorum.Overlapping && ring.Formats < FormatLevel.ParallelCommits))
+            return Unordered;
+
+        bool hasOthers = quorum.N > 1;
+        OrderNeed writes = quorum.W == 1 && hasOthers ? OrderNeed.Optional
+            : settings.WithoutMajorityOf(bucket) == WithoutMajority.Refuse ? OrderNeed.Required
+            : settings.CommandsNeedMajority ? OrderNeed.UnlessMerging
+            : OrderNeed.Optional;
+        if (quorum.R == 1 && hasOthers)
+            return new(writes, quorum.Overlapping ? OrderNeed.Optional : OrderNeed.None);
+        return new(writes, writes == OrderNeed.Required ? OrderNeed.Required : OrderNeed.Optional);
+    }
+
+    public OrderNeed NeedOf(OrderedOperation operation) => operation switch
+    {
+        CommandOperation command => command.IsRead ? Reads : Writes,
+        // Its client sees siblings, so it loses nothing without an order.
+        WriteOperation => Writes == OrderNeed.None ? OrderNeed.None : OrderNeed.Optional,
+        // A step of a transaction.
+        _ => Writes == OrderNeed.None ? OrderNeed.None : OrderNeed.Required,
+    };
+}
