@@ -43,6 +43,10 @@ internal interface ICommandStore
     /// <returns>The number of commands with an outcome, at least 1. The later ones have had no effect.</returns>
     ValueTask<int> RunAllAsync(string bucket, ArraySegment<PipelinedCommand> commands, bool isResp3, RequestOptions options);
 
+    /// <summary>Runs reads of valid keys of a bucket that it <see cref="Orders"/> and that is not strong, on one state of all.</summary>
+    /// <returns>False when that takes a transaction: a key is being changed, large or not in memory, or there are too many.</returns>
+    ValueTask<bool> TryReadAllAsync(string bucket, PipelinedCommand[] reads, bool isResp3, RequestOptions options);
+
     /// <summary>Begins a transaction on keys whose buckets it <see cref="Orders"/>.</summary>
     ICommandTransaction Begin(AttemptOptions attempt);
 }

@@ -16,6 +16,11 @@ public sealed record GatewayRunRequest(string Bucket, RunCommand[] Commands, Req
 {
     public const int CommandsMax = 256;
 
+    public const int AtomicCommandsMax = 1024;
+
+    /// <summary>The commands only read, and see one state of all their keys. Either all get a result, or none.</summary>
+    public bool IsAtomic { get; init; }
+
     public EntryKey Key => new(Bucket, Commands[0].Key.Name);
 
     public StoreKey? Hashed => Commands[0].Key;

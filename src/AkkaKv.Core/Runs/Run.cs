@@ -27,6 +27,22 @@ internal enum StepState : byte
     Done,
 }
 
+/// <summary>The owners that a run of reads asks next, when it has all responses so far.</summary>
+internal enum ReadRound : byte
+{
+    /// <summary>It has all copies that it needs.</summary>
+    None,
+
+    /// <summary>The primaries, after the other owners.</summary>
+    Primaries,
+
+    /// <summary>A majority, after the primaries.</summary>
+    Majority,
+
+    /// <summary>All owners of those keys whose values stem from an earlier term.</summary>
+    AllOwners,
+}
+
 /// <summary>One operation of a run.</summary>
 internal record struct Step(StoreKey Key, OrderedOperation Operation)
 {
@@ -44,6 +60,8 @@ internal record struct Step(StoreKey Key, OrderedOperation Operation)
 
     /// <summary>The copies do not prove its result.</summary>
     public bool IsDoubtful { get; set; }
+
+    public bool HasAskedAllOwners { get; set; }
 }
 
 /// <summary>The operations of one request, and how far each has come. A single operation is a run of one. The object is reused.</summary>
@@ -66,8 +84,16 @@ internal sealed class Run
     /// <summary>It has not yet asked for the copies of its keys.</summary>
     public bool TriesCopies { get; set; }
 
-    /// <summary>The primaries get their questions when the other owners have answered.</summary>
-    public bool AsksPrimariesNext { get; set; }
+    /// <inheritdoc cref="GatewayRunRequest.IsAtomic"/>
+    public bool IsAtomic { get; private set; }
+
+    /// <summary>Its reads return no value that could still be undone.</summary>
+    public bool IsLinearizable { get; private set; }
+
+    /// <summary>One handler of one primary reads all its keys.</summary>
+    public bool HasOnePrimary { get; set; }
+
+    public ReadRound NextRound { get; set; }
 
     public TimeSpan StartedAt { get; private set; }
 
@@ -94,6 +120,7 @@ internal sealed class Run
     {
         Begin(call, call.Plan.Quorum, 1, now);
         (_steps[0], OnlyReads, TriesCopies) = (new Step(call.Plan.Key, call.Operation), false, false);
+        (IsAtomic, IsLinearizable) = (false, false);
     }
 
     public void Begin(OrderedRun run, BucketCatalog buckets, TimeSpan now)
@@ -107,7 +134,9 @@ internal sealed class Run
             OnlyReads &= commands[at].Operation.IsRead;
         }
 
-        TriesCopies = OnlyReads;
+        (TriesCopies, IsAtomic) = (OnlyReads, run.Request.IsAtomic);
+        IsLinearizable = IsAtomic || run.Plan.Policy.Reads == OrderNeed.Required;
+        Invariant.Require(OnlyReads || !IsAtomic, "an atomic run only reads", commands.Length);
     }
 
     /// <summary>The index of the first step without a result; −1 for none.</summary>
@@ -136,7 +165,7 @@ internal sealed class Run
 
     public void Finish(int index, KvResult<OperationResult> result) => (_steps[index].State, Results[index]) = (StepState.Done, result);
 
-    /// <summary>A read that has failed is left to a quorum read, which needs no primary.</summary>
+    /// <summary>A read that has failed is left to a request of its own, for which the gateway decides again.</summary>
     public void Fail(IActorContext context, int index, KvError error)
     {
         if (Request is OrderedRun && _steps[index].Operation is CommandOperation { IsRead: true })

@@ -96,7 +96,7 @@ internal sealed class RunActor : Actor
 
         if (first >= 0 && context.Now >= run.Deadline)
             FailWaiting(context, run);
-        else if (first < 0 || run.Has(StepState.Declined))
+        else if (first < 0 || run.Has(StepState.Declined) || run is { IsAtomic: true, TriesCopies: false })
             End(context, run);
         else
             Advance(context, run, first);
@@ -238,7 +238,8 @@ internal sealed class RunActor : Actor
                 (receipts ??= new WriteReceipt?[count])[at] = OrderedCall.ReceiptOf(done, run.Steps[at].Key, request.Plan.Seal, null);
         }
 
-        KvResult<OperationResult>[] results = count == run.Results.Length ? run.Results : run.Results[..count];
+        KvResult<OperationResult>[] results = run.IsAtomic && run.FirstOpen() >= 0 ? [default]
+            : count == run.Results.Length ? run.Results : run.Results[..count];
         TimeSpan? latency = results[^1].IsSuccess ? context.Now - run.StartedAt : null;
         context.Count(Counter.ReorderedRuns, run.IsReordered ? 1 : 0);
         context.Send(request.Request.ReplyTo, new GatewayRunResponse(results) { Receipts = receipts, IsReordered = run.IsReordered });

@@ -14,8 +14,13 @@ internal sealed record ReadsDue : Message;
 
 /// <summary>Answers a run of reads from the copies of its keys, if a majority with the primary has the same ones. See ADR 98.</summary>
 /// <remarks>
-/// The primaries of one event loop answer at one moment. With several loops they are asked after all other owners have answered, so there
-/// is a moment between the two rounds at which all keys had these versions.
+/// The primaries of one event loop answer at one moment. With several loops a pipeline asks them after all other owners have answered.
+/// While the primaries stay, there is then a moment between the two rounds at which all keys had these versions.
+/// An atomic run must not depend on that:
+/// 1. an owner reports x = 0, and then helps to elect a new primary of x;
+/// 2. a client sets x = 1 there, and then y = 1;
+/// 3. the owners of y report 1, and the deposed primary reports x = 0.
+/// So it asks the primaries first, and a majority afterwards confirms their terms and versions. See ADR 102.
 /// </remarks>
 /// <param name="ended">Takes a run that has all its copies. The steps from its first doubtful one have no result.</param>
 internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, GatewayOptions options, Action<IActorContext, Run> ended)
@@ -40,13 +45,14 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
     public void Begin(IActorContext context, Run run)
     {
         (_self ??= routes.PeerOf(context.Self.Node)).Loops = partitions.Loops;
-        (run.TriesCopies, run.AsksPrimariesNext) = (false, false);
+        (run.TriesCopies, run.HasOnePrimary) = (false, run.Steps.Length <= BatchKeysMax);
         foreach (ref Step step in run.Steps)
-            run.AsksPrimariesNext |= !step.Route!.SharesLoopWith(run.Steps[0].Route!);
-        context.Store.Prefetch<Step>(run.Steps, static step => step.Key, withObjects: true);
-        for (int at = 0; at < run.Steps.Length; at++)
+            run.HasOnePrimary &= step.Route!.SharesLoopWith(run.Steps[0].Route!);
+        context.Store.Prefetch<Step>(run.Steps[..Math.Min(run.Steps.Length, BatchKeysMax)], static step => step.Key, withObjects: true);
+        run.NextRound = run.IsAtomic ? ReadRound.Majority : run.HasOnePrimary ? ReadRound.AllOwners : ReadRound.Primaries;
+        for (int at = 0; at < run.Steps.Length && !run.IsAtomic; at++)
             AskOthers(context, run, at);
-        if (!run.AsksPrimariesNext)
+        if (run.NextRound != ReadRound.Primaries)
             AskPrimaries(context, run);
         Continue(context, run);
     }
@@ -92,31 +98,84 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
     private static bool CanAnswer(ReadOnlyMemory<byte> stored, out SiblingSet set) =>
         SiblingSetCodec.TryDecode(stored, out set) && set.Intent.IsEmpty && stored.Span is [] or [<= SiblingSetCodec.FormatWithOrder, ..];
 
+    // A value of an earlier term may be on a majority without being committed. A deposed primary may have left a write with a later
+    // ballot at another owner, which would undo it. Only all owners together rule that out. Source: Ongaro and Ousterhout 2014, figure 8.
+    private static bool NeedsAllOwners(Run run, in Step step)
+    {
+        if (!run.IsLinearizable || step.Object.IsEmpty)
+            return false;
+        if (!SiblingSetCodec.TryReadLone(step.Object, out _, out _, out ulong ballot))
+            ballot = ObjectHead.TryDecode(step.Object, out ObjectHead head) ? head.Seen.CounterOf(OrderBallot.Writer) : 0;
+        return ballot != 0 && OrderBallot.TermOf(ballot) != step.Route!.Term;
+    }
+
+    private static bool LacksObject(in Step step) => step.Object.IsEmpty && step.Version != VersionHash.Absent;
+
+    private void AskNextRound(IActorContext context, Run run)
+    {
+        ReadRound round = run.NextRound;
+        run.NextRound = round == ReadRound.Primaries ? ReadRound.AllOwners : ReadRound.None;
+        switch (round)
+        {
+            case ReadRound.Primaries: AskPrimaries(context, run); break;
+            case ReadRound.Majority: AskMajority(context, run); break;
+            case ReadRound.AllOwners when run.IsLinearizable: AskAllOwners(context, run); break;
+            default: break;
+        }
+    }
+
+    private void AskMajority(IActorContext context, Run run)
+    {
+        // One key without a result leaves all without one.
+        foreach (ref Step step in run.Steps)
+            run.Steps[0].IsDoubtful |= step.IsDoubtful || LacksObject(step);
+        for (int at = 0; at < run.Steps.Length && !run.Steps[0].IsDoubtful; at++)
+            AskOthers(context, run, at);
+        if (!run.HasOnePrimary)
+            AskPrimaries(context, run);
+    }
+
+    private void AskAllOwners(IActorContext context, Run run)
+    {
+        for (int at = 0; at < run.Steps.Length && !run.Steps[at].IsDoubtful; at++)
+        {
+            if (!run.Steps[at].HasAskedAllOwners && NeedsAllOwners(run, run.Steps[at]))
+                AskOthers(context, run, at);
+        }
+    }
+
     private void AskOthers(IActorContext context, Run run, int index)
     {
-        PrimaryRoute route = run.Steps[index].Route!;
-        Peer[] owners = routes.OwnersOf(context, route.Partition);
-        int missing = Math.Max(run.Quorum.R, (routes.Ring.OwnersPerPartition / 2) + 1) - 1;
-        bool isOwner = false;
-        if (missing == 0 && run.AsksPrimariesNext)
+        ref Step step = ref run.Steps[index];
+        (PrimaryRoute route, int all, bool isOwner) = (step.Route!, routes.Ring.OwnersPerPartition, false);
+        int needed = Math.Max(run.Quorum.R, (all / 2) + 1), asked = 1;
+        if (needed == 1 && run.NextRound == ReadRound.Primaries)
             Ask(context, run, index, route.Peer, withObject: false);
-        foreach (Peer owner in owners)
+        // This node comes first, so its own copy may show at once that all owners are needed.
+        foreach (Peer owner in routes.OwnersOf(context, route.Partition))
         {
             isOwner |= owner == route.Peer;
-            if (missing == 0 || owner == route.Peer || owner.SilenceAt(context.Now) > TimeSpan.Zero)
+            if (owner == route.Peer || (asked >= needed && !NeedsAllOwners(run, step)) || owner.SilenceAt(context.Now) > TimeSpan.Zero)
                 continue;
-            Ask(context, run, index, owner, withObject: owner == _self);
-            missing--;
+            Ask(context, run, index, owner, withObject: owner == _self && step.Object.IsEmpty);
+            asked++;
         }
 
-        run.Steps[index].IsDoubtful |= missing > 0 || !isOwner || route.Way.Via is not null;
+        // While the members change, the next ring has further owners.
+        step.HasAskedAllOwners = asked == all && routes.Ring.Second is null;
+        step.IsDoubtful |= asked < needed || !isOwner || (!step.HasAskedAllOwners && NeedsAllOwners(run, step));
     }
 
     private void AskPrimaries(IActorContext context, Run run)
     {
-        run.AsksPrimariesNext = false;
         for (int at = 0; at < run.Steps.Length && !run.Steps[at].IsDoubtful; at++)
-            Ask(context, run, at, run.Steps[at].Route!.Peer, withObject: run.Steps[at].Object.IsEmpty);
+        {
+            // Copies take no detour.
+            if (run.Steps[at].Route is { Way.Via: null } direct)
+                Ask(context, run, at, direct.Peer, withObject: run.Steps[at].Object.IsEmpty);
+            else
+                run.Steps[at].IsDoubtful = true;
+        }
     }
 
     private void Ask(IActorContext context, Run run, int index, Peer peer, bool withObject)
@@ -141,7 +200,7 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
     {
         foreach (Batch open in _open)
         {
-            if (open.Peer == peer && open.Loop == loop)
+            if (open.Peer == peer && open.Loop == loop && open.Keys.Count < 2 * BatchKeysMax)
                 return open;
         }
 
@@ -189,8 +248,8 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
 
     private void Continue(IActorContext context, Run run)
     {
-        if (run is { Awaited: 0, AsksPrimariesNext: true })
-            AskPrimaries(context, run);
+        while (run is { Awaited: 0, NextRound: not ReadRound.None })
+            AskNextRound(context, run);
         if (_isFull)
             Flush(context);
         if (run.Awaited > 0)
@@ -210,10 +269,10 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
         for (int at = 0; at < run.Steps.Length && !run.Steps[at].IsDoubtful; at++)
         {
             ref Step step = ref run.Steps[at];
-            if (step.Object.IsEmpty && step.Version != VersionHash.Absent)
+            if (LacksObject(step))
             {
-                // The object is large or cold. A quorum read finds it as well, and only a follower needs the primary's order.
-                step.State = at == run.Steps.Length - 1 ? StepState.Declined : StepState.Waiting;
+                // The object is large or cold. A quorum read finds it as well, unless it needs the primary's order.
+                step.State = at == run.Steps.Length - 1 && !run.IsLinearizable ? StepState.Declined : StepState.Waiting;
                 return;
             }
 

@@ -56,8 +56,16 @@ internal sealed class CommandService(
         return done.Result.ValueOrDefault is { } result ? new CommandReply(result.Reply, result.SiblingsReplaced) : done.Result.Error!;
     }
 
+    public ValueTask<int> RunAllAsync(string bucket, ArraySegment<PipelinedCommand> commands, bool isResp3, RequestOptions options) =>
+        RunAllAsync(bucket, commands, isResp3, options, isAtomic: false);
+
+    public async ValueTask<bool> TryReadAllAsync(string bucket, PipelinedCommand[] reads, bool isResp3, RequestOptions options) =>
+        reads.Length <= GatewayRunRequest.AtomicCommandsMax
+        && await RunAllAsync(bucket, reads, isResp3, options, isAtomic: true) == reads.Length && reads[^1].Reply is not null;
+
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
-    public async ValueTask<int> RunAllAsync(string bucket, ArraySegment<PipelinedCommand> commands, bool isResp3, RequestOptions options)
+    private async ValueTask<int> RunAllAsync(
+        string bucket, ArraySegment<PipelinedCommand> commands, bool isResp3, RequestOptions options, bool isAtomic)
     {
         RunCommand[] run = RunOf(bucket, commands, isResp3);
         string name = run.Length > 1 ? "pipeline" : run[0].Operation.IsRead ? "get" : "command";
@@ -68,8 +76,8 @@ internal sealed class CommandService(
         {
             bool isAsked = runtime.TryAsk(
                 gateways.Of(run[0].Key),
-                (bucket, run, options),
-                static (ask, replyTo) => new GatewayRunRequest(ask.bucket, ask.run, ask.options, replyTo),
+                (bucket, run, options, isAtomic),
+                static (ask, replyTo) => new GatewayRunRequest(ask.bucket, ask.run, ask.options, replyTo) { IsAtomic = ask.isAtomic },
                 CancellationToken.None,
                 out ValueTask<Message> reply);
             done = isAsked ? (GatewayRunResponse)await reply : new([gateways.Busy()]);

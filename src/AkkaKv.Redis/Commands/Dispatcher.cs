@@ -141,7 +141,8 @@ internal sealed class Dispatcher(RedisClient client)
             if (client.IsOnlySubscriber && !ChannelCommands.IsForSubscribers(request))
                 return Reply.Error($"ERR Can't execute '{request.Name}': only (P)(UN)SUBSCRIBE / PING / QUIT / RESET are allowed now");
             // The others may take long or wait for a lock, and this may be an event loop or the thread that polls all sockets.
-            if (request.Name is not ("ping" or "select" or "multi" or "exec"))
+            if (request.Name is not ("ping" or "select" or "multi" or "exec")
+                && request is not { Name: "mget" or "exists", Count: <= SnapshotReads.InlineKeysMax })
                 await Task.Yield();
             // Confirmations go directly to the output, and earlier replies must not wait with a blocked command.
             client.IsBlocked = command is KeyCommand { TimeoutIndex: not 0 } or NodeCommand { MayWait: true };
@@ -152,6 +153,7 @@ internal sealed class Dispatcher(RedisClient client)
                 KeyCommand { Attempts: not null } pop => BlockingCommands.RunAsync(client, pop, request),
                 // The user has gained the permission between the two checks.
                 KeyCommand one when one.HasOneKey(request) => client.Node.Router.RunAsync(client.OperationOf(request)),
+                KeyCommand { Writes: false } read => SnapshotReads.RunAsync(client, read, request),
                 KeyCommand each => MultiKeyCommands.RunAsync(client, each, request),
                 _ => ((NodeCommand)command).RunAsync(client, request),
             });

@@ -16,10 +16,11 @@ internal static class OrderWorld
 
     public static EntryKey Key { get; } = EntryKey.FromText("db0", "k");
 
-    public static TestWorld Of(int nodes)
+    public static TestWorld Of(int nodes, WithoutMajority? choice = null, FormatLevel formats = FormatLevel.OrderedWrites)
     {
-        var world = new TestWorld(nodes, votes: true);
-        world.Adopt(world.Topology with { Epoch = 2, Formats = FormatLevel.OrderedWrites });
+        var gateway = new GatewayOptions { ContextSecret = "test"u8.ToArray(), Places = [], WithoutMajority = choice };
+        var world = new TestWorld(nodes, gateway: gateway, votes: true);
+        world.Adopt(world.Topology with { Epoch = 2, Formats = formats });
         world.Advance(TimeSpan.FromSeconds(1));
         world.Trace.Clear();
         return world;

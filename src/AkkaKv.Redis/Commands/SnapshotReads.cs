@@ -1,0 +1,69 @@
+using AkkaKv.Api;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
+using AkkaKv.Redis.Clients;
+using AkkaKv.Serving;
+
+namespace AkkaKv.Redis.Commands;
+
+/// <summary>Reads several keys at one instant on the path of pipelines, which holds none of them. See ADR 102.</summary>
+internal static class SnapshotReads
+{
+    /// <summary>So many keys take too little time to leave an event loop for them.</summary>
+    public const int InlineKeysMax = 64;
+
+    // The places of the gate bound the memory of the values, each of which is small.
+    private const int KeysPerPlace = 16;
+
+    /// <summary>Runs a command that only reads, and is no part of a transaction. Under contention it becomes one.</summary>
+    public static async ValueTask<Reply> RunAsync(RedisClient client, KeyCommand command, Request request)
+    {
+        if (await TryRunAsync(client, command, request) is { Bytes.IsEmpty: false } reply)
+            return reply;
+        await Task.Yield();
+        return await MultiKeyCommands.RunAsync(client, command, request);
+    }
+
+    private static async ValueTask<Reply> TryRunAsync(RedisClient client, KeyCommand command, Request request)
+    {
+        if (command.Run is not null)
+            return await TryReadAsync(client, [.. command.Split(request)]) is { } parts ? command.Combine(parts) : Reply.None;
+
+        // Set algebra needs the values themselves.
+        byte[][] names = [.. command.KeysOf(request).Distinct(BytesComparer.Instance)];
+        int bytesMax = client.Node.Api.Limits.ValueBytesMax;
+        Reply[]? dumps = await TryReadAsync(client, Array.ConvertAll(names, name => TransactionSteps.DumpRequest(name, bytesMax)));
+        if (dumps is null || Array.Exists(dumps, static dump => dump.IsNull))
+            return Reply.None;
+        await Task.Yield();
+        var states = new Dictionary<byte[], KeyState>(BytesComparer.Instance);
+        foreach ((byte[] name, (StoredValue? value, long now)) in names.Zip(dumps.Select(TransactionSteps.Load)))
+            (states[name] = client.Node.Store.StateOf(value, now)).Resp = client.Resp;
+        return command.Apply(name => states[name], request);
+    }
+
+    private static async ValueTask<Reply[]?> TryReadAsync(RedisClient client, Request[] requests)
+    {
+        (RequestGate gate, string bucket) = (client.Node.Gate, client.Bucket);
+        var reads = Array.ConvertAll(requests, static one => new PipelinedCommand(one[1], one.Parts) { Parsed = one });
+        bool areValid = reads.Length > 0 && Array.TrueForAll(reads, one => one.Key.Length > 0 && one.Key.Length <= gate.Limits.KeyBytesMax);
+        int places = 1 + (reads.Length / KeysPerPlace);
+        if (!areValid || StrongNames.IsStrong(bucket) || client.Node.Commands is not { } store || !store.Orders(bucket, client.Options)
+            || !gate.TryEnter(places))
+            return null;
+        try
+        {
+            if (!await store.TryReadAllAsync(bucket, reads, client.Resp.IsThree, client.Options))
+                return null;
+        }
+        finally
+        {
+            gate.Leave(places);
+        }
+
+        if (reads.Length > InlineKeysMax)
+            await Task.Yield();
+        Reply[] replies = Array.ConvertAll(reads, static read => new Reply(read.Reply!.Value));
+        return Array.Exists(replies, static reply => reply.IsError) ? null : replies;
+    }
+}

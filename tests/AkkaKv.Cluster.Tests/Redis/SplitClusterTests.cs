@@ -1,0 +1,169 @@
+using System.Globalization;
+using AkkaKv.Cluster.Tests.Faults.Networks;
+using AkkaKv.Cluster.Tests.Http;
+using AkkaKv.Cluster.Tests.Processes;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Cluster.Tests.Redis;
+
+/// <summary>While the network is split, a reply is right or a refusal.</summary>
+public sealed class SplitClusterTests(ITestOutputHelper output)
+{
+    private const int Keys = 30;
+    private const string Refused = "-TRYAGAIN";
+
+    private static readonly string[] Accounts = [.. Enumerable.Range(0, 8).Select(at => $"account{at}")];
+
+    // Database 0 refuses, and database 1 accepts.
+    [Fact]
+    public Task Each_key_is_served_only_on_the_side_of_its_majority() => RunAsync(
+        nodes: 5, ["--Cluster:WithoutMajority=refuse", "--Buckets:db1:WithoutMajority=accept"], async (cluster, mesh) =>
+        {
+            NodeProcess[] sides = [cluster.Nodes[0], cluster.Nodes[2]];
+            await ForEachKeyAsync(key => Wait.UntilAsync("the cluster serves", () => Ask(sides[0], "select 1", $"set old{key} v") == "+OK"));
+            await SplitAsync(cluster, mesh, 2);
+
+            int[] serving = new int[Keys];
+            await ForEachKeyAsync(async key => serving[key] = await CheckOneKeyAsync(sides, $"k{key}"));
+            serving.Distinct().Order().ShouldBe([0, 1]);
+            var outcomes = new (string Pair, string Names)[Keys];
+            await ForEachKeyAsync(key => Task.FromResult(outcomes[key] = ChangeTwoKeys(sides, key)));
+            string shared = KvHttp.PathOf("db0", $"k{Array.IndexOf(serving, 0)}");
+            foreach (NodeProcess side in sides)
+                (await side.Http.PutAsync(shared, side.Name)).Status.ShouldBe(204);
+
+            mesh.Heal();
+            await cluster.WaitWholeAsync();
+            (await sides[0].Http.GetAsync(shared + "?r=3")).Texts.ShouldBe(["2", sides[0].Name, sides[1].Name]);
+            await ForEachKeyAsync(async key =>
+            {
+                (await AnswerAsync(sides[0], "select 1", $"mget x{key} y{key}")).ShouldBe(outcomes[key].Pair);
+                (await AnswerAsync(sides[0], "select 1", $"mget old{key} new{key}")).ShouldBe(outcomes[key].Names);
+                if (key != Array.IndexOf(serving, 0))
+                    (await AnswerAsync(sides[1 - serving[key]], $"get k{key}")).ShouldBe("$2");
+            });
+            outcomes.Select(one => one.Names).Distinct().Count().ShouldBe(2);
+        });
+
+    [Fact]
+    public Task An_isolated_node_splits_commands_only_where_the_user_chose_that() => RunAsync(
+        nodes: 3, ["--Buckets:db1:R=1", "--Buckets:db2:R=1", "--Buckets:db2:W=1"], async (cluster, mesh) =>
+        {
+            NodeProcess lone = cluster.Nodes[0];
+            await AnswerAsync(lone, $"mset {string.Join(" 1000 ", Accounts)} 1000");
+            // Without an order, keys of several slots would be refused.
+            (await AnswerAsync(lone, "kv.quorum 1 3", "select 1", "mset a 0 b 0")).ShouldBe("+OK");
+            Ask(lone, "select 1", "multi", "incr c", "incr d", "exec").ShouldBe("*2 :1 :1");
+            Ask(lone, "sadd s a b", "sadd t b c", "sinter s t").ShouldBe("*1 $b");
+            using var blocked = new RawClient(lone.ClientPort());
+            blocked.Ask("select 2");
+            blocked.Send("blpop queue 0");
+
+            await CheckTotalsAsync(cluster, () => SplitAsync(cluster, mesh, 1));
+
+            using var client = new RawClient(lone.ClientPort());
+            client.Pipeline("select 1", "get a").ShouldBe(["+OK", "$0"]);
+            client.Pipeline("mget a b", "mset a 1 b 1", "del a b", "append a x").ShouldAllBe(reply => KindOf(reply) == Refused);
+            client.Pipeline("select 2", "mset a 1 b 1", "append a x", "rename b c", "mget a b c", "eval \"return redis.call('incr', 'c')\" 0")
+                .ShouldBe(["+OK", "+OK", ":2", "+OK", "*3 $1x $-1 $1", ":2"]);
+            client.Pipeline("multi", "incr {t}a", "incr {t}b", "exec", "rpush queue job")[^2..].ShouldBe(["*2 :1 :1", ":1"]);
+            blocked.Read().ShouldBe("*2 $queue $job");
+        });
+
+    /// <returns>The side that serves the key.</returns>
+    private static async Task<int> CheckOneKeyAsync(NodeProcess[] sides, string key)
+    {
+        int side = -1;
+        await Wait.UntilAsync($"a side serves {key}", () => (side = Array.FindIndex(sides, one => Ask(one, $"get {key}") == "$-1")) >= 0);
+        using RawClient majority = new(sides[side].ClientPort()), minority = new(sides[1 - side].ClientPort());
+        (string Command, string Reply)[] steps =
+        [
+            ("set # v nx", "+OK"), ("get #", "$v"), ("setrange # 99999 v", ":100000"), ("get #", $"$v{new string('\0', 99_998)}v"),
+            ("set # b", "+OK"), ("del #", ":1"), ("exists #", ":0"), ("set # 1", "+OK"), ("incr #", ":2"),
+        ];
+        foreach ((string command, string reply) in steps)
+        {
+            string line = command.Replace("#", key, StringComparison.Ordinal);
+            KindOf(minority.Ask(line)).ShouldBe(Refused, line);
+            majority.Ask(line).ShouldBe(reply, line);
+        }
+
+        using var memcached = new RawClient(sides[1 - side].ClientPort(RedisCluster.MemcachedListen));
+        memcached.Pipeline($"get {key}", $"set {key} 0 0 1\r\nv").ShouldAllBe(reply => KindOf(reply) == "SERVER_ERROR");
+        return side;
+    }
+
+    /// <returns>The replies that MGET must give afterwards.</returns>
+    private static (string Pair, string Names) ChangeTwoKeys(NodeProcess[] sides, int key)
+    {
+        using RawClient two = new(sides[0].ClientPort()), three = new(sides[1].ClientPort());
+        string[] replies =
+        [
+            KindOf(two.Pipeline("select 1", $"mset x{key} a y{key} a")[1]),
+            .. three.Pipeline("select 1", $"mset x{key} b y{key} b", $"rename old{key} new{key}")[1..].Select(KindOf),
+        ];
+        replies.ShouldBeSubsetOf(["+OK", Refused]);
+        replies[..2].ShouldContain(Refused);
+        string value = replies[0] != Refused ? "$a" : replies[1] != Refused ? "$b" : "$-1";
+        return ($"*2 {value} {value}", replies[2] == Refused ? "*2 $v $-1" : "*2 $-1 $v");
+    }
+
+    private static async Task CheckTotalsAsync(ProcessCluster cluster, Func<Task> isolate)
+    {
+        (int payments, int reads) = (0, 0);
+        Task reader = OnThreadAsync(() =>
+        {
+            using var client = new RawClient(cluster.Nodes[0].ClientPort());
+            for (; client.Ask($"mget {string.Join(' ', Accounts)}") is var reply && KindOf(reply) != Refused; reads++)
+                reply.Split(" $")[1..].Sum(text => int.Parse(text, CultureInfo.InvariantCulture)).ShouldBe(8000, reply);
+            return Task.CompletedTask;
+        });
+        Task payer = OnThreadAsync(() =>
+        {
+            using var client = new RawClient(cluster.Nodes[1].ClientPort());
+            for (; !reader.IsCompleted; payments++)
+                client.Pipeline("multi", $"decrby {Accounts[payments % 8]} 7", $"incrby {Accounts[payments % 7]} 7", "exec");
+            return Task.CompletedTask;
+        });
+        await Wait.UntilAsync("both clients work", () => reader.IsCompleted || Math.Min(Volatile.Read(ref payments), Volatile.Read(ref reads)) > 20);
+        await isolate();
+        await Task.WhenAll(reader, payer).WaitAsync(Wait.Long);
+        reads.ShouldBeGreaterThan(20);
+    }
+
+    private static string KindOf(string reply) => reply.Split(' ')[0];
+
+    private static string Ask(NodeProcess node, params string[] commands)
+    {
+        using var client = new RawClient(node.ClientPort());
+        return client.Pipeline(commands)[^1];
+    }
+
+    private static Task<string> AnswerAsync(NodeProcess node, params string[] commands) =>
+        Wait.ForAsync($"{node.Name} answers {commands[^1]}", () => Task.FromResult(Ask(node, commands) is [not '-', ..] reply ? reply : null));
+
+    private static Task OnThreadAsync(Func<Task> work) =>
+        Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap();
+
+    private static Task ForEachKeyAsync(Func<int, Task> work) => Task.WhenAll(Enumerable.Range(0, Keys).Select(key => OnThreadAsync(() => work(key))));
+
+    private static Task SplitAsync(ProcessCluster cluster, PeerMesh mesh, int first)
+    {
+        mesh.Partition([.. cluster.Nodes.Take(first)], [.. cluster.Nodes.Skip(first)]);
+        return Task.WhenAll(cluster.Nodes.Select((node, at) => ProcessCluster.WaitReachableAsync(node, at < first ? first : cluster.Nodes.Count - first)));
+    }
+
+    private async Task RunAsync(int nodes, string[] settings, Func<ProcessCluster, PeerMesh, Task> test)
+    {
+        await using var mesh = new PeerMesh();
+        ClusterShape shape = RedisCluster.Listening(RedisCluster.MemcachedListen, RedisCluster.RedisListen);
+        shape = shape with { Nodes = nodes, MemberFor = mesh.MemberFor, Settings = [.. shape.Settings, "--Cluster:Partitions=64", .. settings] };
+        await ProcessCluster.RunAsync(output, shape, async cluster =>
+        {
+            // A new directory votes only when it has heard all other owners.
+            foreach (NodeProcess node in cluster.Nodes)
+                await Wait.UntilAsync($"{node.Name} has caught up", async () => !(await node.Http.GetAsync("/health")).Text.Contains(" partitions, and ", StringComparison.Ordinal));
+            await test(cluster, mesh);
+        });
+    }
+}

@@ -1,0 +1,203 @@
+using System.Text;
+using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Tests.Harness;
+using AkkaKv.Core.Tests.Ordering;
+using static AkkaKv.Core.Tests.Ordering.OrderWorld;
+
+namespace AkkaKv.Core.Tests.Gateway;
+
+public sealed class WithoutMajorityTests
+{
+    private const string Refused = nameof(KvOutcome.NotAttempted);
+
+    [Theory]
+    [InlineData(3, 2, 2, null, true, OrderNeed.UnlessMerging, OrderNeed.Optional)]
+    [InlineData(3, 2, 2, null, false, OrderNeed.Optional, OrderNeed.Optional)]
+    [InlineData(3, 1, 2, null, true, OrderNeed.UnlessMerging, OrderNeed.None)]
+    [InlineData(3, 2, 2, WithoutMajority.Refuse, false, OrderNeed.Required, OrderNeed.Required)]
+    [InlineData(3, 1, 2, WithoutMajority.Refuse, true, OrderNeed.Required, OrderNeed.None)]
+    [InlineData(3, 1, 3, WithoutMajority.Refuse, true, OrderNeed.Required, OrderNeed.Optional)]
+    [InlineData(3, 2, 1, WithoutMajority.Refuse, true, OrderNeed.Optional, OrderNeed.Optional)]
+    [InlineData(2, 2, 2, WithoutMajority.Refuse, true, OrderNeed.None, OrderNeed.None)]
+    public void Only_a_setting_weakens_the_order(int n, int r, int w, WithoutMajority? choice, bool needsMajority, OrderNeed writes, OrderNeed reads)
+    {
+        var settings = new GatewayOptions { ContextSecret = default, Places = [], WithoutMajority = choice, CommandsNeedMajority = needsMajority };
+        var quorum = new Quorum(n, r, w, Strict: false, default);
+        RingTopology topology = new TestWorld().Topology;
+
+        At(FormatLevels.Newest).ShouldBe(new(writes, reads));
+        At(FormatLevel.OrderedWrites).ShouldBe(quorum.Overlapping ? new(writes, reads) : OrderPolicy.Unordered);
+        At(FormatLevel.Baseline).ShouldBe(OrderPolicy.Unordered);
+
+        OrderPolicy At(FormatLevel level) => OrderPolicy.Of(settings, RingSnapshot.Of(topology with { Formats = level }), "db0", quorum);
+    }
+
+    [Theory]
+    [InlineData("set k 5", "OK")]
+    [InlineData("del k", "0")]
+    [InlineData("incr k", "1")]
+    [InlineData("get k", "")]
+    public void An_owner_and_a_fallback_answer_only_if_the_bucket_accepts(string command, string accepted)
+    {
+        foreach (WithoutMajority? choice in (WithoutMajority?[])[null, WithoutMajority.Accept, WithoutMajority.Refuse])
+        {
+            TestWorld world = Of(nodes: 5, choice, FormatLevels.Newest);
+            NodeId[] owners = world.OwnersOf(Key);
+            world.Split(owners[0], world.Nodes.Except(owners).First());
+            world.Run(owners[1], "set k 7 nx").ShouldBe("OK");
+
+            Read(world, owners[0]).ShouldBe(choice == WithoutMajority.Refuse ? Refused : "");
+            world.Run(owners[0], command).ShouldBe(choice == WithoutMajority.Refuse ? Refused : accepted);
+            Read(world, owners[1]).ShouldBe("7");
+        }
+    }
+
+    [Theory]
+    [InlineData(WriteOrder.Concurrent)]
+    [InlineData(WriteOrder.Replace)]
+    public void Puts_succeed_on_both_sides_of_a_refusing_cluster(WriteOrder order)
+    {
+        TestWorld world = Of(nodes: 5, WithoutMajority.Refuse, FormatLevels.Newest);
+        NodeId[] owners = world.OwnersOf(Key);
+        world.Split(owners[0], world.Nodes.Except(owners).First());
+
+        foreach (int side in (int[])[0, 1])
+            world.Wait<PutResponse>(world.StartPut(owners[side], Key, $"{side}", options: new() { Order = order })).Result.Error.ShouldBeNull();
+
+        world.Heal().ShouldBe(["0", "1"], ignoreOrder: true);
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(1, 2)]
+    [InlineData(2, 1)]
+    [InlineData(3, 1)]
+    [InlineData(3, 2)]
+    public void A_majority_orders_commands_whatever_the_quorums(int r, int w)
+    {
+        TestWorld world = Of(nodes: 5, formats: FormatLevels.Newest);
+        NodeId away = world.OwnersOf(Key)[0];
+        world.Split(away);
+
+        ulong[] calls = [.. world.Nodes.Except([away]).Select(node => Start(world, node, "append k x", new(R: r, W: w)))];
+
+        calls.Select(world.Finish).ToArray().ShouldBe(["1", "2", "3", "4"], ignoreOrder: true);
+        world.Counted.ShouldNotContainKey(Counter.UnorderedWrites);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void With_a_W_of_1_a_lone_node_counts_each_command_once(int r)
+    {
+        TestWorld world = Of(nodes: 3, WithoutMajority.Refuse, FormatLevels.Newest);
+        world.Split(world.Nodes[0]);
+        List<(Address To, Message Message)> held = Hold(world, message => message is GatewayPutRequest);
+        ulong[] calls = [.. Enumerable.Range(0, 3).Select(_ => Start(world, world.Nodes[0], "incr k", new(R: r, W: 1)))];
+
+        world.Split(world.Nodes[0]);
+        held.ForEach(one => world.Post(one.To, one.Message));
+
+        calls.Select(world.Finish).ToArray().ShouldBe(["1", "2", "3"]);
+    }
+
+    [Fact]
+    public void A_read_does_not_return_a_write_that_is_later_undone()
+    {
+        TestWorld world = Of(nodes: 3, WithoutMajority.Refuse, FormatLevels.Newest);
+        NodeId primary = world.CandidatesOf(Key)[0];
+        world.Run(primary, "set k a");
+        List<(Address To, Message Message)> held = Hold(world, message => message is GatewayGetRequest { IsCommand: false });
+        ulong read = StartRead(world, primary);
+        world.Loses = (from, to, message) => from.Node != to.Node && message is AcceptsRequest or OrderVoteRequest or ReplicaMergeRequest;
+        world.Start(primary, CommandOf("append k b"));
+
+        world.Post(held.Single().To, held[0].Message);
+        world.Run();
+        world.Split(primary);
+
+        Finish(world, read).ShouldBe(Refused);
+        world.Run(world.CandidatesOf(Key)[1], "append k c").ShouldBe("2");
+    }
+
+    [Fact]
+    public void A_key_that_changes_between_all_steps_of_a_read_is_still_read()
+    {
+        TestWorld world = Of(nodes: 3, WithoutMajority.Refuse, FormatLevels.Newest);
+        NodeId node = world.Nodes[0];
+        world.Run(node, "set k a");
+        List<(Address To, Message Message)> held = Hold(world, message => message is GatewayGetRequest { IsCommand: false });
+        ulong read = StartRead(world, node);
+        world.Run(node, "set k b");
+        (Address to, Message get) = held.Single();
+        held = Hold(world, message => message is OrderRequest { Operation.Overwrites: false });
+        world.Post(to, get);
+        world.Run(node, "set k c");
+        world.Run(node, "set k d");
+
+        world.Loses = (_, _, _) => false;
+        world.Post(held.Single().To, held[0].Message);
+
+        Finish(world, read).ShouldBeOneOf("b", "c");
+    }
+
+    [Fact]
+    public void A_value_that_was_read_outlives_the_write_of_a_deposed_primary()
+    {
+        TestWorld world = Of(nodes: 3, WithoutMajority.Refuse, FormatLevels.Newest);
+        NodeId[] owners = world.CandidatesOf(Key);
+        world.Run(owners[0], "set k 0");
+        WriteOnlyAt(owners[0], "append k a");
+        world.Split(owners[0]);
+        WriteOnlyAt(owners[1], "append k b");
+        world.Split(owners[1]);
+        world.Connect(owners[0], owners[2]);
+        world.Advance(TimeSpan.FromSeconds(3));
+        // Read repair brings the first write to a majority, under its old ballot.
+        world.Get(owners[0], Key);
+
+        world.RunAll(owners[0], "get k").ShouldBe(["0a"]);
+
+        world.Heal().ShouldBe(["0a"]);
+
+        void WriteOnlyAt(NodeId primary, string command)
+        {
+            var cut = world.Loses;
+            world.Loses = (from, to, message) => cut(from, to, message)
+                || (from.Node != to.Node && message is AcceptsRequest or OrderVoteRequest { Object.IsEmpty: false });
+            world.Run(primary, command).ShouldBe(nameof(KvOutcome.Indeterminate));
+        }
+    }
+
+    private static List<(Address To, Message Message)> Hold(TestWorld world, Predicate<Message> isHeld)
+    {
+        List<(Address, Message)> held = [];
+        world.Loses = (_, to, message) =>
+        {
+            if (isHeld(message))
+                held.Add((to, message));
+            return isHeld(message);
+        };
+        return held;
+    }
+
+    private static ulong Start(TestWorld world, NodeId node, string line, RequestOptions options) =>
+        world.Ask(node, caller => new GatewayOperationRequest(Key, CommandOf(line), options, caller));
+
+    private static ulong StartRead(TestWorld world, NodeId node) =>
+        world.Ask(node, caller => new GatewayGetRequest(Key, RequestOptions.Default, caller) { IsCommand = true });
+
+    private static string Read(TestWorld world, NodeId node) => Finish(world, StartRead(world, node));
+
+    private static string Finish(TestWorld world, ulong read) => world.Wait<GetResponse>(read).Result switch
+    {
+        { Error: { } error } => $"{error.Outcome}",
+        var found => string.Join(' ', found.Value.Siblings.Select(one => Encoding.UTF8.GetString(one.Value.Span))),
+    };
+}
