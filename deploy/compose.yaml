@@ -5,6 +5,7 @@ x-node: &node
   image: ${AKKAKV_IMAGE:-akkakv:latest}
   command:
     - --insecure
+    - --Cluster:WithoutMajority=refuse
     - --Security:AllowedHosts=node-1,node-2,node-3
     - --member=name=node-1,endpoint=node-1:7101,http=http://127.0.0.1:7001
     - --member=name=node-2,endpoint=node-2:7101,http=http://127.0.0.1:7002

@@ -105,6 +105,10 @@ public sealed record ClusterStatus(
     /// <summary>Which votes are missing while the members can decide nothing; otherwise null.</summary>
     public string? NoMajority { get; init; }
 
+    /// <summary>What a split of the network can lose, while no <see cref="WithoutMajority"/> is chosen; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? SplitRisk { get; init; }
+
     /// <summary>The leased worker numbers, ordered by number.</summary>
     public IReadOnlyList<WorkerInfo> Workers { get; init; } = [];
 

@@ -67,6 +67,8 @@ internal sealed record ChangesBody(
 {
     public int? NextN { get; init; }
 
+    public string? SplitRisk { get; init; }
+
     public static ChangesBody Of(ClusterStatus info) => new(
         info.Epoch,
         info.ClusterId,
@@ -85,6 +87,7 @@ internal sealed record ChangesBody(
         info.Waiting)
     {
         NextN = info.NextN,
+        SplitRisk = info.SplitRisk,
     };
 }
 

@@ -50,6 +50,7 @@ spec:
             - --Cluster:Founders=akkakv-0,akkakv-1,akkakv-2
             - --Cluster:EndpointPattern={name}.akkakv-nodes.$(POD_NAMESPACE).svc:7101
             - --Cluster:HttpPattern=https://{name}.akkakv-nodes.$(POD_NAMESPACE).svc:7001
+            - --Cluster:WithoutMajority=refuse
             - --Cluster:ContextSecret=file:/run/akkakv/context/secret
             - --certs=/run/akkakv/certs
           ports:

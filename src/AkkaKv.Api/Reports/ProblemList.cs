@@ -32,6 +32,8 @@ internal static class ProblemList
             problems.Add(new(ProblemSeverity.Error, null, text, BlocksRestart: true));
         }
 
+        if (cluster?.SplitRisk is { Length: > 0 } risk)
+            problems.Add(new(ProblemSeverity.Warning, null, risk, BlocksRestart: false));
         var links = new BrokenLinks(answers.Select(static answer => (answer.Member.Name, answer.Report)));
         foreach (NodeAnswer answer in answers)
         {

@@ -49,7 +49,10 @@ public abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
         Invariant.Require(plan.Actors.Gateway.Gateways == plan.Loops, "every loop has one gateway", plan.Actors.Gateway.Gateways);
         Invariant.Require(
             plan.Actors.Topology.Partitions == store.Partitions, "the store is cut by the ring's partitions", store.Partitions);
-        _topology = new TopologyService(runtime, self, clock, isThere: actors.Any(actor => actor.Role == ActorRole.Topology));
+        _topology = new TopologyService(runtime, self, clock, isThere: actors.Any(actor => actor.Role == ActorRole.Topology))
+        {
+            WarnsOfSplits = plan.LacksMajorityChoice,
+        };
         Events = events;
         _gateway = new GatewayCalls(runtime, self, store.Partitions, plan.Loops);
         _reports = new ReportService(runtime, plan, _store, _gateway, clock);

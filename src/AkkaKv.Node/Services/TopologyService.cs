@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Topology;
 using AkkaKv.Node.Callers;
@@ -16,11 +17,16 @@ internal sealed class TopologyService(INodeRuntime runtime, NodeId self, TimePro
     /// <summary>A decision takes some round trips, and more when there are two proposals at the same time.</summary>
     private static readonly TimeSpan DecisionTimeout = TimeSpan.FromSeconds(15);
 
+    public bool WarnsOfSplits { get; init; }
+
     public async ValueTask<KvResult<ClusterStatus>> StatusAsync(CancellationToken cancellationToken = default)
     {
         var response = await AskAsync<TopologyViewResponse>(
             replyTo => new TopologyViewRequest(replyTo), StatusTimeout, cancellationToken);
-        return response is null ? NodeErrors.StatusTimeout() : TopologyText.Of(response);
+        if (response is null)
+            return NodeErrors.StatusTimeout();
+        ClusterStatus status = TopologyText.Of(response);
+        return status with { SplitRisk = SplitRiskOf(status.Members.Count, status.N) };
     }
 
     public ValueTask<KvResult<ChangeReceipt>> StageAsync(ClusterChange change, CancellationToken cancellationToken = default)
@@ -45,7 +51,7 @@ internal sealed class TopologyService(INodeRuntime runtime, NodeId self, TimePro
         return response switch
         {
             null => NodeErrors.PlanTimeout(self.Name, DecisionTimeout),
-            { Plan: { } plan } => TopologyText.Of(plan),
+            { Plan: { } plan } => await WithSplitRiskAsync(TopologyText.Of(plan), cancellationToken),
             _ => NodeErrors.NoPlan(response.Problem.Text),
         };
     }
@@ -56,6 +62,16 @@ internal sealed class TopologyService(INodeRuntime runtime, NodeId self, TimePro
     public ValueTask<KvResult<ChangeReceipt>> AbortAsync(
         IReadOnlyList<string>? dead = null, CancellationToken cancellationToken = default) =>
         DecideAsync(replyTo => new TopologyAbortRequest([.. (dead ?? []).Select(name => new NodeId(name))], replyTo), cancellationToken);
+
+    // A side without a majority of a key's owners reaches W only with a member that is no owner. A single owner is its own majority.
+    private string? SplitRiskOf(int members, int replicas) =>
+        WarnsOfSplits && members > replicas && replicas > 1 ? PlanReasons.SplitRisk(members, replicas).Text : null;
+
+    private async ValueTask<ChangePlanInfo> WithSplitRiskAsync(ChangePlanInfo plan, CancellationToken cancellation) =>
+        WarnsOfSplits && (await StatusAsync(cancellation)).ValueOrDefault is { } status
+        && SplitRiskOf(plan.After.Count, plan.Staged.Max(static change => change.N) ?? status.N) is { } risk
+            ? plan with { Warnings = [.. plan.Warnings, risk] }
+            : plan;
 
     private ValueTask<KvResult<ChangeReceipt>> StageAsync(ClusterChange change, bool isUndone, CancellationToken cancellationToken) =>
         TopologyText.Parse(change).TryGetValue(out StagedChange? staged, out KvError? error)

@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Settings;
 /// <param name="Errors">The errors, each as text.</param>
 public sealed record OptionsResult(NodeSettings? Options, IReadOnlyList<SettingValue> Settings, IReadOnlyList<string> Errors)
 {
-    /// <summary>Notes about settings that were not read on purpose.</summary>
+    /// <summary>Notes about settings that were not read on purpose, or that weaken a guarantee.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 }
 
@@ -49,6 +49,7 @@ public static class OptionsReader
         if (errors.Count == 0)
             errors.AddRange(MemberPattern.Faults(values, isEmbedded));
         var options = errors.Count == 0 ? OptionsBuilder.Build(values, errors, isEmbedded) : null;
+        notes.AddRange(errors.Count == 0 ? OrderWarnings.Of(options!) : []);
         return new OptionsResult(errors.Count == 0 ? options : null, Ordered(values), errors) { Notes = notes };
     }
 

@@ -3,6 +3,7 @@ using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Serving;
+using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Commands;
 

@@ -1,4 +1,6 @@
 using System.Globalization;
+using AkkaKv.Api;
+using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Faults.Networks;
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
@@ -21,6 +23,8 @@ public sealed class SplitClusterTests(ITestOutputHelper output)
         {
             NodeProcess[] sides = [cluster.Nodes[0], cluster.Nodes[2]];
             await ForEachKeyAsync(key => Wait.UntilAsync("the cluster serves", () => Ask(sides[0], "select 1", $"set old{key} v") == "+OK"));
+            using AkkaKvClient client = Connect(sides[0]);
+            (await client.Admin.StatusAsync()).Value.SplitRisk.ShouldBeNull();
             await SplitAsync(cluster, mesh, 2);
 
             int[] serving = new int[Keys];
@@ -51,8 +55,8 @@ public sealed class SplitClusterTests(ITestOutputHelper output)
         {
             NodeProcess lone = cluster.Nodes[0];
             await AnswerAsync(lone, $"mset {string.Join(" 1000 ", Accounts)} 1000");
-            // Without an order, keys of several slots would be refused.
             (await AnswerAsync(lone, "kv.quorum 1 3", "select 1", "mset a 0 b 0")).ShouldBe("+OK");
+            // Without an order, keys of several slots would be refused.
             Ask(lone, "select 1", "multi", "incr c", "incr d", "exec").ShouldBe("*2 :1 :1");
             Ask(lone, "sadd s a b", "sadd t b c", "sinter s t").ShouldBe("*1 $b");
             using var blocked = new RawClient(lone.ClientPort());
@@ -68,6 +72,20 @@ public sealed class SplitClusterTests(ITestOutputHelper output)
                 .ShouldBe(["+OK", "+OK", ":2", "+OK", "*3 $1x $-1 $1", ":2"]);
             client.Pipeline("multi", "incr {t}a", "incr {t}b", "exec", "rpush queue job")[^2..].ShouldBe(["*2 :1 :1", ":1"]);
             blocked.Read().ShouldBe("*2 $queue $job");
+        });
+
+    [Fact]
+    public Task A_cluster_without_a_choice_warns_once_it_has_more_members_than_N() => RunAsync(
+        nodes: 3, ["--Cluster:N=2"], async (cluster, _) =>
+        {
+            using AkkaKvClient client = Connect(cluster.Nodes[0]);
+            (await client.Admin.StatusAsync()).Value.SplitRisk.ShouldNotBeNull().ShouldContain("Cluster:WithoutMajority");
+
+            await client.Admin.StageAsync(new ClusterChange(ChangeKind.Weight, "node-3", new ClusterMember("node-3", Weight: 2)));
+            (await client.Admin.PlanAsync()).Value.Warnings.ShouldHaveSingleItem().ShouldStartWith("With 3 members for 2 replicas");
+            await client.Admin.UnstageAsync("node-3");
+            await client.Admin.StageAsync(new ClusterChange(ChangeKind.Leave, "node-3"));
+            (await client.Admin.PlanAsync()).Value.Warnings.ShouldBeEmpty();
         });
 
     /// <returns>The side that serves the key.</returns>
@@ -88,8 +106,10 @@ public sealed class SplitClusterTests(ITestOutputHelper output)
             majority.Ask(line).ShouldBe(reply, line);
         }
 
-        using var memcached = new RawClient(sides[1 - side].ClientPort(RedisCluster.MemcachedListen));
-        memcached.Pipeline($"get {key}", $"set {key} 0 0 1\r\nv").ShouldAllBe(reply => KindOf(reply) == "SERVER_ERROR");
+        // Its bucket has other owners for this name.
+        using RawClient two = new(sides[0].ClientPort(RedisCluster.MemcachedListen)), three = new(sides[1].ClientPort(RedisCluster.MemcachedListen));
+        foreach ((string line, string reply) in ((string, string)[])[($"get {key}", "END"), ($"set {key} 0 0 1\r\nv", "STORED")])
+            new[] { KindOf(two.Ask(line)), KindOf(three.Ask(line)) }.ShouldBe([reply, "SERVER_ERROR"], ignoreOrder: true);
         return side;
     }
 
@@ -131,6 +151,8 @@ public sealed class SplitClusterTests(ITestOutputHelper output)
         reads.ShouldBeGreaterThan(20);
     }
 
+    private static AkkaKvClient Connect(NodeProcess node) => new(new() { Endpoints = [node.Url] }, TimeProvider.System, new Random(1));
+
     private static string KindOf(string reply) => reply.Split(' ')[0];
 
     private static string Ask(NodeProcess node, params string[] commands)
@@ -162,7 +184,11 @@ public sealed class SplitClusterTests(ITestOutputHelper output)
         {
             // A new directory votes only when it has heard all other owners.
             foreach (NodeProcess node in cluster.Nodes)
-                await Wait.UntilAsync($"{node.Name} has caught up", async () => !(await node.Http.GetAsync("/health")).Text.Contains(" partitions, and ", StringComparison.Ordinal));
+            {
+                using AkkaKvClient client = Connect(node);
+                await Wait.UntilAsync($"{node.Name} has caught up", async () => (await client.Diagnostics.HealthAsync()).Value.Warnings is []);
+            }
+
             await test(cluster, mesh);
         });
     }

@@ -24,6 +24,7 @@ public sealed class AtomicReadTests
         string[] keys = [.. Enumerable.Range(0, count).Select(at => $"k{at}")];
         Array.ForEach(keys[1..], key => world.RunAll(world.Nodes[0], $"set {key} {key}"));
         Array.ForEach(isNewTerm ? world.Nodes : [], world.Restart);
+        world.Adopt(world.Topology with { Epoch = 2, Formats = FormatLevels.Newest });
         world.Advance(TimeSpan.FromSeconds(3));
         foreach (NodeId node in world.Nodes)
         {

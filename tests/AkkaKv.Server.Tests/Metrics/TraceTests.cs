@@ -90,9 +90,9 @@ public sealed class TraceTests : IAsyncLifetime
     [Fact]
     public async Task A_put_that_cannot_be_ordered_keeps_its_trace()
     {
-        RequestOptions disjoint = RequestOptions.One with { Order = WriteOrder.Replace };
+        RequestOptions ownN = RequestOptions.One with { N = 1, Order = WriteOrder.Replace };
 
-        (await _client.PutAsync(EntryKey.FromText("carts", "k"), Put, disjoint)).Error.ShouldBeNull();
+        (await _client.PutAsync(EntryKey.FromText("carts", "k"), Put, ownN)).Error.ShouldBeNull();
 
         Activity read = await SpanAsync($"put carts > {WebServer} > put carts > replica read");
         await Wait.UntilAsync("its sync", () => _spans.Any(span => span.DisplayName == "disk sync" && span.TraceId == read.TraceId));

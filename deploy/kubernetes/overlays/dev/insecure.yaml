@@ -11,6 +11,7 @@ spec:
             - --Cluster:Founders=akkakv-0,akkakv-1,akkakv-2
             - --Cluster:EndpointPattern={name}.akkakv-nodes.$(POD_NAMESPACE).svc:7101
             - --Cluster:HttpPattern=http://{name}.akkakv-nodes.$(POD_NAMESPACE).svc:7001
+            - --Cluster:WithoutMajority=refuse
             - --Security:AllowedHosts=akkakv.$(POD_NAMESPACE),akkakv.$(POD_NAMESPACE).svc,akkakv.$(POD_NAMESPACE).svc.cluster.local,$(AKKAKV__NODE__NAME).akkakv-nodes.$(POD_NAMESPACE).svc.cluster.local
             - --insecure
           startupProbe: {httpGet: {scheme: HTTP}}

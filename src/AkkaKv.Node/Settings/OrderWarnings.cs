@@ -1,0 +1,47 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Node.Settings;
+
+/// <summary>Finds the settings that weaken the order of writes, although that is not their purpose.</summary>
+internal static class OrderWarnings
+{
+    private const string Consequence = "Concurrent commands and conditional writes can then undo each other, and a transaction can be "
+        + "half done. See docs/concepts/guarantees.md.";
+
+    /// <summary>True when the default bucket of an open port has no <see cref="WithoutMajority"/>.</summary>
+    public static bool LacksChoice(NodeSettings settings)
+    {
+        return settings.Cluster.WithoutMajority is null && ((settings.Node.RedisListen is not null && Lacks("db0"))
+            || (settings.Node.MemcachedListen is not null && Lacks("memcached")));
+
+        bool Lacks(string bucket) => settings.Buckets.GetValueOrDefault(bucket)?.WithoutMajority is null;
+    }
+
+    /// <summary>The warnings for the start of a node.</summary>
+    public static IEnumerable<string> Of(NodeSettings settings)
+    {
+        ClusterOptions cluster = settings.Cluster;
+        if (cluster.FormatLevelMax < (int)FormatLevel.OrderedWrites)
+            yield return $"No write is ordered while Cluster:FormatLevelMax keeps the cluster at level 1. {Consequence}";
+        if (OfQuorums(cluster, new BucketOptions(), "The cluster") is { } general)
+            yield return general;
+        foreach ((string name, BucketOptions bucket) in settings.Buckets.OrderBy(static one => one.Key, StringComparer.Ordinal))
+        {
+            if (bucket.N is { } own && own != cluster.N)
+                yield return $"Writes to the bucket {name} are not ordered, because Buckets:{name}:N is not the cluster's N. {Consequence}";
+            else if (OfQuorums(cluster, bucket, $"The bucket {name}") is { } warning)
+                yield return warning;
+        }
+    }
+
+    private static string? OfQuorums(ClusterOptions cluster, BucketOptions bucket, string subject)
+    {
+        (int r, int w) = (bucket.R ?? cluster.R, bucket.W ?? cluster.W);
+        if (cluster.FormatLevelMax == (int)FormatLevel.OrderedWrites && r + w <= cluster.N)
+            return $"{subject} has R + W <= N, so its writes are not ordered while Cluster:FormatLevelMax keeps level 2. {Consequence}";
+        return w == 1 && cluster.N > 1 && (bucket.WithoutMajority ?? cluster.WithoutMajority) == WithoutMajority.Refuse
+            ? $"{subject} has W = 1, so it takes writes without a majority although WithoutMajority is refuse. {Consequence}"
+            : null;
+    }
+}
