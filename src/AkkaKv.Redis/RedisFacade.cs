@@ -7,6 +7,7 @@ using AkkaKv.Redis.Scripting;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -49,6 +50,10 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
     private async Task ServeAsync(ConnectionContext connection, ClientProtocol protocol)
     {
         OpenConnection place = connection.Features.GetRequiredFeature<OpenConnection>();
+        CancellationToken closing = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
+        if (_node is null && !place.IsReserved && protocol == ClientProtocol.Redis
+            && !await new LoadingConnection(connection.Transport, () => _node is not null).RefuseUntilOpenAsync(closing))
+            return;
         if (_node is not { } node || place.IsReserved)
         {
             string refusal = place.IsReserved ? "ERR max number of clients reached" : protocol.Starting;

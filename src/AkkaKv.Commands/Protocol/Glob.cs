@@ -45,7 +45,7 @@ internal static class Glob
     public static void RequireLength(ReadOnlySpan<byte> pattern)
     {
         if (pattern.Length > PatternBytesMax)
-            throw new RedisException($"ERR a pattern must have at most {PatternBytesMax} bytes; found {pattern.Length}");
+            throw RedisException.Refused($"a pattern must have at most {PatternBytesMax} bytes; found {pattern.Length}");
     }
 
     private static bool Matches(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text, ref long stepsLeft)

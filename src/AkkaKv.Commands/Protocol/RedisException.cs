@@ -12,7 +12,7 @@ internal sealed class RedisException(string message) : Exception(message)
     public static RedisException WrongType => new("WRONGTYPE Operation against a key holding the wrong kind of value");
 
     public static RedisException OtherRelease =>
-        new("ERR the node that runs the commands of this key does not know this one. Run the same release on all nodes.");
+        Refused("the node that runs the commands of this key does not know this one. Run the same release on all nodes.");
 
     public static RedisException NoPrimary =>
         new("LOADING This node is starting or stopping, and reaches no other one that serves these clients.");
@@ -20,7 +20,7 @@ internal sealed class RedisException(string message) : Exception(message)
     /// <summary>The reason for which the store has refused a request without any effect; null for all other errors.</summary>
     public KvErrorCode? Refusal { get; private init; }
 
-    /// <summary>The command has used up a limit of work. That ends its transaction, which could otherwise do so many times.</summary>
+    /// <summary>Redis would have run the command. Programs rely on that, so the whole transaction or script is aborted.</summary>
     public bool EndsTransaction { get; private init; }
 
     public Reply Reply => Reply.Error(Message);
@@ -31,7 +31,10 @@ internal sealed class RedisException(string message) : Exception(message)
         new($"ERR unknown subcommand '{request.Shown(1)}' of '{request.Name}', or wrong number of arguments. "
             + "See docs/using/redis.md of AkkaKv.");
 
-    public static RedisException TooMuchWork(string reason) => new($"ERR {reason}") { EndsTransaction = true };
+    /// <summary>The error for a limit or a gap that Redis does not have.</summary>
+    public static RedisException Refused(string reason) => new($"ERR {reason}") { EndsTransaction = true };
+
+    public static RedisException TooMuchWork(string reason) => Refused(reason);
 
     public static RedisException ReplyTooLarge(long bytesMax) =>
         TooMuchWork($"the reply would exceed {bytesMax} bytes, so nothing was changed. Request less.");
@@ -45,8 +48,14 @@ internal sealed class RedisException(string message) : Exception(message)
     public static RedisException OfStep(RedisException cause) =>
         new($"INDETERMINATE The command may have changed some of its keys. One step failed: {cause.Message}");
 
-    public static RedisException Of(KvError error) =>
-        new($"{KindOf(error)} {error.Detail}") { Refusal = error.Outcome == KvOutcome.Indeterminate ? null : error.Code };
+    public static RedisException Of(KvError error) => new($"{KindOf(error)} {error.Detail}")
+    {
+        Refusal = error.Outcome == KvOutcome.Indeterminate ? null : error.Code,
+        EndsTransaction = true,
+    };
+
+    /// <summary>The failure of the transaction that this error ends. <see cref="Of"/> gives its text back.</summary>
+    public KvError AsAbort() => new(KvErrorCode.ValueTooLarge, Message[(Message.IndexOf(' ', StringComparison.Ordinal) + 1)..]);
 
     /// <summary>The value of a call to the node.</summary>
     /// <exception cref="RedisException">The call has failed.</exception>

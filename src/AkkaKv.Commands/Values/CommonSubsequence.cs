@@ -54,7 +54,7 @@ internal static class CommonSubsequence
     {
         long cells = (left.Length + 1L) * (right.Length + 1L);
         if (cells > CellsMax)
-            throw new RedisException($"ERR the product of the lengths must be at most {CellsMax} for LCS; found {cells}");
+            throw RedisException.Refused($"the product of the lengths must be at most {CellsMax} for LCS; found {cells}");
         var lengths = new ushort[left.Length + 1, right.Length + 1];
         for (int row = 0; row < left.Length; row++)
         {

@@ -81,9 +81,23 @@ internal sealed record KeyCommand(string Name, int Arity, Func<KeyState, Request
     {
         try
         {
-            return Run is { } run ? run(key, request) : Apply(Only(key), request);
+            return ApplyOrRefuse(key, request);
         }
         catch (RedisException error)
+        {
+            return error.Reply;
+        }
+    }
+
+    /// <summary>Runs a request with one key. An error that Redis has too is its reply.</summary>
+    /// <exception cref="RedisException">The error <see cref="RedisException.EndsTransaction"/>.</exception>
+    public Reply ApplyOrRefuse(KeyState key, Request request)
+    {
+        try
+        {
+            return Run is { } run ? run(key, request) : Apply(Only(key), request);
+        }
+        catch (RedisException error) when (!error.EndsTransaction)
         {
             return error.Reply;
         }

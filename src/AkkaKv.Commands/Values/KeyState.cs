@@ -201,6 +201,6 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     private void RequireSize(long bytes)
     {
         if (bytes > valueBytesMax)
-            throw new RedisException($"ERR a value must have at most {valueBytesMax} bytes (Limits:ValueBytesMax); found {bytes}");
+            throw RedisException.Refused($"a value must have at most {valueBytesMax} bytes (Limits:ValueBytesMax); found {bytes}");
     }
 }

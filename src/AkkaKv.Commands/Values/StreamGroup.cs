@@ -44,7 +44,7 @@ internal sealed class StreamGroup(StreamLog stream, string name)
     /// <exception cref="RedisException">The name is too long.</exception>
     public static string NameOf(byte[] given) => given.Length <= NameBytesMax
         ? Convert.ToHexString(given)
-        : throw new RedisException($"ERR the name of a group or a consumer must have at most {NameBytesMax} bytes; found {given.Length}");
+        : throw RedisException.Refused($"the name of a group or a consumer must have at most {NameBytesMax} bytes; found {given.Length}");
 
     /// <summary>For a request that begins with a key and a group.</summary>
     public static StreamGroup Existing(KeyState key, Request request, string context = "") =>

@@ -28,6 +28,10 @@ internal sealed class StreamRows(KeyState key)
     /// <summary>A client of the HTTP API can write any members.</summary>
     public static RedisException Malformed => new("ERR the stream has a member that no stream command has written");
 
+    /// <summary>True for the name of a row that is no entry.</summary>
+    public static bool IsBookkeeping(ReadOnlySpan<byte> name) =>
+        name.SequenceEqual("v1"u8) || (name is [var table, (byte)'/', ..] && "gcpo"u8.Contains(table));
+
     public static string NameOf(UInt128 id) => id.ToString("X32", CultureInfo.InvariantCulture);
 
     public static T NumberOf<T>(string word)
@@ -85,7 +89,7 @@ internal sealed class StreamRows(KeyState key)
     public Reply Save(Reply reply)
     {
         if (_isChanged && key.RefusesStreams)
-            throw new RedisException("ERR streams need a finished upgrade. Run this release on all members; see 'akkakv status'.");
+            throw RedisException.Refused("streams need a finished upgrade. Run this release on all members; see 'akkakv status'.");
         if (_isChanged)
             key.Store(_members);
         return reply;

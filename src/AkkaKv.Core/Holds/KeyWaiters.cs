@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Core.Kernel;
@@ -60,10 +61,12 @@ internal sealed class KeyWaiters
         return null;
     }
 
-    // As in Redis, a value of another type wakes only the consumers of a group, which is gone.
+    // As in Redis, a value of another type wakes only the consumers of a group, which is gone. A refusal is a reply too.
     private static bool HasReply(IActorContext context, HeldValue value, CommandOperation command) =>
-        AccessRules.Run(context, value, [command], long.MaxValue).ValueOrDefault is { Reply.Results: [{ Reply: var reply }] }
-        && !new Reply(reply).IsNull && (!reply.Span.StartsWith("-WRONGTYPE"u8) || command.Request.Name == StreamRead.GroupReadName);
+        AccessRules.Run(context, value, [command], long.MaxValue) is var run && run.ValueOrDefault is { Reply.Results: [var result] }
+            ? !new Reply(result.Reply).IsNull
+                && (!result.Reply.Span.StartsWith("-WRONGTYPE"u8) || command.Request.Name == StreamRead.GroupReadName)
+            : run.Error?.Code == KvErrorCode.ValueTooLarge;
 
     private sealed record Waiter(TransactionOperation Wait, NodeId? Via, TimeSpan Since, TimeSpan Until);
 }

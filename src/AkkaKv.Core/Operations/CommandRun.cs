@@ -47,6 +47,9 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
 
     public bool IsChanged => _state is { IsChanged: true };
 
+    /// <summary>The first error of a command that Redis would have run; null for none. It aborts a transaction.</summary>
+    public KvError? Refusal { get; private set; }
+
     /// <summary>False once a command has run whose result a concurrent write could undo.</summary>
     public bool Merges { get; private set; } = true;
 
@@ -57,7 +60,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     /// <summary>Begins again, with another key.</summary>
     public void Restart(IReadOnlyList<Sibling>? values, long atMillis)
     {
-        (_found, _nowMillis, _state, _handledBytes, Merges) = (values, atMillis, null, 0, true);
+        (_found, _nowMillis, _state, _handledBytes, Merges, Refusal) = (values, atMillis, null, 0, true, null);
         _replies.Clear();
     }
 
@@ -73,7 +76,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
             (state.Resp, state.ReadBytesMax) = (new RespVersion(operation.IsResp3), command.Writes ? null : ReadBytesMax);
             // A copy would not know the bucket's default lifetime.
             bool refusesCopy = DefaultExpiryMillis != 0 && TransactionSteps.AsksForCopy(operation.Request);
-            Reply reply = refusesCopy ? state.Resp.Null : command.Apply(state, operation.Request);
+            Reply reply = refusesCopy ? state.Resp.Null : command.ApplyOrRefuse(state, operation.Request);
             if (DefaultExpiryMillis != 0 && state.Value is { ExpiresAt: null } lasting && !ReferenceEquals(before, lasting)
                 && operation.Request.Name is not ("persist" or "getex"))
                 state.Set(lasting with { ExpiresAt = DefaultExpiryMillis });
@@ -83,6 +86,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
         catch (RedisException error)
         {
             _replies.Add((error.Reply, false));
+            Refusal ??= error.EndsTransaction ? error.AsAbort() : null;
         }
     }
 

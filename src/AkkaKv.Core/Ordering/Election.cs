@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
@@ -28,6 +29,9 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     private static readonly TimeSpan TenureMin = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan HandOverTime = TimeSpan.FromMilliseconds(500);
 
+    // An owner that has failed as the primary is unwilling for this time.
+    private static readonly TimeSpan AsidePause = TimeSpan.FromSeconds(5);
+
     private readonly List<PrimaryRequest> _askers = [];
     private Stage _stage;
     private StoreKey? _termKey;
@@ -35,8 +39,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     private ulong _highest;
     private ulong _bid;
     private ulong _lastBallot;
-    private uint _granted;
-    private uint _refused;
+    private VoteTally _votes;
     private int _timeouts;
     private bool _isLastResort;
     private TimeSpan _due;
@@ -46,8 +49,13 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
 
     private enum Stage
     {
+        /// <summary>No request is open. The node may have a term.</summary>
         Idle,
+
+        /// <summary>The pre-vote, which stores nothing. With a term it only confirms that term.</summary>
         Polling,
+
+        /// <summary>The owners promise the bid. The node has no term.</summary>
         Preparing,
     }
 
@@ -95,6 +103,21 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
 
     /// <summary>Other owners may have a ballot of this term that the own replica lacks. Only a new term shuts it out.</summary>
     public void OnOwnWriteLost(IActorContext context) => HandOver(context);
+
+    /// <summary>The own replica has refused a vote. The primary steps aside if another one could do better.</summary>
+    /// <returns>The error of the operations; null sends them to the next primary.</returns>
+    public KvError? OnOwnRefusal(IActorContext context, RegisterOutcome outcome) => outcome switch
+    {
+        RegisterOutcome.Outbid or RegisterOutcome.Unsure => null,
+        RegisterOutcome.Busy => ReplicaErrors.Busy(context.Self.Node.Name),
+        RegisterOutcome.DiskFull => view.Loop.Full.MayOthersCommit(context, view, Term) && TryStepAside(context)
+            ? null
+            : ReplicaErrors.DiskNearlyFull(context.Self.Node.Name),
+        _ => TryStepAside(context) ? null : StrongErrors.CannotVote(context.Self.Node.Name),
+    };
+
+    /// <inheritdoc cref="TryStepAside(IActorContext, TimeSpan)"/>
+    public bool TryStepAside(IActorContext context) => TryStepAside(context, context.Now + AsidePause);
 
     /// <returns>False when no other owner was willing either, so this one stays.</returns>
     public bool TryStepAside(IActorContext context, TimeSpan until)
@@ -174,6 +197,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
 
     public void OnPreVote(IActorContext context, PreVoteResponse poll)
     {
+        view.Loop.Full.OnPreVote(context, view, poll);
         if (_stage != Stage.Polling || !Asked(poll.Ticket))
             return;
         int rank = PartitionView.RankOf(poll.Ticket);
@@ -186,7 +210,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
             End(context, PrimaryAnswer.Outbid);
         else if (!poll.CanVote)
             OnRefusal(context, rank, PrimaryAnswer.NoVoters);
-        else if (view.Owners.Majorities.IsReachedBy(_granted |= 1u << rank))
+        else if (WinsWith(rank))
             OnPolled(context);
     }
 
@@ -205,8 +229,9 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
 
         if (rank == view.OwnRank)
             Prepare(context, ~(1u << rank));
-        if (!view.Owners.Majorities.IsReachedBy(_granted |= 1u << rank))
+        if (!WinsWith(rank))
             return;
+        Invariant.Require(Term == 0, "a primary makes no bid", Term);
         context.Count(Counter.TermsWon);
         (Term, _lastBallot, _wonAt) = (_bid, OrderBallot.StartOf(_bid), context.Now);
         HandOverBelowFloor(context);
@@ -248,16 +273,22 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
         view.Ask(context, ranks, new OrderVoteRequest(_termKey, VoteKind.Prepare, _bid, default, _round, context.Self, view.Ring.Epoch));
     }
 
+    private bool WinsWith(int rank)
+    {
+        _votes.Grant(rank);
+        return _votes.HasWon(view.Owners.Majorities);
+    }
+
     private void OnRefusal(IActorContext context, int rank, PrimaryAnswer answer)
     {
-        _refused |= 1u << rank;
-        if (rank == view.OwnRank || !view.Owners.Majorities.CanBeReachedWithout((_refused | view.Unreachable) & ~_granted))
+        _votes.Refuse(rank);
+        if (rank == view.OwnRank || _votes.HasLost(view.Owners.Majorities, view.Unreachable))
             End(context, answer);
     }
 
     // The patience grows, so that slow disks and links elect a primary too.
     private void Enter(IActorContext context, Stage stage, TimeSpan patience) =>
-        (_stage, _round, _granted, _refused, _due) = (stage, view.NextRound(context), 0, 0, context.Now + (patience * (1 << _timeouts)));
+        (_stage, _round, _votes, _due) = (stage, view.NextRound(context), default, context.Now + (patience * (1 << _timeouts)));
 
     private void End(IActorContext context, PrimaryAnswer answer, NodeId? primary = null)
     {

@@ -10,6 +10,9 @@ internal sealed class KeyQueue
 
     private int _pageMisses;
 
+    // So many of the next operations get a write each.
+    private int _separated;
+
     public StoreKey Key { get; set; } = null!;
 
     /// <summary>Its place among the queues of its partition.</summary>
@@ -26,6 +29,9 @@ internal sealed class KeyQueue
     /// <summary>No write begins before <see cref="PageArrived"/>.</summary>
     public bool AwaitsPage { get; set; }
 
+    /// <summary>A handler is beginning its writes, and also begins the next one if this one ends at once.</summary>
+    public bool IsStarting { get; set; }
+
     /// <inheritdoc cref="ColdPages.TryRun"/>
     public bool TryRunWarm(IActorContext context, Action work)
     {
@@ -34,17 +40,24 @@ internal sealed class KeyQueue
     }
 
     /// <summary>Prepares an empty queue for another key.</summary>
-    public void Clear() => (Key, IsPipelined, AwaitsPage, _pageMisses) = (null!, false, false, 0);
+    public void Clear() => (Key, IsPipelined, AwaitsPage, _pageMisses, _separated) = (null!, false, false, 0, 0);
 
     /// <summary>Moves the operations of the next write into its list.</summary>
     public void TakeBatch(List<OrderRequest> batch)
     {
-        int count = 1;
-        while (count < BatchOperationsMax && count < Waiting.Count && Waiting[count].W == Waiting[0].W)
+        (int count, int countMax, _separated) = (1, _separated > 0 ? 1 : BatchOperationsMax, Math.Max(0, _separated - 1));
+        while (count < countMax && count < Waiting.Count && Waiting[count].W == Waiting[0].W)
             count++;
         for (int at = 0; at < count; at++)
             batch.Add(Waiting[at]);
         Waiting.RemoveRange(0, count);
+    }
+
+    /// <summary>Takes back a whole batch that was refused, so that each of its operations is tried alone.</summary>
+    public void Separate(List<OrderRequest> batch)
+    {
+        _separated = batch.Count;
+        TakeBack(batch, kept: 0);
     }
 
     /// <summary>Leaves the rest of a batch to the next write.</summary>

@@ -27,6 +27,8 @@ internal sealed class LoopWrites
 
     public MissedWrites Missed { get; } = new();
 
+    public FullOwners Full { get; } = new();
+
     public Pool<KeyQueue> Queues { get; } = new(static () => new(), static queue => queue.Clear());
 
     public Pool<OrderedWrite> Writes { get; } = new(static () => new(), static write => write.Clear());

@@ -38,6 +38,9 @@ internal sealed class OperationBatch
     /// <summary>One for each operation that has run.</summary>
     public List<KvResult<OperationResult>> Results { get; } = new(capacity: 1);
 
+    /// <inheritdoc cref="CommandRun.Refusal"/>
+    public KvError? Refusal { get; private set; }
+
     /// <summary>Further operations would keep the event loop too long.</summary>
     public bool IsFull => WorkBytes >= CommandRun.WorkBytesMax;
 
@@ -47,7 +50,7 @@ internal sealed class OperationBatch
     {
         Results.Clear();
         (_view, _election, _nowMillis, _readBytesMax) = (view, election, nowMillis, readBytesMax);
-        (Set, IsChanged, WorkBytes) = (start, false, 0);
+        (Set, IsChanged, WorkBytes, Refusal) = (start, false, 0, null);
         return this;
     }
 
@@ -137,6 +140,7 @@ internal sealed class OperationBatch
             return;
         }
 
+        Refusal ??= run.Refusal ?? written.Error;
         for (int index = 0; index < run.Count; index++)
             Results.Add(written.ValueOrDefault is { } shared ? run.ResultOf(index, shared) : written);
     }

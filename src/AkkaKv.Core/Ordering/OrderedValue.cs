@@ -14,7 +14,7 @@ namespace AkkaKv.Core.Ordering;
 /// <param name="Origin">The request that has read it.</param>
 internal sealed record OrderedValue(PartitionView View, Election Election, OrderRequest Origin, SiblingSet Set) : HeldValue
 {
-    private readonly VersionVector _seenAtStart = Set.Seen;
+    private readonly SiblingSet _atStart = Set;
 
     /// <summary>Describes the latest write of its commands.</summary>
     public OperationResult Written { get; private init; } = OperationResult.Nothing;
@@ -47,10 +47,10 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
         }
     }
 
-    public override bool HasGrown => Set.AddsValueTo(_seenAtStart);
+    public override bool HasGrown => Growth.AddsData(_atStart, Set);
 
     public override KvResult<HeldValue> Run(IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results) =>
-        Run(context, commands, results, WorkBytesMax) is { } after ? after : TransactionErrors.TooMuchWork();
+        Run(context, commands, results, isReplay: false);
 
     public override HeldValue WithIntent(IActorContext context, ReadOnlyMemory<byte> intent)
     {
@@ -66,7 +66,8 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
             ? unordered.With(new Dot(OrderBallot.Writer, Set.Ballot))
             : Set.Seen;
         SiblingSet prepared = known.Covers(Set.Seen) ? Set : Within(known);
-        OrderedValue after = (this with { Set = prepared, NowMillis = intent.NowMillis }).Run(context, intent.Commands, [], long.MaxValue)!;
+        var after = (OrderedValue)(this with { Set = prepared, NowMillis = intent.NowMillis })
+            .Run(context, intent.Commands, [], isReplay: true).Value;
         return prepared == Set ? after : after with { Set = Layers.WithUnorderedOf(after.Set, Set) };
     }
 
@@ -92,25 +93,30 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
             entries.Splice(entries.Select([entries.All], new DotFilter(known, IsCovered: false)), []));
     }
 
-    private OrderedValue? Run(
-        IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results, long workBytesMax)
+    // A refusal aborts the transaction. A replay follows the commit, so it continues.
+    private KvResult<HeldValue> Run(
+        IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results, bool isReplay)
     {
         if (commands.Count == 0)
             return this;
         List<OrderRequest> requests = [.. commands.Select(command => Origin with { Operation = command })];
         OperationBatch batch = new OperationBatch().Begin(View, Election, Set, NowMillis);
-        while (batch.Results.Count < requests.Count && batch.WorkBytes <= workBytesMax)
+        while (batch.Results.Count < requests.Count)
         {
+            if (batch.WorkBytes > WorkBytesMax && !isReplay)
+                return TransactionErrors.TooMuchWork();
             if (commands[batch.Results.Count].Request.Name == TransactionSteps.VersionName)
                 batch.Results.Add(new OperationResult(Reply.Status($"{Version:x}{StructuredValue.HasAnyValue(Set, NowMillis)}").Bytes));
             else
                 batch.RunNext(context, requests);
+            if (batch.Refusal is { } refusal && !isReplay)
+                return refusal;
         }
 
         results.AddRange(batch.Results.Select(static result => result.Error is { } error
             ? new CommandResult(RedisException.Of(error).Reply.Bytes)
             : new CommandResult(result.Value.Reply, result.Value.Change)));
         OperationResult? written = batch.Results.FindLast(static result => result.ValueOrDefault?.Change is not null).ValueOrDefault;
-        return batch.Results.Count < requests.Count ? null : written is null ? this : this with { Set = batch.Set, Written = written };
+        return written is null ? this : this with { Set = batch.Set, Written = written };
     }
 }

@@ -11,21 +11,13 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Ordering;
 
-/// <summary>Commits the operations of one key that have waited together. See ADR 84.</summary>
-/// <remarks>
-/// 1. It reads the own replica. A ballot of this term there follows all committed writes. Otherwise it reads a majority too, unless the
-///    first operation overwrites the key.
-/// 2. It runs the operations. The own replica stages the result, and then all owners sync it. The own vote is always needed.
-/// 3. If one of them has an unordered write that was not read, the operations run once more, under a later ballot.
-/// Operations that change nothing need the read of a majority instead. They write back what a deposed primary could still change.
-/// </remarks>
+/// <summary>Commits the operations of one key that have waited together. <see cref="WriteStage"/> has its steps.</summary>
 internal sealed class OrderedWrite
 {
     // The wait for the last owners, whose answers can save a write.
     private static readonly TimeSpan ReadPatience = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan AsidePause = TimeSpan.FromSeconds(5);
 
-    private readonly List<OrderRequest> _requests = new(capacity: 1);
+    private readonly WriteRequests _requests = new();
     private readonly OperationBatch _reusedBatch = new();
     private VotesCounted? _counted;
     private PartitionView _view = null!;
@@ -35,20 +27,23 @@ internal sealed class OrderedWrite
     private SiblingSet _start = SiblingSet.Empty;
     private OperationBatch? _batch;
     private long _nowMillis;
-    private int _accepts;
-    private bool _hasChanged;
-    private bool _hasRead;
-    private bool _hasOverlapped;
-    private bool _hasMissedWrites;
-    private TimeSpan _openedAt;
+    private WriteStage _stage;
+    private SentAccepts _accepts;
 
     public VoteRound Round { get; } = new();
 
     public ulong Partition { get; private set; }
 
-    private JointQuorum Quorum => _view.QuorumOf(_requests[0].W);
+    private JointQuorum Quorum => _view.QuorumOf(_requests.First.W);
 
-    private bool MayAppear => _accepts > 0 && _hasChanged && !IsRetired;
+    private bool IsReading => _stage == WriteStage.Reading;
+
+    private bool MayAppear => _accepts.MayAppear && !IsRetired;
+
+    private bool NeedsSpace => SpaceRules.NeedsSpace(_queue.Key, _start, _batch!.Set);
+
+    private bool MayUseReserve => Round is { Kind: VoteKind.Accept, Refusal: RegisterOutcome.DiskFull, UsesReserve: false }
+        && _view.Ring.Formats >= FormatLevel.ParallelCommits && !NeedsSpace;
 
     // The bucket was emptied. The operations come again, and then run in its new generation.
     private bool IsRetired => _view.Ring.Buckets.IsRetired(_queue.Key);
@@ -57,15 +52,15 @@ internal sealed class OrderedWrite
     public void Take(IActorContext context, PartitionView view, Election election, Sequencer sequencer, KeyQueue queue)
     {
         (_view, _election, _sequencer, _queue, Partition) = (view, election, sequencer, queue, context.Self.Number);
-        (_accepts, _hasChanged, _hasRead, _hasOverlapped, _hasMissedWrites) = (0, false, false, false, false);
-        queue.TakeBatch(_requests);
+        Enter(WriteStage.Reading);
+        queue.TakeBatch(_requests.All);
     }
 
     /// <summary>Releases the values of a write that has ended.</summary>
     public void Clear()
     {
-        _start = SiblingSet.Empty;
-        _requests.Clear();
+        (_stage, _accepts, _start) = (WriteStage.Free, default, SiblingSet.Empty);
+        _requests.All.Clear();
         _reusedBatch.Clear();
         Round.Clear();
     }
@@ -73,7 +68,7 @@ internal sealed class OrderedWrite
     public void Begin(IActorContext context)
     {
         (_start, _batch) = (SiblingSet.Empty, null);
-        if (_requests[0].Operation is { Overwrites: true } and not KeyAccess
+        if (_requests.First.Operation is { Overwrites: true } and not KeyAccess
             && _view.Acceptor.PeekReplaceable(context, _queue.Key, _election.Term, _view.Ring.Epoch) is { } replaced
             && TryWriteUnread(context, replaced))
             return;
@@ -94,19 +89,20 @@ internal sealed class OrderedWrite
     public void OnVote(IActorContext context, OrderVoteResponse vote)
     {
         int rank = PartitionView.RankOf(vote.Ticket);
-        if (rank >= _view.Owners.Count || (Round.Granted & (1u << rank)) != 0)
+        if (!Round.Awaits(rank))
             return;
         if (!PageStore.TryOpen(context, _queue.Key, vote.Object, out SiblingSet held))
         {
-            CatchUp(context, _view.Owners[rank], vote);
+            if (IsReading && !context.Store.HasRoomFor(0) && _election.OnOwnRefusal(context, RegisterOutcome.DiskFull) is null)
+                Fail(context, error: null);
+            else
+                MergeCoordinator.CatchUp(context, _queue.Key, vote, _view.Owners[rank], _view.Ring.Epoch);
             return;
         }
 
         Round.Count(context, rank, vote);
         if (vote.Outcome == RegisterOutcome.Outbid)
             _election.OnOutbid(context, vote.Promised);
-        if (vote.Outcome == RegisterOutcome.DiskFull && rank != _view.OwnRank)
-            _view.Full.Note(_view.Owners[rank], context.Now);
         if (vote.Outcome == RegisterOutcome.Granted && !vote.Object.IsEmpty)
             Learn(held, isOwn: rank == _view.OwnRank);
 
@@ -114,20 +110,20 @@ internal sealed class OrderedWrite
         if (rank != _view.OwnRank)
             Continue(context);
         else if (Round.Overlaps && vote is { Outcome: RegisterOutcome.Granted, WasMissed: true } or { Outcome: RegisterOutcome.Unsure })
-            Open(context, VoteKind.Accept, Round.Object).AskSelf(context);
+            RepeatAccept(context);
         else if (vote.Outcome != RegisterOutcome.Granted)
             OnOwnRefusal(context, vote.Outcome);
-        else if (Round.Kind == VoteKind.Accept || !TryWriteUnread(context))
+        else if (!IsReading || !TryWriteUnread(context))
             AskOthers(context);
     }
 
     /// <summary>Counts a vote of a batch. The partition's actor runs only if that may decide the write.</summary>
     public void OnGranted(IActorContext context, int rank)
     {
-        if (!Round.Overlaps)
+        if (!Round.Overlaps || !Round.Awaits(rank))
             return;
         Round.Grant(rank);
-        if (Round.HasOwnVote && (Round.Failed != 0 || Quorum.IsReachedBy(Round.Granted)))
+        if (Round.HasOwnVote && (Round.Failed != 0 || Round.HasWon(Quorum)))
             context.Deliver(new Address(context.Self.Node, ActorRole.Order, Partition), _counted ??= new VotesCounted(this));
     }
 
@@ -137,17 +133,17 @@ internal sealed class OrderedWrite
             Fail(context, error: null);
         else if (!isNewRing)
             Continue(context);
-        else if (Round.Kind == VoteKind.Read)
+        else if (IsReading)
             Begin(context);
         else
-            Open(context, VoteKind.Accept, Round.Object).AskSelf(context);
+            RepeatAccept(context);
     }
 
     public void OnTick(IActorContext context)
     {
         // A disk that hangs refuses nothing, and pre-votes do not need it.
-        if (!Round.HasOwnVote && context.Now - _openedAt > _view.Gateway.Timeout * 0.75)
-            _election.TryStepAside(context, context.Now + AsidePause);
+        if (!Round.HasOwnVote && context.Now - Round.AskedAt > _view.Gateway.Timeout * 0.75)
+            _election.TryStepAside(context);
         if (!TryDropLate(context))
             return;
         Round.OnTick(context);
@@ -157,30 +153,21 @@ internal sealed class OrderedWrite
     /// <param name="error">For operations that have had no effect; null sends them to the next primary.</param>
     public void Fail(IActorContext context, KvError? error)
     {
-        error = MayAppear ? OrderErrors.NotConfirmed(context.Self.Node.Name) : error;
-        foreach (OrderRequest request in _requests)
-            _sequencer.Answer(context, request, error);
+        _requests.Fail(context, _sequencer, MayAppear ? OrderErrors.NotConfirmed(context.Self.Node.Name) : error);
         _sequencer.End(context, _queue);
     }
 
-    // The vote counts when it arrives again, with the own replica's merge in place of its object.
-    private void CatchUp(IActorContext context, NodeId owner, OrderVoteResponse vote) =>
-        MergeCoordinator.CatchUp(context, _queue.Key, vote.Object, owner, _view.Ring.Epoch, merged => merged is { } bytes
-            ? vote with { Object = bytes }
-            : new OrderVoteResponse(vote.Ticket, RegisterOutcome.Unsure, vote.Promised));
-
     private void Learn(SiblingSet held, bool isOwn)
     {
-        if (Round.Kind == VoteKind.Read)
+        if (IsReading)
             (_start, _batch) = (isOwn ? held : _start.Merge(held), null);
-        else if (!_hasRead)
-            (_start, _hasMissedWrites) = (Layers.WithUnorderedOf(_start, held), _hasMissedWrites || !isOwn);
+        else if (_stage != WriteStage.Accepting)
+            (_start, _stage) = (Layers.WithUnorderedOf(_start, held), isOwn ? _stage : WriteStage.Outdated);
     }
 
-    // A write with a condition reads first: it could be refused in step 3, after readers have seen it.
     private bool TryWriteUnread(IActorContext context, ulong? replaced = null)
     {
-        if (_requests.TrueForAll(static one => one.Operation is KeyAccess { Mode: AccessMode.OwnCopy }))
+        if (_requests.NeedOnlyOwnCopy)
         {
             if (TryRun(context, isCurrent: true))
                 Complete(context);
@@ -188,14 +175,12 @@ internal sealed class OrderedWrite
         }
 
         bool isCurrent = OrderBallot.TermOf(_start.Ballot) == _election.Term;
-        if (_requests.Exists(static one =>
-            one.Operation is not (CommandOperation or { Overwrites: true } or KeyAccess { Mode: < AccessMode.ReadFirst }))
-            || !(isCurrent || _requests[0].Operation.Overwrites))
+        if (!_requests.MayRunTwice || !(isCurrent || _requests.First.Operation.Overwrites))
             return false;
         if (!TryRun(context, isCurrent))
             return true;
         if (_batch!.IsChanged)
-            Accept(context, replaced);
+            Accept(context, WriteStage.AcceptingUnread, replaced);
         else if (!isCurrent)
             _batch = null;
         return _batch is { IsChanged: true };
@@ -211,55 +196,55 @@ internal sealed class OrderedWrite
     {
         if (!Round.HasOwnVote)
             return;
-        bool isRead = Round.Kind == VoteKind.Read;
-        if (Quorum.IsReachedBy(Round.Granted) && (!isRead || Round.HasReadAll))
+        if (Round.HasWon(Quorum) && (!IsReading || Round.HasReadAll))
         {
             _election.Confirm(Round.AskedAt);
-            if (isRead)
+            if (IsReading)
                 OnRead(context);
             else
                 OnAccepted(context);
         }
-        else if (Round.IsComplete || !Round.CanReach(Quorum))
+        else if (Round.IsComplete || Round.HasLost(Quorum))
         {
             // This owner cannot catch up while a link is cut. Another one may reach enough complete copies.
-            if (isRead && Round.IsOwnCopyRefilling && _view.Unreachable != 0 && Quorum.IsReachedBy(Round.Granted))
-                _election.TryStepAside(context, context.Now + AsidePause);
-            Fail(context, Round.IsOutbid || _election.IsHandingOver ? null : OrderErrors.NoMajority());
+            if (IsReading && Round.IsOwnCopyRefilling && _view.Unreachable != 0 && Round.HasWon(Quorum))
+                _election.TryStepAside(context);
+            if (MayUseReserve)
+                RepeatAccept(context, usesReserve: true);
+            else
+                Fail(context, Round.Refusal == RegisterOutcome.Outbid || _election.IsHandingOver ? null : OrderErrors.NoMajority());
         }
     }
 
     private void OnRead(IActorContext context)
     {
-        _hasRead = true;
         if (_batch is null && !TryRun(context, isCurrent: true))
             return;
 
         // An owner that has not answered may have the write of a deposed primary. It loses only against a ballot of this term.
         bool isFenced = Round.Granted == _view.All || OrderBallot.TermOf(_start.Ballot) == _election.Term
-            || (_start.Ballot == 0 && _requests.TrueForAll(static one => one.Operation is CommandOperation { IsRead: true }));
+            || (_start.Ballot == 0 && _requests.OnlyRead);
         if (!_batch!.IsChanged && isFenced && Round.IsOnMajority(VersionHash.Of(_start)))
             Complete(context);
         else if (_batch.IsChanged || Round.IsComplete || context.Now - Round.AskedAt > ReadPatience)
-            Accept(context);
+            Accept(context, WriteStage.Accepting);
     }
 
     private void OnAccepted(IActorContext context)
     {
         // A client has read the result and built on it. A second run would count twice.
-        if (!_hasMissedWrites || Layers.HasRemovedAfter(_start.Ballot, _batch!.Set, _start))
+        if (_stage != WriteStage.Outdated || Layers.HasRemovedAfter(_start.Ballot, _batch!.Set, _start))
         {
             _sequencer.Spread(context, Round, _batch!);
             Complete(context);
             return;
         }
 
-        (_hasRead, _hasMissedWrites) = (true, false);
         bool isCurrent = OrderBallot.TermOf(_start.Ballot) == _election.Term;
         if (!TryRun(context, isCurrent))
             return;
-        if (_batch!.Results.Count == _requests.Count && (isCurrent || _batch.IsChanged))
-            Accept(context);
+        if (_batch!.Results.Count == _requests.All.Count && (isCurrent || _batch.IsChanged))
+            Accept(context, WriteStage.Accepting);
         else
             Fail(context, error: null);
     }
@@ -284,23 +269,23 @@ internal sealed class OrderedWrite
 
         if (!TryDropLate(context))
             return false;
-        _nowMillis = _accepts == 0 ? context.ClusterNow.ToUnixTimeMilliseconds() : _nowMillis;
+        _nowMillis = IsReading ? context.ClusterNow.ToUnixTimeMilliseconds() : _nowMillis;
         _batch = _reusedBatch.Begin(_view, _election, _start, _nowMillis, CommandOperation.ReadBytesMax);
-        if (!_start.IsPaged || _accepts > 0)
-            _batch.Run(context, _requests, isCurrent, takesAll: _accepts > 0);
+        if (!_start.IsPaged || !IsReading)
+            _batch.Run(context, _requests.All, isCurrent, takesAll: !IsReading);
         else if (!TryRunWarm(context, isCurrent))
             return false;
-        if (_accepts == 0 && _batch.IsFull)
-            _queue.TakeBack(_requests, _batch.Results.Count);
+        if (IsReading && _batch.IsFull)
+            _queue.TakeBack(_requests.All, _batch.Results.Count);
         return true;
     }
 
     // At a cold page the operations return to their queue, and a new write runs them once the page is read.
     private bool TryRunWarm(IActorContext context, bool isCurrent)
     {
-        if (_queue.TryRunWarm(context, () => PageStore.Prepare(_batch!.Run(context, _requests, isCurrent, takesAll: false).Set)))
+        if (_queue.TryRunWarm(context, () => PageStore.Prepare(_batch!.Run(context, _requests.All, isCurrent, takesAll: false).Set)))
             return true;
-        _queue.TakeBack(_requests, kept: 0);
+        _queue.TakeBack(_requests.All, kept: 0);
         _sequencer.End(context, _queue);
         return false;
     }
@@ -308,18 +293,16 @@ internal sealed class OrderedWrite
     // Operations that were staged stay together. Their own nodes answer the late ones.
     private bool TryDropLate(IActorContext context)
     {
-        int late = 0;
-        foreach (OrderRequest request in _requests)
-            late += context.Now >= request.Deadline ? 1 : 0;
-        if (late == _requests.Count)
+        int late = _requests.CountLate(context.Now);
+        if (late == _requests.All.Count)
         {
             Fail(context, OrderErrors.NotBegun());
             return false;
         }
 
-        if (late > 0 && _accepts == 0)
+        if (late > 0 && IsReading)
         {
-            _sequencer.DropLate(context, _requests);
+            _sequencer.DropLate(context, _requests.All);
             _batch = null;
         }
 
@@ -327,68 +310,84 @@ internal sealed class OrderedWrite
     }
 
     /// <param name="replaced">The version of the own object, if it was not read.</param>
-    private void Accept(IActorContext context, ulong? replaced = null)
+    private void Accept(IActorContext context, WriteStage stage, ulong? replaced = null)
     {
         if (!_batch!.IsChanged)
-            _batch.WriteBack(context, _requests);
-        IReadOnlySet<NodeId> full = _view.Full.At(context.Now);
+            _batch.WriteBack(context, _requests.All);
         if (!Quorum.CanBeReachedWithout(_view.Unreachable))
         {
             Fail(context, _election.IsHandingOver ? null : OrderErrors.NoMajority());
         }
-        else if (!Quorum.CanBeReachedWithout(_view.Unreachable | _view.RanksOf(full))
-            && WriteTraits.NeedsSpace(_queue.Key, _start, _batch.Set))
+        else if (_view.Loop.Full.RefusalOf(context, _view, Quorum, _election.Term) is { } full && NeedsSpace)
         {
-            Fail(context, ReplicaErrors.InsufficientStorage([.. full.Order().Select(static node => node.Name)]));
+            RefuseForSpace(context, full);
         }
         else
         {
-            _hasChanged |= _batch.IsChanged;
             ReadOnlyMemory<byte> change = _batch.Lone.IsEmpty ? PageStore.Propose(context, _queue.Key, _start, _batch.Set) : _batch.Lone;
-            Open(context, VoteKind.Accept, change, replaced ?? (_start.IsPaged ? 0 : VersionHash.Of(_start)));
-            Round.AskAll(context, _batch);
-            _hasOverlapped |= Round.Overlaps;
+            Enter(stage);
+            _accepts.Add(_batch.IsChanged);
+            Open(context, VoteKind.Accept, change, replaced ?? (_start.IsPaged ? 0 : VersionHash.Of(_start))).AskAll(context, _batch);
+            if (Round.Overlaps)
+                _accepts.Overlap();
         }
+    }
+
+    private void RepeatAccept(IActorContext context, bool usesReserve = false)
+    {
+        _accepts.Repeat();
+        Open(context, VoteKind.Accept, Round.Object).AskSelf(context, usesReserve);
+    }
+
+    private void Enter(WriteStage stage)
+    {
+        Invariant.Require(stage > _stage, "a write passes its stages in their order", (_stage, stage));
+        _stage = stage;
     }
 
     private VoteRound Open(IActorContext context, VoteKind kind, ReadOnlyMemory<byte> bytes, ulong includes = VersionHash.Absent)
     {
+        Invariant.Require(IsReading == (kind == VoteKind.Read), "no read follows an accept", _stage);
         _view.Loop.ByRound.Remove(Round.Ticket);
-        _openedAt = context.Now;
-        _accepts += kind == VoteKind.Accept ? 1 : 0;
-        Round.Open(_view, kind, new(_queue.Key, bytes, includes, (uint)_election.Term, _view.NextRound(context)));
+        Round.Open(_view, kind, new(_queue.Key, bytes, includes, (uint)_election.Term, _view.NextRound(context)), context.Now);
         _view.Loop.ByRound.Add(Round.Ticket, this);
         return Round;
     }
 
     private void OnOwnRefusal(IActorContext context, RegisterOutcome outcome)
     {
-        bool isAccept = Round.Kind == VoteKind.Accept;
         if (outcome == RegisterOutcome.Unsure && !IsRetired)
         {
-            _accepts += isAccept ? 1 : 0; // The round repeats it.
+            if (!IsReading)
+                _accepts.Repeat(); // The round asks again.
             return;
         }
 
         // A later term may have come while the accept was written. After any other refusal nothing was stored here.
-        if (_hasOverlapped && outcome != RegisterOutcome.Unsure)
+        if (_accepts.HaveOverlapped && outcome != RegisterOutcome.Unsure)
             _election.OnOwnWriteLost(context);
-        _accepts -= isAccept && !_hasOverlapped && outcome != RegisterOutcome.Outbid ? 1 : 0;
-        string self = context.Self.Node.Name;
-        Fail(context, outcome switch
-        {
-            RegisterOutcome.Outbid or RegisterOutcome.Unsure => null,
-            RegisterOutcome.Busy => ReplicaErrors.Busy(self),
-            _ when _election.TryStepAside(context, context.Now + AsidePause) => null,
-            RegisterOutcome.DiskFull => ReplicaErrors.DiskNearlyFull(self),
-            _ => StrongErrors.CannotVote(self),
-        });
+        if (!IsReading && outcome != RegisterOutcome.Outbid)
+            _accepts.Withdraw();
+        KvError? error = _election.OnOwnRefusal(context, outcome);
+        if (error is not { Code: KvErrorCode.InsufficientStorage })
+            Fail(context, error);
+        else if (MayUseReserve)
+            RepeatAccept(context, usesReserve: true);
+        else
+            RefuseForSpace(context, error);
+    }
+
+    // A read or a delete must not fail because it has waited beside a write that needs space.
+    private void RefuseForSpace(IActorContext context, KvError error)
+    {
+        if (_requests.All.Count > 1 && !MayAppear)
+            _queue.Separate(_requests.All);
+        Fail(context, error);
     }
 
     private void Complete(IActorContext context)
     {
-        for (int index = 0; index < _requests.Count; index++)
-            _sequencer.Answer(context, _requests[index], _batch!.CommittedResultOf(index, _requests[index]));
+        _requests.Answer(context, _sequencer, _batch!);
         _sequencer.End(context, _queue);
     }
 }

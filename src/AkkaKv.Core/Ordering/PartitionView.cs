@@ -49,8 +49,6 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
 
     public bool ReachesMajority => Owners.Majorities.CanBeReachedWithout(Unreachable);
 
-    public FullNodes Full { get; } = new();
-
     public static ulong RoundOf(ulong ticket) => ticket - (ticket % JointQuorum.RanksMax);
 
     public static int RankOf(ulong ticket) => (int)(ticket % JointQuorum.RanksMax);

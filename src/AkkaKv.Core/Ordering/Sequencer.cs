@@ -87,6 +87,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
 
     public void OnVote(IActorContext context, OrderVoteResponse vote)
     {
+        view.Loop.Full.OnVote(context, view, vote);
         if (view.Loop.ByRound.GetValueOrDefault(PartitionView.RoundOf(vote.Ticket)) is { } write && write.Partition == context.Self.Number)
         {
             Run(context, write, vote, static (write, context, vote) => write.OnVote(context, vote));
@@ -245,19 +246,25 @@ internal sealed class Sequencer(PartitionView view, Election election)
 
     private void Continue(IActorContext context, KeyQueue queue)
     {
-        // A write may end within its first step, and the key may have a new queue by now.
+        // A write may end within its first step. Recursion would then be as deep as the queue is long.
+        if (queue.IsStarting)
+            return;
+        queue.IsStarting = true;
+        while (queue is { Write: null, Waiting.Count: > 0, AwaitsPage: false } && view.OwnRank >= 0
+            && !election.IsHandingOver && election.TryUse(context))
+        {
+            queue.Write = view.Loop.Writes.Take();
+            queue.Write.Take(context, view, election, this, queue);
+            Run(context, queue.Write, 0, static (write, context, _) => write.Begin(context));
+        }
+
+        // A queue that has ended has no place, and its key may have a new one by now.
+        queue.IsStarting = false;
         if (queue is { Write: null, Waiting.Count: 0 } && queue.Place.List is not null)
         {
             _queues.Remove(queue.Place);
             view.Loop.ByKey.Remove(queue.Key);
             view.Loop.Queues.End(queue);
         }
-
-        if (queue is not { Write: null, Waiting.Count: > 0, AwaitsPage: false } || view.OwnRank < 0
-            || election.IsHandingOver || !election.TryUse(context))
-            return;
-        queue.Write = view.Loop.Writes.Take();
-        queue.Write.Take(context, view, election, this, queue);
-        Run(context, queue.Write, 0, static (write, context, _) => write.Begin(context));
     }
 }

@@ -7,21 +7,33 @@ using AkkaKv.Core.Versions;
 namespace AkkaKv.Core.Ordering;
 
 /// <summary>One request to the owners of a key, and their votes. Sets of owners are masks of their ranks.</summary>
-/// <remarks>Reads and accepts may be repeated, so an owner that is busy, silent or has another ring is asked again.</remarks>
 internal sealed class VoteRound
 {
-    private static readonly TimeSpan FirstPatience = TimeSpan.FromMilliseconds(400);
-    private static readonly TimeSpan BusyPatience = TimeSpan.FromMilliseconds(10);
-
     private PartitionView _view = null!;
+    private Stage _stage;
     private Accept _request;
     private long _epoch;
-    private TimeSpan _patience;
-    private TimeSpan _repeatAt;
-    private TimeSpan _busyUntil;
-    private uint _busy;
+    private VoteTally _votes;
+    private VoteRetries _retries;
+
+    // What the owners have reported with their votes on a read.
     private uint _refilling;
     private ulong[]? _versions;
+
+    private enum Stage
+    {
+        /// <summary>There is no request, and the ticket is 0.</summary>
+        Closed,
+
+        /// <summary>No other owner has the request.</summary>
+        AskingSelf,
+
+        /// <summary>The own replica has granted the request, and then the others were asked.</summary>
+        AskingOthers,
+
+        /// <summary>The others were asked for an accept that the own replica had only staged. Their votes may precede its own.</summary>
+        AskingAll,
+    }
 
     public VoteKind Kind { get; private set; }
 
@@ -32,21 +44,26 @@ internal sealed class VoteRound
     /// <summary>0 before the first request.</summary>
     public ulong Ticket => _request.Ticket;
 
+    /// <summary>When the request went to the own replica; from <see cref="HasAskedOthers"/> on, to the others.</summary>
     public TimeSpan AskedAt { get; private set; }
 
-    public bool HasAskedOthers => _repeatAt != TimeSpan.MaxValue;
+    public bool HasAskedOthers => _stage is Stage.AskingOthers or Stage.AskingAll;
 
-    public bool HasOwnVote => (Granted & (1u << _view.OwnRank)) != 0;
+    public bool HasOwnVote => _votes.HasGrantOf(_view.OwnRank);
 
-    /// <summary>The others were asked while the own replica was syncing.</summary>
-    public bool Overlaps { get; private set; }
+    /// <inheritdoc cref="Stage.AskingAll"/>
+    public bool Overlaps => _stage == Stage.AskingAll;
 
-    public uint Granted { get; private set; }
+    public uint Granted => _votes.Granted;
 
     /// <summary>The owners that will not vote.</summary>
-    public uint Failed => (Refused | _view.Unreachable) & ~Granted;
+    public uint Failed => _votes.Failed(_view.Unreachable);
 
-    public bool IsOutbid { get; private set; }
+    /// <summary>The reason of the refusals that matters most: a later term, then a full store. Null without these.</summary>
+    public RegisterOutcome? Refusal { get; private set; }
+
+    /// <inheritdoc cref="OrderVoteRequest.UsesReserve"/>
+    public bool UsesReserve { get; private set; }
 
     public bool IsComplete => (Granted | Failed) == _view.All;
 
@@ -55,24 +72,29 @@ internal sealed class VoteRound
 
     public bool IsOwnCopyRefilling => (_refilling & (1u << _view.OwnRank)) != 0;
 
-    private uint Refused { get; set; }
-
     /// <summary>Forgets the previous request and its votes.</summary>
     /// <param name="request">A read has no object.</param>
-    public void Open(PartitionView view, VoteKind kind, in Accept request)
+    public void Open(PartitionView view, VoteKind kind, in Accept request, TimeSpan now)
     {
-        (_view, Kind, _request, _epoch) = (view, kind, request, view.Ring.Epoch);
-        (_patience, _repeatAt, _busyUntil, AskedAt) = (FirstPatience, TimeSpan.MaxValue, default, default);
-        (Granted, Refused, _busy, _refilling, _versions, Overlaps, IsOutbid) = (0, 0, 0, 0, null, false, false);
+        Invariant.Require(request.Object.IsEmpty == (kind == VoteKind.Read), "only an accept has an object", kind);
+        (_stage, _view, Kind, _request, _epoch, AskedAt) = (Stage.AskingSelf, view, kind, request, view.Ring.Epoch, now);
+        (_votes, _retries, _refilling, _versions, Refusal, UsesReserve) = (default, default, 0, null, null, false);
     }
 
-    public void Clear() => _request = default;
+    public void Clear() => (_stage, _request) = (Stage.Closed, default);
 
     /// <summary>The message for the first rank.</summary>
-    public OrderVoteRequest RequestOf(IActorContext context) =>
-        new(Key, Kind, _request.Term, Object, Ticket, context.Self, _epoch) { KnownVersion = _request.Includes };
+    public OrderVoteRequest RequestOf(IActorContext context) => new(Key, Kind, _request.Term, Object, Ticket, context.Self, _epoch)
+    {
+        KnownVersion = _request.Includes,
+        UsesReserve = UsesReserve,
+    };
 
-    public void AskSelf(IActorContext context) => _view.Ask(context, 1u << _view.OwnRank, RequestOf(context));
+    public void AskSelf(IActorContext context, bool usesReserve = false)
+    {
+        UsesReserve = usesReserve;
+        _view.Ask(context, 1u << _view.OwnRank, RequestOf(context));
+    }
 
     /// <summary>Asks the own replica, and the others too if that stages the object at once. Then all owners sync together.</summary>
     public void AskAll(IActorContext context, OperationBatch written)
@@ -83,36 +105,44 @@ internal sealed class VoteRound
         context.Deliver(context.Self with { Role = ActorRole.Replica }, own);
         if (!_view.Acceptor.IsStaging(Key, written.Set))
             return;
-        AskOthers(context);
-        Overlaps = true;
+        Enter(context, Stage.AskingAll);
+        _view.Ask(context, ~(1u << _view.OwnRank), RequestOf(context));
     }
 
+    /// <summary>Follows the own vote. It does nothing if the others have the request already.</summary>
     public void AskOthers(IActorContext context)
     {
+        Invariant.Require(HasOwnVote, "the own replica votes first", _stage);
         if (Overlaps)
             return;
         if (_versions is not null)
             _request = _request with { Includes = _versions[_view.OwnRank] };
-        (AskedAt, _repeatAt) = (context.Now, context.Now + _patience);
-        _view.Ask(context, ~(Granted | (1u << _view.OwnRank)), RequestOf(context));
+        Enter(context, Stage.AskingOthers);
+        _view.Ask(context, ~Granted, RequestOf(context));
     }
 
-    public bool CanReach(JointQuorum quorum) => quorum.CanBeReachedWithout(Failed);
+    /// <summary>False for a repeated vote, and for a rank that a peer has made up.</summary>
+    public bool Awaits(int rank) => rank < _view.Owners.Count && !_votes.HasGrantOf(rank);
 
-    public void Grant(int rank) => Granted |= (1u << rank) & _view.All;
+    public bool HasWon(JointQuorum quorum) => _votes.HasWon(quorum);
+
+    public bool HasLost(JointQuorum quorum) => _votes.HasLost(quorum, _view.Unreachable);
+
+    public void Grant(int rank) => _votes.Grant(rank);
 
     public void Count(IActorContext context, int rank, OrderVoteResponse vote)
     {
-        uint owner = 1u << rank;
-        IsOutbid |= vote.Outcome == RegisterOutcome.Outbid;
+        Invariant.Require(_stage != Stage.Closed, "a vote belongs to a request", vote.Ticket);
+        if (vote.Outcome == RegisterOutcome.Outbid || (vote.Outcome == RegisterOutcome.DiskFull && Refusal is null))
+            Refusal = vote.Outcome;
         switch (vote.Outcome)
         {
-            case RegisterOutcome.Granted: Granted |= owner; break;
-            case RegisterOutcome.Busy or RegisterOutcome.Unsure: (_busy, _busyUntil) = (_busy | owner, context.Now + BusyPatience); return;
-            default: Refused |= owner; return;
+            case RegisterOutcome.Granted: _votes.Grant(rank); break;
+            case RegisterOutcome.Busy or RegisterOutcome.Unsure: _retries.OnBusy(rank, context.Now); return;
+            default: _votes.Refuse(rank); return;
         }
 
-        _refilling |= vote.IsRefilling ? owner : 0;
+        _refilling |= vote.IsRefilling ? 1u << rank : 0;
         if (Kind == VoteKind.Read)
             (_versions ??= new ulong[_view.Owners.Count])[rank] = vote.Version;
     }
@@ -128,12 +158,15 @@ internal sealed class VoteRound
 
     public void OnTick(IActorContext context)
     {
-        uint again = context.Now >= _busyUntil ? _busy : 0;
-        if (context.Now >= _repeatAt)
-            (again, _repeatAt) = (~Refused, context.Now + (_patience *= 2));
-        _busy &= ~again;
-        if (again != 0)
-            _view.Ask(context, again & ~Granted, RequestOf(context));
+        if ((_retries.TakeDue(context.Now) & ~Granted & ~_votes.Failed()) is not 0 and var again)
+            _view.Ask(context, again, RequestOf(context));
+    }
+
+    private void Enter(IActorContext context, Stage stage)
+    {
+        Invariant.Require(_stage == Stage.AskingSelf, "a round goes to the other owners once", _stage);
+        (_stage, AskedAt) = (stage, context.Now);
+        _retries.Start(context.Now);
     }
 
     private bool TryAskInBatches(IActorContext context, SiblingSet? written)
@@ -142,7 +175,7 @@ internal sealed class VoteRound
         if (Object.Length > Accept.ObjectBytesMax || ObjectHead.NeedsPages(Object) || !_view.HasDirectMajority || context.IsTraced
             || written is { IsPaged: true } || !_view.Acceptor.TryStage(context, own, _epoch, _view.Loop.Address, written))
             return false;
-        (AskedAt, _repeatAt, Overlaps) = (context.Now, context.Now + _patience, true);
+        Enter(context, Stage.AskingAll);
         for (int rank = 0; rank < _view.Owners.Count; rank++)
         {
             if (rank != _view.OwnRank && (_view.Unreachable & (1u << rank)) == 0)

@@ -5,7 +5,7 @@ namespace AkkaKv.Core.Pages;
 
 /// <param name="Merged">The merge of the held set with a source's, with all its pages saved; null when none was fetched.</param>
 /// <param name="HasHeardAll">Without a merge: all sources have answered, so none has the wanted version.</param>
-internal sealed record FetchEnded(StoreKey Key, Address Fetch, SiblingSet? Merged, bool HasHeardAll, long WrittenBytes)
+internal sealed record FetchEnded(StoreKey Key, Address Fetch, SiblingSet? Merged, bool HasHeardAll, long WrittenBytes, bool LacksSpace)
     : Message, IPageNews;
 
 /// <summary>Ends a fetch early.</summary>
@@ -42,6 +42,9 @@ internal sealed class FetchCoordinator(
 
     /// <summary>The nodes through which a silent source is asked too, because only its link may be down.</summary>
     public IReadOnlyList<NodeId> ThirdNodes { get; init; } = [];
+
+    /// <summary>A full store takes the pages.</summary>
+    public bool UsesReserve { get => _writer.FreesSpace; init => _writer.FreesSpace = value; }
 
     private PageOptions Options => pages.Options;
 
@@ -222,7 +225,7 @@ internal sealed class FetchCoordinator(
     private void End(IActorContext context, SiblingSet? merged)
     {
         EndSnapshot(context);
-        context.Send(replica, new FetchEnded(source.Key, context.Self, merged, _hasHeardAll, _writer.WrittenBytes));
+        context.Send(replica, new FetchEnded(source.Key, context.Self, merged, _hasHeardAll, _writer.WrittenBytes, _writer.LacksSpace));
         context.Stop();
     }
 

@@ -13,7 +13,10 @@ internal sealed record FoldEnded(StoreKey Key, bool WasRefused, long UnusedBytes
 internal sealed class FoldCoordinator(PageStore pages, Journal journal, Address replica) : Actor
 {
     private readonly JournalMark _folded = journal.Newest;
-    private readonly PageWriter _writer = new(pages, journal.Source) { FreesSpace = journal.Newest.Tree.Bytes < journal.Base.Tree.Bytes };
+    private readonly PageWriter _writer = new(pages, journal.Source)
+    {
+        FreesSpace = journal.IsDraining || journal.Newest.Tree.Bytes < journal.Base.Tree.Bytes,
+    };
 
     public override void Start(IActorContext context)
     {
@@ -62,7 +65,7 @@ internal sealed class SpillCoordinator(Journal journal, ulong page, Address repl
         {
             // Removals must work on a full disk too.
             var write = new StoreWriteRequest(PageKeys.Of(journal.Source.Key, page), _bytes, page, context.Self, StoreSpace.Pages);
-            bool frees = journal.Newest.Tree.Bytes <= journal.Base.Tree.Bytes;
+            bool frees = journal.IsDraining || journal.Newest.Tree.Bytes <= journal.Base.Tree.Bytes;
             context.Send(PageWriter.StoreOf(context), write with { IsCopy = true, FreesSpace = frees });
         }
         else if (!SaveDue.TryLater(context, done.Outcome, ++_tries))

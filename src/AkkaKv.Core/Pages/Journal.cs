@@ -45,6 +45,9 @@ internal sealed class Journal
     /// <summary>The next base while its pages are written; else null.</summary>
     public JournalMark? Folding { get; set; }
 
+    /// <summary>The store is full, and takes the latest write all the same. So it takes the pages that follow from it too.</summary>
+    public bool IsDraining { get; set; }
+
     /// <summary>The next page of the journal while it is written; else null.</summary>
     public ulong? Spilling { get; private set; }
 

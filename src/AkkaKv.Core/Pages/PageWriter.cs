@@ -38,7 +38,10 @@ internal sealed class PageWriter(PageStore pages, PageSource source)
     public bool IsWriting => _underWay > 0;
 
     /// <inheritdoc cref="StoreWriteRequest.FreesSpace"/>
-    public bool FreesSpace { get; init; }
+    public bool FreesSpace { get; set; }
+
+    /// <summary>A full store has refused a page.</summary>
+    public bool LacksSpace { get; private set; }
 
     public static Address StoreOf(IActorContext context) => new(context.Self.Node, ActorRole.Store, 0);
 
@@ -54,6 +57,7 @@ internal sealed class PageWriter(PageStore pages, PageSource source)
     /// <returns>True when the step is over. If the store was busy, the actor gets <see cref="SaveDue"/> instead.</returns>
     public bool OnWritten(IActorContext context, StoreWriteResponse done)
     {
+        LacksSpace |= done.Outcome == StoreOutcome.InsufficientStorage;
         if (done.Outcome != StoreOutcome.Done)
             (_outcome, _firstRefused) = (done.Outcome, Math.Min(_firstRefused, (int)done.Ticket));
         if (--_underWay > 0)

@@ -34,8 +34,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
     private ulong _attempt;
     private ulong _highestRound;
     private ulong _awaitedRound;
-    private uint _granted;
-    private uint _refused;
+    private VoteTally _votes;
     private uint _responsive;
     private int _attempts;
     private int _pageMisses;
@@ -235,8 +234,8 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
             return;
         }
 
-        _refused |= 1u << rank;
-        if (!_owners.Majorities.CanBeReachedWithout(_refused & ~_granted))
+        _votes.Refuse(rank);
+        if (_votes.HasLost(_owners.Majorities))
             BackOff(context);
         else if (vote.Outcome is RegisterOutcome.Granted or RegisterOutcome.Outbid)
             RetryAfter(context, RivalPatience * _attempts); // The remaining owners may be down.
@@ -244,7 +243,8 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
 
     private void OnGranted(IActorContext context, int rank)
     {
-        if (!_owners.Majorities.IsReachedBy(_granted |= 1u << rank))
+        _votes.Grant(rank);
+        if (!_votes.HasWon(_owners.Majorities))
             return;
         if (_stage != Stage.Preparing)
         {
@@ -336,7 +336,7 @@ internal sealed class Proposal(Proposer proposer, StoreKey key, RequestBatch bat
     private void Open(IActorContext context, Stage stage, RegisterVoteRequest request)
     {
         Enter(context, stage);
-        (_phase, _request, _granted, _refused) = (proposer.OpenPhase(context, this), request, 0, 0);
+        (_phase, _request, _votes) = (proposer.OpenPhase(context, this), request, default);
     }
 
     private void Refuse(IActorContext context, KvError error)

@@ -18,6 +18,9 @@ internal sealed class RegisterCommands(
     /// <inheritdoc cref="RegisterChange.Recent"/>
     public RecentTimes Recent { get; init; }
 
+    /// <inheritdoc cref="CommandRun.Refusal"/>
+    public KvError? Refusal { get; private set; }
+
     private ReadOnlyMemory<byte> Key => calls[0].Request.Steps[0].Key;
 
     public static bool ShareKey(RegisterRequest one, RegisterRequest other) =>
@@ -47,7 +50,8 @@ internal sealed class RegisterCommands(
 
         // One command may have made the value too large for all.
         if (last >= 0 && Write(run, firstVersion + (read.TransactionBallot is null ? last : 0)) is { } error)
-            return run.Count > 1 ? Run(random, commandsMax: 1) : [error];
+            return run.Count > 1 ? Run(random, commandsMax: 1) : [Refusal = error];
+        Refusal = run.Refusal;
         bool exists = Content.KeyOf(Key) is not null;
         return [.. results.Select((result, index) => ResultOf(result, exists && result.Change is not null ? firstVersion + index : 0))];
     }

@@ -17,7 +17,7 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
     // Leases have ended before the value was read, so a replay finds the same ones.
     private static readonly LockRules Frozen = new(static _ => TimeSpan.Zero);
 
-    private readonly long _bytesAtStart = Content.Bytes + Content.Tree.Entries.Bytes;
+    private readonly RegisterContent _atStart = Content;
 
     public override ulong Version => Content.Keys.Select(static key => StableHash.Of(key.Name.Span, (ulong)key.Version))
         .Concat(Content.Leases.Select(static lease => (ulong)lease.Version))
@@ -41,7 +41,8 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
 
     public override ulong WriteVersion => (ulong)Ballot;
 
-    public override bool HasGrown => Content.Bytes + Content.Tree.Entries.Bytes > _bytesAtStart;
+    public override bool HasGrown => Content.Bytes + Content.Tree.Entries.Bytes > _atStart.Bytes + _atStart.Tree.Entries.Bytes
+        && (Content.Bytes > _atStart.Bytes || Growth.AddsData(_atStart.Tree.Entries, Content.Tree.Entries));
 
     /// <summary>Runs an access in its turn among the requests of a register.</summary>
     public static (KvResult<StrongResult> Result, RegisterContent Content) Access(
@@ -108,18 +109,21 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
                 return TransactionErrors.TooMuchWork();
             if (NameOf(next).IsEmpty)
                 return TransactionErrors.Unreadable();
+            KvError? refusal = null;
             if (next.Request.Name == TransactionSteps.VersionName)
                 results.Add(new CommandResult(Reply.Status($"{content.KeyOf(NameOf(next))?.Version}").Bytes));
             else if (next.Request.Name != RegisterSteps.CommandName)
-                content = RunCommands(context, content, commands, results, preparedVersion ?? Ballot);
+                (content, refusal) = RunCommands(context, content, commands, results, preparedVersion ?? Ballot);
             else if (RunSteps(ref content, next, results, preparedVersion ?? RegisterSteps.PendingVersion) is { } error)
                 return error;
+            if (refusal is not null && preparedVersion is null)
+                return refusal;
         }
 
         return ReferenceEquals(content, Content) ? this : this with { Content = content };
     }
 
-    private RegisterContent RunCommands(
+    private (RegisterContent Content, KvError? Refusal) RunCommands(
         IActorContext context, RegisterContent content, IReadOnlyList<CommandOperation> commands, List<CommandResult> results, long version)
     {
         ReadOnlyMemory<byte> name = NameOf(commands[results.Count]);
@@ -130,7 +134,7 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
         results.AddRange(run.Run(context.Random, calls.Length).Select(static result => result.ValueOrDefault is { Steps: [var step] } done
             ? new CommandResult(step.Value, !done.Succeeded ? null : step.Version == 0 ? KeyEventKind.Delete : KeyEventKind.Put)
             : new CommandResult(RedisException.Of(result.Error!).Reply.Bytes)));
-        return run.Content;
+        return (run.Content, run.Refusal);
     }
 
     private KvError? RunSteps(ref RegisterContent content, CommandOperation command, List<CommandResult> results, long version)

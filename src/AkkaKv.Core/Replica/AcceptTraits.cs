@@ -21,7 +21,7 @@ internal static class AcceptTraits
 
         if ((set is null && !SiblingSetCodec.TryDecode(accept.Object, out set)) || set.StoredEntries.Bytes > inlineBytesMax)
             return false;
-        freesSpace = !WriteTraits.NeedsSpace(key, SiblingSet.Empty, set);
+        freesSpace = !SpaceRules.NeedsSpace(key, SiblingSet.Empty, set);
         life = WriteTraits.LifeOf(key, set) with { State = IndexStates.Of(key, set), IsReplaceable = Layers.IsReplaceable(set) };
         return OrderBallot.TermOf(set.Ballot) == accept.Term;
     }

@@ -96,8 +96,10 @@ internal sealed class CatchUps(StagedRecords<SiblingSet, ReplicaChange> records)
     {
         if (_heals.TryGetValue(fetch.Key, out (Address Fetch, ReplicaHealResponse Next) heal) && heal.Fetch == fetch.Fetch)
             context.Send(context.Self, heal.Next with { Merged = fetch.Merged ?? SiblingSet.Empty, IsComplete = fetch.Merged is not null });
-        else if (fetch.Merged is { } merged)
-            records.Change(context, fetch.Key, new ReplicaChange.Fetched(fetch.Key, merged, _byKey[fetch.Key].Held));
+        else if (fetch.Merged is { } merged && _byKey[fetch.Key] is var catchUp)
+            records.Change(context, fetch.Key, new ReplicaChange.Fetched(fetch.Key, merged, catchUp.Held, catchUp.Cause!));
+        else if (fetch.LacksSpace)
+            End(context, fetch.Key, ReplicaOutcome.InsufficientStorage);
         else
             End(context, fetch.Key, fetch.HasHeardAll ? ReplicaOutcome.PagesMissing : ReplicaOutcome.Busy);
     }
@@ -113,7 +115,7 @@ internal sealed class CatchUps(StagedRecords<SiblingSet, ReplicaChange> records)
             Retry(context, key, catchUp);
         }
 
-        Refuse(context, catchUp!);
+        Refuse(context, catchUp!, lacksSpace: outcome == ReplicaOutcome.InsufficientStorage);
         FetchNext(context);
     }
 
@@ -165,6 +167,7 @@ internal sealed class CatchUps(StagedRecords<SiblingSet, ReplicaChange> records)
         var fetch = new FetchCoordinator(pages, pages.SourceOf(key), held, head.Base?.Seen ?? head.Seen, sources, context.Self)
         {
             ThirdNodes = [sender, .. _ring.MembersInOrder.Select(static member => member.Node)],
+            UsesReserve = catchUp.Cause.UsesReserve,
         };
         (catchUp.Held, catchUp.Fetch) = (ObjectHead.Of(held), context.Spawn(ActorRole.Request, fetch));
         context.Count(Counter.PageFetches);
@@ -175,8 +178,8 @@ internal sealed class CatchUps(StagedRecords<SiblingSet, ReplicaChange> records)
     private void Retry(IActorContext context, StoreKey key, CatchUp catchUp) =>
         catchUp.TakeAll().ForEach(change => records.Change(context, key, change));
 
-    private void Refuse(IActorContext context, CatchUp catchUp) =>
-        catchUp.TakeAll().ForEach(change => records.Refuse(context, change, ReplicaOutcome.Busy));
+    private void Refuse(IActorContext context, CatchUp catchUp, bool lacksSpace = false) => catchUp.TakeAll().ForEach(change =>
+        records.Refuse(context, change, lacksSpace && !change.UsesReserve ? ReplicaOutcome.InsufficientStorage : ReplicaOutcome.Busy));
 
     /// <summary>It waits for its timer, then for its turn, and then for its fetch.</summary>
     private sealed class CatchUp

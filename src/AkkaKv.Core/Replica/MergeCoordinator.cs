@@ -1,5 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
+using AkkaKv.Core.Registers;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Replica;
@@ -25,12 +26,19 @@ internal sealed class MergeCoordinator(
         IActorContext context, StoreKey key, ReadOnlyMemory<byte> foreign, NodeId source, long epoch,
         Func<ReadOnlyMemory<byte>?, Message> resume)
     {
-        (Address actor, var merge) = (context.Self, new ReplicaMergeRequest(key, foreign, 0, context.Self, epoch) { Source = source });
+        Address actor = context.Self;
+        var merge = new ReplicaMergeRequest(key, foreign, 0, actor, epoch) { Source = source, UsesReserve = actor.Role == ActorRole.Order };
         context.Spawn(ActorRole.Request, new MergeCoordinator(actor with { Role = ActorRole.Replica }, merge, [foreign], (then, outcome) =>
             then.Send(actor, outcome == ReplicaOutcome.Done && PageStore.Of(then).TryRead(then, key) is { } own
                 ? resume(SiblingSetCodec.Encode(own))
                 : resume(default(ReadOnlyMemory<byte>?)))));
     }
+
+    /// <summary>The same for a primary. The vote arrives again, with the own replica's merge in place of its object.</summary>
+    public static void CatchUp(IActorContext context, StoreKey key, OrderVoteResponse vote, NodeId source, long epoch) =>
+        CatchUp(context, key, vote.Object, source, epoch, merged => merged is { } bytes
+            ? vote with { Object = bytes }
+            : new OrderVoteResponse(vote.Ticket, RegisterOutcome.Unsure, vote.Promised));
 
     public override void Start(IActorContext context) => Continue(context);
 

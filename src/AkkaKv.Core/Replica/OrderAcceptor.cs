@@ -254,7 +254,8 @@ internal sealed class OrderAcceptor(
             Follow(context, poll.ReplyTo.Node, poll.Via);
         else if (!FollowsOtherThan(context, poll.ReplyTo.Node) || poll.Reachable?.Contains(_via ?? _primary!.Value) is false)
             _primary = null;
-        Detour.Send(context, poll.Via, poll.ReplyTo, new PreVoteResponse(poll.Ticket, _mayVote, latest, _primary));
+        var response = new PreVoteResponse(poll.Ticket, _mayVote, latest, _primary) { IsFull = !context.Store.HasRoomFor(0) };
+        Detour.Send(context, poll.Via, poll.ReplyTo, response);
     }
 
     private bool FollowsOtherThan(IActorContext context, NodeId node) =>

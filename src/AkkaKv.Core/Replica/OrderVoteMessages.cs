@@ -17,6 +17,9 @@ public sealed record OrderVoteRequest(
     /// </summary>
     public ulong KnownVersion { get; init; }
 
+    /// <summary>The accept adds nothing to the key's value, and a quorum needs it. A full owner takes it even if it is behind.</summary>
+    public bool UsesReserve { get; init; }
+
     /// <summary>The object before its encoding, for the primary's own replica.</summary>
     internal SiblingSet? Decoded { get; init; }
 
@@ -55,7 +58,11 @@ public sealed record PreVoteRequest(ulong Term, ulong Ticket, Address ReplyTo) :
 }
 
 /// <param name="Primary">The node for which the owner has voted a moment ago; null for none.</param>
-public sealed record PreVoteResponse(ulong Ticket, bool CanVote, ulong Promised, NodeId? Primary) : Message;
+public sealed record PreVoteResponse(ulong Ticket, bool CanVote, ulong Promised, NodeId? Primary) : Message
+{
+    /// <summary>The owner's store is at one of its limits.</summary>
+    public bool IsFull { get; init; }
+}
 
 /// <summary>A vote, a pre-vote or a response between two owners whose link is down. The order actor of a third node passes it on.</summary>
 public sealed record Detour(NodeId Via, NodeId To, Message Carried) : Message

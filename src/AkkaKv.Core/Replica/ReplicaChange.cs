@@ -21,6 +21,10 @@ internal abstract record ReplicaChange
     /// <summary>When it first waited for a fold or a page.</summary>
     public TimeSpan? DeferredAt { get; set; }
 
+    /// <inheritdoc cref="OrderVoteRequest.UsesReserve"/>
+    public bool UsesReserve =>
+        this is OrderVote { Request.UsesReserve: true } or Merge { Request.UsesReserve: true } or Fetched { Cause.UsesReserve: true };
+
     /// <summary>A client's write.</summary>
     public sealed record Put(ReplicaPutRequest Request) : ReplicaChange
     {
@@ -94,7 +98,7 @@ internal abstract record ReplicaChange
     }
 
     /// <summary>The merge of another node's paged value with the version that the replica had before the fetch.</summary>
-    public sealed record Fetched(StoreKey Key, SiblingSet Merged, ObjectHead Held) : ReplicaChange;
+    public sealed record Fetched(StoreKey Key, SiblingSet Merged, ObjectHead Held, ReplicaChange Cause) : ReplicaChange;
 
     /// <summary>Writes the same set again, so that its head names the pages of a fold. It has no reply.</summary>
     public sealed record NewBase : ReplicaChange

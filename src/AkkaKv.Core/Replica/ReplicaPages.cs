@@ -204,6 +204,7 @@ internal sealed class ReplicaPages
         value.Journal = set.IsPaged ? value.Journal ?? new Journal(Store.SourceOf(work.Key), EntryTree.Empty) : null;
         if (value.Journal is not { } journal)
             return (set, bytes);
+        journal.IsDraining = !context.Store.HasRoomFor(0) && !SpaceRules.NeedsSpace(work.Key, work.Durable ?? SiblingSet.Empty, set);
         journal.Append(set.StoredEntries);
         value.Versions.Add(journal.Version);
         (set, bytes) = (set.With(journal.Newest.Tree), journal.EncodeHead(set));

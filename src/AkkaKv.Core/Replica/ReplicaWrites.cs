@@ -198,7 +198,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     }
 
     WriteTraits IRecordRules<SiblingSet, ReplicaChange>.TraitsOf(IActorContext context, StagedWrite<SiblingSet, ReplicaChange> write) =>
-        WriteTraits.Of(context.Self.Node, write);
+        WriteTraits.Of(context, write);
 
     // The tree shows what a read shows: it changes when the write is durable, not when it is staged.
     void IRecordRules<SiblingSet, ReplicaChange>.OnWritten(

@@ -10,10 +10,12 @@ namespace AkkaKv.Core.Replica;
 [StructLayout(LayoutKind.Auto)]
 internal readonly record struct WriteTraits(bool FreesSpace, bool IsCopy = false, RecordLife Life = default)
 {
-    public static WriteTraits Of(NodeId self, StagedWrite<SiblingSet, ReplicaChange> write)
+    public static WriteTraits Of(IActorContext context, StagedWrite<SiblingSet, ReplicaChange> write)
     {
         (StoreKey key, SiblingSet before) = (write.Work.Key, write.Work.Durable ?? SiblingSet.Empty);
-        bool frees = !NeedsSpace(key, before, write.Record);
+        NodeId self = context.Self.Node;
+        bool frees = write.Changes[0].UsesReserve
+            || !SpaceRules.NeedsSpace(key, before, write.Record, examinesEntries: write.Record.HasPaths && !context.Store.HasRoomFor(0));
         bool isCopy = write.Changes[0] switch
         {
             ReplicaChange.Put => false,
@@ -22,21 +24,6 @@ internal readonly record struct WriteTraits(bool FreesSpace, bool IsCopy = false
             _ => true,
         };
         return new WriteTraits(frees, isCopy, LifeOf(key, write.Record) with { State = IndexStates.Of(key, write.Record) });
-    }
-
-    /// <summary>True when a full store refuses the write.</summary>
-    /// <remarks>
-    /// A tombstone may be larger than a small value, but it is reaped later. A delete keeps the siblings that its client has not seen.
-    /// An operator who frees space must be able to log in. A transaction is refused by its intent, and never after its commit.
-    /// </remarks>
-    public static bool NeedsSpace(StoreKey key, SiblingSet before, SiblingSet after)
-    {
-        if (key.IsSystem)
-            return false;
-        ReadOnlyMemory<byte> earlier = RegisterState.IntentOf(key, before);
-        return RegisterState.IntentOf(key, after) is { IsEmpty: false } intent
-            ? Intent.NeedsSpace(intent) && !intent.Span.SequenceEqual(earlier.Span)
-            : earlier.IsEmpty && after.AddsValueTo(before.Seen) && !(key.IsStrong && AddsNoEntry(before, after));
     }
 
     public static RecordLife LifeOf(StoreKey key, SiblingSet set) => RegisterState.IntentOf(key, set) is { IsEmpty: false } intent
@@ -65,12 +52,4 @@ internal readonly record struct WriteTraits(bool FreesSpace, bool IsCopy = false
 
         return new RecordLife(isDead || due == long.MaxValue ? 0 : due, isDead);
     }
-
-    // Each accept has a new ballot, also that of a read, a delete, or the renewal of a lease.
-    private static bool AddsNoEntry(SiblingSet before, SiblingSet after) =>
-        RegisterCodec.Decode(RegisterState.Of(before).Value) is { } old && RegisterCodec.Decode(RegisterState.Of(after).Value) is { } next
-        && NewestOf(next) <= NewestOf(old) && next.Bytes <= old.Bytes
-        && (after.Entries.Bytes < before.Entries.Bytes || after.Entries.Digest == before.Entries.Digest);
-
-    private static long NewestOf(RegisterContent content) => content.Keys.Aggregate(0L, static (max, key) => Math.Max(max, key.Version));
 }

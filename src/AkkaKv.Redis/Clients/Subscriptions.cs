@@ -133,7 +133,7 @@ internal sealed class Subscriptions
     public static void RequireChannel(byte[] channel)
     {
         if (channel.Length > ChannelBytesMax)
-            throw new RedisException($"ERR a channel must have at most {ChannelBytesMax} bytes; found {channel.Length}");
+            throw RedisException.Refused($"a channel must have at most {ChannelBytesMax} bytes; found {channel.Length}");
     }
 
     /// <exception cref="RedisException">The channel is too long.</exception>

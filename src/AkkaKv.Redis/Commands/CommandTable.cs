@@ -32,6 +32,10 @@ internal static class CommandTable
         throw new RedisException($"ERR unknown command '{request.Shown(0)}'. {reason}");
     }
 
+    /// <summary>True for a command that AkkaKv lacks, and that a script may use on a key in Redis.</summary>
+    public static bool IsOnlyInRedis(string name) =>
+        !ByName.ContainsKey(name) && name is ['g', 'e', 'o', ..] or "dump" or "restore" or "migrate" or "object";
+
     private static Reply Describe(RedisClient client, Request request)
     {
         IEnumerable<Command?> named = request.Count > 2

@@ -65,6 +65,8 @@ internal sealed class ScriptCalls(RedisClient client, LockAccess locks, bool isR
 
     private string? RefusalOf(Request request, bool isOnLock)
     {
+        if (CommandTable.IsOnlyInRedis(request.Name))
+            throw RedisException.Refused($"AkkaKv has no command '{request.Shown(0)}', so the script has changed nothing.");
         if (!CommandTable.ByName.TryGetValue(request.Name, out Command? command))
             return "ERR Unknown Redis command called from script";
         if (!command.Fits(request))

@@ -28,6 +28,10 @@ internal static class TransactionCommands
             || request.Name is "kv.get" or "kv.set")
             throw new RedisException($"ERR '{request.Name}' is not allowed inside a transaction of AkkaKv. Send it before or after.");
 
+        // It runs after the commit, when a refusal could no longer abort the others.
+        if (request.Name is "publish" or "spublish")
+            Subscriptions.RequireChannel(request[1]);
+
         // Scripts declare empty names for keys that they do not use.
         IEnumerable<byte[]> names = command is NodeCommand { JoinsTransaction: false } ? [] : command.KeysOf(request);
         if (request.Name.StartsWith("eval", StringComparison.Ordinal))

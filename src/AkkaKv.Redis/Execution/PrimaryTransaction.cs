@@ -113,7 +113,7 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, IReadOnlyColl
     {
         Reply[] dumps = await RunAsync([.. keys.Select(key => new KeyStep(key, TransactionSteps.DumpRequest(key.Name, WholeBytesMax)))]);
         if (Array.Exists(dumps, static dump => dump.IsNull))
-            throw new RedisException($"ERR this command copies whole values, which must have at most {WholeBytesMax} bytes each");
+            throw RedisException.Refused($"this command copies whole values, which must have at most {WholeBytesMax} bytes each");
         await Task.Yield();
         return Array.ConvertAll(dumps, dump => StateOf(dump.UnlessError()));
     }
@@ -162,7 +162,7 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, IReadOnlyColl
         HeldKey key = _keys[step.Key];
         KeyState copy = key.Copy ??= StateOf(key.Dump!.Value);
         (StoredValue? before, copy.Resp) = (copy.Value, step.Resp);
-        Reply reply = KeyCommand.ByName[step.Request.Name].Apply(copy, step.Request);
+        Reply reply = KeyCommand.ByName[step.Request.Name].ApplyOrRefuse(copy, step.Request);
         if (!ReferenceEquals(before, copy.Value))
             Postpone(key, step);
         return reply;

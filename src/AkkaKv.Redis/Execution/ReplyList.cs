@@ -18,7 +18,7 @@ internal sealed class ReplyList(RequestGate gate) : IDisposable
         long bytesMax = gate.Limits.ResponseBytesInFlightMax / 4;
         _bytes += item.Bytes.Length + Request.PartOverheadBytes;
         if (_bytes > bytesMax)
-            throw new RedisException($"ERR the reply would exceed {bytesMax} bytes. Request fewer keys at once.");
+            throw RedisException.Refused($"the reply would exceed {bytesMax} bytes. Request fewer keys at once.");
         if (_bytes > ResponseBudget.SmallBytes && !_lease.TryHold(_bytes))
             throw RedisException.Of(gate.Responses.Busy());
         _items.Add(item);

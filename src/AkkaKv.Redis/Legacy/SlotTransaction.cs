@@ -36,7 +36,7 @@ internal sealed class SlotTransaction(KeyStore store, OperationRunner router, Re
         {
             KeyState state = await StateOfAsync(key);
             state.Resp = resp;
-            replies[index] = KeyCommand.ByName[request.Name].Apply(state, request);
+            replies[index] = KeyCommand.ByName[request.Name].ApplyOrRefuse(state, request);
         }
 
         return replies;

@@ -124,11 +124,17 @@ internal static class ElectionMessages
     private static PreVoteRequest FromProto(V1.PreVoteRequest poll, NodeId sender) =>
         new(poll.Term, poll.Ticket, Fields.FromProto(poll.ReplyTo, sender));
 
-    private static V1.PreVoteResponse ToProto(PreVoteResponse poll) =>
-        new() { Ticket = poll.Ticket, CanVote = poll.CanVote, Promised = (uint)poll.Promised, Primary = poll.Primary?.Name ?? "" };
+    private static V1.PreVoteResponse ToProto(PreVoteResponse poll) => new()
+    {
+        Ticket = poll.Ticket,
+        CanVote = poll.CanVote,
+        Promised = (uint)poll.Promised,
+        Primary = poll.Primary?.Name ?? "",
+        IsFull = poll.IsFull,
+    };
 
     private static PreVoteResponse FromProto(V1.PreVoteResponse poll) =>
-        new(poll.Ticket, poll.CanVote, poll.Promised, OptionalNode(poll.Primary));
+        new(poll.Ticket, poll.CanVote, poll.Promised, OptionalNode(poll.Primary)) { IsFull = poll.IsFull };
 
     private static V1.TermEnded ToProto(TermEnded ended) => new() { Primary = ended.Primary.Name, Term = (uint)ended.Term };
 

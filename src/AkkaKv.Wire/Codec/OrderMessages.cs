@@ -15,6 +15,9 @@ namespace AkkaKv.Wire.Codec;
 /// <summary>The messages of ordered writes, between the protocol's records and the wire's.</summary>
 internal static class OrderMessages
 {
+    // In the place of a vote's kind, from format level 3.
+    private const int AcceptIntoReserve = 3;
+
     public static readonly MessageRegistration[] All =
     [
         new PackedRegistration<OrderRequest>
@@ -192,7 +195,7 @@ internal static class OrderMessages
     private static void Pack(ref PackedWriter writer, OrderVoteRequest vote)
     {
         writer.Block(vote.Key.Span);
-        writer.Count((int)vote.Kind);
+        writer.Count(vote.UsesReserve ? AcceptIntoReserve : (int)vote.Kind);
         writer.Number(vote.Term);
         writer.Block(vote.Object.Span);
         writer.Fixed(vote.Ticket);
@@ -204,11 +207,16 @@ internal static class OrderMessages
     private static OrderVoteRequest UnpackOrderVoteRequest(ref PackedReader reader)
     {
         StoreKey key = reader.Key();
-        var kind = (VoteKind)reader.Count(0, (int)VoteKind.Accept, "a vote is a read, a prepare or an accept");
+        int code = reader.Count(0, AcceptIntoReserve, "a vote is a read, a prepare or an accept");
+        VoteKind kind = code == AcceptIntoReserve ? VoteKind.Accept : (VoteKind)code;
         uint term = reader.Number32();
         Fields.Require(kind == VoteKind.Prepare || !key.IsStrong, "an ordered write is about an ordinary key", key);
         Fields.Require(term > 0, "a term starts at 1", term);
-        return new(key, kind, term, reader.Bytes(), reader.Fixed(), reader.Address(), reader.Epoch()) { KnownVersion = reader.Number() };
+        return new(key, kind, term, reader.Bytes(), reader.Fixed(), reader.Address(), reader.Epoch())
+        {
+            KnownVersion = reader.Number(),
+            UsesReserve = code == AcceptIntoReserve,
+        };
     }
 
     private static void Pack(ref PackedWriter writer, OrderVoteResponse vote)

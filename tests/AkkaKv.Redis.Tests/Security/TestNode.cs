@@ -18,7 +18,7 @@ internal sealed class TestNode : TimeProvider, IServiceProvider
     private readonly Channel<KeyEvent[]> _events = Channel.CreateUnbounded<KeyEvent[]>();
     private TimerCallback? _review;
 
-    public TestNode(IAccessControl? access)
+    public TestNode(IAccessControl? access, bool isOpen = true)
     {
         Gate = new RequestGate(Store);
         Store.List = Store.ListStored;
@@ -27,6 +27,12 @@ internal sealed class TestNode : TimeProvider, IServiceProvider
             Watching.TrySetResult();
             return new KeyEventPage(query.Cursor is null ? [] : await _events.Reader.ReadAsync(cancellation), "cursor", []);
         };
+        if (isOpen)
+            Open(access);
+    }
+
+    public void Open(IAccessControl? access)
+    {
         IAkkaKvNode node = DispatchProxy.Create<IAkkaKvNode, Spy>();
         ((Spy)node).Call = (method, arguments) => method.Name == "get_Access" ? access : Forward(method, arguments);
         _facade.Open(node, new Relay("primary", () => throw new NotSupportedException()) { HasPeerWithoutStructures = false }, this, this);

@@ -119,6 +119,7 @@ internal sealed class MessageGenerator(ulong seed)
         g => new RegisterVoteResponse(g.Random.NextUInt64(), (RegisterOutcome)g.Random.Next(6), g.Random.NextUInt64(), g.Random.NextUInt64(), g.Maybe(g.Content)),
         g => new OrderRequest(g.Route(), g.Key(), g.Operation(), 1 + g.Random.Next(15), g.Term(), new TimeSpan(g.Epoch()), g.Random.NextUInt64()),
         g => new OrderResponse(g.Route(), g.Random.NextUInt64(), g.Flip() ? default(KvResult<OperationResult>?) : g.Result(), new TimeSpan(g.Epoch())),
+        g => new OrderVoteRequest(g.Key(), VoteKind.Accept, g.Term(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { UsesReserve = true },
         g => new OrderVoteRequest(g.Key(), (VoteKind)g.Random.Next(3), g.Term(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { KnownVersion = g.Random.NextUInt64() },
         g => new OrderVoteResponse(g.Random.NextUInt64(), (RegisterOutcome)g.Random.Next(6), g.Term()) { Object = g.Bytes(3000), Version = g.Random.NextUInt64(), IsRefilling = g.Flip() },
         g => new BatchRequest([.. Enumerable.Range(0, 1 + g.Random.Next(3)).Select(_ => new OrderRequest(new(Sender, new("b")), g.Key(), g.Operation(), 2, g.Term(), new TimeSpan(g.Epoch()), g.Random.NextUInt64()))], g.Flip()),
@@ -133,7 +134,7 @@ internal sealed class MessageGenerator(ulong seed)
         g => new PrimaryRequest(g.Route(), g.Flip(), g.Random.NextUInt64()),
         g => new PrimaryResponse(g.Route(), g.Random.NextUInt64(), (PrimaryAnswer)g.Random.Next(6), g.Reply().Node, g.Term(), new TimeSpan(g.Epoch())),
         g => new PreVoteRequest(g.Term(), g.Random.NextUInt64(), g.Reply()),
-        g => new PreVoteResponse(g.Random.NextUInt64(), g.Flip(), g.Term(), g.Flip() ? null : g.Reply().Node),
+        g => new PreVoteResponse(g.Random.NextUInt64(), g.Flip(), g.Term(), g.Flip() ? null : g.Reply().Node) { IsFull = g.Flip() },
         g => new Detour(g.Reply().Node, g.Reply().Node, new OrderVoteRequest(g.Key(), VoteKind.Accept, g.Term(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch())),
         g => new TermEnded(g.Reply().Node, g.Term()),
     ];
