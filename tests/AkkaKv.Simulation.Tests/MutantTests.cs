@@ -1,3 +1,4 @@
+using System.Globalization;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Simulation.Running;
 using AkkaKv.Simulation.Tests.Mutants;
@@ -11,7 +12,8 @@ namespace AkkaKv.Simulation.Tests;
 /// </summary>
 public sealed class MutantTests(ITestOutputHelper output)
 {
-    private const int SeedsMax = 600;
+    private static readonly int SeedsMax =
+        int.Parse(Environment.GetEnvironmentVariable("AKKAKV_SIMULATION_MUTANT_SEEDS") ?? "600", CultureInfo.InvariantCulture);
 
     // Seeds that have detected rare faults are tried first, which saves minutes. When the traces change, the search finds others.
     private static readonly Dictionary<string, int> KnownSeeds = new(StringComparer.Ordinal)
@@ -88,13 +90,11 @@ public sealed class MutantTests(ITestOutputHelper output)
     [Fact]
     public void Every_mutant_is_caught_by_the_checker_of_its_promise()
     {
-        // All mutants, or only those whose names contain the words in this variable.
+        // All mutants, or only those whose names contain one of the texts in this variable, which | separates.
         string words = Environment.GetEnvironmentVariable("AKKAKV_SIMULATION_MUTANTS") ?? "";
-        Mutant[] mutants = [.. Mutant.All.Where(mutant => mutant.Name.Contains(words, StringComparison.Ordinal))];
+        Mutant[] mutants = [.. Mutant.All.Where(mutant => words.Split('|').Any(word => mutant.Name.Contains(word, StringComparison.Ordinal)))];
         var lines = new string[mutants.Length];
-        Parallel.For(0, lines.Length, i => lines[i] = Hunt(mutants[i]));
-        foreach (string line in lines)
-            output.WriteLine(line);
+        Parallel.For(0, lines.Length, i => output.WriteLine(lines[i] = Hunt(mutants[i])));
         lines.Where(line => line.Contains("NOT DETECTED", StringComparison.Ordinal)).ShouldBeEmpty();
     }
 

@@ -1,4 +1,5 @@
 using AkkaKv.Simulation.Workload;
+using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Checkers;
 
@@ -16,7 +17,8 @@ internal sealed class AcknowledgedWriteChecker : IRunChecker
     {
         foreach (Operation write in evidence.History.Operations)
         {
-            if (!write.IsAcknowledgedWrite || write.Session < 0 || evidence.CopiesLost(write, long.MaxValue) >= write.W)
+            if (!write.IsAcknowledgedWrite || write.Session < 0
+                || !evidence.Excuses.Checks("acknowledged plain writes", evidence.MustSurvive(write) ? null : Excuses.LostCopies))
                 continue;
             if (evidence.IsForgotten(write.Number, write.Key.Index, long.MaxValue))
                 continue;

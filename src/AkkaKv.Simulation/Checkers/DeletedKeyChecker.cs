@@ -1,4 +1,5 @@
 using AkkaKv.Simulation.Workload;
+using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Checkers;
 
@@ -20,7 +21,7 @@ internal sealed class DeletedKeyChecker : IRunChecker
             if (!delete.IsAcknowledgedWrite || delete.Kind != OperationKind.Delete || delete.IsLoose || delete.Key.IsLoose)
                 continue;
             CheckReads(evidence, delete, reads[delete.Key.Index], broken);
-            if (evidence.CopiesLost(delete, long.MaxValue) < delete.W)
+            if (evidence.Excuses.Checks("acknowledged plain deletes", evidence.MustSurvive(delete) ? null : Excuses.LostCopies))
                 CheckStores(evidence, delete, broken);
         }
     }

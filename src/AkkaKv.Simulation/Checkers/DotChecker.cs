@@ -36,7 +36,8 @@ internal sealed class DotChecker(SimWorld world) : IWorldObserver
     public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
     {
         // An update has no single value that its dot could name.
-        if (message is ReplicaPutRequest { Content.ContentType: not ContentTypes.Update, Key.Bucket: not OrderedCalls.Bucket } put)
+        if (message is ReplicaPutRequest { Content.ContentType: not ContentTypes.Update } put
+            && put.Key.Bucket is not (OrderedCalls.Bucket or Bank.Bucket))
         {
             var asked = new Asked(OwnOperation(operation, put.Key), put, to.Node, MillisOf(process.Node));
             _asked[QuorumOf(put.ReplyTo, put.Ticket)] = asked;

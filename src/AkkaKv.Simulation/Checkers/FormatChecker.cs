@@ -26,9 +26,7 @@ internal sealed class FormatChecker(SimWorld world) : IWorldObserver
     {
         if (from.Role != ActorRole.Topology || _haveAllowed.Count == 0 || _checked.Active == world.Shape.LastFormats)
             return;
-        FormatLevel stored = StoredConfiguration.Of(process.Store)?.Formats.Required ?? FormatLevel.None;
-        if (stored > _requiredByDirectory.GetValueOrDefault(process.Node.StoreId))
-            _requiredByDirectory[process.Node.StoreId] = stored;
+        NoteDirectory(process);
         if (message is FactWriteRequest write && ConfigurationCodec.TryDecode(write.Value, out ClusterConfiguration? decided))
             ConfigurationSeen(decided);
     }
@@ -50,4 +48,11 @@ internal sealed class FormatChecker(SimWorld world) : IWorldObserver
     }
 
     public void ClusterRestarted() => _checked = ClusterFormats.Baseline;
+
+    private void NoteDirectory(NodeLifecycle process)
+    {
+        FormatLevel known = _requiredByDirectory.GetValueOrDefault(process.Node.StoreId);
+        if (known < world.Shape.LastFormats && StoredConfiguration.Of(process.Store)?.Formats.Required is { } stored && stored > known)
+            _requiredByDirectory[process.Node.StoreId] = stored;
+    }
 }

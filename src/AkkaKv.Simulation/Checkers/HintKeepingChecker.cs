@@ -37,7 +37,8 @@ internal sealed class HintKeepingChecker(SimWorld world) : IWorldObserver
     // In a long run the hint may have expired in the meantime.
     private void Check(SimNode holder, HintStoreRequest hint)
     {
-        if (world.Shape.IsLong || !ObjectBundle.TryDecode(hint.Object, out ObjectBundle set))
+        if (!world.Excuses.Checks("acknowledged hints", world.Shape.IsLong ? "they may expire in a long run" : null)
+            || !ObjectBundle.TryDecode(hint.Object, out ObjectBundle set))
             return;
 
         // The emptying of its bucket deletes a write wherever it is.

@@ -2,20 +2,34 @@ using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Simulation.Checkers;
 
+/// <summary>A call that takes effect at one instant, on a state that starts with 0.</summary>
+internal interface IAtomicCall
+{
+    long Invoked { get; }
+
+    /// <summary>Null when the outcome is unknown: the call may take effect at any later time, or never.</summary>
+    long? Returned { get; }
+
+    /// <returns>Null when the call's replies contradict the state.</returns>
+    Int128? After(Int128 state);
+}
+
 /// <summary>A call on a register of numbers that starts with 0. A read finds, a write writes, and a compare-and-set does both.</summary>
-/// <param name="Returned">Null when the outcome is unknown: the call may take effect at any later time, or never.</param>
 /// <param name="Found">The value before the call; null for any.</param>
 /// <param name="Wrote">The value after it; null when it changes nothing.</param>
 /// <param name="Missed">A value that the register did not have.</param>
 internal sealed record RegisterCall(long Invoked, long? Returned = null, long? Found = null, long? Wrote = null, long? Missed = null)
+    : IAtomicCall
 {
     /// <summary>The register, in a history of several.</summary>
     public string Key { get; init; } = "";
 
     public bool Allows(long value) => (Found ?? value) == value && Missed != value;
+
+    public Int128? After(Int128 state) => Allows((long)state) ? Wrote ?? state : null;
 }
 
-/// <summary>Searches for an order of calls that agrees with real time and with a register.</summary>
+/// <summary>Searches for an order of calls that agrees with real time and with their replies.</summary>
 /// <remarks>
 /// Sources: Wing and Gong, "Testing and Verifying Concurrent Objects", 1993; Lowe, "Testing for Linearizability", 2017 (the cache).
 /// The cache holds a set of calls as a hash of 128 bits, so that long histories fit. A collision could only cause a false alarm.
@@ -23,12 +37,15 @@ internal sealed record RegisterCall(long Invoked, long? Returned = null, long? F
 internal static class Linearizability
 {
     /// <returns>Null when the history is linearizable; otherwise the first call that no order explains.</returns>
-    public static RegisterCall? FirstImpossible(IReadOnlyList<RegisterCall> history)
+    public static RegisterCall? FirstImpossible(IReadOnlyList<RegisterCall> history) => (RegisterCall?)Search(WithoutUnseen(history));
+
+    /// <inheritdoc cref="FirstImpossible"/>
+    public static IAtomicCall? Search(IEnumerable<IAtomicCall> history)
     {
-        Event head = Link(WithoutUnseen(history));
-        var cache = new HashSet<(UInt128 Calls, long Value)>();
-        var taken = new Stack<(Event Invocation, long Before)>();
-        (UInt128 calls, long value) = (0, 0);
+        Event head = Link(history);
+        var cache = new HashSet<(UInt128 Calls, Int128 Value)>();
+        var taken = new Stack<(Event Invocation, Int128 Before)>();
+        (UInt128 calls, Int128 value) = (0, 0);
         Event? furthest = null;
         for (Event? next = head.Next; next is not null;)
         {
@@ -40,11 +57,12 @@ internal static class Linearizability
                 last.Invocation.Relink();
                 (calls, value, next) = (calls ^ last.Invocation.Hash, last.Before, last.Invocation.Next);
             }
-            else if (IsWorthTaking(next.Call, value) && cache.Add((calls ^ next.Hash, next.Call.Wrote ?? value)))
+            else if (next.Call.After(value) is { } after && (next.Return is not null || after != value)
+                && cache.Add((calls ^ next.Hash, after)))
             {
                 taken.Push((next, value));
                 next.Unlink();
-                (calls, value, next) = (calls ^ next.Hash, next.Call.Wrote ?? value, head.Next);
+                (calls, value, next) = (calls ^ next.Hash, after, head.Next);
             }
             else
             {
@@ -55,9 +73,6 @@ internal static class Linearizability
         return null;
     }
 
-    private static bool IsWorthTaking(RegisterCall call, long value) =>
-        call.Allows(value) && (call.Returned is not null || call.Wrote != value);
-
     // Each call with an unknown outcome doubles the search. One whose value no call can have noticed may as well have had no effect.
     private static IEnumerable<RegisterCall> WithoutUnseen(IReadOnlyList<RegisterCall> history)
     {
@@ -66,11 +81,11 @@ internal static class Linearizability
         return history.Where(call => call.Returned is not null || (call.Wrote is not null && (anyCounts || found.Contains(call.Wrote))));
     }
 
-    private static Event Link(IEnumerable<RegisterCall> calls)
+    private static Event Link(IEnumerable<IAtomicCall> calls)
     {
         var random = new RandomSource(1);
         var events = new List<Event>();
-        foreach (RegisterCall call in calls)
+        foreach (IAtomicCall call in calls)
         {
             Event? end = call.Returned is { } at ? new Event(call, at) { IsReturn = true } : null;
             events.Add(new Event(call, call.Invoked) { Return = end, Hash = new UInt128(random.NextUInt64(), random.NextUInt64()) });
@@ -85,9 +100,9 @@ internal static class Linearizability
         return head;
     }
 
-    private sealed class Event(RegisterCall call, long at)
+    private sealed class Event(IAtomicCall call, long at)
     {
-        public RegisterCall Call => call;
+        public IAtomicCall Call => call;
 
         public long At => at;
 

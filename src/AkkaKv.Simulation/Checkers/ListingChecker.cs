@@ -32,8 +32,9 @@ internal sealed class ListingChecker(SimWorld world) : IWorldObserver
                 else if (done.Outcome == ReplicaOutcome.Done)
                     Collect(evidence, process.Store, (int)from.Number);
                 break;
-            case ListingResponse reply when _listings.Remove(from, out Evidence? evidence) && world.Now - evidence.Began < TimelyTicks:
-                if (reply.Result.ValueOrDefault is { IsUnavailable: false, Disputed.Count: 0 } listing)
+            case ListingResponse reply when _listings.Remove(from, out Evidence? evidence):
+                if (reply.Result.ValueOrDefault is { IsUnavailable: false } listing
+                    && world.Excuses.Checks("listings", ExcuseOf(evidence, listing)))
                     Check(evidence, listing);
                 break;
             default: break;
@@ -43,6 +44,9 @@ internal sealed class ListingChecker(SimWorld world) : IWorldObserver
     private static bool HasValue(StoreKey key, SiblingSet set, long now) => key.IsStrong
         ? RegisterState.Of(set).Decode() is { } content && content.Names.Any(name => content.KeyOf(name)!.Value.IsVisibleAt(now))
         : StructuredValue.HasAnyValue(set, now);
+
+    private string? ExcuseOf(Evidence evidence, Listing listing) =>
+        world.Now - evidence.Began >= TimelyTicks ? "an owner was late" : listing.Disputed.Count > 0 ? "the owners differ" : null;
 
     private void Collect(Evidence evidence, NodeStore store, int partition)
     {

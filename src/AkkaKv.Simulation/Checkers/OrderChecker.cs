@@ -15,7 +15,8 @@ internal sealed class OrderChecker(SimWorld world, OrderedCalls calls)
     private string? Final => calls.History.LastOrDefault()?.Reply;
 
     // The copies of an unordered write may be hints on any node.
-    private bool KeepsUnordered => RunEvidence.CopiesLost(world, calls.Key, 0, long.MaxValue) == 0;
+    private bool KeepsUnordered => world.Excuses.Checks(
+        "merging keys, for lost writes", RunEvidence.CopiesLost(world, calls.Key, 0, long.MaxValue) == 0 ? null : Excuses.LostCopies);
 
     /// <summary>Each write has added its number and a comma. APPEND replies with the new length.</summary>
     public void CheckLog()

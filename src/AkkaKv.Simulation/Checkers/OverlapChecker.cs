@@ -1,4 +1,5 @@
 using AkkaKv.Simulation.Workload;
+using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Checkers;
 
@@ -30,6 +31,12 @@ internal sealed class OverlapChecker : IRunChecker
 
     private static void CheckRead(RunEvidence evidence, List<Operation> operations, Operation read, Action<string> broken)
     {
+        if (operations.FindLast(write => write.IsAcknowledgedWrite && write.CompletedAt < read.InvokedAt) is { } last)
+        {
+            string reason = last.Strict && read.R + last.W > Math.Max(read.N, last.N) ? Excuses.LostCopies : "the quorums need not overlap";
+            evidence.Excuses.Checks("strict plain reads, against their last write", evidence.MustMeet(read, last) ? null : reason);
+        }
+
         foreach (Operation write in operations)
         {
             if (evidence.Knew(read, write.Number))

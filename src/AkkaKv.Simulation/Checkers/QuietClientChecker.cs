@@ -1,4 +1,5 @@
 using AkkaKv.Simulation.Workload;
+using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Checkers;
 
@@ -27,6 +28,8 @@ internal sealed class QuietClientChecker : IRunChecker
             if (operation.IsAcknowledgedWrite)
                 last[operation.Session] = operation.Number;
         }
+
+        evidence.Excuses.Checks("starts without faults, to their end", crowded.Count > 0 ? Excuses.Crowded : null);
     }
 
     private static void CheckOne(Operation operation, int expected, Action<string> broken)

@@ -1,5 +1,4 @@
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ring;
 using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
@@ -54,6 +53,8 @@ internal sealed class RunEvidence
 
     public DotChecker Dots { get; }
 
+    public Excuses Excuses => _world.Excuses;
+
     /// <summary>Whether the limits of the seed cause Busy without any fault.</summary>
     public bool IsCrowded => _world.Shape.IsCrowded;
 
@@ -88,7 +89,7 @@ internal sealed class RunEvidence
         // A damaged record is healed from the owners by the cluster's own N, so only there do the quorums still overlap.
         int damaged = Math.Max(read.N, write.N) > _world.Shape.Replicas ? Damaged(write, read.CompletedAt) : 0;
         return overlap > 0 && overlap > DisksLost(write.InvokedAt, read.CompletedAt) + damaged
-            && write.W > CopiesLost(write, read.CompletedAt) && !MayBeAnsweredByTheDead(read);
+            && MustSurvive(write, read.CompletedAt) && !MayBeAnsweredByTheDead(read);
     }
 
     // A living node that was declared dead may ask only other such nodes, where these are enough.
@@ -142,13 +143,12 @@ internal sealed class RunEvidence
     public int CopiesLost(Operation write, long to) => CopiesLost(_world, write.Key.Store, write.InvokedAt, to);
 
     /// <inheritdoc cref="CopiesLost(Operation, long)"/>
-    public static int CopiesLost(SimWorld world, StoreKey key, long from, long to)
-    {
-        int lost = DisksLost(world, from, to) + world.Damaged.HowMany(key, from, to) + world.LivingDead.HowMany(from, to);
+    public static int CopiesLost(SimWorld world, StoreKey key, long from, long to) =>
+        DisksLost(world, from, to) + world.Damaged.HowMany(key, from, to) + world.LivingDead.HowMany(from, to);
 
-        // N may have fallen to 1 since the write.
-        return world.Shape.Resizes && lost > 0 ? RingTopology.ReplicaCountMax : lost;
-    }
+    /// <summary>Whether a copy of an acknowledged write is left at that time.</summary>
+    public bool MustSurvive(Operation write, long to = long.MaxValue) => CopiesLost(write, to) is var lost
+        && (lost == 0 || lost < _world.Line.CopiesKept(write.HasDefaultQuorum ? null : write.W, write.RingEpoch));
 
     private static int DisksLost(SimWorld world, long from, long to)
     {

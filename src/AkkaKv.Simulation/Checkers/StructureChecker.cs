@@ -43,7 +43,8 @@ internal sealed class StructureChecker(SimWorld world, EntryKey key, IReadOnlyLi
         foreach (StructureUpdate update in updates)
         {
             int times = list.Count(number => number == update.Number);
-            bool mustAppear = update.IsAcknowledged && RunEvidence.CopiesLost(world, _stored, update.InvokedAt, long.MaxValue) < update.W;
+            bool isKept = RunEvidence.CopiesLost(world, _stored, update.InvokedAt, long.MaxValue) < world.Line.CopiesKept(update.W, 0);
+            bool mustAppear = update.IsAcknowledged && world.Excuses.Checks("structured updates", isKept ? null : Excuses.LostCopies);
             if (times > Math.Min(1, update.Attempts) || (times == 0 && mustAppear))
                 world.Fail(Once, $"{update} is {times} times in {value?.ToJsonString()}");
             if (times == 1)

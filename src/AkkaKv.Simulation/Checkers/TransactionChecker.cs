@@ -3,61 +3,120 @@ using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Checkers;
 
-/// <summary>Checks the statements that committed transactions have read.</summary>
-/// <remarks>Source: appended lists show the order of all writes; Kingsbury and Alvaro, "Elle", 2020.</remarks>
-internal sealed class TransactionChecker(SimWorld world, Bank bank)
+/// <summary>Searches for one order of all transactions and single commands that agrees with real time and with every reply.</summary>
+/// <remarks>
+/// That is linearizability with all accounts as one object. A statement that was read shows which write came before each of its
+/// numbers (Kingsbury and Alvaro, "Elle", 2020). So an account's state is only its last number and its length, and few orders remain.
+/// </remarks>
+internal sealed class TransactionChecker(IReadOnlyList<Booking> history)
 {
-    public const string Total = "transfers never change the total of the accounts";
-    public const string Once = "an acknowledged transaction takes effect once, and a refused one never";
-    public const string Serial = "transactions have a serial order";
+    public const string Serial = "transactions and single commands are strictly serializable";
 
-    private readonly Booking[] _committed = [.. bank.History.Where(static booking => booking.CommittedAt is not null)];
-    private readonly List<(Booking Earlier, Booking Later)> _order = [];
+    // The last number of a statement that no client has read. The orders of such writes need not be told apart.
+    private const int Unseen = ushort.MaxValue;
+    private const int AccountBits = 32;
 
-    public void Check()
+    // For each booking that has taken effect: a time by which it had.
+    private readonly Dictionary<int, long> _effective = [];
+
+    // For each number that was read: the number before it, or 0.
+    private readonly Dictionary<(int Account, int Number), int> _before = [];
+
+    // For each account: from when on its length may count a write that the search leaves out.
+    private readonly Dictionary<int, long> _uncountedFrom = [];
+
+    /// <returns>Null when there is such an order.</returns>
+    public Violation? Check() => (Learn() ?? Search()) is { } story ? new Violation(Serial, story) : null;
+
+    // A booking with an unknown outcome has committed if its number was read. Then its own reads count too.
+    private string? Learn()
     {
-        foreach (Booking audit in _committed.Where(one => one.Seen.Count == bank.Accounts.Length))
+        var readers = new Queue<Booking>(history.Where(static one => one.CommittedAt is not null));
+        foreach (Booking booking in readers)
+            _effective.Add(booking.Number, booking.CommittedAt!.Value);
+        while (readers.TryDequeue(out Booking? reader))
         {
-            int total = audit.Seen.Values.SelectMany(static statement => statement).Where(amount => Of(amount).Written.Length == 2).Sum();
-            if (total != 0)
-                world.Fail(Total, $"{audit} has read a total of {total}");
+            foreach (BookingStep step in reader.Steps)
+            {
+                if ((step.Error ?? Learn(step, _effective[reader.Number], readers)) is { } problem)
+                    return $"{reader}; {problem}";
+            }
         }
 
-        Array.ForEach(bank.Accounts, Check);
-
-        // What is left without the bookings that nothing precedes has a cycle.
-        for (int removed = 1; removed > 0;)
-        {
-            HashSet<int> preceded = [.. _order.Select(static pair => pair.Later.Amount)];
-            removed = _order.RemoveAll(pair => !preceded.Contains(pair.Earlier.Amount));
-        }
-
-        if (_order.Count > 0)
-            world.Fail(Serial, $"there is a cycle at or before {_order.MinBy(static pair => pair.Earlier.Amount).Earlier}");
+        return null;
     }
 
-    private Booking Of(int amount) => bank.History[Math.Abs(amount) - 1];
-
-    private void Check(Account account)
+    private string? Learn(BookingStep read, long readBy, Queue<Booking> readers)
     {
-        Booking[] readers = Array.FindAll(_committed, one => one.Seen.ContainsKey(account));
-        int[] longest = readers.Select(one => one.Seen[account]).MaxBy(static statement => statement.Length) ?? [];
-        Booking[] writers = Array.ConvertAll(longest, Of);
-        if (longest.Distinct().Count() < longest.Length || Array.Exists(writers, static one => !one.MayAppear))
-            world.Fail(Once, $"{account} has a repeated or a refused booking: {string.Join(' ', longest)}");
-        _order.AddRange(writers.Zip(writers.Skip(1)));
-        foreach (Booking reader in readers)
+        int previous = 0;
+        foreach (int number in read.Found ?? [])
         {
-            int[] seen = reader.Seen[account];
-            if (Array.Find(_committed, one => one.CommittedAt < reader.Invoked && one.Written.Contains(account)
-                && !seen.Contains(one.Amount) && !seen.Contains(-one.Amount)) is { } lost)
-                world.Fail(Once, $"{reader} misses the acknowledged {lost} on {account}");
-            if (!longest.AsSpan().StartsWith(seen))
-                world.Fail(Serial, $"{reader} has read {string.Join(' ', seen)} of {account}, and another one {string.Join(' ', longest)}");
-            if (seen.Length > 0)
-                _order.Add((writers[seen.Length - 1], reader));
-            if (seen.Length < writers.Length && writers[seen.Length].Amount != reader.Amount)
-                _order.Add((reader, writers[seen.Length]));
+            Booking? writer = history.ElementAtOrDefault(number - 1);
+            if (writer is not { IsRefused: false } || writer.Invoked > readBy || writer.WriteOf(read.Account) is not { AddsNumber: true })
+                return $"{read.Account} cannot have {number}: {writer}";
+            if (!_before.TryAdd((read.Account.Index, number), previous) && _before[(read.Account.Index, number)] != previous)
+                return $"{number} follows both {previous} and {_before[(read.Account.Index, number)]} in {read.Account}: {writer}";
+            if (_effective.TryAdd(number, readBy))
+                readers.Enqueue(writer);
+            previous = number;
         }
+
+        return null;
+    }
+
+    // Each unknown outcome doubles the search. One whose number was never read explains a statement only if it deletes.
+    private string? Search()
+    {
+        List<Call> calls = [];
+        foreach (Booking booking in history.Where(static one => !one.IsRefused))
+        {
+            long? returned = _effective.TryGetValue(booking.Number, out long by) ? by : null;
+            bool matters = returned is not null || Array.Exists(booking.Steps, static step => step.Verb == StepVerb.Delete);
+            if (matters)
+                calls.Add(new Call(this, booking, returned));
+            foreach (BookingStep write in booking.Steps.Where(step => !matters && step.AddsNumber))
+                _uncountedFrom.TryAdd(write.Account.Index, booking.Invoked);
+        }
+
+        if (Linearizability.Search(calls) is not Call impossible)
+            return null;
+        IEnumerable<Booking> recent = calls.Where(call => call.Invoked <= impossible.Returned).Select(static call => call.Booking);
+        return $"no order explains {impossible.Booking}. The last bookings:\n    {string.Join("\n    ", recent.TakeLast(12))}";
+    }
+
+    private Int128? After(Call call, Int128 state)
+    {
+        foreach (BookingStep step in call.Booking.Steps)
+        {
+            int shift = step.Account.Index * AccountBits;
+            (int last, int count) = ((ushort)(state >> shift), (ushort)(state >> (shift + 16)));
+            if (call.Returned is { } returned && !Explains(step, last, count, returned))
+                return null;
+            if (step.Resets)
+                (last, count) = (0, 0);
+            if (step.AddsNumber)
+            {
+                bool wasRead = _before.TryGetValue((step.Account.Index, call.Booking.Number), out int before);
+                if (wasRead && before != last)
+                    return null;
+                (last, count) = (wasRead ? call.Booking.Number : Unseen, count + 1);
+            }
+
+            state = (state & ~((Int128)uint.MaxValue << shift)) | ((Int128)(uint)(last | (count << 16)) << shift);
+        }
+
+        return state;
+    }
+
+    private bool Explains(BookingStep step, int last, int count, long returned) => step.Found is { } found
+        ? found.LastOrDefault() == last
+        : _uncountedFrom.GetValueOrDefault(step.Account.Index, long.MaxValue) <= returned
+            || ((step.FoundCount ?? count) == count && step.FoundAny != (count == 0));
+
+    private sealed record Call(TransactionChecker Checker, Booking Booking, long? Returned) : IAtomicCall
+    {
+        public long Invoked => Booking.Invoked;
+
+        public Int128? After(Int128 state) => Checker.After(this, state);
     }
 }

@@ -26,9 +26,6 @@ internal static class RollingUpgrade
     {
         world.Trace.Note(world.Now, node.Index, $"allows format level {(int)level}");
         node.FormatsMax = level;
-        if (!node.IsUp)
-            return;
-        world.Crash(node, losesPower: false);
-        world.Boot(node);
+        world.Restart(node);
     }
 }

@@ -168,7 +168,9 @@ internal sealed class BucketWorkload(SimWorld world, SimNetwork network, long du
         Read(bucket, key, AnyMember(), all, found =>
         {
             bucket.CheckGone(world.Now, found);
-            _kept += IsIntact && world.Damaged.HowMany(stored, 0, world.Now) == 0 ? bucket.CheckKept(key, found) : 0;
+            bool isKept = IsIntact && world.Damaged.HowMany(stored, 0, world.Now) == 0;
+            if (world.Excuses.Checks("keys of emptied buckets", isKept ? null : Excuses.LostCopies))
+                _kept += bucket.CheckKept(key, found);
         });
         world.RunUntil(() => IsOver, long.MaxValue);
     }

@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
 using AkkaKv.Simulation.Network;
 using AkkaKv.Simulation.World;
 using AkkaKv.Storage.Log;
@@ -62,6 +63,11 @@ internal sealed class DrillCluster : IKeyValueStore
 
     public KvResult<EntrySnapshot> Get(EntryKey key, RequestOptions? options = null) =>
         Ask(replyTo => new GatewayGetRequest(key, options ?? RequestOptions.Default, replyTo)) is GetResponse done ? done.Result : Silence;
+
+    public KvResult<OperationResult> Run(EntryKey key, CommandOperation command) =>
+        Ask(to => new GatewayOperationRequest(key, command, RequestOptions.Default, to)) is GatewayOperationResponse done
+            ? done.Result
+            : Silence;
 
     public KvResult<WriteReceipt> Put(EntryKey key, PutRequest put, RequestOptions? options = null) =>
         Write(replyTo => new GatewayPutRequest(key, put, options ?? RequestOptions.Default, replyTo));

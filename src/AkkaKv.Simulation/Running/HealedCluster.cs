@@ -44,7 +44,7 @@ internal sealed class HealedCluster(
         AwaitConnections();
         Require(world.RunUntil(IsQuiet, world.Now + (30 * Second)), "requests were still under way 30 s after healing");
         HealRecords();
-        if (world.Shape.RepairsItself)
+        if (world.Excuses.Checks("runs, for agreement without reads", world.Shape.RepairsItself ? null : "anti-entropy is off"))
             WaitUntil(ReplicasAgree, "after healing all replicas of every key agree", "replicas still differed, without any read,");
         if (world.Shape.RepairsItself)
             WaitUntil(() => _trees.Look() is null, "after healing all replicas of every key agree", "a Merkle tree was still wrong");

@@ -30,7 +30,7 @@ internal sealed class IdRevival(SimWorld world)
         LetTimePass();
 
         // With most of the directories lost no configuration can be decided, so no number is leased or confirmed: a known limit.
-        if (!CanDecide())
+        if (!world.Excuses.Checks("runs that must issue ids again", CanDecide() ? null : Excuses.LostMajority))
             return;
         foreach (SimNode node in world.Members)
         {

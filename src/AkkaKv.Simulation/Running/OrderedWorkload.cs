@@ -80,6 +80,8 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         _pipelines.Check();
         CutOneLink();
         End(_log, "getex").CheckLog();
+        foreach (OrderedCalls calls in All)
+            world.Excuses.Checks("ordered keys, to their end", calls.Excuse ?? (CanOrder ? null : Excuses.NoOrder));
     }
 
     // The clients of a key start their bursts together.

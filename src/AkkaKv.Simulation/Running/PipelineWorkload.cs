@@ -3,8 +3,6 @@ using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
-using AkkaKv.Core.Registers;
-using AkkaKv.Core.Ring;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Seeds;
 using AkkaKv.Simulation.Workload;
@@ -13,7 +11,7 @@ using AkkaKv.Simulation.World;
 namespace AkkaKv.Simulation.Running;
 
 /// <summary>Clients that send pipelines of appends and reads to a few keys, at the same moments.</summary>
-internal sealed class PipelineWorkload : IWorldObserver
+internal sealed class PipelineWorkload
 {
     private const int Keys = 3;
     private const int Bursts = 5;
@@ -29,22 +27,12 @@ internal sealed class PipelineWorkload : IWorldObserver
 
     public PipelineWorkload(SimWorld world)
     {
-        (_world, _random, int partitions) = (world, world.Streams.Of("pipelines"), world.Shape.Partitions);
+        (_world, _random) = (world, world.Streams.Of("pipelines"));
         _keys = [.. Enumerable.Range(0, Keys).Select(static key => StoreKey.Of(OrderedCalls.Bucket, Encoding.ASCII.GetBytes($"p{key}")))];
-        _copies = Array.ConvertAll(
-            _keys, key => new VoterCopies(world, key, RegisterState.TermKeyOf(new Token(key.Hash).PartitionIn(partitions), partitions)));
-        world.Observers.Add(this);
+        _copies = Array.ConvertAll(_keys, key => VoterCopies.OfOrdered(world, key));
     }
 
     public bool IsOver => _sessions == 0;
-
-    public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
-    {
-        foreach (VoterCopies copies in _copies)
-            copies.Observe(message);
-    }
-
-    public void DataLost(SimNode node) => Array.ForEach(_copies, copies => copies.NoteLoss(node));
 
     public void Start(long durationTicks)
     {
@@ -95,7 +83,8 @@ internal sealed class PipelineWorkload : IWorldObserver
         Address gateway = node.Life?.GatewayOf(request.Hashed!) ?? default;
         _world.Calls.Ask(node, gateway, to => request with { ReplyTo = to }, PatienceTicks, reply =>
         {
-            if (reply is GatewayRunResponse response && Array.TrueForAll(_copies, static copies => copies.AreIntact))
+            string? excuse = Array.TrueForAll(_copies, static copies => copies.AreIntact) ? null : Excuses.LostMajority;
+            if (reply is GatewayRunResponse response && _world.Excuses.Checks("pipelines", excuse))
                 Array.ForEach(steps, step => Record(step, response));
             done(steps[0].IsAcknowledged);
         });

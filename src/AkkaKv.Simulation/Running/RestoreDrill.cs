@@ -1,5 +1,8 @@
+using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
 using AkkaKv.Storage.Backup;
 
@@ -17,29 +20,68 @@ internal sealed class RestoreDrill(SimWorld world)
 
     private const int TriesMax = 100;
 
-    private static readonly EntryKey[] Keys = [.. "abc".Select(static name => EntryKey.FromText("restore", name.ToString()))];
+    private static readonly EntryKey[] Keys = [.. "abc".Select(static name => KeyOf(name.ToString()))];
+
+    // Values that commands write. The lists have pages, and the last write of each misses one node.
+    private static readonly (string Key, string Write, string Read)[] Commands =
+    [
+        ("text", "append #", "get"),
+        ("counter", "incrby #", "get"),
+        ("list", "rpush # a b c d e f g h", "lrange 0 -1"),
+        ("hash", "hset field-# value", "hgetall"),
+        ("ranking", "zadd # member-#", "zrange 0 -1 withscores"),
+        ("stream", "xadd * job #", "xrange - +"),
+    ];
 
     private readonly RandomSource _random = world.Streams.Of("restore");
+    private (Account Value, string Write, string Read)[] _ordered = [];
 
     public void Run()
     {
         if (world.Violation is not null)
             return;
-        var source = new DrillCluster(_random.NextUInt64(), _random.Between(3, 4));
+        if (world.Shape.Formats != FormatScenario.Held)
+            _ordered = [.. Commands.Select(static one => (new Account(0, KeyOf(one.Key), default), one.Write, one.Read))];
+        var source = new DrillCluster(_random.NextUInt64(), _random.Between(3, 4), Reshape);
         byte[][] expected = Fill(source);
+        string[] replies = ReadAll(source);
         using var backup = new ClusterCopy();
         foreach (SimNode node in source.World.Nodes)
             Copy(source.World, node, backup);
 
-        DrillCluster target = _random.Chance(0.5) ? source : new DrillCluster(_random.NextUInt64(), _random.Of(1, 2, 5));
+        DrillCluster target = _random.Chance(0.5) ? source : new DrillCluster(_random.NextUInt64(), _random.Of(1, 2, 5), Reshape);
         WriteAll(target, value: 9);
         target.CrashChance = 0.25;
-        foreach (EntryKey key in Keys)
+        foreach (EntryKey key in Keys.Concat(_ordered.Select(static one => one.Value.Key)))
             Repeat(target, () => Restore(target, backup, key));
         target.CrashChance = 0;
         target.StartAll();
         foreach ((int index, EntryKey key) in Keys.Index())
             Repeat(target, () => Compare(target, key, expected[index]));
+        foreach ((string before, string after) in replies.Zip(ReadAll(target)).Where(static pair => pair.First != pair.Second))
+            world.Fail(Promise, $"a command reads '{after}' instead of '{before}'");
+    }
+
+    private static EntryKey KeyOf(string name) => EntryKey.FromText("restore", name);
+
+    private WorldShape Reshape(WorldShape shape) => _ordered.Length == 0 ? shape : shape with
+    {
+        Formats = world.Shape.Formats == FormatScenario.Second ? FormatScenario.Second : FormatScenario.Newest,
+        Strong = true,
+        Refuses = true,
+        HasTinyPages = true,
+    };
+
+    private string[] ReadAll(DrillCluster cluster) => Array.ConvertAll(_ordered, one => Send(cluster, one.Value, one.Read));
+
+    private void WriteOrdered(DrillCluster cluster, byte value) =>
+        Array.ForEach(_ordered, one => Send(cluster, one.Value, one.Write.Replace("#", $"{value}", StringComparison.Ordinal)));
+
+    private string Send(DrillCluster cluster, Account value, string command)
+    {
+        KvResult<OperationResult> result = default;
+        Repeat(cluster, () => (result = cluster.Run(value.Key, value.CommandOf(command))).Error);
+        return result.IsSuccess ? Encoding.ASCII.GetString(result.Value.Reply.Span).ReplaceLineEndings(" ") : "";
     }
 
     // One node misses the last changes: an overwrite, a concurrent value and a delete.
@@ -50,6 +92,7 @@ internal sealed class RestoreDrill(SimWorld world)
         Repeat(cluster, () => cluster.Put(Keys[0], new PutRequest(new byte[] { 2 }, LastWriteWins: true)).Error);
         Repeat(cluster, () => cluster.Put(Keys[1], new PutRequest(new byte[] { 3 })).Error);
         Repeat(cluster, () => cluster.Delete(Keys[2], context: null).Error);
+        WriteOrdered(cluster, value: 2);
         return [[2], [1, 3], []];
     }
 
@@ -57,6 +100,7 @@ internal sealed class RestoreDrill(SimWorld world)
     {
         foreach (EntryKey key in Keys)
             Repeat(cluster, () => cluster.Put(key, new PutRequest(new[] { value }), cluster.AllOwners).Error);
+        WriteOrdered(cluster, value);
     }
 
     // A node that was down is copied before its hints arrive.
@@ -79,7 +123,8 @@ internal sealed class RestoreDrill(SimWorld world)
     {
         if (!cluster.Get(key, new RequestOptions(Mode: QuorumMode.Strict)).TryGetValue(out EntrySnapshot? present, out KvError? error))
             return error;
-        PutRequest[] values = [.. backup.ValuesOf(key.Bucket, key.Name.Span).Select(static value => new PutRequest(value.Value))];
+        PutRequest[] values = [.. backup.ValuesOf(key.Bucket, key.Name.Span)
+            .Select(value => world.Seams.RestoredValue(new PutRequest(value.Value, value.ContentType)))];
         // The calls of a drill's cluster are complete when they return.
         return values.Length == 0
             ? cluster.Delete(key, present.Context).Error

@@ -21,6 +21,7 @@ public sealed record RunResult(
     IReadOnlyList<int> Planned,
     IReadOnlyList<long> Counted,
     IReadOnlyList<string> Transcript,
+    Excuses Excuses,
     StrongCounts Strong = default,
     StrongCounts Ordered = default,
     StrongCounts Transfers = default,

@@ -59,6 +59,12 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Clients send several reads and writes at once.</summary>
     public bool Batches { get; init; }
 
+    /// <summary>Nodes reach the limit of their memory.</summary>
+    public bool Memory { get; init; }
+
+    /// <summary>Commands are refused without a majority.</summary>
+    public bool Refuse { get; init; }
+
     /// <summary>No queue is so short that it refuses requests without a fault.</summary>
     public bool Roomy { get; init; }
 

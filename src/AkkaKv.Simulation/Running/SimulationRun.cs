@@ -88,6 +88,7 @@ public sealed class SimulationRun
             LoopsMax = options.Loops ?? shape.LoopsMax,
             PendingBytesMax = options.Roomy ? 1 << 20 : shape.PendingBytesMax,
             UnderWayMax = options.Roomy ? 16_384 : shape.UnderWayMax,
+            Refuses = options.Refuse,
             HasTinyPages = options.Pages,
             Lists = options.Listings,
             Batches = options.Batches,
@@ -184,6 +185,8 @@ public sealed class SimulationRun
     {
         _backups.Start();
         _faults.Start(_schedule);
+        if (_options.Memory)
+            MemoryShortage.Start(_world, _plan.FaultTicks);
         if (_world.Shape.Formats is FormatScenario.Upgrade or FormatScenario.Previous)
             RollingUpgrade.Start(_world, _plan.FaultTicks / 2);
         foreach (ClientSession session in _sessions)
@@ -251,7 +254,8 @@ public sealed class SimulationRun
         string[] transcript = _world.Violation is null ? [] : [.. _world.Trace.LastLines()];
         return new RunResult(
             _options, _world.Violation, _world.Shape.ToString(), _world.Trace.Hash, _world.Trace.Events, _world.Now, counts,
-                _faults.Injected, planned, _world.Counted, transcript, _strong?.Counts ?? default,
+                _faults.Injected, planned, _world.Counted, transcript, _world.Excuses,
+            _strong?.Counts ?? default,
             _ordered?.Counts ?? default, _transfers?.Counts ?? default, _watches?.Counts ?? default, _buckets?.Counts ?? default);
     }
 }

@@ -65,15 +65,12 @@ internal sealed class StrongWorkload
         if (_list is not null && Call(_list, new StrongStep(StepKind.Get, default)) is { Steps: [var list] })
             new StrongChecker(_world, _list).CheckList(list.Value.Span);
         new StrongChecker(_world, _lock).CheckLock();
+        foreach (StrongCalls calls in _keys.Append(_lock))
+            _world.Excuses.Checks("strong registers, to their end", calls.IsIntact ? null : Excuses.LostMajority);
         AbandonLock();
     }
 
-    private StrongCalls Register(byte[] key, params byte[][] others)
-    {
-        var calls = new StrongCalls(_world, [key, .. others]);
-        _world.Observers.Add(calls);
-        return calls;
-    }
+    private StrongCalls Register(byte[] key, params byte[][] others) => new(_world, [key, .. others]);
 
     private void DeleteAndReap(StrongCalls calls)
     {
@@ -94,7 +91,7 @@ internal sealed class StrongWorkload
         // So would one that does not vote yet.
         Recoveries.AwaitMembers(_world, Recoveries.HasCaughtUp, secondsMax: 30);
         var acquire = new StrongStep(StepKind.Acquire, default) { Owner = "first", Lease = TimeSpan.FromSeconds(1) };
-        if (_world.Shape.IsCrowded || Call(_abandoned, acquire) is null)
+        if (!_world.Excuses.Checks("abandoned locks", _world.Shape.IsCrowded ? Excuses.Crowded : null) || Call(_abandoned, acquire) is null)
             return;
         _world.RunUntil(static () => false, _world.Now + (Second * 101 / 100) + (Second / 10));
         if (Call(_abandoned, acquire with { Owner = "second" }) is { Succeeded: false })

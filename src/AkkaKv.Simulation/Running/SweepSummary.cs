@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Simulation.Faults;
+using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Running;
 
@@ -10,6 +11,7 @@ internal sealed class SweepSummary
     private readonly long[] _faults = new long[Enum.GetValues<FaultKind>().Length];
     private readonly long[] _counted = new long[Enum.GetValues<Counter>().Length];
     private readonly SortedDictionary<string, long> _drawn = new(StringComparer.Ordinal);
+    private readonly Excuses _excuses = new();
     private long _seeds;
     private long _failures;
     private long _operations;
@@ -65,6 +67,7 @@ internal sealed class SweepSummary
         _buckets = new(_buckets.Emptyings + result.Buckets.Emptyings, _buckets.Kept + result.Buckets.Kept);
         _watches = new(_watches.Delivered + result.Watches.Delivered, _watches.Losses + result.Watches.Losses);
         _hash ^= result.TraceHash;
+        _excuses.Add(result.Excuses);
         (_strong, _ordered) = (_strong.Plus(result.Strong), _ordered.Plus(result.Ordered));
         _transfers = _transfers.Plus(result.Transfers);
         for (int kind = 0; kind < _faults.Length; kind++)
@@ -100,12 +103,11 @@ internal sealed class SweepSummary
             text.AppendLine($"buckets: {_buckets.Emptyings} emptyings; {_buckets.Kept} later writes found at the end");
         if (_watches != default)
             text.AppendLine($"watches: {_watches.Delivered} acknowledged writes delivered; {_watches.Losses} losses reported");
-        if (_strong.Registers > 0)
-            text.AppendLine($"strong: {_strong.Results} results checked; {_strong.Intact} of {_strong.Registers} registers to their end");
-        if (_transfers.Registers > 0)
-            text.AppendLine($"transfers: {_transfers.Results} commits checked; {_transfers.Intact} of {_transfers.Registers} runs intact");
-        if (_ordered.Registers > 0)
-            text.AppendLine($"ordered: {_ordered.Results} results checked; {_ordered.Intact} of {_ordered.Registers} keys to their end");
+        text.AppendLine($"results checked: {_strong.Results} strong, {_ordered.Results} ordered, {_transfers.Results} for serializability");
+        text.AppendLine("not checked:");
+        foreach (string line in _excuses.Lines())
+            text.Append("  ").AppendLine(line);
+        text.AppendLine("faults:");
         foreach (FaultKind kind in Enum.GetValues<FaultKind>())
             text.AppendLine($"  {kind,-16}{_faults[(int)kind],10}");
         text.AppendLine(

@@ -11,7 +11,7 @@ using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Running;
 
-/// <summary>Clients that move money between keys of different partitions, and their checks after healing.</summary>
+/// <summary>Clients that race transactions and single commands on a few keys, and their checks after healing.</summary>
 internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long durationTicks)
 {
     public const string Whole = "a client that reads key by key sees no part of a transaction";
@@ -23,90 +23,149 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
 
     private readonly RandomSource _random = world.Streams.Of("transfers");
     private readonly Bank _bank = new(world);
+    private double _resetChance;
     private long _end;
     private int _sessions = 4;
 
     public bool IsOver => _sessions == 0;
 
-    public StrongCounts Counts => new(_bank.History.Count(static one => one.CommittedAt is not null), 1, _bank.IsIntact ? 1 : 0);
+    public StrongCounts Counts => new(_bank.History.Count(static one => one.CommittedAt is not null), 1, _bank.Excuse is null ? 1 : 0);
 
-    private bool CanCommit => world.Violation is null && _bank.IsIntact && world.Members.Count > world.Ring.ReplicaCount / 2
+    private bool CanCommit => world.Violation is null && _bank.Excuse is null && world.Members.Count > world.Ring.ReplicaCount / 2
         && world.Ring.Formats >= FormatLevel.OrderedWrites;
 
-    private SimNode AnyNode => _random.Of<SimNode>([.. world.Members]);
+    // Clients also ask nodes that have not joined yet, or have left.
+    private SimNode AnyNode => _random.Of<SimNode>([.. _random.Chance(0.1) && world.Deployed.Any() ? world.Deployed : world.Members]);
 
     private Account[] Shuffled => [.. _bank.Accounts.OrderBy(_ => _random.NextUInt64())];
 
     public void Start()
     {
-        _end = world.Now + durationTicks;
+        (_end, _resetChance) = (world.Now + durationTicks, _random.Of(0, 0.15, 0.4));
         for (int session = _sessions; session > 0; session--)
             Continue();
 
         // Faults at random times would rarely meet the milliseconds of a commit.
-        _bank.Sends = verb =>
+        double faultChance = _random.Of(0, 0.005, 0.02);
+        _bank.Stores = node =>
         {
-            if (verb is TransactionVerb.Prepare or TransactionVerb.DecideCommit or TransactionVerb.Apply
-                && world.Now < _end && _random.Chance(0.02))
-                world.After(_random.Micros(1, 2_000), Isolate);
+            if (world.Now < _end && _random.Chance(faultChance))
+                world.After(_random.Micros(1, 2_000), () => Disturb(_random.Of(node, AnyNode).Index));
         };
     }
 
     public void Check()
     {
         Audit(within: 60 * Second);
-        if (CanCommit && !world.Shape.IsCrowded)
+        string? excuse = _bank.Excuse ?? (!CanCommit ? Excuses.NoOrder : world.Shape.IsCrowded ? Excuses.Crowded : null);
+        if (world.Excuses.Checks("runs with blocked clients and a dead coordinator", excuse))
+        {
+            AwaitRecoveries();
+            new BlockedClientsDrill(world, _bank).Run();
             KillCoordinator();
-        new TransactionChecker(world, _bank).Check();
+        }
+
+        world.Excuses.Checks("runs of transactions, to their end", _bank.Excuse);
+        if (world.Violation is null && new TransactionChecker(_bank.History).Check() is { } broken)
+            world.Fail(broken.Promise, broken.Story);
     }
 
+    private static IEnumerable<(Account, StepVerb)> Reads(params Account[] accounts) => accounts.Select(static one => (one, StepVerb.Read));
+
+    private IEnumerable<(Account, StepVerb)> Writes(params Account[] accounts) => accounts.Select(one => (one, WriteOf(one, _resetChance)));
+
+    private StepVerb WriteOf(Account account, double resetChance) => !_random.Chance(resetChance) ? StepVerb.Append
+        : account.Kind == AccountKind.Text ? _random.Of(StepVerb.Set, StepVerb.Set, StepVerb.Swap, StepVerb.Delete)
+        : _random.Of(StepVerb.Append, StepVerb.Delete);
+
+    // The clients start their bursts together.
     private void Continue()
     {
         long period = durationTicks / Bursts;
-        if (world.Now >= _end || !_bank.IsIntact)
+        if (world.Now >= _end || _bank.Excuse is not null)
             _sessions--;
         else
-            world.After((_random.Chance(0.5) ? 0 : period - (world.Now % period)) + _random.Micros(10, 10_000), Step);
+            world.After((_random.Chance(0.75) ? 0 : period - (world.Now % period)) + _random.Micros(10, 10_000), Step);
     }
 
     private void Step()
     {
-        Account[] accounts = Shuffled;
-        (int read, int written) = _random.Of((2, 2), (2, 2), (3, 2), (2, 1), (1, 1), (4, 0), (4, 0), (0, 0));
-        if (read > 0)
-            _bank.Run(AnyNode, accounts[..read], written, _ => Continue());
-        else if (accounts[0] is { IsList: false, Stored.IsStrong: false })
-            _bank.Deposit(AnyNode, accounts[0], Continue);
-        else
-            ReadBoth(_bank.History.FindLast(static one => one.Written.Length == 2)?.Written ?? accounts, Continue);
+        Account[] keys = Shuffled;
+        switch (_random.Next(14))
+        {
+            case < 6: _bank.Transact(AnyNode, TransactionOn(keys), _ => Continue()); break;
+            case < 9: WriteThenRead(keys[0], _random.Of(keys)); break;
+            case < 12: _bank.Pipe(AnyNode, [.. Reads(keys[.._random.Between(2, 4)])], isAtomic: true, Continue); break;
+            case < 13: _bank.Pipe(AnyNode, [.. Writes(keys[.._random.Next(3)]), .. Reads(keys[1..3])], isAtomic: false, Continue); break;
+            default: ReadBoth(_bank.History.FindLast(static one => AddedTo(one).Length > 1), Continue); break;
+        }
     }
 
-    // A quorum read promises no recent value once a disk is lost.
-    private void ReadBoth(Account[] pair, Action done) => _bank.Get(AnyNode, pair[0], first => _bank.Get(AnyNode, pair[1], second =>
+    private IEnumerable<(Account, StepVerb)> TransactionOn(Account[] keys) => _random.Next(11) switch
     {
-        int half = Array.Find(
-            first ?? [], amount => _bank.History[Math.Abs(amount) - 1].Written.Contains(pair[1]) && second?.Contains(-amount) is false);
-        if (half != 0 && world.Disks.Losses.Count == 0 && !world.Shape.Changes && _bank.IsIntact)
-            world.Fail(Whole, $"{pair[0]} had the amount {half}, and afterwards {pair[1]} did not");
-        done();
-    }));
+        < 2 => [.. Reads(keys[..2]), .. Writes(keys[..2])],
+        2 => [.. Reads(keys[0]), .. Writes(keys[.._random.Between(1, 2)])],
+        3 => Writes(keys[.._random.Between(2, 3)]),
+        4 => [.. Writes(keys[..2]), .. Reads(keys[1..3])],
 
-    private void Isolate()
+        // These read keys that they do not write, so two of them can show write skew.
+        5 => [.. Reads(keys[..3]), .. Writes(keys[0])],
+        < 8 => [.. Reads(keys[_random.Next(3)..]), .. Writes(keys[..2])],
+        _ => Reads(keys[.._random.Of(2, 4, 4)]),
+    };
+
+    // The read must find each transaction that the write has followed.
+    private void WriteThenRead(Account written, Account read) =>
+        _bank.Run(AnyNode, written, WriteOf(written, 2 * _resetChance), () => _bank.Run(AnyNode, read, StepVerb.Read, Continue));
+
+    // A plain read does not show the entries of a stream as text.
+    private static Account[] AddedTo(Booking? booking) => [.. (booking?.Steps ?? [])
+        .Where(static step => step is { AddsNumber: true, Account.Kind: not AccountKind.Stream }).Select(static step => step.Account)];
+
+    private void ReadBoth(Booking? recent, Action done)
     {
-        int node = AnyNode.Index;
-        network.Cut(link => link.From == node != (link.To == node), Math.Clamp(_end - world.Now, 1, _random.Micros(100_000, 3_000_000)));
+        Account[] pair = recent is null ? _bank.Accounts : AddedTo(recent);
+        _bank.Get(AnyNode, pair[0], first => _bank.Get(AnyNode, pair[1], second =>
+        {
+            foreach (Booking seen in (second is null ? [] : first ?? []).Select(number => _bank.History[number - 1]))
+            {
+                if (MustBeIn(pair[1], seen) && !second!.Contains(seen.Number))
+                    world.Fail(Whole, $"{pair[0]} had {seen}, and afterwards {pair[1]} did not");
+            }
+
+            done();
+        }));
+    }
+
+    // A quorum read promises no recent value once one of its copies is lost.
+    private bool MustBeIn(Account account, Booking booking) => booking.WriteOf(account) is { AddsNumber: true }
+        && !_bank.History.Exists(other =>
+            other != booking && !other.IsRefused && !(other.CommittedAt < booking.Invoked) && other.WriteOf(account) is { Resets: true })
+        && world.Excuses.Checks(
+            "plain reads after a transaction",
+            _bank.Excuse ?? (RunEvidence.CopiesLost(world, account.Stored, booking.Invoked, world.Now) > 0 ? Excuses.LostCopies : null));
+
+    // One slow link lets a commit reach some owners only; an isolation then gives its keys another primary.
+    private void Disturb(int node)
+    {
+        long ticks = Math.Clamp(_end - world.Now, 1, _random.Micros(100_000, 3_000_000));
+        if (AnyNode.Index is var peer && peer != node && _random.Chance(0.5))
+            network.Block(network.Link(node, peer), ticks);
+        else
+            network.Cut(link => link.From == node != (link.To == node), ticks);
     }
 
     private void KillCoordinator()
     {
-        AwaitRecoveries();
-        (SimNode node, Account[] pair, bool isDue) = (AnyNode, Shuffled[..2], false);
+        SimNode node = _random.Of<SimNode>([.. world.Members]);
+        Account[] pair = [.. Shuffled.Where(static one => one.Kind != AccountKind.Stream).Take(2)];
         FinishStops(victim: node);
         bool neverRefills = !world.Shape.RepairsItself && !world.Members.All(Recoveries.IsRefilled);
-        TransactionVerb last = _random.Of(TransactionVerb.Prepare, TransactionVerb.DecideCommit, TransactionVerb.Apply);
-        _bank.Sends = verb => isDue |= verb == last;
-        _bank.Run(node, pair, written: 2, _ => isDue = true);
-        world.RunUntil(() => isDue, long.MaxValue);
+        // Each owner stores two intents, a decision and two values.
+        int writesLeft = _random.Between(1, 5 * world.Ring.ReplicaCount);
+        _bank.Stores = _ => writesLeft--;
+        _bank.Transact(node, [.. Reads(pair), (pair[0], StepVerb.Append), (pair[1], StepVerb.Append)], _ => writesLeft = 0);
+        world.RunUntil(() => writesLeft <= 0, long.MaxValue);
         Pause(_random.Micros(1, 2_000));
         world.Crash(node, losesPower: false);
 
@@ -116,7 +175,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
             world.Boot(node);
         if (sweeps)
             AwaitSweep();
-        ReadBoth(pair, static () => { });
+        ReadBoth(_bank.History[^1], static () => { });
         Audit(within: 6 * Second);
         if (!node.IsUp)
             world.Boot(node);
@@ -169,7 +228,8 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
         for (long deadline = world.Now + within; CanCommit; Pause(_random.Micros(1_000, 50_000)))
         {
             Booking? audit = null;
-            _bank.Run(_random.Of<SimNode>([.. world.Members.Where(static node => node.IsUp)]), Shuffled, written: 0, done => audit = done);
+            SimNode node = _random.Of<SimNode>([.. world.Members.Where(static one => one.IsUp)]);
+            _bank.Transact(node, Reads(Shuffled), done => audit = done);
             world.RunUntil(() => audit is not null, long.MaxValue);
             if (world.Now > deadline && CanCommit)
                 world.Fail(Unblocked, $"no read of all accounts succeeded in {within / Second} s: {_bank.LastError?.Detail}");

@@ -1,59 +1,17 @@
-using System.Globalization;
-using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
-using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
+using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
-using AkkaKv.Core.Transactions;
 using AkkaKv.Simulation.Seeds;
 using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Workload;
 
-/// <summary>A key whose value is its statement: a string or a list with the amounts of its bookings.</summary>
-internal sealed record Account(EntryKey Key, bool IsList)
-{
-    public StoreKey Stored => StoreKey.Holding(Key.Bucket, Key.Name.Span);
-
-    public TransactionStep Read => IsList ? StepOf("lrange", "0", "-1") : StepOf("get");
-
-    /// <summary>The amounts in a reply, in a plain value or in JSON.</summary>
-    public static int[] StatementOf(ReadOnlyMemory<byte> text) =>
-        [.. Encoding.ASCII.GetString(text.Span).Split('(').Skip(1)
-            .Select(static one => int.Parse(one.Split(')')[0], CultureInfo.InvariantCulture))];
-
-    public TransactionStep Book(int amount) => StepOf(IsList ? "rpush" : "append", $"({amount})");
-
-    public TransactionStep StepOf(string name, params string[] arguments) =>
-        new(Key, new CommandOperation([.. arguments.Prepend(Key.NameText).Prepend(name).Select(Encoding.ASCII.GetBytes)], IsResp3: false));
-
-    public override string ToString() => Key.NameText;
-}
-
-/// <summary>A transaction as its client knows it.</summary>
-/// <param name="Amount">No other one has it.</param>
-/// <param name="Written">A transfer has two accounts, a deposit one, and an audit none.</param>
-internal sealed record Booking(int Amount, Account[] Written, long Invoked)
-{
-    /// <summary>The statements before it.</summary>
-    public OrderedDictionary<Account, int[]> Seen { get; } = [];
-
-    /// <summary>When it was acknowledged.</summary>
-    public long? CommittedAt { get; set; }
-
-    /// <summary>False until its commit is sent, and after a refusal.</summary>
-    public bool MayAppear { get; set; }
-
-    public TransactionStep[] Writes => [.. Written.Select((account, index) => account.Book(index == 0 ? Amount : -Amount))];
-
-    public override string ToString() => $"booking {Amount} on [{string.Join(' ', Written.AsEnumerable())}] at {Invoked / 1e4:0.000} ms";
-}
-
-/// <summary>Runs transactions on accounts through any node, and records them for as long as the promises hold.</summary>
+/// <summary>Runs transactions and single commands on a few accounts, and records them for as long as the promises hold.</summary>
 internal sealed class Bank : IWorldObserver
 {
     public const string Bucket = "bank";
@@ -63,127 +21,199 @@ internal sealed class Bank : IWorldObserver
     private readonly SimWorld _world;
     private readonly RandomSource _random;
     private readonly VoterCopies[] _copies;
+    private string? _excuse;
 
     public Bank(SimWorld world)
     {
-        (_world, _random) = (world, world.Streams.Of("bank"));
-        int strong = _random.Of(0, 0, 2, 4), partitions = world.Shape.Partitions;
-        Accounts = [.. Enumerable.Range(0, 4).Select(at =>
-            new Account(EntryKey.FromText(at < strong ? StrongNames.Prefix + Bucket : Bucket, $"account-{at}"), IsList: at % 2 == 1))];
-        _copies = [.. Accounts.Select(one =>
-            new VoterCopies(world, one.Stored, RegisterState.TermKeyOf(new Token(one.Stored.Hash).PartitionIn(partitions), partitions)))];
+        (_world, _random, Transactions) = (world, world.Streams.Of("bank"), new TransactionClient(world));
+        int strong = _random.Of(0, 0, 0, 0, 2, 4);
+        AccountKind[] kinds = [AccountKind.Text, AccountKind.List, AccountKind.Text, _random.Of(AccountKind.Text, AccountKind.Stream)];
+        Accounts = [.. kinds.Select((kind, at) => new Account(at, KeyOf(at), kind))];
+        _copies = Array.ConvertAll(Accounts, one => VoterCopies.OfOrdered(world, one.Stored));
         world.Observers.Add(this);
+
+        // Other names share other partitions and primaries.
+        EntryKey KeyOf(int at) =>
+            EntryKey.FromText(at < strong ? StrongNames.Prefix + Bucket : Bucket, $"account-{at}{(char)('a' + _random.Next(26))}");
     }
 
     public Account[] Accounts { get; }
 
+    public TransactionClient Transactions { get; }
+
     public List<Booking> History { get; } = [];
 
-    public bool IsIntact { get; private set; } = true;
+    /// <summary>Why later replies are not checked; null while they are.</summary>
+    public string? Excuse => _excuse ??= Array.TrueForAll(_copies, static copies => copies.AreIntact) ? null : Excuses.LostMajority;
 
     public KvError? LastError { get; private set; }
 
-    /// <summary>Is called when a coordinator sends a step.</summary>
-    public Action<TransactionVerb>? Sends { get; set; }
+    /// <summary>Is called when a node is about to store an account or a decision.</summary>
+    public Action<SimNode>? Stores { get; set; }
 
+    /// <summary>Majorities. Where the cluster refuses, they are sloppy as those of Redis: no fallback may decide a reply.</summary>
     public RequestOptions Options => (_world.Shape.Resizes ? (int?)null : (_world.Shape.Replicas / 2) + 1) switch
     {
-        var majority => new(N: null, majority, majority, QuorumMode.Strict, TimeSpan.FromMilliseconds(_random.Of(300, 1500, 1500))),
+        var majority => new(N: null, majority, majority, Mode, TimeSpan.FromMilliseconds(_random.Of(300, 1500, 1500))),
     };
+
+    private bool Refuses => _world.Shape.Refuses;
+
+    private QuorumMode Mode => Refuses ? QuorumMode.Sloppy : QuorumMode.Strict;
+
+    public static OperationOutcome OutcomeOf(Message? reply, KvError? error) =>
+        error is { Outcome: KvOutcome.NotAttempted } ? OperationOutcome.NotAttempted
+        : reply is not null && error is null ? OperationOutcome.Ok : OperationOutcome.Indeterminate;
 
     public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
     {
-        foreach (VoterCopies copies in _copies)
-            copies.Observe(message);
-        OrderedOperation? sent = (message as GatewayOperationRequest)?.Operation ?? (message as GatewayStrongRequest)?.Operation;
-        if (sent is not TransactionOperation step)
+        if (!Refuses && message is ReplicaPutRequest { Key.Bucket: Bucket })
+            _excuse ??= Excuses.Unordered;
+    }
+
+    public void WriteStaged(SimNode node, NodeStore store, StoreWriteRequest write)
+    {
+        foreach (VoterCopies copies in write.Key.IsDecision ? _copies : [])
+            copies.Add(write.Key);
+        if (write.Space == StoreSpace.Objects && (write.Key.IsDecision || Array.Exists(Accounts, one => one.Stored.Equals(write.Key))))
+            Stores?.Invoke(node);
+    }
+
+    public void Transact(SimNode node, IEnumerable<(Account, StepVerb)> steps, Action<Booking> done)
+    {
+        Booking booking = Begin("a transaction", node, steps);
+        Transactions.Run(node, booking.Steps, Options, (outcome, error) => done(End(booking, outcome, error)));
+    }
+
+    /// <summary>A command outside of a transaction, where its reply is promised to be right; otherwise a transaction of it.</summary>
+    public void Run(SimNode node, Account account, StepVerb verb, Action done)
+    {
+        bool isLinearizable = Refuses || account.Stored.IsStrong;
+        if (LevelOf(node) < FormatLevel.OrderedWrites || (!isLinearizable && verb == StepVerb.Read))
+            Transact(node, [(account, verb)], _ => done());
+        else if (!Refuses || account.Stored.IsStrong || _random.Chance(0.3))
+            RunAlone(node, account, verb, done);
+        else if (verb == StepVerb.Read && account.Kind != AccountKind.Stream && _random.Chance(0.4))
+            ReadLarge(node, account, done);
+        else
+            Pipe(node, [(account, verb)], isAtomic: false, done);
+    }
+
+    /// <summary>A pipeline, whose commands are bookings of their own, or an MGET. Where neither is promised, a transaction.</summary>
+    public void Pipe(SimNode node, (Account Account, StepVerb Verb)[] steps, bool isAtomic, Action done)
+    {
+        if (LevelOf(node) < FormatLevel.OrderedWrites || !(Refuses || isAtomic) || steps.Any(static one => one.Account.Stored.IsStrong))
+        {
+            Transact(node, steps, _ => done());
             return;
-        Sends?.Invoke(step.Verb);
-        if (step.Verb == TransactionVerb.OpenRecord)
-            AddRecord(DecisionRecord.KeyOf(step.Decision.Record));
-    }
-
-    public void DataLost(SimNode node) => Array.ForEach(_copies, copies => copies.NoteLoss(node));
-
-    /// <summary>Reads some accounts, and books an amount on the first ones, in one of the ways of clients.</summary>
-    public void Run(SimNode node, Account[] read, int written, Action<Booking> done)
-    {
-        var booking = new Booking(History.Count + 1, read[..written], _world.Now);
-        History.Add(booking);
-        var attempt = new TransactionAttempt(_random.NextUInt64(), node.ClusterNow.UtcTicks, Options)
-        {
-            IsOptimistic = written == 0 && _random.Chance(0.5),
-            IsRepeated = _random.Chance(0.4),
-        };
-        (bool takesAllAtOnce, bool writesAtCommit) = (_random.Chance(0.5), _random.Chance(0.5));
-        Queue<(TransactionAction Action, TransactionStep[] Steps)> plan = [];
-        if (!attempt.IsOptimistic && _random.Chance(0.1))
-            plan = new([(TransactionAction.Block, [read[0].StepOf("type")]), (TransactionAction.Await, [])]);
-        foreach (Account[] some in read.Length == 1 ? [] : read.Chunk(takesAllAtOnce ? read.Length : 1))
-            plan.Enqueue((TransactionAction.Run, [.. some.Select(static account => account.Read)]));
-        if (read.Length > 1 && !writesAtCommit)
-            plan.Enqueue((TransactionAction.Run, booking.Writes));
-        plan.Enqueue(read is [var only]
-            ? (TransactionAction.Execute, [only.Read, .. booking.Writes])
-            : (TransactionAction.Commit, writesAtCommit ? booking.Writes : []));
-        Next(isFirst: true);
-
-        void Next(bool isFirst)
-        {
-            (TransactionAction action, TransactionStep[] steps) = plan.Dequeue();
-            var coordinator = new Address(node.Id, ActorRole.Transactions, 0);
-            booking.MayAppear = plan.Count == 0;
-            _world.Calls.Ask(node, coordinator, to => new TransactionRequest(attempt, action, steps, isFirst, to), PatienceTicks, reply =>
-            {
-                var response = reply as TransactionResponse;
-                foreach ((TransactionStep step, var bytes) in steps.Zip(response?.Replies ?? []))
-                    booking.Seen.TryAdd(Accounts.First(account => account.Key == step.Key), Account.StatementOf(bytes));
-                if (response is null)
-                    node.Life?.Post(coordinator, new TransactionAborted(attempt.Number), 0);
-                if (response is { Error: null } && plan.Count > 0)
-                    Next(isFirst: false);
-                else
-                    done(End(booking, response is not null, response?.Error));
-            });
         }
-    }
 
-    /// <summary>A command outside of a transaction, on an ordinary string.</summary>
-    public void Deposit(SimNode node, Account account, Action done)
-    {
-        var booking = new Booking(History.Count + 1, [account], _world.Now) { MayAppear = true };
-        History.Add(booking);
-        Ask(node, account, to => new GatewayOperationRequest(account.Key, booking.Writes[0].Command!, Options, to), reply =>
+        Booking[] bookings = isAtomic ? [Begin("an MGET", node, steps)] : [.. steps.Select(step => Begin("a pipeline", node, [step]))];
+        BookingStep[] all = [.. bookings.SelectMany(static one => one.Steps)];
+        RunCommand[] commands = Array.ConvertAll(all, static step => new RunCommand(step.Account.Stored, step.Command));
+        var run = new GatewayRunRequest(Bucket, commands, Options with { WithoutContext = true }, default) { IsAtomic = isAtomic };
+        Ask(node, all[0].Account, to => run with { ReplyTo = to }, reply =>
         {
-            End(booking, reply is not null, (reply as GatewayOperationResponse)?.Result.Error);
+            KvResult<OperationResult>[] results = (reply as GatewayRunResponse)?.Results ?? [];
+            foreach ((BookingStep step, KvResult<OperationResult> result) in all.Zip(results).Where(static pair => pair.Second.IsSuccess))
+                step.Take(result.Value.Reply);
+            foreach ((int at, Booking booking) in bookings.Index())
+            {
+                KvResult<OperationResult> result = results.ElementAtOrDefault(at);
+                bool isLeftOut = reply is not null && result is { IsSuccess: false, Error: null };
+                End(booking, isLeftOut ? OperationOutcome.NotAttempted : OutcomeOf(reply, result.Error), result.Error);
+            }
+
             done();
         });
     }
 
-    /// <summary>A read outside of a transaction; null after a failure.</summary>
+    // As a read whose reply is too large for a primary. Below this level it only proves that there is a majority.
+    private void ReadLarge(SimNode node, Account account, Action done)
+    {
+        if (LevelOf(node) < FormatLevel.ParallelCommits)
+        {
+            RunAlone(node, account, StepVerb.Read, done);
+            return;
+        }
+
+        Booking booking = Begin("a large read", node, [(account, StepVerb.Read)]);
+        Ask(node, account, to => new GatewayGetRequest(account.Key, Options, to) { IsCommand = true }, reply =>
+        {
+            KvError? error = (reply as GetResponse)?.Result.Error;
+            booking.Steps[0].Found = StatementOf(reply);
+            End(booking, OutcomeOf(reply, error), error);
+            done();
+        });
+    }
+
+    private void RunAlone(SimNode node, Account account, StepVerb verb, Action done)
+    {
+        Booking booking = Begin("a command", node, [(account, verb)]);
+        Send(node, account, booking.Steps[0].Command, (outcome, reply) =>
+        {
+            // Without a majority, a delete that finds nothing writes nothing. It is no part of the order.
+            bool mayBeUnordered = !Refuses && !account.Stored.IsStrong && verb == StepVerb.Delete && reply.Span.StartsWith(":0"u8);
+            if (outcome == OperationOutcome.Ok)
+                booking.Steps[0].Take(reply);
+            End(booking, mayBeUnordered ? OperationOutcome.NotAttempted : outcome, LastError);
+            done();
+        });
+    }
+
+    /// <summary>A command that is not recorded.</summary>
+    public void Send(SimNode node, Account account, CommandOperation command, Action<OperationOutcome, ReadOnlyMemory<byte>> done) => Ask(
+        node,
+        account,
+        to => account.Stored.IsStrong
+            ? new GatewayStrongRequest(StrongOf(account, command.IsRead ? StepKind.Get : StepKind.Put), to) { Operation = command }
+            : new GatewayOperationRequest(account.Key, command, Options, to),
+        reply =>
+        {
+            (var strong, var ordered) = ((reply as RegisterResponse)?.Result, (reply as GatewayOperationResponse)?.Result);
+            LastError = strong?.Error ?? ordered?.Error;
+            done(OutcomeOf(reply, LastError), strong?.ValueOrDefault?.Steps[0].Value ?? ordered?.ValueOrDefault?.Reply ?? default);
+        });
+
+    /// <summary>A plain read, which is not recorded: it may see a write that is later undone. Null after a failure.</summary>
     public void Get(SimNode node, Account account, Action<int[]?> done) => Ask(
         node,
         account,
         to => account.Stored.IsStrong
-            ? new GatewayStrongRequest(new StrongRequest(account.Key.Bucket, [new StrongStep(StepKind.Get, account.Key.Name)]), to)
-            : new GatewayGetRequest(account.Key, Options, to),
-        reply => done(reply switch
-        {
-            RegisterResponse { Result.ValueOrDefault.Steps: [var step] } => Account.StatementOf(step.Value),
-            GetResponse { Result.ValueOrDefault: { } read } => [.. read.Siblings.SelectMany(static one => Account.StatementOf(one.Value))],
-            _ => null,
-        }));
+            ? new GatewayStrongRequest(StrongOf(account, StepKind.Get), to)
+            : new GatewayGetRequest(account.Key, Options with { Mode = QuorumMode.Strict }, to),
+        reply => done(StatementOf(reply)));
 
-    private void AddRecord(StoreKey record) => Array.ForEach(_copies, copies => copies.Add(record));
+    private static StrongRequest StrongOf(Account one, StepKind kind) => new(one.Key.Bucket, [new StrongStep(kind, one.Key.Name)]);
+
+    private static int[]? StatementOf(Message? reply) => reply switch
+    {
+        RegisterResponse { Result.ValueOrDefault.Steps: [var step] } => Account.StatementOf(step.Value),
+        GetResponse { Result.ValueOrDefault: { } read } => [.. read.Siblings.SelectMany(static one => Account.StatementOf(one.Value))],
+        _ => null,
+    };
+
+    private FormatLevel LevelOf(SimNode node) => _world.Line.EnteredBy(node)?.Formats.Active ?? FormatLevel.None;
 
     private void Ask(SimNode node, Account account, Func<Address, Message> request, Action<Message?> answered) =>
         _world.Calls.Ask(node, node.Life?.GatewayOf(account.Stored) ?? default, request, PatienceTicks, answered);
 
-    private Booking End(Booking booking, bool isAnswered, KvError? error)
+    private Booking Begin(string way, SimNode node, IEnumerable<(Account Account, StepVerb Verb)> steps)
     {
-        IsIntact &= Array.TrueForAll(_copies, static copies => copies.AreIntact);
-        booking.MayAppear &= !IsIntact || error is not { Outcome: KvOutcome.NotAttempted };
-        (booking.CommittedAt, LastError) = (isAnswered && error is null && IsIntact ? _world.Now : null, error);
+        int number = History.Count + 1;
+        BookingStep[] all = [.. steps.Select(step => new BookingStep(step.Account, step.Verb, number))];
+        History.Add(new Booking(number, all, _world.Now, $"{way} at {node.Id}") { IsRefused = !node.IsUp });
+        return History[^1];
+    }
+
+    private Booking End(Booking booking, OperationOutcome outcome, KvError? error)
+    {
+        LastError = error;
+        if (Excuse is not null)
+            return booking;
+        booking.CommittedAt = outcome == OperationOutcome.Ok ? _world.Now : null;
+        booking.IsRefused = outcome == OperationOutcome.NotAttempted || (booking.IsRefused && outcome != OperationOutcome.Ok);
+        _world.Trace.Tell?.Invoke($"{booking} {error?.Detail}");
         return booking;
     }
 }

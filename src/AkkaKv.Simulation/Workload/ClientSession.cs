@@ -169,6 +169,7 @@ internal sealed class ClientSession
             Timeout = quiet ? TimeSpan.FromSeconds(2) : TimeSpan.FromMilliseconds(_random.Of(50, 200, 500, 2_000)),
             InvokedAt = _world.Now,
             IsQuiet = quiet,
+            RingEpoch = _world.Line.EnteredBy(_world.Nodes[node])?.RingEpoch ?? 0,
             HasDefaultQuorum = isDefault,
             Source = kind == OperationKind.Get ? null : source,
             LastWriteWins = isLoose && _history.NextNumber % 2 == 0,

@@ -53,8 +53,11 @@ internal sealed class Operation
     /// <summary>Part of the fault-free start.</summary>
     public bool IsQuiet { get; init; }
 
-    /// <summary>The request names no N, R and W. The checkers take 1 for each: the smallest quorums that overlap.</summary>
+    /// <summary>The request names no N, R and W. Each is recorded as 1: the smallest quorums that overlap.</summary>
     public bool HasDefaultQuorum { get; init; }
+
+    /// <summary>Its node had no older ring.</summary>
+    public long RingEpoch { get; init; }
 
     public bool LastWriteWins { get; init; }
 

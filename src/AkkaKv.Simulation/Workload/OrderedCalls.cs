@@ -4,7 +4,6 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
-using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Simulation.World;
@@ -42,14 +41,14 @@ internal sealed class OrderedCalls : IWorldObserver
     private readonly EntryKey _key;
     private readonly bool _merges;
     private readonly HashSet<Message> _unorderedMisses = new(ReferenceEqualityComparer.Instance);
+    private bool _hasPuts;
 
     /// <param name="merges">The key's promises also cover writes without an order.</param>
     public OrderedCalls(SimWorld world, string name, bool merges)
     {
         (_world, _random, _key, _merges) = (world, world.Streams.Of($"ordered-{name}"), EntryKey.FromText(Bucket, name), merges);
         Key = StoreKey.Of(Bucket, _key.Name.Span);
-        int partitions = world.Shape.Partitions;
-        _copies = new VoterCopies(world, Key, RegisterState.TermKeyOf(new Token(Key.Hash).PartitionIn(partitions), partitions));
+        _copies = VoterCopies.OfOrdered(world, Key);
         world.Observers.Add(this);
     }
 
@@ -57,24 +56,29 @@ internal sealed class OrderedCalls : IWorldObserver
 
     public List<OrderedCommand> History { get; } = [];
 
-    public bool IsIntact { get; private set; } = true;
+    /// <summary>Why later replies are not checked; null while they are.</summary>
+    public string? Excuse { get; private set; }
+
+    public bool IsIntact => Excuse is null;
 
     /// <summary>The node for all requests, with the longest timeout; null for any.</summary>
     public SimNode? Through { get; set; }
 
     public KvError? LastError { get; private set; }
 
+    // Puts are never refused for lack of a majority, and neither are commands at format level 1.
+    private bool MayBeUnordered => _hasPuts || _world.Shape is not { Refuses: true, FirstFormats: >= FormatLevel.OrderedWrites };
+
     public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
     {
-        _copies.Observe(message);
-        IsIntact &= _merges || message is not ReplicaPutRequest put || !put.Key.Equals(Key);
+        if (!_merges && message is ReplicaPutRequest put && put.Key.Equals(Key) && MayBeUnordered)
+            Excuse ??= Excuses.Unordered;
 
         // Without a majority, a delete that finds nothing writes nothing. It is no part of the order.
-        if (!_merges && from.Role == ActorRole.Request && message is GatewayOperationResponse { Result.ValueOrDefault: { Change: null } })
+        if (!_merges && from.Role == ActorRole.Request && message is GatewayOperationResponse { Result.ValueOrDefault: { Change: null } }
+            && MayBeUnordered)
             _unorderedMisses.Add(message);
     }
-
-    public void DataLost(SimNode node) => _copies.NoteLoss(node);
 
     /// <param name="command">Its name and its arguments after the key. # is its number.</param>
     public void Run(string command, Action done)
@@ -88,6 +92,7 @@ internal sealed class OrderedCalls : IWorldObserver
     /// <summary>A put with the number of its command.</summary>
     public void Put(string name, Func<int, PutRequest> putOf, WriteOrder order, Action done)
     {
+        _hasPuts = true;
         PutRequest put = putOf(History.Count + 1);
         Record(name, (options, to) => new GatewayPutRequest(_key, put, options with { Order = order }, to), done);
     }
@@ -105,7 +110,7 @@ internal sealed class OrderedCalls : IWorldObserver
         History.Add(command);
         Ask(request, (reply, wasUp) =>
         {
-            IsIntact &= _copies.AreIntact;
+            Excuse ??= _copies.AreIntact ? null : Excuses.LostMajority;
             KvResult<OperationResult> result = (reply as GatewayOperationResponse)?.Result ?? default;
             LastError = result.Error ?? (reply as PutResponse)?.Result.Error;
             bool isMiss = reply is not null && _unorderedMisses.Remove(reply) && name == "del";

@@ -29,12 +29,12 @@ internal sealed record StrongCall(StrongRequest Request, long Invoked)
 
 /// <summary>Sends the requests of one register to any node, and records them for as long as the register's promises hold.</summary>
 /// <param name="keys">The keys of the register. Each write gives them all the same value.</param>
-internal sealed class StrongCalls(SimWorld world, params byte[][] keys) : IWorldObserver
+internal sealed class StrongCalls(SimWorld world, params byte[][] keys)
 {
     private const string Bucket = "strong:simulation";
     private const long PatienceTicks = 2 * TimeSpan.TicksPerSecond;
 
-    private readonly VoterCopies _copies = new(world, StoreKey.Holding(Bucket, keys[0]));
+    private readonly VoterCopies _copies = VoterCopies.OfRegister(world, StoreKey.Holding(Bucket, keys[0]));
 
     public StoreKey Register => field ??= StoreKey.Holding(Bucket, keys[0]);
 
@@ -42,10 +42,8 @@ internal sealed class StrongCalls(SimWorld world, params byte[][] keys) : IWorld
 
     public List<StrongCall> History { get; } = [];
 
-    /// <summary>False once a majority of the owners in one ring has lost its copy or was declared dead, at whatever times.</summary>
+    /// <summary>See <see cref="VoterCopies.AreIntact"/>.</summary>
     public bool IsIntact { get; private set; } = true;
-
-    public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation) => _copies.Observe(message);
 
     /// <param name="tries">More than 1 only for requests that may be repeated.</param>
     public void Send(

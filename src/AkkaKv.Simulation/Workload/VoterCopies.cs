@@ -1,37 +1,66 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
 using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Workload;
 
 /// <summary>Tells whether the owners of some records of one partition still have the copies that a majority relies on.</summary>
-internal sealed class VoterCopies(SimWorld world, params StoreKey[] records)
+/// <remarks>A lost disk counts until its node has caught up. A damaged record counts for the rest of the run.</remarks>
+internal sealed class VoterCopies : IWorldObserver
 {
-    private readonly List<StoreKey> _records = [.. records];
-    private readonly List<PreferenceList> _owners = [];
-    private readonly HashSet<NodeId> _unsynced = [];
-    private RingSnapshot? _ring;
+    private readonly SimWorld _world;
+    private readonly StoreKey _key;
+    private readonly HashSet<StoreKey> _records;
+    private readonly List<SimNode[]> _owners = [];
+    private readonly HashSet<SimNode> _catchingUp = [];
+    private readonly Dictionary<SimNode, int> _disks = [];
+    private readonly bool _areAlwaysSynced;
+    private bool _wasMajorityLost;
 
-    /// <summary>False once a majority of the owners in one ring has lost its copy or was declared dead, at whatever times.</summary>
-    public bool AreIntact => _owners.TrueForAll(owners => owners.Count(HasLostCopy) <= owners.Count / 2);
+    private VoterCopies(SimWorld world, StoreKey key, bool areAlwaysSynced)
+    {
+        (_world, _key, _records, _areAlwaysSynced) = (world, key, [key], areAlwaysSynced);
+        world.Observers.Add(this);
+    }
 
-    /// <summary>For records that a weaker durability does not sync: the node has lost its last writes.</summary>
-    public void NoteLoss(SimNode node) => _unsynced.Add(node.Id);
+    /// <summary>False once a majority of the owners in one ring was without its copy, or declared dead, at the same time.</summary>
+    public bool AreIntact
+    {
+        get
+        {
+            Update();
+            return !_wasMajorityLost;
+        }
+    }
+
+    public static VoterCopies OfRegister(SimWorld world, StoreKey key) => new(world, key, areAlwaysSynced: true);
+
+    public static VoterCopies OfOrdered(SimWorld world, StoreKey key)
+    {
+        var copies = new VoterCopies(world, key, areAlwaysSynced: false);
+        copies.Add(RegisterState.TermKeyOf(world.Ring.PartitionOf(key), world.Shape.Partitions));
+        return copies;
+    }
 
     public void Add(StoreKey record) => _records.Add(record);
 
-    public void Observe(Message message)
+    public void DataLost(SimNode node)
     {
-        if (message is not RingChanged { Ring: var ring } || ring.Epoch <= _ring?.Epoch)
-            return;
-        _ring = ring;
-        _owners.Add(ring.OwnersOf(ring.PartitionOf(_records[0])));
+        Update();
+        if (!_areAlwaysSynced || node.Disks > _disks.GetValueOrDefault(node, 1))
+            _catchingUp.Add(node);
+        _disks[node] = node.Disks;
     }
 
-    private bool HasLostCopy(NodeId owner)
+    private void Update()
     {
-        SimNode node = world.Nodes[SimNode.IndexOf(owner)];
-        return node.Disks > 1 || node.IsDead || world.Line.WasDeclaredDead(node) || _unsynced.Contains(owner)
-            || _records.Exists(key => world.Damaged.Has(node, key));
+        foreach (RingSnapshot ring in _world.Line.Rings.Skip(_owners.Count))
+            _owners.Add([.. ring.OwnersOf(ring.PartitionOf(_key)).Select(owner => _world.Nodes[SimNode.IndexOf(owner)])]);
+        _wasMajorityLost |= _owners.Exists(owners => owners.Count(HasLostCopy) > owners.Length / 2);
+        _catchingUp.RemoveWhere(Recoveries.HasCaughtUp);
     }
+
+    private bool HasLostCopy(SimNode node) =>
+        _catchingUp.Contains(node) || node.IsDead || _world.Line.WasDeclaredDead(node) || _world.Damaged.HasAny(node, _records);
 }

@@ -44,6 +44,9 @@ internal sealed class ConfigurationHistory
     /// <summary>The ring of the newest configuration.</summary>
     public RingSnapshot Ring { get; private set; }
 
+    /// <summary>All rings so far, the oldest first.</summary>
+    public List<RingSnapshot> Rings { get; } = [];
+
     /// <summary>The number of finished changes of members, aborted ones included.</summary>
     public long Changes { get; private set; }
 
@@ -86,6 +89,8 @@ internal sealed class ConfigurationHistory
         Newest = configuration;
         Members = MembersOf(Newest);
         Ring = RingSnapshot.Of(configuration.Ring);
+        if (Ring.Epoch != Rings[^1].Epoch)
+            Rings.Add(Ring);
         foreach (NodeId gone in configuration.Gone)
             _declaredDead.Add(SimNode.IndexOf(gone));
         if (configuration.Phase == TopologyPhase.Settled)
@@ -102,6 +107,7 @@ internal sealed class ConfigurationHistory
         Newest = new ClusterConfiguration(1, 0, founding.Partitions, founding.ReplicaCount, members);
         Members = MembersOf(Newest);
         Ring = RingSnapshot.Of(Newest.Ring);
+        Rings.Add(Ring);
     }
 
     /// <summary>The machines of the members, before or after the change.</summary>
@@ -116,6 +122,18 @@ internal sealed class ConfigurationHistory
 
     /// <summary>It left because an operator declared it dead, so no change waited for it to clear anything.</summary>
     public bool WasDeclaredDead(SimNode node) => _declaredDead.Contains(node.Index);
+
+    /// <summary>The copies that a write is sure to keep: where N falls, only a majority of the remaining owners has it.</summary>
+    /// <param name="w">Null for the default, a majority.</param>
+    /// <param name="ringEpoch">Its coordinator had no older ring.</param>
+    public int CopiesKept(int? w, long ringEpoch)
+    {
+        if (!_world.Shape.Resizes && w is { } named)
+            return named;
+        int[] sizes = [.. Rings.SkipWhile(ring => ring.Epoch < ringEpoch).DefaultIfEmpty(Ring).Select(static ring => ring.ReplicaCount)];
+        int majority = (sizes.Min() / 2) + 1;
+        return w is { } own && sizes.SequenceEqual(sizes.Order()) ? own : Math.Min(w ?? majority, majority);
+    }
 
     /// <summary>Whether it was ever a member.</summary>
     public bool WasMember(SimNode node) => _everMembers.Contains(node.Index);

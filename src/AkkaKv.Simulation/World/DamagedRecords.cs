@@ -44,7 +44,7 @@ internal sealed class DamagedRecords(SimWorld world) : IWorldObserver
             record.NoticedAt = world.Now;
     }
 
-    public bool Has(SimNode node, StoreKey key) => _all.Exists(record => record.Node == node && record.Key.Equals(key));
+    public bool HasAny(SimNode node, IReadOnlySet<StoreKey> keys) => _all.Exists(one => one.Node == node && keys.Contains(one.Key));
 
     /// <summary>How many copies of a key were damaged in an interval.</summary>
     public int HowMany(StoreKey key, long from, long to) =>

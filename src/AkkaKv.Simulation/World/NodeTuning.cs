@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
@@ -36,6 +37,7 @@ internal static class NodeTuning
                 Places = [],
                 Quorum = new QuorumDefaults(shape.Replicas, quorum, quorum),
                 Gateways = loops,
+                WithoutMajority = shape.Refuses ? WithoutMajority.Refuse : null,
                 DigestAboveBytes = world.Streams.Of("digests").Of(0, 0, 0, 0, 1, 80),
             },
             new ReplicaOptions(shape.SiblingsMax, shape.UnderWayMax)

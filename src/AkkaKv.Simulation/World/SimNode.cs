@@ -8,6 +8,8 @@ namespace AkkaKv.Simulation.World;
 /// <summary>One machine: it keeps its name, disk and clock while processes start and end.</summary>
 internal sealed class SimNode(int index, NodeClock clock)
 {
+    public const long AmpleMemoryBytes = 1L << 40;
+
     public int Index { get; } = index;
 
     public NodeId Id { get; } = NameOf(index);
@@ -54,6 +56,9 @@ internal sealed class SimNode(int index, NodeClock clock)
 
     /// <summary>The format level that its processes allow.</summary>
     public FormatLevel FormatsMax { get; set; }
+
+    /// <summary>The memory for the store of its next process.</summary>
+    public long MemoryBytesMax { get; set; } = AmpleMemoryBytes;
 
     /// <summary>The running process; null while the node is down.</summary>
     public NodeLifecycle? Life { get; set; }

@@ -54,6 +54,8 @@ internal sealed class SimWorld
 
     public Trace Trace { get; } = new();
 
+    public Excuses Excuses { get; } = new();
+
     /// <summary>They see what happens. The run adds its checkers here.</summary>
     public WorldObservers Observers { get; } = new();
 
@@ -237,6 +239,15 @@ internal sealed class SimWorld
         NodeDied(node);
     }
 
+    /// <summary>Replaces the running process, if there is one.</summary>
+    public void Restart(SimNode node)
+    {
+        if (!node.IsUp)
+            return;
+        Crash(node, losesPower: false);
+        Boot(node);
+    }
+
     /// <summary>The machine is lost permanently, and its disk with it.</summary>
     public void Bury(SimNode node)
     {
@@ -293,6 +304,7 @@ internal sealed class SimWorld
             Durability = Shape.Durability,
             SegmentBytes = Shape.SegmentBytes,
             PendingBytesMax = Shape.PendingBytesMax,
+            MemoryBytesMax = node.MemoryBytesMax,
             DotsPerBlock = Shape.DotsPerBlock,
             DotsPerReservation = 8L * Shape.DotsPerBlock,
             SpaceInterval = TimeSpan.FromMilliseconds(100),

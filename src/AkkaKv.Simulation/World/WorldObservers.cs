@@ -11,12 +11,19 @@ namespace AkkaKv.Simulation.World;
 internal sealed class WorldObservers : IWorldObserver
 {
     private readonly List<IWorldObserver> _observers = [];
+    private IWorldObserver[] _ofMessages = [];
 
-    public void Add(IWorldObserver observer) => _observers.Add(observer);
+    public void Add(IWorldObserver observer)
+    {
+        _observers.Add(observer);
+        // Messages are by far the most frequent event, and most observers ignore them.
+        if (observer.GetType().GetMethod(nameof(MessageSent)) is not null)
+            _ofMessages = [.. _ofMessages, observer];
+    }
 
     public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
     {
-        foreach (IWorldObserver observer in _observers)
+        foreach (IWorldObserver observer in _ofMessages)
             observer.MessageSent(process, from, to, message, operation);
     }
 

@@ -27,4 +27,7 @@ public sealed record WorldSeams
 
     /// <summary>The context with which a restore writes a key, from the one that it has read.</summary>
     public Func<CausalContext?, CausalContext?> RestoreContext { get; init; } = context => context;
+
+    /// <summary>The write by which a restore brings a value back.</summary>
+    public Func<PutRequest, PutRequest> RestoredValue { get; init; } = put => put;
 }

@@ -117,6 +117,9 @@ internal sealed record WorldShape
     /// <summary>The sessions send several reads and writes at once, which share a coordinator.</summary>
     public bool Batches { get; init; }
 
+    /// <summary>Commands are refused without a majority.</summary>
+    public bool Refuses { get; init; }
+
     /// <summary>The nodes vote on strong keys.</summary>
     public bool Strong { get; init; }
 

@@ -171,6 +171,8 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         .. WatchMutants.All,
         .. OrderMutants.All,
         .. TransactionMutants.All,
+        .. CommandMutants.All,
+        .. ScenarioMutants.All,
         .. PipelineMutants.All,
         OfStrong("forgets a promise", StrongChecker.Linearizable, () => new ForgetsPromises()),
         OfStrong("votes after losing its disk", StrongChecker.Linearizable, ChangesInput.VotesAtOnce) with { Scenario = StrongTests.WithLostVoter },

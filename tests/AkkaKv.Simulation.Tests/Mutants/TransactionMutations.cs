@@ -16,16 +16,16 @@ internal static class TransactionMutants
 {
     public static Mutant[] All =>
     [
-        Of("commits without a decision", TransactionChecker.Total, () => new SkipsDecision()),
-        Of("applies abandoned intents", TransactionChecker.Total, Rewriting(static step =>
+        Of("commits without a decision", TransactionChecker.Serial, () => new SkipsDecision()),
+        Of("applies abandoned intents", TransactionChecker.Serial, Rewriting(static step =>
             step is { Verb: TransactionVerb.Discard, Id.BeganTicks: 0 } ? step with { Verb = TransactionVerb.Apply } : step)),
-        Of("discards abandoned intents", TransactionChecker.Total, Rewriting(static step =>
+        Of("discards abandoned intents", TransactionChecker.Serial, Rewriting(static step =>
             step is { Verb: TransactionVerb.Apply, Id.BeganTicks: 0 } ? step with { Verb = TransactionVerb.Discard } : step)),
-        Of("settles without recording the abort", TransactionChecker.Once, Rewriting(static step =>
+        Of("settles without recording the abort", TransactionChecker.Serial, Rewriting(static step =>
             step.Verb == TransactionVerb.DecideAbort ? step with { Decision = step.Decision with { Sequence = 0 } } : step, stallsAt: TransactionVerb.DecideCommit)),
-        Of("does not validate a read without holds", TransactionChecker.Total, Rewriting(static step =>
+        Of("does not validate a read without holds", TransactionChecker.Serial, Rewriting(static step =>
             step.Verb == TransactionVerb.Validate ? step with { Verb = TransactionVerb.Release } : step)),
-        Of("does not confirm the keys that it has only read", TransactionChecker.Total, Rewriting(static step =>
+        Of("does not confirm the keys that it has only read", TransactionChecker.Serial, Rewriting(static step =>
             step.Verb is TransactionVerb.Confirm or TransactionVerb.ConfirmAndRelease ? step with { Verb = TransactionVerb.Release } : step, stallsAt: TransactionVerb.Hold)),
         WithTrustingSuccessors(Of("commits on the changes of an aborted predecessor", TransactionChecker.Serial, () => new RefusesDecisions())),
         Of("never settles", TransferWorkload.Unblocked, Dropping<IntentAbandoned>, ActorRole.Transactions),
@@ -37,7 +37,7 @@ internal static class TransactionMutants
         new($"transfers: {name}", promise, Mutant.Changing(role, make, ofSpawned) with { Shape = static shape => shape with { Replicas = 3 } })
         {
             Changes = Occurrence.Never,
-            Scenario = options => options with { Transfers = true, Expiry = promise == TransferWorkload.Swept, Operations = 20, Ids = Occurrence.Never },
+            Scenario = options => options with { Transfers = true, Roomy = true, NoRestore = true, Expiry = promise == TransferWorkload.Swept, Operations = 20, Ids = Occurrence.Never },
         };
 
     private static Mutant WithTrustingSuccessors(Mutant mutant) => mutant with

@@ -1,9 +1,8 @@
 using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Recovery;
 using AkkaKv.Core.Replica;
-using AkkaKv.Simulation.World;
 
-namespace AkkaKv.Simulation.Running;
+namespace AkkaKv.Simulation.World;
 
 /// <summary>A drill adds one fault, so it first waits for members that recover from an earlier one.</summary>
 internal static class Recoveries

@@ -1,0 +1,68 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Registers;
+using AkkaKv.Simulation.Workload;
+using AkkaKv.Simulation.World;
+
+namespace AkkaKv.Simulation.Running;
+
+/// <summary>Blocks clients of several nodes on one list or consumer group of a healed cluster, and adds an element for each.</summary>
+internal sealed class BlockedClientsDrill(SimWorld world, Bank bank) : IWorldObserver
+{
+    public const string InTurn = "blocked clients get one element each, in the order in which they came";
+
+    private const int Clients = 3;
+
+    // Longer than a wait needs to reach its primary. The first client renews its wait before the elements come.
+    private const long GapTicks = 400 * TimeSpan.TicksPerMillisecond;
+
+    private readonly RandomSource _random = world.Streams.Of("blocked-clients");
+
+    private StoreKey? _term;
+    private string? _excuse;
+
+    private SimNode AnyNode => _random.Of<SimNode>([.. world.Members]);
+
+    // A new primary learns of each blocked client only with its next renewal.
+    public void WriteStaged(SimNode node, NodeStore store, StoreWriteRequest write)
+    {
+        if (write.Key.Equals(_term))
+            _excuse ??= "the primary changed";
+    }
+
+    public void Run()
+    {
+        bool isStream = _random.Chance(0.5);
+        var queue = new Account(0, EntryKey.FromText(Bank.Bucket, "jobs"), isStream ? AccountKind.Stream : AccountKind.List);
+        SimNode[] nodes = [.. Enumerable.Range(0, Clients).Select(_ => AnyNode)];
+
+        // Each node finds the primary first, because a client comes when its wait arrives there.
+        Array.ForEach(nodes, node => Send(node, queue, isStream ? "xgroup create jobs workers 0 mkstream" : "lpop"));
+        world.RunUntil(static () => false, world.Now + (GapTicks / 4));
+        _term = RegisterState.TermKeyOf(world.Ring.PartitionOf(queue.Stored), world.Shape.Partitions);
+        world.Observers.Add(this);
+        int[]?[] taken = new int[Clients][];
+        foreach ((int client, SimNode node) in nodes.Index())
+        {
+            var take = queue.CommandOf(isStream ? $"kv.xreadgroup workers worker-{client} > 1 0" : "lpop");
+            RequestOptions options = bank.Options with { Timeout = null };
+            bank.Transactions.RunBlocking(node, queue.Key, take, options, reply => taken[client] = Account.StatementOf(reply));
+            world.RunUntil(static () => false, world.Now + GapTicks);
+        }
+
+        string[] additions = isStream ? ["xadd * job (1)", "xadd * job (2)", "xadd * job (3)"] : ["rpush (1) (2) (3)"];
+        Array.ForEach(additions, addition => Send(AnyNode, queue, addition));
+        world.RunUntil(() => Array.TrueForAll(taken, static one => one is not null), long.MaxValue);
+        string found = string.Join(", ", taken.Select(static one => string.Join(' ', one ?? [])));
+        if (world.Excuses.Checks("queues of blocked clients", _excuse) && found != "1, 2, 3")
+            world.Fail(InTurn, $"the clients of a {queue.Kind} at {string.Join(", ", nodes.Select(static one => one.Id))} got [{found}]");
+    }
+
+    private void Send(SimNode node, Account queue, string command)
+    {
+        OperationOutcome outcome = OperationOutcome.Pending;
+        bank.Send(node, queue, queue.CommandOf(command), (ended, _) => outcome = ended);
+        world.RunUntil(() => outcome != OperationOutcome.Pending, long.MaxValue);
+        _excuse ??= outcome == OperationOutcome.Ok ? null : "a write of the queue failed";
+    }
+}

@@ -1,0 +1,102 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
+using AkkaKv.Core.Transactions;
+using AkkaKv.Simulation.World;
+
+namespace AkkaKv.Simulation.Workload;
+
+/// <summary>The only client that speaks the protocol of transactions. It draws one of the ways in which real clients use it.</summary>
+internal sealed class TransactionClient(SimWorld world)
+{
+    private const long PatienceTicks = 4 * TimeSpan.TicksPerSecond;
+
+    private readonly RandomSource _random = world.Streams.Of("transaction-client");
+
+    /// <summary>Runs the steps as one transaction, and gives them the replies that it gets.</summary>
+    public void Run(SimNode node, BookingStep[] steps, RequestOptions options, Action<OperationOutcome, KvError?> done)
+    {
+        TransactionAttempt attempt = AttemptOf(node, options) with
+        {
+            IsOptimistic = Array.TrueForAll(steps, static step => step.Verb == StepVerb.Read) && _random.Chance(0.5),
+            IsRepeated = _random.Chance(0.4),
+        };
+        Queue<(TransactionAction Action, BookingStep[] Steps)> plan = PlanOf(steps);
+        if (attempt.IsOptimistic || !_random.Chance(0.1))
+            Next(isFirst: true);
+        else
+            Block(node, attempt, new TransactionStep(steps[0].Account.Key, steps[0].Account.CommandOf("type")), Continue);
+
+        void Next(bool isFirst)
+        {
+            (TransactionAction action, BookingStep[] some) = plan.Dequeue();
+            Ask(node, attempt, action, [.. some.Select(static one => new TransactionStep(one.Account.Key, one.Command))], isFirst, reply =>
+            {
+                foreach ((BookingStep step, ReadOnlyMemory<byte> bytes) in some.Zip(reply?.Replies ?? []))
+                    step.Take(bytes);
+                Continue(reply);
+            });
+        }
+
+        void Continue(TransactionResponse? reply)
+        {
+            if (plan.Count == 0)
+                done(Bank.OutcomeOf(reply, reply?.Error), reply?.Error);
+            else if (reply is { Error: null })
+                Next(isFirst: false);
+            else
+                done(OperationOutcome.NotAttempted, reply?.Error);
+        }
+    }
+
+    /// <summary>Waits until the command has a reply, as BLPOP does. After a failure the reply is empty.</summary>
+    public void RunBlocking(SimNode node, EntryKey key, CommandOperation command, RequestOptions options, Action<ReadOnlyMemory<byte>> done)
+    {
+        (TransactionAttempt attempt, var step) = (AttemptOf(node, options), new TransactionStep(key, command));
+        Block(node, attempt, step, _ => Ask(node, attempt, TransactionAction.Execute, [step], isFirst: false, reply =>
+            done(reply is { Error: null, Replies: [var only] } ? only : default)));
+    }
+
+    private TransactionAttempt AttemptOf(SimNode node, RequestOptions options) =>
+        new(_random.NextUInt64(), node.ClusterNow.UtcTicks, options);
+
+    // MULTI sends all steps at once, and a script one after the other. Writes of keys that were read may come with the commit.
+    private Queue<(TransactionAction, BookingStep[])> PlanOf(BookingStep[] steps)
+    {
+        if (Array.TrueForAll(steps, step => step.Account == steps[0].Account))
+            return new([(TransactionAction.Execute, steps)]);
+        int early = steps.Length;
+        for (bool defers = _random.Chance(0.5); defers && IsWriteOfHeldKey(early - 1);)
+            early--;
+        IEnumerable<BookingStep[]> requests = steps.Take(early).Chunk(_random.Of(1, early));
+        return new([.. requests.Select(static some => (TransactionAction.Run, some)), (TransactionAction.Commit, steps[early..])]);
+
+        bool IsWriteOfHeldKey(int at) => steps[at].Verb != StepVerb.Read && steps.Take(at).Any(step => step.Account == steps[at].Account);
+    }
+
+    private void Block(SimNode node, TransactionAttempt attempt, TransactionStep step, Action<TransactionResponse?> woken) =>
+        Ask(node, attempt, TransactionAction.Block, [step], isFirst: true, reply =>
+        {
+            if (reply is { Error: null })
+                Ask(node, attempt, TransactionAction.Await, [], isFirst: false, woken);
+            else
+                woken(reply);
+        });
+
+    private void Ask(
+        SimNode node,
+        TransactionAttempt attempt,
+        TransactionAction action,
+        TransactionStep[] steps,
+        bool isFirst,
+        Action<TransactionResponse?> answered)
+    {
+        var coordinator = new Address(node.Id, ActorRole.Transactions, 0);
+        world.Calls.Ask(node, coordinator, to => new TransactionRequest(attempt, action, steps, isFirst, to), PatienceTicks, reply =>
+        {
+            if (reply is null)
+                node.Life?.Post(coordinator, new TransactionAborted(attempt.Number), 0);
+            answered(reply as TransactionResponse);
+        });
+    }
+}
