@@ -85,6 +85,8 @@ internal sealed class LockCommand(Terminal terminal, ConnectionFlags connection)
     private async Task<int?> RunProgramAsync(ParseResult parse, HeldLock held, CancellationToken interrupted)
     {
         IReadOnlyList<string> hidden = parse.GetValue(_passCredentials) ? [] : SecurityFlags.LoginVariables;
+        if (!ChildProgram.HasWatchdog)
+            await terminal.Error.WriteLineAsync("akkakv: there is no /bin/sh, so the program continues if this command is killed.");
         using var program = new ChildProgram(parse.GetRequiredValue(_program), TokenVariable, $"{held.FencingToken}", hidden);
         Task<int> exit = program.WaitAsync(terminal.Time, interrupted, held.Lost);
         await ((Task)exit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

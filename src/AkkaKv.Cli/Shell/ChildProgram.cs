@@ -19,6 +19,7 @@ internal sealed partial class ChildProgram : IDisposable
 
     private readonly string _marker = $"AKKAKV_RUN_{Guid.NewGuid():N}";
     private readonly Process _process;
+    private readonly IWatchdog? _watchdog;
     private readonly PosixSignalRegistration[] _signals;
     private readonly Lock _lifetime = new();
     private bool _isRunning;
@@ -35,23 +36,32 @@ internal sealed partial class ChildProgram : IDisposable
             signal => PosixSignalRegistration.Create(signal, OnSignal));
         try
         {
-            var start = new ProcessStartInfo(PathOf(command[0]), command[1..]) { Environment = { [variable] = value, [_marker] = "1" } };
+            ProcessStartInfo start = ProgramSearch.StartOf(command);
+            (start.Environment[variable], start.Environment[_marker]) = (value, "1");
             foreach (string hidden in hiddenVariables)
                 start.Environment.Remove(hidden);
+            if (HasWatchdog)
+                _watchdog = OperatingSystem.IsWindows() ? new JobWatchdog() : new ShellWatchdog(_marker);
             lock (_lifetime)
                 (_process, _isRunning) = (Process.Start(start)!, true);
+            _watchdog?.Follow(_process.Id);
         }
         catch (Win32Exception failure)
         {
+            _watchdog?.Dispose();
             throw new UsageException(failure.Message);
         }
     }
+
+    /// <summary>False on a system without a shell, where a program outlives this process if that is killed.</summary>
+    public static bool HasWatchdog => OperatingSystem.IsWindows() || File.Exists(ShellWatchdog.ShellPath);
 
     /// <summary>Waits for the program's exit code. After an interrupt, all its processes get SIGTERM and are waited for.</summary>
     public async Task<int> WaitAsync(TimeProvider clock, CancellationToken interrupted, CancellationToken cancellation)
     {
         await using (interrupted.Register(Terminate))
             await _process.WaitForExitAsync(cancellation);
+        _watchdog?.Follow(program: null);
         while (interrupted.IsCancellationRequested && Marked().Any())
             await Task.Delay(Poll, clock, cancellation);
         return _process.ExitCode;
@@ -66,8 +76,11 @@ internal sealed partial class ChildProgram : IDisposable
     public void Dispose()
     {
         Array.ForEach(_signals, static registration => registration.Dispose());
+        if (!_process.HasExited)
+            Kill();
         lock (_lifetime)
             _isRunning = false;
+        _watchdog?.Dispose();
         _process.Dispose();
     }
 
@@ -92,23 +105,6 @@ internal sealed partial class ChildProgram : IDisposable
             foreach (int orphan in Marked())
                 _ = Signal(orphan, Sigkill);
         }
-    }
-
-    // The runtime would prefer a file in the current directory.
-    private static string PathOf(string name)
-    {
-        if (OperatingSystem.IsWindows())
-            return name;
-        if (name.Contains('/', StringComparison.Ordinal))
-            return Path.GetFullPath(name);
-        foreach (string folder in (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':', StringSplitOptions.RemoveEmptyEntries))
-        {
-            string path = Path.GetFullPath(Path.Combine(folder, name));
-            if (File.Exists(path) && File.GetUnixFileMode(path).HasFlag(UnixFileMode.UserExecute))
-                return path;
-        }
-
-        throw new UsageException($"'{name}' is not on the PATH. Write ./{name} for a program in this directory");
     }
 
     private void Terminate()

@@ -12,6 +12,11 @@ public sealed class LockCommandTests(ServedNode served)
     [Theory]
     [InlineData("kill -QUIT $PPID")]
     [InlineData("kill -TERM $PPID; kill -HUP $PPID")]
+    [InlineData("kill -USR1 $PPID")]
+    [InlineData("kill -USR2 $PPID")]
+    [InlineData("kill -ALRM $PPID")]
+    [InlineData("kill -KILL $PPID")]
+    [InlineData("(sleep 600 &); env -i sleep 600 & kill -KILL $PPID")]
     public async Task A_program_does_not_outlive_a_command_that_signals_end_at_once(string signals)
     {
         await using RoutesServer server = await RoutesServer.StartAsync(served.Facade());
