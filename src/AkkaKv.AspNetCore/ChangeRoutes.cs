@@ -35,10 +35,9 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
 
     private async Task StatusAsync(HttpContext context)
     {
-        if ((await node.Value.StatusAsync(context.RequestAborted)).TryGetValue(out ClusterStatus? status, out KvError? error))
-            await JsonReply.WriteAsync(context, 200, ChangesBody.Of(status), PlainJson.Bodies.ChangesBody);
-        else
-            await ProblemWriter.WriteAsync(context, Problems.Of(error));
+        KvResult<ClusterStatus> status = await node.Value.StatusAsync(context.RequestAborted);
+        await JsonReply.WriteAsync(
+            context, status, found => ChangesBody.Of(OlderClients.StatusFor(context.Request, found)), PlainJson.Bodies.ChangesBody);
     }
 
     private async Task StageAsync(HttpContext context)

@@ -28,6 +28,21 @@ public class ChangeRouteTests
     }
 
     [Theory]
+    [InlineData("Accept", "leave replicas", "")]
+    [InlineData("User-Agent", "leave replicas", "")]
+    [InlineData("X-Other", "leave", "A change is staged: N becomes 2.")]
+    public async Task An_older_client_gets_a_staged_change_of_N_as_text(string header, string kinds, string waiting)
+    {
+        await using var server = await TestServer.StartAsync();
+        server.Node.Cluster = FakeAkkaKv.Founded with { Staged = [new(ChangeKind.Leave, "node-3"), ClusterChange.OfReplicas(2)] };
+
+        var body = await JsonAsync(await server.GetAsync("/cluster/changes", (header, "application/json")));
+
+        string.Join(' ', body.GetProperty("staged").EnumerateArray().Select(change => change.GetProperty("kind"))).ShouldBe(kinds);
+        body.GetProperty("waiting").GetString().ShouldBe(waiting);
+    }
+
+    [Theory]
     [InlineData("POST", "/cluster/changes", """{"kind":"join","node":"n4","member":{"name":"n4","endpoint":"h:1"}}""", "stage join n4 h:1")]
     [InlineData("POST", "/cluster/changes", """{"kind":"join","member":{"name":"n4","endpoint":"h:1"}}""", "stage join n4 h:1")]
     [InlineData("POST", "/cluster/changes", """{"kind":"leave","node":"n4","dead":true}""", "stage leave n4 dead")]

@@ -43,8 +43,9 @@ internal sealed class AdminOverHttp(RequestSender sender, TimeSpan attemptTimeou
         IReadOnlyList<string>? dead = null, CancellationToken cancellationToken = default) =>
         ChangeAsync(HttpMethod.Post, "/cluster/abort", new { dead = dead ?? [] }, cancellationToken);
 
-    private Task<Attempt> ReadAsync(string path, CancellationToken cancellationToken) =>
-        sender.SendAsync(new CallShape(HttpMethod.Get, path, IsRead: true, Ok, attemptTimeout), cancellationToken);
+    // Without Accept, a node leaves out the kinds of change that older clients cannot read.
+    private Task<Attempt> ReadAsync(string path, CancellationToken cancellationToken) => sender.SendAsync(
+        new CallShape(HttpMethod.Get, path, IsRead: true, Ok, attemptTimeout) { Accept = "application/json" }, cancellationToken);
 
     private async ValueTask<KvResult<ChangeReceipt>> ChangeAsync<T>(
         HttpMethod method, string path, T body, CancellationToken cancellationToken)

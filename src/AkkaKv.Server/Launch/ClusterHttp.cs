@@ -25,7 +25,8 @@ internal static class ClusterHttp
             ConnectTimeout = timeout,
             ConnectCallback = (context, cancellation) => ConnectAsync(context.DnsEndPoint, certificates, cancellation),
         };
-        return new HttpClient(handler) { Timeout = timeout };
+        // Without a name, a node would take this for an older client, and leave a change of N out of its status.
+        return new HttpClient(handler) { Timeout = timeout, DefaultRequestHeaders = { { "User-Agent", "akkakv-server" } } };
     }
 
     // The handler's own handshake would name the URL's host, for which a node may present its public certificate.
