@@ -21,7 +21,7 @@ using AkkaKv.Storage;
 namespace AkkaKv.Node.Services;
 
 /// <summary>The API of a node in this process. Derived classes start and stop the node.</summary>
-public abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin
+public abstract class NodeService : IAkkaKvNode, IKeepsWriteOrder, IBucketCounter, IFloorAdmin
 {
     private static readonly TimeSpan RingWait = TimeSpan.FromSeconds(10);
 

@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Services;
 /// The API of a node that may be starting or stopping. It responds immediately, with "not ready" before the node is open and
 /// after it has closed.
 /// </summary>
-internal sealed class StartingNodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin, IObservedNode, ILocalNode
+internal sealed class StartingNodeService : IAkkaKvNode, IKeepsWriteOrder, IBucketCounter, IFloorAdmin, IObservedNode, ILocalNode
 {
     private volatile string node = "this node";
     private volatile KvLimits limits = new();
