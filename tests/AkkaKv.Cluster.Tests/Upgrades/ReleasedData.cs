@@ -56,6 +56,45 @@ internal static class ReleasedData
             redis.Ask(command).ShouldBe(reply, command);
     }
 
+    public static async Task CheckAndChangeOrderedValuesAsync(ProcessCluster cluster)
+    {
+        (await ReadAsync(cluster, "emptied/before")).Texts.ShouldBeEmpty();
+        (await ReadAsync(cluster, "emptied/after")).Texts.ShouldBe(["kept"]);
+        (string Command, string Reply)[] conversation =
+        [
+            ("RPUSH paged-list item-1001", ":1000"),
+            ("LRANGE paged-list 0 -1", "*1000" + string.Concat(Enumerable.Range(2, 1000).Select(number => $" $item-{number}"))),
+            ("HDEL paged-hash field-1", ":1"), ("HLEN paged-hash", ":999"), ("HMGET paged-hash field-7 field-900", "*2 $y $x"),
+            ("SADD paged-set member-7 member-8", ":1"), ("SCARD paged-set", ":1000"),
+            ("ZPOPMAX paged-sorted", "*2 $member-7 $2007"), ("ZRANK paged-sorted member-1000", ":998"),
+            ("XLEN stream", ":199"), ("XPENDING stream group", "*4 :1 $2-1 $2-1 *1 *2 $ada $1"), ("XADD stream 200-* a c", "$200-2"),
+            ("XREADGROUP GROUP group ada COUNT 1 STREAMS stream >", "*1 *2 $stream *1 *2 $4-1 *2 $a $b"),
+            ("GETRANGE kept 9999 -1", "$x"), ("EXPIRETIME kept", $":{Expiry}"),
+        ];
+        using var redis = new RawClient(cluster.Nodes[0].ClientPort());
+        foreach (int database in new[] { 0, 16 })
+        {
+            foreach ((string command, string reply) in conversation.Prepend(($"SELECT {database}", "+OK")))
+                redis.Ask(command).ShouldBe(reply, $"{command} in database {database}");
+        }
+    }
+
+    /// <summary>Each pair of accounts had one payment under way when the release was killed. It counts for both, or for neither.</summary>
+    public static void CheckUnsettledPayments(ProcessCluster cluster)
+    {
+        int[] acknowledged = [.. File.ReadLines(cluster.Work.Of("acknowledged-payments")).Select(int.Parse)];
+        acknowledged.Length.ShouldBe(24);
+        using var redis = new RawClient(cluster.Nodes[2].ClientPort());
+        foreach ((int pair, int paid) in acknowledged.Index())
+        {
+            redis.Ask($"SELECT {pair / 16 * 16}").ShouldBe("+OK");
+            string received = redis.Ask($"GET to-{pair}");
+            received.ShouldBeOneOf([$"${paid}", $"${paid + 1}"], $"pair {pair}");
+            int next = int.Parse(received[1..]) + 1;
+            redis.Pipeline("MULTI", $"DECR from-{pair}", $"INCR to-{pair}", "EXEC")[^1].ShouldBe($"*2 :{-next} :{next}", $"pair {pair}");
+        }
+    }
+
     // A smaller quorum would hide a node that cannot read its copy.
     public static Task<KvAnswer> ReadAsync(ProcessCluster cluster, string key) =>
         cluster.Nodes[0].Http.GetAsync($"/kv/{key}?r={cluster.Nodes.Count}&quorum=strict");

@@ -15,12 +15,14 @@ namespace AkkaKv.Cluster.Tests.Upgrades;
 public sealed class ReleasedDataTests(ITestOutputHelper output)
 {
     private const string WithUsers = "users-and-backups";
+    private const string Ordered = "format-level-2";
 
     [Theory]
     [InlineData("directory-1", 1, false)]
     [InlineData("directory-2", 2, false)]
     [InlineData("directory-3", 3, true)]
     [InlineData(WithUsers, 2, true)]
+    [InlineData(Ordered, 2, true)]
     public Task A_cluster_continues_on_the_directories_of_a_release(string fixture, int format, bool hasStructures) =>
         ProcessCluster.RunAsync(output, new ClusterShape { Prepare = node => Prepare(node, fixture, format) }, async cluster =>
         {
@@ -41,14 +43,23 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
                 (await client.StrongBucket("strong:names").DeleteAsync("ada", version)).Value.Succeeded.ShouldBeTrue();
             }
 
+            if (fixture == Ordered)
+            {
+                ReleasedData.CheckUnsettledPayments(cluster);
+                await ReleasedData.CheckAndChangeOrderedValuesAsync(cluster);
+                (await client.Buckets.GetAsync("emptied")).Value.LastWriteWins.ShouldBeTrue();
+            }
+
             if (fixture == WithUsers)
                 await CheckUsersAsync(cluster.Nodes[0]);
         });
 
     [Theory]
-    [InlineData("restore", "backups")]
-    [InlineData("import", "export.jsonl")]
-    public Task A_new_cluster_takes_the_backup_and_the_export_of_a_release(string command, string source)
+    [InlineData(WithUsers, "restore", "backups")]
+    [InlineData(WithUsers, "import", "export.jsonl")]
+    [InlineData(Ordered, "restore", "backups")]
+    [InlineData(Ordered, "import", "export.jsonl")]
+    public Task A_new_cluster_takes_the_backup_and_the_export_of_a_release(string fixture, string command, string source)
     {
         ClusterShape shape = RedisCluster.Shape;
         shape = shape with { Nodes = 1, Settings = [.. shape.Settings, "--Cluster:N=1", "--Cluster:R=1", "--Cluster:W=1"] };
@@ -56,10 +67,12 @@ public sealed class ReleasedDataTests(ITestOutputHelper output)
         {
             using AkkaKvClient client = await cluster.ConnectVotersAsync();
             using var files = new TempDirectory();
-            ReleasedData.Extract(WithUsers, files.Path);
+            ReleasedData.Extract(fixture, files.Path);
             await cluster.RunToolAsync(0, command, files.Of(source));
             await ReleasedData.CheckPlainValuesAsync(cluster);
             await ReleasedData.CheckAndChangeStructuresAsync(cluster);
+            if (fixture == Ordered)
+                await ReleasedData.CheckAndChangeOrderedValuesAsync(cluster);
         });
     }
 

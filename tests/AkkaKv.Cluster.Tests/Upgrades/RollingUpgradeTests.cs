@@ -14,9 +14,9 @@ namespace AkkaKv.Cluster.Tests.Upgrades;
 /// <summary>The steps of docs/operating/upgrades.md, with the server that <c>.ci/compat</c> builds.</summary>
 public sealed class RollingUpgradeTests(ITestOutputHelper output) : IDisposable
 {
-    private const string Hold = "--Cluster:FormatLevelMax=1";
-
     private static readonly string Previous = Environment.GetEnvironmentVariable("AKKAKV_PREVIOUS_SERVER") ?? "";
+    private static readonly int PreviousLevel = int.Parse(Environment.GetEnvironmentVariable("AKKAKV_PREVIOUS_LEVEL") ?? "2");
+    private static readonly string Hold = $"--Cluster:FormatLevelMax={PreviousLevel}";
 
     // The rollback makes the previous release open files of this one, with worker numbers that are reserved for clients.
     private static readonly Step[] Steps =
@@ -42,6 +42,9 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output) : IDisposable
                 [.. cluster.Nodes.Select(node => node.Url)], 20, TimeSpan.FromMilliseconds(200), new(Timeout: TimeSpan.FromSeconds(9)));
             await using var redis = new UpgradeRedisLoad(cluster);
 
+            // Below level 2 a transaction cannot span slots.
+            await using UpgradePayments? payments = PreviousLevel >= 2 ? new UpgradePayments(cluster) : null;
+
             foreach (Step step in Steps)
             {
                 await ReplaceAsync(cluster.Nodes[step.Node], step);
@@ -57,6 +60,8 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output) : IDisposable
             }
 
             output.WriteLine($"Redis: {await redis.EndAndCheckAsync()}");
+            if (payments is not null)
+                output.WriteLine($"Payments: {await payments.EndAndCheckAsync()}");
             await load.EndAndCheckAsync();
             output.WriteLine($"{load.Done.Count} calls, {load.Retries} retries");
             load.Wrong.Take(20).ShouldBeEmpty();
