@@ -60,8 +60,7 @@ internal sealed class OrderActor : Actor
                 break;
             case OrderRequest request when request.Route.Owner == self: _sequencer.Add(context, request); break;
             case OrderRequest request: PassOn(context, request); break;
-            case OrderVoteResponse vote when _election.Asked(vote.Ticket): _election.OnVote(context, vote); break;
-            case OrderVoteResponse vote: _sequencer.OnVote(context, vote); break;
+            case OrderVoteResponse vote: OnVote(context, vote); break;
             case OrderResponse response: context.Send(response.Route.Back(context.Self, response.Ticket), response); break;
             case RouteRequest request: _routes.OnRequest(context, request); break;
             case PrimaryRequest request when request.Route.Owner == self: OnPrimaryRequest(context, request); break;
@@ -120,6 +119,16 @@ internal sealed class OrderActor : Actor
         _locator.OnView();
         while (_early.TryDequeue(out Message? early))
             Receive(context, early);
+    }
+
+    private void OnVote(IActorContext context, OrderVoteResponse vote)
+    {
+        bool isPromise = _election.Asked(vote.Ticket);
+        _view.Intents.OnVote(vote, isPromise);
+        if (isPromise)
+            _election.OnVote(context, vote);
+        else
+            _sequencer.OnVote(context, vote);
     }
 
     private void PassOn(IActorContext context, OrderRequest request)

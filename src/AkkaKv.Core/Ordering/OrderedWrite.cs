@@ -177,6 +177,8 @@ internal sealed class OrderedWrite
         bool isCurrent = OrderBallot.TermOf(_start.Ballot) == _election.Term;
         if (!_requests.MayRunTwice || !(isCurrent || _requests.First.Operation.Overwrites))
             return false;
+        if (!isCurrent && !_view.Intents.RulesOut(context, _queue.Key, _election.Term))
+            return false;
         if (!TryRun(context, isCurrent))
             return true;
         if (_batch!.IsChanged)

@@ -49,6 +49,8 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
 
     public bool ReachesMajority => Owners.Majorities.CanBeReachedWithout(Unreachable);
 
+    public InheritedIntents Intents => field ??= new(this);
+
     public static ulong RoundOf(ulong ticket) => ticket - (ticket % JointQuorum.RanksMax);
 
     public static int RankOf(ulong ticket) => (int)(ticket % JointQuorum.RanksMax);

@@ -181,12 +181,16 @@ internal sealed class OrderAcceptor(
         Answer(context, request, new OrderVoteResponse(request.Ticket, verdict, _promised)
         {
             Object = vote.Reported,
-            Version = vote.Version,
+            Version = RegisterState.IsTermKey(request.Key) ? IntentFilterOf(context, request.Key) : vote.Version,
             WasMissed = vote.Lookups != Lookups,
             IsRefilling = !_hasOrderedKeys
                 || (Completeness == Completeness.Refilling && vote.Version == VersionHash.Of(SiblingSet.Empty)),
         });
     }
+
+    // An owner that has lost data may have lost an intent.
+    private ulong IntentFilterOf(IActorContext context, StoreKey promise) =>
+        _hasOrderedKeys && Completeness != Completeness.Refilling ? IntentFilter.Of(context.Store, promise.Hash) : 0;
 
     // If the ring has changed during the write, a new owner may have copied the record without this vote.
     private RegisterOutcome VerdictOf(ReplicaOutcome outcome, ulong term, long epoch) =>

@@ -33,7 +33,7 @@ public sealed record OrderVoteResponse(ulong Ticket, RegisterOutcome Outcome, ul
     /// <summary>After a read: the owner's object, unless it is the known one. After an accept: its object, if that has more.</summary>
     public ReadOnlyMemory<byte> Object { get; init; }
 
-    /// <summary>After a read: the version hash of the owner's object.</summary>
+    /// <summary>After a read: the version hash of the owner's object. For the key of a promise: its <see cref="IntentFilter"/>.</summary>
     public ulong Version { get; init; }
 
     /// <summary>The owner has lost its disk, and may lack writes that it had accepted.</summary>

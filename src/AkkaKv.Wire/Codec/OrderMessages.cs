@@ -210,7 +210,8 @@ internal static class OrderMessages
         int code = reader.Count(0, AcceptIntoReserve, "a vote is a read, a prepare or an accept");
         VoteKind kind = code == AcceptIntoReserve ? VoteKind.Accept : (VoteKind)code;
         uint term = reader.Number32();
-        Fields.Require(kind == VoteKind.Prepare || !key.IsStrong, "an ordered write is about an ordinary key", key);
+        bool isAboutPromise = kind == VoteKind.Prepare || (kind == VoteKind.Read && RegisterState.IsTermKey(key));
+        Fields.Require(isAboutPromise || !key.IsStrong, "an ordered write is about an ordinary key", key);
         Fields.Require(term > 0, "a term starts at 1", term);
         return new(key, kind, term, reader.Bytes(), reader.Fixed(), reader.Address(), reader.Epoch())
         {

@@ -175,6 +175,28 @@ public sealed class WithoutMajorityTests
         }
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData(WithoutMajority.Refuse)]
+    public void Refusing_costs_SET_and_GET_no_message_and_no_write(WithoutMajority? choice)
+    {
+        TestWorld world = Of(nodes: 3, choice, FormatLevels.Newest);
+        NodeId node = world.CandidatesOf(Key)[1];
+        world.RunAll(node, "get k");
+
+        CostOf("set k new").ShouldBe((6, 3));
+        CostOf("set k again").ShouldBe((6, 3));
+        // One read in ten also repairs.
+        Enumerable.Range(0, 3).Min(_ => CostOf("get k")).ShouldBe((2, 0));
+
+        (int Messages, int Writes) CostOf(string line)
+        {
+            world.Trace.Clear();
+            world.RunAll(node, line);
+            return (world.Trace.Count(one => one.From.Node != one.To.Node), world.Trace.Count(one => one.Message is StoreWriteRequest));
+        }
+    }
+
     private static List<(Address To, Message Message)> Hold(TestWorld world, Predicate<Message> isHeld)
     {
         List<(Address, Message)> held = [];

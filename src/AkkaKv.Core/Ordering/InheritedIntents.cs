@@ -1,0 +1,73 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Registers;
+using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
+
+namespace AkkaKv.Core.Ordering;
+
+/// <summary>Knows which keys have no intent of an earlier term. A primary overwrites only those without a read. See ADR 102.</summary>
+/// <remarks>
+/// The race that it prevents:
+/// 1. a transaction reads A, and stores its intent for A on a majority, while that for B is delayed;
+/// 2. the owner without the intent becomes the primary of A, and its SET replaces the intent, so it follows the transaction;
+/// 3. the client of the SET reads the old B, so it precedes the transaction, which then commits.
+/// Invariant: a bit is set only if a majority has reported it after promising the term. No earlier term gets their votes any more.
+/// </remarks>
+internal sealed class InheritedIntents(PartitionView view)
+{
+    // Some keys stay unsure in the index without an intent, so the questions get rarer.
+    private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(16);
+
+    // The filters of the owners in one round, by their ranks.
+    private ulong[] _reported = [];
+    private (ulong Ticket, long Epoch) _round;
+    private (ulong Term, ulong Filter) _proven;
+    private TimeSpan _pause;
+    private TimeSpan _asksAt;
+
+    /// <summary>If it cannot, it asks the owners again for later writes: intents are settled soon.</summary>
+    public bool RulesOut(IActorContext context, StoreKey key, ulong term)
+    {
+        if (_proven.Term == term && (_proven.Filter & IntentFilter.BitOf(key)) != 0)
+            return true;
+        // An earlier release takes no read of a promise.
+        if (context.Now >= _asksAt && view.Ring.Formats >= FormatLevel.ParallelCommits)
+            Ask(context, term);
+        return false;
+    }
+
+    /// <summary>Takes the promises of an election, and the answers to its own questions. It ignores other votes.</summary>
+    public void OnVote(OrderVoteResponse vote, bool isPromise)
+    {
+        (ulong Ticket, long) round = (PartitionView.RoundOf(vote.Ticket), view.Ring.Epoch);
+        if (isPromise && round != _round)
+            Open(round.Ticket);
+        int rank = PartitionView.RankOf(vote.Ticket);
+        if (round != _round || vote.Outcome != RegisterOutcome.Granted || rank >= _reported.Length)
+            return;
+        if (_proven.Term != vote.Promised)
+            (_proven, _pause, _asksAt) = ((vote.Promised, 0), PauseMin, TimeSpan.Zero);
+        _reported[rank] = vote.Version;
+        for (ulong bit = 1; bit != 0; bit <<= 1)
+            _proven.Filter |= view.Owners.Majorities.IsReachedBy(RanksWith(bit)) ? bit : 0;
+    }
+
+    private uint RanksWith(ulong bit)
+    {
+        uint ranks = 0;
+        for (int rank = 0; rank < _reported.Length; rank++)
+            ranks |= (_reported[rank] & bit) != 0 ? 1u << rank : 0;
+        return ranks;
+    }
+
+    private void Ask(IActorContext context, ulong term)
+    {
+        (_asksAt, _pause) = (context.Now + _pause, _pause < PauseMax ? 2 * _pause : PauseMax);
+        Open(view.NextRound(context));
+        StoreKey promise = RegisterState.TermKeyOf((int)context.Self.Number, view.Ring.Partitions);
+        view.Ask(context, view.All, new OrderVoteRequest(promise, VoteKind.Read, term, default, _round.Ticket, context.Self, _round.Epoch));
+    }
+
+    private void Open(ulong ticket) => (_round, _reported) = ((ticket, view.Ring.Epoch), new ulong[view.Owners.Count]);
+}
