@@ -37,8 +37,6 @@ public sealed class ActorCell : TimerOwner, IActorContext
 
     public RandomSource Random => _table.Host.Random;
 
-    public bool IsTraced => _table.Host.Traces(this);
-
     public void Send(Address to, Message message) => _table.Host.Send(this, to, message);
 
     public void Deliver(Address to, Message message) => _table.Deliver(to, message);

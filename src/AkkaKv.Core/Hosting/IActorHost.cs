@@ -21,9 +21,6 @@ public interface IActorHost
     /// <summary>Randomness for the actors; see <see cref="IActorContext.Random"/>.</summary>
     RandomSource Random { get; }
 
-    /// <summary>See <see cref="IActorContext.IsTraced"/>.</summary>
-    bool Traces(ActorCell actor) => false;
-
     /// <summary>Delivers a message of an actor, later: never within this call.</summary>
     void Send(ActorCell from, Address to, Message message);
 

@@ -51,9 +51,6 @@ public interface IActorContext
     /// </summary>
     RandomSource Random { get; }
 
-    /// <summary>The host records spans for this actor's messages, so it needs one for each key in place of a batch.</summary>
-    bool IsTraced => false;
-
     /// <summary>
     /// Sends at most once. Messages from one sender to one receiver arrive in order or are lost; a message to an unknown
     /// address is dropped and counted. Between nodes the order holds only within a message class: control, data and bulk

@@ -212,7 +212,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
             access.End(context, result);
         else if (ReferenceEquals(result?.Error, TransactionErrors.Unsettled))
             Holds.TakeBack(context, new HeldOrderRequest(this, request));
-        else if (request is { Operation: CommandOperation or WriteOperation, Route.Via: null } && !context.IsTraced
+        else if (request is { Operation: CommandOperation or WriteOperation, Route.Via: null }
             && result?.ValueOrDefault is { Reply.Length: <= CommandDone.ReplyBytesMax } done && !Holds.Has(request.Key))
             view.Loop.Answer(context, request, done);
         else

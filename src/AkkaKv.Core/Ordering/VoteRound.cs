@@ -172,7 +172,7 @@ internal sealed class VoteRound
     private bool TryAskInBatches(IActorContext context, SiblingSet? written)
     {
         Accept own = _request with { Ticket = Ticket + (ulong)_view.OwnRank };
-        if (Object.Length > Accept.ObjectBytesMax || ObjectHead.NeedsPages(Object) || !_view.HasDirectMajority || context.IsTraced
+        if (Object.Length > Accept.ObjectBytesMax || ObjectHead.NeedsPages(Object) || !_view.HasDirectMajority
             || written is { IsPaged: true } || !_view.Acceptor.TryStage(context, own, _epoch, _view.Loop.Address, written))
             return false;
         Enter(context, Stage.AskingAll);

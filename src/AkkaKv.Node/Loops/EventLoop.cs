@@ -133,8 +133,6 @@ internal sealed class EventLoop : IActorHost
     {
     }
 
-    bool IActorHost.Traces(ActorCell actor) => _tracer.IsActive && _tracer.HasSpanOf(actor.Self);
-
     void IActorHost.Send(ActorCell from, Address to, Message message) => Send(to, message);
 
     void IActorHost.Deliver(ActorTable table, ActorCell to, Message message) =>

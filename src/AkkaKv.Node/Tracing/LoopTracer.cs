@@ -3,6 +3,9 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Registers;
+using AkkaKv.Core.Replica;
 using AkkaKv.Wire.Codec;
 
 namespace AkkaKv.Node.Tracing;
@@ -24,16 +27,17 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
 
     // The oldest comes first.
     private readonly List<OpenSpan> _open = [];
+
+    // The sampled accepts of the batch that is being handled.
+    private readonly Dictionary<StoreKey, ActivityContext> _accepts = [];
     private (int Operation, ActivityContext Parent)[]? _operations;
     private int _lastOperation;
 
     /// <summary>False while no sent message can belong to a trace.</summary>
-    public bool IsActive => actors.Operation != 0 || _open.Count != 0;
+    public bool IsActive => actors.Operation != 0 || _open.Count != 0 || _accepts.Count != 0;
 
     /// <summary>The timestamps of the sync whose writes the store is acknowledging now.</summary>
     public (long Start, long End)? Sync { get; set; }
-
-    public bool HasSpanOf(Address actor) => _open.Exists(open => open.Actor == actor);
 
     /// <summary>Runs the handler of a traced request, or of an actor that was spawned for one.</summary>
     public void Handle(ActorCell cell, Message message)
@@ -42,6 +46,8 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
         if (message is TracedRequest traced)
         {
             message = traced.Request;
+            if (traced is { Request: AcceptsRequest batch, ItemParents: { } parents })
+                NoteAccepts(batch, parents);
             Activity? span = RequestStep.Of(message, cell.Self) is { } step ? Open(step, cell.Self, traced.Parent) : null;
             if (cell.Self.Role == ActorRole.Gateway)
                 actors.Operation = BeginOperation(span?.Context ?? traced.Parent);
@@ -49,13 +55,16 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
 
         actors.Handle(cell, message);
         actors.Operation = 0;
+        _accepts.Clear();
     }
 
     /// <returns>The message to send instead.</returns>
     public Message OnSend(Address to, Message message)
     {
         if (RequestStep.EndOf(message) is var (ticket, error))
-            Close(to, message, ticket, error);
+            Close(to, message.GetType(), ticket, error);
+        if (OnSendBatched(to, message) is { } batched)
+            return batched;
         if (message is WriteHandBack && ParentOfOperation() is { } restarted)
             return new TracedRequest(message, restarted);
         if (message is IKeyRequest { Hashed: { } key } && (ParentOfOperation() ?? ParentOfUnordered(key)) is { } unordered)
@@ -77,6 +86,46 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
             _open.RemoveAt(0);
         }
     }
+
+    private void NoteAccepts(AcceptsRequest batch, ActivityContext[] parents)
+    {
+        for (int at = 0; at < parents.Length; at++)
+        {
+            if (parents[at] != default)
+                _accepts[batch.Accepts[at].Key] = parents[at];
+        }
+    }
+
+    /// <summary>Gives a sampled write the spans that it would have alone, while it stays in its batches.</summary>
+    /// <returns>The message to send instead; null for one that belongs to no batch.</returns>
+    private Message? OnSendBatched(Address to, Message message)
+    {
+        switch (message)
+        {
+            case AcceptsRequest batch:
+                ActivityContext[] parents = Array.ConvertAll(batch.Accepts, one => ParentOfAccept(one.Key) ?? default);
+                bool isSampled = Array.Exists(parents, static one => one != default);
+                return isSampled ? new TracedRequest(batch, default) { ItemParents = parents } : batch;
+            case OrderVoteRequest unusual when _accepts.TryGetValue(unusual.Key, out ActivityContext parent):
+                return new TracedRequest(unusual, parent);
+            // The usual accept goes to the store without a message to its replica, and is granted when it is durable.
+            case StoreWriteRequest write when actors.Current?.Self.Role == ActorRole.Order && ParentOfAccept(write.Key) is { } cause:
+                RequestStep step = RequestStep.Of(write, to)!.Value;
+                if (Open(step with { Name = RequestStep.NameOf(VoteKind.Accept) }, write.ReplyTo, cause) is { } vote)
+                    Open(step, to, vote.Context);
+                return write;
+            case CommandsDone done:
+                foreach (CommandDone one in done.Results)
+                    Close(to, typeof(OrderResponse), one.Ticket, error: null);
+                return done;
+            default:
+                return null;
+        }
+    }
+
+    private ActivityContext? ParentOfAccept(StoreKey key) => _accepts.TryGetValue(key, out ActivityContext parent)
+        ? parent
+        : _open.Find(open => open.Step.Causes == typeof(OrderVoteRequest) && open.Step.Key.Equals(key))?.Span.Context;
 
     private int BeginOperation(ActivityContext parent)
     {
@@ -132,15 +181,15 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
         return span;
     }
 
-    private void Close(Address to, Message response, ulong ticket, string? error)
+    private void Close(Address to, Type response, ulong ticket, string? error)
     {
         for (int at = _open.Count - 1; at >= 0; at--)
         {
             OpenSpan open = _open[at];
-            if (open.Step.Ticket != ticket || open.Step.ReplyTo != to || open.Step.Response != response.GetType())
+            if (open.Step.Ticket != ticket || open.Step.ReplyTo != to || open.Step.Response != response)
                 continue;
             _open.RemoveAt(at);
-            if (response is StoreWriteResponse && Sync is var (start, end))
+            if (open.Actor.Role == ActorRole.Store && Sync is var (start, end))
                 AddSync(open.Span, start, end, error);
             LoopSpans.End(open.Span, error);
         }

@@ -84,7 +84,7 @@ internal readonly record struct RequestStep(string Name, StoreKey Key, Address R
 
     private static RequestStep Writing(RequestStep step) => step with { Causes = typeof(StoreWriteRequest) };
 
-    private static string NameOf(VoteKind kind) =>
+    public static string NameOf(VoteKind kind) =>
         kind switch { VoteKind.Prepare => "vote prepare", VoteKind.Accept => "vote accept", _ => "vote read" };
 
     private static string? ErrorOf<T>(T outcome, T success)

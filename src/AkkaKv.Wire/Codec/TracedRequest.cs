@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Replica;
 using Google.Protobuf;
 
 namespace AkkaKv.Wire.Codec;
@@ -11,22 +12,45 @@ public sealed record TracedRequest(Message Request, ActivityContext Parent) : Me
     private const int TraceIdBytes = 16;
     private const int ParentBytes = TraceIdBytes + 8;
 
+    /// <summary>For a batch of accepts, in place of its one parent: that of each, or the default if it is not sampled.</summary>
+    public ActivityContext[]? ItemParents { get; init; }
+
     internal static Message Unwrap(Message message) => message is TracedRequest traced ? traced.Request : message;
 
     /// <summary>A malformed parent loses the trace, but not the request.</summary>
-    internal static Message Read(Message request, ReadOnlySpan<byte> parent) => parent.Length != ParentBytes
-        ? request
-        : new TracedRequest(request, new ActivityContext(
-            ActivityTraceId.CreateFromBytes(parent[..TraceIdBytes]),
-            ActivitySpanId.CreateFromBytes(parent[TraceIdBytes..]),
-            ActivityTraceFlags.Recorded,
-            isRemote: true));
+    internal static Message Read(Message request, ReadOnlySpan<byte> parents)
+    {
+        if (request is not AcceptsRequest batch)
+            return parents.Length == ParentBytes ? new TracedRequest(request, ReadParent(parents)) : request;
+        if (parents.Length != batch.Accepts.Length * ParentBytes)
+            return request;
+        var items = new ActivityContext[batch.Accepts.Length];
+        for (int at = 0; at < items.Length; at++)
+        {
+            ReadOnlySpan<byte> one = parents.Slice(at * ParentBytes, ParentBytes);
+            items[at] = one.ContainsAnyExcept((byte)0) ? ReadParent(one) : default;
+        }
+
+        return new TracedRequest(request, Parent: default) { ItemParents = items };
+    }
 
     internal ByteString EncodeParent()
     {
-        Span<byte> bytes = stackalloc byte[ParentBytes];
-        Parent.TraceId.CopyTo(bytes[..TraceIdBytes]);
-        Parent.SpanId.CopyTo(bytes[TraceIdBytes..]);
-        return ByteString.CopyFrom(bytes);
+        ReadOnlySpan<ActivityContext> parents = ItemParents ?? [Parent];
+        byte[] bytes = new byte[parents.Length * ParentBytes];
+        for (int at = 0; at < parents.Length; at++)
+        {
+            Span<byte> one = bytes.AsSpan(at * ParentBytes, ParentBytes);
+            parents[at].TraceId.CopyTo(one[..TraceIdBytes]);
+            parents[at].SpanId.CopyTo(one[TraceIdBytes..]);
+        }
+
+        return UnsafeByteOperations.UnsafeWrap(bytes);
     }
+
+    private static ActivityContext ReadParent(ReadOnlySpan<byte> parent) => new(
+        ActivityTraceId.CreateFromBytes(parent[..TraceIdBytes]),
+        ActivitySpanId.CreateFromBytes(parent[TraceIdBytes..]),
+        ActivityTraceFlags.Recorded,
+        isRemote: true);
 }

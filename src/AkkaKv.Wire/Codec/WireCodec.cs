@@ -3,6 +3,7 @@ using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Replica;
 using Google.Protobuf;
 
 namespace AkkaKv.Wire.Codec;
@@ -75,7 +76,7 @@ public sealed class WireCodec : IMessageCodec
         Message message = registration.Read(envelope, sender);
 
         // A response may go directly to a caller, which would not unwrap it.
-        if (!envelope.TraceParent.IsEmpty && (registration.ResponseTo(message) is not null || message is OrderRequest))
+        if (!envelope.TraceParent.IsEmpty && (registration.ResponseTo(message) is not null || message is OrderRequest or AcceptsRequest))
             message = TracedRequest.Read(message, envelope.TraceParent.Span);
         received = new Received(Fields.RoleOf(envelope.Role), envelope.Number, message);
         return true;

@@ -88,6 +88,20 @@ public sealed class TraceTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Ordered_puts_that_share_their_batches_each_keep_their_spans()
+    {
+        await using ObservedCluster ordering = await ObservedCluster.StartOrderingAsync();
+        using AkkaKvClient client = ordering.Connect();
+
+        await Task.WhenAll(Enumerable.Range(0, 16).Select(async number =>
+        {
+            (await client.PutAsync(EntryKey.FromText($"b{number}", "k"), Put, new() { Order = WriteOrder.Replace })).Error.ShouldBeNull();
+            string path = $"put b{number} > route to primary > order > vote accept > store write > disk sync";
+            await Wait.UntilAsync(path, () => _spans.Count(span => PathOf(span).EndsWith(path, StringComparison.Ordinal)) == 2);
+        }));
+    }
+
+    [Fact]
     public async Task A_put_that_cannot_be_ordered_keeps_its_trace()
     {
         RequestOptions ownN = RequestOptions.One with { N = 1, Order = WriteOrder.Replace };

@@ -17,6 +17,16 @@ public sealed class OlderReleaseTests(ITestOutputHelper output)
     private static readonly string[] KindsOfVersion4 = ["relay_request", "relay_response"];
 
     [Fact]
+    public void A_batch_of_accepts_keeps_the_trace_of_each()
+    {
+        var accept = new Accept(StoreKey.Of("b", "k"u8), new byte[] { 1 }, Includes: 0, Term: 1, Ticket: 1);
+        var batch = new AcceptsRequest([accept, accept], Epoch: 1, new Address(MessageGenerator.Sender, ActorRole.Batches, 0));
+
+        Decoded(Encoded(new TracedRequest(batch, Parent: default) { ItemParents = [default, Parent] }))
+            .ShouldBeOfType<TracedRequest>().ItemParents.ShouldBe([default, Parent]);
+    }
+
+    [Fact]
     public void Every_kind_of_version_1_is_known_as_one_and_no_other_is()
     {
         IReadOnlyList<FieldDescriptor> present = [.. V1.Envelope.Descriptor.Oneofs[0].Fields];
