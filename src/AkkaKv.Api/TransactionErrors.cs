@@ -14,6 +14,13 @@ internal static class TransactionErrors
     public static KvError Conflict { get; } =
         new(KvErrorCode.PreconditionFailed, "The transaction has lost one of its keys to another client. Nothing was changed.");
 
+    /// <summary>The caller runs the transaction again, without sharing its commit.</summary>
+    public static KvError MustRunAlone { get; } =
+        new(KvErrorCode.UpdateFailed, "The transaction cannot share its commit with others. Nothing was changed.", Retryable: true);
+
+    public static KvError TooManyWrites(long bytesMax) =>
+        new(KvErrorCode.ValueTooLarge, $"the writes of a transaction must have at most {bytesMax} bytes. Nothing was changed.");
+
     public static KvError Contended() =>
         new(KvErrorCode.QuorumNotReached, "Other clients kept changing the keys. Nothing was changed.", Retryable: true);
 

@@ -3,6 +3,7 @@ using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Listeners.Connections;
 using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Commands;
 using AkkaKv.Redis.Scripting;
 using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
@@ -33,6 +34,7 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
             Stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping,
         };
         _node.StartReviewingLogins();
+        _node.Commands?.Serve(new ForwardedPrograms(_node).RunAsync);
         peers.Relay.Handler = _node.ServeAsync;
         if (peers is IFacadeHost host)
             host.Facade = _node.Peers;

@@ -49,6 +49,9 @@ internal interface ICommandStore
 
     /// <summary>Begins a transaction on keys whose buckets it <see cref="Orders"/>.</summary>
     ICommandTransaction Begin(AttemptOptions attempt);
+
+    /// <summary>Lets other nodes send their transactions to this one, until it stops. It is called once.</summary>
+    void Serve(ProgramRunner run);
 }
 
 /// <summary>The peers of a node in this process. The node's public type would make its users reference this assembly.</summary>

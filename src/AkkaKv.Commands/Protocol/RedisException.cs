@@ -23,6 +23,9 @@ internal sealed class RedisException(string message) : Exception(message)
     /// <summary>Redis would have run the command. Programs rely on that, so the whole transaction or script is aborted.</summary>
     public bool EndsTransaction { get; private init; }
 
+    /// <summary>The request may have had its effect.</summary>
+    public bool IsIndeterminate => Message.StartsWith("INDETERMINATE ", StringComparison.Ordinal);
+
     public Reply Reply => Reply.Error(Message);
 
     public static RedisException Arity(string command) => new($"ERR wrong number of arguments for '{command}' command");

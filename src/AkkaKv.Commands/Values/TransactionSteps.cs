@@ -50,6 +50,13 @@ internal static class TransactionSteps
         return (StoredValue.Of(parts[1], type, parts.Integer(3) is not 0 and var end ? end : null), parts.Integer(0));
     }
 
+    /// <summary>A dump as a key on which commands run as at its primary.</summary>
+    public static KeyState StateOf(Reply dump, int valueBytesMax, Func<int, int> draw)
+    {
+        (StoredValue? value, long now) = Load(dump);
+        return new KeyState(value, now, valueBytesMax) { IsOrdered = true, HasLargeStructures = true, Draw = draw };
+    }
+
     // The first member keeps the type of a part that would be empty.
     private static Reply DumpMembers(KeyState key, Request request)
     {

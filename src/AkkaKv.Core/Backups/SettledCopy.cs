@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
@@ -11,6 +12,9 @@ namespace AkkaKv.Core.Backups;
 /// <param name="buckets">The newest that a node of the backup knew.</param>
 public sealed class SettledCopy(Func<StoreKey, SiblingSet> mergedOf, BucketCatalog buckets)
 {
+    // Each key of a large transaction would otherwise read all the others. Callers may share it between threads.
+    private ImmutableDictionary<DecisionId, bool> _staged = [];
+
     /// <summary>The object of an ordinary key.</summary>
     /// <exception cref="FormatException">A newer release wrote its intent or the decision.</exception>
     public SiblingSet ObjectOf(StoreKey key)
@@ -45,7 +49,14 @@ public sealed class SettledCopy(Func<StoreKey, SiblingSet> mergedOf, BucketCatal
         if (IntentOf(key) is not { IsEmpty: false } encoded)
             return false;
         DecisionRecord record = DecisionRecord.Decode(encoded) ?? throw Unknown(key);
-        return record.Commits(decision);
+        return record.Commits(decision) || (record.Stages(decision) && HasAllIntents(decision, record.Keys));
+    }
+
+    private bool HasAllIntents(DecisionId decision, IReadOnlyList<StoreKey> keys)
+    {
+        if (!_staged.TryGetValue(decision, out bool hasAll))
+            _staged = _staged.SetItem(decision, hasAll = keys.All(key => Intent.DecisionOf(IntentOf(buckets.Current(key))) == decision));
+        return hasAll;
     }
 
     /// <summary>The encoded intent or decision of any key; empty for none.</summary>

@@ -198,9 +198,9 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     {
         KvError? error = Shed(context);
         if (error is null && TryResolve(request, out StoreKey? key, out Quorum quorum, out error))
-            Order(context, request, request.Operation, PlanOf(context, key!, quorum, request.ReplyTo));
+            Order(context, request, request.Operation, PlanOf(context, key!, quorum, request.ReplyTo, request.Ticket));
         else
-            context.Send(request.ReplyTo, new GatewayOperationResponse(error!));
+            context.Send(request.ReplyTo, new GatewayOperationResponse(error!) { Ticket = request.Ticket });
     }
 
     // A command that runs alone gets the error that applies to it.
@@ -356,7 +356,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
             or GatewayOperationRequest { Operation: CommandOperation { Deletes: false } };
 
         // Check the key first: an invalid key is invalid on every node, and a retry would not help.
-        error = (step?.Verb >= TransactionVerb.OpenRecord ? null : RequestChecks.CheckKey(request.Key, _options.Limits, stores))
+        error = (step is { IsOnRecord: true } ? null : RequestChecks.CheckKey(request.Key, _options.Limits, stores))
             ?? NotReady() ?? NotMember();
         if (error is not null)
             return false;

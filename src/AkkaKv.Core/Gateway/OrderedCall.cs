@@ -9,10 +9,17 @@ namespace AkkaKv.Core.Gateway;
 
 /// <summary>A command, or a step of a transaction, from this node. Answered by <see cref="GatewayOperationResponse"/>.</summary>
 public sealed record GatewayOperationRequest(
-    EntryKey Key, OrderedOperation Operation, RequestOptions Options, Address ReplyTo, StoreKey? Hashed = null) : Message, IKeyRequest;
+    EntryKey Key, OrderedOperation Operation, RequestOptions Options, Address ReplyTo, StoreKey? Hashed = null) : Message, IKeyRequest
+{
+    /// <summary>The response to a step of a transaction repeats it.</summary>
+    public ulong Ticket { get; init; }
+}
 
 /// <param name="Receipt">Of its write; null without one, and when the request needs no context.</param>
-public sealed record GatewayOperationResponse(KvResult<OperationResult> Result, WriteReceipt? Receipt = null) : Message;
+public sealed record GatewayOperationResponse(KvResult<OperationResult> Result, WriteReceipt? Receipt = null) : Message
+{
+    public ulong Ticket { get; init; }
+}
 
 /// <summary>A checked request for an ordered write, from the gateway to the coordinator on its loop.</summary>
 public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation, RequestPlan Plan, OrderNeed Need) : Message
@@ -29,15 +36,17 @@ public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation
         _ => null,
     };
 
-    internal void Fail(IActorContext context, KvError error) =>
-        End(context, Operation is WriteOperation ? new PutResponse(error) : new GatewayOperationResponse(error), latency: null);
+    internal void Fail(IActorContext context, KvError error) => End(
+        context,
+        Operation is WriteOperation ? new PutResponse(error) : new GatewayOperationResponse(error) { Ticket = Plan.ReplyTicket },
+        latency: null);
 
     internal void Succeed(IActorContext context, OperationResult result, NodeId primary, TimeSpan latency)
     {
         bool needsReceipt = result.Change is not null && !Request.Options.WithoutContext;
         Message response = Operation is WriteOperation
             ? new PutResponse(ReceiptOf(result, primary) with { Results = result.Reply })
-            : new GatewayOperationResponse(result, needsReceipt ? ReceiptOf(result, primary) : null);
+            : new GatewayOperationResponse(result, needsReceipt ? ReceiptOf(result, primary) : null) { Ticket = Plan.ReplyTicket };
         End(context, response, latency);
     }
 

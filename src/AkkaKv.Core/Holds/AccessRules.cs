@@ -10,13 +10,10 @@ namespace AkkaKv.Core.Holds;
 /// <summary>What each step of a transaction does to the stored value of a key. The safety of transactions rests on these rules.</summary>
 internal static class AccessRules
 {
-    // A replay groups commands into other writes than their steps did. Large ones could then pass a limit, so they are tried first.
-    private const int UntriedBytesMax = 256 << 10;
-
     public static AccessMode ModeOf(TransactionOperation step) => step.Verb switch
     {
         TransactionVerb.Peek or TransactionVerb.Hold when !step.ReadsMajority => AccessMode.OwnCopy,
-        TransactionVerb.Commit => AccessMode.ReadFirst,
+        TransactionVerb.Fence => AccessMode.ReadFirst,
         _ => AccessMode.Repeatable,
     };
 
@@ -24,8 +21,9 @@ internal static class AccessRules
     public static KvResult<AccessResult> Apply(IActorContext context, HeldValue value, TransactionOperation step, long bytesMax) =>
         step.Verb switch
         {
-            >= TransactionVerb.OpenRecord => Decide(context, value, step),
-            TransactionVerb.Apply or TransactionVerb.Discard => Settle(context, value, step),
+            _ when step.IsOnRecord => Decide(context, value, step),
+            TransactionVerb.Apply or TransactionVerb.Discard => new AccessResult(Settle(context, value, step), TransactionReply.Empty),
+            TransactionVerb.Fence => new AccessResult(value, FindIntent(value, step.Decision)),
             // The own copy may have missed the settlement. The next attempt holds the key, and reads a majority.
             TransactionVerb.Peek when !step.ReadsMajority && !value.Intent.IsEmpty => TransactionErrors.Conflict,
             _ when !value.Intent.IsEmpty => TransactionErrors.Unsettled,
@@ -34,37 +32,13 @@ internal static class AccessRules
             _ => Run(context, value, step.Commands, bytesMax),
         };
 
-    /// <summary>For the step that ends the work on a held key.</summary>
-    /// <param name="reply">That of the step's own commands.</param>
-    public static KvResult<AccessResult> Finish(
-        IActorContext context, HeldValue value, KeyHold hold, TransactionVerb verb, TransactionReply reply)
+    /// <summary>Applies or discards an intent. Any node may do that, so it may be gone.</summary>
+    public static HeldValue Settle(IActorContext context, HeldValue value, TransactionOperation step)
     {
-        if (!value.Intent.IsEmpty || value.Version != hold.Version)
-            return TransactionErrors.Conflict;
-        if (verb is not (TransactionVerb.Prepare or TransactionVerb.Commit))
-        {
-            hold.Seal(value, intent: null);
-            return new AccessResult(value, reply);
-        }
-
-        Intent intent = hold.IntentOn(value);
-        if (intent.Commands.Count > 1 && intent.Commands.Sum(static command => command.Bytes) > UntriedBytesMax
-            && RefusalOf(Run(context, value with { NowMillis = intent.NowMillis }, intent.Commands, long.MaxValue)) is { } refusal)
-            return refusal;
-        HeldValue after = verb == TransactionVerb.Prepare ? value.WithIntent(context, intent.Encode()) : value.Replay(context, intent);
-        hold.Seal(verb == TransactionVerb.Prepare ? value : after, verb == TransactionVerb.Prepare ? intent : null);
-        return new AccessResult(after, reply with { Version = value.WriteVersion });
-    }
-
-    /// <summary>For the application of an intent whose hold has lasted.</summary>
-    public static KvResult<AccessResult> ApplyHeld(IActorContext context, HeldValue value, KeyHold hold, TransactionOperation step)
-    {
-        KvResult<AccessResult> done = Settle(context, value, step);
-
-        // After a write without an order, the result is not the value that the next holder has seen.
-        if (!ReferenceEquals(done.Value.Value, value) && value.Version == hold.Version)
-            hold.Seal(done.Value.Value, intent: null);
-        return done;
+        if (Intent.Decode(value.Intent) is not { } intent || intent.Decision != step.Decision)
+            return value;
+        HeldValue cleared = value.WithIntent(context, intent: default);
+        return step.Verb == TransactionVerb.Apply ? cleared.Replay(context, intent) : cleared;
     }
 
     public static KvResult<AccessResult> Run(
@@ -87,26 +61,26 @@ internal static class AccessRules
     }
 
     /// <summary>The error of commands whose client has its replies already; null when all have succeeded.</summary>
-    public static KvError? RefusalOf(TransactionReply reply) => reply.Results.Select(static result => new Reply(result.Reply))
-        .Where(static one => one.IsError).Select(static error => TransactionErrors.Refused(error.Text)).FirstOrDefault();
+    public static KvError? RefusalOf(TransactionReply reply)
+    {
+        for (int at = 0; at < reply.Results.Count; at++)
+        {
+            if (new Reply(reply.Results[at].Reply) is { IsError: true } error)
+                return TransactionErrors.Refused(error.Text);
+        }
+
+        return null;
+    }
 
     public static KvResult<AccessResult> Unchanged(HeldValue value) => new AccessResult(value, TransactionReply.Empty);
-
-    private static KvError? RefusalOf(KvResult<AccessResult> run) => run.Error ?? RefusalOf(run.Value.Reply);
 
     private static KvResult<AccessResult> Peek(IActorContext context, HeldValue value, TransactionOperation step, long bytesMax) =>
         Run(context, value, step.Commands, bytesMax).TryGetValue(out AccessResult? read, out KvError? error)
             ? new AccessResult(value, read.Reply with { Version = value.History })
             : error;
 
-    // Any node may settle an intent, so it may be gone.
-    private static KvResult<AccessResult> Settle(IActorContext context, HeldValue value, TransactionOperation step)
-    {
-        if (Intent.Decode(value.Intent) is not { } intent || intent.Decision != step.Decision)
-            return Unchanged(value);
-        HeldValue cleared = value.WithIntent(context, intent: default);
-        return new AccessResult(step.Verb == TransactionVerb.Apply ? cleared.Replay(context, intent) : cleared, TransactionReply.Empty);
-    }
+    private static TransactionReply FindIntent(HeldValue value, DecisionId decision) =>
+        new([], Version: Intent.DecisionOf(value.Intent) == decision ? decision.Sequence : 0) { Generation = value.Key.Generation };
 
     private static KvResult<AccessResult> Decide(IActorContext context, HeldValue value, TransactionOperation step)
     {

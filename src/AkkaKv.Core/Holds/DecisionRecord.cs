@@ -3,19 +3,30 @@ using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Holds;
 
+/// <summary>What recovery needs to fence the keys of a staged transaction.</summary>
+/// <param name="Holder">The <see cref="TransactionId.Number"/> of its holds.</param>
+/// <param name="Generation">That of the bucket of all its written keys.</param>
+public sealed record StagedCommit(ulong Holder, long Generation);
+
 /// <summary>The outcome of the latest transaction that has used this record. It is stored as the intent of its own key.</summary>
 /// <remarks>
-/// Invariants: a sequence number gets one outcome. A coordinator uses the next number, and a record is removed, only when no intent of a
-/// commit is left. Only its coordinator creates a record, once, before any intent names it. So an intent has committed exactly if the
-/// record says so, and a record serves many transactions with one write for each.
+/// Invariants: a sequence number gets one outcome, and may be staged before that. A coordinator uses the next number only after a commit
+/// whose intents are all applied, and a record is removed only when no intent of a commit is left. Only its coordinator creates a record,
+/// once, before any intent names it. So an intent may be applied exactly if the record says so. See ADR 103.
 /// </remarks>
-/// <param name="Keys">Those with intents of a commit.</param>
+/// <param name="Keys">Those with intents of a staged or committed transaction.</param>
 public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long WrittenAtMillis, IReadOnlyList<StoreKey> Keys)
 {
     private const byte Format = 2;
 
+    // From format level 3.
+    private const byte StagedFormat = 3;
+
     /// <summary>An unused record is removed after this time.</summary>
     public static TimeSpan Lifetime { get; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Set while the record has no outcome. The transaction has then committed if all keys have its intent.</summary>
+    public StagedCommit? Staged { get; init; }
 
     public static StoreKey KeyOf(ulong record)
     {
@@ -28,34 +39,52 @@ public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long Writt
     public static DecisionRecord? Decode(ReadOnlyMemory<byte> bytes)
     {
         var input = new ByteReader(bytes);
-        if (input.Byte() != Format)
+        if (input.Byte() is not ((Format or StagedFormat) and var format))
             return null;
-        (bool isCommitted, long writtenAt, ulong sequence) = (input.Count(1) == 1, Intent.ReadMillis(ref input), input.VarInt());
-        return TransactionCodec.ReadKeys(ref input) is { } keys && input.IsComplete ? new(sequence, isCommitted, writtenAt, keys) : null;
+        bool isCommitted = input.Count(format == Format ? 1 : 0) == 1;
+        (long writtenAt, ulong sequence) = (Intent.ReadMillis(ref input), input.VarInt());
+        StagedCommit? staged = format == StagedFormat ? new(input.UInt64(), (long)input.VarInt()) : null;
+        return TransactionCodec.ReadKeys(ref input) is { } keys && input.IsComplete
+            ? new(sequence, isCommitted, writtenAt, keys) { Staged = staged }
+            : null;
     }
 
     /// <summary>The record after an operation; the same instance when it stays. Null is an absent record.</summary>
     public static DecisionRecord? After(DecisionRecord? record, TransactionOperation operation, long nowMillis)
     {
         ulong sequence = operation.Decision.Sequence;
+        (bool isNew, bool isStaged) = (record?.Sequence < sequence, record?.Stages(operation.Decision) is true);
         return operation.Verb switch
         {
             TransactionVerb.OpenRecord => record ?? new(Sequence: 0, IsCommitted: false, nowMillis, []),
-            TransactionVerb.RemoveRecord => record?.Sequence == sequence ? null : record,
-            _ when record?.Sequence < sequence => new(sequence, operation.Verb == TransactionVerb.DecideCommit, nowMillis, operation.Keys),
+            TransactionVerb.RemoveRecord when record?.Sequence == sequence && !isStaged => null,
+            TransactionVerb.Stage when isNew =>
+                new(sequence, IsCommitted: false, nowMillis, operation.Keys) { Staged = new(operation.Id.Number, (long)operation.Version) },
+            TransactionVerb.DecideCommit when isNew => new(sequence, IsCommitted: true, nowMillis, operation.Keys),
+            TransactionVerb.DecideCommit when isStaged => new(sequence, IsCommitted: true, nowMillis, record!.Keys),
+            TransactionVerb.DecideAbort when isNew => new(sequence, IsCommitted: false, nowMillis, []),
+            TransactionVerb.AbortStaged when isNew || isStaged => new(sequence, IsCommitted: false, nowMillis, []),
             _ => record,
         };
     }
 
     public bool Commits(DecisionId decision) => IsCommitted && Sequence == decision.Sequence;
 
+    public bool Stages(DecisionId decision) => Staged is not null && Sequence == decision.Sequence;
+
     public ReadOnlyMemory<byte> Encode()
     {
-        var output = new ByteWriter(32 + (32 * Keys.Count));
-        output.Byte(Format);
+        var output = new ByteWriter(48 + (32 * Keys.Count));
+        output.Byte(Staged is null ? Format : StagedFormat);
         output.VarInt(IsCommitted ? 1UL : 0);
         output.VarInt((ulong)Math.Max(0, WrittenAtMillis));
         output.VarInt(Sequence);
+        if (Staged is not null)
+        {
+            output.UInt64(Staged.Holder);
+            output.VarInt((ulong)Staged.Generation);
+        }
+
         TransactionCodec.Write(ref output, Keys);
         return output.Written;
     }

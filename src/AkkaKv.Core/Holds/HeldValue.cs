@@ -34,6 +34,23 @@ internal abstract record HeldValue
     /// <summary>Commands have added to it.</summary>
     public abstract bool HasGrown { get; }
 
+    /// <summary>Its next write begins with a read of a majority. It is reported from format level 3.</summary>
+    public virtual bool NeedsRead => false;
+
+    /// <summary>This value as the start of a transaction's commands, which run at the given time.</summary>
+    public virtual HeldValue BeginDraft(IActorContext context, long nowMillis) => this;
+
+    /// <summary>True when a value that was computed from the other one may be stored in place of this one.</summary>
+    public virtual bool IsSameObjectAs(HeldValue other) => false;
+
+    /// <summary>The result of commands on a start that is the same object as this one, as if they had run on this one.</summary>
+    public virtual HeldValue Rebase(HeldValue result, HeldValue start) => result;
+
+    /// <summary>This value with an intent, and the value that will replace it if that can be known now.</summary>
+    /// <param name="result">That of the intent's commands, if they have run in a draft of this object.</param>
+    public virtual (HeldValue WithIntent, HeldValue? Result) Prepare(IActorContext context, Intent intent, HeldValue? result) =>
+        (WithIntent(context, intent.Encode()), null);
+
     /// <param name="results">Gets one for each command.</param>
     public abstract KvResult<HeldValue> Run(IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results);
 

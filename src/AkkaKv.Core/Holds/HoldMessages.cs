@@ -20,7 +20,11 @@ public enum HoldEvent : byte
 public sealed record HoldNotice(TransactionId Holder, StoreKey Key, HoldEvent Event, int Command = 0) : Message;
 
 /// <summary>A key has an intent that no coordinator attends to. Sent only within a node.</summary>
-public sealed record IntentAbandoned(StoreKey Key, DecisionId Decision) : Message;
+public sealed record IntentAbandoned(StoreKey Key, DecisionId Decision) : Message
+{
+    internal static void Report(IActorContext context, StoreKey key, DecisionId decision) =>
+        context.Send(new Address(context.Self.Node, ActorRole.Transactions, 0), new IntentAbandoned(key, decision));
+}
 
 /// <summary>A key has had an intent or a decision for long. Sent only within a node.</summary>
 public sealed record IntentDue(StoreKey Key) : Message;

@@ -20,6 +20,9 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
 
     public bool Has(StoreKey key) => _gates.Count > 0 && _gates.ContainsKey(key);
 
+    /// <summary>True while a transaction has the key, or is about to get it. Its commit may have begun at its other keys.</summary>
+    public bool IsHeld(StoreKey key) => _gates.Count > 0 && _gates.TryGetValue(key, out KeyGate? gate) && gate.IsHeld;
+
     /// <summary>Takes a step of a transaction, or a request for a key that the table <see cref="Has"/>.</summary>
     public void Add(IActorContext context, KeyRequest request)
     {

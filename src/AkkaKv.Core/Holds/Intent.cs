@@ -37,6 +37,16 @@ public sealed record Intent(
         return input.IsComplete ? intent : null;
     }
 
+    /// <summary>The <see cref="Decision"/> of an encoded intent, without decoding its commands; null for other bytes.</summary>
+    public static DecisionId? DecisionOf(ReadOnlyMemory<byte> encoded)
+    {
+        var input = new ByteReader(encoded);
+        if (input.Take(2).Span is not [Format, _])
+            return null;
+        _ = ReadMillis(ref input);
+        return new DecisionId(input.UInt64(), input.VarInt());
+    }
+
     public ReadOnlyMemory<byte> Encode()
     {
         var output = new ByteWriter(128);

@@ -13,7 +13,7 @@ internal enum AccessMode
     /// <summary>Like a command: it runs again if an owner has a write that the primary has missed.</summary>
     Repeatable,
 
-    /// <summary>It reads a majority first, because a second run could refuse what readers have seen.</summary>
+    /// <summary>It reads a majority first, so it finds every write that may have committed.</summary>
     ReadFirst,
 }
 

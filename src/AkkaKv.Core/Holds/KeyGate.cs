@@ -1,41 +1,39 @@
 using AkkaKv.Api;
-using AkkaKv.Commands.Values;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 
 namespace AkkaKv.Core.Holds;
 
 /// <summary>Decides which request of a key runs next: that of its holder, then a blocked client, then the others. See ADR 99.</summary>
-/// <remarks>Invariant: submitted requests run in their order. So a hold begins after all earlier writes.</remarks>
+/// <remarks>
+/// Invariants: submitted requests run in their order, so a hold begins after all earlier writes. A successor exists only beside a holder
+/// with a result, and stores nothing until it is the holder.
+/// </remarks>
 /// <param name="first">The gate's own reads use its quorum, and then that of the latest request.</param>
 internal sealed class KeyGate(HoldTable table, KeyRequest first)
 {
-    private static readonly TimeSpan InspectionTimeout = TimeSpan.FromSeconds(1);
-
-    private readonly List<KeyRequest> _waiting = [];
+    private readonly GateQueue _waiting = new();
     private readonly KeyWaiters _waiters = new();
     private readonly WaiterTurn _turn = new();
+    private readonly KeyInspection _inspection = new();
     private KeyRequest _latest = first;
     private KeyHold? _hold;
 
-    // It runs while the holder commits. The step that would commit it waits until it is the holder.
+    // It runs while the holder commits.
     private KeyHold? _successor;
 
-    // The read that must come before the next request: for the blocked clients, or to find an intent.
-    private AccessMode? _inspection;
-    private bool _isInspecting;
-    private TimeSpan _inspectedAt;
-
-    // Requests wait for the next tick, or until the intent is settled.
-    private bool _isPaused;
-    private DecisionId? _unsettled;
-    private int _takenBack;
+    // The step that would commit the successor.
+    private KeyRequest? _postponed;
 
     public StoreKey Key => _latest.Key;
 
-    public bool IsIdle => _hold is null && !_isInspecting && _waiting.Count + _waiters.Count == 0 && _turn.IsIdle;
+    public bool IsHeld => _hold is not null || IsServing;
 
-    private bool IsServing => _hold?.IsOffer ?? (_waiters.Count > 0 && !_turn.IsDeferred && (_isInspecting || _inspection is not null));
+    public bool IsIdle => _hold is null && !_inspection.IsReading && _waiting.Count + _waiters.Count == 0 && _turn.IsIdle;
+
+    private bool IsServing => _hold?.IsOffer ?? (_waiters.Count > 0 && !_turn.IsDeferred && (_inspection.IsReading || _inspection.IsDue));
+
+    private bool IsFree => _hold is null && !_inspection.StopsRequests && !_turn.IsDeferred;
 
     public void Add(IActorContext context, KeyRequest request)
     {
@@ -45,7 +43,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         switch (request.Step?.Verb)
         {
             case null when !request.KeepsOrder: request.Submit(context); break;
-            case TransactionVerb.Hold when own is { HasRead: false }: Read(context, request, own); break;
+            case TransactionVerb.Hold when own is { Stage: HoldStage.Reading }: Read(context, request, own); break;
             case TransactionVerb.Hold: Drop(own); Enqueue(context, request); break;
             case TransactionVerb.Execute when own is not null: Access(context, request, own); break;
             case null or TransactionVerb.Execute or TransactionVerb.Peek or TransactionVerb.Validate: Enqueue(context, request); break;
@@ -53,24 +51,26 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
             case TransactionVerb.Serve: _hold?.DefersWaiters = false; _turn.Begin(context, request); break;
             case TransactionVerb.Renew: request.Reply(context, TransactionReply.Empty); break;
             case TransactionVerb.Release: Release(context, request, own); break;
+            case TransactionVerb.Fence: Fence(context, request); break;
             case TransactionVerb.Apply when own is not null && own.Decision == request.Step.Decision: Apply(context, request, own); break;
-            case TransactionVerb.Apply or TransactionVerb.Discard or >= TransactionVerb.OpenRecord:
+            case TransactionVerb.Apply or TransactionVerb.Discard:
                 Access(context, request, _hold?.Decision == request.Step.Decision ? _hold : own);
                 break;
-            case var _ when own is not { HasRead: true, Decision: null, IsSealed: false }:
+            case var _ when request.Step.IsOnRecord: Access(context, request, ends: null); break;
+            case var _ when own is not { Stage: HoldStage.Open } || _postponed?.Step!.Id == own.Id:
                 request.Fail(context, TransactionErrors.Conflict);
                 break;
-            case TransactionVerb.Run: request.Reply(context, own.Run(context, request.Step.Commands, table.BytesMax)); break;
-            case var _ when own == _successor: _waiting.Insert(0, request); break;
+            case TransactionVerb.Run: Run(context, request, own); break;
+            case var _ when own == _successor: _postponed = request; break;
             default: Finish(context, request, own); break;
         }
     }
 
     public void TakeBack(IActorContext context, KeyRequest request)
     {
-        _waiting.Insert(Math.Min(_takenBack++, _waiting.Count), request);
+        _waiting.TakeBack(request);
         _turn.Begin(context, serve: null);
-        _inspection = AccessMode.ReadFirst;
+        _inspection.RequireMajority();
         table.Schedule(context, this);
     }
 
@@ -84,38 +84,36 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
 
     public void Continue(IActorContext context)
     {
-        if (_successor is null)
-            ResumeCommit(context);
+        // The successor has become the holder, or has ended.
+        if (_successor is null && TakePostponed() is { } commit)
+            Add(context, commit);
         if (!IsServing && (_hold is null || _waiters.Count == 0))
             _turn.End(context);
-        if (_turn.IsDeferred && _hold is null && _waiting.Find(static one => one.Step is { IsWoken: true }) is { } move)
-        {
-            _waiting.Remove(move);
+        if (_turn.IsDeferred && _hold is null && _waiting.TakeWoken() is { } move)
             Start(context, move);
-        }
-
-        while (_hold is null && !_isInspecting && !_isPaused && !_turn.IsDeferred
-            && _waiting.Count + (_inspection is null ? 0 : _waiters.Count) > 0)
+        while (IsFree && _waiting.Count + (_inspection.IsDue ? _waiters.Count : 0) > 0)
         {
-            if (_inspection is { } mode)
-                Inspect(context, mode);
+            if (_inspection.IsDue)
+                _inspection.Begin(context, _latest, OnInspected);
             else
-                Start(context, TakeNext());
+                Start(context, _waiting.TakeNext());
         }
 
-        if (_hold is { IsSealed: true, IsOffer: false } && _successor is null && _waiters.Count == 0 && !Key.IsStrong)
-            PassOn(context, _hold);
-        if ((_successor ?? _hold) is { HasRead: true, IsWanted: false, Decision: null } hold
-            && _waiting.Exists(request => request.Step is { Verb: TransactionVerb.Hold } step && step.Id.IsOlderThan(hold.Id)))
+        if (_hold is { Draft.HasResult: true, IsOffer: false } && _successor is null && _waiters.Count == 0 && !Key.IsStrong
+            && _waiting.HasSuccessor)
+            BeginSuccessor(context, _waiting.TakeNext(), _hold.Draft);
+        if ((_successor ?? _hold) is { Stage: HoldStage.Open, IsWanted: false } hold && _waiting.HasOlderThan(hold.Id))
             hold.Notify(context, Key, HoldEvent.Wanted);
     }
 
     public void OnTick(IActorContext context)
     {
-        _isPaused = false;
+        _inspection.EndPause();
         _waiters.Expire(context.Now);
         _turn.OnTick(context);
-        Remove(request => context.Now >= request.Deadline).ForEach(late => late.TimeOut(context));
+        if (context.Now >= _postponed?.Deadline)
+            TakePostponed()!.TimeOut(context);
+        _waiting.TakeAll(request => context.Now >= request.Deadline).ForEach(late => late.TimeOut(context));
         if (_hold is not { } hold
             || hold.TryKeep(context, Key, othersWait: _successor is not null || _waiting.Count + _waiters.Count > 0))
             return;
@@ -124,13 +122,14 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         NodeId node = hold.Id.Coordinator.Node;
         _waiters.RemoveAllOf(node);
         Drop(_successor);
-        Remove(request => request.Step?.Id.Coordinator.Node == node).ForEach(other => other.Fail(context, TransactionErrors.Conflict));
+        _waiting.TakeAll(one => one.Step?.Id.Coordinator.Node == node).ForEach(other => other.Fail(context, TransactionErrors.Conflict));
         Abandon(context, hold);
     }
 
     public void Close(IActorContext context)
     {
-        Remove(static _ => true).ForEach(request => request.Answer(context, result: null));
+        TakePostponed()?.Answer(context, result: null);
+        _waiting.TakeAll(static _ => true).ForEach(request => request.Answer(context, result: null));
         _turn.End(context);
     }
 
@@ -142,16 +141,9 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
             request.Fail(context, NodeErrors.Busy(context.Self.Node.Name));
     }
 
-    // Transactions take all their keys in the order of their ages, so they rarely wait for each other in a cycle.
-    private KeyRequest TakeNext()
+    private KeyRequest? TakePostponed()
     {
-        int next = 0;
-        for (int at = 1; at < _waiting.Count && _waiting[0].Step?.Verb == TransactionVerb.Hold; at++)
-            next = _waiting[at].Step is { Verb: TransactionVerb.Hold } step && step.Id.IsOlderThan(_waiting[next].Step!.Id) ? at : next;
-        KeyRequest request = _waiting[next];
-        _waiting[next] = _waiting[0];
-        _waiting.RemoveAt(0);
-        _takenBack = 0;
+        (KeyRequest? request, _postponed) = (_postponed, null);
         return request;
     }
 
@@ -183,7 +175,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
             {
                 End(then, request, hold, result);
             }
-            else if (_hold != hold || !found!.Intent.IsEmpty)
+            else if (_hold != hold || hold.Stage != HoldStage.Reading || !found!.Intent.IsEmpty)
             {
                 // An intent in the own copy may be old.
                 bool waits = _hold == hold && request.Step!.ReadsMajority;
@@ -191,8 +183,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
             }
             else
             {
-                hold.Begin(found);
-                Grant(then, request, hold);
+                Open(then, request, hold, new KeyDraft(then, found));
                 Resume(then);
             }
         }
@@ -204,77 +195,89 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         (then, value) => AccessRules.Apply(then, value, request.Step!, table.BytesMax),
         (then, result) => End(then, request, ends, result)));
 
-    // A WATCH needs the version of a stored value.
-    private void PassOn(IActorContext context, KeyHold hold)
+    private void BeginSuccessor(IActorContext context, KeyRequest request, KeyDraft predecessor)
     {
-        if (_waiting is not [{ Step.Verb: TransactionVerb.Hold }, ..] || _waiting.Exists(static other =>
-            other.Step is { ReadsMajority: true } or { Commands: [{ Request.Name: TransactionSteps.VersionName }, ..] }))
-            return;
-        KeyRequest request = TakeNext();
-        var next = new KeyHold(request.Step!.Id, request.Via, context.Now);
-        if (next.TryBeginAfter(context, hold))
-            Grant(context, request, _successor = next);
-        else
-            request.Fail(context, TransactionErrors.Conflict);
+        Invariant.Require(_postponed is null, "the step of an earlier successor has ended", Key);
+        _successor = new KeyHold(request.Step!.Id, request.Via, context.Now);
+        Open(context, request, _successor, predecessor.Successor(context));
     }
 
-    private void Apply(IActorContext context, KeyRequest request, KeyHold hold)
+    private void Open(IActorContext context, KeyRequest request, KeyHold hold, KeyDraft draft)
     {
-        request.Submit(context, new KeyAccess(
-            AccessMode.Repeatable,
-            (then, value) => AccessRules.ApplyHeld(then, value, hold, request.Step!),
-            (then, result) => End(then, request, hold, result))
-        {
-            IsFollowed = _waiting.Exists(Commits),
-        });
-        if (_successor is not null)
-            Drop(hold);
-    }
-
-    private static bool Commits(KeyRequest request) => request.Step?.Verb is >= TransactionVerb.Confirm and <= TransactionVerb.Prepare;
-
-    // The successor has become the holder, or has ended.
-    private void ResumeCommit(IActorContext context)
-    {
-        if (_waiting.Exists(Commits))
-            Remove(Commits).ForEach(request => Add(context, request));
-    }
-
-    private void Grant(IActorContext context, KeyRequest request, KeyHold hold)
-    {
+        hold.BecomeOpen(draft);
         hold.DefersWaiters = !hold.IsOffer && _waiters.Count > 0 && (request.Step!.IsWoken || _waiters.UseOtherKeys);
-        KvResult<TransactionReply> reply = hold.Run(context, request.Step!.Commands, table.BytesMax);
-        request.Reply(context, reply.IsSuccess && _waiters.Count > 0 ? reply.Value with { HasBlockedClients = true } : reply);
+        Run(context, request, hold);
+    }
+
+    private void Run(IActorContext context, KeyRequest request, KeyHold hold)
+    {
+        KvResult<TransactionReply> done = hold.Draft!.Run(context, request.Step!.Commands, table.BytesMax);
+        request.Reply(context, done.ValueOrDefault is { } reply
+            ? reply with { HasBlockedClients = _waiters.Count > 0, DefersWaiters = hold.DefersWaiters, NeedsRead = hold.Draft.NeedsRead }
+            : done);
     }
 
     private void Finish(IActorContext context, KeyRequest request, KeyHold hold)
     {
-        TransactionOperation step = request.Step!;
-        KvResult<TransactionReply> last = hold.Run(context, step.Commands, table.BytesMax);
+        Invariant.Require(hold == _hold, "only the holder writes", Key);
+        (TransactionOperation step, KeyDraft draft) = (request.Step!, hold.Draft!);
+        KvResult<TransactionReply> last = draft.Run(context, step.Commands, table.BytesMax);
         if ((last.Error ?? AccessRules.RefusalOf(last.Value)) is { } refusal)
         {
             request.Fail(context, refusal);
             return;
         }
 
-        hold.Decision = step.Verb == TransactionVerb.Prepare ? step.Decision : null;
+        hold.BecomeFinishing(step);
+        KeyHold? ends = step.Verb is TransactionVerb.Prepare or TransactionVerb.Confirm ? null : hold;
+        request.Submit(context, new KeyAccess(AccessMode.Repeatable, Write, (then, result) => End(then, request, ends, result)));
+
+        KvResult<AccessResult> Write(IActorContext then, HeldValue stored)
+        {
+            // A successor may begin while this write is synced.
+            Resume(then);
+            return draft.Finish(then, stored, step).TryGetValue(out HeldValue? after, out KvError? error)
+                ? new AccessResult(after, last.Value with { Version = stored.WriteVersion })
+                : error;
+        }
+    }
+
+    // The intent of the successor follows at once, and shares this write.
+    private void Apply(IActorContext context, KeyRequest request, KeyHold hold)
+    {
         request.Submit(context, new KeyAccess(
-            AccessRules.ModeOf(step),
-            (then, value) =>
-            {
-                Resume(then);
-                return AccessRules.Finish(then, value, hold, step.Verb, last.Value);
-            },
-            (then, result) => End(then, request, step.Verb is TransactionVerb.Prepare or TransactionVerb.Confirm ? null : hold, result)));
+            AccessMode.Repeatable,
+            (then, stored) => new AccessResult(hold.Draft!.Apply(then, stored, request.Step!), TransactionReply.Empty),
+            (then, result) => End(then, request, hold, result))
+        {
+            IsFollowed = _postponed is not null,
+        });
+        if (_successor is not null)
+            Drop(hold);
+    }
+
+    // An intent that is in the queue comes before this read. Any other must fail, or else:
+    // 1. Recovery finds no intent, and aborts the staged transaction.
+    // 2. The late prepare stores its intent.
+    // 3. The coordinator has all its intents and its staged record, and acknowledges the commit.
+    private void Fence(IActorContext context, KeyRequest request)
+    {
+        ulong holder = request.Step!.Version;
+        if (_successor?.Id.Number == holder)
+            Drop(_successor);
+        if (_hold is { Decision: null } && _hold.Id.Number == holder)
+            Drop(_hold);
+        Access(context, request, ends: null);
     }
 
     private void End(IActorContext context, KeyRequest request, KeyHold? hold, KvResult<OperationResult>? result)
     {
         // After a refusal the intent is still there. Without the pause, settling it again would fill the turn of the event loop.
-        _isPaused &= request.Step!.Verb is not (TransactionVerb.Apply or TransactionVerb.Discard) || result is not { IsSuccess: true };
+        if (request.Step!.Verb is TransactionVerb.Apply or TransactionVerb.Discard && result is { IsSuccess: true })
+            _inspection.EndPause();
         if (request.Step.Verb == TransactionVerb.Apply)
             WakeWaiters();
-        if (request.Step.Verb == TransactionVerb.Apply && hold == _hold && hold is { DefersWaiters: true, HasChanges: true })
+        if (request.Step.Verb == TransactionVerb.Apply && hold == _hold && hold is { DefersWaiters: true, Draft.HasChanges: true })
             _turn.Defer(context.Now);
 
         // A blocked client does not wait for those after it.
@@ -290,7 +293,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
 
     private void Resume(IActorContext context)
     {
-        if (_hold is null || _waiting.Count > 0)
+        if (_hold is null || _postponed is not null || _waiting.Count > 0)
             table.Schedule(context, this);
     }
 
@@ -300,8 +303,8 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         request.Reply(context, fits ? TransactionReply.Empty : NodeErrors.Busy(context.Self.Node.Name));
 
         // A repair or a write without an order can bring an element too.
-        if (fits && !isOffered && (_waiters.Add(request, context.Now) || context.Now - _inspectedAt > KeyWaiters.RenewalPeriod / 2))
-            _inspection = AccessMode.ReadFirst;
+        if (fits && !isOffered && (_waiters.Add(request, context.Now) || context.Now - _inspection.ReadAt > KeyWaiters.RenewalPeriod / 2))
+            _inspection.RequireMajority();
     }
 
     private void Release(IActorContext context, KeyRequest request, KeyHold? own)
@@ -309,7 +312,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         TransactionId id = request.Step!.Id;
         request.Reply(context, TransactionReply.Empty);
         _waiters.Remove(id);
-        Remove(other => other.Step?.Id == id).ForEach(other => other.Fail(context, TransactionErrors.Conflict));
+        _waiting.TakeAll(other => other.Step?.Id == id).ForEach(other => other.Fail(context, TransactionErrors.Conflict));
         if (own is not null)
             Abandon(context, own);
     }
@@ -317,7 +320,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
     private void Abandon(IActorContext context, KeyHold hold)
     {
         if (hold.Decision is { } decision)
-            Settle(context, decision);
+            IntentAbandoned.Report(context, Key, decision);
         Drop(hold);
     }
 
@@ -330,40 +333,16 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         WakeWaiters();
     }
 
-    private void WakeWaiters() => _inspection ??= _waiters.Count > 0 ? AccessMode.OwnCopy : null;
-
-    private void Inspect(IActorContext context, AccessMode mode)
+    private void WakeWaiters()
     {
-        HeldValue? found = null;
-        (_inspection, _isInspecting, _inspectedAt) = (null, true, mode == AccessMode.OwnCopy ? _inspectedAt : context.Now);
-        _latest.Submit(context, new KeyAccess(mode, (_, value) => AccessRules.Unchanged(found = value), OnInspected), InspectionTimeout);
-
-        void OnInspected(IActorContext then, KvResult<OperationResult>? result)
-        {
-            _isInspecting = false;
-            if (result is { IsSuccess: true } && found!.Intent.IsEmpty)
-                _hold = _waiters.Offer(then, Key, found, _turn);
-            else if (result is { IsSuccess: true })
-                Pause(then, Intent.Decode(found!.Intent)?.Decision);
-            table.Schedule(then, this);
-        }
+        if (_waiters.Count > 0)
+            _inspection.RequireOwnCopy();
     }
 
-    // The coordinator may be alive, and work through another proposer. So it gets one tick to finish.
-    private void Pause(IActorContext context, DecisionId? decision)
+    private void OnInspected(IActorContext context, HeldValue? value)
     {
-        if (decision is { } known && known == _unsettled)
-            Settle(context, known);
-        (_unsettled, _isPaused, _inspection) = (decision, true, AccessMode.ReadFirst);
-    }
-
-    private void Settle(IActorContext context, DecisionId decision) =>
-        context.Send(new Address(context.Self.Node, ActorRole.Transactions, 0), new IntentAbandoned(Key, decision));
-
-    private List<KeyRequest> Remove(Predicate<KeyRequest> isMeant)
-    {
-        List<KeyRequest> removed = _waiting.FindAll(isMeant);
-        _waiting.RemoveAll(isMeant);
-        return removed;
+        if (value is not null)
+            _hold ??= _waiters.Offer(context, Key, value, _turn);
+        table.Schedule(context, this);
     }
 }

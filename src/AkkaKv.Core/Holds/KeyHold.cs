@@ -1,18 +1,22 @@
-using System.Runtime.CompilerServices;
-using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Operations;
-using AkkaKv.Core.Pages;
-using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Holds;
 
-/// <summary>A transaction's exclusive use of a key, with the changes that only it sees. It is in the primary's memory.</summary>
-/// <remarks>
-/// It may be lost at any time. Each further step then fails, so the transaction runs again.
-/// While it commits, a successor may begin from its result. Invariant: the successor has a version only once that result has one, so it
-/// cannot commit on changes that were discarded.
-/// </remarks>
+/// <summary>The stages of a hold, in their order.</summary>
+internal enum HoldStage
+{
+    /// <summary>The key is taken, but its value is not known yet. The hold has no draft.</summary>
+    Reading,
+
+    /// <summary>It runs commands on its draft. Nothing of it is stored.</summary>
+    Open,
+
+    /// <summary>Its confirmation, commit or intent has entered the key's queue. It takes no further commands.</summary>
+    Finishing,
+}
+
+/// <summary>A transaction's exclusive use of a key. It is in the primary's memory.</summary>
+/// <remarks>It may be lost at any time. Each further step then fails, so the transaction runs again.</remarks>
 internal sealed class KeyHold(TransactionId id, NodeId? via, TimeSpan since)
 {
     // Together they are shorter than the timeout of the requests that wait.
@@ -20,12 +24,6 @@ internal sealed class KeyHold(TransactionId id, NodeId? via, TimeSpan since)
     private static readonly TimeSpan RenewalPatience = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(4);
 
-    private readonly List<CommandOperation> _changes = [];
-    private readonly StrongBox<ulong?> _resultVersion = new();
-    private StrongBox<ulong?> _startVersion = new();
-    private (HeldValue Value, Intent? Intent)? _result;
-    private HeldValue? _draft;
-    private long _changeBytes;
     private TimeSpan _heardAt = since;
     private TimeSpan? _askedAt;
 
@@ -37,67 +35,29 @@ internal sealed class KeyHold(TransactionId id, NodeId? via, TimeSpan since)
     /// <summary>Once its changes are applied, the key waits for its <see cref="WaiterTurn"/>.</summary>
     public bool DefersWaiters { get; set; }
 
-    public bool HasChanges => _changes.Count > 0;
+    public HoldStage Stage { get; private set; }
 
-    public bool HasRead => _draft is not null;
-
-    /// <summary>The version from which the changes start; null while that is an unapplied intent.</summary>
-    public ulong? Version => _startVersion.Value;
-
-    /// <summary>It takes no further commands.</summary>
-    public bool IsSealed => _result is not null;
+    public KeyDraft? Draft { get; private set; }
 
     /// <summary>Set once an intent may exist.</summary>
-    public DecisionId? Decision { get; set; }
+    public DecisionId? Decision { get; private set; }
 
     /// <summary>The coordinator knows that an older transaction waits.</summary>
     public bool IsWanted { get; private set; }
 
-    public void Begin(HeldValue value) => (_draft, _startVersion.Value) = (value, value.Version);
-
-    /// <returns>False when the result of the sealed predecessor cannot be read.</returns>
-    public bool TryBeginAfter(IActorContext context, KeyHold predecessor)
+    public void BecomeOpen(KeyDraft draft)
     {
-        // Not its draft: a chain of drafts would keep the pages of ever older values.
-        (HeldValue value, Intent? intent) = predecessor._result!.Value;
-        try
-        {
-            _draft = (intent is null ? value : value.Replay(context, intent))
-                with { NowMillis = context.ClusterNow.ToUnixTimeMilliseconds() };
-            _startVersion = predecessor._resultVersion;
-            return true;
-        }
-        catch (PageUnavailableException failure)
-        {
-            PageStore.Report(context, failure);
-            return false;
-        }
+        Invariant.Require(Stage == HoldStage.Reading, "a hold has one draft", Stage);
+        (Stage, Draft) = (HoldStage.Open, draft);
     }
 
-    /// <summary>Notes what the key will be if the transaction commits: this value, after the intent if there is one.</summary>
-    public void Seal(HeldValue value, Intent? intent) =>
-        (_result, _resultVersion.Value) = ((value, intent), intent is null ? value.Version : null);
+    public void BecomeFinishing(TransactionOperation step)
+    {
+        Invariant.Require(Stage == HoldStage.Open, "a hold finishes once", Stage);
+        (Stage, Decision) = (HoldStage.Finishing, step.Verb == TransactionVerb.Prepare ? step.Decision : null);
+    }
 
     public void Renew(TimeSpan now) => (_heardAt, _askedAt) = (now, null);
-
-    /// <param name="bytesMax">Bounds all changes, and the replies of this step.</param>
-    public KvResult<TransactionReply> Run(IActorContext context, IReadOnlyList<CommandOperation> commands, long bytesMax)
-    {
-        CommandOperation[] seeded = [.. commands.Select(command => command with { Seed = context.Random.NextUInt64() | 1 })];
-        if (!AccessRules.Run(context, _draft!, seeded, bytesMax).TryGetValue(out AccessResult? done, out KvError? error))
-            return error;
-        _draft = done.Value;
-        foreach (CommandOperation change in seeded.Where((_, index) => done.Reply.Results[index].Change is not null))
-        {
-            _changes.Add(change);
-            _changeBytes += change.Bytes;
-        }
-
-        return _changeBytes > bytesMax ? TransactionErrors.TooLarge(bytesMax) : done.Reply with { DefersWaiters = DefersWaiters };
-    }
-
-    public Intent IntentOn(HeldValue current) =>
-        new(Decision ?? default, _draft!.NowMillis, current.Basis, _draft.Condense(_changes), _draft.HasGrown);
 
     public void Notify(IActorContext context, StoreKey key, HoldEvent what, int command = 0)
     {

@@ -24,6 +24,8 @@ public static class TransactionCodec
         output.VarInt(reply.HasBlockedClients ? 1UL : 0);
         output.VarInt(reply.DefersWaiters ? 1UL : 0);
         Write(ref output, reply.Targets);
+        if (reply.NeedsRead)
+            output.VarInt(1);
         return output.Written;
     }
 
@@ -40,6 +42,7 @@ public static class TransactionCodec
             HasBlockedClients = input.Count(1) == 1,
             DefersWaiters = input.Count(1) == 1,
             Targets = ReadKeys(ref input) ?? [],
+            NeedsRead = input.Left > 0 && input.Count(1) == 1,
         };
         return input.IsComplete ? reply : null;
     }

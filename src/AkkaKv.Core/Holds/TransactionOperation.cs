@@ -68,11 +68,20 @@ public enum TransactionVerb : byte
     /// <summary>Records a commit, unless there is an outcome.</summary>
     DecideCommit = 16,
 
-    /// <summary>Records an abort, unless there is an outcome.</summary>
+    /// <summary>Records an abort, unless there is an outcome or the transaction is staged.</summary>
     DecideAbort = 17,
 
     /// <summary>Removes a decision record whose last transaction is settled.</summary>
     RemoveRecord = 18,
+
+    /// <summary>Records the keys whose intents commit the transaction. This verb and the later ones need format level 3.</summary>
+    Stage = 19,
+
+    /// <summary>Records an abort, unless there is an outcome. Its sender knows that the transaction is never acknowledged.</summary>
+    AbortStaged = 20,
+
+    /// <summary>Tells whether a key has an intent. If it has not, it never gets it.</summary>
+    Fence = 21,
 }
 
 /// <summary>A step of a transaction on one key, or on one register. Its reply is an encoded <see cref="TransactionReply"/>.</summary>
@@ -83,7 +92,7 @@ public sealed record TransactionOperation(TransactionVerb Verb, TransactionId Id
     /// <summary>For a hold: it begins with a read of a majority, because the primary's own copy may be old.</summary>
     public bool ReadsMajority { get; init; }
 
-    /// <summary>For a validation.</summary>
+    /// <summary>For a validation: that of the peek. For a stage: the bucket's generation. For a fence: the holder's number.</summary>
     public ulong Version { get; init; }
 
     public DecisionId Decision { get; init; }
@@ -100,9 +109,14 @@ public sealed record TransactionOperation(TransactionVerb Verb, TransactionId Id
     /// <summary>For a hold: its client was blocked, and has been offered a key.</summary>
     public bool IsWoken { get; init; }
 
+    /// <summary>Its key is that of a <see cref="DecisionRecord"/>.</summary>
+    public bool IsOnRecord => IsForRecords(Verb);
+
     internal bool Writes => Commands.Any(static command => command.Command is { Writes: true });
 
     public override long Bytes => Commands.Sum(static command => command.Bytes) + Keys.Sum(static key => key.Bytes.Length);
+
+    public static bool IsForRecords(TransactionVerb verb) => verb is >= TransactionVerb.OpenRecord and <= TransactionVerb.AbortStaged;
 
     public override string ToString() => $"{Verb} {Id.Number:x} {Decision.Record:x}/{Decision.Sequence}, {Commands.Count} commands";
 }
@@ -111,7 +125,9 @@ public sealed record TransactionOperation(TransactionVerb Verb, TransactionId Id
 public readonly record struct CommandResult(ReadOnlyMemory<byte> Reply, KeyEventKind? Change = null);
 
 /// <param name="Results">One for each command. For a decision record: its bytes.</param>
-/// <param name="Version">After a peek: the version to validate. After a write of strong keys: their version.</param>
+/// <param name="Version">
+/// After a peek: the version to validate. After a write of strong keys: their version. After a fence: 0 if the intent is missing.
+/// </param>
 public sealed record TransactionReply(IReadOnlyList<CommandResult> Results, ulong Version = 0)
 {
     public static TransactionReply Empty { get; } = new([]);
@@ -124,6 +140,9 @@ public sealed record TransactionReply(IReadOnlyList<CommandResult> Results, ulon
 
     /// <summary>After a commit that changes it, the key waits for <see cref="TransactionVerb.Serve"/>.</summary>
     public bool DefersWaiters { get; init; }
+
+    /// <summary>After a hold: the key's next write begins with a read of a majority.</summary>
+    public bool NeedsRead { get; init; }
 
     /// <summary>After serving: the keys to which the woken clients have moved elements.</summary>
     public IReadOnlyList<StoreKey> Targets { get; init; } = [];

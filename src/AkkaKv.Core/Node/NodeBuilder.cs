@@ -164,8 +164,8 @@ public static class NodeBuilder
             ActorRole.Order, (ulong)partition, () => new OrderActor(options.Gateway, options.Replica, byLoop[partition % byLoop.Length]))),
         .. byLoop.Select((loop, number) => new ActorPlan(ActorRole.Runs, (ulong)number, () => new RunActor(options.Gateway, loop))),
         .. byLoop.Select(static (loop, number) => new ActorPlan(ActorRole.Batches, (ulong)number, () => new BatchActor(loop))),
-        .. byLoop.Select((_, number) => new ActorPlan(
-            ActorRole.Transactions, (ulong)number, () => new TransactionActor(options.Gateway, options.Topology.Partitions))),
+        .. byLoop.Select((loop, number) => new ActorPlan(
+            ActorRole.Transactions, (ulong)number, () => new TransactionActor(options.Gateway, options.Topology.Partitions, loop))),
     ];
 
     private static Refill? RefillOf(NodeOptions options, ClusterConfiguration first)

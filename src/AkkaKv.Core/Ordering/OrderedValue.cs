@@ -5,6 +5,7 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 
@@ -14,7 +15,10 @@ namespace AkkaKv.Core.Ordering;
 /// <param name="Origin">The request that has read it.</param>
 internal sealed record OrderedValue(PartitionView View, Election Election, OrderRequest Origin, SiblingSet Set) : HeldValue
 {
-    private readonly SiblingSet _atStart = Set;
+    private SiblingSet AtStart { get; init; } = Set;
+
+    // It is taken before the commands of a draft take theirs, so that their result can follow the intent unchanged.
+    private Dot IntentBallot { get; init; }
 
     /// <summary>Describes the latest write of its commands.</summary>
     public OperationResult Written { get; private init; } = OperationResult.Nothing;
@@ -47,16 +51,43 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
         }
     }
 
-    public override bool HasGrown => Growth.AddsData(_atStart, Set);
+    public override bool HasGrown => Growth.AddsData(AtStart, Set);
+
+    public override bool NeedsRead => View.Ring.Formats >= FormatLevel.ParallelCommits && OrderBallot.TermOf(Set.Ballot) != Election.Term;
+
+    public override HeldValue BeginDraft(IActorContext context, long nowMillis) =>
+        this with { NowMillis = nowMillis, AtStart = Set, IntentBallot = Election.NextBallot(context) };
+
+    // Under one vector, a fold may have replaced the pages, and a commit may have dropped the masks.
+    public override bool IsSameObjectAs(HeldValue other) => ((OrderedValue)other).Set is var theirs && Set.Seen.Equals(theirs.Seen)
+        && Set.StoredPlain.Length == theirs.StoredPlain.Length && Set.StoredEntries.Count == theirs.StoredEntries.Count
+        && Set.IsPaged == theirs.IsPaged && (!Set.IsPaged || Set.StoredEntries.Root == theirs.StoredEntries.Root);
+
+    // The replica gives each stored version a new origin, and would repeat the edits of a tree with an older one.
+    public override HeldValue Rebase(HeldValue result, HeldValue start)
+    {
+        var after = (OrderedValue)result;
+        EntryTree before = ((OrderedValue)start).Set.StoredEntries, stored = Set.StoredEntries, next = after.Set.StoredEntries;
+        return Set.IsPaged && after.Set.IsPaged && next.Origin == before.Origin && stored.Index.Root == before.Index.Root
+            ? after with { Set = after.Set.With(new EntryTree(next.Root, next.Source, next.Index) { Origin = stored.Origin }) }
+            : result;
+    }
+
+    // The client gets the context of the result with its intent, because it does not wait for the application.
+    public override (HeldValue WithIntent, HeldValue? Result) Prepare(IActorContext context, Intent intent, HeldValue? result)
+    {
+        OrderedValue withIntent = WithIntent(intent.Encode(), (result as OrderedValue)?.IntentBallot ?? Election.NextBallot(context));
+        var after = (OrderedValue)(result ?? withIntent.WithIntent(context, intent: default).Replay(context, intent));
+        Invariant.Require(withIntent.Set.Ballot > Set.Ballot, "an intent follows the stored value", Key);
+        Invariant.Require(after.Set.Ballot > withIntent.Set.Ballot, "a result follows its intent", Key);
+        return (withIntent with { Written = after.Written }, after);
+    }
 
     public override KvResult<HeldValue> Run(IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results) =>
         Run(context, commands, results, isReplay: false);
 
-    public override HeldValue WithIntent(IActorContext context, ReadOnlyMemory<byte> intent)
-    {
-        var tombstone = new ValueContent(default, null, NowMillis, IsTombstone: true) { Yields = true };
-        return this with { Set = Layers.WrittenBack(Set, Election.NextBallot(context), tombstone).WithIntent(intent) };
-    }
+    public override HeldValue WithIntent(IActorContext context, ReadOnlyMemory<byte> intent) =>
+        WithIntent(intent, Election.NextBallot(context));
 
     // Writes without an order may have arrived since the prepare. They are concurrent: a pop must not take one of their elements.
     public override HeldValue Replay(IActorContext context, Intent intent)
@@ -82,6 +113,12 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
         return value is { ExpiresAt: null } && View.Ring.Buckets.DefaultExpiryOf(Key, NowMillis) != 0
             ? [store, new CommandOperation(Request.Of("persist", [[]]).Parts, IsResp3: false)]
             : [store];
+    }
+
+    private OrderedValue WithIntent(ReadOnlyMemory<byte> intent, Dot ballot)
+    {
+        var tombstone = new ValueContent(default, null, NowMillis, IsTombstone: true) { Yields = true };
+        return this with { Set = Layers.WrittenBack(Set, ballot, tombstone).WithIntent(intent) };
     }
 
     private SiblingSet Within(VersionVector known)

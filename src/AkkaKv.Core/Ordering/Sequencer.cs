@@ -30,7 +30,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
 
     /// <summary>True when a read need not wait: no client can have seen what follows a waiting command of the key.</summary>
     public bool Confirms(StoreKey key, ulong term) =>
-        Leads(term) && !(UnderWay > 0 && view.Loop.ByKey.TryGetValue(key, out KeyQueue? queue) && queue.IsPipelined);
+        Leads(term) && !Holds.IsHeld(key) && !(UnderWay > 0 && view.Loop.ByKey.TryGetValue(key, out KeyQueue? queue) && queue.IsPipelined);
 
     public void Add(IActorContext context, OrderRequest request)
     {
@@ -227,7 +227,7 @@ internal sealed class Sequencer(PartitionView view, Election election)
         return queue;
     }
 
-    private bool Leads(ulong term) => term > 0 && term == election.Term && !election.IsHandingOver;
+    public bool Leads(ulong term) => term > 0 && term == election.Term && !election.IsHandingOver;
 
     // Any step of a write may meet a damaged page.
     private static void Run<T>(IActorContext context, OrderedWrite? write, T input, Action<OrderedWrite, IActorContext, T> step)

@@ -92,6 +92,7 @@ public sealed class ReplicaActor : Actor
             case ReplicaHealResponse done: _writes.OnHealed(context, done); break;
             case UploadSaved saved: _writes.Uploads.OnSaved(context, saved); break;
             case UploadsDue: _writes.Uploads.OnDue(context); break;
+            case IntentWaitDue due: _writes.IntentWaits.OnDue(context, due); break;
             case HealDue: _writes.OnHealDue(context); break;
             case TreeNodesRequest or TreeKeysRequest or TreeKeysEnd or TreeDiscard: _tree.Receive(context, message); break;
             case StoreScanResponse done when _scans.Asked(done): _scans.OnScanned(context, done, Completeness); break;

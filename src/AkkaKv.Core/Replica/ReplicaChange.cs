@@ -1,3 +1,4 @@
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
@@ -33,6 +34,9 @@ internal abstract record ReplicaChange
 
         /// <summary>The replica's count of lookups when the object left before its sync; null if it did not.</summary>
         public uint? LeftAtLookups { get; set; }
+
+        /// <summary>The intent that it first met, and when; see <see cref="IntentWaits"/>.</summary>
+        public (DecisionId? Decision, TimeSpan Since)? AwaitedIntent { get; set; }
 
         /// <summary>The last step of an upload; null for any other write.</summary>
         public UploadStep? Commits { get; init; }

@@ -44,7 +44,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         _fence = fence;
         _records = new StagedRecords<SiblingSet, ReplicaChange>(this, StoreSpace.Objects);
         Pages = new ReplicaPages(options.Pages, _records);
-        Space = new ReplicaSpace(_records);
+        (Space, IntentWaits) = (new ReplicaSpace(_records), new IntentWaits(_records));
         Uploads = new ReplicaUploads(options, bound, _records, Pages);
         _damaged = new DamagedRecords(options, dots)
         {
@@ -59,6 +59,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     public ReplicaPages Pages { get; }
 
     public ReplicaSpace Space { get; }
+
+    public IntentWaits IntentWaits { get; }
 
     public ReplicaUploads Uploads { get; }
 
@@ -183,6 +185,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         switch (change)
         {
             case ReplicaChange.Put { Commits: not null } commit: Uploads.Commit(context, work, commit); break;
+            case ReplicaChange.Put put when IntentWaits.Postpones(context, put, work.Staged!): break;
             case ReplicaChange.Put put: Apply(context, work, put); break;
             case ReplicaChange.Merge merge: Apply(context, work, merge); break;
             case ReplicaChange.Forget forget: Apply(context, work, forget); break;

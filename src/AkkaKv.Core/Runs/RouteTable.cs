@@ -93,7 +93,7 @@ internal sealed class RouteTable
         entry.SearchesSince = now < entry.SearchesUntil ? entry.SearchesSince : now;
         (entry.ReviewAt, entry.SearchesUntil) = (now + ReviewPeriod, deadline + SearchMargin);
         var order = new Address(context.Self.Node, ActorRole.Order, (ulong)partition);
-        context.Send(order, new RouteRequest(entry.SearchesUntil, context.Self));
+        context.Send(order, new RouteRequest(entry.SearchesUntil, context.Self with { Role = ActorRole.Runs }));
         return route;
     }
 

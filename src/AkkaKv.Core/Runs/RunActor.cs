@@ -38,6 +38,7 @@ internal sealed class RunActor : Actor
 
     public override void Start(IActorContext context)
     {
+        context.Shared.Add(_routes);
         context.Send(new Address(context.Self.Node, ActorRole.Membership, 0), new SubscribeReachability(context.Self));
         context.Send(new Address(context.Self.Node, ActorRole.RingManager, 0), new RingSubscribe(context.Self));
     }

@@ -24,11 +24,10 @@ internal sealed class DecisionRecords(KeyCalls calls)
         while (calls.PartitionOf(DecisionRecord.KeyOf(record)) != calls.PartitionOf(near))
             record++;
         var open = new TransactionOperation(TransactionVerb.OpenRecord, id) { Decision = new DecisionId(record, Sequence: 1) };
-        calls.Send(context, DecisionRecord.KeyOf(record), open, KeyCalls.Majority, (then, call) =>
-            taken(then, open.Decision, call.Result.Error));
+        calls.SendToRecord(context, open, (then, _, error) => taken(then, open.Decision, error));
     }
 
-    /// <summary>The transaction can never commit, or all its intents are applied.</summary>
+    /// <summary>The transaction has committed, and all its intents are applied.</summary>
     public void Return(IActorContext context, DecisionId used) => _free.Push((used, context.Now));
 
     public void Clear() => _free.Clear();

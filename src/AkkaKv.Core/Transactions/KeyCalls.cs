@@ -2,21 +2,33 @@ using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Runs;
 
 namespace AkkaKv.Core.Transactions;
 
 /// <param name="Receipt">That of a write to an ordinary key.</param>
-internal sealed record KeyCallEnded(ulong Ticket, KvResult<TransactionReply> Result, WriteReceipt? Receipt = null) : Message;
+internal readonly record struct KeyCallEnded(KvResult<TransactionReply> Result, WriteReceipt? Receipt);
+
+/// <summary>The pause before a step is repeated is over.</summary>
+internal sealed record RetryDue(Action<IActorContext> Step) : Message;
+
+internal delegate void KeyAnswer(IActorContext context, KeyCallEnded call);
+
+/// <param name="record">Null for an absent one, and after an error.</param>
+internal delegate void RecordAnswer(IActorContext context, DecisionRecord? record, KvError? error);
 
 /// <summary>Sends the operations of transactions through the gateways. Each call ends exactly once, in a later handler.</summary>
-internal sealed class KeyCalls(GatewayOptions gateway, int partitions)
+internal sealed class KeyCalls(GatewayOptions gateway, int partitions, RouteTable routes)
 {
     // A large transaction must not fill the queues of the primaries.
     private const int WindowMax = 256;
 
-    private readonly Dictionary<ulong, Action<IActorContext, KeyCallEnded>> _open = [];
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
+
+    private readonly Dictionary<ulong, (TransactionOperation Step, KeyAnswer Ended)> _open = [];
     private ulong _lastTicket;
 
     /// <summary>The gateway raises it to a majority. A larger quorum of a bucket must not keep an intent from being settled.</summary>
@@ -24,18 +36,30 @@ internal sealed class KeyCalls(GatewayOptions gateway, int partitions)
 
     public GatewayOptions Gateway => gateway;
 
+    /// <summary>Those of this event loop's commands.</summary>
+    public RouteTable Routes => routes;
+
+    public FormatLevel Formats => routes.IsKnown ? routes.Ring.Formats : FormatLevel.None;
+
+    /// <summary>How long an outcome is pursued. A new primary is elected long before, so the client learns it.</summary>
+    public static TimeSpan PatienceOf(TimeSpan timeout) => 7 * timeout;
+
+    public static void RetryLater(IActorContext context, Action<IActorContext> step) => context.StartTimer(RetryPause, new RetryDue(step));
+
     /// <summary>Makes a call for each item, some at a time.</summary>
     /// <param name="call">Returns false to skip the item. Otherwise it runs its last argument when its call has ended.</param>
     public static void ForEach<T>(
         IActorContext context, IReadOnlyList<T> items, Func<IActorContext, T, Action<IActorContext>, bool> call, Action<IActorContext> done)
     {
         int next = 0, open = 1;
-        OnEnded(context);
+        Action<IActorContext>? ended = null;
+        ended = OnEnded;
+        ended(context);
 
         void OnEnded(IActorContext then)
         {
             for (open--; open < WindowMax && next < items.Count; next++)
-                open += call(then, items[next], OnEnded) ? 1 : 0;
+                open += call(then, items[next], ended!) ? 1 : 0;
             if (open == 0)
                 done(then);
         }
@@ -43,81 +67,71 @@ internal sealed class KeyCalls(GatewayOptions gateway, int partitions)
 
     public int PartitionOf(StoreKey key) => new Token(key.Hash).PartitionIn(partitions);
 
-    public void Send(
-        IActorContext context, StoreKey key, TransactionOperation step, RequestOptions options, Action<IActorContext, KeyCallEnded> ended)
-    {
-        _open.Add(++_lastTicket, ended);
-        var to = new Address(context.Self.Node, ActorRole.Gateway, (ulong)(PartitionOf(key) % gateway.Gateways));
-        context.Spawn(ActorRole.Request, new Call(key, step, options, to, context.Self)
-        {
-            Ticket = _lastTicket,
-            Patience = 2 * (options.Timeout ?? gateway.Timeout),
-        });
-    }
+    public void Send(IActorContext context, StoreKey key, TransactionOperation step, RequestOptions options, KeyAnswer ended) =>
+        Send(context, new(new EntryKey(key.Bucket, key.Name), step, options, context.Self, key) { Ticket = ++_lastTicket }, ended);
+
+    public void Send(IActorContext context, Participant to, TransactionOperation step, RequestOptions options, KeyAnswer ended) =>
+        Send(context, new(to.Name, step, options, context.Self, to.Key) { Ticket = ++_lastTicket }, ended);
+
+    public void SendToRecord(IActorContext context, TransactionOperation step, RecordAnswer answer) =>
+        Send(context, DecisionRecord.KeyOf(step.Decision.Record), step, Majority, (then, call) => answer(
+            then, call.Result.ValueOrDefault is { } reply ? DecisionRecord.Decode(reply.Results[0].Reply) : null, call.Result.Error));
 
     /// <summary>Sends a release or a renewal, whose loss costs only time.</summary>
     public void Tell(IActorContext context, StoreKey key, TransactionVerb verb, TransactionId id) =>
         Send(context, key, new TransactionOperation(verb, id), Majority, static (_, _) => { });
 
-    public void After(IActorContext context, TimeSpan pause, Action<IActorContext> due)
+    public void OnResponse(IActorContext context, GatewayOperationResponse done)
     {
-        _open.Add(++_lastTicket, (then, _) => due(then));
-        context.StartTimer(pause, new KeyCallEnded(_lastTicket, TransactionReply.Empty));
+        if (_open.Remove(done.Ticket, out var call))
+            call.Ended(context, new KeyCallEnded(done.Result.Error ?? Decode(call.Step, done.Result.Value.Reply), done.Receipt));
     }
 
-    public void OnEnded(IActorContext context, KeyCallEnded call)
+    private static KvResult<TransactionReply> Decode(TransactionOperation step, ReadOnlyMemory<byte> bytes)
     {
-        if (_open.Remove(call.Ticket, out Action<IActorContext, KeyCallEnded>? ended))
-            ended(context, call);
+        int results = step.IsOnRecord ? 1 : step.Verb == TransactionVerb.Await ? 0 : step.Commands.Count;
+        return TransactionCodec.DecodeReply(bytes) is { } reply && reply.Results.Count == results
+            ? reply
+            : TransactionErrors.Unreadable() with { Outcome = KvOutcome.Indeterminate };
     }
 
-    // The responses of a gateway have no ticket, so each call has an address of its own.
-    private sealed class Call(StoreKey key, TransactionOperation operation, RequestOptions options, Address gateway, Address owner) : Actor
+    // No message within an event loop is dropped, so a call to its own gateway needs no timer.
+    private void Send(IActorContext context, GatewayOperationRequest request, KeyAnswer ended)
     {
-        public required ulong Ticket { get; init; }
+        _open.Add(request.Ticket, ((TransactionOperation)request.Operation, ended));
+        Address own = context.Self with { Role = ActorRole.Gateway };
+        if (request.Hashed is not { IsStrong: true } register)
+        {
+            context.Send(own, request);
+            return;
+        }
 
-        /// <summary>It only matters when a full inbox drops the request or its response.</summary>
-        public required TimeSpan Patience { get; init; }
+        Address atRegister = own with { Number = (ulong)(PartitionOf(register) % gateway.Gateways) };
+        context.Spawn(ActorRole.Request, new RegisterCall(request, atRegister, patience: 2 * (request.Options.Timeout ?? gateway.Timeout)));
+    }
 
+    /// <summary>The response of a register has no ticket, so each such call has an address of its own.</summary>
+    /// <param name="patience">It only matters when a full inbox drops the request or its response.</param>
+    private sealed class RegisterCall(GatewayOperationRequest call, Address gateway, TimeSpan patience) : Actor
+    {
         public override void Start(IActorContext context)
         {
-            context.StartTimer(Patience, new Overdue());
-            if (!key.IsStrong)
-            {
-                context.Send(gateway, new GatewayOperationRequest(new(key.Bucket, key.Name), operation, options, context.Self, key));
-                return;
-            }
+            context.StartTimer(patience, new RegisterResponse(TransactionErrors.Undecided()));
 
             // The step only names the register. As a write, it is delivered at most once.
-            var request = new StrongRequest(key.Bucket, [new StrongStep(StepKind.Delete, key.Name)]) { Timeout = options.Timeout };
-            context.Send(gateway, new GatewayStrongRequest(request, context.Self, key) { Operation = operation });
+            StoreKey key = call.Hashed!;
+            var request = new StrongRequest(key.Bucket, [new StrongStep(StepKind.Delete, key.Name)]) { Timeout = call.Options.Timeout };
+            context.Send(gateway, new GatewayStrongRequest(request, context.Self, key) { Operation = call.Operation });
         }
 
         public override void Receive(IActorContext context, Message message)
         {
-            KeyCallEnded? ended = message switch
-            {
-                GatewayOperationResponse done => new(Ticket, done.Result.Error ?? Decode(done.Result.Value.Reply), done.Receipt),
-                RegisterResponse done =>
-                    new(Ticket, done.Result.Error ?? Decode(done.Result.Value.Steps is [var one] ? one.Value : default)),
-                Overdue => new(Ticket, TransactionErrors.Undecided()),
-                _ => null, // Reply to a different request; ignore.
-            };
-            if (ended is null)
-                return;
-            context.Send(owner, ended);
+            if (message is not RegisterResponse { Result: var done })
+                return; // Reply to a different request; ignore.
+            KvResult<OperationResult> result =
+                done.Error ?? (KvResult<OperationResult>)new OperationResult(done.Value.Steps is [var one] ? one.Value : default);
+            context.Send(call.ReplyTo, new GatewayOperationResponse(result) { Ticket = call.Ticket });
             context.Stop();
         }
-
-        private KvResult<TransactionReply> Decode(ReadOnlyMemory<byte> bytes)
-        {
-            int results =
-                operation.Verb switch { >= TransactionVerb.OpenRecord => 1, TransactionVerb.Await => 0, _ => operation.Commands.Count };
-            return TransactionCodec.DecodeReply(bytes) is { } reply && reply.Results.Count == results
-                ? reply
-                : TransactionErrors.Unreadable() with { Outcome = KvOutcome.Indeterminate };
-        }
     }
-
-    private sealed record Overdue : Message;
 }

@@ -6,16 +6,19 @@ using AkkaKv.Core.Operations;
 namespace AkkaKv.Core.Transactions;
 
 /// <summary>An ordinary key or a register, as the coordinator of a transaction knows it.</summary>
-internal sealed class Participant(StoreKey key)
+/// <param name="name">The first key of a client that it holds.</param>
+internal sealed class Participant(StoreKey key, EntryKey name)
 {
-    private readonly List<(EntryKey Key, KeyEventKind Kind)> _changes = [];
+    private readonly List<(int Part, EntryKey Key, KeyEventKind Kind)> _changes = [];
 
     public StoreKey Key => key;
+
+    public EntryKey Name => name;
 
     /// <summary>Its commands in the present request, with their positions there.</summary>
     public List<(int Index, TransactionStep Step)> Steps { get; } = [];
 
-    public CommandOperation[] Commands => [.. Steps.Select(static one => one.Step.Command!)];
+    public CommandOperation[] Commands => Steps.Count == 0 ? [] : [.. Steps.Select(static one => one.Step.Command!)];
 
     /// <summary>The number of the latest request that names it.</summary>
     public int Request { get; set; }
@@ -42,17 +45,33 @@ internal sealed class Participant(StoreKey key)
     /// <inheritdoc cref="TransactionReply.DefersWaiters"/>
     public bool DefersWaiters { get; private set; }
 
+    /// <inheritdoc cref="TransactionReply.HasBlockedClients"/>
+    public bool HasBlockedClients { get; private set; }
+
+    /// <inheritdoc cref="TransactionReply.NeedsRead"/>
+    public bool NeedsRead { get; private set; }
+
+    /// <inheritdoc cref="TransactionReply.Generation"/>
+    public long Generation { get; private set; }
+
     /// <summary>The place of its first change among the steps of the transaction; null without one.</summary>
     public (int Request, int Index)? FirstChange { get; private set; }
 
     /// <summary>It has changes, or commands that have not run yet.</summary>
     public bool IsWritten => _changes.Count + Steps.Count > 0;
 
-    /// <summary>One for each key. Commands without a reply count as writes.</summary>
-    public IEnumerable<KeyChange> Changes => _changes
-        .Concat(Steps.Where(static one => one.Step.Command!.Command?.Writes is true)
-            .Select(static one => (one.Step.Key, Kind: KeyEventKind.Put)))
-        .Reverse().DistinctBy(static one => one.Key).Reverse().Select(one => new KeyChange(one.Key, one.Kind, Receipt, (long)Version));
+    /// <summary>Adds one change for each key and transaction. Commands without a reply count as writes.</summary>
+    public void AddChanges(List<KeyChange> changes)
+    {
+        foreach ((_, TransactionStep step) in Steps)
+        {
+            if (step.Command!.Command is { Writes: true })
+                NoteChange(step, KeyEventKind.Put);
+        }
+
+        foreach ((_, EntryKey changed, KeyEventKind kind) in _changes)
+            changes.Add(new KeyChange(changed, kind, Receipt, (long)Version));
+    }
 
     public void Release(IActorContext context, KeyCalls calls, TransactionId id)
     {
@@ -70,12 +89,24 @@ internal sealed class Participant(StoreKey key)
             replies?[Steps[at].Index] = reply.Results[at].Reply;
             if (reply.Results[at].Change is not { } kind)
                 continue;
-            _changes.Add((Steps[at].Step.Key, kind));
+            NoteChange(Steps[at].Step, kind);
             FirstChange ??= (Request, Steps[at].Index);
         }
 
         Steps.Clear();
         DefersWaiters |= reply.DefersWaiters;
-        (IsRead, Version, Reply) = (true, reply.Version, null);
+        HasBlockedClients |= reply.HasBlockedClients;
+        (IsRead, Version, NeedsRead, Generation, Reply) = (true, reply.Version, reply.NeedsRead, reply.Generation, null);
+    }
+
+    // A transaction has one change for each key: its last.
+    private void NoteChange(TransactionStep step, KeyEventKind kind)
+    {
+        int at = _changes.Count - 1;
+        while (at >= 0 && _changes[at].Part == step.Part && key.IsStrong && _changes[at].Key != step.Key)
+            at--;
+        if (at >= 0 && _changes[at].Part == step.Part)
+            _changes.RemoveAt(at);
+        _changes.Add((step.Part, step.Key, kind));
     }
 }

@@ -1,49 +1,122 @@
 using System.Buffers.Binary;
+using AkkaKv.Api;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Transactions;
 
 /// <summary>Finishes transactions without their coordinators. Each step may be repeated, and by several nodes at once.</summary>
-/// <remarks>It repeats nothing itself: the next request that meets the intent, or the next sweep, asks again.</remarks>
+/// <remarks>It repeats nothing itself: the next request that meets the intent, or the next sweep, asks again. See ADR 103.</remarks>
 internal sealed class Settlements(KeyCalls calls)
 {
     private readonly HashSet<StoreKey> _running = [];
 
-    /// <summary>Aborts the transaction unless it has committed, and brings the outcome to the key.</summary>
+    // All keys of a transaction may ask at once, and each recovery would fence all of them.
+    private readonly Dictionary<DecisionId, List<RecordAnswer>> _resolving = [];
+
+    /// <summary>Brings the outcome of a transaction to one of its keys.</summary>
     public void Settle(IActorContext context, StoreKey key, DecisionId decision)
     {
         if (!_running.Add(key))
             return;
         context.Count(Counter.IntentsSettled);
-        Decide(context, key, decision, (then, record) => Send(
-            then, key, record?.Commits(decision) is true ? TransactionVerb.Apply : TransactionVerb.Discard, decision, End(key)));
+        Resolve(context, decision, (then, record, error) =>
+        {
+            TransactionVerb verb = record?.Commits(decision) is true ? TransactionVerb.Apply : TransactionVerb.Discard;
+            if (error is null)
+                Send(then, key, verb, decision, (_, _) => _running.Remove(key));
+            else
+                _running.Remove(key);
+        });
+    }
+
+    /// <summary>Aborts a transaction unless it has committed. The answer is a record in which it is not staged.</summary>
+    public void Resolve(IActorContext context, DecisionId decision, RecordAnswer resolved)
+    {
+        if (!_resolving.TryAdd(decision, [resolved]))
+        {
+            _resolving[decision].Add(resolved);
+            return;
+        }
+
+        calls.SendToRecord(context, StepOf(context, TransactionVerb.DecideAbort, decision), (then, record, error) =>
+        {
+            if (record?.Stages(decision) is true)
+                Fence(then, decision, record, isSweep: false, End);
+            else
+                End(then, record, error);
+        });
+
+        void End(IActorContext then, DecisionRecord? record, KvError? error)
+        {
+            _resolving.Remove(decision, out List<RecordAnswer>? waiting);
+            waiting!.ForEach(one => one(then, record, error));
+        }
     }
 
     /// <summary>Settles an old intent, or removes an unused decision record.</summary>
     public void Sweep(IActorContext context, StoreKey key)
     {
+        // It waits at the primary like any request, so it does not abort a living transaction.
         if (!key.IsDecision)
-        {
-            // It waits at the primary like any request, so it does not abort a living transaction.
             Send(context, key, TransactionVerb.Execute, decision: default, static (_, _) => { });
-        }
-        else if (BinaryPrimitives.TryReadUInt64LittleEndian(key.Name.Span, out ulong name) && _running.Add(key))
+        if (!key.IsDecision || !BinaryPrimitives.TryReadUInt64LittleEndian(key.Name.Span, out ulong name) || !_running.Add(key))
+            return;
+
+        // Sequence 0 is decided from the start, so this only reads.
+        calls.SendToRecord(context, StepOf(context, TransactionVerb.DecideAbort, new DecisionId(name, Sequence: 0)), OnRead);
+
+        void OnRead(IActorContext then, DecisionRecord? record, KvError? error)
         {
-            // Sequence 0 is decided from the start, so this only reads.
-            Decide(context, key, new DecisionId(name, Sequence: 0), (then, record) =>
-                Remove(then, key, new DecisionId(name, record?.Sequence ?? 0), record?.Keys ?? []));
+            var last = new DecisionId(name, record?.Sequence ?? 0);
+            if (error is not null)
+                _running.Remove(key);
+            else if (record is { Staged: not null })
+                Fence(then, last, record, isSweep: true, OnRead);
+            else
+                Remove(then, key, last, record?.Keys ?? []);
         }
     }
 
-    private void Decide(IActorContext context, StoreKey key, DecisionId decision, Action<IActorContext, DecisionRecord?> decided) =>
-        Send(context, DecisionRecord.KeyOf(decision.Record), TransactionVerb.DecideAbort, decision, (then, call) =>
+    private static TransactionOperation StepOf(IActorContext context, TransactionVerb verb, DecisionId decision) =>
+        new(verb, new TransactionId(context.Self, context.Random.NextUInt64(), BeganTicks: 0)) { Decision = decision };
+
+    // An intent may also be missing because it was applied. The record then has the commit, which the abort does not replace.
+    // An emptied bucket has lost the proof of a commit. Its other keys lose their intents too, so only the sweep needs an outcome.
+    private void Fence(IActorContext context, DecisionId decision, DecisionRecord staged, bool isSweep, RecordAnswer decided)
+    {
+        TransactionOperation fence = StepOf(context, TransactionVerb.Fence, decision) with { Version = staged.Staged!.Holder };
+        (int found, bool isMissing) = (0, false);
+        KeyCalls.ForEach(context, staged.Keys, Ask, then =>
         {
-            if (call.Result.ValueOrDefault is { } reply)
-                decided(then, DecisionRecord.Decode(reply.Results[0].Reply));
-            else
-                _running.Remove(key);
+            if (found == staged.Keys.Count)
+                calls.SendToRecord(then, StepOf(then, TransactionVerb.DecideCommit, decision) with { Keys = staged.Keys }, decided);
+            else if (!isMissing)
+                decided(then, record: null, TransactionErrors.Undecided());
         });
+
+        bool Ask(IActorContext now, StoreKey key, Action<IActorContext> next)
+        {
+            if (isMissing)
+                return false;
+            calls.Send(now, key, fence, KeyCalls.Majority, (then, call) =>
+            {
+                OnFenced(then, call.Result.ValueOrDefault);
+                next(then);
+            });
+            return true;
+        }
+
+        void OnFenced(IActorContext now, TransactionReply? reply)
+        {
+            found += reply?.Version == decision.Sequence ? 1 : 0;
+            long emptied = (reply?.Generation ?? 0) - staged.Staged.Generation;
+            if (isMissing || reply is not { Version: 0 } || !(emptied == 0 || (isSweep && emptied > 0)))
+                return;
+            isMissing = true;
+            calls.SendToRecord(now, StepOf(now, TransactionVerb.AbortStaged, decision), decided);
+        }
+    }
 
     private void Remove(IActorContext context, StoreKey record, DecisionId last, IReadOnlyList<StoreKey> committed)
     {
@@ -51,7 +124,7 @@ internal sealed class Settlements(KeyCalls calls)
         KeyCalls.ForEach(context, committed, Apply, then =>
         {
             if (areApplied)
-                Send(then, record, TransactionVerb.RemoveRecord, last, End(record));
+                Send(then, record, TransactionVerb.RemoveRecord, last, (_, _) => _running.Remove(record));
             else
                 _running.Remove(record);
         });
@@ -67,12 +140,6 @@ internal sealed class Settlements(KeyCalls calls)
         }
     }
 
-    private Action<IActorContext, KeyCallEnded> End(StoreKey key) => (_, _) => _running.Remove(key);
-
-    private void Send(
-        IActorContext context, StoreKey key, TransactionVerb verb, DecisionId decision, Action<IActorContext, KeyCallEnded> ended)
-    {
-        var id = new TransactionId(context.Self, context.Random.NextUInt64(), BeganTicks: 0);
-        calls.Send(context, key, new TransactionOperation(verb, id) { Decision = decision }, KeyCalls.Majority, ended);
-    }
+    private void Send(IActorContext context, StoreKey key, TransactionVerb verb, DecisionId decision, KeyAnswer ended) =>
+        calls.Send(context, key, StepOf(context, verb, decision), KeyCalls.Majority, ended);
 }

@@ -1,36 +1,48 @@
-using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Runs;
 
 namespace AkkaKv.Core.Transactions;
 
-/// <summary>Coordinates the transactions and the waits of this node's clients, and settles abandoned intents. See ADR 99.</summary>
-public sealed class TransactionActor : Actor
+/// <summary>Coordinates the transactions and the waits of one event loop, and settles abandoned intents. See ADR 99 and ADR 103.</summary>
+internal sealed class TransactionActor(GatewayOptions gateway, int partitions, LoopPartitions loop) : Actor
 {
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(20);
 
-    private readonly SortedDictionary<ulong, TransactionCoordinator> _running = [];
-    private readonly KeyCalls _calls;
-    private readonly DecisionRecords _records;
-    private readonly Settlements _settlements;
+    private readonly ProgramExecutor _executor = new(loop, gateway.RequestsMax);
+    private KeyCalls _calls = null!;
+    private GroupQueues _groups = null!;
+    private Settlements _settlements = null!;
+    private ProgramOrigin _origin = null!;
     private bool _isTicking;
 
-    public TransactionActor(GatewayOptions gateway, int partitions)
+    public override void Start(IActorContext context)
     {
-        _calls = new KeyCalls(gateway, partitions);
-        _records = new DecisionRecords(_calls);
-        _settlements = new Settlements(_calls);
+        Invariant.Require(context.Shared.Find<RouteTable>() is not null, "the run actor of a loop starts first");
+        _calls = new KeyCalls(gateway, partitions, context.Shared.Find<RouteTable>()!);
+        (_groups, _settlements) = (new GroupQueues(_calls, new DecisionRecords(_calls)), new Settlements(_calls));
+        _origin = new ProgramOrigin(_calls, _settlements, _groups.OnRequest);
     }
 
     public override void Receive(IActorContext context, Message message)
     {
         switch (message)
         {
-            case TransactionRequest request: OnRequest(context, request); break;
-            case KeyCallEnded call: _calls.OnEnded(context, call); break;
-            case TransactionAborted aborted: _running.GetValueOrDefault(aborted.Number)?.OnAborted(context); break;
+            case GatewayOperationResponse done: _calls.OnResponse(context, done); break;
+            case TransactionRequest { Action: TransactionAction.Begin } request: _origin.Begin(context, request); break;
+            case TransactionRequest request: _groups.OnRequest(context, request); break;
+            case TransactionAborted aborted: _groups.OnAborted(context, aborted.Number); break;
+            case ProgramRequest program: _executor.OnRequest(context, program); break;
+            case NextProgramsRequest next: _executor.OnHost(context, next); break;
+            case OutboxDue: _executor.Flush(context); break;
+            case ConsentRequest consent: _origin.OnConsent(context, consent); break;
+            case ConsentResponse consent: _groups.Find(consent.Group)?.Consents?.OnResponse(context, consent); break;
+            case ProgramEnded ended: _executor.OnEnded(context, ended); break;
+            case ProgramResponse response: _origin.OnResponse(context, response); break;
+            case RetryDue due: due.Step(context); break;
             case HoldNotice notice when notice.Holder.Coordinator != context.Self: context.Send(notice.Holder.Coordinator, notice); break;
             case HoldNotice notice: OnNotice(context, notice); break;
             case IntentAbandoned intent: _settlements.Settle(context, intent.Key, intent.Decision); break;
@@ -38,35 +50,21 @@ public sealed class TransactionActor : Actor
             case ReadyKeys.Overdue late: late.Keys.End(context); break;
             case IntentDue due: _settlements.Sweep(context, due.Key); break;
             case SettleRequest read: OnSettle(context, read); break;
+            case GatewayDrainRequest ask: context.Send(ask.ReplyTo, new GatewayDrainResponse(_groups.Committing + _executor.Count)); break;
             case Tick: OnTick(context); break;
             default: throw new InvariantException($"a transaction actor does not handle {message.GetType().Name}");
         }
 
-        if (!_isTicking && _running.Count > 0)
+        if (!_isTicking && _groups.Count + _origin.Count + _executor.Count > 0)
         {
             _isTicking = true;
             context.StartTimer(TickPeriod, new Tick());
         }
     }
 
-    private void OnRequest(IActorContext context, TransactionRequest request)
-    {
-        TransactionAttempt attempt = request.Attempt;
-        if (request.IsFirst)
-        {
-            var id = new TransactionId(context.Self, attempt.Number, attempt.BeganTicks);
-            _running.Add(attempt.Number, new TransactionCoordinator(id, attempt, _calls, _records, number => _running.Remove(number)));
-        }
-
-        if (_running.TryGetValue(attempt.Number, out TransactionCoordinator? coordinator))
-            coordinator.OnRequest(context, request);
-        else
-            context.Send(request.ReplyTo, new TransactionResponse(TransactionErrors.Conflict));
-    }
-
     private void OnNotice(IActorContext context, HoldNotice notice)
     {
-        if (_running.GetValueOrDefault(notice.Holder.Number)?.OnNotice(context, notice) is not true)
+        if (_groups.Find(notice.Holder.Number)?.Coordinator.OnNotice(context, notice) is not true)
             _calls.Tell(context, notice.Key, TransactionVerb.Release, notice.Holder);
     }
 
@@ -87,8 +85,9 @@ public sealed class TransactionActor : Actor
     private void OnTick(IActorContext context)
     {
         _isTicking = false;
-        foreach (TransactionCoordinator coordinator in _running.Values.ToArray())
-            coordinator.OnTick(context);
+        _groups.OnTick(context);
+        _origin.OnTick(context);
+        _executor.OnTick(context);
     }
 
     private sealed record Tick : Message;

@@ -5,15 +5,13 @@ using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Transactions;
 
-/// <summary>One attempt of a transaction, on its client's node: it takes the keys and runs the steps there. See ADR 99.</summary>
+/// <summary>Takes the keys of a group at their primaries, and runs its steps there. It has one request at a time. See ADR 99.</summary>
 /// <remarks>
 /// It asks for all keys of a request at once. Invariant: it does not keep waiting for a key while an older transaction waits for one of
 /// its own, so there is no deadlock. It gives that key back if its client has not seen it, and aborts otherwise.
 /// Source: wound-wait; Rosenkrantz, Stearns and Lewis 1978.
 /// </remarks>
-/// <param name="ended">Is called once, at its end.</param>
-internal sealed class TransactionCoordinator(
-    TransactionId id, TransactionAttempt attempt, KeyCalls calls, DecisionRecords records, Action<ulong> ended)
+internal sealed class TransactionCoordinator(TransactionId id, TransactionAttempt attempt, KeyCalls calls, DecisionRecords records)
 {
     // A key that no other transaction holds is granted sooner.
     private static readonly TimeSpan WantedPatience = TimeSpan.FromMilliseconds(10);
@@ -24,35 +22,129 @@ internal sealed class TransactionCoordinator(
     private readonly OrderedDictionary<StoreKey, Participant> _participants = [];
     private readonly List<Participant> _asked = [];
     private readonly Dictionary<string, long> _generations = [];
-    private TransactionRequest? _request;
+    private Stage _stage;
     private TimeSpan _since;
     private BlockedWait? _wait;
     private int _requests;
+    private int _steps;
     private int _missing;
     private long _replyBytes;
     private bool _hasBlockedClients;
-    private bool _isOver;
 
-    private bool IsCommitting => _request?.Action is TransactionAction.Commit or TransactionAction.Execute;
-
-    public void OnRequest(IActorContext context, TransactionRequest request)
+    private enum Stage
     {
-        Invariant.Require(_request is null, "a transaction has one request at a time", id.Number);
-        (_request, _since, _replyBytes) = (request, context.Now, 0);
-        if (Distribute(request.Steps) is { } invalid)
-        {
-            Abort(context, invalid);
+        /// <summary>It keeps its holds, and waits for the next request.</summary>
+        Idle,
+
+        /// <summary>The steps of a request are at their primaries.</summary>
+        Running,
+
+        /// <summary>It takes its places among the blocked clients.</summary>
+        Blocking,
+
+        /// <summary>It waits until one of its keys is held for it.</summary>
+        Blocked,
+
+        /// <summary>It may have an effect, so only its commit can abort it.</summary>
+        Committing,
+
+        /// <summary>It has committed and responded. It keeps its holds until its intents are applied.</summary>
+        Acknowledged,
+
+        Ended,
+    }
+
+    /// <summary>Gets the response to each request. An error may also come between two, and is the last.</summary>
+    public required Action<IActorContext, TransactionResponse> Responds { get; init; }
+
+    /// <summary>Gets its number once, when it needs no further notices and ticks.</summary>
+    public required Action<ulong> Ended { get; init; }
+
+    public bool IsCommitting => _stage >= Stage.Committing;
+
+    // The target of a woken move gets its turn from the source.
+    private IEnumerable<Participant> ReadyParticipants => _wait is null && _hasBlockedClients
+        ? _participants.Values.Where(static one => one is { DefersWaiters: true, IsWritten: true }).OrderBy(static one => one.FirstChange)
+        : [];
+
+    /// <param name="key">One that it holds.</param>
+    public bool HasBlockedClients(EntryKey key) => _hasBlockedClients && ParticipantOf(key).HasBlockedClients;
+
+    /// <inheritdoc cref="TransactionAction.Run"/>
+    public void Run(IActorContext context, IReadOnlyList<TransactionStep> steps)
+    {
+        if (!TryBegin(context, Stage.Running, steps))
             return;
+        _missing = _asked.Count;
+        if (_missing == 0)
+            Respond(context, new TransactionResponse(Error: null));
+        else
+            KeyCalls.ForEach(context, [.. _asked], Ask, static _ => { });
+    }
+
+    /// <inheritdoc cref="TransactionAction.Execute"/>
+    public void Execute(IActorContext context, IReadOnlyList<TransactionStep> steps)
+    {
+        if (!TryBegin(context, Stage.Committing, steps))
+            return;
+        Invariant.Require(_asked is [{ IsRead: false }], "one round runs all steps of one key", _asked.Count);
+        Participant only = _asked[0];
+        var all = new TransactionOperation(TransactionVerb.Execute, id) { Commands = only.Commands };
+        calls.Send(context, only, all, attempt.Options, (then, call) =>
+        {
+            (only.Reply, only.Receipt) = (call.Result.ValueOrDefault, call.Receipt);
+            only.NeedsRelease &= only.Reply is null;
+            KvError? error = call.Result.Error is { } ofRead && !all.Writes ? ParallelCommit.WithoutEffect(ofRead) : call.Result.Error;
+            End(then, new TransactionResponse(error) { Replies = only.Reply is null ? [] : TakeReplies() });
+        });
+    }
+
+    /// <inheritdoc cref="TransactionAction.Block"/>
+    public void Block(IActorContext context, IReadOnlyList<TransactionStep> steps, TimeSpan waited)
+    {
+        if (!TryBegin(context, Stage.Blocking, steps))
+            return;
+        _wait = new BlockedWait(id, attempt, calls, [.. _asked], context.Now - waited);
+        _wait.Announce(context, RespondToWait);
+    }
+
+    /// <inheritdoc cref="TransactionAction.Await"/>
+    public void Await(IActorContext context)
+    {
+        if (TryBegin(context, Stage.Blocked, []))
+            RespondToWait(context);
+    }
+
+    /// <param name="last">Further writes of keys that it holds. An error of one aborts.</param>
+    /// <param name="used">The keys on which a result depends; null for all.</param>
+    public void Commit(IActorContext context, IReadOnlyList<TransactionStep> last, EntryKey[]? used, Consents? consents)
+    {
+        if (!TryBegin(context, Stage.Committing, last))
+            return;
+        foreach (EntryKey key in used ?? [])
+            ParticipantOf(key).IsUsed = true;
+        var needed = new List<Participant>(_participants.Count);
+        foreach (Participant one in _participants.Values)
+        {
+            if (one.IsWritten || (one.IsRead && (used is null || one.IsUsed)))
+                needed.Add(one);
+            else
+                one.Release(context, calls, id);
         }
 
-        switch (request.Action)
+        var commit = new ParallelCommit(id, attempt, calls, records)
         {
-            case TransactionAction.Run: Run(context); break;
-            case TransactionAction.Execute: Execute(context); break;
-            case TransactionAction.Block: Block(context, request.Waited); break;
-            case TransactionAction.Await: WakeIfOffered(context); break;
-            default: Commit(context, request.Used); break;
-        }
+            Consents = consents,
+            Committed = OnCommitted,
+            Ended = (then, error) => End(then, new TransactionResponse(error)),
+        };
+        commit.Begin(context, needed, near: _participants.Count > 0 ? _participants.GetAt(0).Key : DecisionRecord.KeyOf(id.Number));
+    }
+
+    public void Abort(IActorContext context, KvError cause)
+    {
+        Invariant.Require(!IsCommitting, "a transaction that may have an effect does not abort", _stage);
+        End(context, new TransactionResponse(ParallelCommit.WithoutEffect(cause)));
     }
 
     /// <returns>False when the transaction does not need the key.</returns>
@@ -70,21 +162,30 @@ internal sealed class TransactionCoordinator(
         return true;
     }
 
-    public void OnAborted(IActorContext context)
-    {
-        if (!IsCommitting)
-            Abort(context, TransactionErrors.Conflict);
-    }
-
     public void OnTick(IActorContext context)
     {
-        bool mustYield = _missing > 0 && context.Now - _since > WantedPatience
+        bool mustYield = _stage == Stage.Running && context.Now - _since > WantedPatience
             && _participants.Values.Any(static one => one is { IsWanted: true, IsRead: true })
             && _asked.Exists(static one => one is { IsRead: false, Reply: null });
-        if (mustYield || (_request is null && context.Now - _since > IdleTimeMax))
+        if (mustYield || (_stage == Stage.Idle && context.Now - _since > IdleTimeMax))
             Abort(context, TransactionErrors.Conflict);
         else
             _wait?.OnTick(context);
+    }
+
+    private Participant ParticipantOf(EntryKey key) => _participants[StoreKey.Holding(key.Bucket, key.Name.Span)];
+
+    private bool TryBegin(IActorContext context, Stage next, IReadOnlyList<TransactionStep> steps)
+    {
+        Invariant.Require(_stage == Stage.Idle, "a transaction has one request at a time", _stage);
+        if (Distribute(steps) is { } invalid)
+        {
+            Abort(context, invalid);
+            return false;
+        }
+
+        (_stage, _since, _steps, _replyBytes) = (next, context.Now, steps.Count, 0);
+        return true;
     }
 
     private KvError? Distribute(IReadOnlyList<TransactionStep> steps)
@@ -98,7 +199,7 @@ internal sealed class TransactionCoordinator(
                 return invalid;
             var key = StoreKey.Holding(step.Key.Bucket, step.Key.Name.Span);
             if (!_participants.TryGetValue(key, out Participant? participant))
-                _participants.Add(key, participant = new Participant(key));
+                _participants.Add(key, participant = new Participant(key, step.Key));
             if (_participants.Count > TransactionErrors.KeysMax)
                 return TransactionErrors.TooManyKeys();
             if (participant.Request != _requests)
@@ -111,18 +212,9 @@ internal sealed class TransactionCoordinator(
         return null;
     }
 
-    private void Run(IActorContext context)
-    {
-        _missing = _asked.Count;
-        if (_missing == 0)
-            Respond(context, new TransactionResponse(Error: null));
-        else
-            KeyCalls.ForEach(context, [.. _asked], Ask, static _ => { });
-    }
-
     private bool Ask(IActorContext context, Participant participant, Action<IActorContext>? next)
     {
-        if (_isOver)
+        if (_stage == Stage.Ended)
             return false;
         TransactionVerb verb = attempt.IsOptimistic ? TransactionVerb.Peek
             : participant.IsRead ? TransactionVerb.Run : TransactionVerb.Hold;
@@ -133,9 +225,9 @@ internal sealed class TransactionCoordinator(
             ReadsMajority = attempt.IsRepeated,
             IsWoken = _wait is not null,
         };
-        calls.Send(context, participant.Key, step, attempt.Options, (then, call) =>
+        calls.Send(context, participant, step, attempt.Options, (then, call) =>
         {
-            if (!_isOver)
+            if (_stage != Stage.Ended)
                 OnReply(then, participant, call.Result);
             next?.Invoke(then);
         });
@@ -156,13 +248,13 @@ internal sealed class TransactionCoordinator(
         else if (--_missing > 0)
             YieldIfWanted(context, participant);
         else
-            Respond(context, new TransactionResponse(Error: null) { Replies = TakeReplies(), HasBlockedClients = _hasBlockedClients });
+            Respond(context, new TransactionResponse(Error: null) { Replies = TakeReplies() });
     }
 
     // While a bucket is emptied, some primaries still use its old generation. The changes there would be lost, and the others kept.
     private bool IsConsistent(Participant participant, TransactionReply reply) => participant.IsRead
         ? !attempt.IsOptimistic || reply.Version == participant.Version
-        : _generations.TryAdd(participant.Key.Bucket, reply.Generation) || _generations[participant.Key.Bucket] == reply.Generation;
+        : _generations.TryAdd(participant.Name.Bucket, reply.Generation) || _generations[participant.Name.Bucket] == reply.Generation;
 
     private static long BytesOf(TransactionReply? reply) => reply?.Results.Sum(static result => result.Reply.Length) ?? 0;
 
@@ -177,31 +269,9 @@ internal sealed class TransactionCoordinator(
 
     private ReadOnlyMemory<byte>[] TakeReplies()
     {
-        var replies = new ReadOnlyMemory<byte>[_request!.Steps.Count];
+        var replies = new ReadOnlyMemory<byte>[_steps];
         _asked.ForEach(participant => participant.Take(participant.Reply!, replies));
         return replies;
-    }
-
-    private void Execute(IActorContext context)
-    {
-        Invariant.Require(_asked is [{ IsRead: false }], "one round runs all steps of one key", _asked.Count);
-        Participant only = _asked[0];
-        var all = new TransactionOperation(TransactionVerb.Execute, id) { Commands = only.Commands };
-        calls.Send(context, only.Key, all, attempt.Options, (then, call) =>
-        {
-            (only.Reply, only.Receipt) = (call.Result.ValueOrDefault, call.Receipt);
-            only.NeedsRelease &= only.Reply is null;
-            if (call.Result.Error is { } error && !only.Changes.Any())
-                Abort(then, error);
-            else
-                End(then, new TransactionResponse(call.Result.Error) { Replies = only.Reply is null ? [] : TakeReplies() });
-        });
-    }
-
-    private void Block(IActorContext context, TimeSpan waited)
-    {
-        _wait = new BlockedWait(id, attempt, calls, [.. _asked], context.Now - waited);
-        _wait.Announce(context, then => Respond(then, new TransactionResponse(Error: null)));
     }
 
     private bool TryTakeOffer(IActorContext context, Participant offered, int command)
@@ -209,63 +279,69 @@ internal sealed class TransactionCoordinator(
         if (command >= offered.Steps.Count)
             return false;
         _participants.Remove(offered.Key);
-        Release(context, _participants.Values);
+        ReleaseAll(context);
         _participants.Clear();
         _participants.Add(offered.Key, offered);
         _wait!.Ready = offered.Steps[command].Index;
         offered.Steps.Clear();
-        if (_request is { Action: TransactionAction.Block })
-            Respond(context, new TransactionResponse(Error: null));
-        WakeIfOffered(context);
+        RespondToWait(context);
         return true;
     }
 
-    private void WakeIfOffered(IActorContext context)
+    private void RespondToWait(IActorContext context)
     {
-        if (_request is not null && _wait?.Ready is { } ready)
-            Respond(context, new TransactionResponse(Error: null) { Ready = ready });
+        if (_stage == Stage.Blocking || (_stage == Stage.Blocked && _wait?.Ready is not null))
+            Respond(context, new TransactionResponse(Error: null) { Ready = _wait!.Ready ?? 0 });
     }
 
-    private void Commit(IActorContext context, IReadOnlyList<EntryKey>? used)
+    // Keys that serve their blocked clients in turn do so before the reply.
+    private void OnCommitted(IActorContext context)
     {
-        foreach (EntryKey key in used ?? [])
-            _participants[StoreKey.Holding(key.Bucket, key.Name.Span)].IsUsed = true;
-        ILookup<bool, Participant> matter =
-            _participants.Values.ToLookup(one => one.IsWritten || (one.IsRead && (used is null || one.IsUsed)));
-        Release(context, matter[false]);
-        new TwoPhaseCommit(id, attempt, calls, records, (then, error) => End(then, new TransactionResponse(error)))
-            .Begin(context, [.. matter[true]]);
+        if (ReadyParticipants.Any())
+            return;
+        _stage = Stage.Acknowledged;
+        Responds(context, Outcome(context, new TransactionResponse(Error: null)));
     }
-
-    private void Abort(IActorContext context, KvError cause) => End(context, new TransactionResponse(TwoPhaseCommit.WithoutEffect(cause)));
 
     private void End(IActorContext context, TransactionResponse response)
     {
-        _isOver = true;
-        ended(id.Number);
-        Release(context, _participants.Values);
-        bool mayAppear = response.Error?.Outcome is not KvOutcome.NotAttempted;
-        context.Count(Counter.TransactionsCommitted, response.Error is null ? 1 : 0);
-        context.Count(Counter.TransactionsAborted, mayAppear || _wait is not null ? 0 : 1);
-        response = response with { Changes = mayAppear ? [.. _participants.Values.SelectMany(static one => one.Changes)] : [] };
-
-        // The target of a woken move gets its turn from the source.
-        IEnumerable<Participant> ready = mayAppear && _wait is null
-            ? _participants.Values.Where(static one => one is { DefersWaiters: true, IsWritten: true }).OrderBy(one => one.FirstChange)
-            : [];
-        new ReadyKeys(calls, ready.Select(static one => one.Key), then => Respond(then, response)).Serve(context);
+        Invariant.Require(_stage != Stage.Ended, "a transaction ends once", id.Number);
+        (bool isAcknowledged, _stage) = (_stage == Stage.Acknowledged, Stage.Ended);
+        Ended(id.Number);
+        ReleaseAll(context);
+        if (isAcknowledged)
+            return;
+        TransactionResponse outcome = Outcome(context, response);
+        if (outcome.Changes.Count > 0 && ReadyParticipants.Any())
+            new ReadyKeys(calls, ReadyParticipants.Select(static one => one.Key), then => Responds(then, outcome)).Serve(context);
+        else
+            Responds(context, outcome);
     }
 
-    private void Release(IActorContext context, IEnumerable<Participant> participants)
+    private TransactionResponse Outcome(IActorContext context, TransactionResponse response)
     {
-        foreach (Participant participant in participants)
+        if (response.Error?.Outcome == KvOutcome.NotAttempted)
+        {
+            context.Count(Counter.TransactionsAborted, _wait is null ? 1 : 0);
+            return response;
+        }
+
+        context.Count(Counter.TransactionsCommitted, response.Error is null ? 1 : 0);
+        var changes = new List<KeyChange>(_participants.Count);
+        foreach (Participant participant in _participants.Values)
+            participant.AddChanges(changes);
+        return response with { Changes = changes };
+    }
+
+    private void ReleaseAll(IActorContext context)
+    {
+        foreach (Participant participant in _participants.Values)
             participant.Release(context, calls, id);
     }
 
     private void Respond(IActorContext context, TransactionResponse response)
     {
-        if (_request is { } request)
-            context.Send(request.ReplyTo, response);
-        (_request, _since) = (null, context.Now);
+        (_stage, _since) = (Stage.Idle, context.Now);
+        Responds(context, response);
     }
 }

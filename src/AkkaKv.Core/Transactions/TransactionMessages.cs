@@ -17,10 +17,41 @@ public sealed record TransactionAttempt(ulong Number, long BeganTicks, RequestOp
 
     /// <summary>Bounds the replies of one request.</summary>
     public long ReplyBytesMax { get; init; } = long.MaxValue;
+
+    /// <summary>The keys that it will probably use. Its first round takes all of them.</summary>
+    public IReadOnlyList<EntryKey> Keys { get; init; } = [];
+
+    public TransactionStyle Style { get; init; }
+
+    /// <summary>It may share its commit, so a refusal may be due to another transaction. All such attempts have the same quorums.</summary>
+    public bool MayShare { get; init; }
+
+    /// <summary>Null when it must run on this node.</summary>
+    public TransactionProgram? Program { get; init; }
+
+    /// <summary>The request of the node for which it runs; null for a client of this one.</summary>
+    public ProgramRequest? Origin { get; init; }
+}
+
+/// <summary>How a client sends its commands. It decides whether copies of the values pay.</summary>
+public enum TransactionStyle
+{
+    /// <summary>In one round, or in a few.</summary>
+    Listed,
+
+    /// <summary>It chooses each command from the replies so far.</summary>
+    Interactive,
+
+    /// <summary>It needs no reply.</summary>
+    Blind,
 }
 
 /// <param name="Command">Null only takes the key.</param>
-public readonly record struct TransactionStep(EntryKey Key, CommandOperation? Command);
+public readonly record struct TransactionStep(EntryKey Key, CommandOperation? Command)
+{
+    /// <summary>The place of its transaction in its group.</summary>
+    internal int Part { get; init; }
+}
 
 /// <summary>What a <see cref="TransactionRequest"/> does with its steps.</summary>
 public enum TransactionAction
@@ -39,14 +70,20 @@ public enum TransactionAction
 
     /// <summary>Has no steps. Waits until one of the blocked ones would have a reply that is not null, and holds its key.</summary>
     Await,
+
+    /// <summary>Has no steps. Waits for its turn in a group, or for the result of its program at another node.</summary>
+    Begin,
 }
 
 /// <summary>From a client on the same node, one at a time. Answered by <see cref="TransactionResponse"/>.</summary>
 public sealed record TransactionRequest(
     TransactionAttempt Attempt, TransactionAction Action, IReadOnlyList<TransactionStep> Steps, bool IsFirst, Address ReplyTo) : Message
 {
-    /// <summary>For a commit: the keys on which the client's result depends; null for all.</summary>
-    public IReadOnlyList<EntryKey>? Used { get; init; }
+    /// <summary>For the commit of another node's program: what its client gets if this node dies after the commit.</summary>
+    public ReadOnlyMemory<byte> Result { get; init; }
+
+    /// <summary>For such a commit: the host then does something that must not happen twice, such as a PUBLISH.</summary>
+    public bool HasEffects { get; init; }
 
     /// <summary>For a block: how long its client has been blocked before.</summary>
     public TimeSpan Waited { get; init; }
@@ -66,10 +103,14 @@ public sealed record TransactionResponse(KvError? Error) : Message
     /// <summary>One for each step.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Replies { get; init; } = [];
 
+    /// <summary>The first member of a group gets those of all.</summary>
     public IReadOnlyList<KeyChange> Changes { get; init; } = [];
 
-    /// <summary>Blocked clients wait for one of the keys that it holds.</summary>
-    public bool HasBlockedClients { get; init; }
+    /// <summary>The client may use it until its next request.</summary>
+    public Workspace? Workspace { get; init; }
+
+    /// <summary>Ends the attempt: another node has run its program.</summary>
+    public ReadOnlyMemory<byte>? Result { get; init; }
 
     /// <summary>After a wait: the position of the step that has a reply.</summary>
     public int Ready { get; init; }

@@ -109,6 +109,12 @@ internal sealed class CommandService(
     public ICommandTransaction Begin(AttemptOptions attempt) => new NodeTransaction(
         runtime, gateways, attempt with { Options = attempt.Options with { WithoutContext = !events.IsActive } }, Observe);
 
+    public void Serve(ProgramRunner run)
+    {
+        for (int loop = 0; loop < _settings.Gateways; loop++)
+            _ = new ProgramService(runtime, gateways.Of(loop) with { Role = ActorRole.Transactions }, run).ServeAsync();
+    }
+
     private void Observe(TransactionResponse commit)
     {
         foreach ((EntryKey key, KeyEventKind kind, WriteReceipt? receipt, long version) in commit.Changes)

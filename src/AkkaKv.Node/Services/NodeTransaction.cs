@@ -20,61 +20,90 @@ internal sealed class NodeTransaction(
         IsOptimistic = options.IsOptimistic,
         IsRepeated = options.IsRepeated,
         ReplyBytesMax = options.ReplyBytesMax,
+        Keys = options.Keys,
+        Style = options.IsInteractive ? TransactionStyle.Interactive : options.IsBlind ? TransactionStyle.Blind : TransactionStyle.Listed,
+        MayShare = options.MayShare,
+        Program = options.Program.IsEmpty ? null : new TransactionProgram(options.Program, HasOneKey: options.Keys.Count == 1),
+        Origin = (ProgramRequest?)options.Origin,
     };
 
     private RequestSpan? _span;
     private Address? _coordinator;
+    private Workspace? _workspace;
     private bool _isOver;
 
-    // Only events need the contexts of its writes.
-    public bool IsObserved { get; private set; } = !options.Options.WithoutContext;
+    public bool IsShared => _workspace is { IsShared: true };
 
-    public async ValueTask<KvResult<ReadOnlyMemory<byte>[]>> RunAsync(IReadOnlyList<CommandStep> steps) =>
-        RepliesOf(await AskAsync(RequestOf(TransactionAction.Run, steps), CancellationToken.None));
+    public async ValueTask<(ReadOnlyMemory<byte>? Result, KvError? Error)> BeginAsync()
+    {
+        TransactionResponse response = await AskAsync(RequestOf(TransactionAction.Begin, []), CancellationToken.None);
+        return (response.Result, response.Error);
+    }
+
+    public bool TryDefer(IReadOnlyList<CommandStep> steps) => _workspace?.TryDefer(StepsOf(steps)) is true;
+
+    public bool TryBeginPart() => _workspace?.TryBeginPart() ?? true;
+
+    public async ValueTask<KvResult<ReadOnlyMemory<byte>[]>> RunAsync(IReadOnlyList<CommandStep> steps)
+    {
+        TransactionStep[] all = StepsOf(steps);
+        return _workspace?.TryRun(all) ?? RepliesOf(await AskAsync(RequestOf(TransactionAction.Run, all), CancellationToken.None));
+    }
 
     public async ValueTask<KvResult<ReadOnlyMemory<byte>[]>> ExecuteAsync(IReadOnlyList<CommandStep> steps) =>
-        RepliesOf(await AskAsync(RequestOf(TransactionAction.Execute, steps), CancellationToken.None));
+        RepliesOf(await AskAsync(RequestOf(TransactionAction.Execute, StepsOf(steps)), CancellationToken.None));
 
-    public async ValueTask<KvError?> CommitAsync(IReadOnlyList<CommandStep> last, IReadOnlyList<EntryKey> used) =>
-        (await AskAsync(RequestOf(TransactionAction.Commit, last) with { Used = used }, CancellationToken.None)).Error;
+    public async ValueTask<KvError?> CommitAsync(ReadOnlyMemory<byte> result, bool hasEffects)
+    {
+        TransactionRequest commit = RequestOf(TransactionAction.Commit, []) with { Result = result, HasEffects = hasEffects };
+        return (await AskAsync(commit, CancellationToken.None)).Error;
+    }
 
     public async ValueTask<KvError?> BlockAsync(IReadOnlyList<CommandStep> steps, TimeSpan waited, CancellationToken cancellation) =>
-        (await AskAsync(RequestOf(TransactionAction.Block, steps) with { Waited = waited }, cancellation)).Error;
+        (await AskAsync(RequestOf(TransactionAction.Block, StepsOf(steps)) with { Waited = waited }, cancellation)).Error;
 
     public async ValueTask<int?> AwaitAsync(CancellationToken cancellation) =>
         await AskAsync(RequestOf(TransactionAction.Await, []), cancellation) is { Error: null } woken ? woken.Ready : null;
 
     public void Dispose()
     {
+        // The coordinator renews its holds and its waits until it gets this.
         if (!_isOver && _coordinator is { } coordinator)
-            _ = AbortAsync(coordinator);
+            _ = runtime.PostAsync(coordinator, new TransactionAborted(_attempt.Number));
         _isOver = true;
         _span?.Dispose();
     }
 
     private static KvResult<ReadOnlyMemory<byte>[]> RepliesOf(TransactionResponse response) =>
-        response.Error is { } error ? error : response.Replies.ToArray();
+        response.Error is { } error ? error : response.Replies as ReadOnlyMemory<byte>[] ?? [.. response.Replies];
 
-    private TransactionRequest RequestOf(TransactionAction action, IReadOnlyList<CommandStep> steps) => new(
-        _attempt,
-        action,
-        [.. steps.Select(static step => new TransactionStep(step.Key, step.Parts is { } parts ? new(parts, step.IsResp3) : null))],
-        IsFirst: _coordinator is null,
-        ReplyTo: default);
+    private static TransactionStep[] StepsOf(IReadOnlyList<CommandStep> steps)
+    {
+        var all = new TransactionStep[steps.Count];
+        for (int at = 0; at < all.Length; at++)
+            all[at] = new(steps[at].Key, steps[at] is { Parts: { } parts } one ? new(parts, one.IsResp3, one.Parsed) : null);
+        return all;
+    }
+
+    private static EntryKey FirstKeyOf(TransactionRequest request) =>
+        request.Attempt.Keys is [var first, ..] ? first : request.Steps[0].Key;
+
+    private TransactionRequest RequestOf(TransactionAction action, TransactionStep[] steps) =>
+        new(_attempt, action, steps, IsFirst: _coordinator is null, ReplyTo: default);
 
     private async ValueTask<TransactionResponse> AskAsync(TransactionRequest request, CancellationToken cancellation)
     {
         bool commits = request.Action is TransactionAction.Commit or TransactionAction.Execute;
         if (request is { IsFirst: true, Action: not TransactionAction.Block } && RequestSpan.IsWanted)
-            _span = RequestSpan.Start("transaction", request.Steps[0].Key);
-        _coordinator ??= gateways.Of(GatewayCalls.HashOf(request.Steps[0].Key)) with { Role = ActorRole.Transactions };
+            _span = RequestSpan.Start("transaction", FirstKeyOf(request));
+        _coordinator ??= gateways.Of(GatewayCalls.HashOf(FirstKeyOf(request))) with { Role = ActorRole.Transactions };
         if (!runtime.TryAsk(_coordinator.Value, request, static (ask, to) => ask with { ReplyTo = to }, cancellation, out var reply))
             return new(gateways.Busy());
         try
         {
             var response = (TransactionResponse)await reply;
-            IsObserved |= response.HasBlockedClients;
-            _isOver = commits || response.Error is not null;
+            _workspace = response.Workspace;
+            _isOver = commits || response.Error is not null || response.Result is not null;
             if (_isOver)
                 _span?.End(response.Error ?? (KvResult<OperationResult>)OperationResult.Nothing);
             if (commits)
@@ -83,14 +112,8 @@ internal sealed class NodeTransaction(
         }
         catch (NodeStoppedException)
         {
-            return new(gateways.Stopped(commits ? KvOutcome.Indeterminate : KvOutcome.NotAttempted));
+            bool mayHaveCommitted = commits || (request.IsFirst && _attempt.Program is not null);
+            return new(gateways.Stopped(mayHaveCommitted ? KvOutcome.Indeterminate : KvOutcome.NotAttempted));
         }
-    }
-
-    // The coordinator renews its holds and waits until it gets this, so a full inbox must not drop it.
-    private async Task AbortAsync(Address coordinator)
-    {
-        while (!runtime.TryPost(coordinator, new TransactionAborted(_attempt.Number)) && !runtime.Stopped.IsCompleted)
-            await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System);
     }
 }

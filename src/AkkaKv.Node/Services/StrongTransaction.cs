@@ -57,7 +57,7 @@ internal sealed class StrongTransaction(INodeRuntime runtime, GatewayCalls gatew
         KvResult<StepsOutcome[]> run = request.IsRead
             ? tried
             : await RunPartsAsync(transaction, at => tried[at].Result.Succeeded == succeeds ? StepsMode.Run : StepsMode.Describe);
-        if ((run.Error ?? await transaction.CommitAsync([], [.. _parts.Select(KeyOf)])) is { } failure)
+        if ((run.Error ?? await transaction.CommitAsync(result: default, hasEffects: false)) is { } failure)
             return failure;
         var results = new StepResult[request.Steps.Count];
         foreach ((int[] part, StepsOutcome outcome) in _parts.Zip(run.Value))

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
@@ -17,6 +18,8 @@ internal sealed class ClientLogin(IAccessControl? access, RequestSource source)
 
     private Accepted? _ofCertificate;
     private string _certificateFault = "";
+
+    public RequestSource Source => source;
 
     public bool IsRequired => access is not null;
 
@@ -58,6 +61,10 @@ internal sealed class ClientLogin(IAccessControl? access, RequestSource source)
         static string TextOf(byte[] bytes) => bytes.Length <= BeforeLogin.BytesMax && StrictText.TryDecode(bytes, out var text) ? text : "";
     }
 
+    /// <summary>Takes the user of another node's client. That node has checked the login.</summary>
+    public void ActFor(Principal user, IPAddress? address) =>
+        (_present, source) = (new Accepted(new CheckedLogin(user), user.Name) { Reviewed = user }, source with { Address = address });
+
     /// <summary>Returns to the user of the certificate, or to none.</summary>
     public void Reset() => (_present, _latest) = (_ofCertificate, _ofCertificate ?? _latest);
 
@@ -94,6 +101,8 @@ internal sealed class ClientLogin(IAccessControl? access, RequestSource source)
         _latest = _present = new Accepted(login, user.Name) { Reviewed = user };
         return true;
     }
+
+    private sealed record CheckedLogin(Principal Principal) : ILogin;
 
     private sealed record Accepted(ILogin Login, string User)
     {

@@ -6,6 +6,7 @@ using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
 using AkkaKv.Listeners.Connections;
 using AkkaKv.Redis.Execution;
+using AkkaKv.Serving;
 using AkkaKv.Serving.Budget;
 using Microsoft.AspNetCore.Connections;
 
@@ -41,6 +42,9 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
 
     /// <summary>The transaction in which its present command runs; null for none.</summary>
     public KeyTransaction? Running { get; set; }
+
+    /// <summary>The attempt that it makes next for a client of another node; null for a connection, and once it has begun.</summary>
+    public AttemptOptions? Forwarded { get; set; }
 
     /// <summary>When one of its transactions last failed for lack of a primary or a majority; null for never.</summary>
     public long? GaveUpAt { get; set; }

@@ -30,7 +30,6 @@ internal sealed class RedisNode
         _queues = new KeyQueues(Store, gate, clock);
         OrderedCommands? ordered = peers is ICommandHost host ? new(host.Commands, Store, gate) : null;
         Commands = ordered?.Commands;
-        Groups = Commands is null ? null : new TransactionGroups(Commands, Store, api.Limits.ValueBytesMax, clock);
         Router = new OperationRunner(Store, ordered, new SlotRouter(_queues, relay, gate).RunAsync, gate);
         SlowLog = new SlowLog(clock);
         Peers = new PeerNodes(peers, Subscriptions, gate, clusterEndpoint) { Expired = new ExpiredKeys(Store.Host, clock) };
@@ -69,8 +68,7 @@ internal sealed class RedisNode
     /// <summary>Null for a store without primaries.</summary>
     public ICommandStore? Commands { get; }
 
-    /// <inheritdoc cref="Commands"/>
-    public TransactionGroups? Groups { get; }
+    public EffectOrder Effects { get; } = new();
 
     public OperationRunner Router { get; }
 

@@ -34,9 +34,9 @@ internal static class Atomic
                     Subscriptions.RequireChannel(request[1]);
                     transaction.Effects.Add(() => publish.RunAsync(client, request));
                     return 0;
-                case { Name: "keys" or "scan" or "dbsize" or "randomkey" } when transaction is PrimaryTransaction { IsShared: true }:
-                    // A listing would miss the earlier transaction. After a refusal this one runs alone.
-                    throw transaction.Fail(RedisException.Of(TransactionErrors.Unsettled));
+                case { Name: "keys" or "scan" or "dbsize" or "randomkey" or "flushdb" or "flushall" }
+                    when transaction is PrimaryTransaction { MayList: false }:
+                    throw transaction.Fail(RedisException.Of(TransactionErrors.MustRunAlone));
                 case var other: return await ((NodeCommand)other).RunAsync(client, request);
             }
         }

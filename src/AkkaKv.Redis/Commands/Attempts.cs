@@ -16,6 +16,12 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     private const int PatienceTimeouts = 10;
     private const int MajorityPatienceTimeouts = 2;
 
+    // A larger transaction would keep the others of its group waiting.
+    private const int SharedKeysMax = 256;
+
+    // Later attempts run here, where they take at once all keys that the earlier ones have used.
+    private const int ForwardsMax = 3;
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
     private readonly HashSet<EntryKey> _keys = [.. keys];
@@ -23,15 +29,21 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     private readonly int _database = client.Database;
     private Func<KeyTransaction, ValueTask<Reply>> _body = null!;
     private AttemptOptions _options = OptionsOf(client);
-    private (Reply Reply, Func<ValueTask<Reply>>[] Effects) _result;
     private TimeSpan? _majorityLostAt;
+    private int _forwards;
     private bool _isGrouped;
 
     /// <summary>Its first attempt holds no key.</summary>
     public bool OnlyReads { get; init; }
 
-    /// <inheritdoc cref="PrimaryTransaction.CopiesValues"/>
+    /// <inheritdoc cref="AttemptOptions.IsInteractive"/>
     public bool IsScript { get; init; }
+
+    /// <inheritdoc cref="AttemptOptions.IsBlind"/>
+    public bool IsBlind { get; init; }
+
+    /// <summary>What another node needs to compute the reply of the body; null when it must run here.</summary>
+    public (ProgramKind Kind, IReadOnlyList<Request> Requests)? Program { get; init; }
 
     /// <summary>The attempt in which a blocked client has got its key; null for none.</summary>
     public ICommandTransaction? Offered { get; init; }
@@ -59,7 +71,14 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
 
         // Commands on one key share their writes at its primary. Each write of a strong key has a version of its own.
         _isGrouped = !OnlyReads && Offered is null && client.Options == RequestOptions.Default && !HasStrongKey
-            && keys.Skip(IsScript ? 0 : 1).Any() && _keys.Count <= TransactionGroups.KeysMax && AreOrdered(client, _keys);
+            && _keys.Count > (IsScript ? 0 : 1) && _keys.Count <= SharedKeysMax && AreOrdered(client, _keys);
+        if (client.Forwarded is { } forwarded)
+        {
+            // The client's own node decides about further attempts.
+            (_options, client.Forwarded) = (forwarded, null);
+            return _isGrouped ? await Node.AdmitAsync(AttemptAtPrimariesAsync) : throw RedisException.Of(TransactionErrors.MustRunAlone);
+        }
+
         using ResponseLease lease = Node.Gate.Responses.Open();
         while (true)
         {
@@ -92,12 +111,13 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
         bool waits = hasTime && !isOutage && !client.Closed.IsCancellationRequested && !Node.Stopping.IsCancellationRequested;
 
         // Another member or a deferred write may have caused the refusal.
-        _isGrouped &= error.Refusal == KvErrorCode.PreconditionFailed && _used.Count <= TransactionGroups.KeysMax;
+        _isGrouped &= error.Refusal == KvErrorCode.PreconditionFailed && _used.Count <= SharedKeysMax;
         switch (error.Refusal)
         {
             case KvErrorCode.PreconditionFailed:
                 return hasTime ? TimeSpan.Zero : throw RedisException.Of(TransactionErrors.Contended());
             case var _ when wasGrouped:
+            case KvErrorCode.UpdateFailed when !_options.IsRepeated:
                 return TimeSpan.Zero;
             case KvErrorCode.ObjectTooLarge:
                 _options = _options with { ReplyBytesMax = Enlarge(lease, _options.ReplyBytesMax) };
@@ -135,27 +155,33 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
 
     private async ValueTask<Reply> AttemptAtPrimariesAsync()
     {
-        if (_isGrouped)
+        client.Database = _database;
+        AttemptOptions options = _options with
         {
-            Task<Reply>? effects = null;
-            await Node.Groups!.CommitAsync(new GroupMember(_keys, _options, IsScript, RunBodyAsync)
-            {
-                AppendEffects = earlier => _result.Effects is [] ? earlier : effects = RunEffectsAfterAsync(earlier),
-            });
-            return effects is null ? _result.Reply : await effects;
-        }
-
-        ICommandTransaction core = (_options.IsRepeated ? null : Offered) ?? Node.Commands!.Begin(_options);
-        using var alone = new PrimaryTransaction(core, _keys, Node.Api.Limits.ValueBytesMax)
+            Keys = [.. _keys],
+            IsInteractive = IsScript,
+            IsBlind = IsBlind,
+            MayShare = _isGrouped,
+            Program = _isGrouped && _options.Origin is null && _forwards++ < ForwardsMax && Program is var (kind, requests)
+                ? ProgramCodec.Encode(client, kind, requests)
+                : default,
+        };
+        ICommandTransaction core = (options.IsRepeated ? null : Offered) ?? Node.Commands!.Begin(options);
+        using var transaction = new PrimaryTransaction(core, Node.Api.Limits.ValueBytesMax)
         {
             Now = Node.Store.Now,
-            CopiesValues = IsScript,
+            Used = _used,
+            IsRepeated = options.IsRepeated,
         };
+        if (!_isGrouped && (!IsScript || _keys.Count == 0))
+            return await CommitAsync(transaction);
+        if (await transaction.BeginAsync() is { Bytes.IsEmpty: false } ofOtherNode)
+            return ofOtherNode;
 
-        // No thread of a script waits for its declared keys.
-        if (IsScript)
-            await alone.BeginAsync();
-        return await CommitAsync(alone);
+        // The turn has come on an event loop, and only a program is known to be small.
+        if (options is { Program.IsEmpty: true, Origin: null })
+            await Task.Yield();
+        return await CommitAsync(transaction);
     }
 
     private long Enlarge(ResponseLease lease, long bytes)
@@ -169,19 +195,24 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     private async ValueTask<Reply> CommitAsync(KeyTransaction transaction)
     {
         await RunBodyAsync(transaction);
+        if (_options.Origin is not null && transaction.Result.Bytes.Length > ProgramCodec.BytesMax)
+            throw RedisException.Of(TransactionErrors.MustRunAlone);
+        using EffectOrder.Place? place = transaction.Effects.Count == 0 ? null : Node.Effects.Take(_isGrouped ? [.. _used] : []);
         await transaction.CommitAsync();
-        return await RunEffectsAsync();
+        if (place is not null)
+            await place.Turn.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        foreach (Func<ValueTask<Reply>> effect in transaction.Effects)
+            await Atomic.ReplyOfAsync(effect);
+        return transaction.Result;
     }
 
     private async ValueTask RunBodyAsync(KeyTransaction transaction)
     {
         _used.Clear();
-        (transaction as PrimaryTransaction)?.KeyLog = _used;
         try
         {
             (client.Running, client.Database) = (transaction, _database);
-            _result = (await _body(transaction), [.. transaction.Effects]);
-            transaction.Effects.Clear();
+            transaction.Result = await _body(transaction);
         }
         catch (RedisException error)
         {
@@ -194,18 +225,5 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
 
         if (transaction.Failure is { } failure)
             throw failure;
-    }
-
-    private async Task<Reply> RunEffectsAfterAsync(Task earlier)
-    {
-        await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
-        return await RunEffectsAsync();
-    }
-
-    private async ValueTask<Reply> RunEffectsAsync()
-    {
-        foreach (Func<ValueTask<Reply>> effect in _result.Effects)
-            await Atomic.ReplyOfAsync(effect);
-        return _result.Reply;
     }
 }

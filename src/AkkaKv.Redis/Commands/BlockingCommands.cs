@@ -90,12 +90,14 @@ internal static class BlockingCommands
     {
         (TimeProvider clock, long began) = (client.Node.Clock, client.Node.Clock.GetTimestamp());
         IEnumerable<CommandStep> target = KeysOf(client, attempts[0]).Skip(1).Select(static key => new CommandStep(key, Parts: null));
+        EntryKey[] ofMove = target.Any() ? KeysOf(client, attempts[0]) : [];
         CommandStep[] probes = [.. attempts.Select(attempt => ProbeOf(KeysOf(client, attempt), attempt)), .. target];
         try
         {
             while (true)
             {
-                using (ICommandTransaction wait = client.Node.Commands!.Begin(Attempts.OptionsOf(client) with { IsRepeated = true }))
+                AttemptOptions options = Attempts.OptionsOf(client) with { IsRepeated = true, Keys = ofMove };
+                using (ICommandTransaction wait = client.Node.Commands!.Begin(options))
                 {
                     client.IsWaiting = await wait.BlockAsync(probes, clock.GetElapsedTime(began), ended) is null;
                     if (client.IsWaiting && await wait.AwaitAsync(ended) is { } ready

@@ -142,7 +142,8 @@ internal sealed class Dispatcher(RedisClient client)
                 return Reply.Error($"ERR Can't execute '{request.Name}': only (P)(UN)SUBSCRIBE / PING / QUIT / RESET are allowed now");
             // The others may take long or wait for a lock, and this may be an event loop or the thread that polls all sockets.
             if (request.Name is not ("ping" or "select" or "multi" or "exec")
-                && request is not { Name: "mget" or "exists", Count: <= SnapshotReads.InlineKeysMax })
+                && request is not { Name: "mget" or "exists", Count: <= SnapshotReads.InlineKeysMax }
+                && request is not { Name: "eval" or "evalsha" or "mset", Bytes: <= ResponseBudget.SmallBytes })
                 await Task.Yield();
             // Confirmations go directly to the output, and earlier replies must not wait with a blocked command.
             client.IsBlocked = command is KeyCommand { TimeoutIndex: not 0 } or NodeCommand { MayWait: true };

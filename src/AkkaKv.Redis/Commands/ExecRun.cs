@@ -17,6 +17,7 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
     private readonly Reply[] _replies = new Reply[commands.Count];
     private readonly List<KeyStep> _steps = [];
     private readonly List<(int Index, Range Steps)> _gathered = [];
+    private bool _hasLateReplies;
 
     public async ValueTask<Reply> RunAsync()
     {
@@ -25,10 +26,17 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
         {
             OnlyReads = onlyKeyCommands && !commands.Any(static queued => queued.Command.Writes),
             IsScript = commands.Any(IsScript),
+            Program = keys.Count > 1 && commands.All(RunsOnAnyNode)
+                ? (ProgramKind.Exec, [ProgramCodec.RequestOf(keys), .. commands.Select(static queued => queued.Request)])
+                : null,
             Unordered = onlyKeyCommands && keys.Count > 0 ? RunAtSlotAsync : null,
         };
-        return await attempts.RunAsync(AttemptAsync) is { Bytes.IsEmpty: false } whole ? whole : Reply.Array(_replies);
+        Reply reply = await attempts.RunAsync(AttemptAsync);
+        return _hasLateReplies ? Reply.Array(_replies) : reply;
     }
+
+    private static bool RunsOnAnyNode(QueuedCommand queued) =>
+        queued.Command is KeyCommand or NodeCommand { JoinsTransaction: true } or { Name: "publish" };
 
     private static bool IsScript(QueuedCommand queued) => queued.Request.Name.StartsWith("eval", StringComparison.Ordinal);
 
@@ -40,7 +48,7 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
         return client.Node.Router.RunAsync(client.TransactionOf(keys, commands.Select(static queued => queued.Request)));
     }
 
-    /// <returns>No reply when the commands have run.</returns>
+    /// <returns>The reply, with 0 for each command that runs after the commit.</returns>
     private async ValueTask<Reply> AttemptAsync(KeyTransaction transaction)
     {
         UsedKey[] watched = [.. keys.Where(static used => used.Watched is not null)];
@@ -68,13 +76,14 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
             }
             else
             {
+                _replies[index] = 0;
                 transaction.Effects.Add(async () => _replies[index] = await Atomic.ReplyOfAsync(() => RunAfterCommitAsync(queued)));
             }
         }
 
         // A command on several keys must still be able to abort.
         await RunGatheredAsync(transaction, isLast: _steps.Count == _gathered.Count);
-        return Reply.None;
+        return Reply.Array(_replies);
     }
 
     private static bool RunsInPlace(Command command, bool followsWrite) =>
@@ -83,9 +92,9 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
 
     private async ValueTask<Reply> RunAfterCommitAsync(QueuedCommand queued)
     {
-        // The commit has ended on an event loop.
+        // The previous command may have ended on an event loop.
         await Task.Yield();
-        client.Database = queued.Database;
+        (client.Database, _hasLateReplies) = (queued.Database, true);
         return queued.Request.Name == "unwatch" ? Reply.Ok : await ((NodeCommand)queued.Command).RunAsync(client, queued.Request);
     }
 

@@ -28,8 +28,13 @@ internal static class MultiKeyCommands
         EntryKey[] keys = [.. command.KeysOf(request).Select(client.KeyOf)];
         return keys.Length == 1 || (keys.Length > TransactionErrors.KeysMax && command.Run is not null)
             ? KeyByKeyAsync()
-            : new Attempts(client, keys) { OnlyReads = !command.Writes, Unordered = KeyByKeyAsync }
-                .RunAsync(_ => Atomic.CallAsync(client, request));
+            : new Attempts(client, keys)
+            {
+                OnlyReads = !command.Writes,
+                IsBlind = request.Name == "mset",
+                Program = (ProgramKind.Command, [request]),
+                Unordered = KeyByKeyAsync,
+            }.RunAsync(_ => Atomic.CallAsync(client, request));
 
         ValueTask<Reply> KeyByKeyAsync() => KeyByKeyCommands.RunAsync(client, command, request);
     }

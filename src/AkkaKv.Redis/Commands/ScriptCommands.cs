@@ -2,11 +2,12 @@ using AkkaKv.Api;
 using AkkaKv.Api.Security;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Execution;
 using AkkaKv.Redis.Scripting;
 
 namespace AkkaKv.Redis.Commands;
 
-/// <summary>A script runs on its client's node as one transaction. Only its effects are replicated. See ADR 100.</summary>
+/// <summary>A script runs as one transaction. Only its effects are replicated. See ADR 100.</summary>
 internal static class ScriptCommands
 {
     public static NodeCommand[] All =>
@@ -37,7 +38,12 @@ internal static class ScriptCommands
         if (isReadOnly && script.Writes is true)
             throw new RedisException("ERR Can not execute a script with write flag using *_ro command.");
         byte[][] arguments = request.Parts[(3 + keys.Length)..];
-        return await Atomic.RunAsync(client, client.Running is null ? [.. LikelyKeysOf(client, script, keys)] : [], async () =>
+        return await (client.Running is { } running
+            ? RunAsync(running)
+            : new Attempts(client, LikelyKeysOf(client, script, keys)) { IsScript = true, Program = (ProgramKind.Command, [request]) }
+                .RunAsync(RunAsync));
+
+        async ValueTask<Reply> RunAsync(KeyTransaction transaction)
         {
             (int database, RespVersion resp) = (client.Database, client.Resp);
             var locks = new LockAccess(client, keys, arguments);
@@ -56,21 +62,22 @@ internal static class ScriptCommands
             }
             catch (RedisException stopped)
             {
-                throw client.Running!.Fail(stopped);
+                throw transaction.Fail(stopped);
             }
             finally
             {
                 (client.Database, client.Resp) = (database, resp);
             }
-        });
+        }
     }
 
     private static async ValueTask<Script> ScriptOfAsync(NodeScripts scripts, Request request) => request.Name is "eval" or "eval_ro"
         ? await scripts.CompileAsync(request[1])
         : await scripts.FindAsync(request.Keyword(1)) ?? throw new RedisException("NOSCRIPT No matching script. Please use EVAL.");
 
+    // Each node has a forecast of its own. They all begin with the same key, so that the calls meet at its primary.
     private static IEnumerable<EntryKey> LikelyKeysOf(RedisClient client, Script script, byte[][] declared) =>
-        script.Forecast.Predict(declared).Where(key => MayHold(client, key)).Select(client.KeyOf);
+        declared.Take(1).Concat(script.Forecast.Predict(declared)).Where(key => MayHold(client, key)).Select(client.KeyOf);
 
     // Libraries pass an empty name for a key that they do not need.
     public static bool MayHold(RedisClient client, byte[] key) => key.Length is > 0 and <= EntryKey.StoredNameBytesMax

@@ -9,12 +9,13 @@ namespace AkkaKv.Redis.Commands;
 internal sealed class ScriptPipeline(RedisClient client)
 {
     private const int ScriptsMax = 32;
-    private const int KeysMax = TransactionGroups.KeysMax / 2;
+    private const int KeysMax = 128;
+
+    // After this time no further script begins, because the earlier ones and other clients wait.
+    private static readonly TimeSpan RunTimeMax = TimeSpan.FromMilliseconds(50);
 
     private readonly List<Request> _scripts = [];
     private readonly List<Reply> _replies = [];
-    private bool _isCommitting;
-    private bool _isObserved;
 
     public static bool BeginsAt(RedisClient client, IReadOnlyList<Request> requests, int first) =>
         first + 1 < requests.Count && IsScript(requests[first]) && IsScript(requests[first + 1]) && !client.Transaction.IsOpen
@@ -23,24 +24,42 @@ internal sealed class ScriptPipeline(RedisClient client)
     /// <returns>The replies to at least one of the first requests. A request with <see cref="Reply.None"/> must run alone.</returns>
     public async ValueTask<Reply[]> RunAsync(IEnumerable<Request> requests)
     {
-        // This may be an event loop, or the thread that polls all sockets.
-        await Task.Yield();
-        HashSet<EntryKey> keys = await GatherAsync(requests);
-        if (_scripts.Count < 2)
-            return [Reply.None];
         try
         {
-            Reply done = await new Attempts(client, keys) { IsScript = true, Unordered = () => new(Reply.None) }.RunAsync(AttemptAsync);
-            return done.Bytes.IsEmpty ? [Reply.None] : [.. _replies, .. Alone(_isObserved ? _scripts.Count - _replies.Count : 0)];
+            Reply all = await RunTogetherAsync(requests);
+            return all.Bytes.IsEmpty ? [Reply.None] : [.. RequestParser.ReadAll(all.Bytes)[0].Parts.Select(static one => new Reply(one))];
         }
         catch (RedisException error)
         {
-            // An unknown outcome concerns all. A script that was stopped has only undone those before it.
-            return error.Refusal is not null ? [.. Alone(_scripts.Count)]
-                : _isCommitting ? [.. _replies.Select(_ => error.Reply)]
-                : [.. Alone(_replies.Count), error.Reply];
+            // An unknown outcome concerns all.
+            return [.. _scripts.Select(_ => error.IsIndeterminate ? error.Reply : Reply.None)];
         }
     }
+
+    /// <returns>Those replies as an array of strings; none when the first request must run alone.</returns>
+    /// <exception cref="RedisException">The transaction was refused, or its outcome is unknown.</exception>
+    public async ValueTask<Reply> RunTogetherAsync(IEnumerable<Request> requests)
+    {
+        HashSet<EntryKey> keys = await GatherAsync(requests);
+        if (_scripts.Count < 2)
+            return Reply.None;
+        try
+        {
+            return await new Attempts(client, keys)
+            {
+                IsScript = true,
+                Program = (ProgramKind.Scripts, _scripts),
+                Unordered = () => new(Reply.None),
+            }.RunAsync(AttemptAsync);
+        }
+        catch (RedisException error) when (error is { Refusal: null, IsIndeterminate: false })
+        {
+            // A script that was stopped has only undone those before it.
+            return Packed(_replies.Count < _scripts.Count ? [.. Alone(_replies.Count), error.Reply] : Alone(_scripts.Count));
+        }
+    }
+
+    private static Reply Packed(IEnumerable<Reply> replies) => Reply.Array([.. replies.Select(static one => Reply.Bulk(one.Bytes))]);
 
     private static IEnumerable<Reply> Alone(int count) => Enumerable.Repeat(Reply.None, count);
 
@@ -69,15 +88,14 @@ internal sealed class ScriptPipeline(RedisClient client)
 
     private async ValueTask<Reply> AttemptAsync(KeyTransaction transaction)
     {
-        (var shared, long began, _isCommitting) = ((PrimaryTransaction)transaction, client.Node.Clock.GetTimestamp(), false);
+        (var shared, long began) = ((PrimaryTransaction)transaction, client.Node.Clock.GetTimestamp());
         _replies.Clear();
         do
         {
             _replies.Add(await Atomic.CallAsync(client, _scripts[_replies.Count]));
         }
         while (_replies.Count < _scripts.Count && _replies[^1].Bytes.Length <= OperationRunner.UncountedReplyBytesMax
-            && await TransactionGroups.HasRoomAsync(shared, client.Node.Clock.GetElapsedTime(began)));
-        (_isCommitting, _isObserved) = (true, shared.IsObserved);
-        return Reply.Ok;
+            && client.Node.Clock.GetElapsedTime(began) < RunTimeMax && shared.TryBeginPart());
+        return Packed(_replies);
     }
 }

@@ -20,6 +20,9 @@ internal abstract class KeyTransaction : IDisposable
     /// <summary>They run after the commit, in their order.</summary>
     public List<Func<ValueTask<Reply>>> Effects { get; } = [];
 
+    /// <summary>The reply of its body, once that has run.</summary>
+    public Reply Result { get; set; }
+
     /// <summary>The error that has ended the attempt, also if its caller has caught it.</summary>
     public RedisException? Failure { get; private set; }
 

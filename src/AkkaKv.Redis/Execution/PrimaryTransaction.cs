@@ -5,102 +5,57 @@ using AkkaKv.Serving;
 
 namespace AkkaKv.Redis.Execution;
 
-/// <summary>A transaction at the primaries of its keys. See ADR 99.</summary>
-/// <remarks>
-/// A script would pay a round trip for each command. So it gets copies of the small values that it holds, and runs their commands here.
-/// Those that have changed a copy run again at the primary, with the next step for that key or with the commit. Writes whose
-/// replies are not needed travel the same way.
-/// </remarks>
-/// <param name="declared">The first step takes all of them.</param>
-internal sealed class PrimaryTransaction(ICommandTransaction core, IReadOnlyCollection<EntryKey> declared, int valueBytesMax)
-    : KeyTransaction
+/// <summary>A transaction at the primaries of its keys. The core groups and commits it; see ADR 103.</summary>
+internal sealed class PrimaryTransaction(ICommandTransaction core, int valueBytesMax) : KeyTransaction
 {
-    private const int CopyBytesMax = TransactionSteps.CopyBytesMax;
-    private const int UnsentCommandsMax = 256;
-    private const int UnsentCommandBytesMax = 32 << 10;
-
-    // The primaries keep the changes in memory until the commit.
-    private const long WrittenBytesMax = 128 << 20;
-
     // A reply ends on an event loop. More work would delay its other clients.
     private const int InlineStepsMax = 64;
 
     // A primary looks up the members of such a set within some milliseconds.
     private const int SmallSetBytesMax = 256 << 10;
 
-    private readonly Dictionary<EntryKey, HeldKey> _keys = [];
-    private readonly HashSet<EntryKey> _used = [];
-
-    // The keys that no step has asked for yet.
-    private readonly List<HeldKey> _untaken = [];
-
-    // The keys with unsent writes, in the order of the first ones. Blocked clients are served in that order.
-    private readonly List<HeldKey> _unsent = [];
     private bool _hasBegun;
 
-    /// <summary>Its client chooses each command from the replies so far.</summary>
-    public bool CopiesValues { get; init; }
-
-    /// <summary>Its caller repeats it without deferred writes after a refusal, so that the client gets each error in its place.</summary>
-    public bool DefersWrites { get; init; }
-
     /// <summary>Gets the key of each command.</summary>
-    public HashSet<EntryKey>? KeyLog { get; set; }
+    public required HashSet<EntryKey> Used { get; init; }
 
-    /// <summary>It has the commands of an earlier transaction that shares its commit.</summary>
-    public bool IsShared { get; set; }
+    /// <inheritdoc cref="AttemptOptions.IsRepeated"/>
+    public required bool IsRepeated { get; init; }
 
-    public long WrittenBytes { get; private set; }
+    /// <summary>False when a listing could miss an earlier transaction, or wait for one behind the holds of this one.</summary>
+    /// <remarks>A repeated attempt gets a key only after the intent of its predecessor is applied.</remarks>
+    public bool MayList => !core.IsShared && (IsRepeated || !_hasBegun);
 
-    /// <inheritdoc cref="ICommandTransaction.IsObserved"/>
-    public bool IsObserved => core.IsObserved;
-
-    public override IEnumerable<EntryKey> Keys => _used;
+    public override IEnumerable<EntryKey> Keys => Used;
 
     /// <summary>Bounds a value that a command needs as a whole.</summary>
     private long WholeBytesMax => valueBytesMax + (7L << 20);
 
-    /// <summary>Takes the declared keys before the first command.</summary>
-    public async ValueTask BeginAsync()
+    /// <summary>Waits for its turn, and for the declared keys of a script.</summary>
+    /// <returns>The client's reply if another node has run the transaction, and else none.</returns>
+    public async ValueTask<Reply> BeginAsync()
     {
-        if (declared.Count > 0)
-            await SendAsync([]);
+        _hasBegun = true;
+        (ReadOnlyMemory<byte>? result, KvError? error) = await core.BeginAsync();
+        return error is null ? new Reply(result.GetValueOrDefault()) : throw RedisException.Of(error);
     }
 
-    /// <summary>Takes the keys of deferred writes. Only then does <see cref="IsObserved"/> cover them.</summary>
-    public async ValueTask TakeKeysAsync()
+    /// <inheritdoc cref="ICommandTransaction.TryBeginPart"/>
+    public bool TryBeginPart() => core.TryBeginPart();
+
+    public override ValueTask<Reply[]> RunAsync(IReadOnlyList<KeyStep> steps)
     {
-        if (_untaken.Count > 0)
-            await SendAsync([]);
+        _hasBegun |= steps.Count > 0;
+        return steps.Count == 0 ? new([]) : RepliesOfAsync(core.RunAsync(Admit(steps)));
     }
 
-    public override async ValueTask<Reply[]> RunAsync(IReadOnlyList<KeyStep> steps)
-    {
-        Admit(steps);
-        return RunOnCopies(steps) ? [.. steps.Select(RunOnCopy)] : await SendAsync(steps);
-    }
-
-    // A copy shows that a write changes nothing, which saves its intent.
-    public override bool TryDefer(IReadOnlyList<KeyStep> steps)
-    {
-        if (!DefersWrites || !_hasBegun || _untaken.Count + steps.Count > UnsentCommandsMax || !steps.All(MayWait) || RunOnCopies(steps))
-            return false;
-        Admit(steps);
-        foreach (KeyStep step in steps)
-        {
-            HeldKey key = HeldKeyOf(step.Key);
-            Postpone(key, step);
-            key.Dump = null;
-        }
-
-        return true;
-    }
+    public override bool TryDefer(IReadOnlyList<KeyStep> steps) => core.TryDefer(Admit(steps));
 
     public override async ValueTask<Reply[]> RunLastAsync(IReadOnlyList<KeyStep> steps)
     {
         if (_hasBegun || steps.Count == 0 || steps.Any(step => !SharesObject(step.Key, steps[0].Key)))
             return await RunAsync(steps);
-        return await RepliesOfAsync(core.ExecuteAsync([.. steps.Select(CommandOf)]));
+        return await RepliesOfAsync(core.ExecuteAsync(Admit(steps)));
     }
 
     public override async ValueTask<string[]> VersionsAsync(IReadOnlyList<EntryKey> keys, bool isLast)
@@ -134,98 +89,27 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, IReadOnlyColl
 
     public override async ValueTask CommitAsync()
     {
-        await TakeKeysAsync();
-        if (_hasBegun && await core.CommitAsync([.. _unsent.SelectMany(static key => key.Unsent)], [.. _used]) is { } error)
+        if (_hasBegun && await core.CommitAsync(Result.Bytes, hasEffects: Effects.Count > 0) is { } error)
             throw RedisException.Of(error);
     }
 
     public override void Dispose() => core.Dispose();
 
-    private static CommandStep CommandOf(KeyStep step) => new(step.Key, step.Request.Parts, step.Resp.IsThree);
-
     private static bool SharesObject(EntryKey one, EntryKey other) => one == other || (one.Bucket == other.Bucket
         && StrongNames.IsStrong(one.Bucket)
         && StrongNames.RegisterOf(one.Name.Span).SequenceEqual(StrongNames.RegisterOf(other.Name.Span)));
 
-    // The others depend on chance, or on how the value is stored.
-    private static bool RunsAlike(Request request) =>
-        request.Name is not ("spop" or "memory" or "hscan" or "sscan" or "zscan" or TransactionSteps.VersionName);
-
-    private bool MayWait(KeyStep step) =>
-        step.Request.Bytes <= UnsentCommandBytesMax && _keys.GetValueOrDefault(step.Key) is not { Unsent.Count: >= UnsentCommandsMax };
-
-    private bool RunOnCopies(IReadOnlyList<KeyStep> steps) => steps.Count <= InlineStepsMax
-        && steps.All(step => _keys.GetValueOrDefault(step.Key) is { Dump: not null } && MayWait(step) && RunsAlike(step.Request));
-
-    private Reply RunOnCopy(KeyStep step)
+    private CommandStep[] Admit(IReadOnlyList<KeyStep> steps)
     {
-        HeldKey key = _keys[step.Key];
-        KeyState copy = key.Copy ??= StateOf(key.Dump!.Value);
-        (StoredValue? before, copy.Resp) = (copy.Value, step.Resp);
-        Reply reply = KeyCommand.ByName[step.Request.Name].ApplyOrRefuse(copy, step.Request);
-        if (!ReferenceEquals(before, copy.Value))
-            Postpone(key, step);
-        return reply;
-    }
-
-    private void Postpone(HeldKey key, KeyStep write)
-    {
-        if (key.Unsent.Count == 0)
-            _unsent.Add(key);
-        key.Unsent.Add(CommandOf(write));
-    }
-
-    private HeldKey HeldKeyOf(EntryKey name)
-    {
-        if (!_keys.TryGetValue(name, out HeldKey? key))
-            _untaken.Add(key = _keys[name] = new HeldKey(name));
-        return key;
-    }
-
-    // One round has the unsent writes of its keys, then its steps, and then a request for a copy of each new key.
-    private async ValueTask<Reply[]> SendAsync(IReadOnlyList<KeyStep> steps)
-    {
-        HeldKey[] named = [.. steps.Select(static step => step.Key).Concat(_hasBegun ? [] : declared).Select(HeldKeyOf)];
-        HeldKey[] taken = [.. _untaken];
-        List<CommandStep> sent = [];
-        Array.ForEach(named, static key => key.Dump = null);
-        foreach (HeldKey key in IsObserved ? _unsent : taken.Concat(named))
+        CommandStep[] commands = Failure is null ? new CommandStep[steps.Count] : throw Failure;
+        for (int at = 0; at < commands.Length; at++)
         {
-            sent.AddRange(key.Unsent);
-            key.Unsent.Clear();
+            (EntryKey key, Request request, RespVersion resp) = steps[at];
+            commands[at] = new CommandStep(key, request.Parts, resp.IsThree) { Parsed = request };
+            Used.Add(key);
         }
 
-        (int first, _hasBegun) = (sent.Count, true);
-        _untaken.Clear();
-        _unsent.RemoveAll(static key => key.Unsent.Count == 0);
-        sent.AddRange(steps.Select(CommandOf));
-        foreach (HeldKey key in taken)
-            sent.Add(new CommandStep(key.Name, CopiesValues ? TransactionSteps.DumpRequest(key.Name.Name, CopyBytesMax).Parts : null));
-        Reply[] replies = await RepliesOfAsync(core.RunAsync(sent));
-        if (Array.FindIndex(replies, 0, first, static reply => reply.IsError) is >= 0 and var refused)
-            throw Fail(RedisException.Of(TransactionErrors.Refused(replies[refused].Text)));
-        for (int at = 0; at < taken.Length && CopiesValues; at++)
-        {
-            if (replies[first + steps.Count + at] is { IsNull: false, IsError: false } dump)
-                taken[at].Dump = dump;
-        }
-
-        return replies[first..(first + steps.Count)];
-    }
-
-    private void Admit(IReadOnlyList<KeyStep> steps)
-    {
-        foreach ((EntryKey key, Request request, _) in steps)
-        {
-            WrittenBytes += KeyCommand.ByName.GetValueOrDefault(request.Name) is { Writes: true } ? request.Bytes : 0;
-            _used.Add(key);
-            KeyLog?.Add(key);
-        }
-
-        if (WrittenBytes > WrittenBytesMax)
-            Fail(new RedisException($"ERR the writes of a transaction must have at most {WrittenBytesMax} bytes. Nothing was changed."));
-        if (Failure is { } failure)
-            throw failure;
+        return commands;
     }
 
     private async ValueTask<Reply[]> RepliesOfAsync(ValueTask<KvResult<ReadOnlyMemory<byte>[]>> call)
@@ -237,22 +121,5 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, IReadOnlyColl
         return Array.ConvertAll(replies, static bytes => new Reply(bytes));
     }
 
-    private KeyState StateOf(Reply dump)
-    {
-        (StoredValue? value, long now) = TransactionSteps.Load(dump);
-        return new KeyState(value, now, valueBytesMax) { IsOrdered = true, HasLargeStructures = true, Draw = Random.Shared.Next };
-    }
-
-    private sealed class HeldKey(EntryKey name)
-    {
-        public EntryKey Name => name;
-
-        /// <summary>Null when its commands must run at its primary.</summary>
-        public Reply? Dump { get; set; }
-
-        /// <summary>The first command decodes the dump, because many declared keys are never used.</summary>
-        public KeyState? Copy { get; set; }
-
-        public List<CommandStep> Unsent { get; } = [];
-    }
+    private KeyState StateOf(Reply dump) => TransactionSteps.StateOf(dump, valueBytesMax, Random.Shared.Next);
 }

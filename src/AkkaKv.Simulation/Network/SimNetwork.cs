@@ -7,6 +7,7 @@ using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Runs;
 using AkkaKv.Core.Topology;
+using AkkaKv.Core.Transactions;
 using AkkaKv.Simulation.World;
 using AkkaKv.Wire;
 using AkkaKv.Wire.Codec;
@@ -80,7 +81,7 @@ internal sealed class SimNetwork : INodeNetwork
         // A second copy of a forwarded write would be a second write: the host's contract guarantees at-most-once
         // delivery, and only these messages rely on it.
         if (_random.Chance(link.Duplicates)
-            && message is not (GatewayForwardedPutRequest or RegisterRequest or OrderRequest or BatchRequest))
+            && message is not (GatewayForwardedPutRequest or RegisterRequest or OrderRequest or BatchRequest or ProgramRequest))
             Carry(link, frame);
     }
 

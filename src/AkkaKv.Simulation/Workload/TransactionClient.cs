@@ -6,12 +6,13 @@ using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Workload;
 
-/// <summary>The only client that speaks the protocol of transactions. It draws one of the ways in which real clients use it.</summary>
+/// <summary>Speaks the protocol of transactions. It draws one of the ways in which real clients use it.</summary>
 internal sealed class TransactionClient(SimWorld world)
 {
     private const long PatienceTicks = 4 * TimeSpan.TicksPerSecond;
 
     private readonly RandomSource _random = world.Streams.Of("transaction-client");
+    private readonly ScriptHost _scripts = new(world);
 
     /// <summary>Runs the steps as one transaction, and gives them the replies that it gets.</summary>
     public void Run(SimNode node, BookingStep[] steps, RequestOptions options, Action<OperationOutcome, KvError?> done)
@@ -22,7 +23,9 @@ internal sealed class TransactionClient(SimWorld world)
             IsRepeated = _random.Chance(0.4),
         };
         Queue<(TransactionAction Action, BookingStep[] Steps)> plan = PlanOf(steps);
-        if (attempt.IsOptimistic || !_random.Chance(0.1))
+        if (!attempt.IsOptimistic && !Array.Exists(steps, static step => step.Account.Stored.IsStrong) && _random.Chance(0.6))
+            _scripts.Run(node, steps, attempt, done);
+        else if (attempt.IsOptimistic || !_random.Chance(0.1))
             Next(isFirst: true);
         else
             Block(node, attempt, new TransactionStep(steps[0].Account.Key, steps[0].Account.CommandOf("type")), Continue);

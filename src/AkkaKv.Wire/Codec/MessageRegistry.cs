@@ -38,6 +38,7 @@ internal static class MessageRegistry
             .. BatchMessages.All,
             .. AcceptMessages.All,
             .. TransactionMessages.All,
+            .. ProgramMessages.All,
             .. ElectionMessages.All,
             .. DetourMessages.All,
         ];

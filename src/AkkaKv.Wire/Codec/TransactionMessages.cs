@@ -46,8 +46,8 @@ internal static class TransactionMessages
 
     public static TransactionOperation FromProto(V1.TransactionOperation step, StoreKey key, NodeId sender)
     {
-        var verb = (TransactionVerb)Fields.IntOf(step.Verb, 0, (int)TransactionVerb.RemoveRecord, "a step of a transaction is known");
-        Fields.Require(verb >= TransactionVerb.OpenRecord == key.IsDecision, "only a decision record takes decisions", key);
+        var verb = (TransactionVerb)Fields.IntOf(step.Verb, 0, (int)TransactionVerb.Fence, "a step of a transaction is known");
+        Fields.Require(TransactionOperation.IsForRecords(verb) == key.IsDecision, "only a decision record takes decisions", key);
         Fields.Require(step.Keys.Count <= TransactionErrors.KeysMax, "a transaction has at most 10,000 keys", step.Keys.Count);
         return new(verb, FromProto(step.Id, sender))
         {

@@ -39,6 +39,20 @@ public sealed class SettledCopyTests
         Encoding.ASCII.GetString(Copy.RegisterOf(Strong).KeyOf(Strong.Name)!.Value.Payload.Span).ShouldBe(expected);
     }
 
+    [Theory]
+    [InlineData(true, "10ab")]
+    [InlineData(false, "10")]
+    public void A_staged_transaction_counts_only_with_all_its_intents(bool hasAll, string expected)
+    {
+        var other = StoreKey.Of("db0", "other"u8);
+        _backup[Ordinary] = Ordered.WithIntent(IntentOf(basis: [0]));
+        _backup[other] = hasAll ? _backup[Ordinary] : Ordered;
+        var staged = new DecisionRecord(Decision.Sequence, IsCommitted: false, 1, [Ordinary, other]) { Staged = new(1, 0) };
+        _backup[DecisionRecord.KeyOf(Decision.Record)] = Ordered.WithIntent(staged.Encode());
+
+        Encoding.ASCII.GetString(Copy.ObjectOf(Ordinary).Plain[0].Content.Payload.Span).ShouldBe(expected);
+    }
+
     [Fact]
     public void The_intent_of_a_newer_release_is_refused()
     {

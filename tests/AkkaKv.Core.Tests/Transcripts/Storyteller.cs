@@ -6,11 +6,13 @@ using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Ordering;
+using AkkaKv.Core.Tests.Transactions;
 
 namespace AkkaKv.Core.Tests.Transcripts;
 
@@ -26,12 +28,16 @@ namespace AkkaKv.Core.Tests.Transcripts;
 /// <c>ring EPOCH N,N,… [also=N,N,…] [on=N,N,…]</c> (adopts a ring of nodes, by number, on all or some nodes);
 /// <c>listen</c> (shows gossip too, from here on); <c>mute NODE</c> (loses its gossip, keeps its connections);
 /// <c>restart NODE</c> (its membership); <c>members NODE</c>; <c>decide NODE NAME VALUE</c> (a proposal; all nodes vote);
-/// <c>ordering NODES</c> (a cluster with ordered writes); <c>command NODE WORDS</c> (of Redis, on the key k).
+/// <c>ordering NODES</c> (a cluster with ordered writes); <c>command NODE WORDS</c> (of Redis, on the key k);
+/// <c>scripting NODES</c> (a cluster that has run a transaction, and shows only those); <c>script NODE COMMANDS</c>;
+/// <c>die NODE before VERB</c> (loses its messages from that step of a transaction on).
 /// </remarks>
 internal sealed class Storyteller
 {
     private TestWorld _world = new();
     private CausalContext? _context;
+    private TestPrograms? _programs;
+    private readonly TransactionText _transactions = new();
     private bool _listens;
     private readonly Dictionary<ulong, string> _requests = [];
     private ulong _nextRepair = 900_000;
@@ -65,12 +71,30 @@ internal sealed class Storyteller
         var said = new StringBuilder();
         foreach ((Address from, Address to, Message message) in _world.Trace)
         {
-            if ((MessageText.Of(message, to) ?? (_listens && !IsTwin(to) ? GossipText.Of(message, _world.Nodes) : null)) is { } words)
+            if (TextOf(message, to) is { } words)
                 said.Append($"{Sender(from, to),-18} → {Name(to),-18} {words}\n");
             Remember(message);
         }
 
         return said.ToString();
+    }
+
+    private string? TextOf(Message message, Address to) => _programs is not null
+        ? _transactions.Of(message) ?? (to.Role == ActorRole.Caller ? OrderText.Of(message) : null)
+        : MessageText.Of(message, to) ?? (_listens && !IsTwin(to) ? GossipText.Of(message, _world.Nodes) : null);
+
+    private void FoundForScripts(int nodes)
+    {
+        _programs = new TestPrograms(_world = OrderWorld.Of(nodes, formats: FormatLevels.Newest));
+        Array.ForEach(_world.Nodes, node => _programs.Run(node, "set k 0;set b 0"));
+        _world.Trace.Clear();
+    }
+
+    private void Die(NodeId node, TransactionVerb verb)
+    {
+        bool isDead = false;
+        _programs!.Delays = (from, to, message) => (from.Node == node || to.Node == node)
+            && (isDead |= message is GatewayOperationRequest { Operation: TransactionOperation step } && step.Verb == verb);
     }
 
     // The actors of all partitions receive the same messages; show only the gateway's.
@@ -85,6 +109,9 @@ internal sealed class Storyteller
             case "cluster": _world = new TestWorld(int.Parse(words[1], CultureInfo.InvariantCulture), reaping: ReapingOf(words)); break;
             case "ordering": _world = OrderWorld.Of(int.Parse(words[1], CultureInfo.InvariantCulture)); break;
             case "command": _world.Start(new NodeId(words[1]), OrderWorld.CommandOf(string.Join(' ', words[2..]))); break;
+            case "scripting": FoundForScripts(int.Parse(words[1], CultureInfo.InvariantCulture)); break;
+            case "script": _programs!.Start(new NodeId(words[1]), string.Join(' ', words[2..])); break;
+            case "die": Die(new NodeId(words[1]), Enum.Parse<TransactionVerb>(words[3])); break;
             case "put": Put(words); break;
             case "get": Ask(words[1], caller => new GatewayGetRequest(KeyOf(words[2]), OptionsOf(words), caller)); break;
             case "delete": Ask(words[1], caller =>

@@ -6,6 +6,7 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Transactions;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Running;
 using AkkaKv.Simulation.World;
@@ -22,19 +23,28 @@ internal static class TransactionMutants
         Of("discards abandoned intents", TransactionChecker.Serial, Rewriting(static step =>
             step is { Verb: TransactionVerb.Apply, Id.BeganTicks: 0 } ? step with { Verb = TransactionVerb.Discard } : step)),
         Of("settles without recording the abort", TransactionChecker.Serial, Rewriting(static step =>
-            step.Verb == TransactionVerb.DecideAbort ? step with { Decision = step.Decision with { Sequence = 0 } } : step, stallsAt: TransactionVerb.DecideCommit)),
+            step.Verb == TransactionVerb.DecideAbort ? step with { Decision = step.Decision with { Sequence = 0 } } : step, stallsAt: TransactionVerb.Stage)),
         Of("does not validate a read without holds", TransactionChecker.Serial, Rewriting(static step =>
             step.Verb == TransactionVerb.Validate ? step with { Verb = TransactionVerb.Release } : step)),
         Of("does not confirm the keys that it has only read", TransactionChecker.Serial, Rewriting(static step =>
             step.Verb is TransactionVerb.Confirm or TransactionVerb.ConfirmAndRelease ? step with { Verb = TransactionVerb.Release } : step, stallsAt: TransactionVerb.Hold)),
         WithTrustingSuccessors(Of("commits on the changes of an aborted predecessor", TransactionChecker.Serial, () => new RefusesDecisions())),
+        Of("takes an intent after its recovery", TransactionChecker.Serial, () => new RecoversEarly(), ActorRole.Transactions),
+        Of("commits a staged transaction that lacks an intent", TransactionChecker.Serial, Rewriting(static step =>
+            step.Verb == TransactionVerb.AbortStaged ? step with { Verb = TransactionVerb.DecideCommit } : step, stallsAt: TransactionVerb.Prepare)),
+        Of("aborts a staged transaction that has all its intents", TransactionChecker.Serial, Rewriting(static step =>
+            step.Verb == TransactionVerb.DecideAbort ? step with { Verb = TransactionVerb.AbortStaged } : step, stallsAt: TransactionVerb.DecideCommit)),
+        Of("allows write skew", TransactionChecker.Serial, Rewriting(static step =>
+            step.Verb == TransactionVerb.Confirm ? step with { Verb = TransactionVerb.Release } : step, stallsAt: TransactionVerb.Confirm)),
+        Of("replies before the commit of its predecessor", TransactionChecker.Serial, () => new RefusesDecisions(repliesEarly: true)),
+        Of("forgets its consent", TransactionChecker.Serial, () => new ChangesInput(ConsentBlindly), ActorRole.Transactions),
         Of("never settles", TransferWorkload.Unblocked, Dropping<IntentAbandoned>, ActorRole.Transactions),
         Of("never sweeps", TransferWorkload.Swept, Dropping<IntentDue>, ActorRole.Transactions),
-        Of("reads past an intent", TransferWorkload.Whole, () => new ChangesInput(AnswerAtOnce), ActorRole.Transactions, static _ => new LosesApplies()),
+        Of("reads past an intent", TransferWorkload.Whole, () => new ReadsPastIntents(), ActorRole.Transactions),
     ];
 
-    private static Mutant Of(string name, string promise, Func<Mutation> make, ActorRole role = ActorRole.Gateway, Func<Actor, Mutation?>? ofSpawned = null) =>
-        new($"transfers: {name}", promise, Mutant.Changing(role, make, ofSpawned) with { Shape = static shape => shape with { Replicas = 3 } })
+    private static Mutant Of(string name, string promise, Func<Mutation> make, ActorRole role = ActorRole.Gateway) =>
+        new($"transfers: {name}", promise, Mutant.Changing(role, make) with { Shape = static shape => shape with { Replicas = 3 } })
         {
             Changes = Occurrence.Never,
             Scenario = options => options with { Transfers = true, Roomy = true, NoRestore = true, Expiry = promise == TransferWorkload.Swept, Operations = 20, Ids = Occurrence.Never },
@@ -54,11 +64,36 @@ internal static class TransactionMutants
 
     private static ChangesInput Dropping<T>() => new(static (_, message) => message is T ? null : message);
 
-    private static Message? AnswerAtOnce(IActorContext context, Message message)
+    // The loss of a response alone breaks no promise.
+    private static Message? ConsentBlindly(IActorContext context, Message message)
     {
-        if (message is not SettleRequest read)
+        if (message is not ConsentRequest consent)
+            return message is ProgramResponse && context.Random.Next(2) == 0 ? null : message;
+        context.Send(consent.ReplyTo, new ConsentResponse(consent.Ticket, consent.Group, IsGiven: true));
+        return null;
+    }
+}
+
+/// <summary>Has staged transactions recovered while an intent is late, which alone breaks no promise. Its fences leave the holds.</summary>
+internal sealed class RecoversEarly : Mutation
+{
+    public override Message? In(IActorContext context, Message message)
+    {
+        if (message is not GatewayOperationRequest late)
             return message;
-        context.Send(read.ReplyTo, new SettleResponse(Error: null));
+        context.Send(context.Self with { Role = ActorRole.Gateway }, late);
+        return null;
+    }
+
+    public override Message? Out(IActorContext context, Address to, Message message)
+    {
+        if (message is not GatewayOperationRequest { Operation: TransactionOperation step } request)
+            return message;
+        if (step.Verb == TransactionVerb.Stage)
+            context.StartTimer(TimeSpan.FromMilliseconds(30), new IntentAbandoned(step.Keys[0], step.Decision));
+        if (step.Verb != TransactionVerb.Prepare || context.Random.Next(2) == 0)
+            return step.Verb == TransactionVerb.Fence ? request with { Operation = step with { Version = 0 } } : message;
+        context.StartTimer(TimeSpan.FromMilliseconds(150), message);
         return null;
     }
 }
@@ -71,7 +106,7 @@ internal sealed class SkipsDecision : Mutation
         if (message is not GatewayOperationRequest { Operation: TransactionOperation { Verb: TransactionVerb.DecideCommit } step } request)
             return message;
         var record = new DecisionRecord(step.Decision.Sequence, IsCommitted: true, 0, []);
-        context.Send(request.ReplyTo, new GatewayOperationResponse(new OperationResult(TransactionCodec.Encode(new([new(record.Encode())])))));
+        context.Send(request.ReplyTo, new GatewayOperationResponse(new OperationResult(TransactionCodec.Encode(new([new(record.Encode())])))) { Ticket = request.Ticket });
         return null;
     }
 }
@@ -91,12 +126,20 @@ internal sealed class RewritesSteps(Func<TransactionOperation, TransactionOperat
     }
 }
 
-/// <summary>Leaves committed intents for readers to meet. That alone breaks no promise.</summary>
-internal sealed class LosesApplies : Mutation
+/// <summary>Leaves committed intents for readers to meet, and tells those that they are settled.</summary>
+internal sealed class ReadsPastIntents : Mutation
 {
+    public override Message? In(IActorContext context, Message message)
+    {
+        if (message is not SettleRequest read)
+            return message;
+        context.Send(read.ReplyTo, new SettleResponse(Error: null));
+        return null;
+    }
+
     public override Message? Out(IActorContext context, Address to, Message message) =>
-        message is GatewayOperationRequest { Operation: TransactionOperation { Verb: TransactionVerb.Apply, Id.BeganTicks: > 0 } } && context.Random.Next(2) == 0
-            ? null
+        message is GatewayOperationRequest { Operation: TransactionOperation { Verb: TransactionVerb.Apply, Id.BeganTicks: > 0 } } apply && context.Random.Next(4) > 0
+            ? apply with { Options = apply.Options with { W = int.MaxValue } }
             : message;
 }
 
@@ -110,8 +153,8 @@ internal sealed class TrustsPredecessors(Actor order) : Actor
         order.Receive(context, message);
         foreach (object gate in ((IDictionary)Field(order, "_sequencer", "<Holds>k__BackingField", "_gates")!).Values)
         {
-            if (Field(gate, "_successor", "_startVersion") is StrongBox<ulong?> expected)
-                expected.Value ??= ((StrongBox<ulong?>)Field(gate, "_hold", "_startVersion")!).Value;
+            if (Field(gate, "_successor", "<Draft>k__BackingField", "_startVersion") is StrongBox<ulong?> expected)
+                expected.Value ??= ((StrongBox<ulong?>)Field(gate, "_hold", "<Draft>k__BackingField", "_startVersion")!).Value;
         }
     }
 
@@ -120,11 +163,14 @@ internal sealed class TrustsPredecessors(Actor order) : Actor
 }
 
 /// <summary>Refuses some commits late, so that successors see their changes. That alone breaks no promise.</summary>
-internal sealed class RefusesDecisions : Mutation
+internal sealed class RefusesDecisions(bool repliesEarly = false) : Mutation
 {
     public override Message? In(IActorContext context, Message message)
     {
-        if (message is not GatewayOperationRequest { Operation: TransactionOperation { Verb: TransactionVerb.DecideCommit } step } request
+        // A reader's confirmation is the step that waits for its predecessor.
+        if (repliesEarly && message is GatewayOperationRequest { Operation: TransactionOperation { Verb: TransactionVerb.ConfirmAndRelease } read } confirm)
+            return confirm with { Operation = read with { Verb = TransactionVerb.Release } };
+        if (message is not GatewayOperationRequest { Operation: TransactionOperation { Verb: TransactionVerb.Stage } step } request
             || context.Random.Next(2) == 0)
             return message;
         context.StartTimer(TimeSpan.FromMilliseconds(50), request with { Operation = step with { Verb = TransactionVerb.DecideAbort, Keys = [] } });

@@ -30,6 +30,7 @@ internal static class NodeLocal
     public static readonly HashSet<Type> Messages =
     [
         typeof(StoreReadRequest), typeof(StoreReadResponse), typeof(StoreWriteRequest), typeof(StoreWriteResponse), typeof(StoreReserveDotsRequest), typeof(StoreReserveDotsResponse),
+        typeof(NextProgramsRequest), typeof(NextProgramsResponse), typeof(ProgramEnded),
         typeof(TransactionRequest), typeof(TransactionResponse), typeof(TransactionAborted), typeof(IntentAbandoned), typeof(IntentDue), typeof(SettleRequest), typeof(SettleResponse),
         typeof(StoreRemoveRequest), typeof(StoreScanRequest), typeof(StoreScanResponse),
         typeof(HintsStatusRequest), typeof(HintsStatusResponse), typeof(ReapStatusRequest), typeof(ReapStatusResponse), typeof(ReplicaForgetRequest), typeof(ReplicaForgetResponse),

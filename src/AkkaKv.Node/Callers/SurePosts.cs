@@ -1,0 +1,17 @@
+using AkkaKv.Core.Kernel;
+
+namespace AkkaKv.Node.Callers;
+
+/// <summary>Sends the messages that a full inbox must not drop.</summary>
+internal static class SurePosts
+{
+    /// <summary>Ends when the actor's inbox has the message, or the node has stopped.</summary>
+    public static async Task PostAsync(this INodeRuntime runtime, Address to, Message message)
+    {
+        while (!runtime.TryPost(to, message) && !runtime.Stopped.IsCompleted)
+            await PauseAsync();
+    }
+
+    /// <summary>Gives a full inbox time to empty.</summary>
+    public static Task PauseAsync() => Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System);
+}

@@ -1,0 +1,107 @@
+using System.Buffers;
+using System.Buffers.Text;
+using System.Net;
+using System.Text;
+using AkkaKv.Api.Security;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Redis.Clients;
+using AkkaKv.Redis.Execution;
+
+namespace AkkaKv.Redis.Commands;
+
+/// <summary>The numbers travel between nodes.</summary>
+internal enum ProgramKind : byte
+{
+    /// <summary>A script, or a command with several keys.</summary>
+    Command = 1,
+
+    /// <summary>Consecutive scripts of a pipeline.</summary>
+    Scripts = 2,
+
+    /// <summary>The keys of an EXEC, and then its commands.</summary>
+    Exec = 3,
+}
+
+/// <summary>Encodes a transaction with the state of its connection, for the node that runs it. See ADR 103.</summary>
+/// <remarks>
+/// A program is its kind, its database and its version of RESP in a byte each, a flag for a login, and then requests in RESP. With a login,
+/// the first has the user, the client's address, and the permissions, bucket and prefix of each grant.
+/// </remarks>
+internal static class ProgramCodec
+{
+    /// <summary>A transaction with a larger program or result runs on its client's node, which has reserved memory for it.</summary>
+    public const int BytesMax = 256 << 10;
+
+    private const int HeadBytes = 4;
+    private const int LineBytesMax = 16;
+
+    /// <returns>Empty when it is too large, or when the client has no user any more.</returns>
+    public static ReadOnlyMemory<byte> Encode(RedisClient client, ProgramKind kind, IReadOnlyList<Request> requests)
+    {
+        long bytes = requests.Sum(static request => request.Bytes);
+        if (bytes > BytesMax || client.Login.Principal is not { } user)
+            return default;
+        var output = new ArrayBufferWriter<byte>((int)bytes);
+        output.Write([(byte)kind, (byte)client.Database, (byte)(client.Resp.IsThree ? 3 : 2), (byte)(client.Login.IsRequired ? 1 : 0)]);
+        if (client.Login.IsRequired)
+            Write(output, LoginOf(user, client.Login.Source.Address));
+        foreach (Request request in requests)
+            Write(output, request);
+        return output.WrittenMemory;
+    }
+
+    /// <summary>Gives a client without a connection the state of the program's own.</summary>
+    /// <returns>Null when this node cannot check its permissions as its origin would.</returns>
+    /// <exception cref="RedisException">The program is malformed.</exception>
+    public static (ProgramKind Kind, IReadOnlyList<Request> Requests)? Decode(ReadOnlyMemory<byte> body, RedisClient client)
+    {
+        if (body.Span is not [var kind, var database, var resp, var hasLogin, _, ..] || hasLogin == 1 != client.Login.IsRequired)
+            return null;
+        IReadOnlyList<Request> requests = RequestParser.ReadAll(body[HeadBytes..]);
+        (client.Database, client.Resp) = (RedisClient.DatabaseOf(database), new RespVersion(resp == 3));
+        if (!client.Login.IsRequired)
+            return ((ProgramKind)kind, requests);
+        byte[][] login = requests[0].Parts;
+        Grant[] grants = [.. login.Skip(2).Chunk(3).Select(static one =>
+            new Grant((Permissions)new Request(one).Integer(0), TextOrNull(one[1]), Encoding.UTF8.GetString(one[2])))];
+        client.Login.ActFor(new Principal(Encoding.UTF8.GetString(login[0]), grants), login[1] is [] ? null : new IPAddress(login[1]));
+        return ((ProgramKind)kind, [.. requests.Skip(1)]);
+    }
+
+    /// <summary>The bucket, the name and the watched version of each key.</summary>
+    public static Request RequestOf(IEnumerable<UsedKey> keys) => Request.Of(
+        "keys", [.. keys.SelectMany(static used => new[] { Bytes(used.Key.Bucket), used.Key.Name.ToArray(), Bytes(used.Watched) })]);
+
+    public static UsedKey[] KeysOf(Request request) => [.. request.Parts.Skip(1).Chunk(3)
+        .Select(static one => new UsedKey(new(Encoding.UTF8.GetString(one[0]), one[1]), TextOrNull(one[2])))];
+
+    private static Request LoginOf(Principal user, IPAddress? address) => new(
+    [
+        Bytes(user.Name), address?.GetAddressBytes() ?? [],
+        .. user.Grants.SelectMany(static one => new[] { Request.Digits((int)one.Permissions), Bytes(one.Bucket), Bytes(one.Prefix) }),
+    ]);
+
+    private static byte[] Bytes(string? text) => Encoding.UTF8.GetBytes(text ?? "");
+
+    private static string? TextOrNull(byte[] bytes) => bytes is [] ? null : Encoding.UTF8.GetString(bytes);
+
+    private static void Write(ArrayBufferWriter<byte> output, Request request)
+    {
+        WriteLine(output, '*', request.Count);
+        foreach (byte[] part in request.Parts)
+        {
+            WriteLine(output, '$', part.Length);
+            output.Write(part);
+            output.Write("\r\n"u8);
+        }
+    }
+
+    private static void WriteLine(ArrayBufferWriter<byte> output, char type, int number)
+    {
+        Span<byte> line = output.GetSpan(LineBytesMax);
+        line[0] = (byte)type;
+        _ = Utf8Formatter.TryFormat(number, line[1..], out int digits);
+        "\r\n"u8.CopyTo(line[(1 + digits)..]);
+        output.Advance(digits + 3);
+    }
+}
