@@ -36,6 +36,9 @@ internal sealed record AttemptOptions(RequestOptions Options, DateTimeOffset Beg
     /// <summary>What the facade of another node needs to run it; empty when it must run here.</summary>
     public ReadOnlyMemory<byte> Program { get; init; }
 
+    /// <summary>Its program may write, and names one key. It saves a round trip, and its outcome is unknown if its primary dies.</summary>
+    public bool WritesOneKey { get; init; }
+
     /// <summary>The node's handle of a <see cref="ForwardedProgram"/>; null for a client of this node.</summary>
     public object? Origin { get; init; }
 }

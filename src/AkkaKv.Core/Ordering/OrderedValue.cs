@@ -115,6 +115,10 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
             : [store];
     }
 
+    private static bool AsksForVersion(CommandOperation command) => command.Request.Name == TransactionSteps.VersionName;
+
+    private OperationResult WatchedVersion() => new(Reply.Status($"{Version:x}{StructuredValue.HasAnyValue(Set, NowMillis)}").Bytes);
+
     private OrderedValue WithIntent(ReadOnlyMemory<byte> intent, Dot ballot)
     {
         var tombstone = new ValueContent(default, null, NowMillis, IsTombstone: true) { Yields = true };
@@ -136,14 +140,18 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
     {
         if (commands.Count == 0)
             return this;
-        List<OrderRequest> requests = [.. commands.Select(command => Origin with { Operation = command })];
+        var requests = new List<OrderRequest>(commands.Count);
         OperationBatch batch = new OperationBatch().Begin(View, Election, Set, NowMillis);
-        while (batch.Results.Count < requests.Count)
+        while (batch.Results.Count < commands.Count)
         {
             if (batch.WorkBytes > WorkBytesMax && !isReplay)
                 return TransactionErrors.TooMuchWork();
-            if (commands[batch.Results.Count].Request.Name == TransactionSteps.VersionName)
-                batch.Results.Add(new OperationResult(Reply.Status($"{Version:x}{StructuredValue.HasAnyValue(Set, NowMillis)}").Bytes));
+
+            // The version for a WATCH must show the commands before it, which may be those of another member of its group.
+            while (requests.Count < commands.Count && (requests.Count == batch.Results.Count || !AsksForVersion(commands[requests.Count])))
+                requests.Add(Origin with { Operation = commands[requests.Count] });
+            if (AsksForVersion(commands[batch.Results.Count]))
+                batch.Results.Add((this with { Set = batch.Set }).WatchedVersion());
             else
                 batch.RunNext(context, requests);
             if (batch.Refusal is { } refusal && !isReplay)

@@ -16,6 +16,7 @@ internal sealed class GroupQueues(KeyCalls calls, DecisionRecords records)
 
     private readonly Dictionary<ulong, GroupMember> _members = [];
     private readonly SortedDictionary<ulong, CommitGroup> _groups = [];
+    private readonly Queue<CommitGroup> _starting = new();
 
     // By the declared keys of the groups that have no outcome yet.
     private readonly Dictionary<EntryKey, CommitGroup> _byKey = [];
@@ -110,6 +111,12 @@ internal sealed class GroupQueues(KeyCalls calls, DecisionRecords records)
         }
 
         _groups.Add(first.Number, group);
-        group.Start(context);
+
+        // A group may end within its start, as for an invalid key. A long queue of such groups must not deepen the stack.
+        _starting.Enqueue(group);
+        if (_starting.Count > 1)
+            return;
+        for (; _starting.TryPeek(out CommitGroup? next); _starting.Dequeue())
+            next.Start(context);
     }
 }

@@ -23,7 +23,7 @@ internal sealed class NodeTransaction(
         Keys = options.Keys,
         Style = options.IsInteractive ? TransactionStyle.Interactive : options.IsBlind ? TransactionStyle.Blind : TransactionStyle.Listed,
         MayShare = options.MayShare,
-        Program = options.Program.IsEmpty ? null : new TransactionProgram(options.Program, HasOneKey: options.Keys.Count == 1),
+        Program = options.Program.IsEmpty ? null : new TransactionProgram(options.Program, options.WritesOneKey),
         Origin = (ProgramRequest?)options.Origin,
     };
 

@@ -161,6 +161,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
             Keys = [.. _keys],
             IsInteractive = IsScript,
             IsBlind = IsBlind,
+            WritesOneKey = _keys.Count == 1 && Program?.Requests.All(ScriptCommands.MayWriteOneKey) is true,
             MayShare = _isGrouped,
             Program = _isGrouped && _options.Origin is null && _forwards++ < ForwardsMax && Program is var (kind, requests)
                 ? ProgramCodec.Encode(client, kind, requests)

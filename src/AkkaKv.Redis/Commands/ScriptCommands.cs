@@ -21,6 +21,8 @@ internal static class ScriptCommands
     public static async ValueTask<EntryKey[]> LikelyKeysAsync(RedisClient client, Request request) =>
         [.. LikelyKeysOf(client, await ScriptOfAsync(client.Node.Scripts, request), KeysOf(request))];
 
+    public static bool MayWriteOneKey(Request request) => request is { Name: "eval" or "evalsha", Parts: [_, _, [(byte)'1'], ..] };
+
     private static NodeCommand Of(string name) => new(name, -3, EvaluateAsync) { FindKeys = KeysOf, JoinsTransaction = true };
 
     private static byte[][] KeysOf(Request request) => request.Integer(2) switch

@@ -24,6 +24,7 @@ public sealed class SecureRedisTests(ITestOutputHelper output)
             await using ConnectionMultiplexer first = await ConnectAsync(port, authority, "resp2");
             await using ConnectionMultiplexer second = await ConnectAsync(port, authority, "resp3");
             await UseStackExchangeAsync(first, second);
+            await UseScriptsAsync(cluster.Nodes[0].ClientPort(), authority);
             await RedisClientTests.RunScriptAsync("secure.js", $"{port}", authority, Password);
             await UseCommandLineAsync(port, authority, cluster.Certificates().IssueClient("shop"));
 
@@ -60,6 +61,18 @@ public sealed class SecureRedisTests(ITestOutputHelper output)
         ChannelMessageQueue messages = await first.GetSubscriber().SubscribeAsync(RedisChannel.Literal("cart:news"));
         await second.GetSubscriber().PublishAsync(RedisChannel.Literal("cart:news"), "sale");
         (await messages.ReadAsync().AsTask().WaitAsync(Wait.Long)).Message.ToString().ShouldBe("sale");
+    }
+
+    // After its first run this node knows the primary, and the script runs there.
+    private static async Task UseScriptsAsync(int port, string authority)
+    {
+        await using ConnectionMultiplexer redis = await ConnectAsync(port, authority, "resp2");
+        for (int count = 1; count <= 3; count++)
+        {
+            RedisResult both = await redis.GetDatabase().ScriptEvaluateAsync(
+                "return {redis.call('incr', KEYS[1]), redis.pcall('strlen', 'other').err}", ["cart:runs"]);
+            ((int)both[0], $"{both[1]}"[..6]).ShouldBe((count, "NOPERM"));
+        }
     }
 
     private static async Task UseCommandLineAsync(int port, string authority, string certificate)

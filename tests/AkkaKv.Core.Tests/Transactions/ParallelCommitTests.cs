@@ -168,6 +168,19 @@ public sealed class ParallelCommitTests
         _programs.Changes[0].Receipt!.Context.ShouldBe(_world.Get(Other, OrderWorld.Key).Value.Context);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(63)]
+    public void A_WATCH_sees_the_unsent_writes_of_its_group(int writes)
+    {
+        string watched = _programs.Run(Primary, "kv.version k");
+
+        string found = _programs.Run(Primary, string.Concat(Enumerable.Repeat("!incr k;", writes)) + "kv.version k");
+
+        found.ShouldNotBe(watched);
+        found.ShouldBe(_programs.Run(Primary, "kv.version k"));
+    }
+
     [Fact]
     public void A_staged_record_keeps_its_bytes()
     {
