@@ -49,9 +49,8 @@ internal static class AccessRules
         {
             if (!value.Run(context, commands, results).TryGetValue(out HeldValue? after, out KvError? error))
                 return error;
-            return results.Sum(static result => (long)result.Reply.Length) > bytesMax
-                ? TransactionErrors.TooLarge(bytesMax)
-                : new AccessResult(after, new TransactionReply(results, value.WriteVersion) { Generation = value.Key.Generation });
+            var reply = new TransactionReply(results, value.WriteVersion) { Generation = value.Key.Generation };
+            return reply.Bytes > bytesMax ? TransactionErrors.TooLarge(bytesMax) : new AccessResult(after, reply);
         }
         catch (PageUnavailableException failure)
         {

@@ -9,7 +9,7 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
 {
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(50);
 
-    private readonly SortedDictionary<StoreKey, KeyGate> _gates = new(Comparer<StoreKey>.Create(StoreKey.CompareByHash));
+    private readonly OrderedDictionary<StoreKey, KeyGate> _gates = [];
     private readonly Queue<KeyGate> _due = new();
     private bool _isTicking;
 
@@ -37,8 +37,8 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
     /// <summary>Sends the response to a request, after the blocked clients that it may have woken are served.</summary>
     public void Respond(IActorContext context, StoreKey key, Address to, Message response)
     {
-        if (Has(key))
-            _gates[key].Respond(context, to, response);
+        if (_gates.TryGetValue(key, out KeyGate? gate))
+            gate.Respond(context, to, response);
         else
             context.Send(to, response);
     }

@@ -11,10 +11,11 @@ public static class TransactionCodec
 
     public static ReadOnlyMemory<byte> Encode(TransactionReply reply)
     {
-        var output = new ByteWriter(16 + reply.Results.Sum(static result => 6 + result.Reply.Length));
+        var output = new ByteWriter(16 + (6 * reply.Results.Count) + (int)reply.Bytes);
         output.VarInt((ulong)reply.Results.Count);
-        foreach (CommandResult result in reply.Results)
+        for (int at = 0; at < reply.Results.Count; at++)
         {
+            CommandResult result = reply.Results[at];
             output.Block(result.Reply.Span);
             output.VarInt((ulong)Array.IndexOf(Changes, result.Change));
         }

@@ -146,4 +146,16 @@ public sealed record TransactionReply(IReadOnlyList<CommandResult> Results, ulon
 
     /// <summary>After serving: the keys to which the woken clients have moved elements.</summary>
     public IReadOnlyList<StoreKey> Targets { get; init; } = [];
+
+    /// <summary>Of all replies.</summary>
+    internal long Bytes
+    {
+        get
+        {
+            long bytes = 0;
+            for (int at = 0; at < Results.Count; at++)
+                bytes += Results[at].Reply.Length;
+            return bytes;
+        }
+    }
 }

@@ -50,8 +50,24 @@ internal sealed class Sequencer(PartitionView view, Election election)
     /// <summary>Lets an operation run that has passed the <see cref="Holds"/>.</summary>
     public void Submit(IActorContext context, OrderRequest request)
     {
+        if (request.Operation is KeyAccess { Mode: AccessMode.OwnCopy } read && TryReadAtOnce(context, request, read))
+            return;
         if (Enqueue(context, request, hasPassed: true) is { } queue && request.Operation is not KeyAccess { IsFollowed: true })
             Continue(context, queue);
+    }
+
+    // A later step confirms such a read. So a script that takes one key after the other need not wait until each idle term is confirmed.
+    private bool TryReadAtOnce(IActorContext context, OrderRequest request, KeyAccess read)
+    {
+        if (!Leads(request.Term) || view.OwnRank < 0 || context.Now >= request.Deadline || view.Loop.ByKey.ContainsKey(request.Key)
+            || view.Acceptor.Peek(context, request.Key, election.Term, view.Ring.Epoch) is not { IsPaged: false } own
+            || election.IsBehind(OrderBallot.LatestOf(own.Seen)) || !own.Seen.HasRoomFor(OrderBallot.Writer, VersionVector.WritersMax))
+            return false;
+        long now = context.ClusterNow.ToUnixTimeMilliseconds();
+        var value = new OrderedValue(view, election, request, own) { Key = request.Key, NowMillis = now };
+        KvResult<AccessResult> done = read.Run(context, value);
+        read.End(context, done.Error ?? (KvResult<OperationResult>)new OperationResult(TransactionCodec.Encode(done.Value.Reply)));
+        return true;
     }
 
     private KeyQueue? Enqueue(IActorContext context, OrderRequest request, bool hasPassed = false)

@@ -237,7 +237,7 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
     private void OnReply(IActorContext context, Participant participant, KvResult<TransactionReply> result)
     {
         participant.Reply = result.ValueOrDefault;
-        _replyBytes += BytesOf(participant.Reply);
+        _replyBytes += participant.Reply?.Bytes ?? 0;
         _hasBlockedClients |= participant.Reply is { HasBlockedClients: true };
         if (result.Error is { } error)
             Abort(context, error);
@@ -256,14 +256,12 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
         ? !attempt.IsOptimistic || reply.Version == participant.Version
         : _generations.TryAdd(participant.Name.Bucket, reply.Generation) || _generations[participant.Name.Bucket] == reply.Generation;
 
-    private static long BytesOf(TransactionReply? reply) => reply?.Results.Sum(static result => result.Reply.Length) ?? 0;
-
     private void YieldIfWanted(IActorContext context, Participant participant)
     {
         if (participant is not { IsWanted: true, IsRead: false, Reply: { } unseen })
             return;
         (participant.IsWanted, participant.Reply) = (false, null);
-        (_missing, _replyBytes) = (_missing + 1, _replyBytes - BytesOf(unseen));
+        (_missing, _replyBytes) = (_missing + 1, _replyBytes - unseen.Bytes);
         Ask(context, participant, next: null);
     }
 
