@@ -34,8 +34,12 @@ internal static class TransactionMutants
             step.Verb == TransactionVerb.AbortStaged ? step with { Verb = TransactionVerb.DecideCommit } : step, stallsAt: TransactionVerb.Prepare)),
         Of("aborts a staged transaction that has all its intents", TransactionChecker.Serial, Rewriting(static step =>
             step.Verb == TransactionVerb.DecideAbort ? step with { Verb = TransactionVerb.AbortStaged } : step, stallsAt: TransactionVerb.DecideCommit)),
-        Of("allows write skew", TransactionChecker.Serial, Rewriting(static step =>
-            step.Verb == TransactionVerb.Confirm ? step with { Verb = TransactionVerb.Release } : step, stallsAt: TransactionVerb.Confirm)),
+        Of("allows write skew", TransactionChecker.Serial, Rewriting(static step => step switch
+        {
+            { Verb: TransactionVerb.Hold, Commands: [{ IsRead: true }] } => step with { Verb = TransactionVerb.Peek },
+            { Verb: TransactionVerb.Confirm } => step with { Verb = TransactionVerb.Release },
+            _ => step,
+        })),
         Of("replies before the commit of its predecessor", TransactionChecker.Serial, () => new RefusesDecisions(repliesEarly: true)),
         Of("forgets its consent", TransactionChecker.Serial, () => new ChangesInput(ConsentBlindly), ActorRole.Transactions),
         Of("never settles", TransferWorkload.Unblocked, Dropping<IntentAbandoned>, ActorRole.Transactions),
@@ -138,7 +142,7 @@ internal sealed class ReadsPastIntents : Mutation
     }
 
     public override Message? Out(IActorContext context, Address to, Message message) =>
-        message is GatewayOperationRequest { Operation: TransactionOperation { Verb: TransactionVerb.Apply, Id.BeganTicks: > 0 } } apply && context.Random.Next(4) > 0
+        message is GatewayOperationRequest { Operation: TransactionOperation { Verb: TransactionVerb.Apply, Id.BeganTicks: > 0 } } apply && apply.Hashed!.Hash % 2 == 0 && context.Random.Next(20) > 0
             ? apply with { Options = apply.Options with { W = int.MaxValue } }
             : message;
 }
