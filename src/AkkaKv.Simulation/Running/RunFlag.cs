@@ -41,6 +41,8 @@ internal sealed record RunFlag(
             "Clients send several reads and writes at once."),
         new("--memory", 0.1, NeedsOrder: false, run => run.Memory, (run, on) => run with { Memory = on },
             "Nodes reach the limit of their memory."),
+        new("--founded", 0.85, NeedsOrder: false, run => run.Founded, (run, on) => run with { Founded = on },
+            "The faults wait until the new cluster has reached its format level."),
         new("--roomy", 0.6, NeedsOrder: false, run => run.Roomy, (run, on) => run with { Roomy = on },
             "No queue is so short that it refuses requests without a fault."),
         new("--no-restore", 0.85, NeedsOrder: false, run => run.NoRestore, (run, on) => run with { NoRestore = on },

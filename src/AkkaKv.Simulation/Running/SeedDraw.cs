@@ -55,7 +55,7 @@ internal sealed record SeedDraw
         return run with
         {
             Resize = Given.Resize || (run.Resize && Given.Changes != Occurrence.Never),
-            Operations = run.Transfers || run.Ordered ? streams.Of("draw-operations").Of(20, 100, 200) : Given.Operations,
+            Operations = run.Transfers || run.Ordered ? streams.Of("draw-operations").Of(20, 50, 150) : Given.Operations,
         };
     }
 

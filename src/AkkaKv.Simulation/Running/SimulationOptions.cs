@@ -68,6 +68,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>No queue is so short that it refuses requests without a fault.</summary>
     public bool Roomy { get; init; }
 
+    /// <summary>The faults wait until the new cluster has reached its format level.</summary>
+    public bool Founded { get; init; }
+
     /// <summary>Leaves out the drills that write and restore a backup.</summary>
     public bool NoRestore { get; init; }
 
@@ -85,8 +88,8 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     {
         get
         {
-            string command =
-                $"dotnet run -c Release --project src/AkkaKv.Simulation -- --replay {Seed} --exact --nodes {Nodes} --operations {Operations}";
+            string command = "dotnet run -c Release --project src/AkkaKv.Simulation -- "
+                + $"--replay {Seed} --exact --nodes {Nodes} --operations {Operations}";
             if (Faults.Count < Enum.GetValues<FaultKind>().Length)
                 command += $" --faults {(Faults.Count == 0 ? "none" : string.Join(',', Faults))}";
             if (Changes != Occurrence.Sometimes)

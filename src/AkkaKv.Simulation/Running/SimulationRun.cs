@@ -178,6 +178,10 @@ public sealed class SimulationRun
         long deadline = _world.Now + (60 * Second);
         int quiet = Math.Min(_options.Operations, WorkloadPlan.QuietOperations) * _sessions.Length;
         _world.RunUntil(() => _history.Operations.Count >= quiet && AllOver(), deadline);
+
+        // A new cluster begins at level 1, and stays there while a founder is away.
+        if (_options.Founded)
+            _world.RunUntil(() => _world.Members.All(node => _world.Line.LevelOf(node) >= _world.Shape.FirstFormats), deadline);
         return _world.Violation is null;
     }
 

@@ -45,6 +45,9 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
         for (int session = _sessions; session > 0; session--)
             Continue();
 
+        for (int burst = 1; burst < Bursts; burst++)
+            world.After(burst * durationTicks / Bursts, new SplitRaces(world, network, _bank, burst, durationTicks / Bursts / 2).Begin);
+
         // Faults at random times would rarely meet the milliseconds of a commit.
         double faultChance = _random.Of(0, 0.005, 0.02);
         _bank.Stores = node =>

@@ -193,7 +193,7 @@ internal sealed class Bank : IWorldObserver
         _ => null,
     };
 
-    private FormatLevel LevelOf(SimNode node) => _world.Line.EnteredBy(node)?.Formats.Active ?? FormatLevel.None;
+    private FormatLevel LevelOf(SimNode node) => _world.Line.LevelOf(node);
 
     private void Ask(SimNode node, Account account, Func<Address, Message> request, Action<Message?> answered) =>
         _world.Calls.Ask(node, node.Life?.GatewayOf(account.Stored) ?? default, request, PatienceTicks, answered);
@@ -202,13 +202,15 @@ internal sealed class Bank : IWorldObserver
     {
         int number = History.Count + 1;
         BookingStep[] all = [.. steps.Select(step => new BookingStep(step.Account, step.Verb, number))];
-        History.Add(new Booking(number, all, _world.Now, $"{way} at {node.Id}") { IsRefused = !node.IsUp });
+        History.Add(new Booking(number, all, _world.Now, way) { Node = node.Index, IsRefused = !node.IsUp });
         return History[^1];
     }
 
     private Booking End(Booking booking, OperationOutcome outcome, KvError? error)
     {
         LastError = error;
+        string? failure = outcome == OperationOutcome.Ok ? null : outcome == OperationOutcome.NotAttempted ? "refused" : "unknown outcome";
+        _world.Excuses.Checks($"replies to {booking.Way}", Excuse ?? failure);
         if (Excuse is not null)
             return booking;
         booking.CommittedAt = outcome == OperationOutcome.Ok ? _world.Now : null;

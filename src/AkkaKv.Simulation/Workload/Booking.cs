@@ -56,9 +56,11 @@ internal sealed class BookingStep(Account account, StepVerb verb, int number)
 
 /// <summary>A transaction or a single command, as its client knows it. It writes an account at most once.</summary>
 /// <param name="Number">From 1. It is the value of its writes.</param>
-/// <param name="Way">How it was sent, and through which node.</param>
+/// <param name="Way">How it was sent.</param>
 internal sealed record Booking(int Number, BookingStep[] Steps, long Invoked, string Way)
 {
+    public int Node { get; init; }
+
     /// <summary>When it was acknowledged.</summary>
     public long? CommittedAt { get; set; }
 
@@ -67,7 +69,7 @@ internal sealed record Booking(int Number, BookingStep[] Steps, long Invoked, st
 
     public BookingStep? WriteOf(Account account) => Array.Find(Steps, step => step.Account == account && step.Verb != StepVerb.Read);
 
-    public override string ToString() => $"booking {Number}, {Way}, {Invoked / 1e4:0.000} ms to "
+    public override string ToString() => $"booking {Number}, {Way} at node-{Node + 1}, {Invoked / 1e4:0.000} ms to "
         + $"{(CommittedAt is { } at ? $"{at / 1e4:0.000}" : IsRefused ? "a refusal" : "unknown")}: "
         + string.Join(", ", Steps.AsEnumerable());
 }

@@ -41,7 +41,7 @@ internal sealed class OrderedCalls : IWorldObserver
     private readonly EntryKey _key;
     private readonly bool _merges;
     private readonly HashSet<Message> _unorderedMisses = new(ReferenceEqualityComparer.Instance);
-    private bool _hasPuts;
+    private bool _hasBypassedOrder;
 
     /// <param name="merges">The key's promises also cover writes without an order.</param>
     public OrderedCalls(SimWorld world, string name, bool merges)
@@ -67,7 +67,7 @@ internal sealed class OrderedCalls : IWorldObserver
     public KvError? LastError { get; private set; }
 
     // Puts are never refused for lack of a majority, and neither are commands at format level 1.
-    private bool MayBeUnordered => _hasPuts || _world.Shape is not { Refuses: true, FirstFormats: >= FormatLevel.OrderedWrites };
+    private bool MayBeUnordered => _hasBypassedOrder || !_world.Shape.Refuses;
 
     public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
     {
@@ -92,7 +92,7 @@ internal sealed class OrderedCalls : IWorldObserver
     /// <summary>A put with the number of its command.</summary>
     public void Put(string name, Func<int, PutRequest> putOf, WriteOrder order, Action done)
     {
-        _hasPuts = true;
+        _hasBypassedOrder = true;
         PutRequest put = putOf(History.Count + 1);
         Record(name, (options, to) => new GatewayPutRequest(_key, put, options with { Order = order }, to), done);
     }
@@ -133,6 +133,7 @@ internal sealed class OrderedCalls : IWorldObserver
         var timeout = TimeSpan.FromMilliseconds(Through is null ? _random.Of(50, 300, 1500) : 1500);
         var options = new RequestOptions(N: null, majority, majority, _merges ? QuorumMode.Sloppy : QuorumMode.Strict, timeout);
         bool isUp = node.IsUp;
+        _hasBypassedOrder |= isUp && _world.Line.LevelOf(node) < FormatLevel.OrderedWrites;
         Address gateway = node.Life?.GatewayOf(Key) ?? default;
         _world.Calls.Ask(node, gateway, to => request(options, to), PatienceTicks, reply => answered(reply, isUp));
     }

@@ -51,7 +51,7 @@ internal static class TransactionMutants
         new($"transfers: {name}", promise, Mutant.Changing(role, make) with { Shape = static shape => shape with { Replicas = 3 } })
         {
             Changes = Occurrence.Never,
-            Scenario = options => options with { Transfers = true, Roomy = true, NoRestore = true, Expiry = promise == TransferWorkload.Swept, Operations = 20, Ids = Occurrence.Never },
+            Scenario = options => options with { Transfers = true, Roomy = true, Founded = true, NoRestore = true, Expiry = promise == TransferWorkload.Swept, Operations = 20, Ids = Occurrence.Never },
         };
 
     private static Mutant WithTrustingSuccessors(Mutant mutant) => mutant with
