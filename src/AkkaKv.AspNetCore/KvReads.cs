@@ -110,7 +110,9 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
         }
 
         SetHeaders(context.Response, entry);
-        await SiblingsWriter.WritePageAsync(context, entry, withValues: !options.WithoutValues);
+        await (entry.Found && WriteCondition.RefusalOfRead(context.Request.Headers, entry.Siblings) is { } refusal
+            ? ProblemWriter.WriteAsync(context, refusal)
+            : SiblingsWriter.WritePageAsync(context, entry, withValues: !options.WithoutValues));
     }
 
     private Task AnswerAsync(
@@ -147,6 +149,8 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
 
     private Task WriteValueAsync(HttpContext context, Sibling sibling, ValueSnapshot? streamed)
     {
+        if (context.Request.Headers is { IfMatch.Count: > 0 } headers && WriteCondition.RefusalOfRead(headers, [sibling]) is { } refusal)
+            return ProblemWriter.WriteAsync(context, refusal);
         var response = context.Response;
         var etag = EntityTags.Of(sibling.Tag);
         response.Headers.ETag = etag;
@@ -187,6 +191,8 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
 
     private static Task WriteSiblingsAsync(HttpContext context, EntrySnapshot entry, ValueSnapshot? streamed)
     {
+        if (WriteCondition.RefusalOfRead(context.Request.Headers, entry.Siblings) is { } refusal)
+            return ProblemWriter.WriteAsync(context, refusal);
         bool isJson = SiblingsWriter.PrefersJson(context.Request.Headers.Accept);
         var etag = isJson ? EntityTags.OfJson(entry.Siblings) : EntityTags.Of(entry.Siblings);
         (context.Response.Headers.ETag, context.Response.Headers.Vary) = (etag, "Accept");

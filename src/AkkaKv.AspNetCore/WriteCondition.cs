@@ -20,6 +20,12 @@ internal sealed record WriteCondition(IList<EntityTagHeaderValue>? IfMatch, ILis
         return null;
     }
 
+    /// <summary>Evaluates <c>If-Match</c> for a read that has found these values.</summary>
+    public static ProblemDocument? RefusalOfRead(IHeaderDictionary headers, IReadOnlyList<Sibling> siblings) =>
+        Parse(HeaderNames.IfMatch, headers.IfMatch, out var match) ?? (match is null || new WriteCondition(match, null).HoldsFor(siblings)
+            ? null
+            : Problems.Of(new KvError(KvErrorCode.PreconditionFailed, "The key has another ETag than If-Match names. Read it without.")));
+
     /// <summary>A write to an ordinary bucket under this condition.</summary>
     public CheckedWrite WriteOf(EntryKey key, CausalContext? seen, RequestOptions options, bool isDelete) => new(key, seen, options)
     {

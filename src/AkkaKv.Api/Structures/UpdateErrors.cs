@@ -14,6 +14,18 @@ internal static class UpdateErrors
         "disable", "push", "pop", "splice", "expire", "assign",
     ];
 
+    /// <summary>Nodes recognize it by its text, and send the update again as an ordered write.</summary>
+    public static KvError NeedsPrimary { get; } = Failed(
+        $"The number is a string of Redis, and only the key's primary can turn it into a counter. {Unchanged} Try again when a majority "
+            + "of its owners is reachable, with the default quorums.");
+
+    public static KvError RedisType(int index, string path) => Failed(
+        $"Operation {index} at \"{Shown(path)}\" does not fit the type of this value of Redis, and its clients could no longer read it. "
+            + $"{Unchanged} Use an operation of its type, or replace it with \"set\".");
+
+    public static KvError Stream(int index, string path) =>
+        Failed($"Operation {index}: \"{Shown(path)}\" belongs to a stream. {Unchanged} Change it with the commands of Redis.");
+
     public static KvError Json(Exception malformed) =>
         Invalid($"The body must be JSON, and must not repeat names. {Shown(JsonErrorText.Of(malformed), 300)}");
 

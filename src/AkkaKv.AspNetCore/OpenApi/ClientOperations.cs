@@ -25,14 +25,14 @@ internal static class ClientOperations
     private static void DescribeKey(ApiDocument api)
     {
         api.Tag = "Keys";
-        api.Add($"GET {Entry}", "get", "Read a key").Query(KvQueryScope.Read).With("header", "If-None-Match", KvHeaders.Stream)
+        api.Add($"GET {Entry}", "get", "Read a key").Query(KvQueryScope.Read).With("header", "If-Match", "If-None-Match", KvHeaders.Stream)
             .Returns(200, "The value, with the content type of its write, or a page of it.", OfValue).As("*/*", Text("binary"))
             .As(SiblingsWriter.PageType, Ref("Page"))
             .Returns(300, "Concurrent values. Merge them, and write the result with the context.", OfKey)
             .As(Operation.Json, Ref("Siblings")).As("multipart/mixed", Text("binary"))
             .Returns(304, "The ETag has not changed.", OfValue)
             .Returns(404, "The key has no value, or no such sibling or path.", OfKey).AsProblem()
-            .Returns(412, "The snapshot is gone.", KvHeaders.Problem).AsProblem().Fails(409, 413).AndHead();
+            .Returns(412, "The key has another ETag, or the snapshot is gone.", KvHeaders.Problem).AsProblem().Fails(409, 413).AndHead();
         Write(api.Add($"PUT {Entry}", "put", "Write a value"), KvQueryScope.Write).With("header", KvHeaders.Expires, KvHeaders.OriginalTime)
             .Note("The body is stored unchanged, with its content type. Without a context it is kept beside all other values.")
             .Takes("text/plain", Text(), "\"hello\"").Takes(KvHeaders.UnnamedContentType, Text("binary")).Takes("*/*", Text("binary"))

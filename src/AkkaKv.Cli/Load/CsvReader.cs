@@ -49,6 +49,10 @@ internal sealed class CsvReader : IRecordReader
         var source = row.Raw;
         if (row.Problem is { } problem)
             return LoadItem.Malformed(row.Line, source, problem);
+
+        // Some programs end each field with a separator.
+        while (row.Fields.Count > _names.Length && !row.Fields[^1].AsSpan().ContainsAnyExcept(" \t"u8))
+            row.Fields.RemoveAt(row.Fields.Count - 1);
         if (row.Fields.Count < _fieldsMin || row.Fields.Count > _names.Length)
             return LoadItem.Malformed(row.Line, source, $"it has {row.Fields.Count} fields, but the header has {_names.Length}");
         if (row.Fields[_keyAt].Length == 0)

@@ -122,7 +122,7 @@ internal sealed class LoadCommand(Terminal terminal, ConnectionFlags connection)
         using var batches = new RecordBatches(client, WriteOptions(parse));
         using var engine = new LoadEngine(options, batches.PutAsync, counts, failures, acks, terminal.Time);
         var progress = new LoadProgress(terminal, counts, () => reader.BytesRead, stream.CanSeek ? stream.Length : null);
-        await engine.RunAsync(reader, progress.ShowAsync, interrupt);
+        await engine.RunAsync(new PaddedKeyWarning(reader, terminal.Error), progress.ShowAsync, interrupt);
         if (engine.Fault is UsageException misuse)
             throw misuse;
         var summary = new LoadSummary(

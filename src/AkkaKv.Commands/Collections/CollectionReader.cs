@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using AkkaKv.Api.Structures;
@@ -14,9 +15,16 @@ internal static class CollectionReader
     /// <summary>A stream is a map with only this field, which holds its own fields.</summary>
     public const string StreamField = "$stream";
 
+    private static readonly SearchValues<byte> HeadBytes = SearchValues.Create("0123456789 "u8);
+
     public static ReadOnlySpan<byte> SortedName => "$sorted"u8;
 
     public static ReadOnlySpan<byte> StreamName => "$stream"u8;
+
+    public static ReadOnlySpan<byte> StreamHeadName => "v1"u8;
+
+    /// <summary>Every stream has this row of three numbers. A map without it is a client's own field named "$stream".</summary>
+    public static bool IsStreamHead(ReadOnlySpan<byte> row) => row.Count((byte)' ') == 2 && !row.ContainsAnyExcept(HeadBytes);
 
     /// <exception cref="RedisException">The JSON is malformed.</exception>
     public static T Parse<T>(ReadOnlyMemory<byte> json, Func<JsonElement, T> read)
@@ -41,7 +49,8 @@ internal static class CollectionReader
             return Of(CollectionType.Set, members.EnumerateArray().Select(static member => (member.GetString()!, (Item?)new Item([]))));
         if (Only(value, SortedField) is { } scores && IsMap(scores))
             return Of(CollectionType.SortedSet, FieldsOf(scores, ScoredItemOf));
-        if (Only(value, StreamField) is { } fields && IsMap(fields))
+        if (Only(value, StreamField) is { } fields && IsMap(fields)
+            && fields.TryGetProperty(StreamHeadName, out JsonElement head) && IsStreamHead(ItemOf(head).Value))
             return Of(CollectionType.Stream, FieldsOf(fields, ItemOf));
         return IsMap(value) ? Of(CollectionType.Hash, FieldsOf(value, ItemOf)) : null;
     }
@@ -71,7 +80,8 @@ internal static class CollectionReader
         if (value.ValueKind == JsonValueKind.Object && value.TryGetProperty(Notation.Expires, out JsonElement time)
             && Notation.TryParseTime(time.GetString()!, out long millis))
             return ItemOf(value.GetProperty(Notation.Value)) with { ExpiresAt = millis };
-        byte[]? chosen = Only(value, Notation.Conflict) is { } values ? ItemOf(values.EnumerateArray().Last()).Value : null;
+        byte[]? chosen =
+            Only(value, Notation.Conflict) is { } values ? SumOf(values) ?? ItemOf(values.EnumerateArray().Last()).Value : null;
         return CounterOf(value) ?? new Item(chosen ?? RawOf(value)) { Json = RawOf(value) };
     }
 
@@ -84,6 +94,12 @@ internal static class CollectionReader
             return scores.EnumerateArray().Select(ScoredItemOf).MaxBy(static item => item?.Score);
         return Score.TryParse(ItemOf(value).Value, out double score) ? new Item([]) { Score = score } : null;
     }
+
+    // Increments that were concurrent with HSET count from its number.
+    private static byte[]? SumOf(JsonElement conflict) => conflict.GetArrayLength() == 2 && CounterOf(conflict[1]) is { } counter
+        && Request.TryParseInteger(ItemOf(conflict[0]).Value, out long start) && Request.TryParseInteger(counter.Value, out long added)
+            ? Request.Digits((Int128)start + added)
+            : null;
 
     private static bool IsMap(JsonElement value) =>
         value.ValueKind == JsonValueKind.Object && !value.EnumerateObject().Any(static field => Notation.IsReserved(field.Name));

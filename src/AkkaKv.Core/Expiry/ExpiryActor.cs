@@ -135,6 +135,7 @@ public sealed class ExpiryActor(TimeSpan interval, GatewayOptions gateway) : Act
             // A single owner may have acknowledged a prolongation.
             int owners = gateway.QuorumOf(key.Bucket, RequestOptions.Default, _ring!.ReplicaCount).N;
             var read = new RequestOptions(R: owners, Mode: QuorumMode.Strict) { WithoutValues = true };
+            read = RedisDatabases.Contains(key.Bucket) ? read with { Part = new PartQuery { Limit = 0 } } : read;
             context.Send(GatewayOf(context), new GatewayGetRequest(new EntryKey(key.Bucket, key.Name), read, context.Self, key));
         }
     }
@@ -142,7 +143,7 @@ public sealed class ExpiryActor(TimeSpan interval, GatewayOptions gateway) : Act
     private void OnRead(IActorContext context, KvResult<EntrySnapshot> read)
     {
         StoreKey key = _forQuorum.Peek();
-        if (read.ValueOrDefault is { Found: false, Context: { } seen } && _ring!.Second is null)
+        if (read.ValueOrDefault is { Context: { } seen } entry && (!entry.Found || IsEmptyHash(key, entry)) && _ring!.Second is null)
         {
             var delete = new GatewayDeleteRequest(new EntryKey(key.Bucket, key.Name), seen, RequestOptions.Default, context.Self, key);
             context.Send(GatewayOf(context), delete with { KeepsUnseen = true });
@@ -152,6 +153,9 @@ public sealed class ExpiryActor(TimeSpan interval, GatewayOptions gateway) : Act
             Next(context, read.Error);
         }
     }
+
+    private static bool IsEmptyHash(StoreKey key, EntrySnapshot entry) =>
+        RedisDatabases.Contains(key.Bucket) && entry is { Siblings.Count: 1, Part: { Kind: PartKind.Map, Count: 0 } };
 
     private void OnRemoved(IActorContext context, KvError? error)
     {

@@ -150,6 +150,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
             RootPath = root.Path,
             IsClockAhead = call.IsClockAhead,
             HasOneValue = true,
+            KeepsRedisTypes = RedisDatabases.Contains(call.Request.Bucket),
             DefaultExpiryMillis = call.DefaultExpiryMillis,
             AllowsLarge = content.AllowsTree,
             UpdatedBytesMax = valueBytesMax,

@@ -51,6 +51,7 @@ internal static class PutRules
             return new StructuredWrite(put.Content, put.Context, replacesAll, dot, nowMillis)
             {
                 Changes = put.Changes,
+                KeepsRedisTypes = put.Changes is null && RedisDatabases.Contains(put.Key.Bucket),
                 DefaultExpiryMillis = put.DefaultExpiryMillis,
                 AllowsLarge = mayPage,
                 IsClockAhead = put.IsClockAhead,

@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
@@ -61,7 +62,7 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
         }
 
         SiblingSet marked = work.Key.IsStrong || work.WritesUnderWay > 0 ? held : held.WithExpiryMarkers(now);
-        bool hasEnded = life.DueMillis != 0 && !StructuredValue.HasAnyValue(held, now);
+        bool hasEnded = life.DueMillis != 0 && (!StructuredValue.HasAnyValue(held, now) || HasHiddenRemains(work.Key, held, now));
         var retry = new RecordLife(now + RetryMillis, IsDead: false);
         if (marked != held || work.WritesUnderWay > 0)
             life = retry; // The store may refuse the write.
@@ -96,6 +97,10 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
             Expiries = change.Expiries,
             OnlyLists = change.Request.OnlyLists,
         });
+
+    // A hash without fields is no key of Redis, so no client would write it again. A register frees any expired field when it is read.
+    private static bool HasHiddenRemains(StoreKey key, SiblingSet held, long nowMillis) => RedisDatabases.Contains(key.Bucket)
+        && (key.IsStrong ? held.Entries.Summary.HasExpiryBy(nowMillis) : StructuredValue.IsEmptiedAt(held, nowMillis));
 
     private static RecordLife Sweep(IActorContext context, StoreKey key, RecordLife retry)
     {

@@ -32,6 +32,13 @@ internal sealed class CommandView(DotView root) : IStoredEntries
 
     public ReadOnlyMemory<byte> Render() => Render(root);
 
+    /// <returns>Null when the slot has no collection of Redis.</returns>
+    public static EntrySource? SourceOf(DotView slot)
+    {
+        (Part type, DotView content) = TypeOf(slot);
+        return SourceOf(type, content, slot.Summary);
+    }
+
     /// <param name="summary">That of the content, or of its slot.</param>
     /// <returns>Null when the content is no collection of Redis.</returns>
     public static EntrySource? SourceOf(Part type, DotView content, in RangeSummary summary)
@@ -47,7 +54,7 @@ internal sealed class CommandView(DotView root) : IStoredEntries
         {
             if (MapOf(content[CollectionReader.SortedName]) is { } scores)
                 source = new(CollectionType.SortedSet, scores, summary.LiveBytes);
-            else if (MapOf(content[CollectionReader.StreamName]) is { } fields)
+            else if (MapOf(content[CollectionReader.StreamName]) is { } fields && HasStreamHead(fields))
                 source = new(CollectionType.Stream, fields, summary.LiveBytes);
         }
 
@@ -78,6 +85,9 @@ internal sealed class CommandView(DotView root) : IStoredEntries
             (only, count) = part != Part.UpdateIds && view.Exists ? ((part, view), count + 1) : (only, count);
         return count == 1 ? only : default;
     }
+
+    private static bool HasStreamHead(DotView fields) => fields[CollectionReader.StreamHeadName] is { Exists: true } head
+        && head[Part.Register].Exists && CollectionReader.IsStreamHead(ItemOf(head).Value);
 
     private static DotView? MapOf(DotView slot) =>
         slot.Count > 0 && Slots.ExpiryOf(slot) == 0 && TypeOf(slot) is (Part.Map, var map) ? map : null;

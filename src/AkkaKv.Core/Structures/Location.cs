@@ -17,9 +17,8 @@ internal sealed record Location(DotView Slot, DotView? Container, NameOrder? Ele
     public bool IsPastEnd => Index == Elements?.Count;
 
     /// <summary>A token names an element where the slot has a list, and otherwise a field.</summary>
-    /// <param name="takesShownNames">Without a field of its own name, a token may name one as a read shows it: <c>$$set</c>.</param>
     /// <returns>Null when a list has no such index.</returns>
-    public static Location? Find(DotView root, string[] tokens, bool takesShownNames = false)
+    public static Location? Find(DotView root, string[] tokens)
     {
         var found = new Location(root, null, null, 0, 0);
         foreach (string token in tokens)
@@ -39,7 +38,7 @@ internal sealed record Location(DotView Slot, DotView? Container, NameOrder? Ele
             }
             else
             {
-                found = new Location(FieldOf(map, token, takesShownNames), map, null, 0, found.Depth + 1)
+                found = new Location(FieldOf(map, token), map, null, 0, found.Depth + 1)
                 {
                     MissingMaps = map.Exists ? found.MissingMaps : [.. found.MissingMaps, map],
                 };
@@ -49,8 +48,9 @@ internal sealed record Location(DotView Slot, DotView? Container, NameOrder? Ele
         return found;
     }
 
-    public static DotView FieldOf(DotView map, string token, bool takesShownNames) =>
-        map[Encoding.UTF8.GetBytes(token)] is var field && takesShownNames && token is ['$', '$', ..] && !field.Exists
+    /// <summary>Without a field of its own name, a token may name one as a read shows it: <c>$$set</c>.</summary>
+    public static DotView FieldOf(DotView map, string token) =>
+        map[Encoding.UTF8.GetBytes(token)] is var field && token is ['$', '$', ..] && !field.Exists
         && map[Encoding.UTF8.GetBytes(Notation.Unescape(token))] is { Exists: true } shown
             ? shown
             : field;

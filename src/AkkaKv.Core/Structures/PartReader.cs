@@ -52,7 +52,7 @@ internal static class PartReader
             DotView map = Array.Find(values, static one => one.Type == Part.Map).View;
             slot = new NameOrder(list) is var elements && Location.IndexOf(tokens[at], elements.Count) is { } rank && rank < elements.Count
                 ? elements[rank].Slot
-                : Location.FieldOf(map, tokens[at], takesShownNames: true);
+                : Location.FieldOf(map, tokens[at]);
             values = ValueReader.ValuesOf(slot);
         }
 

@@ -93,13 +93,13 @@ internal sealed class PatchOperations(Draft draft, Func<VersionedValue, bool> is
     }
 
     public Location Existing(Operation operation, string member) =>
-        Location.Find(draft.Root, operation.Pointer(member), takesShownNames: true) is { Slot.Exists: true, IsPastEnd: false } found
+        Location.Find(draft.Root, operation.Pointer(member)) is { Slot.Exists: true, IsPastEnd: false } found
             ? found
             : throw operation.Failed(UpdateErrors.NoSuchPath, member);
 
     private void Add(Operation operation, JsonElement value)
     {
-        if (Location.Find(draft.Root, operation.Pointer("path"), takesShownNames: true) is not { MissingMaps.Count: 0 } at)
+        if (Location.Find(draft.Root, operation.Pointer("path")) is not { MissingMaps.Count: 0 } at)
             throw operation.Failed(UpdateErrors.NoSuchPath);
         if (at.Elements is { } elements)
             Lists.Insert(draft, at.Container!.Value, elements, at.Index, [value], at.Depth - 1);

@@ -31,6 +31,13 @@ public static class StructuredValue
     public static bool HasAnyValue(SiblingSet set, long nowMillis) =>
         set.WithoutEntries().VisibleAt(nowMillis) > 0 || ExistsAt(set, nowMillis);
 
+    /// <summary>True for a map whose fields have all expired. It stops at the first one that has not.</summary>
+    internal static bool IsEmptiedAt(SiblingSet set, long millis) =>
+        set.Entries.Summary.HasExpiryBy(millis) && set.WithoutEntries().VisibleAt(millis) == 0
+        && new DotView(set.Entries)[Part.Map] is { Exists: true } map
+        && map.Children().All(one => !one.View.Exists || (Slots.ExpiryOf(one.View) is not 0 and var end && end <= millis))
+        && CommandView.SourceOf(VisibleOf(set, millis)) is { Count: 0 };
+
     internal static ValueContent ContentOf(DotView root, ReadOnlyMemory<byte> payload) =>
         new(payload, ContentTypes.Structured, root.Summary.WrittenAtMillis, Slots.ExpiryOf(root));
 

@@ -49,6 +49,9 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     /// <summary>The key has no siblings, so an update cannot keep a plain value beside its own.</summary>
     internal bool HasOneValue { get; init; }
 
+    /// <summary>The key is in one of the <see cref="RedisDatabases"/>.</summary>
+    internal bool KeepsRedisTypes { get; init; }
+
     /// <summary>The changes of commands that have read all of the object. They take the place of an update's JSON.</summary>
     internal IReadOnlyList<Change>? Changes { get; init; }
 
@@ -139,13 +142,19 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         if (draft.NeedsIdSpace && earlier is null && HasTooManyIds(draft))
             throw new RefusedException(UpdateErrors.TooManyIds(UpdatedBytesMax / 2));
         SiblingSet plain = VisiblePlainOf(held);
+        Func<VersionedValue, bool> isSeen = SeenIn(held);
+        RedisTypeGuard? guard = KeepsRedisTypes && earlier is null
+            ? new(draft, isOrdered: HasOneValue || Dot.Writer == OrderBallot.Writer, hasContext: !HasOneValue && !Context.IsEmpty)
+            : null;
+        if (plain.Values is [var only] && isSeen(only) && guard?.TryAdopt(only.Content, operations) is true)
+            plain = SiblingSet.Empty;
         draft.HasPlainValue = plain.Count > 0;
-        ReadOnlyMemory<byte> results = earlier?.Content.Payload ?? Run(draft, operations, SeenIn(held));
+        ReadOnlyMemory<byte> results = earlier?.Content.Payload ?? Run(draft, operations, isSeen, guard);
         RequireSize(draft.Summary, before);
-        if (HasOneValue && draft.HasPlainValue)
+        if ((HasOneValue || guard is not null) && plain.Values.ToArray() is var values && values.Any(isSeen))
         {
             if (draft.HasReplacedRoot)
-                return EffectOf(held.Seen.With(Dot), [], draft) with { Results = results };
+                return EffectOf(held.Seen.With(Dot), Array.FindAll(values, value => !isSeen(value)), draft) with { Results = results };
             if (draft.Root.Exists || (draft.PlainExpiryMillis is null && operations.GetArrayLength() > 0))
                 throw new RefusedException(UpdateErrors.PlainValue());
         }
@@ -215,7 +224,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         return false;
     }
 
-    private ReadOnlyMemory<byte> Run(Draft draft, JsonElement operations, Func<VersionedValue, bool> isSeen)
+    private ReadOnlyMemory<byte> Run(Draft draft, JsonElement operations, Func<VersionedValue, bool> isSeen, RedisTypeGuard? guard)
     {
         bool takesDefault = DefaultExpiryMillis != 0 && !SetsOwnExpiry(operations);
         ReadOnlyMemory<byte> results = Notation.Write(json =>
@@ -225,7 +234,10 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             foreach ((int index, JsonElement operation) in operations.EnumerateArray().Index())
             {
                 draft.RequireShortWalk();
-                runner.Run(new Operation(operation, index));
+                if (guard is null)
+                    runner.Run(new Operation(operation, index));
+                else
+                    guard.Run(runner, new Operation(operation, index));
             }
 
             json.WriteEndArray();

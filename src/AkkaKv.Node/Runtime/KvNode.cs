@@ -119,6 +119,8 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IAsyncDispo
 
     long? ILocalNode.KeysEvicted => _evicts ? _runtime.CountedByActors[(int)Counter.KeysEvicted] : null;
 
+    (long Used, long Max)? ILocalNode.StoreMemory => _store.Status.Memory is { } memory ? (memory.UsedBytes, memory.BytesMax) : null;
+
     long ILocalNode.KeysExpired => _runtime.CountedByActors[(int)Counter.KeysExpired];
 
     private protected override EventFeed Feed { get; }

@@ -5,7 +5,6 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Node;
-using AkkaKv.Core.Versions;
 using AkkaKv.Node.Callers;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Listings;
@@ -131,8 +130,8 @@ public abstract class NodeService : IAkkaKvNode, IKeepsWriteOrder, IBucketCounte
             return StrongKeys.WriteAsync(_strong, key, put, put.Context, options, cancellationToken);
         if (ContentTypes.IsStructured(put.ContentType) && _runtime.PeerWithoutStructures is { } older)
             return new(UpdateErrors.OlderPeer(older));
-        return put.ContentType == ContentTypes.Update && !ContextSeal.IsOfRead(put.Context)
-            ? PlainExpiry.UpdateAsync(this, key, put, options, cancellationToken)
+        return put.ContentType == ContentTypes.Update
+            ? UpdateCalls.UpdateAsync(this, key, put, options, cancellationToken)
             : Keys.PutAsync(key, put, options, cancellationToken);
     }
 

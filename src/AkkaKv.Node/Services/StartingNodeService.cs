@@ -36,6 +36,8 @@ internal sealed class StartingNodeService : IAkkaKvNode, IKeepsWriteOrder, IBuck
 
     public long? KeysEvicted => (inner as ILocalNode)?.KeysEvicted;
 
+    (long Used, long Max)? ILocalNode.StoreMemory => (inner as ILocalNode)?.StoreMemory;
+
     public long KeysExpired => (inner as ILocalNode)?.KeysExpired ?? 0;
 
     public bool IsOpen => inner is not null;

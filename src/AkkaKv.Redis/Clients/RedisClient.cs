@@ -16,8 +16,7 @@ namespace AkkaKv.Redis.Clients;
 internal sealed class RedisClient(long id, RedisNode node, ConnectionContext connection, string protocol = "redis") : IDisposable
 {
     /// <summary>The bucket of each database. The second half is strong.</summary>
-    public static IReadOnlyList<string> Buckets { get; } =
-        [.. Enumerable.Range(0, 32).Select(static database => $"{(database < 16 ? "" : StrongNames.Prefix)}db{database}")];
+    public static IReadOnlyList<string> Buckets { get; } = RedisDatabases.Buckets;
 
     public long Id => id;
 

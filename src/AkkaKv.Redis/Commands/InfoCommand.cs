@@ -75,11 +75,15 @@ internal static class InfoCommand
     private static string[] MemoryOf(RedisNode node)
     {
         using var process = System.Diagnostics.Process.GetCurrentProcess();
+        long heapBytes = GC.GetTotalMemory(forceFullCollection: false);
+
+        // Alerts divide one by the other.
+        (long used, long max) = node.Gate.StoreMemory ?? (heapBytes, 0);
         return
         [
-            .. SizeOf("used_memory", GC.GetTotalMemory(forceFullCollection: false)), .. SizeOf("used_memory_rss", process.WorkingSet64),
+            .. SizeOf("used_memory", used), .. SizeOf("used_memory_rss", process.WorkingSet64), $"akkakv_heap_bytes:{heapBytes}",
             .. SizeOf("used_memory_peak", process.PeakWorkingSet64), .. SizeOf("used_memory_scripts", node.Scripts.Cache.Bytes),
-            $"number_of_cached_scripts:{node.Scripts.Cache.Count}", "maxmemory:0", $"maxmemory_policy:{PolicyOf(node)}",
+            $"number_of_cached_scripts:{node.Scripts.Cache.Count}", .. SizeOf("maxmemory", max), $"maxmemory_policy:{PolicyOf(node)}",
             $"akkakv_allocated_bytes:{GC.GetTotalAllocatedBytes()}", $"akkakv_gc_collections:{GC.CollectionCount(0)}",
             $"akkakv_gc_pause_usec:{(long)GC.GetTotalPauseDuration().TotalMicroseconds}",
         ];

@@ -10,4 +10,7 @@ internal interface ILocalNode
     long? KeysEvicted { get; }
 
     long KeysExpired { get; }
+
+    /// <summary>The bytes that count against Store:MemoryBytesMax, and that limit. Null without one.</summary>
+    (long Used, long Max)? StoreMemory { get; }
 }

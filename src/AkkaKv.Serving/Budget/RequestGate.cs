@@ -28,6 +28,9 @@ internal sealed class RequestGate(IAkkaKvNode node)
     /// <inheritdoc cref="ILocalNode.KeysEvicted"/>
     public long? KeysEvicted => (node as ILocalNode)?.KeysEvicted;
 
+    /// <inheritdoc cref="ILocalNode.StoreMemory"/>
+    public (long Used, long Max)? StoreMemory => (node as ILocalNode)?.StoreMemory;
+
     public long KeysExpired => (node as ILocalNode)?.KeysExpired ?? 0;
 
     /// <summary>The bytes of responses.</summary>

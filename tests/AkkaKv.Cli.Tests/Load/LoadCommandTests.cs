@@ -47,6 +47,19 @@ public sealed class LoadCommandTests : IDisposable
         _store.Values("/kv/default/a").Count.ShouldBe(1);
     }
 
+    [Theory]
+    [InlineData("id,name\n1,Ann,\n2,Bo, ,\n", 0)]
+    [InlineData("name, id\nAnn, 1\n", 0)]
+    [InlineData("name,id\nBo, 2\nAnn,1\nCy,3 \n", 1)]
+    public async Task A_last_separator_is_no_field_and_a_space_in_a_key_is_reported_once(string text, int warnings)
+    {
+        var load = await CliRun.AgainstAsync(_store, "load", _scratch.Write("in.csv", text), "--key", "id");
+
+        load.Code.ShouldBe(ExitCode.Ok, load.Error);
+        _store.Texts("/kv/default/1").ShouldHaveSingleItem().ShouldBeOneOf("""{"id":"1","name":"Ann"}""", """{"name":"Ann","id":"1"}""");
+        load.Error.AsSpan().Count("Spaces beside a separator are data").ShouldBe(warnings, load.Error);
+    }
+
     [Fact]
     public async Task Csv_is_known_by_its_name()
     {

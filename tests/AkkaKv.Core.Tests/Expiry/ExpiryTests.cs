@@ -113,6 +113,21 @@ public sealed class ExpiryTests
         Sizes(Stored).Concat(Sizes(StoreKey.Holding("strong:s", "{t}a"u8))).ShouldAllBe(bytes => bytes > 0 && bytes < 200);
     }
 
+    [Theory]
+    [InlineData("db0", 2000)]
+    [InlineData("db0", 100_000)]
+    [InlineData("strong:db16", 2000)]
+    public void A_hash_is_freed_when_its_last_field_has_expired(string bucket, int bytes)
+    {
+        foreach (string line in new[] { $"hset k a {new string('v', bytes)} b {Large}", "hexpire k 5 fields 1 a", "hexpire k 30 fields 1 b" })
+            new Transactions.TestTransaction(_world, Nodes[0], bucket, _world.Random.NextUInt64()).Execute(line);
+        StoreKey key = StoreKey.Holding(bucket, "k"u8);
+        Pass(20);
+        Nodes.ShouldAllBe(node => LiveBytesAt(node, key) > Large.Length);
+        Pass(80);
+        Nodes.ShouldAllBe(node => LiveBytesAt(node, key) < 200);
+    }
+
     [Fact]
     public void An_owner_that_has_missed_a_prolongation_does_not_remove_the_collection()
     {
@@ -218,6 +233,10 @@ public sealed class ExpiryTests
     private bool IsFound(NodeId node) => _world.Get(node, OrderWorld.Key).Value.Found;
 
     private int[] Sizes(StoreKey key) => [.. Nodes.Select(node => _world.Stores[node].Object(key).Length)];
+
+    // The head of a value in pages does not decode alone.
+    private long LiveBytesAt(NodeId node, StoreKey key) =>
+        SiblingSetCodec.TryDecode(_world.Stores[node].Object(key), out SiblingSet set) ? set.StoredEntries.Summary.LiveBytes : long.MaxValue;
 
     private SiblingSet Held(NodeId node)
     {

@@ -344,7 +344,7 @@ public sealed class StructuredWriteTests
     [Fact]
     public void Reserved_names_can_be_fields_and_other_names_with_a_dollar_are_unchanged()
     {
-        _a.Run(new Update().Set("/$set", 1).Set("/$$set", 2).Set("/$ref", 3).Set("/", 4));
+        _a.Run(new Update().Set("/$$set", 2).Set("/$set", 1).Set("/$ref", 3).Set("/", 4));
 
         _a.Value.ShouldBe("{'':4,'$$$set':2,'$ref':3,'$$set':1}");
         Owner.Three(_a.Value).A.Value.ShouldBe(_a.Value);

@@ -113,6 +113,9 @@ public sealed class UpdateTableTests
     [InlineData("{'$$set':1}", "'replace','path':'/$$set','value':2", "[null]", "{'$$set':2}")]
     [InlineData("{'$$set':1}", "'replace','path':'/$set','value':2", "[null]", "{'$$set':2}")]
     [InlineData("{'$$set':[]}", "'add','path':'/$$set/-','value':2", "[null]", "{'$$set':[2]}")]
+    [InlineData("{'$$flag':1}", "'increment','path':'/$$flag'", "[2]", "{'$$flag':{'$counter':2}}")]
+    [InlineData("{'$$flag':1}", "'unset','path':'/$$flag'", "[null]", "{}")]
+    [InlineData("{'$$flag':1,'$$$flag':1}", "'set','path':'/$$flag','value':2", "[null]", "{'$$$flag':2,'$$flag':1}")]
     public void An_operation_builds_on_the_JSON_that_a_read_shows(string value, string operation, string results, string expected)
     {
         Owner owner = Owner.Three(value).A;

@@ -56,6 +56,15 @@ public sealed class StreamTests
     [Theory]
     [InlineData("""{"v2":""}""")]
     [InlineData("""{"v1":"1 x 1"}""")]
+    public void A_document_without_the_head_of_a_stream_is_a_hash(string members)
+    {
+        Load(members);
+
+        Run("hget s $stream").ShouldEndWith(members);
+        Run("xinfo stream s full").ShouldStartWith("-WRONGTYPE");
+    }
+
+    [Theory]
     [InlineData("""{"v1":"1 0 1","e/1":"x"}""")]
     [InlineData("""{"v1":"1 0 1","e/00000000000000000000000000000001":"+forged"}""")]
     [InlineData("""{"v1":"1 0 1","g/x":"0 0"}""")]

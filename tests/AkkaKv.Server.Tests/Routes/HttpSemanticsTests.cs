@@ -34,6 +34,27 @@ public sealed class HttpSemanticsTests(ServedNode served)
     }
 
     [Theory]
+    [InlineData("/kv/semantics/matched")]
+    [InlineData("/kv/strong:semantics/matched")]
+    public async Task A_read_obeys_If_Match(string key)
+    {
+        await using RoutesServer server = await RoutesServer.StartAsync(served.Facade());
+        (await StatusAsync(HttpMethod.Get, "", "*")).ShouldBe(404);
+        await server.Http.PutAsync($"{key}?merge=json", new StringContent("""{"a":1}""", Encoding.UTF8, "application/json"));
+        string etag = (await server.Http.GetAsync(key)).Header("ETag");
+
+        foreach ((string tags, int status) in new[] { (etag, 200), ("*", 200), ($"\"x\", {etag}", 200), ("\"x\"", 412), ($"W/{etag}", 412) })
+        {
+            (await StatusAsync(HttpMethod.Head, "", tags)).ShouldBe(status, tags);
+            foreach (string query in new[] { "", "?path=/a", "?limit=1" })
+                (await StatusAsync(HttpMethod.Get, query, tags)).ShouldBe(status, tags + query);
+        }
+
+        async Task<int> StatusAsync(HttpMethod method, string query, string tags) =>
+            (int)(await server.Http.SendAsync(new(method, key + query) { Headers = { { "If-Match", tags } } })).StatusCode;
+    }
+
+    [Theory]
     [InlineData("/kv/semantics/patched")]
     [InlineData("/kv/strong:semantics/patched")]
     public async Task PATCH_takes_both_standard_formats(string key)

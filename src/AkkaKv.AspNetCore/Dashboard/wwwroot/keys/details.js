@@ -22,7 +22,8 @@ export function entryDetails(entry) {
       button('Read again', () => entry.read())),
     failure && h('div', { role: 'alert' }, banner('error', 'The key could not be read.', failure)),
     placement ? columns(
-      values && h('div.stack', valuesCard(entry), entry.items?.view(), editorCard(entry), values.length === 1 && updateCard(entry)),
+      values && h('div.stack', valuesCard(entry), entry.items?.view(), editorCard(entry),
+        values.length === 1 && !entry.isStream && updateCard(entry)),
       h('div.stack', placementCard(entry), watchCard(entry))) : !failure && empty('Reading…'),
   ];
 }
@@ -42,9 +43,9 @@ function valuesCard(entry) {
     values.length > 1 && banner('warning', `Conflict: ${values.length} concurrent values.`, 'Choose one or merge them, then resolve.'),
     values.slice(first, end).map((value, index) => h('div.value', { key: value.tag },
       h('div.row.spread',
-        row(badge('info', value.data ? value.type : 'structured'), h('code', value.tag),
+        row(badge('info', value.data || value.type === 'stream' ? value.type : 'structured'), h('code', value.tag),
           value.expiresAt && badge('warning', `expires ${date(value.expiresAt)}`)),
-        values.length > 1 && value.data && button(`Choose value ${first + index + 1}`, () => choose(value))),
+        values.length > 1 && value.data && !entry.isStream && button(`Choose value ${first + index + 1}`, () => choose(value))),
       !value.isPaged && preview(value),
       h('small', value.data && `${bytes(value.data.length)}, `, value.contentType ?? 'no content type',
         `, written ${date(value.writtenAt)}`))),

@@ -23,6 +23,7 @@ export function editorCard(entry) {
   const { draft, values } = entry;
   const refused = refusal('write', entry);
   const deletion = button('Delete', () => remove(entry), { style: 'danger', refusal: refusal('delete', entry) });
+  if (entry.isStream) return card('Edit', note('Only the commands of Redis change a stream.'), row(deletion));
   if (draft.base.isPaged && !draft.base.data) return card('Edit', note('This value is too large to edit as text.'), row(deletion));
   const canConflict = values.length > 0 && !entry.isStrong && types[draft.type].contentType !== structuredType;
   return card('Edit', form(() => save(entry, draft.context),

@@ -3,6 +3,7 @@ import { call, delay, request, subscribe } from '../core/http.js';
 import { refresh } from '../core/state.js';
 import { Items } from './items.js';
 import { indented } from './json.js';
+import { Stream } from './stream.js';
 import { decode, structuredType } from './types.js';
 
 const writesMax = 10;
@@ -62,19 +63,25 @@ export class Entry {
     const number = ++this.#reads;
     if (isDraftSpent) this.draft.isSpent = true;
     const found = { failure: undefined };
+    const target = `kv/${this.bucket}${this.query}`;
     try {
       // The replicas come first, because reading the value repairs them.
       found.placement = await this.#readPlacement();
       const { context, siblings } = await this.#readValues();
-      Object.assign(found, { context, values: siblings.map(described) });
+      const values = siblings.map(described);
+      const map = values.find(value => value.type === 'document' && (!value.data || value.text.startsWith('{"$stream":')));
+      const isStream = map !== undefined && await Stream.isAt(target);
+      if (isStream) Object.assign(map, { type: 'stream', isPaged: true });
+      Object.assign(found, { context, values, isStream });
     } catch (error) {
       found.failure = error.message;
     }
     if (number !== this.#reads) return;
     Object.assign(this, found);
+    const Pages = this.isStream ? Stream : Items;
     if (!this.values?.some(value => value.isPaged)) this.items = undefined;
-    else if (this.items) this.items.read();
-    else this.items = new Items(`kv/${this.bucket}${this.query}`);
+    else if (this.items instanceof Pages) this.items.read();
+    else this.items = new Pages(target);
     if (!found.failure && !this.#keepsDraft()) this.edit();
     refresh();
   }

@@ -1,0 +1,11 @@
+namespace AkkaKv.Api;
+
+/// <summary>The buckets that Redis clients see. A value does not record its protocol, so all their values count as Redis's.</summary>
+internal static class RedisDatabases
+{
+    /// <summary>By the number of the database.</summary>
+    public static IReadOnlyList<string> Buckets { get; } =
+        [.. Enumerable.Range(0, 32).Select(static database => $"{(database < 16 ? "" : StrongNames.Prefix)}db{database}")];
+
+    public static bool Contains(string bucket) => Buckets.Contains(bucket);
+}
