@@ -21,10 +21,12 @@ public static class AkkaKvPersistenceHosting
         configure?.Invoke(options);
         Config config = options.ToConfig();
         return builder
+            .AddHocon(Ambiguity.NoteOf(options, config, builder.Configuration.GetOrElse(Config.Empty)), HoconAddMode.Prepend)
             .AddHocon(config, HoconAddMode.Prepend)
             .WithJournal(new HostedJournal(options, config), options.Journal)
             // A missing client fails the start, not the first recovery.
-            .WithActors(static (system, registry) => { _ = PluginContext.StoreOf(system); });
+            .WithActors(static (system, registry) => { _ = PluginContext.StoreOf(system); })
+            .AddStartup(static (system, _) => PluginContext.CheckStartAsync(system));
     }
 
     private sealed class HostedJournal(AkkaKvPersistenceOptions options, Config config) : JournalOptions(options.IsDefaultPlugin)

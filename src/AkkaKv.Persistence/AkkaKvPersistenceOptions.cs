@@ -13,13 +13,13 @@ public sealed class AkkaKvPersistenceOptions
     /// <summary>A strong bucket that holds nothing else; null is <c>strong:journal.IDENTIFIER</c>.</summary>
     public string? Bucket { get; set; }
 
-    /// <summary>Whether actors that name no plugin use these.</summary>
+    /// <summary>Whether actors that name no plugin use these. Set it to false for all journals but one.</summary>
     public bool IsDefaultPlugin { get; set; } = true;
 
     /// <summary>How often a live query looks for new events: 1 ms to 1 h.</summary>
     public TimeSpan RefreshInterval { get; set; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Adds event adapters. Only Akka.Hosting uses it.</summary>
+    /// <summary>Adds event adapters and a health check. Only Akka.Hosting uses it.</summary>
     public Action<AkkaPersistenceJournalBuilder>? Journal { get; set; }
 
     /// <summary>The HOCON of the plugins, for a program without Akka.Hosting. See <see cref="AkkaKvPersistenceSetup"/>.</summary>

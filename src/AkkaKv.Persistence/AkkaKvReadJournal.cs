@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
+using Akka.Streams;
 using Akka.Streams.Dsl;
 using AkkaKv.Persistence.Storage;
 
@@ -41,11 +42,11 @@ public sealed class AkkaKvReadJournal :
 
     /// <inheritdoc/>
     public Source<EventEnvelope, NotUsed> EventsByPersistenceId(string persistenceId, long fromSequenceNr, long toSequenceNr) =>
-        Query(_plugin.StreamOf(persistenceId), fromSequenceNr, toSequenceNr, _refresh).SelectMany(Envelopes);
+        Query(_plugin.StreamOf(persistenceId), fromSequenceNr, toSequenceNr, _refresh, Envelopes);
 
     /// <inheritdoc/>
     public Source<EventEnvelope, NotUsed> CurrentEventsByPersistenceId(string persistenceId, long fromSequenceNr, long toSequenceNr) =>
-        Query(_plugin.StreamOf(persistenceId), fromSequenceNr, toSequenceNr, refresh: null).SelectMany(Envelopes);
+        Query(_plugin.StreamOf(persistenceId), fromSequenceNr, toSequenceNr, refresh: null, Envelopes);
 
     /// <inheritdoc/>
     public Source<EventEnvelope, NotUsed> EventsByTag(string tag, Offset offset) => ByTag(tag, offset, _refresh);
@@ -65,13 +66,16 @@ public sealed class AkkaKvReadJournal :
     };
 
     private Source<string, NotUsed> Ids(TimeSpan? refresh) =>
-        Query(StreamNames.Ids, 0, long.MaxValue, refresh).Select(static stored => stored.PersistenceId);
+        Query(StreamNames.Ids, 0, long.MaxValue, refresh, static stored => new[] { stored.PersistenceId });
 
     private Source<EventEnvelope, NotUsed> ByTag(string tag, Offset offset, TimeSpan? refresh) =>
-        Query(_plugin.Bucket.KeyOf(StreamNames.Tags, tag), PositionOf(offset) + 1, long.MaxValue, refresh).SelectMany(Envelopes);
+        Query(_plugin.Bucket.KeyOf(StreamNames.Tags, tag), PositionOf(offset) + 1, long.MaxValue, refresh, Envelopes);
 
-    private Source<StoredEvent, NotUsed> Query(string stream, long from, long to, TimeSpan? refresh) =>
-        Source.From(() => _plugin.Events.QueryAsync(stream, from, to, refresh, CancellationToken.None));
+    // The source notices its end only when it is asked for more. The buffer asks, so a query completes without further demand.
+    private Source<T, NotUsed> Query<T>(string stream, long from, long to, TimeSpan? refresh, Func<StoredEvent, IEnumerable<T>> show) =>
+        Source.From(() => _plugin.Events.QueryAsync(stream, from, to, refresh, CancellationToken.None))
+            .SelectMany(show)
+            .Buffer(1, OverflowStrategy.Backpressure);
 
     // If an adapter splits an event, only the last part has its offset. So a reader that resumes between the parts skips none.
     private IEnumerable<EventEnvelope> Envelopes(StoredEvent stored)

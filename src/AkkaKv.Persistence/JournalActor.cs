@@ -14,6 +14,9 @@ internal sealed class JournalActor(Config config) : AsyncWriteJournal
     private readonly PluginContext _plugin = PluginContext.Of(Context.System, config);
     private readonly WriteQueues _writes = new();
 
+    public override Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken cancellationToken = default) =>
+        _plugin.Health.CheckAsync(cancellationToken);
+
     public override Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>
         _plugin.RecoverAsync(async cancellation =>
         {

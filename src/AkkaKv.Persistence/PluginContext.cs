@@ -15,16 +15,22 @@ internal sealed class PluginContext
     // Below Akka's recovery-event-timeout of 30 s, so that a failed recovery names its cause.
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(25);
 
+    // The nodes may need this program to start first. After this time, only its recoveries wait for the check of its settings.
+    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(10);
+
     private readonly ActorSystem _system;
+    private readonly string _name;
+    private Task? _check;
 
     private PluginContext(ActorSystem system, string bucket)
     {
         var stopping = new CancellationTokenSource();
         _ = system.WhenTerminated.ContinueWith(_ => stopping.Cancel(), TaskScheduler.Default);
-        (_system, Stopping) = (system, stopping.Token);
+        (_system, _name, Stopping) = (system, bucket, stopping.Token);
         Bucket = new JournalBucket(StoreOf(system), bucket, TimeProvider.System, text => system.Log.Warning("{0}", text));
         Events = new EventStore(Bucket, JournalLayout.Default, Stopping);
         Snapshots = new SnapshotStorage(Bucket);
+        Health = new PluginHealth(Bucket, () => ReadAsync(cancellation => Events.HeadAsync(StreamNames.Ids, cancellation), Stopping));
     }
 
     public JournalBucket Bucket { get; }
@@ -35,8 +41,12 @@ internal sealed class PluginContext
 
     public CancellationToken Stopping { get; }
 
-    public static PluginContext Of(ActorSystem system, Config plugin) => system.WithExtension<Registry, Provider>().Contexts
-        .GetOrAdd(plugin.GetString("bucket"), static (bucket, owner) => new PluginContext(owner, bucket), system);
+    public PluginHealth Health { get; }
+
+    public static PluginContext Of(ActorSystem system, Config plugin) => Of(system, plugin.GetString("bucket"));
+
+    /// <exception cref="ConfigurationException">The program's settings would hide events from its actors.</exception>
+    public static Task CheckStartAsync(ActorSystem system) => system.WithExtension<Registry, Provider>().Start.Value;
 
     public static IStrongStore StoreOf(ActorSystem system) => system.WithExtension<Registry, Provider>().Store.Value;
 
@@ -60,7 +70,7 @@ internal sealed class PluginContext
     public async Task<T> RecoverAsync<T>(Func<CancellationToken, Task<T>> read)
     {
         using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(Stopping);
-        Task<T> reading = read(abandoned.Token);
+        Task<T> reading = ReadAsync(read, abandoned.Token);
         while (!reading.IsCompleted)
         {
             await ((Task)reading).WaitAsync(ReadTimeout, Bucket.Clock, CancellationToken.None)
@@ -73,6 +83,51 @@ internal sealed class PluginContext
         }
 
         return await reading;
+    }
+
+    private static PluginContext Of(ActorSystem system, string bucket) => system.WithExtension<Registry, Provider>().Contexts
+        .GetOrAdd(bucket, static (name, owner) => new PluginContext(owner, name), system);
+
+    private static async Task ReportAmbiguitiesAsync(ActorSystem system)
+    {
+        Ambiguity[] all = [.. Ambiguity.AllIn(system.Settings.Config)];
+        Array.ForEach(all, one => system.Log.Warning("{0}", one.Text));
+        var checks = Task.WhenAll(all.Select(one => Of(system, one.Used).CheckAsync()));
+        await checks.WaitAsync(StartPatience, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (checks.Exception?.InnerException is ConfigurationException)
+            await checks;
+    }
+
+    private async Task<T> ReadAsync<T>(Func<CancellationToken, Task<T>> read, CancellationToken cancellation)
+    {
+        await CheckAsync().WaitAsync(cancellation);
+        return await read(cancellation);
+    }
+
+    // Two checks at once are harmless.
+    private Task CheckAsync() => _check is { IsFaulted: false } begun ? begun : _check = RequireNoHiddenEventsAsync();
+
+    // A program that has written to this bucket keeps it.
+    private async Task RequireNoHiddenEventsAsync()
+    {
+        foreach (Ambiguity one in Ambiguity.AllIn(_system.Settings.Config).Where(one => one.Used == _name && one.Ignored != _name))
+        {
+            if (one.Ignored is { } other && !await CommitLog.ExistsAsync(Bucket, Stopping) && await HasJournalAsync(other))
+                throw new ConfigurationException($"Actors would recover empty: {other} has events, and {_name} has none. {one.Text}");
+        }
+    }
+
+    private async Task<bool> HasJournalAsync(string bucket)
+    {
+        try
+        {
+            return await CommitLog.ExistsAsync(Of(_system, bucket).Bucket, Stopping);
+        }
+        catch (AkkaKvException)
+        {
+            // The name is invalid, or this user has no access. So this program has no events there.
+            return false;
+        }
     }
 
     private static IStrongStore FindStore(ActorSystem system)
@@ -88,6 +143,8 @@ internal sealed class PluginContext
     private sealed class Registry(ActorSystem system) : IExtension
     {
         public Lazy<IStrongStore> Store { get; } = new(() => FindStore(system));
+
+        public Lazy<Task> Start { get; } = new(() => ReportAmbiguitiesAsync(system));
 
         public ConcurrentDictionary<string, PluginContext> Contexts { get; } = new();
     }

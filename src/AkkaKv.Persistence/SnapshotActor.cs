@@ -11,6 +11,9 @@ internal sealed class SnapshotActor(Config config) : SnapshotStore
     private readonly PluginContext _plugin = PluginContext.Of(Context.System, config);
     private readonly WriteQueues _writes = new();
 
+    public override Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken cancellationToken = default) =>
+        _plugin.Health.CheckAsync(cancellationToken);
+
     protected override Task<SelectedSnapshot?> LoadAsync(
         string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) =>
         _plugin.RecoverAsync<SelectedSnapshot?>(async cancellation =>

@@ -8,6 +8,7 @@ using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Persistence.Tests.Storage;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 
 namespace AkkaKv.Persistence.Tests;
@@ -78,6 +79,28 @@ public sealed class HostingTests
     }
 
     [Fact]
+    public async Task The_health_check_follows_the_servers_while_no_actor_runs()
+    {
+        (var store, bool areDead) = (new FakeStore(), false);
+        var link = new FakeStore.Link(step => Task.FromResult(areDead ? KvResult<StrongResult>.Failure(FakeStore.Unknown) : store.Run(step)));
+        using IHost host = Build(akka => akka.AddSetup(new AkkaKvPersistenceSetup(_ => link))
+            .WithAkkaKvPersistence(options => options.Journal = journal => journal.WithHealthCheck()));
+        await host.StartAsync();
+        await Wait.UntilAsync("it is healthy", async () => (await CheckAsync()).Status == HealthStatus.Healthy);
+
+        areDead = true;
+        HealthReportEntry outage = await CheckAsync();
+        areDead = false;
+
+        (outage.Status, outage.Description).ShouldBe((HealthStatus.Unhealthy, "The journal cannot be read. No reply."));
+        await Wait.UntilAsync("it is healthy again", async () => (await CheckAsync()).Status == HealthStatus.Healthy);
+        await host.StopAsync();
+
+        async Task<HealthReportEntry> CheckAsync() =>
+            (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries.Values.Single();
+    }
+
+    [Fact]
     public async Task A_program_without_a_client_does_not_start()
     {
         using IHost host = Build(akka => akka.WithAkkaKvPersistence());
@@ -98,5 +121,5 @@ public sealed class HostingTests
     }
 
     private static IHost Build(Action<AkkaConfigurationBuilder> configure) =>
-        new HostBuilder().ConfigureServices(services => services.AddAkka("program", configure)).Build();
+        new HostBuilder().ConfigureServices(services => services.AddHealthChecks().Services.AddAkka("program", configure)).Build();
 }

@@ -66,6 +66,25 @@ public abstract class PluginSpecs(IStrongStore store) : TestKit(SetupOf(store))
     }
 
     [Fact]
+    public async Task A_query_completes_when_exactly_its_events_were_requested()
+    {
+        await PersistAsync(Start(Id), "a", new Note("b"));
+
+        await RequestAsync(Queries.CurrentEventsByPersistenceId(Id, 0, Max), 3);
+        await RequestAsync(Queries.EventsByPersistenceId(Id, 0, 1), 1);
+        await RequestAsync(Queries.CurrentEventsByTag("notes", Offset.NoOffset()), 2);
+        await RequestAsync(Queries.CurrentEventsByTag("none", Offset.NoOffset()), 0);
+        await RequestAsync(Queries.CurrentPersistenceIds(), 1);
+
+        async Task RequestAsync<T>(Source<T, Akka.NotUsed> query, int count)
+        {
+            var subscriber = new CountingSubscriber<T>(count);
+            query.RunWith(Sink.FromSubscriber(subscriber), Sys);
+            (await subscriber.Completed.WaitAsync(TimeSpan.FromSeconds(20))).ShouldBe(count);
+        }
+    }
+
+    [Fact]
     public async Task An_invalid_atomic_write_is_rejected_whole_and_the_others_are_stored()
     {
         object[][] writes =

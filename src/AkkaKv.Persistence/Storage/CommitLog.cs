@@ -29,6 +29,10 @@ internal sealed class CommitLog(JournalBucket bucket, StreamStore streams, int s
 
     public LogView View { get; private set; } = new(0, []);
 
+    /// <summary>Whether anything was ever committed. The slot of the first entry is never deleted.</summary>
+    public static async Task<bool> ExistsAsync(JournalBucket journal, CancellationToken cancellation) =>
+        (await journal.GetAsync<LogEntry>("log/1", cancellation)).Version > 0;
+
     /// <summary>Valid after <see cref="PrepareAsync"/>, until the next call.</summary>
     public StreamEnd EndOf(string stream) => _ends[stream];
 
