@@ -66,7 +66,7 @@ public static class NodeErrors
     /// <summary>The node has not been in the ring since its start.</summary>
     public static KvError NotMemberYet() => new(
         KvErrorCode.NotReady,
-        "The node is not in the ring: its join is not committed yet, or it is leaving or has left. Nothing was sent. Ask a member.",
+        "The node is not in the ring, and reaches no member: its join is not staged yet, or it has left. Nothing was sent. Ask a member.",
         Retryable: true);
 
     /// <summary>A request was sent, and no usable response arrived. A write may have had an effect.</summary>

@@ -389,10 +389,5 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
 
     private KvError? NotReady() => _adoption.Ring is not null && _reachability is not null ? null : NodeErrors.NoRing();
 
-    private KvError? NotMember()
-    {
-        if (_adoption.IsMember)
-            return null;
-        return _adoption.WasMember ? NodeErrors.HasLeft() : NodeErrors.NotMemberYet();
-    }
+    private KvError? NotMember() => _adoption.RefusalOf(_reachability!.Reachable);
 }

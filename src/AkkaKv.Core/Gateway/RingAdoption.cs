@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
@@ -31,6 +32,15 @@ internal sealed class RingAdoption(int waitersMax)
 
     /// <summary>Whether this node is in the ring or in the other ring, which receives writes as well.</summary>
     public bool IsMember { get; private set; }
+
+    /// <summary>Why this node takes no request; null when it does.</summary>
+    /// <remarks>
+    /// The members connect to a node once its join is staged, and it then forwards like a member that owns nothing. No change waits for
+    /// its requests before its commit, but the replicas refuse those of an older ring.
+    /// </remarks>
+    public KvError? RefusalOf(IReadOnlySet<NodeId> reachable) => IsMember ? null
+        : WasMember ? NodeErrors.HasLeft()
+        : ReachesMember(reachable) ? null : NodeErrors.NotMemberYet();
 
     public void Adopt(IActorContext context, RingSnapshot ring)
     {
@@ -95,6 +105,8 @@ internal sealed class RingAdoption(int waitersMax)
         if (_waiters.Count > 0)
             CatchUp(context);
     }
+
+    private bool ReachesMember(IReadOnlySet<NodeId> reachable) => Ring!.MembersInOrder.Any(member => reachable.Contains(member.Node));
 
     private void CatchUp(IActorContext context)
     {

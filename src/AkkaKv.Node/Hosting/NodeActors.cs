@@ -64,7 +64,7 @@ internal sealed class NodeActors
             ClusterClientReceptionist.Get(system).RegisterService(gateway);
         var admin = new AuditedAdmin(api, "member event");
         if (rules.Mode != MemberEventMode.Ignore)
-            system.ActorOf(Props.Create(() => new MemberEventActor(admin, members, rules, log)), MemberEventActor.ActorName);
+            system.ActorOf(Props.Create(() => new MemberEventActor(admin, api, members, rules, log)), MemberEventActor.ActorName);
         return new NodeActors(gateway, region);
     }
 

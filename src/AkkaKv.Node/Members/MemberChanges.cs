@@ -12,6 +12,7 @@ internal static class MemberChanges
     /// <param name="describe">Requests the endpoint, URL, zone and weight of a node that joins. Null when it does not respond.</param>
     public static async Task<ChangesMade> MakeAsync(
         IClusterAdmin api,
+        RingInfo ring,
         IReadOnlyList<PendingMemberChange> changes,
         MemberOrder order,
         MemberRules rules,
@@ -23,16 +24,21 @@ internal static class MemberChanges
         bool leads = order.Leads(info);
 
         // Staged changes wait until no other change is running, and leaves also until they are old enough.
-        bool waits = rules.Mode == MemberEventMode.Commit && info.Staged.Count > 0;
+        bool commits = rules.Mode == MemberEventMode.Commit;
+        int replicas = commits ? Math.Min(rules.RaiseNTo, (info.Next ?? info.Members).Count) : 0;
+        bool waits = commits && (info.Staged.Count > 0 || replicas > (info.NextN ?? info.N));
         var done = new List<PendingMemberChange>();
         var log = new List<string>();
         foreach (PendingMemberChange change in changes)
         {
-            if (NeededFor(change, info) is { } needed)
+            // A member that has stopped cleanly cannot hand over its data either, and the change would wait for it without a limit.
+            bool isOverdue = commits && !change.IsThere && change.Since <= now - rules.LeaveAfter;
+            bool hasStopped = isOverdue && LeaveRules.IsUnreachable(ring, change.Name);
+            if (NeededFor(change, info, hasStopped) is { } needed)
             {
                 if (rules.LeavesOnCommand && needed is { Change.Kind: ChangeKind.Leave, TakenBack: false })
                     done.Add(change);
-                else if (leads && !WouldBypassOperator(needed.Change, info, rules))
+                else if (leads && (needed.TakenBack || MayStage(needed.Change, info, ring, isOverdue)))
                     log.Add(await StageAsync(api, change, needed, describe));
             }
             else if (!waits && !IsLeaving(change, info))
@@ -43,13 +49,16 @@ internal static class MemberChanges
 
         bool mayCommit = waits && log.Count == 0 && info.Phase == TopologyPhase.Settled
             && !changes.Any(change => IsYoung(change, info, now - rules.LeaveAfter));
+        if (leads && mayCommit && LeaveRules.ObstacleOf(info.Staged, info, ring) is { } obstacle)
+            return new ChangesMade(done, obstacle, IsWarning: true);
         if (leads && mayCommit)
-            log.Add(await CommitAsync(api));
+            log.Add(info.Staged.Count > 0 ? await CommitAsync(api) : DetailOf(await api.StageAsync(ClusterChange.OfReplicas(replicas))));
         return new ChangesMade(done, string.Join(" ", log.Where(text => text.Length > 0)));
     }
 
     /// <summary>The missing change. Null when the topology shows the member's state, or will after the running change.</summary>
-    internal static (ClusterChange Change, bool TakenBack)? NeededFor(PendingMemberChange pending, ClusterStatus info)
+    internal static (ClusterChange Change, bool TakenBack)? NeededFor(
+        PendingMemberChange pending, ClusterStatus info, bool hasStopped = false)
     {
         bool belongs = info.Everyone().Any(member => member.Name == pending.Name);
         ClusterChange? staged = info.Staged.FirstOrDefault(change => change.Node == pending.Name || change.Member?.Name == pending.Name);
@@ -57,14 +66,16 @@ internal static class MemberChanges
             return staged is { Kind: ChangeKind.Leave } ? (staged, true) : null;
         if (pending.IsThere)
             return staged is null ? (new ClusterChange(ChangeKind.Join, pending.Name), false) : null;
+        if (belongs && hasStopped && staged is { Kind: ChangeKind.Leave, Dead: false })
+            return (staged, true);
         if (belongs)
-            return staged is null ? (new ClusterChange(ChangeKind.Leave, pending.Name, Dead: pending.IsDead), false) : null;
+            return staged is null ? (new ClusterChange(ChangeKind.Leave, pending.Name, Dead: pending.IsDead || hasStopped), false) : null;
         return staged is { Kind: ChangeKind.Join } ? (staged, true) : null;
     }
 
     // During a change, a dead leave takes effect without a commit.
-    private static bool WouldBypassOperator(ClusterChange change, ClusterStatus info, MemberRules rules) =>
-        rules.Mode == MemberEventMode.Stage && change.Dead && info.Phase != TopologyPhase.Settled;
+    private static bool MayStage(ClusterChange change, ClusterStatus info, RingInfo ring, bool isOverdue) =>
+        !change.Dead || info.Phase == TopologyPhase.Settled || (isOverdue && LeaveRules.ObstacleOf([change], info, ring) is null);
 
     // The member has returned while the change that removes it is running. It joins after that change.
     private static bool IsLeaving(PendingMemberChange pending, ClusterStatus info) =>
@@ -100,7 +111,8 @@ internal static class MemberChanges
     {
         if (!(await api.PlanAsync()).TryGetValue(out ChangePlanInfo? plan, out KvError? problem))
             return problem.Detail;
-        KvResult<ChangeReceipt> result = await api.CommitAsync(plan.Epoch);
-        return result.ValueOrDefault?.Detail ?? result.Error!.Detail;
+        return DetailOf(await api.CommitAsync(plan.Epoch));
     }
+
+    private static string DetailOf(KvResult<ChangeReceipt> result) => result.ValueOrDefault?.Detail ?? result.Error!.Detail;
 }

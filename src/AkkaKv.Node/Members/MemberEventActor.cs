@@ -18,6 +18,7 @@ internal sealed class MemberEventActor : UntypedActor, IWithTimers
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
     private readonly IClusterAdmin _api;
+    private readonly INodeDiagnostics _diagnostics;
     private readonly AkkaMembers _members;
     private readonly MemberRules _rules;
     private readonly Action<NodeEvent> _log;
@@ -27,9 +28,10 @@ internal sealed class MemberEventActor : UntypedActor, IWithTimers
     private bool _isChanging;
     private string _lastLogged = "";
 
-    public MemberEventActor(IClusterAdmin api, AkkaMembers members, MemberRules rules, Action<NodeEvent> log)
+    public MemberEventActor(IClusterAdmin api, INodeDiagnostics diagnostics, AkkaMembers members, MemberRules rules, Action<NodeEvent> log)
     {
         _api = api;
+        _diagnostics = diagnostics;
         _members = members;
         _rules = rules;
         _log = log;
@@ -99,10 +101,14 @@ internal sealed class MemberEventActor : UntypedActor, IWithTimers
         if (_isChanging || _pending.Count == 0)
             return;
         _isChanging = true;
-        ActorSystem system = Context.System;
-        _ = MemberChanges.MakeAsync(_api, [.. _pending.Values], Order(), _rules, Now, change => DescribeAsync(system, change))
+        _ = MakeAsync(Context.System, [.. _pending.Values], Order(), Now)
             .PipeTo(Self, Self, failure: cause => new ChangesMade([], cause.Message));
     }
+
+    private async Task<ChangesMade> MakeAsync(ActorSystem system, PendingMemberChange[] changes, MemberOrder order, TimeSpan now) =>
+        (await _diagnostics.RingAsync()).ValueOrDefault is { } ring
+            ? await MemberChanges.MakeAsync(_api, ring, changes, order, _rules, now, change => DescribeAsync(system, change))
+            : new ChangesMade([], "");
 
     private static async Task<ClusterMember?> DescribeAsync(ActorSystem system, PendingMemberChange change) =>
         await AkkaMembers.DescribeAsync(system, change.Address) is { Member: { Endpoint.Length: > 0 } member } && member.Name == change.Name
@@ -126,8 +132,9 @@ internal sealed class MemberEventActor : UntypedActor, IWithTimers
                 _pending.Remove(change.Name);
         }
 
+        NodeEventLevel level = made.IsWarning ? NodeEventLevel.Warning : NodeEventLevel.Information;
         if (made.Detail.Length > 0 && made.Detail != _lastLogged)
-            _log(new NodeEvent(NodeEventId.MemberChange, NodeEventLevel.Information, made.Detail));
+            _log(new NodeEvent(NodeEventId.MemberChange, level, made.Detail));
         _lastLogged = made.Detail;
     }
 

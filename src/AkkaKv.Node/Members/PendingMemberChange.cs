@@ -15,14 +15,14 @@ internal sealed record PendingMemberChange(string Name, Akka.Actor.Address Addre
 
 /// <summary>The changes that member events may make.</summary>
 /// <param name="LeaveAfter">The time for which a member must have been away before its leave is committed without an operator.</param>
-internal sealed record MemberRules(MemberEventMode Mode, TimeSpan LeaveAfter, bool IsServer)
+internal sealed record MemberRules(MemberEventMode Mode, TimeSpan LeaveAfter, bool IsServer, int RaiseNTo = 1)
 {
     /// <summary>Whether a leave needs an operator's command, because Akka also removes a server that only restarts (ADR 81).</summary>
     public bool LeavesOnCommand => IsServer && Mode == MemberEventMode.Stage;
 
-    public static MemberRules OfServer(AkkaSettings akka) => new(akka.MemberEvents, akka.LeaveAfter, IsServer: true);
+    public static MemberRules OfServer(AkkaSettings akka) => new(akka.MemberEvents, akka.LeaveAfter, IsServer: true, akka.RaiseNTo);
 
-    public static MemberRules OfProgram(AkkaSettings akka) => new(akka.MemberEvents, akka.LeaveAfter, IsServer: false);
+    public static MemberRules OfProgram(AkkaSettings akka) => new(akka.MemberEvents, akka.LeaveAfter, IsServer: false, akka.RaiseNTo);
 }
 
 /// <summary>Decides which node makes the changes.</summary>
@@ -39,6 +39,7 @@ internal sealed record MemberOrder(string? Self, IReadOnlyList<string> Up)
 
 /// <param name="Done">The changes that the topology shows.</param>
 /// <param name="Detail">The text for the log; empty when nothing happened.</param>
+/// <param name="IsWarning">A leave waits for an operator, or for a node.</param>
 /// <remarks>Not logged as a dead letter when the actor has stopped meanwhile: its successor reads the topology anyway.</remarks>
-internal sealed record ChangesMade(IReadOnlyList<PendingMemberChange> Done, string Detail)
+internal sealed record ChangesMade(IReadOnlyList<PendingMemberChange> Done, string Detail, bool IsWarning = false)
     : INoSerializationVerificationNeeded, IDeadLetterSuppression;

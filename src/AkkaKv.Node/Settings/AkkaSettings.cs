@@ -54,6 +54,9 @@ public sealed record AkkaSettings
     /// </summary>
     public required TimeSpan LeaveAfter { get; init; }
 
+    /// <summary>With <see cref="MemberEventMode.Commit"/>: N rises with the number of members, up to this.</summary>
+    public int RaiseNTo { get; init; } = 1;
+
     /// <summary>The gateway is registered with the cluster client's receptionist.</summary>
     public required bool ClusterClients { get; init; }
 
@@ -96,6 +99,8 @@ public sealed record AkkaSettings
         new("Akka:LeaveAfterMillis", "60000", SettingRule.Whole(0, 86_400_000),
             "With Akka:MemberEvents commit: how long a member that Akka removed must be absent before its leave is committed. A "
                 + "rolling restart must be faster, or the data of each node moves away and back."),
+        new("Akka:RaiseNTo", "1", SettingRule.Whole(1, 15),
+            "With Akka:MemberEvents commit: N rises with the number of members, up to this. It never falls by itself."),
         new("Akka:ClusterClients", "true", SettingRule.OneOf("true", "false"),
             "Actor systems outside the cluster may read and write through the cluster client."),
         new("Akka:CommandPort", null, SettingRule.Whole(0, 65_535),
@@ -123,6 +128,7 @@ public sealed record AkkaSettings
         HintDatabase = values.GetValueOrDefault("Akka:HintDatabase")?.Text,
         MemberEvents = Enum.Parse<MemberEventMode>(values["Akka:MemberEvents"].Text, ignoreCase: true),
         LeaveAfter = TimeSpan.FromMilliseconds(long.Parse(values["Akka:LeaveAfterMillis"].Text, CultureInfo.InvariantCulture)),
+        RaiseNTo = int.Parse(values["Akka:RaiseNTo"].Text, CultureInfo.InvariantCulture),
         ClusterClients = bool.Parse(values["Akka:ClusterClients"].Text),
         CommandPort = values.TryGetValue("Akka:CommandPort", out var command)
             ? int.Parse(command.Text, CultureInfo.InvariantCulture)

@@ -34,6 +34,7 @@ internal sealed class ShardStarter(
         switch (message)
         {
             case StartTick: OnTick(); break;
+            case CurrentRegions known: OnRegions(known); break;
             default: StartMissing(isBusy() ? 0 : 1); break; // An acknowledgement, whose type is internal to Akka.
         }
     }
@@ -43,8 +44,17 @@ internal sealed class ShardStarter(
         members.AskNames(Context.System);
         var nodes = new HashSet<NodeId>(members.Reachable().Values);
         if (_missing.Count == 0)
-            _missing = new Queue<int>(placement.PartitionsOf(self, nodes.Contains));
-        StartMissing(isBusy() ? 1 : StartsPerTick);
+            _missing = new Queue<int>(placement.PartitionsOf(self, nodes.Contains).Where(partition => !entities.IsHere(partition)));
+        if (_missing.Count > 0 && members.AreAllReachable())
+            region.Tell(GetCurrentRegions.Instance, Self);
+    }
+
+    // The region warns twice a second of a start that it must buffer. So starts wait until the coordinator responds, and has given up
+    // the regions of dead members.
+    private void OnRegions(CurrentRegions known)
+    {
+        if (known.Regions.Count > 0 && known.Regions.All(members.Reachable().ContainsKey))
+            StartMissing(isBusy() ? 1 : StartsPerTick);
     }
 
     private void StartMissing(int count)

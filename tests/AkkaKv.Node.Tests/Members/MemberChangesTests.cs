@@ -51,15 +51,15 @@ public sealed class MemberChangesTests
         FakeAkkaKv node = NodeOf(orders, Of(["a", "c"], new ClusterChange(ChangeKind.Join, "b", new ClusterMember("b"))) with { Phase = TopologyPhase.WriteNew });
         var order = new MemberOrder("a", ["a", "c"]);
 
-        (await MemberChanges.MakeAsync(node, [Up], order, Commit, TimeSpan.Zero, Describe)).Done.ShouldBeEmpty();
+        (await MemberChanges.MakeAsync(node, RingOf(), [Up], order, Commit, TimeSpan.Zero, Describe)).Done.ShouldBeEmpty();
         orders.ShouldBeEmpty();
 
         node.Cluster = node.Cluster! with { Phase = TopologyPhase.Settled };
-        (await MemberChanges.MakeAsync(node, [Up], order, Commit, TimeSpan.Zero, Describe)).Done.ShouldBeEmpty();
+        (await MemberChanges.MakeAsync(node, RingOf(), [Up], order, Commit, TimeSpan.Zero, Describe)).Done.ShouldBeEmpty();
         orders.ShouldBe(["commit 7"]);
 
         node.Cluster = Of(["a", "c"]) with { Next = [new ClusterMember("b")], Phase = TopologyPhase.WriteBothReadOld };
-        (await MemberChanges.MakeAsync(node, [Up], order, Commit, TimeSpan.Zero, Describe)).Done.ShouldBe([Up]);
+        (await MemberChanges.MakeAsync(node, RingOf(), [Up], order, Commit, TimeSpan.Zero, Describe)).Done.ShouldBe([Up]);
         orders.Count.ShouldBe(1);
     }
 
@@ -69,15 +69,15 @@ public sealed class MemberChangesTests
         var orders = new List<string>();
         FakeAkkaKv node = NodeOf(orders, Of(["a", "b", "c"]));
         var order = new MemberOrder("a", ["a", "c"]);
-        await MemberChanges.MakeAsync(node, [Gone], order, Commit, TimeSpan.Zero, Describe);
+        await MemberChanges.MakeAsync(node, RingOf(), [Gone], order, Commit, TimeSpan.Zero, Describe);
         orders.ShouldBe(["stage leave b"]);
 
         node.Cluster = Of(["a", "b", "c"], new ClusterChange(ChangeKind.Leave, "b"));
-        await MemberChanges.MakeAsync(node, [Gone], order, Commit, 0.9 * Minute, Describe);
+        await MemberChanges.MakeAsync(node, RingOf(), [Gone], order, Commit, 0.9 * Minute, Describe);
         orders.Count.ShouldBe(1);
-        await MemberChanges.MakeAsync(node, [Up], order, Commit, 0.9 * Minute, Describe);
+        await MemberChanges.MakeAsync(node, RingOf(), [Up], order, Commit, 0.9 * Minute, Describe);
         orders[1].ShouldBe("unstage b");
-        await MemberChanges.MakeAsync(node, [Gone], order, Commit, Minute, Describe);
+        await MemberChanges.MakeAsync(node, RingOf(), [Gone], order, Commit, Minute, Describe);
         orders[2].ShouldBe("commit 7");
     }
 
@@ -88,11 +88,11 @@ public sealed class MemberChangesTests
         FakeAkkaKv node = NodeOf(orders, Of(["a", "b", "c"]) with { Next = [new ClusterMember("a"), new ClusterMember("c")], Phase = TopologyPhase.WriteNew });
         var order = new MemberOrder("a", ["a", "b", "c"]);
 
-        (await MemberChanges.MakeAsync(node, [Up], order, Stage, TimeSpan.Zero, Describe)).Done.ShouldBeEmpty();
+        (await MemberChanges.MakeAsync(node, RingOf(), [Up], order, Stage, TimeSpan.Zero, Describe)).Done.ShouldBeEmpty();
         orders.ShouldBeEmpty();
 
         node.Cluster = Of(["a", "c"]);
-        await MemberChanges.MakeAsync(node, [Up], order, Stage, TimeSpan.Zero, Describe);
+        await MemberChanges.MakeAsync(node, RingOf(), [Up], order, Stage, TimeSpan.Zero, Describe);
         orders.ShouldBe(["stage join b h:2"]);
     }
 
@@ -106,7 +106,7 @@ public sealed class MemberChangesTests
         PendingMemberChange[] removed = [Gone, Gone with { Name = "c", IsDead = true }];
 
         ChangesMade made = await MemberChanges.MakeAsync(
-            NodeOf(orders, Of(["a", "b", "c"])), removed, new MemberOrder("a", ["a"]), new(mode, Minute, isServer), Minute, Describe);
+            NodeOf(orders, Of(["a", "b", "c"])), RingOf(), removed, new MemberOrder("a", ["a"]), new(mode, Minute, isServer), Minute, Describe);
 
         (orders.Count, made.Done.Count).ShouldBe((leaves, removed.Length - leaves));
     }
@@ -117,7 +117,7 @@ public sealed class MemberChangesTests
         var orders = new List<string>();
         FakeAkkaKv node = NodeOf(orders, Of(["a", "b"]) with { Next = [new ClusterMember("a")], Phase = TopologyPhase.WriteBothReadOld });
 
-        ChangesMade made = await MemberChanges.MakeAsync(node, [Gone with { IsDead = true }], new("a", ["a"]), Stage, Minute, Describe);
+        ChangesMade made = await MemberChanges.MakeAsync(node, RingOf(), [Gone with { IsDead = true }], new("a", ["a"]), Stage, Minute, Describe);
 
         orders.ShouldBeEmpty();
         made.Done.ShouldBeEmpty();
@@ -129,7 +129,7 @@ public sealed class MemberChangesTests
         var orders = new List<string>();
         FakeAkkaKv node = NodeOf(orders, Of(["a", "c"], new ClusterChange(ChangeKind.Join, "b", new ClusterMember("b"))));
 
-        (await MemberChanges.MakeAsync(node, [Up], new MemberOrder("a", ["a", "c"]), Stage, TimeSpan.Zero, Describe)).Done.ShouldBe([Up]);
+        (await MemberChanges.MakeAsync(node, RingOf(), [Up], new MemberOrder("a", ["a", "c"]), Stage, TimeSpan.Zero, Describe)).Done.ShouldBe([Up]);
         orders.ShouldBeEmpty();
     }
 
@@ -141,12 +141,47 @@ public sealed class MemberChangesTests
         string[] up = ["b", "c", "d"];
 
         foreach (string other in new[] { "b", "d" })
-            await MemberChanges.MakeAsync(node, [Up], new MemberOrder(other, up), Stage, TimeSpan.Zero, Describe);
+            await MemberChanges.MakeAsync(node, RingOf(), [Up], new MemberOrder(other, up), Stage, TimeSpan.Zero, Describe);
         orders.ShouldBeEmpty();
 
-        await MemberChanges.MakeAsync(node, [Up], new MemberOrder("c", up), Stage, TimeSpan.Zero, Describe);
+        await MemberChanges.MakeAsync(node, RingOf(), [Up], new MemberOrder("c", up), Stage, TimeSpan.Zero, Describe);
         orders.ShouldBe(["stage join b h:2"]);
     }
+
+    [Theory]
+    [InlineData("abcde", "b", "b", "commit 7")]
+    [InlineData("abcde", "bd", "bd", "commit 7")]
+    [InlineData("abcde", "bc", "bc", "a majority of the owners of 1 partitions")]
+    [InlineData("abcde", "b", "bc", "a majority of the owners of 1 partitions")]
+    [InlineData("abc", "b", "b", "fewer than N = 3")]
+    public async Task No_automatic_leave_takes_the_majority_of_a_partition(string members, string dead, string unreachable, string outcome)
+    {
+        var orders = new List<string>();
+        ClusterStatus info = Of([.. members.Select(name => $"{name}")], [.. dead.Select(name => new ClusterChange(ChangeKind.Leave, $"{name}", Dead: true))]);
+
+        ChangesMade made = await MemberChanges.MakeAsync(NodeOf(orders, info), RingOf(unreachable), [Gone], new("a", ["a"]), Commit, Minute, Describe);
+
+        made.Detail.ShouldContain(outcome);
+        orders.Count.ShouldBe(made.IsWarning ? 0 : 1);
+    }
+
+    [Theory]
+    [InlineData(1, "b", 1)]
+    [InlineData(0, "b", 0)]
+    [InlineData(1, "bc", 0)]
+    public async Task A_death_during_a_change_is_declared_by_the_same_rules(int minutes, string unreachable, int leaves)
+    {
+        var orders = new List<string>();
+        ClusterStatus info = Of(["a", "b", "c", "d"]) with { Next = Of(["a", "c", "d"]).Members, Phase = TopologyPhase.WriteBothReadOld };
+
+        await MemberChanges.MakeAsync(
+            NodeOf(orders, info), RingOf(unreachable), [Gone with { IsDead = true }], new("a", ["a"]), Commit, minutes * Minute, Describe);
+
+        orders.Count.ShouldBe(leaves);
+    }
+
+    private static RingInfo RingOf(string unreachable = "") => new(
+        7, 2, 3, [["a", "b", "c"], ["a", "d", "e"]], [.. "abcde".Select(name => new MemberInfo($"{name}", "", null, "", 1, !unreachable.Contains(name), false, 1))]);
 
     private static Task<ClusterMember?> Describe(PendingMemberChange change) =>
         Task.FromResult<ClusterMember?>(new ClusterMember(change.Name, "h:2"));
