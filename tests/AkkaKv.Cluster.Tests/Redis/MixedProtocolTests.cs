@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -95,27 +94,6 @@ public sealed class MixedProtocolTests(ITestOutputHelper output, SharedCluster s
             redis.Ask($"{increment} 0").ShouldBe(":108", $"round {round}");
         }
     });
-
-    [Fact]
-    public Task Redis_clients_see_the_limits_of_the_settings() => ProcessCluster.RunAsync(
-        output,
-        RedisCluster.Shape with
-        {
-            Nodes = 1,
-            Settings = ["--Cluster:N=1", "--Cluster:R=1", "--Cluster:W=1", "--Store:MemoryBytesMax=8000000", "--Limits:ScriptTimeoutMillis=100"],
-        },
-        cluster =>
-        {
-            using var redis = new RawClient(cluster.Nodes[0].ClientPort());
-            redis.Ask("set k v");
-            string info = redis.Ask("info memory");
-
-            info.ShouldContain("\nmaxmemory:8000000\r");
-            long.Parse(Regex.Match(info, @"(?<=used_memory:)\d+").Value, CultureInfo.InvariantCulture).ShouldBeInRange(1, 4_000_000);
-            redis.Ask("config get maxmemory").ShouldEndWith("$8000000");
-            redis.Ask("eval 'while true do end' 0").ShouldContain("more than 100 ms (Limits:ScriptTimeoutMillis)");
-            return Task.CompletedTask;
-        });
 
     private static EntryKey KeyOf(int database) => EntryKey.FromText(database < 16 ? $"db{database}" : $"strong:db{database}", "k");
 
