@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaKv.Api;
+using AkkaKv.Api.Backups;
 using AkkaKv.Api.Security;
 using AkkaKv.Api.Spelling;
 
@@ -22,6 +23,7 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
     {
         routes.MapMethods("/cluster/keys", [HttpMethods.Get], KeysAsync).WithMetadata(RoutePermissions.ByHandler);
         routes.MapPlain("/cluster/floors", [HttpMethods.Post], RoutePermissions.Members, RaiseFloorsAsync);
+        routes.MapPlain("/cluster/backup", [HttpMethods.Post], OfCheckpoints, RelayAsync);
         routes.MapPlain(Checkpoints, [HttpMethods.Post], OfCheckpoints, OpenAsync);
         routes.MapPlain(Checkpoints + "/{id}", [HttpMethods.Delete], OfCheckpoints, CloseAsync);
         routes.MapPlain(Checkpoints + "/{id}/{file}/{offset:long:min(0)}", [HttpMethods.Get], OfCheckpoints, ReadAsync);
@@ -66,6 +68,23 @@ internal sealed class BackupRoutes(Lazy<IAkkaKvNode> node)
             ? await floors.RaiseFloorsAsync(order, context.RequestAborted)
             : RequestErrors.ChangeRefused("The program has replaced its node by one without floors. Ask another member.");
         await JsonReply.WriteAsync(context, result, static receipt => receipt, PlainJson.Bodies.FloorsReceipt);
+    }
+
+    private async Task RelayAsync(HttpContext context)
+    {
+        var (order, problem) = await OrderReader.ReadAsync(context, StrictJson.Bodies.BackupOrder);
+        if (order is not { Members: not null })
+        {
+            await ProblemWriter.WriteAsync(context, problem ?? Problems.OrderIncomplete("\"action\" and \"members\""));
+            return;
+        }
+
+        if (order.Action is BackupAction.Cut or BackupAction.Open)
+            Caller.Of(context).Audit(context, order.Action == BackupAction.Cut ? "pause writes for a backup" : "begin a backup");
+        KvResult<BackupReceipt> result = node.Value is IBackupRelay relay
+            ? await relay.SendAsync(order, context.RequestAborted)
+            : RequestErrors.ChangeRefused("The program has replaced its node by one without backups. Ask another member.");
+        await JsonReply.WriteAsync(context, result, static receipt => receipt, PlainJson.Bodies.BackupReceipt);
     }
 
     private async Task OpenAsync(HttpContext context)

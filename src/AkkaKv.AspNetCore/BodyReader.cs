@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using AkkaKv.Api.Backups;
 using AkkaKv.Serving.Budget;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace AkkaKv.AspNetCore;
 
@@ -30,13 +32,14 @@ internal sealed class BodyReader(RequestGate gate, TimeSpan timeout, TimeProvide
     public ValueTask<RequestBody> ReadAsync(HttpContext context)
     {
         long? length = context.Request.ContentLength;
-        if (length > ValueBytesMax)
+        int max = length > ValueBytesMax ? LargerLimitOf(context) : ValueBytesMax;
+        if (length > max)
             return Refused(Problems.ValueTooLarge(length, ValueBytesMax));
         if (length == 0)
             return new ValueTask<RequestBody>(new RequestBody([], 0, null));
         return length is { } known && TryReadAtOnce(context.Request.BodyReader, (int)known, out RequestBody body)
             ? new ValueTask<RequestBody>(body)
-            : ReadSlowlyAsync(context, new Growing((int?)length, ValueBytesMax));
+            : ReadSlowlyAsync(context, new Growing((int?)length, max));
     }
 
     /// <summary>Reads a body that has its own limit, and announces its length in its first bytes.</summary>
@@ -54,6 +57,17 @@ internal sealed class BodyReader(RequestGate gate, TimeSpan timeout, TimeProvide
         return length is { } known && TryReadAtOnce(reader, known, out RequestBody body)
             ? new ValueTask<RequestBody>(body)
             : ReadSlowlyAsync(context, new Growing(announced: null, bytesMax) { Check = check });
+    }
+
+    // The write of a restore names its original time. It may be larger than the value in it, whose size the node checks later.
+    private int LargerLimitOf(HttpContext context)
+    {
+        if (!context.Request.Headers.ContainsKey(KvHeaders.OriginalTime))
+            return ValueBytesMax;
+        int max = CopyLimits.PieceBytesOf(ValueBytesMax);
+        if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } server && server.MaxRequestBodySize < max)
+            server.MaxRequestBodySize = max;
+        return max;
     }
 
     private bool TryReadAtOnce(PipeReader reader, int length, out RequestBody body)

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using AkkaKv.Api;
+using AkkaKv.Api.Backups;
 
 namespace AkkaKv.AspNetCore;
 
@@ -47,6 +48,8 @@ internal sealed record WelcomeBody(string Product, string Version, IReadOnlyList
 [JsonSerializable(typeof(KeyEventPageBody))]
 [JsonSerializable(typeof(BatchEntry))]
 [JsonSerializable(typeof(CheckpointInfo))]
+[JsonSerializable(typeof(BackupOrder))]
+[JsonSerializable(typeof(BackupReceipt))]
 [JsonSerializable(typeof(BucketList))]
 [JsonSerializable(typeof(BucketReceipt))]
 [JsonSerializable(typeof(FloorsOrder))]

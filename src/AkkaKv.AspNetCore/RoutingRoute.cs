@@ -1,10 +1,11 @@
 using System.Text.Json;
 using AkkaKv.Api;
+using AkkaKv.Api.Backups;
 
 namespace AkkaKv.AspNetCore;
 
-/// <summary>The ring for clients. Each partition lists its owners as indexes of the members.</summary>
-internal sealed record RoutingBody(IReadOnlyList<RoutingMember> Members, IReadOnlyList<int[]> Owners);
+/// <summary>The ring and the limits for clients. Each partition lists its owners as indexes of the members.</summary>
+internal sealed record RoutingBody(IReadOnlyList<RoutingMember> Members, IReadOnlyList<int[]> Owners, CopyLimits? Limits = null);
 
 /// <summary>A member, and its URL if it has one.</summary>
 internal sealed record RoutingMember(string Name, string? Url);
@@ -58,7 +59,8 @@ internal sealed class RoutingRoute(Lazy<IAkkaKvNode> node, TimeProvider clock)
         var indexes = ring.Members.Index().ToDictionary(static each => each.Item.Name, static each => each.Index, StringComparer.Ordinal);
         var body = new RoutingBody(
             [.. ring.Members.Select(static member => new RoutingMember(member.Name, member.HttpEndpoint))],
-            [.. ring.Owners.Select(owners => owners.Select(owner => indexes[owner]).ToArray())]);
+            [.. ring.Owners.Select(owners => owners.Select(owner => indexes[owner]).ToArray())],
+            CopyLimits.Of(node.Value.Limits));
         return new Snapshot(status.ClusterId, self.Name, JsonSerializer.SerializeToUtf8Bytes(body, PlainJson.Bodies.RoutingBody));
     }
 

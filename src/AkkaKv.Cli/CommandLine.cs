@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using AkkaKv.Api;
 using AkkaKv.Arguments;
+using AkkaKv.Backup.Clusters;
 using AkkaKv.Cli.Access;
 using AkkaKv.Cli.Backup;
 using AkkaKv.Cli.Bench;
@@ -79,7 +80,7 @@ internal static class CommandLine
         catch (Exception failure) when (failure is UsageException or IOException or UnauthorizedAccessException)
         {
             TextPrinter.ForError(terminal).WriteLine($"akkakv: {failure.Message}", Tone.Bad);
-            return ExitCode.Usage;
+            return failure is BackupException { IsDamage: true } ? ExitCode.StoreDamaged : ExitCode.Usage;
         }
     }
 

@@ -1,15 +1,17 @@
 using System.Net;
 using System.Text.Json;
 using AkkaKv.Api;
+using AkkaKv.Api.Backups;
+using AkkaKv.Api.Overview;
 using AkkaKv.Client.Http;
 using AkkaKv.Client.Sending;
 
 namespace AkkaKv.Client;
 
-// The calls of restores, exports, imports and loads.
+// The calls of backups, restores, exports, imports and loads.
 public sealed partial class AkkaKvClient
 {
-    private static readonly TimeSpan FloorsTimeout = TimeSpan.FromSeconds(25);
+    private static readonly TimeSpan AllMembersTimeout = TimeSpan.FromSeconds(25);
 
     /// <summary>A read in which a value that was stored without a content type has none, although HTTP names one.</summary>
     internal async ValueTask<KvResult<EntrySnapshot>> GetStoredAsync(EntryKey key, RequestOptions options, CancellationToken cancellation)
@@ -30,17 +32,44 @@ public sealed partial class AkkaKvClient
     /// <inheritdoc cref="IFloorAdmin.RaiseFloorsAsync"/>
     internal async Task<KvResult<FloorsReceipt>> RaiseFloorsAsync(FloorsOrder order, CancellationToken cancellationToken)
     {
-        var shape = new CallShape(HttpMethod.Post, "/cluster/floors", IsRead: false, [HttpStatusCode.OK], FloorsTimeout)
+        var shape = new CallShape(HttpMethod.Post, "/cluster/floors", IsRead: false, [HttpStatusCode.OK], AllMembersTimeout)
         {
             Body = JsonSerializer.SerializeToUtf8Bytes(order, JsonSerializerOptions.Web),
             ContentType = "application/json",
             RepeatIndeterminate = true,
         };
         return AnswerReader.Read(
-            await _sender.SendAsync(shape, new Deadline(FloorsTimeout, _time), cancellationToken).ConfigureAwait(false),
+            await _sender.SendAsync(shape, new Deadline(AllMembersTimeout, _time), cancellationToken).ConfigureAwait(false),
             static received => JsonSerializer.Deserialize<FloorsReceipt>(received.Body.Span, JsonSerializerOptions.Web)
                 is { Unconfirmed: not null } receipt ? receipt : throw new JsonException("it has no floors"),
             isRead: false);
+    }
+
+    /// <summary>The cluster's limits, which any user may read; null if an earlier release or a proxy withholds them.</summary>
+    internal async Task<CopyLimits?> CopyLimitsAsync(CancellationToken cancellationToken) => AnswerReader.Read(
+        await _sender.SendAsync(RingReader.ShapeOf(HttpMethod.Get, _options.AttemptTimeout), cancellationToken).ConfigureAwait(false),
+        static received =>
+        {
+            using var body = JsonDocument.Parse(received.Body);
+            return body.RootElement.GetProperty("limits").Deserialize(OverviewJson.Default.CopyLimits)!;
+        }).ValueOrDefault;
+
+    /// <summary>Sends a step of a backup to any node. No step changes data, so it is retried like a read.</summary>
+    internal async Task<KvResult<BackupReceipt>> SendBackupOrderAsync(BackupOrder order, CancellationToken cancellationToken)
+    {
+        var shape = new CallShape(HttpMethod.Post, "/cluster/backup", IsRead: true, [HttpStatusCode.OK], AllMembersTimeout)
+        {
+            Body = JsonSerializer.SerializeToUtf8Bytes(order, OverviewJson.Default.BackupOrder),
+            ContentType = "application/json",
+            MayHedge = false,
+        };
+        Attempt attempt = await _sender.SendAsync(shape, new Deadline(AllMembersTimeout, _time), cancellationToken).ConfigureAwait(false);
+        if (attempt is { Received.Status: HttpStatusCode.NotFound, Error.Code: not KvErrorCode.NoCheckpoint })
+            return new KvError(KvErrorCode.NoCheckpoint, $"The node at {attempt.Received.Endpoint} runs an older release. Upgrade it.");
+        return AnswerReader.Read(
+            attempt,
+            static received => JsonSerializer.Deserialize(received.Body.Span, OverviewJson.Default.BackupReceipt)
+                is { Checkpoints: not null } receipt ? receipt : throw new JsonException("it has no checkpoints"));
     }
 
     private static EntrySummary SummaryOf(EntrySnapshot entry) => new(entry.Found, entry.Siblings.Count, entry.Context, entry.Quorum);

@@ -104,6 +104,7 @@ public sealed partial class AkkaKvClient : IAkkaKvClient, IKeepsWriteOrder, IKey
             Bucket = request.Bucket,
             Body = StrongRequestBody.Write(request, _time.GetUtcNow()),
             ContentType = "application/json",
+            WrittenAt = request.Steps is [var only] ? only.WrittenAt : null,
             KeyHash = KeyRouting.HashOf(request),
             IsLongPoll = wait > TimeSpan.Zero,
             MayHedge = (request.IsRead && wait == TimeSpan.Zero) || request.Steps is [{ Kind: StepKind.Renew or StepKind.Release }],

@@ -16,13 +16,14 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Core"] = ["AkkaKv.Api", "AkkaKv.Commands", "AkkaKv.Ids"],
         ["AkkaKv.Wire"] = ["AkkaKv.Api", "AkkaKv.Core", "AkkaKv.Ids"],
         ["AkkaKv.Storage"] = ["AkkaKv.Api", "AkkaKv.Core"],
+        ["AkkaKv.Backup"] = ["AkkaKv.Api", "AkkaKv.Core", "AkkaKv.Storage"],
         ["AkkaKv.Simulation"] = ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.Core", "AkkaKv.Ids", "AkkaKv.Storage", "AkkaKv.Wire"],
         ["AkkaKv.Security"] = ["AkkaKv.Api"],
         ["AkkaKv.Serving"] = ["AkkaKv.Api"],
         ["AkkaKv.Listeners"] = ["AkkaKv.Api", "AkkaKv.Security", "AkkaKv.Serving"],
         ["AkkaKv.Node"] =
             ["AkkaKv.Api", "AkkaKv.ClusterClient", "AkkaKv.Core", "AkkaKv.Ids", "AkkaKv.Security", "AkkaKv.Serving", "AkkaKv.Storage",
-                "AkkaKv.Wire"],
+                "AkkaKv.Backup", "AkkaKv.Wire"],
         ["AkkaKv.Persistence"] = ["AkkaKv.Api"],
         ["AkkaKv.Persistence.Sql"] = ["AkkaKv.Core", "AkkaKv.Node", "AkkaKv.Storage"],
         ["AkkaKv.Host.AkkaNet"] = ["AkkaKv.Api", "AkkaKv.ClusterClient", "AkkaKv.Node"],
@@ -41,7 +42,7 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Server"] =
             ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.AspNetCore", "AkkaKv.Node", "AkkaKv.Persistence.Sql", "AkkaKv.Redis",
                 "AkkaKv.Grpc", "AkkaKv.Security", "AkkaKv.Serving"],
-        ["AkkaKv.Cli"] = ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.Client", "AkkaKv.Ids", "AkkaKv.Security", "AkkaKv.Storage"],
+        ["AkkaKv.Cli"] = ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.Backup", "AkkaKv.Client", "AkkaKv.Ids", "AkkaKv.Security", "AkkaKv.Storage"],
     };
 
     [Theory]

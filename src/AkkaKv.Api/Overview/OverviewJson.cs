@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using AkkaKv.Api.Backups;
 using AkkaKv.Api.Spelling;
 
 namespace AkkaKv.Api.Overview;
@@ -12,6 +13,9 @@ namespace AkkaKv.Api.Overview;
     Converters = [typeof(SignedDurationJson)])]
 [JsonSerializable(typeof(ClusterOverview))]
 [JsonSerializable(typeof(ActionReceipt))]
+[JsonSerializable(typeof(BackupOrder))]
+[JsonSerializable(typeof(BackupReceipt))]
+[JsonSerializable(typeof(CopyLimits))]
 [JsonSerializable(typeof(BucketList))]
 [JsonSerializable(typeof(BucketReceipt))]
 [JsonSerializable(typeof(RefoundOrder))]

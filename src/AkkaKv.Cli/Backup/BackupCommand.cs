@@ -1,4 +1,6 @@
 using System.CommandLine;
+using AkkaKv.Backup.Clusters;
+using AkkaKv.Backup.Folders;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Cli.Store;
 
@@ -15,11 +17,11 @@ internal sealed class BackupCommand(Terminal terminal, ConnectionFlags connectio
 
     public Command Build()
     {
-        var verify = new Command("verify", "Verifies every file and checksum of a backup. Damage gives exit code 10.")
+        var verify = new Command("verify", "Verifies every checksum of a backup, and decodes every value. Damage gives exit code 10.")
         {
             _backup, _keyFile,
         };
-        verify.SetAction((parse, cancellation) => Task.FromResult(Verify(parse, cancellation)));
+        verify.SetAction(VerifyAsync);
         var list = new Command("list", "Lists the backups in a directory, oldest first.") { _directory };
         list.SetAction(parse => PrinterOf(parse).PrintList(BackupFolder.In(parse.GetRequiredValue(_directory))));
         return new Command("backup", "Creates, verifies and lists backups of the cluster.")
@@ -28,14 +30,15 @@ internal sealed class BackupCommand(Terminal terminal, ConnectionFlags connectio
         };
     }
 
-    private int Verify(ParseResult parse, CancellationToken cancellation)
+    private async Task<int> VerifyAsync(ParseResult parse, CancellationToken cancellation)
     {
         BackupFolder backup = BackupFolder.Find(parse.GetRequiredValue(_backup));
-        BackupPrinter printer = PrinterOf(parse);
+        var check = new BackupCheck(backup, _keyFile.Read(parse), terminal.NewProgress());
         const string Advice = "Make a new backup with --full. 'akkakv restore --without NODE' uses the other nodes";
-        if (!printer.Verify(backup, _keyFile.Read(parse), Advice, cancellation))
-            return ExitCode.StoreDamaged;
-        printer.PrintVerified(backup);
+        if (!check.AreFilesWhole(cancellation))
+            throw new BackupException($"the copy is damaged. {Advice}") { IsDamage = true };
+        await check.DecodeAsync(cancellation);
+        PrinterOf(parse).PrintVerified(backup);
         return ExitCode.Ok;
     }
 

@@ -1,11 +1,9 @@
 using System.CommandLine;
-using System.Globalization;
-using AkkaKv.Api;
+using AkkaKv.Api.Backups;
+using AkkaKv.Backup;
 using AkkaKv.Cli.Export;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client;
-using AkkaKv.Storage.Backup;
-using AkkaKv.Storage.Disk;
 
 namespace AkkaKv.Cli.Backup;
 
@@ -15,82 +13,46 @@ internal sealed class BackupCreateCommand(Terminal terminal, ConnectionFlags con
     private readonly Option<string> _to = new("--to") { Description = "The directory of the backups.", HelpName = "DIR", Required = true };
     private readonly Option<bool> _full = new("--full") { Description = "Copy every file, and share none with the previous backup." };
     private readonly WithoutOption _without = new();
+    private readonly Option<bool> _instant = new("--instant") { Description = "Fail unless the backup is of one instant." };
+    private readonly Option<bool> _withoutUnreachable = new("--without-unreachable")
+    {
+        Description = "Leave out unreachable members, if they are fewer than W.",
+    };
+    private readonly Option<int> _keep = KeepOption("--keep", "the N newest backups");
+    private readonly Option<int> _daily = KeepOption("--keep-daily", "the last backup of each of N days");
+    private readonly Option<int> _weekly = KeepOption("--keep-weekly", "the last backup of each of N weeks");
+    private readonly Option<int> _monthly = KeepOption("--keep-monthly", "the last backup of each of N months");
 
     public Command Build()
     {
-        var command = new Command("create", "Copies every node of a running cluster, and verifies the copies.") { _to, _full, _without };
+        var command = new Command("create", "Copies every node of a running cluster, and verifies the copies.")
+        {
+            _to, _full, _without, _withoutUnreachable, _instant, _keep, _daily, _weekly, _monthly,
+        };
         command.SetAction(RunAsync);
         return command;
     }
 
+    private static Option<int> KeepOption(string name, string kept) =>
+        new(name) { Description = $"Keep {kept}, and delete those that no rule keeps.", HelpName = "N" };
+
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {
+        var options = new BackupOptions
+        {
+            Full = parse.GetValue(_full),
+            RequireInstant = parse.GetValue(_instant),
+            Without = parse.GetValue(_without) ?? [],
+            WithoutUnreachable = parse.GetValue(_withoutUnreachable),
+            Keep = parse.GetValue(_keep),
+            KeepDaily = parse.GetValue(_daily),
+            KeepWeekly = parse.GetValue(_weekly),
+            KeepMonthly = parse.GetValue(_monthly),
+        };
         using AkkaKvClient client = connection.Connect(parse);
-        DateTimeOffset startedAt = terminal.Time.GetUtcNow();
-        (ClusterStatus cluster, long ringEpoch) = await SettledClusterAsync(client, cancellation);
-        IReadOnlyList<string> without = _without.Read(parse, [.. cluster.Members.Select(static member => member.Name)]);
-        var progress = new ProgressLine(terminal);
-        if (without.Count > 0)
-            progress.Announce($"warning: the backup lacks the writes that only {string.Join(", ", without)} had");
-        NodeDownload[] nodes =
-        [
-            .. cluster.Members.Where(member => !without.Contains(member.Name))
-                .Select(member => new NodeDownload(member.Name, client.CheckpointsOf(UrlOf(member)), progress)),
-        ];
-        try
-        {
-            await Task.WhenAll(nodes.Select(node => node.OpenAsync(cancellation)));
-            if ((await SettledClusterAsync(client, cancellation)).RingEpoch != ringEpoch)
-                throw MembersChange();
-            var manifest = new BackupManifest(
-                BackupFolder.Format, startedAt, cluster.ClusterId, [.. nodes.Select(static node => node.Checkpoint!)], without);
-            return await WriteAsync(parse, manifest, nodes, cancellation);
-        }
-        finally
-        {
-            await Task.WhenAll(nodes.Select(static node => node.DisposeAsync().AsTask()));
-        }
-    }
-
-    private async Task<int> WriteAsync(ParseResult parse, BackupManifest manifest, NodeDownload[] nodes, CancellationToken cancellation)
-    {
-        string directory = new LocalDisk(parse.GetRequiredValue(_to)).Directory;
-        BackupFolder? previous = parse.GetValue(_full)
-            ? null
-            : BackupFolder.In(directory).LastOrDefault(before => before.Manifest.ClusterId == manifest.ClusterId);
-        string folder = Path.Combine(directory, manifest.StartedAt.ToString("yyyyMMdd'T'HHmmss.fff'Z'", CultureInfo.InvariantCulture));
-        if (Path.Exists(folder))
-            throw new UsageException($"{folder} exists. Start the backup again");
-        var backup = new BackupFolder(folder, manifest);
-        var printer = new BackupPrinter(terminal, connection.IsJson(parse));
-        var writer = new BackupWriter(new LocalVolume(), folder, previous?.Folder);
-        if (!await writer.WriteAsync([.. nodes.Select(node => node.ToSource(previous, cancellation))], Verify, backup.EncodeManifest()))
-            return ExitCode.StoreDamaged;
-        printer.PrintCreated(backup, nodes.Sum(static node => node.BytesCopied), writer.BytesLinked);
+        var run = new BackupRun(new HttpCluster(client), options, terminal.NewProgress());
+        BackupResult made = await run.CreateAsync(parse.GetRequiredValue(_to), cancellation);
+        new BackupPrinter(terminal, connection.IsJson(parse)).PrintCreated(made);
         return ExitCode.Ok;
-
-        bool Verify()
-        {
-            string remedy = writer.BytesLinked > 0
-                ? "The damage may be in a file of the earlier backups: verify them, and back up with --full"
-                : "Run 'akkakv repair', then back up again";
-            return printer.Verify(backup, keys: null, $"No backup was made. {remedy}", cancellation);
-        }
     }
-
-    // While partitions move, a key may reach one node after its checkpoint and leave another before its checkpoint.
-    private static async Task<(ClusterStatus Cluster, long RingEpoch)> SettledClusterAsync(
-        AkkaKvClient client, CancellationToken cancellation)
-    {
-        long ringEpoch = (await client.Diagnostics.RingAsync(cancellation)).Value.Epoch;
-        ClusterStatus cluster = (await client.Admin.StatusAsync(cancellation)).Value;
-        return cluster.Phase == TopologyPhase.Settled ? (cluster, ringEpoch) : throw MembersChange();
-    }
-
-    private static AkkaKvException MembersChange() => new(new KvError(
-        KvErrorCode.NotReady, "The members are changing, so no backup was made. Retry when 'akkakv cluster status' shows no change."));
-
-    private static Uri UrlOf(ClusterMember member) => member.Http.Length > 0
-        ? ConnectionFlags.ParseUrl(member.Http)
-        : throw new UsageException($"{member.Name} has no URL. Give it one with 'akkakv cluster move', or use 'akkakv export'");
 }

@@ -1,43 +1,30 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Backups;
+using AkkaKv.Backup.Folders;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client.Reports;
-using AkkaKv.Storage.Disk;
-using AkkaKv.Storage.Encryption;
 
 namespace AkkaKv.Cli.Backup;
 
-/// <summary>Says what backups hold, and what is wrong with them.</summary>
+/// <summary>Says what backups hold.</summary>
 internal sealed class BackupPrinter(Terminal terminal, bool isJson)
 {
-    /// <summary>Verifies the copy of each node, and prints any damage with the advice on standard error.</summary>
-    public bool Verify(BackupFolder backup, KeyRing? keys, string advice, CancellationToken cancellation)
+    public void PrintCreated(BackupResult made)
     {
-        var damage = new List<StoreDamage>();
-        foreach (CheckpointInfo node in backup.Manifest.Nodes)
-        {
-            cancellation.ThrowIfCancellationRequested();
-            terminal.Error.WriteLine($"verifying the copy of {node.Node}");
-            damage.AddRange(backup.DamageOf(node, keys, ids => terminal.Error.WriteLine($"it is encrypted: a restore needs key {ids}")));
-        }
-
-        damage.ForEach(place => terminal.Error.WriteLine($"akkakv: {place}"));
-        if (damage.Count > 0)
-            terminal.Error.WriteLine($"akkakv: the copy is damaged. {advice}");
-        return damage.Count == 0;
-    }
-
-    public void PrintCreated(BackupFolder backup, long bytesCopied, long bytesLinked)
-    {
+        var backup = BackupFolder.Find(made.Folder);
         if (isJson)
         {
-            JsonText.Print(terminal, new { backup.Folder, backup.Manifest, bytesCopied, bytesLinked });
+            JsonText.Print(
+                terminal, new { backup.Folder, backup.Manifest, backup.Instant, made.BytesCopied, made.BytesLinked, made.Deleted });
             return;
         }
 
         PrintVerified(backup);
         terminal.OutText.WriteLine(
-            $"copied {Shown.Count(bytesCopied)} bytes; {Shown.Count(bytesLinked)} are shared with the previous backup");
+            $"copied {Shown.Count(made.BytesCopied)} bytes; {Shown.Count(made.BytesLinked)} are shared with the previous backup");
+        foreach (string old in made.Deleted)
+            terminal.OutText.WriteLine($"deleted {old}");
     }
 
     public void PrintVerified(BackupFolder backup)
@@ -54,6 +41,7 @@ internal sealed class BackupPrinter(Terminal terminal, bool isJson)
                 [node.Node, Shown.Count(node.Keys), Shown.Count(node.Files.Count), Shown.Count(BytesOf(node))]));
         string without = backup.Manifest.Without.Count == 0 ? "" : $", without {string.Join(", ", backup.Manifest.Without)}";
         terminal.OutText.WriteLine($"{backup.Folder} is verified: the cluster at {Shown.Moment(backup.Manifest.StartedAt)}{without}");
+        terminal.OutText.WriteLine(backup.Instant ? "it is of one instant" : "it is not of one instant");
     }
 
     public void PrintList(IReadOnlyList<BackupFolder> backups)
@@ -64,12 +52,14 @@ internal sealed class BackupPrinter(Terminal terminal, bool isJson)
             return;
         }
 
-        TablePrinter.ForOut(terminal).Print(["BACKUP", "CLUSTER", "NODES", "BYTES"], backups.Select(static IReadOnlyList<string> (backup) =>
+        string[] columns = ["BACKUP", "CLUSTER", "NODES", "BYTES", "INSTANT"];
+        TablePrinter.ForOut(terminal).Print(columns, backups.Select(static IReadOnlyList<string> (backup) =>
         [
             Path.GetFileName(backup.Folder),
             backup.Manifest.ClusterId,
             $"{backup.Manifest.Nodes.Count} of {backup.Manifest.Nodes.Count + backup.Manifest.Without.Count}",
             Shown.Count(backup.Manifest.Nodes.Sum(BytesOf)),
+            backup.Instant ? "yes" : "no",
         ]));
     }
 

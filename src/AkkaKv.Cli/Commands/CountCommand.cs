@@ -1,6 +1,5 @@
 using System.CommandLine;
 using AkkaKv.Api;
-using AkkaKv.Cli.Export;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client.Reports;
@@ -24,7 +23,7 @@ internal sealed class CountCommand(Terminal terminal, ConnectionFlags connection
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken cancellation)
     {
-        var progress = new ProgressLine(terminal);
+        var progress = terminal.NewProgress();
         using var client = connection.Connect(parse);
         KeyCount count = (await client.CountUntilAsync(_query.Read(parse), IsEnough, cancellation)).Value;
         bool isExact = count.NextCursor is null;

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Api;
 using AkkaKv.Api.Spelling;
-using AkkaKv.Cli.Export;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client.Reports;
@@ -34,7 +33,7 @@ internal sealed class KeysCommand(Terminal terminal, ConnectionFlags connection)
             throw new UsageException($"--limit must be at least 1; found {left}");
         string? cursor = parse.GetValue(_cursor);
         KeyQuery? query = FirstQuery(_query.Read(parse) with { Sorted = parse.GetValue(_sorted) }, cursor);
-        var progress = new ProgressLine(terminal);
+        var progress = terminal.NewProgress();
         using var client = connection.Connect(parse);
         try
         {

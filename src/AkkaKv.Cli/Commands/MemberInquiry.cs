@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Overview;
 using AkkaKv.Client;
 using AkkaKv.Client.Reports;
 
@@ -11,8 +12,18 @@ internal static class MemberInquiry
     private static readonly TimeSpan SuspectTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Requests the reports of all members at the same time.</summary>
-    public static Task<NodeAnswer[]> AllAsync(AkkaKvClient client, IReadOnlyList<MemberInfo> members, CancellationToken cancellation) =>
-        Task.WhenAll(members.Select(member => AskAsync(client, member, cancellation)));
+    /// <remarks>The nodes of a program may have no URL. The overview of the answering node has their reports.</remarks>
+    public static async Task<NodeAnswer[]> AllAsync(AkkaKvClient client, IReadOnlyList<MemberInfo> members, CancellationToken cancellation)
+    {
+        NodeAnswer[] answers = await Task.WhenAll(members.Select(member => AskAsync(client, member, cancellation)));
+        if (members.All(static member => EndpointOf(member) is not null))
+            return answers;
+        IReadOnlyList<MemberOverview> relayed = (await client.OverviewAsync(cancellation)).ValueOrDefault?.Members ?? [];
+        return Array.ConvertAll(answers, answer => EndpointOf(answer.Member) is null
+            && relayed.FirstOrDefault(one => one.Details is not null && one.Member.Name == answer.Member.Name)?.Details is { } details
+                ? answer with { Health = details.Health, Report = details.Report }
+                : answer);
+    }
 
     /// <summary>The member's URL; null when it is unknown.</summary>
     public static Uri? EndpointOf(MemberInfo member) =>

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
+using AkkaKv.Backup.Clusters;
+using AkkaKv.Backup.Entries;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client;
@@ -16,12 +18,14 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
     private readonly Argument<string> _file = new("FILE") { Description = "The file to create; - for standard output." };
     private readonly Option<string?> _bucket = new("--bucket", "-b") { Description = "Only this bucket. Default: all.", HelpName = "NAME" };
     private readonly Option<bool> _resume = new("--resume") { Description = "Continue an interrupted export to the same file." };
+    private readonly InstantExport _instant = new(terminal);
     private long _keys;
     private long _failed;
 
     public Command Build()
     {
         var command = new Command("export", "Writes all keys with their values as JSON Lines.") { _file, _bucket, _resume };
+        _instant.AddTo(command);
         command.SetAction(RunAsync);
         return command;
     }
@@ -31,6 +35,9 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
         (string path, string? bucket) = (parse.GetRequiredValue(_file), parse.GetValue(_bucket));
         if (path == "-" && parse.GetValue(_resume))
             throw new UsageException("--resume needs a file; standard output cannot be continued");
+        bool instant = _instant.IsWanted(parse);
+        if (instant && parse.GetValue(_resume))
+            throw new UsageException("an export of one instant cannot be resumed. Delete its .partial file, and leave --resume out");
         using AkkaKvClient client = connection.Connect(parse);
         // An invalid bucket or an unreachable cluster leaves no file behind.
         _ = (await client.ScanAsync(bucket, ulong.MaxValue, cancellation)).Value;
@@ -40,7 +47,15 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
         (_keys, _failed) = (file?.Start.Keys ?? 0, file?.Start.Failed ?? 0);
         try
         {
-            await ExportAsync(client, bucket, file, cancellation);
+            if (instant)
+                (_keys, _failed) = await _instant.WriteAsync(parse, new HttpCluster(client), bucket, file, cancellation);
+            else
+                await ExportAsync(client, bucket, file, cancellation);
+        }
+        catch when (instant)
+        {
+            file?.Discard();
+            throw;
         }
         catch when (file is not null)
         {
@@ -50,8 +65,10 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
 
         if (_keys + _failed == 0 && bucket is not null)
             await terminal.Error.WriteLineAsync($"warning: bucket '{bucket}' has no keys. Check its name");
+        await terminal.Error.WriteLineAsync(
+            instant ? "the export is of one instant" : "the export is not of one instant: it has read the keys in turn (see --instant)");
         if (file is not null && connection.IsJson(parse))
-            JsonText.Print(terminal, new { keys = _keys, failed = _failed });
+            JsonText.Print(terminal, new { keys = _keys, failed = _failed, instant });
         else
             await (file is null ? terminal.Error : terminal.OutText).WriteLineAsync(Summary());
         return _failed == 0 ? ExitCode.Ok : ExitCode.LoadIncomplete;
@@ -61,8 +78,8 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
 
     private async Task ExportAsync(AkkaKvClient client, string? bucket, ExportFile? file, CancellationToken cancellation)
     {
-        var progress = new ProgressLine(terminal);
-        var reads = new OwnerReads(client, terminal.Time, progress);
+        var progress = terminal.NewProgress();
+        var reads = new OwnerReads(new HttpCluster(client), progress);
         await foreach (KeyPage page in KeyPages.ReadAsync(client, bucket, file?.Start.Cursor ?? 0, progress, cancellation))
         {
             string share = Shown.Percent((double)(page.NextCursor ?? ulong.MaxValue) / ulong.MaxValue);

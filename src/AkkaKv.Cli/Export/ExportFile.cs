@@ -49,6 +49,8 @@ internal sealed class ExportFile : IDisposable
 
     public Stream Output => _output;
 
+    public string Directory => _disk.Directory;
+
     /// <summary>Keeps other exports away from the file, until it is disposed or the process ends.</summary>
     /// <exception cref="UsageException">Another export has the file.</exception>
     public static IDisposable Lock(string path)
@@ -82,6 +84,13 @@ internal sealed class ExportFile : IDisposable
         _disk.Rename(_name + PartialExtension, _name);
         _disk.Delete(_name + PositionExtension);
         _disk.SyncDirectory();
+    }
+
+    /// <summary>Deletes an export that cannot be continued.</summary>
+    public void Discard()
+    {
+        _output.Dispose();
+        _disk.Delete(_name + PartialExtension);
     }
 
     public void Dispose() => _output.Dispose();

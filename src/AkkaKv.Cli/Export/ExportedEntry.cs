@@ -5,6 +5,7 @@ using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using AkkaKv.Api;
 using AkkaKv.Api.Spelling;
+using AkkaKv.Backup.Entries;
 
 namespace AkkaKv.Cli.Export;
 

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Api.Spelling;
+using AkkaKv.Backup.Entries;
 
 namespace AkkaKv.Cli.Export;
 

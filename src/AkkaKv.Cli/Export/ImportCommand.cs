@@ -3,6 +3,8 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using AkkaKv.Api;
+using AkkaKv.Backup.Clusters;
+using AkkaKv.Backup.Entries;
 using AkkaKv.Cli.Load;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Shell;
@@ -17,14 +19,14 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
     private const int LineBytesMax = 512 << 20;
 
     private readonly Argument<string> _file = new("FILE") { Description = "A file of 'akkakv export'; - for standard input." };
-    private readonly Option<string?> _resume = EntryWriter.ResumeOption();
+    private readonly WriteFlags _flags = new(terminal, connection);
     private readonly EncodingOption _encoding = new();
 
     public Command Build()
     {
         var command = new Command("import", "Writes the keys of an export. Their values replace the present ones.")
         {
-            _file, _resume, _encoding,
+            _file, _flags.Resume, _flags.DryRun, _encoding,
         };
         command.SetAction(RunAsync);
         return command;
@@ -37,14 +39,38 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
             throw new UsageException($"{path} is an unfinished export. Complete it with 'akkakv export --resume', or rename it");
         await using FileStream? file = path == "-" ? null : File.OpenRead(path);
         using AkkaKvClient client = connection.Connect(parse);
-        var writer = new EntryWriter(client, terminal, new ProgressLine(terminal));
-        var source = new ByteSource(file ?? terminal.In) { Stop = cancellation, Encoding = _encoding.Read(parse) };
-        await writer.WriteAsync(Read(source), parse.GetValue(_resume), cancellation);
+        (var cluster, ProgressLine progress, var encoding) = (new HttpCluster(client), terminal.NewProgress(), _encoding.Read(parse));
+        EntryCheck check = await EntryCheck.OfAsync(cluster, progress, cancellation);
+        if (file is { CanSeek: true })
+        {
+            await CheckAsync(check, Entries(), cancellation);
+            file.Position = 0;
+        }
+
+        IEntrySink sink = parse.GetValue(_flags.DryRun)
+            ? new EntryPreview(cluster, check, progress, _flags.ChangesOf(parse))
+            : new EntryWriter(cluster, check, progress);
+        await sink.WriteAsync(Entries(), parse.GetValue(_flags.Resume), cancellation);
         if (connection.IsJson(parse))
-            JsonText.Print(terminal, new { writer.Written, writer.Failed, writer.Expired });
+            JsonText.Print(terminal, new { sink.Written, sink.Failed, sink.Expired });
         else
-            await terminal.OutText.WriteLineAsync($"imported {writer.Summary}");
-        return writer.Exit;
+            await terminal.OutText.WriteLineAsync(_flags.SummaryOf(parse, "imported", sink.Written, sink.Failed, sink.Expired));
+        return sink.Failed == 0 ? ExitCode.Ok : ExitCode.LoadIncomplete;
+
+        IEnumerable<KeyValues> Entries() => Read(new ByteSource(file ?? terminal.In) { Stop = cancellation, Encoding = encoding });
+    }
+
+    // A truncated export may be all that is left of a cluster, so its first lines are still imported.
+    private async Task CheckAsync(EntryCheck check, IEnumerable<KeyValues> entries, CancellationToken cancellation)
+    {
+        try
+        {
+            await check.RunAsync(entries, cancellation);
+        }
+        catch (UsageException invalid) when (check.Keys > 0)
+        {
+            await terminal.Error.WriteLineAsync($"warning: the import will stop early: {invalid.Message}");
+        }
     }
 
     private static IEnumerable<KeyValues> Read(ByteSource source)

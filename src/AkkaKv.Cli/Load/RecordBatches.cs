@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Backup.Entries;
 using AkkaKv.Client;
 
 namespace AkkaKv.Cli.Load;

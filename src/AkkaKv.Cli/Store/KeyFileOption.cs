@@ -18,7 +18,5 @@ internal sealed class KeyFileOption : Option<string[]>
         path.Length > 0 ? new KeyFile(path) : throw new UsageException("the name of a key file must not be empty");
 
     /// <returns>Null when no file is given.</returns>
-    public KeyRing? Read(ParseResult parse) => parse.GetValue(this) is { Length: > 0 } paths
-        ? new KeyRing(string.Join(" with ", paths), paths.SelectMany(static path => FileAt(path).Read().All))
-        : null;
+    public KeyRing? Read(ParseResult parse) => KeyFile.ReadAll(parse.GetValue(this) ?? []);
 }

@@ -45,6 +45,8 @@ internal static class StatusReport
         foot.AddRange(rows.Where(row => Fact(row.Answer, "compaction").Length > 0 && Fact(row.Answer, "compactionWait") != NothingToCompact)
             .GroupBy(row => CompactionOf(row.Answer), row => row.Answer.Member.Name, StringComparer.Ordinal)
             .Select(nodes => $"The compaction of {string.Join(", ", nodes)} {nodes.Key}."));
+        if (rows.Min(row => BackupAgeOf(row.Answer)) is { } age)
+            foot.Add($"The last good backup began {Shown.Age(age)} ago.");
         foot.AddRange(problems.Select(problem => $"! {problem.Line}"));
         int away = rows.Count(row => !row.Answer.Member.Reachable);
         if (away > 1)
@@ -58,6 +60,9 @@ internal static class StatusReport
         foot.Add(last);
         return new TextReport([], new TextTable(Columns, [.. rows.Select(Cells)]), foot);
     }
+
+    private static TimeSpan? BackupAgeOf(NodeAnswer answer) =>
+        int.TryParse(Fact(answer, "backupAgeSeconds"), CultureInfo.InvariantCulture, out int age) ? TimeSpan.FromSeconds(age) : null;
 
     private static string CompactionOf(NodeAnswer answer) =>
         long.TryParse(Fact(answer, "compactionBytesFreed"), CultureInfo.InvariantCulture, out long freed) && freed > 0

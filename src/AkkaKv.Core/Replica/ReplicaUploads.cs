@@ -195,7 +195,7 @@ internal sealed class ReplicaUploads(
     {
         if (_hasTimer || _open.Count == 0)
             return;
-        context.StartTimer(IdleMax, new UploadsDue());
+        context.StartTimer(IdleMax / 4, new UploadsDue());
         _hasTimer = true;
     }
 

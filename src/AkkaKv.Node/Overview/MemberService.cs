@@ -1,5 +1,6 @@
 using System.Reflection;
 using AkkaKv.Api;
+using AkkaKv.Api.Backups;
 using AkkaKv.Api.Overview;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
@@ -15,7 +16,7 @@ using AkkaKv.Storage;
 
 namespace AkkaKv.Node.Overview;
 
-/// <summary>Serves the requests of the dashboard that concern this member.</summary>
+/// <summary>Serves the requests of the dashboard and of backups that concern this member.</summary>
 internal sealed class MemberService(NodeService node, NodePlan plan, INodeStore store, GatewayCalls gateways, DateTimeOffset startedAt)
 {
     private readonly NodeId _self = plan.Actors.Self;
@@ -41,12 +42,15 @@ internal sealed class MemberService(NodeService node, NodePlan plan, INodeStore 
     public async Task<MemberResponse> ServeAsync(MemberRequest request) => request switch
     {
         { Key: { } key } => await ReadAsync(key),
+        { Backup: { } order } => ResponseOf(await node.OwnBackups.ServeAsync(order)),
         { WantsPast: true } => new(Past: _recorder?.Read()),
         { Action: null } => new(Sample: await SampleAsync()),
         { Action: MemberAction.Repair } => await RepairAsync(),
         { Action: MemberAction.Drain or MemberAction.EndDrain } => Drain(request.Action == MemberAction.Drain),
         _ => new(Failure: "Its release does not have this action. Upgrade it."),
     };
+
+    private static MemberResponse ResponseOf(KvResult<BackupReceipt> result) => new(Backup: result.ValueOrDefault, Error: result.Error);
 
     private async Task<MemberSample> SampleAsync()
     {

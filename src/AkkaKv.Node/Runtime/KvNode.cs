@@ -1,11 +1,13 @@
 using System.Net;
 using AkkaKv.Api;
+using AkkaKv.Api.Backups;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Node;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 using AkkaKv.Core.Watching;
+using AkkaKv.Node.Backups;
 using AkkaKv.Node.Connections;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Legacy;
@@ -30,7 +32,7 @@ namespace AkkaKv.Node.Runtime;
 /// <see cref="Start"/>, <see cref="DisposeAsync"/>. A node needs no actor system; one that is given a node's loops
 /// (<see cref="Loops"/>) can run its own actors on them.
 /// </remarks>
-public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IAsyncDisposable
+public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRelay, IAsyncDisposable
 {
     private const int ResponseShareOfEvents = 8;
 
@@ -39,6 +41,7 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IAsyncDispo
     private readonly INodeStoreLayer? _layer;
     private readonly NodeRuntime _runtime;
     private readonly NodeRelay _relay;
+    private readonly BackupRelay _backups;
     private readonly Lazy<ClusterObserver> _observer;
 
     private KvNode(KvNodePlan plan, NodeStore store, NodeRuntime runtime, IReadOnlyList<ActorPlan> actors, TimeProvider clock)
@@ -70,6 +73,7 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IAsyncDispo
         Member = new MemberService(this, plan.Node, _store, Gateways, clock.GetUtcNow()) { Ring = () => Ring };
         var calls = new MemberCalls(peers, _relay, Member);
         peers.ServeOverview = calls.ServeAsync;
+        _backups = new BackupRelay(calls, plan.Node.Actors.Gateway, () => Ring);
         _observer = new(() => new ClusterObserver(
             this, calls, new OverviewBuilder(this, Gateways, calls, plan.Node, plan.Runtime.Cluster, clock), () => Ring, clock)
         {
@@ -176,6 +180,9 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IAsyncDispo
             _store.Dispose();
         }
     }
+
+    Task<KvResult<BackupReceipt>> IBackupRelay.SendAsync(BackupOrder order, CancellationToken cancellationToken) =>
+        _backups.SendAsync(order).WaitAsync(cancellationToken);
 
     private static IReadOnlyList<ActorPlan> ActorsOf(NodeOptions options)
     {

@@ -29,11 +29,33 @@ internal sealed class CheckpointService(INodeStore store, TimeProvider clock) : 
     public async ValueTask<KvResult<CheckpointInfo>> OpenCheckpointAsync(CancellationToken cancellationToken = default)
     {
         var made = new TaskCompletionSource<StoreCheckpoint>(TaskCreationOptions.RunContinuationsAsynchronously);
-        bool hasRoom = Interlocked.Increment(ref _count) <= CheckpointsMax;
-        if (hasRoom && store.TryBeginCheckpoint(made.SetResult))
-            return await RegisterAsync(made.Task).WaitAsync(cancellationToken);
+        return Begin(made, pauses: false) is { } refusal
+            ? refusal
+            : await RegisterAsync(made.Task, Guid.NewGuid().ToString("n")).WaitAsync(cancellationToken);
+    }
+
+    /// <summary>Asks the store for a checkpoint, which the caller must register or discard.</summary>
+    /// <param name="pauses">It is part of a cut. Its backup closes an earlier checkpoint next, so it may exceed the limit by one.</param>
+    public KvError? Begin(TaskCompletionSource<StoreCheckpoint> made, bool pauses)
+    {
+        bool hasRoom = Interlocked.Increment(ref _count) <= CheckpointsMax + (pauses ? 1 : 0);
+        if (hasRoom && store.TryBeginCheckpoint(OnMade))
+            return null;
         Interlocked.Decrement(ref _count);
         return hasRoom ? NodeErrors.NoFiles(store.Identity.Node) : NodeErrors.AtLimit($"{CheckpointsMax} backups at a time");
+
+        void OnMade(StoreCheckpoint files)
+        {
+            if (pauses)
+                files.PauseWrites();
+            made.SetResult(files);
+        }
+    }
+
+    public void Discard(StoreCheckpoint files)
+    {
+        files.Dispose();
+        Interlocked.Decrement(ref _count);
     }
 
     public async ValueTask<KvResult<byte[]>> ReadCheckpointAsync(
@@ -64,11 +86,11 @@ internal sealed class CheckpointService(INodeStore store, TimeProvider clock) : 
         new(Task.Run(() => Close(id, BackupState.Closed), CancellationToken.None));
 
     // Runs even if the caller has stopped waiting, so that the checkpoint expires.
-    private async Task<CheckpointInfo> RegisterAsync(Task<StoreCheckpoint> made)
+    public async Task<CheckpointInfo> RegisterAsync(Task<StoreCheckpoint> made, string id)
     {
         StoreCheckpoint files = await made;
         var info = new CheckpointInfo(
-            Guid.NewGuid().ToString("n"),
+            id,
             store.Identity.Node,
             store.Status.Keys,
             [.. files.Files().Select(static file => new CheckpointFile(file.Name, file.Bytes, file.Tag))]);
@@ -83,8 +105,7 @@ internal sealed class CheckpointService(INodeStore store, TimeProvider clock) : 
             return Unknown();
         _lastEnded = open.ProgressAs(end);
         open.Expiry.Dispose();
-        open.Files.Dispose();
-        Interlocked.Decrement(ref _count);
+        Discard(open.Files);
         return open.Info;
     }
 

@@ -29,6 +29,8 @@ internal sealed class HealthService(
 
     public SiblingMonitor Siblings { get; } = new(plan, clock);
 
+    public LastBackup LastBackup { get; } = new(store, clock);
+
     /// <summary>Makes the report.</summary>
     public async Task<NodeHealth> MakeAsync()
     {
@@ -55,7 +57,8 @@ internal sealed class HealthService(
             reasons.Add(noUsers);
         if (reasons.Count == 0 && !Founding.IsOver(status, views.All(static view => view.Members.All(static member => member.Reachable))))
             reasons.Add("The members are founding the cluster. This takes a few seconds at most.");
-        return new NodeHealth(_self.Name, reasons.Count == 0, reasons, StoreFacts.Of(stored, store.Identity, Siblings.CountRefusedKeys()))
+        var facts = StoreFacts.Of(stored, store.Identity, Siblings.CountRefusedKeys(), LastBackup.AgeSeconds);
+        return new NodeHealth(_self.Name, reasons.Count == 0, reasons, facts)
         {
             Warnings = await WarningsAsync(views.FirstOrDefault()),
         };

@@ -4,6 +4,7 @@ using AkkaKv.Api.Structures;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
 using AkkaKv.Node.Callers;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Tracing;
@@ -105,7 +106,12 @@ internal sealed class KeyCalls(NodeService node, INodeRuntime runtime, GatewayCa
         try
         {
             KvResult<WriteReceipt> result = ((PutResponse)await reply).Result;
-            events.Record(kind, key, result);
+
+            // Only the commit of an upload changes its key, and it does so like a put.
+            UploadVerb? upload = ask is PutCall sent ? UploadStep.VerbOf(sent.Put.ContentType, sent.Put.Value) : null;
+            if (upload is not (null or UploadVerb.Commit))
+                return result;
+            events.Record(upload is null ? kind : KeyEventKind.Put, key, result);
             if (node.Traffic.Keys is { } keys && result.IsSuccess)
                 keys.Add(key, kind == KeyEventKind.Update ? null : ask is PutCall call ? call.Put.Value.Length : 0);
             node.Readiness.Siblings.Observe(key, hashed?.Hash ?? 0, result);

@@ -61,6 +61,7 @@ public abstract class NodeService : IAkkaKvNode, IKeepsWriteOrder, IBucketCounte
         Buckets = new BucketService(this, _gateway, self, plan.Actors.Gateway);
         _checkpoints = new CheckpointService(_store, clock);
         Readiness = new HealthService(runtime, plan, _store, _gateway, _topology, clock);
+        OwnBackups = new MemberBackups(_checkpoints, Readiness.LastBackup, clock);
         Keys = new KeyCalls(this, runtime, _gateway, events);
         _health = new SharedCall<NodeHealth>(Readiness.MakeAsync, pause: TimeSpan.Zero, clock);
     }
@@ -96,6 +97,8 @@ public abstract class NodeService : IAkkaKvNode, IKeepsWriteOrder, IBucketCounte
     internal HealthService Readiness { get; }
 
     internal IReadOnlyList<BackupProgress> Backups => _checkpoints.Progress();
+
+    internal MemberBackups OwnBackups { get; }
 
     private protected EventLog Events { get; }
 

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Backups;
 using AkkaKv.Serving.Budget;
 using AkkaKv.Serving.Overview;
 
@@ -8,7 +9,8 @@ namespace AkkaKv.Node.Services;
 /// The API of a node that may be starting or stopping. It responds immediately, with "not ready" before the node is open and
 /// after it has closed.
 /// </summary>
-internal sealed class StartingNodeService : IAkkaKvNode, IKeepsWriteOrder, IBucketCounter, IFloorAdmin, IObservedNode, ILocalNode
+internal sealed class StartingNodeService
+    : IAkkaKvNode, IKeepsWriteOrder, IBucketCounter, IFloorAdmin, IBackupRelay, IObservedNode, ILocalNode
 {
     private volatile string node = "this node";
     private volatile KvLimits limits = new();
@@ -154,6 +156,9 @@ internal sealed class StartingNodeService : IAkkaKvNode, IKeepsWriteOrder, IBuck
 
     public ValueTask<KvResult<FloorsReceipt>> RaiseFloorsAsync(FloorsOrder order, CancellationToken cancellationToken) =>
         (inner as IFloorAdmin)?.RaiseFloorsAsync(order, cancellationToken) ?? new(NotReady());
+
+    public Task<KvResult<BackupReceipt>> SendAsync(BackupOrder order, CancellationToken cancellationToken) =>
+        (inner as IBackupRelay)?.SendAsync(order, cancellationToken) ?? Task.FromResult<KvResult<BackupReceipt>>(NotReady());
 
     public ValueTask<KvResult<CheckpointInfo>> OpenCheckpointAsync(CancellationToken cancellationToken) =>
         inner?.OpenCheckpointAsync(cancellationToken) ?? new(NotReady());

@@ -8,7 +8,8 @@ namespace AkkaKv.Node.Services;
 /// <summary>A store's status as text, for /ready and for people.</summary>
 internal static class StoreFacts
 {
-    public static IReadOnlyDictionary<string, string> Of(StoreStatus status, StoreIdentity identity, int keysWithTooManySiblings = 0)
+    public static IReadOnlyDictionary<string, string> Of(
+        StoreStatus status, StoreIdentity identity, int keysWithTooManySiblings = 0, long? backupAgeSeconds = null)
     {
         var facts = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
@@ -54,6 +55,8 @@ internal static class StoreFacts
             facts["lastSlowCommits"] = string.Join("; ", status.LastSlowCommits);
         if (keysWithTooManySiblings > 0)
             facts["keysWithTooManySiblings"] = Number(keysWithTooManySiblings);
+        if (backupAgeSeconds is { } age)
+            facts["backupAgeSeconds"] = Number(age);
         if (status.CutBytes > 0)
             facts["cutBytes"] = Number(status.CutBytes);
         if (status.PrepareFault is { } fault)

@@ -8,7 +8,8 @@ namespace AkkaKv.Node.Stores;
 public static class DataPermissions
 {
     private static readonly string[] KnownNames =
-        [.. StoreFiles.Names, HintLocation.FileName, "hints.db*", "shards.db*", "access.json", "audit.log*", "lost+found"];
+        [.. StoreFiles.Names, HintLocation.FileName, LastBackup.FileName, "hints.db*", "shards.db*", "access.json", "audit.log*",
+            "lost+found"];
 
     /// <summary>Creates a data directory that only its owner can use, unless it exists.</summary>
     public static void CreateDirectory(string directory) => PrivateFiles.CreateDirectory(directory);

@@ -14,6 +14,7 @@ public sealed class AccessAdmin
     private static readonly TimeSpan SetupLifetime = TimeSpan.FromDays(1);
     private static readonly TimeSpan LoginLifetime = TimeSpan.FromDays(30);
     private static readonly TimeSpan TokenLifetime = TimeSpan.FromDays(90);
+    private static readonly Principal OwnProgram = new("program", [new Grant(Permissions.Users)]);
 
     private readonly AccessStore _store;
     private readonly PasswordChecker _passwords;
@@ -115,13 +116,13 @@ public sealed class AccessAdmin
     }
 
     /// <summary>Adds the revocations of a backup. A new cluster also takes its users, roles and tokens.</summary>
-    /// <param name="caller">A login of the same <see cref="AccessControl"/>.</param>
+    /// <param name="caller">A login of the same <see cref="AccessControl"/>; null for the program in which the node runs.</param>
     /// <param name="backup">The value of the users' key in the backup.</param>
     /// <param name="mayRollBack">A member may run a release that cannot read restored users.</param>
     public async Task<KvResult<AccessRestored>> RestoreAsync(
-        ILogin caller, ReadOnlyMemory<byte> backup, bool mayRollBack, RequestSource source)
+        ILogin? caller, ReadOnlyMemory<byte> backup, bool mayRollBack, RequestSource source)
     {
-        var request = new AuditEvent(source, caller.Principal?.Name, "restore", "");
+        var request = new AuditEvent(source, caller?.Principal?.Name, "restore", "");
         if (!DocumentRestore.Read(backup.Span).TryGetValue(out AccessDocument? saved, out KvError? unread))
             return Refuse(request, unread);
         string? whyKept = null;
@@ -141,12 +142,12 @@ public sealed class AccessAdmin
 
     // The caller is checked against the revision that it changes, so a revoked administrator cannot use a node that is behind.
     private async Task<KvResult<AccessChanged>> CommitAsync(
-        ILogin caller, AuditEvent request, AccessChanged result, Func<AccessDocument, Principal, KvResult<AccessDocument>> edit)
+        ILogin? caller, AuditEvent request, AccessChanged result, Func<AccessDocument, Principal, KvResult<AccessDocument>> edit)
     {
         KvError? error = await _store.ChangeAsync(present =>
         {
             DateTimeOffset now = _clock.GetUtcNow();
-            if (((Login)caller).Credential.PrincipalIn(present, now) is not { } user)
+            if ((caller is null ? OwnProgram : ((Login)caller).Credential.PrincipalIn(present, now)) is not { } user)
                 return AccessErrors.Ended;
             if (!edit(present.Document.WithoutExpiredTokens(now), user).TryGetValue(out AccessDocument? edited, out KvError? refusal))
                 return refusal;

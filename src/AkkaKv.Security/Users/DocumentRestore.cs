@@ -35,6 +35,7 @@ internal static class DocumentRestore
     {
         _ when present.Id == saved.Id || present.Cluster == saved.Cluster => "they are at least as new as the backup",
         { RestoredFrom: not null } => "it has taken those of a backup before",
+        { Users.Count: 0 } => "it has not created its first administrator yet",
         { Users.Count: > 1 } => "it has more users than its first administrator",
         _ => mayRollBack ? "it still writes the formats of an older release" : null,
     };

@@ -1,10 +1,11 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Backups;
 using AkkaKv.Api.Overview;
 
 namespace AkkaKv.Serving.Overview;
 
-/// <summary>A request between nodes: for the versions of a key, for an action, for the last minutes, or else for a sample.</summary>
-internal sealed record MemberRequest(EntryKey? Key = null, MemberAction? Action = null, bool WantsPast = false);
+/// <summary>A request between nodes: for the versions of a key, an action, the last minutes, a backup, or else a sample.</summary>
+internal sealed record MemberRequest(EntryKey? Key = null, MemberAction? Action = null, bool WantsPast = false, BackupOrder? Backup = null);
 
 /// <summary>It has the part that was requested, or the reason for the failure.</summary>
 internal sealed record MemberResponse(
@@ -12,7 +13,9 @@ internal sealed record MemberResponse(
     HeldObject? Held = null,
     ActionReceipt? Receipt = null,
     string? Failure = null,
-    IReadOnlyList<MemberPast>? Past = null);
+    IReadOnlyList<MemberPast>? Past = null,
+    BackupReceipt? Backup = null,
+    KvError? Error = null);
 
 /// <summary>One member's share of an overview.</summary>
 internal sealed record MemberSample(

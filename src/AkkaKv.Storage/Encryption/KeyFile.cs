@@ -14,6 +14,15 @@ public sealed class KeyFile(string path)
 
     private (string Text, KeyRing Keys)? _last;
 
+    /// <summary>The keys of several files; null for no file.</summary>
+    /// <exception cref="IOException">A name is empty, or a file cannot be read.</exception>
+    public static KeyRing? ReadAll(IReadOnlyList<string> paths)
+    {
+        if (paths.Contains(""))
+            throw new EncryptionKeyException("the name of a key file must not be empty");
+        return paths.Count == 0 ? null : new(string.Join(" with ", paths), paths.SelectMany(static one => new KeyFile(one).Read().All));
+    }
+
     /// <exception cref="EncryptionKeyException">The file is missing, unreadable or malformed.</exception>
     public KeyRing Read()
     {

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using AkkaKv.Api;
+using AkkaKv.Backup.Entries;
 using AkkaKv.Cli.Export;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Cli.Tests.Shell;

@@ -1,5 +1,5 @@
 using AkkaKv.Api;
-using AkkaKv.Cli.Export;
+using AkkaKv.Backup.Entries;
 
 namespace AkkaKv.Cli.Tests.Export;
 

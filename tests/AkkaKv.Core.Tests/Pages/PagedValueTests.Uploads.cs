@@ -51,6 +51,7 @@ public sealed partial class PagedValueTests
     }
 
     [Theory]
+    [InlineData("restart")]
     [InlineData("silence")]
     [InlineData("refusal")]
     public void A_broken_upload_leaves_the_old_value_and_no_pages(string cause)
@@ -63,6 +64,7 @@ public sealed partial class PagedValueTests
             Array.ForEach(_world.Nodes, _world.Restart);
         else if (cause == "refusal")
             ErrorOf(PieceOf(UploadCommit.Number, "no JSON"))!.Code.ShouldBe(KvErrorCode.InvalidUpdate);
+        _world.Adopt(_world.Topology with { Epoch = 3, Formats = Core.Ring.FormatLevel.OrderedWrites });
         _world.Advance(TimeSpan.FromSeconds(cause == "silence" ? 70 : 15));
 
         ErrorOf(UploadCommit)!.Detail.ShouldContain("earlier pieces");

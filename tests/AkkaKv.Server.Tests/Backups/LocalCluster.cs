@@ -33,16 +33,20 @@ namespace AkkaKv.Server.Tests.Backups;
 /// <summary>Real nodes on disks in this process, each with all client protocols.</summary>
 internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
 {
-    private const int Partitions = 4;
+    private const int PartitionsMin = 4;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     private readonly ScratchDirectory _data = new();
     private readonly List<(StartingNodeService Facade, RedisFacade Redis, WebApplication App)> _servers = [];
+    private int _urls = int.MaxValue;
 
     public List<KvNode> Nodes { get; } = [];
 
     public KvNode Node => Nodes[0];
+
+    /// <summary>The first node, as a program gets it from its services.</summary>
+    public IAkkaKvNode Api => _servers[0].Facade;
 
     public string Url => UrlOf(0);
 
@@ -59,6 +63,26 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
         return cluster;
     }
 
+    /// <summary>Only the first member has a URL, as in a cluster of programs that has grown.</summary>
+    public static async Task<LocalCluster> StartEmbeddedAsync(int nodes)
+    {
+        var cluster = new LocalCluster(FormatLevels.Newest) { _urls = 1 };
+        await cluster.OpenAsync(nodes, new KvLimits(), authority: null);
+        return cluster;
+    }
+
+    public async Task StopLastAsync()
+    {
+        await _servers[^1].App.StopAsync();
+        await _servers[^1].App.DisposeAsync();
+        await Nodes[^1].DisposeAsync();
+        Nodes.RemoveAt(Nodes.Count - 1);
+        _servers.RemoveAt(_servers.Count - 1);
+    }
+
+    /// <summary>A command for <see cref="RedisAsync"/> with arguments of any size. Each character is a byte.</summary>
+    public static string CommandOf(params string[] parts) => $"*{parts.Length}" + string.Concat(parts.Select(part => $"\r\n${part.Length}\r\n{part}"));
+
     public async Task RestartAsync(KvLimits? limits = null)
     {
         int nodes = Nodes.Count;
@@ -67,7 +91,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
     }
 
     public Task<CliRun> TryAsync(params string[] arguments) => CliRun.RunAsync(
-        [.. arguments, .. Enumerable.Range(0, Nodes.Count).SelectMany(node => new[] { "-e", UrlOf(node) })],
+        [.. arguments, .. Enumerable.Range(0, Math.Min(_urls, Nodes.Count)).SelectMany(node => new[] { "-e", UrlOf(node) })],
         environment: name => _servers[0].Facade.Access is null ? null
             : name switch { "AKKAKV_USER" => "admin", "AKKAKV_PASSWORD" => TestAccess.Password, _ => null },
         time: TimeProvider.System);
@@ -96,7 +120,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
     {
         using var connection = new TcpClient();
         await connection.ConnectAsync(IPAddress.Loopback, new Uri(_servers[0].App.Urls.ElementAt(listener)).Port);
-        await connection.GetStream().WriteAsync(Encoding.ASCII.GetBytes(string.Join("\r\n", [.. lines, "quit", ""])));
+        await connection.GetStream().WriteAsync(Encoding.Latin1.GetBytes(string.Join("\r\n", [.. lines, "quit", ""])));
         using var replies = new StreamReader(connection.GetStream(), Encoding.Latin1);
         return (await replies.ReadToEndAsync().WaitAsync(Patience)).Replace("\r\n", " ", StringComparison.Ordinal);
     }
@@ -105,7 +129,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
     {
         for (int node = 0; node < nodes; node++)
             await ListenAsync(limits, authority);
-        RingMember[] members = [.. Enumerable.Range(0, nodes).Select(node => new RingMember(new NodeId($"n{node}")) { Http = UrlOf(node) })];
+        RingMember[] members = [.. Enumerable.Range(0, nodes).Select(node => new RingMember(new NodeId($"n{node}")) { Http = node < _urls ? UrlOf(node) : "" })];
         Nodes.AddRange(Enumerable.Range(0, nodes).Select(node => Open(members, node, limits)));
         foreach (var (node, server) in Nodes.Zip(_servers))
         {
@@ -159,13 +183,14 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
 
     private KvNode Open(RingMember[] members, int index, KvLimits limits)
     {
-        (NodeId self, int majority) = (members[index].Node, (members.Length / 2) + 1);
+        (int replicas, int partitions) = (Math.Min(3, members.Length), members.Length > PartitionsMin ? 16 : PartitionsMin);
+        (NodeId self, int majority) = (members[index].Node, (replicas / 2) + 1);
         var gateway = new GatewayOptions
         {
             ContextSecret = "s"u8.ToArray(), Places = [], Gateways = 1, Timeout = Patience, Limits = limits,
-            Quorum = new QuorumDefaults(members.Length, majority, majority),
+            Quorum = new QuorumDefaults(replicas, majority, majority),
         };
-        var actors = new NodeOptions(self, new RingTopology(1, Partitions, members.Length, members), gateway, new ReplicaOptions())
+        var actors = new NodeOptions(self, new RingTopology(1, partitions, replicas, members), gateway, new ReplicaOptions())
         {
             Votes = true,
             TopologyOptions = new() { FormatsMax = formats },
@@ -178,7 +203,7 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
         };
         var runtime = new RuntimeOptions
         {
-            Self = self, Cluster = "test", RingPartitions = Partitions, Loops = 1, RunCallersAsynchronously = true,
+            Self = self, Cluster = "test", RingPartitions = partitions, Loops = 1, RunCallersAsynchronously = true,
             Peers = [.. members.Where(member => member.Node != self).Select(member => new PeerEndpoint(member.Node, "127.0.0.1", 0))],
         };
         string directory = Directory.CreateDirectory(_data.File(self.Name)).FullName;
@@ -187,15 +212,8 @@ internal sealed class LocalCluster(FormatLevel formats) : IAsyncDisposable
 
     private async Task StopAsync()
     {
-        foreach (var (node, server) in Nodes.Zip(_servers))
-        {
-            await server.App.StopAsync();
-            await server.App.DisposeAsync();
-            await node.DisposeAsync();
-        }
-
-        Nodes.Clear();
-        _servers.Clear();
+        while (Nodes.Count > 0)
+            await StopLastAsync();
     }
 
     private sealed class RequestLog(ConcurrentQueue<string> paths) : IObserver<KeyValuePair<string, object?>>

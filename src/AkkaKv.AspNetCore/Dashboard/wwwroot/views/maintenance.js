@@ -1,4 +1,4 @@
-import { bytes, count, date, duration, number, unknown } from '../core/format.js';
+import { bytes, count, date, duration, millis, number, unknown } from '../core/format.js';
 import { state } from '../core/state.js';
 import { badge, banner, card, columns, nodeName, note, progress, prose, table } from '../parts/layout.js';
 import { memberAction } from './members.js';
@@ -13,7 +13,7 @@ export function maintenanceView({ members }) {
     missing.length > 0 && banner('warning', `Figures of ${missing.join(', ')} are missing. They are unknown, not zero.`),
     hintsCard(each(node => node.report.hints), members),
     repairCard(nodes),
-    columns(compactionCard(nodes), backupsCard(each(node => node.backups))),
+    columns(compactionCard(nodes), backupsCard(each(node => node.backups), nodes)),
     card('Deleted keys that are not removed yet', table(each(node => node.report.reaping.waiting), {
       Member: memberCell,
       Keys: ({ keys }) => number(keys),
@@ -64,7 +64,12 @@ const compactionCard = nodes => card('Compaction', table(nodes, {
   Freed: ({ compaction }) => compaction ? bytes(compaction.bytesFreed) : unknown,
 }));
 
-const backupsCard = backups => card('Backups', table(backups, {
+function lastBackup(nodes) {
+  const ages = nodes.map(({ health }) => Number(health.store.backupAgeSeconds)).filter(Number.isFinite);
+  return prose(ages.length > 0 ? `The last good backup began ${millis(1000 * Math.min(...ages))} ago.` : 'No good backup is known.');
+}
+
+const backupsCard = (backups, nodes) => card('Backups', lastBackup(nodes), table(backups, {
   Member: memberCell,
   Progress: backup => progress(backup.bytesDone, backup.bytes, `${bytes(backup.bytesDone)} of ${bytes(backup.bytes)}`),
   State: backup =>

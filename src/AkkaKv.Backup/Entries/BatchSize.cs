@@ -1,6 +1,6 @@
 using AkkaKv.Api;
 
-namespace AkkaKv.Cli.Load;
+namespace AkkaKv.Backup.Entries;
 
 /// <summary>Learns how large a batch may be: the cluster does not report its limit, and an older release or a proxy takes none.</summary>
 internal sealed class BatchSize

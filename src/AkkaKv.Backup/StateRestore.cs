@@ -1,33 +1,37 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Reasons;
 using AkkaKv.Api.Security;
-using AkkaKv.Cli.Export;
-using AkkaKv.Client;
+using AkkaKv.Backup.Clusters;
 using AkkaKv.Storage.Backup;
 
-namespace AkkaKv.Cli.Backup;
+namespace AkkaKv.Backup;
 
 /// <summary>Restores the state that protects the keys: users and revocations, and the floors of versions and ids. See ADR 89.</summary>
-internal sealed class StateRestore(AkkaKvClient client, ClusterCopy copy, ProgressLine progress, TimeProvider time)
+internal sealed class StateRestore(IBackupCluster cluster, ClusterCopy copy, ProgressLine progress)
 {
     // A later mark comes from a clock that was wrong. Waiting for it could stop all Snowflake ids for years.
     private const long MarkAheadMillisMax = 600_000;
 
+    /// <summary>In a dry run it receives each step instead of the cluster; else null.</summary>
+    public Action<string>? Preview { get; init; }
+
     /// <returns>Whether the cluster has taken the users, roles and tokens.</returns>
     public async Task<bool> RestoreUsersAsync(CancellationToken cancellation)
     {
-        KvResult<AccessSummary> present = await client.Access.SummaryAsync(cancellation);
+        KvError? unread = await cluster.CheckUsersAsync(cancellation);
         if (copy.ValuesOf(Principal.ReservedBucket, "access"u8) is not [var saved])
         {
-            if (present.IsSuccess)
+            if (unread is null)
                 progress.Announce("warning: the backup has no users, roles, tokens or revocations. The cluster keeps its own");
             return false;
         }
 
         const string Lack = "users, roles and tokens are not restored, and neither are revocations";
-        if (present.Error is { Code: KvErrorCode.ChangeRefused } turnedOff)
+        if (unread is { Code: KvErrorCode.ChangeRefused } turnedOff)
             return Warn(Lack, turnedOff.Detail);
-        if (!(await client.Access.RestoreAsync(saved.Value.ToArray(), cancellation)).TryGetValue(out var restored, out KvError? error))
+        if (IsPreview("restore the revocations, and the users if the cluster is new"))
+            return false;
+        if (!(await cluster.RestoreUsersAsync(saved.Value.ToArray(), cancellation)).TryGetValue(out var restored, out KvError? error))
             return WarnOrFail(Lack, "users", error);
         progress.Announce(restored.Detail);
         return restored.HasUsers;
@@ -36,12 +40,14 @@ internal sealed class StateRestore(AkkaKvClient client, ClusterCopy copy, Progre
     /// <returns>Whether the cluster continues above the numbers of the backup's cluster.</returns>
     public async Task<bool> RaiseFloorsAsync(DateTimeOffset backupAt, long? ticketsFrom, CancellationToken cancellation)
     {
+        if (IsPreview("raise versions, fencing tokens and ids above those of the old cluster"))
+            return true;
         (long round, long counter, long mark) = copy.HighestNumbers();
         long taken = backupAt.ToUnixTimeMilliseconds(), seen = Math.Clamp(mark, taken, taken + MarkAheadMillisMax);
         if (mark > seen)
             progress.Announce($"warning: a clock of the old cluster was {(mark - taken) / 1000} s ahead. Its Snowflake ids may repeat");
-        var order = new FloorsOrder(round, counter, seen, time.GetUtcNow().ToUnixTimeMilliseconds(), ticketsFrom);
-        if (!(await client.RaiseFloorsAsync(order, cancellation)).TryGetValue(out FloorsReceipt? floors, out KvError? error))
+        var order = new FloorsOrder(round, counter, seen, progress.Time.GetUtcNow().ToUnixTimeMilliseconds(), ticketsFrom);
+        if (!(await cluster.RaiseFloorsAsync(order, cancellation)).TryGetValue(out FloorsReceipt? floors, out KvError? error))
             return WarnOrFail("versions, fencing tokens and ids may repeat those of the old cluster", "numbers", error);
         progress.Announce($"Versions and fencing tokens continue above {floors.Version}, tickets and increments from {floors.Counter}.");
         if (floors.Unconfirmed.Count > 0)
@@ -54,11 +60,19 @@ internal sealed class StateRestore(AkkaKvClient client, ClusterCopy copy, Progre
     {
         foreach (var saved in copy.Settings.Where(one => only is null || one.Bucket == only))
         {
+            if (IsPreview($"restore the settings of bucket {saved.Bucket}"))
+                continue;
             var settings =
                 new BucketSettings { R = saved.R, W = saved.W, LastWriteWins = saved.LastWriteWins, DefaultTtl = saved.DefaultTtl };
-            if ((await client.Buckets.ConfigureAsync(saved.Bucket, settings, cancellation)).Error is { } error)
+            if ((await cluster.Store.Buckets.ConfigureAsync(saved.Bucket, settings, cancellation)).Error is { } error)
                 Warn($"the settings of bucket {saved.Bucket} are not restored", error.Detail);
         }
+    }
+
+    private bool IsPreview(string step)
+    {
+        Preview?.Invoke(step);
+        return Preview is not null;
     }
 
     // A user who may only write keys, and a cluster that cannot store floors yet, still get the keys.

@@ -1,16 +1,15 @@
 using System.Collections.Concurrent;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
-using AkkaKv.Client;
 
-namespace AkkaKv.Cli.Export;
+namespace AkkaKv.Backup.Clusters;
 
 /// <summary>
 /// Reads that wait for all reachable owners. R owners may miss a value: a sloppy write may be on one owner until its hints arrive, and an
 /// owner may be refilling its disk.
 /// </summary>
 /// <remarks>A user who may not see the ring asks all owners, and one fewer after each failure, with a warning.</remarks>
-internal sealed class OwnerReads(AkkaKvClient client, TimeProvider time, ProgressLine progress)
+internal sealed class OwnerReads(IBackupCluster cluster, ProgressLine progress)
 {
     private static readonly RequestOptions Strict = new(Mode: QuorumMode.Strict);
 
@@ -24,20 +23,20 @@ internal sealed class OwnerReads(AkkaKvClient client, TimeProvider time, Progres
     private long _failedAt;
 
     public Task<KvResult<EntrySnapshot>> GetAsync(EntryKey key, CancellationToken cancellation) =>
-        ReadAsync(key, options => client.GetStoredAsync(key, options, cancellation), cancellation);
+        ReadAsync(key, options => cluster.GetStoredAsync(key, options, cancellation), cancellation);
 
     public Task<KvResult<ValueSnapshot>> OpenAsync(EntryKey key, CancellationToken cancellation) =>
-        ReadAsync(key, options => client.OpenAsync(key, "", options, cancellation), cancellation);
+        ReadAsync(key, options => cluster.Store.OpenAsync(key, "", options, cancellation), cancellation);
 
     public Task<KvResult<EntrySummary>> HeadAsync(EntryKey key, CancellationToken cancellation) =>
-        ReadAsync(key, options => client.HeadAsync(key, options, cancellation), cancellation);
+        ReadAsync(key, options => cluster.Store.HeadAsync(key, options, cancellation), cancellation);
 
     /// <summary>Reads keys of one bucket in one request. After an error, <see cref="HeadAsync"/> tries fewer owners.</summary>
     public async Task<IReadOnlyList<KvResult<EntrySummary>>> HeadManyAsync(IReadOnlyList<EntryKey> keys, CancellationToken cancellation)
     {
         QuorumReport? usual = StrongNames.IsStrong(keys[0].Bucket) ? null : await QuorumOfAsync(keys[0], cancellation);
         int owners = Math.Min(usual?.N ?? 0, _members) - _unreachable;
-        return await client.HeadManyAsync(keys, owners > usual?.Needed ? Strict with { R = owners } : Strict, cancellation);
+        return await cluster.HeadManyAsync(keys, owners > usual?.Needed ? Strict with { R = owners } : Strict, cancellation);
     }
 
     /// <summary>Counts the members that are away. Call it before each batch of reads.</summary>
@@ -45,12 +44,12 @@ internal sealed class OwnerReads(AkkaKvClient client, TimeProvider time, Progres
     {
         if (_isRingHidden)
         {
-            if (time.GetElapsedTime(Interlocked.Read(ref _failedAt)) > AbsenceAssumed)
+            if (progress.Time.GetElapsedTime(Interlocked.Read(ref _failedAt)) > AbsenceAssumed)
                 _unreachable = 0;
             return;
         }
 
-        KvResult<RingInfo> ring = await client.Diagnostics.RingAsync(cancellation);
+        KvResult<RingInfo> ring = await cluster.Diagnostics.RingAsync(cancellation);
         _isRingHidden = ring.Error is { Code: KvErrorCode.Forbidden };
         if (_isRingHidden)
             return;
@@ -88,7 +87,7 @@ internal sealed class OwnerReads(AkkaKvClient client, TimeProvider time, Progres
     // No node is named if the cluster has fewer members than N.
     private void NoteAbsence(int owners, IReadOnlyList<string> nodes)
     {
-        Interlocked.Exchange(ref _failedAt, time.GetTimestamp());
+        Interlocked.Exchange(ref _failedAt, progress.Time.GetTimestamp());
         if (Interlocked.Exchange(ref _unreachable, owners) < owners && nodes.Count > 0)
         {
             progress.Announce(
@@ -100,7 +99,7 @@ internal sealed class OwnerReads(AkkaKvClient client, TimeProvider time, Progres
     {
         if (_quorums.TryGetValue(key.Bucket, out QuorumReport? known))
             return known;
-        QuorumReport? found = (await client.HeadAsync(key, Strict, cancellation)).ValueOrDefault?.Quorum;
+        QuorumReport? found = (await cluster.Store.HeadAsync(key, Strict, cancellation)).ValueOrDefault?.Quorum;
         return found is null ? null : _quorums.GetOrAdd(key.Bucket, found);
     }
 }

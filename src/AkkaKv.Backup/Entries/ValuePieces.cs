@@ -3,13 +3,16 @@ using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 
-namespace AkkaKv.Cli.Export;
+namespace AkkaKv.Backup.Entries;
 
 /// <summary>Copies a structured value of any size: its outline is written as a value, and updates of one page each then fill it.</summary>
 internal static class ValuePieces
 {
-    // A piece that times out ends the command.
-    private static readonly RequestOptions Patient = new(Timeout: TimeSpan.FromSeconds(8));
+    /// <summary>What a piece gains on its way: the header of an upload, or the expiry of its key.</summary>
+    public const int AddedBytesMax = 128;
+
+    /// <summary>A piece that times out may make the whole value start again.</summary>
+    public static RequestOptions Patient { get; } = new(Timeout: TimeSpan.FromSeconds(8));
 
     /// <summary>True when its metadata could take one write past the limit.</summary>
     public static bool IsLarge(Sibling value) => value is { ContentType: ContentTypes.Structured, ValueBytes: > 256 << 10 };
@@ -31,15 +34,24 @@ internal static class ValuePieces
     public static IAsyncEnumerable<ReadOnlyMemory<byte>> UpdatesAsync(ValueSnapshot value, CancellationToken cancellation) =>
         UpdatesAsync(value, "", value.Entry.Part!.ExpiresAt, isInConflict: false, cancellation);
 
-    /// <summary>Runs the updates, each after the one before it.</summary>
+    /// <summary>Runs the updates on the key itself, each after the one before it. Readers see the value grow.</summary>
     /// <returns>The first error. None is repeated, because a push would add its elements twice.</returns>
     public static async Task<KvError?> WriteAsync(IKeyValueStore store, KeyValues entry, CausalContext? outline, CancellationToken stop)
     {
         // Only an owner that has the writes of its context runs an update.
         CausalContext? context = outline;
+
+        // Each piece repeats the key's expiry. An update that names none would get the default lifetime of its bucket.
+        ReadOnlyMemory<byte> expiry = entry.Structure!.ExpiresAt is { } end
+            ? ExpiryOf("", end)
+            : UpdateOf("expire", "", "ttl", static json => json.WriteNullValue());
         await foreach (ReadOnlyMemory<byte> update in entry.Pieces!.WithCancellation(stop))
         {
-            KvResult<WriteReceipt> written = await store.PutAsync(entry.Key, new(update, ContentTypes.Update, context), Patient, stop);
+            ReadOnlyMemory<byte> body = update.Span is [.., (byte)'}', (byte)']']
+                ? (byte[])[.. update.Span[..^1], (byte)',', .. expiry.Span[1..]]
+                : update;
+            PutRequest put = new(body, ContentTypes.Update, context) { WrittenAt = entry.Structure.WrittenAt ?? store.Clock.GetUtcNow() };
+            KvResult<WriteReceipt> written = await store.PutAsync(entry.Key, put, Patient, stop);
             if (!written.IsSuccess)
                 return written.Error;
             context = written.Value.Context;
@@ -70,8 +82,11 @@ internal static class ValuePieces
 
         // It is last, because an expiry that passes during the copy would not remove the later pieces.
         if (expiry is { } time)
-            yield return UpdateOf("expire", path, "at", json => json.WriteStringValue(Notation.TimeOf(time.ToUnixTimeMilliseconds())));
+            yield return ExpiryOf(path, time);
     }
+
+    private static ReadOnlyMemory<byte> ExpiryOf(string path, DateTimeOffset time) =>
+        UpdateOf("expire", path, "at", json => json.WriteStringValue(Notation.TimeOf(time.ToUnixTimeMilliseconds())));
 
     private static async Task<List<PartItem>> OutlinesAsync(ValueSnapshot value, IEnumerable<PartItem> items, CancellationToken stop)
     {

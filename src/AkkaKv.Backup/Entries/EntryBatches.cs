@@ -1,12 +1,11 @@
 using System.Collections.Concurrent;
 using AkkaKv.Api;
-using AkkaKv.Cli.Load;
-using AkkaKv.Client;
+using AkkaKv.Backup.Clusters;
 
-namespace AkkaKv.Cli.Export;
+namespace AkkaKv.Backup.Entries;
 
 /// <summary>Replaces keys that have one small value, with one read and one write for many of them.</summary>
-internal sealed class EntryBatches(AkkaKvClient client, OwnerReads reads)
+internal sealed class EntryBatches(IKeyValueStore client, OwnerReads reads)
 {
     // By default a node takes 768 keys of batches at a time.
     private const int BatchesAtOnce = 4;

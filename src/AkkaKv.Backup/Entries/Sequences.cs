@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using AkkaKv.Api;
 
-namespace AkkaKv.Cli.Export;
+namespace AkkaKv.Backup.Entries;
 
 /// <summary>The keys from which HiLo generators reserve their numbers. Setting one back would repeat ids.</summary>
 internal static class Sequences

@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
 using AkkaKv.Api;
-using AkkaKv.Client;
 
-namespace AkkaKv.Cli.Backup;
+namespace AkkaKv.Backup.Clusters;
 
 /// <summary>Finds the keys of a cluster that has few. A restore reads the contexts of only these, which halves its requests.</summary>
 internal static class PresentKeys
@@ -14,7 +13,7 @@ internal static class PresentKeys
 
     /// <param name="bucket">Null for all buckets.</param>
     /// <returns>The keys, also the deleted ones; null when there are many, and in any doubt.</returns>
-    public static async Task<IReadOnlySet<EntryKey>?> ScanAsync(AkkaKvClient client, string? bucket, CancellationToken cancellation)
+    public static async Task<IReadOnlySet<EntryKey>?> ScanAsync(IKeyScanner client, string? bucket, CancellationToken cancellation)
     {
         var keys = new ConcurrentQueue<EntryKey>();
         bool[] ranges = await Task.WhenAll(Enumerable.Range(0, 1 << RangeBits).Select(range => TryScanAsync((ulong)range)));

@@ -4,20 +4,20 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using AkkaKv.Api;
-using AkkaKv.Cli.Shell;
+using AkkaKv.Backup.Clusters;
 
-namespace AkkaKv.Cli.Export;
+namespace AkkaKv.Backup.Entries;
 
 /// <summary>How far an import or a restore is. Its text is the argument of <c>--resume</c>.</summary>
 /// <param name="Keys">The entries that are done, including those that failed.</param>
 /// <param name="Checksum">That of <see cref="EntryChecksum"/> after these entries.</param>
 internal sealed record WritePosition(long Keys, long Failed, string Checksum)
 {
-    /// <exception cref="UsageException">The text is not a position.</exception>
+    /// <exception cref="BackupException">The text is not a position.</exception>
     public static WritePosition Parse(string text) =>
         text.Split('-') is [var keys, var failed, var checksum] && CountOf(keys) is > 0 and long done && CountOf(failed) is long refused
             ? new WritePosition(done, refused, checksum)
-            : throw new UsageException($"--resume must be a position that the interrupted command printed; found '{text}'");
+            : throw new BackupException($"--resume must be a position that the interrupted command printed; found '{text}'");
 
     public override string ToString() => $"{Keys}-{Failed}-{Checksum}";
 

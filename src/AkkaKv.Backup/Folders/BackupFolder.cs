@@ -1,12 +1,13 @@
+using System.Globalization;
 using System.Text.Json;
 using AkkaKv.Api;
-using AkkaKv.Cli.Shell;
+using AkkaKv.Backup.Clusters;
 using AkkaKv.Storage.Backup;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Encryption;
 using AkkaKv.Storage.Inspection;
 
-namespace AkkaKv.Cli.Backup;
+namespace AkkaKv.Backup.Folders;
 
 /// <summary>The file <c>backup.json</c>. It is written last: a folder without it is not a backup.</summary>
 /// <param name="StartedAt">The backup has every write that was acknowledged before this time.</param>
@@ -15,9 +16,16 @@ internal sealed record BackupManifest(
     int Format, DateTimeOffset StartedAt, string ClusterId, IReadOnlyList<CheckpointInfo> Nodes, IReadOnlyList<string> Without);
 
 /// <summary>One backup: its manifest, and a folder with the files of each node.</summary>
-internal sealed record BackupFolder(string Folder, BackupManifest Manifest)
+/// <param name="Instant">It is a state in which the whole cluster was at one moment.</param>
+internal sealed record BackupFolder(string Folder, BackupManifest Manifest, bool Instant)
 {
-    public const int Format = 1;
+    public const int FirstFormat = 1;
+
+    /// <summary>Acknowledged transactions may still be intents. Older releases would drop these, so they must refuse the backup.</summary>
+    public const int SettlingFormat = 2;
+
+    // A file of its own, because older releases refuse a manifest with further fields.
+    private const string InstantName = "one-instant.txt";
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Strict)
     {
@@ -26,12 +34,12 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest)
     };
 
     /// <summary>The backups in a directory, oldest first.</summary>
-    /// <exception cref="UsageException">One of them has an invalid manifest.</exception>
+    /// <exception cref="BackupException">One of them has an invalid manifest.</exception>
     public static IReadOnlyList<BackupFolder> In(string directory) =>
         [.. Directory.GetDirectories(directory).Where(IsBackup).Select(Read).OrderBy(static backup => backup.Manifest.StartedAt)];
 
     /// <summary>The backup at a path, or the newest one in it.</summary>
-    /// <exception cref="UsageException">There is none, or they are of several clusters.</exception>
+    /// <exception cref="BackupException">There is none, or they are of several clusters.</exception>
     public static BackupFolder Find(string path)
     {
         if (IsBackup(path))
@@ -39,17 +47,34 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest)
         IReadOnlyList<BackupFolder> backups = Directory.Exists(path) ? In(path) : [];
         return backups.DistinctBy(static backup => ClusterLineage.Of(backup.Manifest.ClusterId)).Count() switch
         {
-            0 => throw new UsageException($"{path} holds no complete backup. Give a backup, or the directory of the backups"),
+            0 => throw new BackupException($"{path} holds no complete backup. Give a backup, or the directory of the backups"),
             1 => backups[^1],
-            _ => throw new UsageException($"{path} holds backups of several clusters. Give one of those that 'akkakv backup list' shows"),
+            _ => throw new BackupException($"{path} holds backups of several clusters. Give one of those that 'akkakv backup list' shows"),
         };
     }
 
     /// <summary>The path of a file or folder whose name comes from a node or a manifest.</summary>
-    /// <exception cref="UsageException">The name would lead out of the directory.</exception>
+    /// <exception cref="BackupException">The name would lead out of the directory.</exception>
     public static string Below(string directory, string name) => name is not ("" or "." or "..") && Path.GetFileName(name) == name
         ? Path.Combine(directory, name)
-        : throw new UsageException($"'{name}' cannot be the name of a node or a file in a backup");
+        : throw new BackupException($"'{name}' cannot be the name of a node or a file in a backup");
+
+    public static string NameOf(DateTimeOffset startedAt) => startedAt.ToString("yyyyMMdd'T'HHmmss.fff'Z'", CultureInfo.InvariantCulture);
+
+    public void SaveInstant()
+    {
+        if (Instant)
+            WholeFile.Replace(new LocalDisk(Folder), InstantName, "This backup is of one instant.\n"u8);
+    }
+
+    /// <summary>Deletes the manifest first, so that a crash leaves no backup with missing files.</summary>
+    public void Delete()
+    {
+        var disk = new LocalDisk(Folder);
+        disk.Delete(BackupWriter.ManifestName);
+        disk.SyncDirectory();
+        Directory.Delete(Folder, recursive: true);
+    }
 
     public string FolderOf(CheckpointInfo node) => Below(Folder, node.Node);
 
@@ -70,10 +95,22 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest)
     {
         if (MissingFilesOf(node) is { Count: > 0 } missing)
             return missing;
-        using StoppedStore store = Store.StoreCommand.Open(FolderOf(node), keys);
+        using StoppedStore store = Open(FolderOf(node), keys);
         if (store.NeededKeys is { Count: > 0 } needed)
             needsKeys(string.Join(" and ", needed));
         return store.Check().Damage;
+    }
+
+    private static StoppedStore Open(string directory, KeyRing? keys)
+    {
+        try
+        {
+            return StoppedStore.Open(directory, keys);
+        }
+        catch (StoreOpenException refused)
+        {
+            throw new BackupException(refused.Message);
+        }
     }
 
     private static bool IsBackup(string folder) => File.Exists(Path.Combine(folder, BackupWriter.ManifestName));
@@ -85,15 +122,16 @@ internal sealed record BackupFolder(string Folder, BackupManifest Manifest)
         {
             // A manifest grows with the data, so it has no size limit. Streaming stops at the first invalid byte.
             using FileStream json = File.OpenRead(path);
-            if (JsonSerializer.Deserialize<BackupManifest>(json, Json) is { Format: Format, Nodes.Count: > 0 } manifest
+            if (JsonSerializer.Deserialize<BackupManifest>(json, Json) is { Nodes.Count: > 0 } manifest
+                && manifest.Format is FirstFormat or SettlingFormat
                 && manifest.Nodes.All(static node => node is not null && node.Files.All(static file => file is not null)))
-                return new BackupFolder(folder, manifest);
+                return new BackupFolder(folder, manifest, File.Exists(Path.Combine(folder, InstantName)));
         }
         catch (JsonException)
         {
             // Reported below.
         }
 
-        throw new UsageException($"{path} is damaged, or a newer release wrote it. Use that release, or move this backup away");
+        throw new BackupException($"{path} is damaged, or a newer release wrote it. Use that release, or move this backup away");
     }
 }

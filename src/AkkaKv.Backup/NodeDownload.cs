@@ -1,9 +1,9 @@
 using AkkaKv.Api;
-using AkkaKv.Cli.Export;
-using AkkaKv.Client.Reports;
+using AkkaKv.Backup.Clusters;
+using AkkaKv.Backup.Folders;
 using AkkaKv.Storage.Backup;
 
-namespace AkkaKv.Cli.Backup;
+namespace AkkaKv.Backup;
 
 /// <summary>Reads a checkpoint of one node for a backup, with retries and progress.</summary>
 internal sealed class NodeDownload(string name, ICheckpoints node, ProgressLine progress) : IAsyncDisposable
@@ -11,6 +11,8 @@ internal sealed class NodeDownload(string name, ICheckpoints node, ProgressLine 
     private const int AttemptsMax = 10;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+
+    public string Name => name;
 
     /// <summary>Null until it is open.</summary>
     public CheckpointInfo? Checkpoint { get; private set; }
@@ -26,6 +28,13 @@ internal sealed class NodeDownload(string name, ICheckpoints node, ProgressLine 
             throw new AkkaKvException(new KvError(
                 KvErrorCode.NoCheckpoint, $"{Checkpoint.Node} responds at the URL of {name}. Correct the URL with 'akkakv cluster move'."));
         }
+    }
+
+    /// <summary>Closes its checkpoint, and takes a later one of the node.</summary>
+    public async Task ReplaceAsync(CheckpointInfo later)
+    {
+        await DisposeAsync();
+        Checkpoint = later;
     }
 
     public BackupSource ToSource(BackupFolder? previous, CancellationToken cancellation) => new(

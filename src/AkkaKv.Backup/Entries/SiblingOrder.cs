@@ -1,6 +1,6 @@
 using AkkaKv.Api;
 
-namespace AkkaKv.Cli.Export;
+namespace AkkaKv.Backup.Entries;
 
 /// <summary>Notices when the copied values of a key change their order, so that a reader would choose another one.</summary>
 /// <remarks>Values of one millisecond are ordered by their tags, which rise only while one node writes them.</remarks>

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using AkkaKv.Api;
 
-namespace AkkaKv.Cli.Export;
+namespace AkkaKv.Backup.Clusters;
 
 /// <summary>A scan of the cluster that misses no key.</summary>
 internal static class KeyPages

@@ -1,0 +1,42 @@
+using System.Text.Json.Serialization;
+
+namespace AkkaKv.Api.Backups;
+
+/// <summary>A node that passes the requests of a backup on to the members. See ADR 106.</summary>
+internal interface IBackupRelay
+{
+    Task<KvResult<BackupReceipt>> SendAsync(BackupOrder order, CancellationToken cancellationToken);
+}
+
+/// <summary>What a backup asks of members. The names travel between nodes.</summary>
+[JsonConverter(typeof(EnumTextConverter<BackupAction>))]
+internal enum BackupAction
+{
+    /// <summary>Does nothing, and so shows that the members take these requests.</summary>
+    Probe,
+
+    /// <summary>Opens checkpoints of one instant.</summary>
+    Cut,
+
+    /// <summary>Opens a checkpoint of each member by itself.</summary>
+    Open,
+    Read,
+    Close,
+
+    /// <summary>Reports that a backup is complete and verified.</summary>
+    Confirm,
+
+    /// <summary>The first stage of a cut. Only its coordinator sends it.</summary>
+    Pause,
+
+    /// <summary>The second stage.</summary>
+    Resume,
+}
+
+/// <summary>The body of <c>POST /cluster/backup</c>. A confirmation has the time since the backup began, so no clocks must agree.</summary>
+internal sealed record BackupOrder(
+    BackupAction Action, IReadOnlyList<string> Members, string? Id = null, string? File = null, long Offset = 0, long AgeMillis = 0);
+
+/// <summary>The checkpoints that were opened or closed, in the order of the members; or the bytes of a read.</summary>
+/// <remarks>It also says how many members a backup of one instant may leave out.</remarks>
+internal sealed record BackupReceipt(IReadOnlyList<CheckpointInfo> Checkpoints, byte[]? Bytes = null, int LeftOutMax = 0);

@@ -1,0 +1,152 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Backups;
+using AkkaKv.Backup.Clusters;
+using AkkaKv.Backup.Folders;
+using AkkaKv.Core.Ring;
+using AkkaKv.Storage.Backup;
+using AkkaKv.Storage.Disk;
+
+namespace AkkaKv.Backup;
+
+/// <summary>Makes one backup of a running cluster. See ADR 47 and ADR 106.</summary>
+/// <remarks>
+/// Each node first opens a checkpoint by itself. That waits for slow nodes without holding any write, and is all that older releases can
+/// do. A cut then replaces these checkpoints by some of one instant.
+/// </remarks>
+internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, ProgressLine progress)
+{
+    private const int CutAttemptsMax = 3;
+    private const int RelayedAtOnce = 2;
+
+    private static readonly TimeSpan CutPause = TimeSpan.FromSeconds(1);
+
+    /// <summary>Copies and verifies the cluster, reports that to its nodes, and deletes the backups that no rule keeps.</summary>
+    /// <exception cref="AkkaKvException">A node failed, the members change, or a required instant was missed.</exception>
+    /// <exception cref="IOException">An option is invalid, the disk failed, or the copy is damaged.</exception>
+    public async Task<BackupResult> CreateAsync(string directory, CancellationToken cancellation)
+    {
+        if (options is { Keep: < 0 } or { KeepDaily: < 0 } or { KeepWeekly: < 0 } or { KeepMonthly: < 0 })
+            throw new BackupException("a number of backups to keep must be at least 0; found a negative one");
+        long began = progress.Time.GetTimestamp();
+        (BackupFolder backup, BackupCheck check, BackupResult result) = await CopyAsync(directory, cancellation);
+        await check.DecodeAsync(cancellation);
+        var confirm = new BackupOrder(BackupAction.Confirm, [.. backup.Manifest.Nodes.Select(static node => node.Node)])
+        {
+            AgeMillis = (long)progress.Time.GetElapsedTime(began).TotalMilliseconds,
+        };
+        if ((await cluster.SendAsync(confirm, cancellation)).Error is { } error)
+            progress.Announce($"the status of some nodes will not show this backup: {error.Detail}");
+        List<BackupFolder> surplus = [.. Retention.Surplus(BackupFolder.In(directory), backup.Manifest, options)];
+        surplus.ForEach(static old => old.Delete());
+        return result with { Deleted = surplus.ConvertAll(static old => old.Folder) };
+    }
+
+    /// <summary>Only copies the cluster, and verifies the files.</summary>
+    public async Task<(BackupFolder Backup, BackupCheck Check, BackupResult Result)> CopyAsync(string directory, CancellationToken stop)
+    {
+        DateTimeOffset startedAt = progress.Time.GetUtcNow();
+        (ClusterStatus status, RingInfo ring) = await SettledClusterAsync(stop);
+        KvResult<BackupReceipt> probe = await cluster.SendAsync(new BackupOrder(BackupAction.Probe, []), stop);
+        int leftOutMax = probe.ValueOrDefault?.LeftOutMax ?? status.N / 2;
+        IReadOnlyList<string> without = LeftOut(status, ring, leftOutMax);
+        using var turns = new SemaphoreSlim(RelayedAtOnce);
+        NodeDownload[] nodes =
+        [
+            .. status.Members.Where(member => !without.Contains(member.Name)).Select(member => new NodeDownload(
+                member.Name, cluster.CheckpointsOf(member) ?? new RelayedCheckpoints(cluster, member.Name, turns), progress)),
+        ];
+        try
+        {
+            await Task.WhenAll(nodes.Select(node => node.OpenAsync(stop)));
+            string? obstacle = without.Count > leftOutMax
+                ? "The members that are left out can acknowledge writes without the others."
+                : await CutAsync(nodes, stop);
+            Report(obstacle);
+            (status, RingInfo later) = await SettledClusterAsync(stop);
+            if (later.Epoch != ring.Epoch)
+                throw MembersChange();
+            int format = status.Formats?.Level >= (int)FormatLevel.ParallelCommits ? BackupFolder.SettlingFormat : BackupFolder.FirstFormat;
+            CheckpointInfo[] checkpoints = Array.ConvertAll(nodes, static node => node.Checkpoint!);
+            var manifest = new BackupManifest(format, startedAt, status.ClusterId, checkpoints, without);
+            string folder = Path.Combine(new LocalDisk(directory).Directory, BackupFolder.NameOf(startedAt));
+            return await WriteAsync(new BackupFolder(folder, manifest, Instant: obstacle is null), nodes, stop);
+        }
+        finally
+        {
+            await Task.WhenAll(nodes.Select(static node => node.DisposeAsync().AsTask()));
+        }
+    }
+
+    private static AkkaKvException MembersChange() => AkkaKvException.From(new KvError(
+        KvErrorCode.NotReady, "The members are changing, so no backup was made. Retry when 'akkakv cluster status' shows no change."));
+
+    private IReadOnlyList<string> LeftOut(ClusterStatus status, RingInfo ring, int leftOutMax)
+    {
+        IReadOnlyList<string> without = LeftOutNodes.Of(options.Without, [.. status.Members.Select(static member => member.Name)]);
+        string[] away = [.. without.Union(ring.Members.Where(static member => !member.Reachable).Select(static member => member.Name))];
+        without = options.WithoutUnreachable && away.Length <= leftOutMax ? away : without;
+        if (without.Count > 0)
+            progress.Announce($"warning: the backup lacks the writes that only {string.Join(", ", without)} had");
+        return without;
+    }
+
+    /// <returns>Why the checkpoints are not of one instant; null when they are.</returns>
+    private async Task<string?> CutAsync(NodeDownload[] nodes, CancellationToken cancellation)
+    {
+        var order = new BackupOrder(BackupAction.Cut, [.. nodes.Select(static node => node.Name)]);
+        for (int attempt = 1; ; attempt++)
+        {
+            if ((await cluster.SendAsync(order, cancellation)).TryGetValue(out BackupReceipt? cut, out KvError? error))
+            {
+                await Task.WhenAll(nodes.Select(node => node.ReplaceAsync(cut.Checkpoints.Single(one => one.Node == node.Name))));
+                return null;
+            }
+
+            if (error is { Retryable: false, Code: not KvErrorCode.ChangeRefused } || attempt == CutAttemptsMax)
+                return error.Detail;
+
+            // The cuts of two backups refuse each other, so they must not try again at the same moment.
+            await progress.WaitAsync($"retrying: {error.Detail}", CutPause * (0.5 + Random.Shared.NextDouble()), cancellation);
+        }
+    }
+
+    private void Report(string? obstacle)
+    {
+        if (obstacle is null)
+            return;
+        if (options.RequireInstant)
+            throw AkkaKvException.From(new(KvErrorCode.NoCheckpoint, $"No copy of one instant was made. {obstacle}", Retryable: true));
+        progress.Announce($"warning: the backup is not of one instant, so it may have parts of transactions. {obstacle}");
+    }
+
+    private async Task<(BackupFolder, BackupCheck, BackupResult)> WriteAsync(
+        BackupFolder backup, NodeDownload[] nodes, CancellationToken stop)
+    {
+        BackupFolder? previous = options.Full ? null : BackupFolder.In(Path.GetDirectoryName(backup.Folder)!)
+            .LastOrDefault(before => before.Manifest.ClusterId == backup.Manifest.ClusterId);
+        if (Path.Exists(backup.Folder))
+            throw new BackupException($"{backup.Folder} exists. Start the backup again");
+        var writer = new BackupWriter(new LocalVolume(), backup.Folder, previous?.Folder);
+        var check = new BackupCheck(backup, keys: null, progress);
+        BackupSource[] sources = [.. nodes.Select(node => node.ToSource(previous, stop))];
+        if (!await writer.WriteAsync(sources, () => check.AreFilesWhole(stop), backup.EncodeManifest()))
+        {
+            string remedy = writer.BytesLinked > 0
+                ? "The damage may be in a file of the earlier backups: verify them, and back up with --full"
+                : "Run 'akkakv repair', then back up again";
+            throw new BackupException($"the copy is damaged. No backup was made. {remedy}") { IsDamage = true };
+        }
+
+        backup.SaveInstant();
+        long copied = nodes.Sum(static node => node.BytesCopied);
+        return (backup, check, new BackupResult(backup.Folder, backup.Instant, backup.Manifest.Without, copied, writer.BytesLinked, []));
+    }
+
+    // While partitions move, a key may reach one node after its checkpoint and leave another before its checkpoint.
+    private async Task<(ClusterStatus Status, RingInfo Ring)> SettledClusterAsync(CancellationToken cancellation)
+    {
+        RingInfo ring = (await cluster.Diagnostics.RingAsync(cancellation)).Value;
+        ClusterStatus status = (await cluster.Admin.StatusAsync(cancellation)).Value;
+        return status.Phase == TopologyPhase.Settled ? (status, ring) : throw MembersChange();
+    }
+}

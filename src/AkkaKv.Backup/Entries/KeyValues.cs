@@ -1,0 +1,44 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Structures;
+using AkkaKv.Core.Pages;
+
+namespace AkkaKv.Backup.Entries;
+
+/// <summary>A key and the concurrent values that it is to have.</summary>
+internal sealed record KeyValues(EntryKey Key, IReadOnlyList<PutRequest> Values)
+{
+    /// <summary>A strong key is to refuse writes with a lower token; 0 for none.</summary>
+    public long FencingToken { get; init; }
+
+    /// <summary>The <see cref="ValuePieces"/> of its structured value; null for none. They must be read before the next entry.</summary>
+    public IAsyncEnumerable<ReadOnlyMemory<byte>>? Pieces { get; init; }
+
+    /// <summary>The pieces can be read more than once.</summary>
+    public bool RepeatsPieces { get; init; }
+
+    /// <summary>Why the backup's values of the key cannot be read; null when they can.</summary>
+    public string? Damage { get; init; }
+
+    public bool IsAbsent => Values.Count == 0 && Damage is null;
+
+    /// <summary>With pieces, it is only an outline.</summary>
+    public PutRequest? Structure => Values.FirstOrDefault(static value => value.ContentType == ContentTypes.Structured);
+
+    /// <summary>The same entry, with the outline and the pieces of a value in the place of its structured one.</summary>
+    public KeyValues With(ValueSnapshot local)
+    {
+        // Its pages are in memory or in a backup, so they are read synchronously.
+        ReadOnlyMemory<byte> outline = ValuePieces.OutlineAsync(local, CancellationToken.None).AsTask().GetAwaiter().GetResult();
+        return With(outline) with { Pieces = ValuePieces.UpdatesAsync(local, CancellationToken.None), RepeatsPieces = true };
+    }
+
+    /// <summary>The same entry with other JSON as its structured value.</summary>
+    public KeyValues With(ReadOnlyMemory<byte> json) =>
+        this with { Values = [.. Values.Select(value => ReferenceEquals(value, Structure) ? value with { Value = json } : value)] };
+
+    /// <summary>Divides a whole structured value into pieces; null for any other entry, and for a small or invalid value.</summary>
+    public KeyValues? InPieces() => Pieces is null && Structure is { } whole && CopiedSets.Parse(whole.Value).ValueOrDefault is { } set
+        && CopiedSets.StructureOf(set)?.ReadPart is { } read
+            ? With(ValueSnapshot.Of(read))
+            : null;
+}

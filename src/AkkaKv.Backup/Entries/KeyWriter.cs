@@ -1,0 +1,155 @@
+using AkkaKv.Api;
+using AkkaKv.Backup.Clusters;
+
+namespace AkkaKv.Backup.Entries;
+
+/// <summary>What has become of one entry.</summary>
+internal enum KeyOutcome
+{
+    Written,
+
+    /// <summary>The key is absent, because all its values have expired by the cluster's clock.</summary>
+    Expired,
+
+    /// <summary>The cluster has refused it, and it was named.</summary>
+    Failed,
+}
+
+/// <summary>Replaces or deletes the values of one key by requests of its own.</summary>
+internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressLine progress, KeyValues entry, CancellationToken stop)
+{
+    private const int AttemptsMax = 5;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    private KeyValues _entry = entry;
+    private bool _isLive;
+    private bool _hasReadPieces;
+
+    // Without an upload, the key has had some of its writes.
+    private bool _isPartial;
+
+    private EntryKey Key => _entry.Key;
+
+    /// <exception cref="AkkaKvException">The cluster stayed unavailable, or denied the access.</exception>
+    public async Task<KeyOutcome> WriteAsync()
+    {
+        // The token is first, because its write has the present time.
+        bool isFenced = _entry.FencingToken == 0 || await TryAsync(FenceAsync);
+        return !await TryAsync(ReplaceAsync) || !isFenced ? KeyOutcome.Failed : _isLive ? KeyOutcome.Written : KeyOutcome.Expired;
+    }
+
+    /// <returns>Whether the key had a value; null after a refusal.</returns>
+    public async Task<bool?> DeleteAsync()
+    {
+        bool hadValue = false;
+        return await TryAsync(DeleteOnceAsync) ? hadValue : null;
+
+        async Task<KvError?> DeleteOnceAsync()
+        {
+            if (!(await reads.HeadAsync(Key, stop)).TryGetValue(out EntrySummary? present, out KvError? unread))
+                return unread;
+            hadValue |= present.Found;
+            return hadValue ? (await store.DeleteAsync(Key, present.Context, null, stop)).Error : null;
+        }
+    }
+
+    private static bool IsRefusal(KvError error) =>
+        AkkaKvException.From(error) is AkkaKvRequestException or AkkaKvConflictException || error.Code == KvErrorCode.DataCorrupt;
+
+    private async Task<KvError?> ReplaceAsync()
+    {
+        // One write is atomic by itself.
+        if (_entry is { Values: [_], Pieces: null } || StrongNames.IsStrong(Key.Bucket))
+            return await PutAllAsync();
+        var upload = new EntryUpload(store, reads, progress, _entry);
+        if (await upload.BeginAsync(stop) is { } refusal)
+            return refusal.Code == KvErrorCode.InvalidUpdate ? await PutAllAsync() : refusal;
+        _hasReadPieces = _entry.Pieces is not null;
+        KvResult<WriteReceipt> committed = await upload.CompleteAsync(stop);
+        _isLive = committed.ValueOrDefault?.Siblings > 0;
+        return committed.Error;
+    }
+
+    // The cluster's clock decides what has expired, so a wrong clock here deletes nothing.
+    private async Task<KvError?> PutAllAsync()
+    {
+        if (!(await reads.HeadAsync(Key, stop)).TryGetValue(out EntrySummary? present, out KvError? unread))
+            return unread;
+        if (Sequences.Has(Key))
+        {
+            // If the sequence advances after this read, the context fails.
+            KvResult<EntrySnapshot> read = await reads.GetAsync(Key, stop);
+            _isLive = read.ValueOrDefault?.Siblings is [var only]
+                && Sequences.NumberOf(only.Value) > Sequences.NumberOf(_entry.Values[0].Value);
+            if (_isLive || !read.IsSuccess)
+                return read.Error;
+        }
+
+        // The oldest is first, for a node that gives each value its own time: an older release, or one whose clock is behind.
+        (var order, bool hasOutline) = (new SiblingOrder(), false);
+        foreach (PutRequest value in _entry.Values.OrderBy(static value => value.WrittenAt))
+        {
+            PutRequest exact = value with { HasStoredExpiry = true, Context = present.Context, LastWriteWins = false };
+            KvResult<WriteReceipt> write = await store.PutAsync(Key, exact, null, stop);
+            if ((write.Error ?? order.Add(value, write.Value)) is { } error && !RequestErrors.IsExpired(error))
+                return error;
+            (_isLive, _isPartial) = (_isLive || write.IsSuccess, _isPartial || write.IsSuccess);
+            hasOutline |= write.ValueOrDefault?.Siblings > 0 && _entry.Pieces is not null && value.ContentType == ContentTypes.Structured;
+        }
+
+        return hasOutline ? await FillAsync()
+            : !_isLive && present.Found ? (await store.DeleteAsync(Key, present.Context, null, stop)).Error : null;
+    }
+
+    private async Task<KvError?> FillAsync()
+    {
+        if (!(await reads.HeadAsync(Key, stop)).TryGetValue(out EntrySummary? outline, out KvError? unread))
+            return unread;
+        progress.Announce($"{Key} is written in pieces, so readers see it grow");
+        _hasReadPieces = true;
+        return await ValuePieces.WriteAsync(store, _entry, outline.Context, stop);
+    }
+
+    // A key keeps its largest token in later writes. The step fails without an error if the key has a larger one.
+    private async Task<KvError?> FenceAsync()
+    {
+        PutRequest value = _entry.Values[0];
+        var step = new StrongStep(StepKind.Put, Key.Name)
+        {
+            Value = value.Value, ContentType = value.ContentType, WrittenAt = value.WrittenAt, FencingToken = _entry.FencingToken,
+        };
+        KvError? error = (await store.ExecuteAsync(new StrongRequest(Key.Bucket, [step]), stop)).Error;
+        _isPartial |= error is null && _entry.Pieces is not null;
+        return error is null ? null : error with { Detail = $"Its fencing token was not restored. {error.Detail}" };
+    }
+
+    // Each attempt reads the context again, which then covers what the attempt before has written.
+    private async Task<bool> TryAsync(Func<Task<KvError?>> write)
+    {
+        for (int attempt = 1; await write() is { } error; attempt++)
+        {
+            // The metadata of many small items may take a whole value past the limit of one write.
+            if (error.Code == KvErrorCode.ValueTooLarge && _entry.InPieces() is { } divided)
+            {
+                _entry = divided;
+                continue;
+            }
+
+            // A structured value or a strong key may have changed between the read and the write.
+            bool mayRepeat = attempt < AttemptsMax && (_entry.RepeatsPieces || !_hasReadPieces);
+            bool needsNewContext = mayRepeat && error.Code is KvErrorCode.UpdateFailed or KvErrorCode.PreconditionFailed;
+            if (IsRefusal(error) && !needsNewContext)
+            {
+                progress.Announce($"akkakv: {Key} {(_isPartial ? "is incomplete" : "was refused")}: {error.Detail}");
+                return false;
+            }
+
+            if (!mayRepeat || error.IsAccessDenied)
+                throw AkkaKvException.From(error with { Detail = $"{Key}{(_isPartial ? " is incomplete" : "")}: {error.Detail}" });
+            await progress.WaitAsync($"retrying {Key}: {error.Detail}", Pause, stop);
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,57 @@
+using AkkaKv.Api;
+using AkkaKv.Backup.Clusters;
+using AkkaKv.Backup.Entries;
+using AkkaKv.Storage.Disk;
+using AkkaKv.Storage.Encryption;
+
+namespace AkkaKv.Backup.Folders;
+
+/// <summary>Verifies a backup: first its files, and then its values.</summary>
+/// <param name="keys">Without them, the values of an encrypted backup are neither authenticated nor decoded.</param>
+internal sealed class BackupCheck(BackupFolder backup, KeyRing? keys, ProgressLine progress)
+{
+    private bool _isEncrypted;
+
+    /// <summary>Verifies every checksum, and names each damaged place.</summary>
+    public bool AreFilesWhole(CancellationToken cancellation)
+    {
+        var damage = new List<StoreDamage>();
+        foreach (CheckpointInfo node in backup.Manifest.Nodes)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            progress.Announce($"verifying the copy of {node.Node}");
+            damage.AddRange(backup.DamageOf(node, keys, NoteKeys));
+        }
+
+        damage.ForEach(place => progress.Announce($"akkakv: {place}"));
+        return damage.Count == 0;
+    }
+
+    /// <summary>Reads every value as a restore does.</summary>
+    /// <exception cref="BackupException">Some cannot be read. Each was named.</exception>
+    public async Task DecodeAsync(CancellationToken cancellation)
+    {
+        if (_isEncrypted && keys is null)
+        {
+            progress.Announce("its values are encrypted, so they were not decoded. 'akkakv backup verify --key-file FILE' does that");
+            return;
+        }
+
+        using var reader = new BackupReader(backup, without: [], keys, progress, cancellation);
+        var check = new EntryCheck(store: null, limits: null, progress);
+        await check.RunAsync(reader.Entries(bucket: null), cancellation);
+        if (check.Refused > 0)
+        {
+            throw new BackupException($"{Shown.Count(check.Refused)} keys of {backup.Folder} cannot be restored, but the others can. "
+                + "Run 'akkakv repair', and back up again with the release of the nodes") { IsDamage = true };
+        }
+
+        progress.Announce($"decoded the values of {Shown.Count(check.Keys)} keys");
+    }
+
+    private void NoteKeys(string ids)
+    {
+        _isEncrypted = true;
+        progress.Announce($"it is encrypted: a restore needs key {ids}");
+    }
+}

@@ -1,0 +1,96 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Backups;
+using AkkaKv.Backup.Clusters;
+using AkkaKv.Backup.Entries;
+using AkkaKv.Backup.Folders;
+using AkkaKv.Storage.Encryption;
+
+namespace AkkaKv.Backup;
+
+/// <summary>Writes the keys, users, floors and settings of a backup into a running cluster of any size. See ADR 47.</summary>
+/// <param name="changes">Receives a line for each change that a dry run finds.</param>
+internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options, ProgressLine progress, Action<string> changes)
+{
+    // For fewer keys, their reads cost less than a scan of the cluster.
+    private const int ScanKeysMin = 4096;
+
+    /// <param name="path">A backup, or a directory of backups for its newest.</param>
+    /// <exception cref="AkkaKvException">The cluster stayed unavailable, or denied the access.</exception>
+    /// <exception cref="IOException">An option is invalid, or the backup cannot be used.</exception>
+    public async Task<RestoreResult> RunAsync(string path, CancellationToken cancellation)
+    {
+        BackupFolder backup = BackupFolder.Find(path);
+        IReadOnlyList<string> without = LeftOutNodes.Of(options.Without, [.. backup.Manifest.Nodes.Select(static node => node.Node)]);
+        Check([.. backup.Manifest.Without.Union(without)]);
+        if (!backup.Instant)
+            progress.Announce("the backup is not of one instant, so it may have parts of transactions");
+        using var reader = new BackupReader(backup, without, KeyFile.ReadAll(options.KeyFiles), progress, cancellation);
+        IEnumerable<KeyValues> entries = Restores(BackupParts.Keys) ? reader.Entries(options.Bucket) : [];
+        EntryCheck check = await EntryCheck.OfAsync(cluster, progress, cancellation);
+        await check.RunAsync(entries, cancellation);
+        string place = options.Bucket is null ? "" : $" in bucket '{options.Bucket}'";
+        if (Restores(BackupParts.Keys) && (options.Bucket is not null || options.DeleteOthers) && check.Keys == 0)
+            throw new BackupException($"the backup has no keys{place}, so nothing was changed");
+
+        // Before the keys, so that no revoked credential reads them and no stale version matches them.
+        var state = new StateRestore(cluster, reader.Copy, progress) { Preview = options.DryRun ? changes : null };
+        (bool users, bool numbers, long gap) = await RestoreStateAsync(state, backup.Manifest, cancellation);
+
+        // Without the floors, an old token would shut out the new holders of a lock.
+        entries = entries.Select(entry => Sequences.Advance(numbers ? entry : entry with { FencingToken = 0 }, gap));
+        IEntrySink sink = await SinkAsync(check, cancellation);
+        await sink.WriteAsync(entries, options.Resume, cancellation);
+        long deleted = options.DeleteOthers ? await DeleteOthersAsync(sink, reader, cancellation) : 0;
+
+        // After the keys, so that last-write-wins drops none of their siblings.
+        if (Restores(BackupParts.Settings))
+            await state.RestoreSettingsAsync(options.Bucket, cancellation);
+        return new RestoreResult(sink.Written, sink.Failed, sink.Expired, deleted, users, numbers);
+    }
+
+    private bool Restores(BackupParts part) => !options.Skip.HasFlag(part);
+
+    private void Check(IReadOnlyList<string> leftOut)
+    {
+        if (options.SequenceGap < 0)
+            throw new BackupException($"--sequence-gap must be at least 0; found {options.SequenceGap}");
+        if (!Restores(BackupParts.Keys) && options.DeleteOthers)
+            throw new BackupException("--skip keys and --delete-others contradict each other. Leave one out");
+        string nodes = string.Join(", ", leftOut);
+        if (leftOut.Count > 1 && options.DeleteOthers)
+            throw new BackupException($"without {nodes} the backup may lack keys, which --delete-others would delete. Leave that out");
+        if (leftOut.Count > 0)
+            progress.Announce($"writes that only {nodes} had are not restored");
+    }
+
+    private async Task<(bool Users, bool Numbers, long Gap)> RestoreStateAsync(
+        StateRestore state, BackupManifest manifest, CancellationToken cancellation)
+    {
+        bool isSame = manifest.ClusterId.Length > 0 && manifest.ClusterId == await cluster.IdentityAsync(cancellation);
+        if (options.Bucket is not null && !isSame)
+            progress.Announce("--bucket restores no users and no revocations. For those, restore with --skip keys");
+        bool users = options.Bucket is null && Restores(BackupParts.Users) && await state.RestoreUsersAsync(cancellation);
+        return !isSame && Restores(BackupParts.Numbers)
+            ? (users, await state.RaiseFloorsAsync(manifest.StartedAt, options.TicketsFrom, cancellation), options.SequenceGap)
+            : (users, isSame, 0);
+    }
+
+    private async Task<IEntrySink> SinkAsync(EntryCheck check, CancellationToken cancellation) => options.DryRun
+        ? new EntryPreview(cluster, check, progress, changes)
+        : new EntryWriter(cluster, check, progress)
+        {
+            Present = check.Keys > ScanKeysMin ? await PresentKeys.ScanAsync(cluster.Scanner, options.Bucket, cancellation) : null,
+        };
+
+    private async Task<long> DeleteOthersAsync(IEntrySink sink, BackupReader reader, CancellationToken cancellation)
+    {
+        long deleted = 0;
+        await foreach (KeyPage page in KeyPages.ReadAsync(cluster.Scanner, options.Bucket, first: 0, progress, cancellation))
+        {
+            deleted += await sink.DeleteAsync(page.Keys.Where(key => !Sequences.Has(key) && reader.EntryOf(key).IsAbsent), cancellation);
+            progress.Update($"found {Shown.Count(deleted)} other keys to delete");
+        }
+
+        return deleted;
+    }
+}

@@ -1,0 +1,81 @@
+using System.CommandLine;
+using AkkaKv.Api;
+using AkkaKv.Api.Backups;
+using AkkaKv.Backup;
+using AkkaKv.Backup.Clusters;
+using AkkaKv.Backup.Entries;
+using AkkaKv.Backup.Folders;
+using AkkaKv.Cli.Shell;
+using AkkaKv.Cli.Store;
+using AkkaKv.Storage.Encryption;
+
+namespace AkkaKv.Cli.Export;
+
+/// <summary><c>akkakv export --instant</c>: makes a temporary backup of one instant, and writes its keys as lines.</summary>
+internal sealed class InstantExport(Terminal terminal)
+{
+    private readonly Option<bool> _instant = new("--instant")
+    {
+        Description = "Export one instant, with whole transactions. Needs the permissions and the disk space of a backup.",
+    };
+    private readonly WithoutOption _without = new();
+    private readonly KeyFileOption _keyFile = new();
+
+    public void AddTo(Command command) => Array.ForEach<Option>([_instant, _without, _keyFile], command.Options.Add);
+
+    /// <exception cref="UsageException">One of its other options would have no effect.</exception>
+    public bool IsWanted(ParseResult parse)
+    {
+        if (!parse.GetValue(_instant) && (parse.GetValue(_without) is [_, ..] || parse.GetValue(_keyFile) is [_, ..]))
+            throw new UsageException("--without and --key-file are options of --instant. Add that, or leave them out");
+        return parse.GetValue(_instant);
+    }
+
+    /// <param name="file">Null for standard output.</param>
+    public async Task<(long Keys, long Failed)> WriteAsync(
+        ParseResult parse, IBackupCluster cluster, string? bucket, ExportFile? file, CancellationToken cancellation)
+    {
+        (KeyRing? keys, ProgressLine progress) = (_keyFile.Read(parse), terminal.NewProgress());
+        var options = new BackupOptions { RequireInstant = true, WithoutUnreachable = true, Without = parse.GetValue(_without) ?? [] };
+        string scratch = Path.Combine(file?.Directory ?? Path.GetTempPath(), $"akkakv-export-{Guid.NewGuid():N}");
+        try
+        {
+            BackupFolder backup = (await new BackupRun(cluster, options, progress).CopyAsync(scratch, cancellation)).Backup;
+            using var reader = new BackupReader(backup, without: [], keys, progress, cancellation);
+            (long written, long failed) = await WriteAsync(reader.Entries(bucket), file?.Output ?? terminal.Out, progress, cancellation);
+            file?.Save(cursor: null, written, failed);
+            return (written, failed);
+        }
+        finally
+        {
+            if (Directory.Exists(scratch))
+                Directory.Delete(scratch, recursive: true);
+        }
+    }
+
+    // Values keep their expiries, even those that have just passed: only the clock of a cluster decides that.
+    private static async Task<(long Keys, long Failed)> WriteAsync(
+        IEnumerable<KeyValues> entries, Stream output, ProgressLine progress, CancellationToken cancellation)
+    {
+        (long keys, long failed) = (0, 0);
+        foreach (KeyValues entry in entries)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            if (entry.Damage is { } damage)
+            {
+                progress.Announce($"akkakv: {entry.Key} is left out: {damage}");
+                failed++;
+                continue;
+            }
+
+            Sibling[] values =
+                [.. entry.Values.Select(static one => new Sibling("", one.Value, one.ContentType, one.WrittenAt, one.ExpiresAt))];
+            ExportedEntry.Write(output, entry.Key, new EntrySnapshot(values, Context: null, Quorum: null), entry.Pieces is not null);
+            if (entry.Pieces is { } pieces)
+                await ExportedPiece.WriteAllAsync(output, entry.Key, pieces);
+            progress.Update($"exported {Shown.Count(++keys)} keys");
+        }
+
+        return (keys, failed);
+    }
+}

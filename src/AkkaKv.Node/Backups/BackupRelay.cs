@@ -1,0 +1,80 @@
+using AkkaKv.Api;
+using AkkaKv.Api.Backups;
+using AkkaKv.Core.Backups;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
+using AkkaKv.Node.Overview;
+using AkkaKv.Serving.Overview;
+
+namespace AkkaKv.Node.Backups;
+
+/// <summary>Passes the requests of a backup on to the members, and coordinates its cut. See ADR 106.</summary>
+/// <remarks>A cut ignores the cancellation of its client. So neither the distance nor the death of a client prolongs a pause.</remarks>
+internal sealed class BackupRelay(MemberCalls members, GatewayOptions gateway, Func<RingSnapshot?> newestRing)
+{
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
+
+    public async Task<KvResult<BackupReceipt>> SendAsync(BackupOrder order)
+    {
+        if (newestRing() is not { } ring)
+            return NodeErrors.NoRing();
+        IEnumerable<string> known = ring.MembersInOrder.Select(static member => member.Node.Name);
+        if (order.Members is null || order.Members.Intersect(known).Count() != order.Members.Count)
+            return RequestErrors.ChangeRefused("\"members\" must name members, each at most once. 'akkakv status' lists them.");
+        if (order.Action is BackupAction.Pause or BackupAction.Resume)
+            return RequestErrors.ChangeRefused("Only the nodes pause each other. Use the action \"cut\".");
+        KvResult<BackupReceipt> result = await (order.Action == BackupAction.Cut ? CutAsync(order) : AskAllAsync(order));
+        int w = gateway.QuorumOf(bucket: "", RequestOptions.Default, ring.ReplicaCount).W;
+        return result.ValueOrDefault is { } receipt ? receipt with { LeftOutMax = CutTally.LeftOutMax(ring.ReplicaCount, w) } : result;
+    }
+
+    private static KvResult<BackupReceipt> Combine(KvResult<BackupReceipt>[] all) =>
+        Array.Find(all, static one => !one.IsSuccess).Error is { } error
+            ? error
+            : new BackupReceipt([.. all.SelectMany(static one => one.Value.Checkpoints)], all is [var only] ? only.Value.Bytes : null);
+
+    private async Task<KvResult<BackupReceipt>> CutAsync(BackupOrder order)
+    {
+        // No node should hold its writes for a member that is down, or that runs an older release.
+        if ((await AskAllAsync(order with { Action = BackupAction.Probe })).Error is { } unfit)
+            return unfit;
+        var tally = new CutTally([.. order.Members.Select(static name => new NodeId(name))]);
+        order = order with { Id = Guid.NewGuid().ToString("n") };
+        KvResult<BackupReceipt> paused = await AskAllAsync(order with { Action = BackupAction.Pause }, tally);
+        KvResult<BackupReceipt> resumed = await AskAllAsync(order with { Action = BackupAction.Resume }, tally);
+        if (tally.IsInstant)
+            return resumed;
+        await AskAllAsync(order with { Action = BackupAction.Close });
+
+        // A client would repeat a retryable request at once, and so hold the writes again and again.
+        return (paused.Error ?? resumed.Error) is { } error ? error with { Code = KvErrorCode.ChangeRefused, Retryable = false } : resumed;
+    }
+
+    private async Task<KvResult<BackupReceipt>> AskAllAsync(BackupOrder order, CutTally? tally = null)
+    {
+        KvResult<BackupReceipt>[] all = await Task.WhenAll(order.Members.Select(member => AskAsync(member, order with { Members = [] })));
+        foreach ((string member, KvResult<BackupReceipt> result) in order.Members.Zip(all))
+            tally?.Take(new NodeId(member), result.IsSuccess);
+        return Combine(all);
+    }
+
+    private async Task<KvResult<BackupReceipt>> AskAsync(string member, BackupOrder order)
+    {
+        MemberResponse response;
+        try
+        {
+            // The call to this node has no timeout of its own, and its disk may hang.
+            response = await members.CallAsync(member, new MemberRequest(Backup: order), CallTimeout).WaitAsync(CallTimeout);
+        }
+        catch (TimeoutException)
+        {
+            response = new(Failure: "It did not respond in time. Check its load and its disk.");
+        }
+
+        // An older release ignores the order, and responds with its figures for the dashboard.
+        KvError error = response.Error ?? new KvError(
+            KvErrorCode.NoCheckpoint, response.Failure ?? "It runs an older release. Upgrade it.", Retryable: response.Failure is not null);
+        return response.Backup is { } receipt ? receipt : error with { Detail = $"{member}: {error.Detail}" };
+    }
+}

@@ -1,0 +1,52 @@
+using System.Buffers.Binary;
+using AkkaKv.Storage;
+using AkkaKv.Storage.Disk;
+
+namespace AkkaKv.Node.Stores;
+
+/// <summary>When the last verified backup with this node began, by the node's clock. A small file keeps it across restarts.</summary>
+internal sealed class LastBackup(INodeStore store, TimeProvider clock)
+{
+    public const string FileName = "last-backup";
+
+    private readonly Lock _writing = new();
+    private LocalDisk? _disk;
+
+    // Unix milliseconds; 0 for none.
+    private long _millis = HasFiles(store) ? Read(Path.Combine(store.Identity.Directory, FileName)) : 0;
+
+    /// <summary>Null before the first backup.</summary>
+    public long? AgeSeconds => Volatile.Read(ref _millis) is > 0 and var began ? Math.Max(0, NowMillis - began) / 1000 : null;
+
+    private long NowMillis => clock.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <exception cref="IOException">The file cannot be written. The time still counts until the next start.</exception>
+    public void Note(long ageMillis)
+    {
+        if (!HasFiles(store))
+            return;
+        lock (_writing)
+        {
+            Span<byte> bytes = stackalloc byte[sizeof(long)];
+            Volatile.Write(ref _millis, NowMillis - ageMillis);
+            BinaryPrimitives.WriteInt64LittleEndian(bytes, _millis);
+            WholeFile.Replace(_disk ??= new LocalDisk(store.Identity.Directory), FileName, bytes);
+        }
+    }
+
+    private static bool HasFiles(INodeStore store) => store.Status.Durability is not null;
+
+    private static long Read(string path)
+    {
+        try
+        {
+            bool isValid = new FileInfo(path) is { Exists: true, Length: sizeof(long) };
+            return isValid ? BinaryPrimitives.ReadInt64LittleEndian(File.ReadAllBytes(path)) : 0;
+        }
+        catch (Exception unread) when (unread is IOException or UnauthorizedAccessException)
+        {
+            // A figure of the status must not keep the node from starting.
+            return 0;
+        }
+    }
+}
