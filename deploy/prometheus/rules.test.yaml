@@ -29,6 +29,8 @@ tests:
       - {series: 'akkakv_ids_refused_total', values: 7+0x70}
       - {series: 'akkakv_certificate_expiry_seconds', values: 2600000+0x70}
       - {series: 'akkakv_store_encryption_failing', values: 0+0x70}
+      - {series: 'akkakv_backup_age_seconds{instance="a"}', values: 86400+60x70}
+      - {series: 'akkakv_backup_age_seconds{instance="left-out"}', values: 200000+60x70}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 65m
@@ -61,6 +63,7 @@ tests:
       - {series: 'akkakv_ids_refused_total', values: 0+1x70}
       - {series: 'akkakv_certificate_expiry_seconds', values: 2500000+0x70}
       - {series: 'akkakv_store_encryption_failing', values: 1+0x70}
+      - {series: 'akkakv_backup_age_seconds', values: 93601+60x70}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 65m
@@ -86,3 +89,4 @@ tests:
           - {labels: '{alertname="AkkaKvIdsRefused"}', value: 1}
           - {labels: '{alertname="AkkaKvCertificateExpiring"}', value: 1}
           - {labels: '{alertname="AkkaKvEncryptionFailing"}', value: 1}
+          - {labels: '{alertname="AkkaKvBackupOld"}', value: 1}

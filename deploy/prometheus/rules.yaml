@@ -147,3 +147,10 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot read or rotate its encryption keys."
           runbook: docs/operating/alerts.md#akkakvencryptionfailing
+      - alert: AkkaKvBackupOld
+        expr: min by (job) (akkakv_backup_age_seconds) > 26 * 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last good backup is more than 26 hours old."
+          runbook: docs/operating/alerts.md#akkakvbackupold
