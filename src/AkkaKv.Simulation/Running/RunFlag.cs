@@ -47,5 +47,7 @@ internal sealed record RunFlag(
             "No queue is so short that it refuses requests without a fault."),
         new("--no-restore", 0.85, NeedsOrder: false, run => run.NoRestore, (run, on) => run with { NoRestore = on },
             "Leaves out the drills that write and restore a backup."),
+        new("--backups", 0.3, NeedsOrder: true, run => run.Backups, (run, on) => run with { Backups = on },
+            "An operator takes backups of one instant, and a client uploads large values."),
     ];
 }

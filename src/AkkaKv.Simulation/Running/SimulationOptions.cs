@@ -59,6 +59,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Clients send several reads and writes at once.</summary>
     public bool Batches { get; init; }
 
+    /// <summary>An operator takes backups of one instant, and a client uploads large values.</summary>
+    public bool Backups { get; init; }
+
     /// <summary>Nodes reach the limit of their memory.</summary>
     public bool Memory { get; init; }
 

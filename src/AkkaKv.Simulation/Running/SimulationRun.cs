@@ -36,6 +36,7 @@ public sealed class SimulationRun
     private readonly StrongWorkload? _strong;
     private readonly TransferWorkload? _transfers;
     private readonly OrderedWorkload? _ordered;
+    private readonly InstantWorkload? _instants;
 
     private SimulationRun(SimulationOptions options, WorldSeams seams)
     {
@@ -70,6 +71,7 @@ public sealed class SimulationRun
         _transfers = options.Transfers ? new TransferWorkload(_world, _network, _plan.FaultTicks) : null;
         _strong = options.Strong ? new StrongWorkload(_world, _plan.FaultTicks) : null;
         _ordered = options.Ordered ? new OrderedWorkload(_world, _network, _plan.FaultTicks, isolates: options.Seed % 2 == 1) : null;
+        _instants = options.Backups ? new InstantWorkload(_world, _transfers?.Bank, _plan.FaultTicks) : null;
         _idSessions =
             shape.Ids is { } ids ? [.. Enumerable.Range(0, ids.Sessions).Select(number => new IdSession(_world, ids, number))] : [];
     }
@@ -207,12 +209,13 @@ public sealed class SimulationRun
         _strong?.Start();
         _transfers?.Start();
         _ordered?.Start();
+        _instants?.Start();
         long end = _world.Now + _plan.FaultTicks;
         long deadline = end + (3_600 * Second);
         bool areOver = _world.RunUntil(
             () => Array.TrueForAll(_sessions, session => session.IsOver) && _buckets?.IsOver is not false
                 && _structures?.IsOver is not false && _strong?.IsOver is not false && _transfers?.IsOver is not false
-                && _ordered?.IsOver is not false,
+                && _ordered?.IsOver is not false && _instants?.IsOver is not false,
             deadline);
         Require(areOver, "every session ends", "clients were still at work after an hour");
         _world.RunUntil(static () => false, Math.Max(end, _world.Now));

@@ -27,6 +27,8 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
     private long _end;
     private int _sessions = 4;
 
+    public Bank Bank => _bank;
+
     public bool IsOver => _sessions == 0;
 
     public StrongCounts Counts => new(_bank.History.Count(static one => one.CommittedAt is not null), 1, _bank.Excuse is null ? 1 : 0);

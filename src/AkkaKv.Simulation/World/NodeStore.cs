@@ -122,6 +122,13 @@ internal sealed class NodeStore
         EndTurn(0);
     }
 
+    /// <summary>Lets the writer look at its queue, as the end of a pause does.</summary>
+    public void WakeWriter()
+    {
+        _staged = true;
+        EndTurn(0);
+    }
+
     public void EndTurn(int loop)
     {
         if (!_staged)

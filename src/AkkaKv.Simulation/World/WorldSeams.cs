@@ -1,6 +1,9 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Node;
+using AkkaKv.Core.Versions;
 using AkkaKv.Storage;
+using AkkaKv.Storage.Backup;
 using AkkaKv.Storage.Disk;
 
 namespace AkkaKv.Simulation.World;
@@ -24,6 +27,12 @@ public sealed record WorldSeams
 
     /// <summary>The options with which a node's store is opened.</summary>
     public Func<StoreOptions, StoreOptions> Store { get; init; } = options => options;
+
+    /// <summary>Runs when a store has paused its writes for a backup.</summary>
+    internal Action<StoreCheckpoint> Paused { get; init; } = _ => { };
+
+    /// <summary>An object as the reader of a backup finds it.</summary>
+    internal Func<StoreKey, SiblingSet, SiblingSet> BackedUp { get; init; } = (_, set) => set;
 
     /// <summary>The context with which a restore writes a key, from the one that it has read.</summary>
     public Func<CausalContext?, CausalContext?> RestoreContext { get; init; } = context => context;

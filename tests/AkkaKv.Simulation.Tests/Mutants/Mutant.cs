@@ -160,6 +160,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
             new WorldSeams { Disk = disk => new ForgetsInIndexes(disk), ActorPlans = StoreExerciser.ActorPlans }),
         new("uses an index although its data file has changed", Store, new WorldSeams { Disk = disk => new KeepsItsFirstIndex(disk) }),
         .. PageMutants.All,
+        .. InstantMutants.All,
         OfStructure("merges no structured values", StructureChecker.Agreement, () => new MergesNoStructures()),
         OfStructure("ignores the id of a structured update", StructureChecker.Once, ChangesUpdates.IgnoresIds),
         OfStructure("ages the ids of updates by leaps of the time", StructureChecker.Once, () => new AgesIdsByLeaps()),
