@@ -35,7 +35,7 @@ internal sealed class NodeProxy : IDisposable
         message.Content = request.Body.Length > 0 ? new ByteArrayContent(request.Body) : null;
         if (request.Header("Content-Type") is { } type)
             message.Content?.Headers.TryAddWithoutValidation("Content-Type", type);
-        foreach (string name in (string[])["Accept", "X-AkkaKv-Context"])
+        foreach (string name in (string[])["Accept", "X-AkkaKv-Context", "X-AkkaKv-Original-Time"])
         {
             if (request.Header(name) is { } value)
                 message.Headers.TryAddWithoutValidation(name, value);
