@@ -18,6 +18,8 @@ public sealed class MutantTests(ITestOutputHelper output)
     // Seeds that have detected rare faults are tried first, which saves minutes. When the traces change, the search finds others.
     private static readonly Dictionary<string, int> KnownSeeds = new(StringComparer.Ordinal)
     {
+        ["instants: ignores decisions"] = 40,
+        ["instants: continues before all nodes have paused"] = 11,
         ["does not fence"] = 582,
         ["never accepts writes again after its disk was full"] = 430,
         ["hides what else a replica held"] = 352,
