@@ -16,7 +16,8 @@ internal sealed class TypedBucket<T>(IAkkaKvClient client, string name, BucketOp
     public string Name => name;
 
     // An ordered or strong write replaces all values without one.
-    private bool NeedsContext => (_replacing.Order == WriteOrder.Concurrent || client is not IKeepsWriteOrder) && !StrongNames.IsStrong(name);
+    private bool NeedsContext =>
+        (_replacing.Order == WriteOrder.Concurrent || client is not IKeepsWriteOrder) && !StrongNames.IsStrong(name);
 
     public async ValueTask<T?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         (await GetEntryAsync(key, cancellationToken).ConfigureAwait(false)).Value;

@@ -77,6 +77,22 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output) : IDisposable
             await data.WriteAndCheckAsync();
         });
 
+    [UpgradeFact]
+    public Task The_previous_command_line_shows_the_status_while_a_change_of_N_is_staged() =>
+        ProcessCluster.RunAsync(output, new ClusterShape(), async cluster =>
+        {
+            using var client = AkkaKvClient.Connect(cluster.Nodes[0].Url);
+            await Wait.UntilAsync("the change is staged", async () => (await client.Admin.StageAsync(ClusterChange.OfReplicas(2))).IsSuccess);
+            string tool = Environment.GetEnvironmentVariable("AKKAKV_PREVIOUS_TOOL").ShouldNotBeNull();
+
+            (int exitCode, string text) =
+                await ChildProcess.RunAsync([Programs.Dotnet, tool, "cluster", "status", "-e", $"{cluster.Nodes[0].Url}"], cluster.Work.Path);
+
+            exitCode.ShouldBe(0, text);
+            text.ShouldContain("N becomes 2");
+            (await client.Admin.StatusAsync()).Value.Staged.ShouldBe([ClusterChange.OfReplicas(2)]);
+        });
+
     private static bool HasRemoteSpan(FakeRequest export) => export.Body.AsSpan().IndexOf("replica merge"u8) >= 0;
 
     private static void Prepare(NodeProcess node)
