@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using AkkaKv.Arguments;
 using AkkaKv.Cli;
 using AkkaKv.Cli.Shell;
 
@@ -7,6 +8,7 @@ using var stop = new CancellationTokenSource();
 using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
 using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
 using var hungUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
+using var console = WindowsConsole.Prepare();
 using var terminal = Terminal.OfProcess();
 int code = await CommandLine.RunAsync(args, terminal, stop.Token);
 terminal.Flush();

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Storage.Disk;
 
 namespace AkkaKv.Security;
 
@@ -30,7 +31,7 @@ public static class PrivateFile
                 FileSync.SyncData(file);
             }
 
-            File.Move(unfinished, path, overwrite);
+            HeldFiles.Change(() => File.Move(unfinished, path, overwrite));
         }
         finally
         {

@@ -6,6 +6,7 @@ return InMemoryAssemblies.AreNeeded ? new InMemoryAssemblies().RunProgram(args) 
 // A method of its own, so that the runtime loads its assemblies only when it is called.
 static async Task<int> RunAsync(string[] arguments)
 {
+    using var console = WindowsConsole.Prepare();
     SocketThreads.Prefer();
     SocketThreads.AvoidBufferPools();
     using ITimer? trimming = NativeHeap.TrimRegularly(TimeProvider.System);

@@ -136,8 +136,10 @@ public class ConnectionLimitTests
         logged[1].ShouldContain("closed 1 silent");
     }
 
-    [Fact]
-    public async Task While_the_process_has_no_descriptor_left_the_listener_waits_between_its_attempts()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task After_a_failed_accept_the_listener_waits_and_tries_again(bool isResetOnMacOS)
     {
         var clock = new FakeTimeProvider();
         var table = new ConnectionTable(new ConnectionLimits(ConnectionsMax: 10, DescriptorMax: int.MaxValue), clock, _ => { });
@@ -148,7 +150,8 @@ public class ConnectionLimitTests
         await using var listener = new ClientListener(listening, static () => null, MemoryPool<byte>.Shared, table, clock)
         {
             Accept = cancellation => ++attempts < 3
-                ? ValueTask.FromException<Socket>(new SocketException((int)SocketError.TooManyOpenSockets))
+                ? ValueTask.FromException<Socket>(
+                    isResetOnMacOS ? new ArgumentException("No address.") : new SocketException((int)SocketError.TooManyOpenSockets))
                 : listening.AcceptAsync(cancellation),
         };
         using var client = new Socket(SocketType.Stream, ProtocolType.Tcp);

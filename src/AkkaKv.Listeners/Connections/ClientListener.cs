@@ -93,8 +93,9 @@ internal sealed class ClientListener(
         {
             return await Accept(cancellationToken);
         }
-        catch (Exception failure) when (failure is SocketException or ObjectDisposedException)
+        catch (Exception failure) when (failure is SocketException or ObjectDisposedException or ArgumentException)
         {
+            // macOS throws the last for an IPv6 client that has reset its connection already.
             return null;
         }
     }

@@ -58,6 +58,7 @@ public static class NodeOpening
         NodeAdmission admit)
     {
         RequirePackage(settings, persistence);
+        HostSystem.UseFineTimers();
         if (!OperatingSystem.IsLinux())
             log(new NodeEvent(NodeEventId.UntestedSystem, NodeEventLevel.Warning, "Use Linux in production: no other system is tested."));
         var recent = new RecentEvents(TimeProvider.System);

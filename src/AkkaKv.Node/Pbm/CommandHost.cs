@@ -121,9 +121,9 @@ internal sealed class CommandHost : IAsyncDisposable
                 _ = ServeAsync(socket);
                 await pause;
             }
-            catch (Exception failure) when (failure is SocketException or ObjectDisposedException)
+            catch (Exception failure) when (failure is SocketException or ObjectDisposedException or ArgumentException)
             {
-                // The host stops, or the machine lacks a resource for now.
+                // The host stops, the machine lacks a resource for now, or on macOS a client has reset its connection already.
                 await Task.Delay(AcceptPause, _target.Clock);
             }
         }

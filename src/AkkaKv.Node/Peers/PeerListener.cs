@@ -246,9 +246,9 @@ internal sealed class PeerListener(
         {
             Begin(await hooks.Accept(_socket, stop));
         }
-        catch (SocketException cause) when (!stop.IsCancellationRequested)
+        catch (Exception cause) when (cause is ArgumentException || (cause is SocketException && !stop.IsCancellationRequested))
         {
-            // The machine lacks a resource for now, so keep listening.
+            // The machine lacks a resource for now, or on macOS an IPv6 peer has reset its connection already. So keep listening.
             Interlocked.Increment(ref Counters.AcceptsFailed);
             string text = $"A connection could not be accepted: {cause.Message}.";
             Log(NodeEventId.AcceptFailed, NodeEventLevel.Warning, cause.Message, text);

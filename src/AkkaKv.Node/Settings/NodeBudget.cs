@@ -26,11 +26,8 @@ public sealed record NodeBudget(long MemoryBytes, long Files)
     // Two for each assembly that the server could load into memory instead.
     private const int FilesOfAssemblies = 208;
 
-    private const string FileLimits = "/proc/self/limits";
-    private const string OpenFiles = "Max open files";
-
     /// <summary>The budget of this process.</summary>
-    public static NodeBudget OfProcess { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, ReadFiles());
+    public static NodeBudget OfProcess { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, HostSystem.OpenFilesMax());
 
     /// <summary>The settings whose automatic values follow from the memory.</summary>
     public static IReadOnlyList<string> MemorySettings { get; } =
@@ -120,14 +117,4 @@ public sealed record NodeBudget(long MemoryBytes, long Files)
         + $"{limits.RequestBytesInFlightMax >> 20} MiB of request bodies, {limits.ResponseBytesInFlightMax >> 20} MiB of responses, "
         + $"{limits.RequestsInFlightMax} requests and {limits.ConnectionsMax} connections with descriptors up to "
         + $"{ClientDescriptorMax}. Further requests are refused as busy.");
-
-    // The runtime has raised the limit to the highest that the process may have.
-    private static long ReadFiles()
-    {
-        if (!File.Exists(FileLimits))
-            return int.MaxValue;
-        string? line = File.ReadLines(FileLimits).FirstOrDefault(line => line.StartsWith(OpenFiles, StringComparison.Ordinal));
-        string? soft = line?[OpenFiles.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries).FirstOrDefault();
-        return long.TryParse(soft, NumberStyles.None, CultureInfo.InvariantCulture, out long files) ? files : int.MaxValue;
-    }
 }

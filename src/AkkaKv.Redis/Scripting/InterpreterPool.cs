@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Redis.Scripting;
@@ -63,6 +64,10 @@ internal sealed class InterpreterPool(ScriptOptions options, TimeProvider clock)
     {
         try
         {
+            // musl loads a library that was built for glibc, and the process then crashes at the first missing function.
+            nint program = NativeLibrary.GetMainProgramHandle();
+            if (OperatingSystem.IsLinux() && !NativeLibrary.TryGetExport(program, "gnu_get_libc_version", out _))
+                throw new RedisException("ERR scripts need a Linux with glibc, and this node runs on another C library, such as musl");
             var interpreter = new LuaInterpreter(options, clock, _sharedBytes);
             lock (_lock)
             {

@@ -111,9 +111,12 @@ public sealed class NodeCertificates
             throw new CertificateException($"{nodeFile.Path} cannot be used. {reason} Renew it, or update {authorityFile.Path}.");
         return new ClusterFiles(
             authorities,
-            SslStreamCertificateContext.Create(own, [.. intermediates, .. trusted], offline: true),
+            SslStreamCertificateContext.Create(own, [.. intermediates, .. trusted.Where(MayBeInChain)], offline: true),
             [new("node", nodeFile.Path, CertificateExpiry.Of(own)), new("authority", authorityFile.Path, authorityExpiry)]);
     }
+
+    // On Windows, .NET copies the chain into the system's store and leaves it there. A root is never sent, so it can stay out.
+    private static bool MayBeInChain(X509Certificate2 authority) => !OperatingSystem.IsWindows() || authority.Subject != authority.Issuer;
 
     private static PublicFiles LoadPublic(PemFile chain, PemFile key)
     {

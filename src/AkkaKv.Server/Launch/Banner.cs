@@ -7,6 +7,9 @@ namespace AkkaKv.Server.Launch;
 /// <summary>The texts that the launcher prints when the local cluster is ready, and when a node ends.</summary>
 internal static class Banner
 {
+    // In Windows PowerShell, "curl" is another command.
+    private static readonly string Curl = OperatingSystem.IsWindows() ? "curl.exe" : "curl";
+
     public static string Ready(IReadOnlyList<ChildNode> nodes, string dataDirectory)
     {
         var first = nodes[0].Plan.Url.ToString().TrimEnd('/');
@@ -18,8 +21,8 @@ internal static class Banner
             text.Append($"  {node.Plan.Name}  {node.Plan.Url.ToString().TrimEnd('/')}  pid {node.Id}\n");
         text.Append($"\n  data  {dataDirectory}\n\nOpen the dashboard, which every node has: {first}/ui\n");
         text.Append("\nPut a value on one node and read it from another:\n\n");
-        text.Append($"  curl{curl} -i -X PUT -H 'Content-Type: text/plain' --data 'hello' {first}/kv/demo/greeting\n");
-        text.Append($"  curl{curl} -i {last}/kv/demo/greeting\n");
+        text.Append($"  {Curl}{curl} -i -X PUT -H 'Content-Type: text/plain' --data 'hello' {first}/kv/demo/greeting\n");
+        text.Append($"  {Curl}{curl} -i {last}/kv/demo/greeting\n");
         (string install, string tool) = CommandLineOf(AppContext.BaseDirectory);
         text.Append($"\nOr use the command line, akkakv{install}\n");
         text.Append($"  {tool} get greeting --bucket demo --endpoint {last}{akkakv}\n");
@@ -75,6 +78,8 @@ internal static class Banner
         var directory = new CertificateDirectory(tls.Directory, TimeProvider.System);
         (string authority, string admin) = (SelfCommand.Quote(directory.AuthorityPath), SelfCommand.Quote(directory.ClientPath("admin")));
         string both = $" --cacert {authority} --cert {admin}";
-        return (both, $" --ca {authority} --cert {admin}", $" --tls{both} --key {admin}");
+        // The authority publishes no list of revocations, which curl demands on Windows.
+        string curl = OperatingSystem.IsWindows() ? " --ssl-no-revoke" + both : both;
+        return (curl, $" --ca {authority} --cert {admin}", $" --tls{both} --key {admin}");
     }
 }

@@ -5,6 +5,8 @@ namespace AkkaKv.Server.Launch;
 /// <summary>The command that starts this program again.</summary>
 internal sealed record SelfCommand(string File, IReadOnlyList<string> Prefix)
 {
+    public bool IsPowerShell { get; init; } = OperatingSystem.IsWindows();
+
     /// <summary>The running program: its own executable, or <c>dotnet exec</c> with its assembly.</summary>
     public static SelfCommand Current()
     {
@@ -17,7 +19,8 @@ internal sealed record SelfCommand(string File, IReadOnlyList<string> Prefix)
     }
 
     /// <summary>A line to paste into a shell.</summary>
-    public string Line(IEnumerable<string> arguments) => string.Join(' ', new[] { File }.Concat(Prefix).Concat(arguments).Select(Quote));
+    public string Line(IEnumerable<string> arguments) =>
+        (IsPowerShell ? "& " : "") + string.Join(' ', Prefix.Prepend(File).Concat(arguments).Select(word => Quote(word, IsPowerShell)));
 
     /// <summary>The exit of a process as text. A code above 128 is 128 plus the signal that ended the process.</summary>
     public static string ExitText(int code) => code switch
@@ -30,10 +33,17 @@ internal sealed record SelfCommand(string File, IReadOnlyList<string> Prefix)
         _ => $"ended with exit code {code}",
     };
 
-    public static string Quote(string argument) => argument.Length > 0 && argument.All(NeedsNoQuotes)
-        ? argument
-        : "'" + argument.Replace("'", "'\\''", StringComparison.Ordinal) + "'";
+    public static string Quote(string argument) => Quote(argument, OperatingSystem.IsWindows());
 
-    private static bool NeedsNoQuotes(char letter) =>
-        char.IsAsciiLetterOrDigit(letter) || "-_./:=,@+".Contains(letter, StringComparison.Ordinal);
+    // PowerShell splits a word such as -a.b or a,b, and also ends a text at a typographic quote.
+    private static string Quote(string argument, bool isPowerShell)
+    {
+        string plain = isPowerShell ? "-_" : "-_./:=,@+";
+        if (argument.Length > 0 && argument.All(letter => char.IsAsciiLetterOrDigit(letter) || plain.Contains(letter)))
+            return argument;
+        string escaped = isPowerShell
+            ? string.Concat(argument.Select(static letter => new string(letter, letter is '\'' or (>= '\u2018' and <= '\u201B') ? 2 : 1)))
+            : argument.Replace("'", "'\\''", StringComparison.Ordinal);
+        return $"'{escaped}'";
+    }
 }

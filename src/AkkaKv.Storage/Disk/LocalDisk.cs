@@ -79,10 +79,10 @@ public sealed class LocalDisk : IStoreDisk
     public IStoreFile Open(string name) => OpenFile(name, FileMode.Open);
 
     /// <inheritdoc/>
-    public string? FileIdOf(string name) => SystemCalls.Current.FileIdOf(PathOf(name));
+    public string? FileIdOf(string name) => Translated(() => SystemCalls.Current.FileIdOf(PathOf(name)));
 
     /// <inheritdoc/>
-    public void Delete(string name) => Guard(() => File.Delete(PathOf(name)));
+    public void Delete(string name) => Guard(() => HeldFiles.Change(() => File.Delete(PathOf(name))));
 
     /// <inheritdoc/>
     public bool TryShrink(string name, long length)
@@ -104,7 +104,7 @@ public sealed class LocalDisk : IStoreDisk
     }
 
     /// <inheritdoc/>
-    public void Rename(string from, string to) => Guard(() => File.Move(PathOf(from), PathOf(to), overwrite: true));
+    public void Rename(string from, string to) => Guard(() => HeldFiles.Change(() => File.Move(PathOf(from), PathOf(to), overwrite: true)));
 
     /// <inheritdoc/>
     public void SyncDirectory() => Guard(() => SystemCalls.Current.SyncDirectory(Directory));
@@ -136,7 +136,7 @@ public sealed class LocalDisk : IStoreDisk
     private LocalFile OpenFile(string name, FileMode mode)
     {
         string path = PathOf(name);
-        return new LocalFile(path, Guard(() => OpenHandle(path, mode)));
+        return new LocalFile(path, Guard(() => HeldFiles.Open(() => OpenHandle(path, mode))));
     }
 
     private string PathOf(string name) => Path.Combine(Directory, name);
@@ -170,10 +170,11 @@ public sealed class LocalDisk : IStoreDisk
 /// <summary>A real file. Each read and write names its offset, so threads share no position.</summary>
 internal sealed class LocalFile(string path, SafeFileHandle handle) : IStoreFile
 {
+    private readonly SafeFileHandle? _reader = SystemCalls.Current.TryOpenReader(handle);
     private bool _alwaysWaits;
 
     /// <inheritdoc/>
-    public long Length => RandomAccess.GetLength(handle);
+    public long Length => RandomAccess.GetLength(_reader ?? handle);
 
     /// <inheritdoc/>
     public void WriteAt(long offset, ReadOnlySpan<byte> bytes)
@@ -236,13 +237,17 @@ internal sealed class LocalFile(string path, SafeFileHandle handle) : IStoreFile
         }
     }
 
-    public void Dispose() => handle.Dispose();
+    public void Dispose()
+    {
+        _reader?.Dispose();
+        handle.Dispose();
+    }
 
     private int ReadOnce(long offset, Span<byte> buffer)
     {
         try
         {
-            return RandomAccess.Read(handle, buffer, offset);
+            return RandomAccess.Read(_reader ?? handle, buffer, offset);
         }
         catch (Exception refused) when (IsOfTheDisk(refused))
         {

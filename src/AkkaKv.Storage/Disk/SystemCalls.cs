@@ -29,7 +29,10 @@ internal abstract class SystemCalls
     public abstract bool TryLink(string existing, string path);
 
     /// <inheritdoc cref="IStoreDisk.FileIdOf"/>
-    public virtual string? FileIdOf(string path) => null;
+    public abstract string? FileIdOf(string path);
+
+    /// <summary>A second handle for reads, on a system where those of the first would wait for its syncs; otherwise null.</summary>
+    public virtual SafeFileHandle? TryOpenReader(SafeFileHandle file) => null;
 
     /// <inheritdoc cref="IStoreFile.TryAllocate"/>
     public virtual bool TryAllocate(SafeFileHandle file, long offset, long bytes) => false;

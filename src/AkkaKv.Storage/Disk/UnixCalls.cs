@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 using Microsoft.Win32.SafeHandles;
 
 namespace AkkaKv.Storage.Disk;
@@ -79,7 +80,7 @@ internal sealed partial class UnixCalls : SystemCalls
         // struct statx has the same layout on all processors: the mask at 0, the inode at 32, the time of birth at 80.
         Span<byte> status = stackalloc byte[256];
         if (!HasStatx || statx(WorkingDirectory, path, 0, Inode | Birth, status) != 0)
-            return null;
+            return FileIdByStat(path);
         bool hasBirth = (BitConverter.ToUInt32(status) & Birth) != 0;
         return Convert.ToHexString(status.Slice(32, 8)) + (hasBirth ? Convert.ToHexString(status.Slice(80, 12)) : "");
     }
@@ -111,6 +112,24 @@ internal sealed partial class UnixCalls : SystemCalls
         bool isKnown = IsLinux64 && HasStatx && statx(file, "", EmptyPath, Links, status) == 0;
         bool isUnshared = isKnown && (BitConverter.ToUInt32(status) & Links) != 0 && BitConverter.ToUInt32(status[16..]) == links;
         return isUnshared && ftruncate(file, length) == 0;
+    }
+
+    /// <summary>For macOS, and for a Linux without statx, as with musl before 1.2.5.</summary>
+    internal static unsafe string? FileIdByStat(string path)
+    {
+        // On Intel's Macs the plain name has an older layout.
+        string name = OperatingSystem.IsMacOS() && RuntimeInformation.ProcessArchitecture == Architecture.X64 ? "stat$INODE64" : "stat";
+        if (!Environment.Is64BitProcess || !NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), name, out nint stat))
+            return null;
+        // With 64 bits, struct stat has the inode at 8. macOS has the time of birth at 80.
+        Span<byte> status = stackalloc byte[256];
+        fixed (byte* text = Encoding.UTF8.GetBytes(path + '\0'), result = status)
+        {
+            if (((delegate* unmanaged<byte*, byte*, int>)stat)(text, result) != 0)
+                return null;
+        }
+
+        return Convert.ToHexString(status.Slice(8, 8)) + (OperatingSystem.IsMacOS() ? Convert.ToHexString(status.Slice(80, 12)) : "");
     }
 
     // No other error may fall back: an fsync after a failed one can succeed although the data is lost.

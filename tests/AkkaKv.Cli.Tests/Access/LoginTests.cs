@@ -2,6 +2,7 @@ using System.Runtime.Versioning;
 using System.Text;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Fakes;
+using AkkaKv.Tests;
 
 namespace AkkaKv.Cli.Tests.Access;
 
@@ -65,7 +66,7 @@ public sealed class LoginTests : IDisposable
         await _shell.RunAsync("logout");
     }
 
-    [Fact]
+    [FactExcept(Systems.Windows, "needs file modes")]
     [UnsupportedOSPlatform("windows")]
     public async Task A_profile_that_others_can_read_is_refused()
     {

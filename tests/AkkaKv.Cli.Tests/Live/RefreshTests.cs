@@ -73,7 +73,7 @@ public sealed class RefreshTests : IDisposable
         using var output = new StringWriter();
         using var keys = new BlockingCollection<char>();
         using var screen = FullScreen.Open(CliRun.TerminalOf(output, rows: 4) with { OpenKeyboard = () => keys.Take }, default);
-        screen.Show("title", "a\nb\nc\nd\ne\n");
+        screen.Show("title", "a\nb\nc\nd\ne\n".ReplaceLineEndings());
 
         foreach (char key in "   kq")
             keys.Add(key);

@@ -4,6 +4,7 @@ using AkkaKv.Cli.Load;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Cli.Tests.Shell;
 using AkkaKv.Fakes;
+using AkkaKv.Tests;
 
 namespace AkkaKv.Cli.Tests.Load;
 
@@ -19,9 +20,13 @@ public sealed class LoadFaultTests : IDisposable
         _scratch.Dispose();
     }
 
+    [TheoryExcept(Systems.Windows | Systems.MacOS, "needs /dev/full")]
+    [InlineData("--failed")]
+    [InlineData("--ack-log")]
+    public Task A_full_destination_is_reported_before_anything_is_sent(string option) =>
+        A_destination_that_takes_nothing_is_reported_before_anything_is_sent(option, "/dev/full", "No space left");
+
     [Theory]
-    [InlineData("--failed", "/dev/full", "No space left")]
-    [InlineData("--ack-log", "/dev/full", "No space left")]
     [InlineData("--failed", "missing/file", "cannot be written")]
     [InlineData("--ack-log", "missing/file", "cannot be written")]
     [InlineData("--ack-log", "in.jsonl", "must be different files")]
@@ -37,7 +42,7 @@ public sealed class LoadFaultTests : IDisposable
         File.ReadAllText(file).ShouldBe("{\"id\":1}\n");
     }
 
-    [Fact]
+    [FactExcept(Systems.Windows, "needs mkfifo")]
     public async Task A_destination_that_breaks_off_ends_the_load()
     {
         string pipe = _scratch.File("acks");

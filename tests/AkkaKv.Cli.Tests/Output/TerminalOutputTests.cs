@@ -67,7 +67,7 @@ public sealed class TerminalOutputTests : IDisposable
 
             TablePrinter.ForOut(CliRun.TerminalOf(_screen, width)).Print(columns, [cells], columns[required..]);
 
-            string text = _screen.ToString();
+            string text = _screen.ToString().ReplaceLineEndings("\n");
             text.Split('\n').Max(line => line.Length + line.Count(one => one == '鍵')).ShouldBeLessThanOrEqualTo(width, $"seed {seed}");
             cells[..required].SelectMany(cell => cell.Split(' ')).Except(text.Split(' ', '\n')).ShouldBeEmpty($"seed {seed}");
         }
@@ -78,7 +78,7 @@ public sealed class TerminalOutputTests : IDisposable
     {
         TextPrinter.ForOut(CliRun.TerminalOf(_screen, 30))
             .WriteLine("The node's log is new. Run 'akkakv repair --node node-1234'. Then wait.");
-        _screen.ToString().ShouldBe("The node's log is new. Run\n  'akkakv repair --node node-1234'.\n  Then wait.\n");
+        _screen.ToString().ReplaceLineEndings("\n").ShouldBe("The node's log is new. Run\n  'akkakv repair --node node-1234'.\n  Then wait.\n");
     }
 
     [Fact]

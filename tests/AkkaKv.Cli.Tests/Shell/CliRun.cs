@@ -7,7 +7,7 @@ namespace AkkaKv.Cli.Tests.Shell;
 /// <summary>One run of the tool inside the test's process: its exit code and what it wrote.</summary>
 internal sealed record CliRun(int Code, byte[] OutBytes, string Error)
 {
-    public string Out => Encoding.UTF8.GetString(OutBytes);
+    public string Out => Encoding.UTF8.GetString(OutBytes).Replace(Environment.NewLine, "\n", StringComparison.Ordinal);
 
     public static Task<CliRun> AgainstAsync(FakeStore store, params string[] arguments) => RunAsync([.. arguments, "-e", store.Url.ToString()]);
 
@@ -54,7 +54,7 @@ internal sealed record CliRun(int Code, byte[] OutBytes, string Error)
         };
         int code = await CommandLine.RunAsync(arguments, adjust?.Invoke(terminal) ?? terminal, cancellation);
         terminal.Flush();
-        return new CliRun(code, output.ToArray(), error.ToString());
+        return new CliRun(code, output.ToArray(), error.ToString().Replace(Environment.NewLine, "\n", StringComparison.Ordinal));
     }
 }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Fakes;
+using AkkaKv.Tests;
 
 namespace AkkaKv.Cli.Tests.Shell;
 
@@ -48,7 +49,7 @@ public sealed class OutputTests : IDisposable
         File.ReadAllLines(acks).Length.ShouldBe(100);
     }
 
-    [Fact]
+    [FactExcept(Systems.Windows | Systems.MacOS, "needs /dev/full")]
     public async Task A_value_that_could_not_be_written_is_no_success()
     {
         (await CliRun.AgainstAsync(_store, "put", "k", "v")).Code.ShouldBe(ExitCode.Ok);
@@ -60,7 +61,7 @@ public sealed class OutputTests : IDisposable
         get.ExitCode.ShouldNotBe(ExitCode.Ok);
     }
 
-    [Fact]
+    [FactExcept(Systems.Windows | Systems.MacOS, "needs /dev/full")]
     public async Task An_error_that_could_not_be_written_keeps_its_exit_code()
     {
         using Process get = ToolProcess.StartRedirected("2> /dev/full", "get", "missing", "-e", _store.Url.ToString());

@@ -4,6 +4,7 @@ using System.IO.Pipelines;
 using AkkaKv.Cli.Load;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Fakes;
+using AkkaKv.Tests;
 
 namespace AkkaKv.Cli.Tests.Shell;
 
@@ -19,7 +20,7 @@ public sealed class SignalTests : IDisposable
         _scratch.Dispose();
     }
 
-    [Fact]
+    [FactExcept(Systems.Windows, "needs signals and poll")]
     public async Task A_load_that_is_terminated_reports_what_was_acknowledged_and_names_what_was_under_way()
     {
         using var underWay = new SemaphoreSlim(0);
@@ -46,7 +47,7 @@ public sealed class SignalTests : IDisposable
         File.ReadAllText(file + ".failed.jsonl").ShouldContain("\"key\":\"slow\",\"outcome\":\"indeterminate\"");
     }
 
-    [Fact]
+    [FactExcept(Systems.Windows, "needs signals and poll")]
     public async Task A_watch_ends_when_its_reader_has_left()
     {
         _store.Before = _ => FakeAnswer.Json(200, """{"events":[{"kind":"put","bucket":"b","key":"k"}],"cursor":"c","missingNodes":[]}""");
@@ -71,7 +72,7 @@ public sealed class SignalTests : IDisposable
         await pipe.Writer.CompleteAsync();
     }
 
-    [Theory]
+    [TheoryExcept(Systems.Windows, "needs signals and poll")]
     [InlineData("repair", "GET /cluster/repair", "the repair continues in the cluster, and 'akkakv repair' joins it")]
     [InlineData("cluster commit --epoch 7 --wait", "GET /cluster/changes", "The change continues in the cluster: see 'akkakv cluster status'")]
     [InlineData("id next", "GET /ids/snowflake", "interrupted")]

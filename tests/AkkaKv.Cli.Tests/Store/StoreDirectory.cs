@@ -69,7 +69,7 @@ internal sealed class StoreDirectory : IDisposable
     [
         .. _directory.EnumerateFiles().OrderBy(static file => file.Name, StringComparer.Ordinal).Select(static file =>
         {
-            byte[] content = file.Name == "lock" ? [] : File.ReadAllBytes(file.FullName);
+            byte[] content = file.Name == "lock" ? [] : ReadBesideWriter(file);
             return $"{file.Name} {file.Length} {file.LastWriteTimeUtc:O} {Convert.ToHexString(content)}";
         }),
     ];
@@ -78,6 +78,14 @@ internal sealed class StoreDirectory : IDisposable
     {
         Stop();
         _directory.Delete(recursive: true);
+    }
+
+    private static byte[] ReadBesideWriter(FileInfo file)
+    {
+        using FileStream stream = file.Open(FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        using var bytes = new MemoryStream();
+        stream.CopyTo(bytes);
+        return bytes.ToArray();
     }
 
     private static StoreKey Key(string name) => StoreKey.Of("bucket", Encoding.ASCII.GetBytes(name));

@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Cli.Tests.Shell;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Encryption;
+using AkkaKv.Tests;
 
 namespace AkkaKv.Cli.Tests.Store;
 
@@ -27,7 +28,7 @@ public sealed class StoreKeyTests : IDisposable
         (await File.ReadAllLinesAsync(Keys)).ShouldBe(lines);
     }
 
-    [Fact]
+    [FactExcept(Systems.Windows, "a symbolic link needs a privilege")]
     public async Task A_key_is_retired_only_when_the_node_has_rewritten_its_data_and_stays_in_the_archive()
     {
         await RunAsync(0, "key", "create", Keys);

@@ -5,6 +5,7 @@ using AkkaKv.Api.Security;
 using AkkaKv.Api.Strong;
 using AkkaKv.Client.Options;
 using AkkaKv.Fakes;
+using AkkaKv.Tests;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AkkaKv.Client.Tests.Sending;
@@ -56,7 +57,7 @@ public sealed class SecurityTests : IDisposable
         (await client.PutAsync(Key, Value)).Error.ShouldBeNull();
     }
 
-    [Theory]
+    [TheoryExcept(Systems.MacOS, "its loopback lacks 127.0.0.2")]
     [InlineData("127.0.0.2", true)]
     [InlineData("127.0.0.3", false)]
     public async Task A_certificate_must_name_the_host(string named, bool isAccepted)

@@ -1,5 +1,6 @@
 using AkkaKv.Cluster.Tests.Http;
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Tests;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Cluster.Tests.Launching;
@@ -10,7 +11,7 @@ public sealed class LauncherProcessTests(ITestOutputHelper output)
 {
     private const string ToolFromCheckout = "artifacts/cli/akkakv ";
 
-    [Fact]
+    [FactExcept(Systems.Windows, "needs SIGTERM and /bin/sh")]
     [Trait(Tier.Name, Tier.Quick)]
     public Task The_banner_is_correct_and_SIGTERM_stops_everything_cleanly() => Launcher.RunAsync(output, [], async launcher =>
     {

@@ -24,7 +24,7 @@ public sealed class RestartTests(ITestOutputHelper output)
         foreach (var node in cluster.Nodes)
             node.Life.Signal(Signals.Kill);
         foreach (var node in cluster.Nodes)
-            (await node.Life.WaitForExitAsync()).ShouldBe(128 + Signals.Kill);
+            (await node.Life.WaitForExitAsync()).ShouldBe(Signals.KilledExitCode);
         foreach (var node in cluster.Nodes)
             node.Start();
         await cluster.WaitWholeAsync();

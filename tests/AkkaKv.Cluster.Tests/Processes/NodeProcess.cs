@@ -83,6 +83,8 @@ internal sealed class NodeProcess(
     /// <summary>Sends SIGTERM and returns the exit code.</summary>
     public async Task<int> TerminateAsync()
     {
+        if (OperatingSystem.IsWindows())
+            return await EndInputAsync();
         Life.Signal(Signals.Terminate);
         return await Life.WaitForExitAsync();
     }

@@ -1,18 +1,30 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 
 namespace AkkaKv.Cluster.Tests.Processes;
 
-/// <summary>kill(2) and the state of processes. The numbers are those of Linux on x86-64 and arm64.</summary>
+/// <summary>kill(2) and the state of processes. Windows has only <see cref="Kill"/>.</summary>
 internal static partial class Signals
 {
     public const int Interrupt = 2;
     public const int Kill = 9;
     public const int Terminate = 15;
-    public const int Continue = 18;
-    public const int Stop = 19;
+
+    public static int Continue => OperatingSystem.IsMacOS() ? 19 : 18;
+
+    public static int Stop => OperatingSystem.IsMacOS() ? 17 : 19;
+
+    public static int KilledExitCode => OperatingSystem.IsWindows() ? -1 : 128 + Kill;
 
     public static void Send(int process, int signal)
     {
+        if (OperatingSystem.IsWindows() && signal == Kill)
+        {
+            using var killed = Process.GetProcessById(process);
+            killed.Kill();
+            return;
+        }
+
         if (kill(process, signal) != 0)
             throw new InvalidOperationException(
                 $"Signal {signal} could not be sent to process {process}: {Marshal.GetLastPInvokeErrorMessage()}.");
@@ -21,6 +33,8 @@ internal static partial class Signals
     /// <summary>Whether the process runs; a zombie does not.</summary>
     public static bool IsRunning(int process)
     {
+        if (OperatingSystem.IsMacOS())
+            return kill(process, 0) == 0;
         try
         {
             return StateOf($"/proc/{process}/stat") is not ('Z' or 'X');

@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using AkkaKv.Api.Security;
 using AkkaKv.Node.Connections;
 using AkkaKv.Node.Tests.Support;
+using AkkaKv.Tests;
 
 namespace AkkaKv.Node.Tests.Connections;
 
@@ -204,7 +205,7 @@ public abstract class TlsContract : IAsyncLifetime
         }
     }
 
-    [Fact]
+    [FactExcept(Systems.MacOS, "its loopback lacks 127.0.0.2")]
     public async Task An_address_with_many_failures_gets_no_handshake_and_others_do()
     {
         ITestEndpoint a = Start("a", A);

@@ -38,7 +38,7 @@ public sealed class PeerTroubleTests
         await using var a = new TestNode("a", ["b"], Impatient, hook: hooks => hooks with
         {
             Accept = (listening, stop) => Interlocked.Decrement(ref failures) >= 0
-                ? ValueTask.FromException<Socket>(OutOfDescriptors())
+                ? ValueTask.FromException<Socket>(failures == 0 ? new ArgumentException(OutOfDescriptors().Message) : OutOfDescriptors())
                 : listening.AcceptAsync(stop),
         });
         await using var b = new TestNode("b", ["a"], Impatient);

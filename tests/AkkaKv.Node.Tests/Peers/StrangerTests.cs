@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using AkkaKv.Node.Tests.Support;
+using AkkaKv.Tests;
 using AkkaKv.Wire.Codec;
 using AkkaKv.Wire.Frames;
 using AkkaKv.Wire.Handshake;
@@ -55,7 +56,7 @@ public sealed class StrangerTests
             socket.Dispose();
     }
 
-    [Fact]
+    [FactExcept(Systems.MacOS, "its loopback lacks 127.0.0.2")]
     public async Task A_stranger_elsewhere_cannot_displace_a_connected_peer()
     {
         await using var node = new TestNode("a", ["b"], options => options with { Listen = new IPEndPoint(IPAddress.Any, 0) });

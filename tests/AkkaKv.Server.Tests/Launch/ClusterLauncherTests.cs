@@ -1,13 +1,14 @@
 using System.Text;
-using AkkaKv.Server.Launch;
 using AkkaKv.AspNetCore.Tests;
+using AkkaKv.Server.Launch;
+using AkkaKv.Tests;
 
 namespace AkkaKv.Server.Tests.Launch;
 
 /// <summary>The launcher with shells in place of nodes; what answers for them on HTTP is a fake node.</summary>
 public class ClusterLauncherTests
 {
-    [Fact]
+    [FactExcept(Systems.Windows, "its nodes are scripts of /bin/sh")]
     public async Task Asked_to_stop_it_lets_its_nodes_finish_by_closing_their_input()
     {
         await using var server = await TestServer.StartAsync();
@@ -24,7 +25,7 @@ public class ClusterLauncherTests
         output.ToString().ShouldContain("[node-1] finished");
     }
 
-    [Fact]
+    [FactExcept(Systems.Windows, "its nodes are scripts of /bin/sh")]
     public async Task A_node_that_cannot_start_ends_the_launch_with_its_exit_code()
     {
         await using var server = await TestServer.StartAsync();
@@ -36,7 +37,7 @@ public class ClusterLauncherTests
         output.ToString().ShouldContain("To restart it, run in another terminal:\n\n  /bin/sh ");
     }
 
-    [Fact]
+    [FactExcept(Systems.Windows, "its nodes are scripts of /bin/sh")]
     public async Task A_node_that_is_killed_is_announced_with_the_command_that_brings_it_back()
     {
         await using var server = await TestServer.StartAsync();
@@ -48,7 +49,7 @@ public class ClusterLauncherTests
         (await run).ShouldBe(ExitCodes.Failed);
     }
 
-    [Fact]
+    [FactExcept(Systems.Windows, "its nodes are scripts of /bin/sh")]
     public async Task A_node_cannot_write_escape_sequences_to_the_terminal()
     {
         await using var server = await TestServer.StartAsync();

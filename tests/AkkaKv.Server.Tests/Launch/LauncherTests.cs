@@ -155,7 +155,7 @@ public sealed class LauncherTests : IDisposable
         using var occupied = new TcpListener(IPAddress.Loopback, 0);
         occupied.Start();
         var port = ((IPEndPoint)occupied.LocalEndpoint).Port;
-        using var errors = new StringWriter();
+        using var errors = new StringWriter { NewLine = "\n" };
         string[] arguments = ["--nodes=1", $"--http-port={port}", $"--peer-port={(port > 40_000 ? port - 10_000 : port + 10_000)}", $"--data={directory}"];
         (await Entry.RunAsync(arguments, Unused, TextWriter.Null, errors)).ShouldBe(ExitCodes.PortInUse);
         errors.ToString().ShouldContain($"{port} (--http-port, for node-1)");
@@ -167,7 +167,7 @@ public sealed class LauncherTests : IDisposable
     {
         using var occupied = new TcpListener(IPAddress.Loopback, 0);
         occupied.Start();
-        using var errors = new StringWriter();
+        using var errors = new StringWriter { NewLine = "\n" };
         var code = await Entry.RunAsync(Single(((IPEndPoint)occupied.LocalEndpoint).Port, directory), Unused, TextWriter.Null, errors);
         code.ShouldBe(ExitCodes.PortInUse, errors.ToString());
         errors.ToString().ShouldContain("Another program uses");
@@ -179,7 +179,7 @@ public sealed class LauncherTests : IDisposable
     {
         var file = Path.Combine(directory, "file");
         await File.WriteAllTextAsync(file, "");
-        using var errors = new StringWriter();
+        using var errors = new StringWriter { NewLine = "\n" };
         (await Entry.RunAsync(Single(FreePort(), file), Unused, TextWriter.Null, errors)).ShouldBe(ExitCodes.DataDirectoryUnusable);
         errors.ToString().ShouldContain($"The data directory {file} must be a directory");
     }
@@ -187,8 +187,8 @@ public sealed class LauncherTests : IDisposable
     [Fact]
     public async Task Bad_configuration_lists_every_error_and_config_show_prints_it_too()
     {
-        using var errors = new StringWriter();
-        using var output = new StringWriter();
+        using var errors = new StringWriter { NewLine = "\n" };
+        using var output = new StringWriter { NewLine = "\n" };
         (await Entry.RunAsync(["config", "show", "--Cluster:W=9", "--Store:Kin=log"], Unused, output, errors)).ShouldBe(ExitCodes.BadConfiguration);
         errors.ToString().ShouldContain("Unknown setting Store:Kin");
         output.ToString().ShouldContain("Cluster:Partitions");
@@ -242,7 +242,7 @@ public sealed class LauncherTests : IDisposable
     [Fact]
     public async Task A_service_refuses_to_run_a_local_cluster()
     {
-        using var errors = new StringWriter();
+        using var errors = new StringWriter { NewLine = "\n" };
         (await Entry.RunAsync([], Unused, TextWriter.Null, errors, Task.CompletedTask)).ShouldBe(ExitCodes.BadConfiguration);
         errors.ToString().ShouldContain("Add --node NAME");
     }
@@ -250,7 +250,7 @@ public sealed class LauncherTests : IDisposable
     [Fact]
     public async Task A_host_that_refuses_to_start_gives_its_exit_code_and_reason()
     {
-        using var errors = new StringWriter();
+        using var errors = new StringWriter { NewLine = "\n" };
         var code = await Entry.RunAsync(
             Single(FreePort(), directory),
             (_, _, _, _) => throw new NodeStartException(ExitCodes.DataDirectoryUnusable, "The directory belongs to node-7."),
@@ -267,8 +267,13 @@ public sealed class LauncherTests : IDisposable
     public void An_exit_code_has_a_text(int code, string text) => SelfCommand.ExitText(code).ShouldBe(text);
 
     [Fact]
+    public void On_Windows_the_printed_command_is_for_PowerShell() =>
+        new SelfCommand(@"C:\a b\x.exe", []) { IsPowerShell = true }.Line(["--node", "a,b", "it's $x"])
+            .ShouldBe(@"& 'C:\a b\x.exe' --node 'a,b' 'it''s $x'");
+
+    [Fact]
     public void The_printed_command_survives_a_shell() =>
-        new SelfCommand("/usr/bin/dotnet", ["exec", "/a b/x.dll"]).Line(["--node=node-1", "it's"])
+        new SelfCommand("/usr/bin/dotnet", ["exec", "/a b/x.dll"]) { IsPowerShell = false }.Line(["--node=node-1", "it's"])
             .ShouldBe(@"/usr/bin/dotnet exec '/a b/x.dll' --node=node-1 'it'\''s'");
 
     private static INodeHost Unused(NodeSettings options, IAkkaKvNode facade, NodeSecurity security, Action<NodeEvent> log) =>

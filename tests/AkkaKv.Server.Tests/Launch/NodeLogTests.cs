@@ -46,7 +46,7 @@ public sealed class NodeLogTests
     [Fact]
     public void A_line_that_names_its_node_is_passed_on_unchanged()
     {
-        using var output = new StringWriter();
+        using var output = new StringWriter { NewLine = "\n" };
         var lines = new LineWriter(output, TimeProvider.System);
         lines.Pass("node-1", "2026-11-30T22:59:50.007Z warning 1102 node-1 No connection.");
         lines.Pass("node-1", "Unhandled exception.");

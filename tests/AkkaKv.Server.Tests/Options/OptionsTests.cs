@@ -221,7 +221,7 @@ public sealed partial class OptionsTests : IDisposable
         options.Self.Weight.ShouldBe(1.5);
         options.Node.HttpListen.ShouldBe(IPEndPoint.Parse("127.0.0.1:7002"));
         options.Node.PeerListen.ShouldBe(IPEndPoint.Parse("127.0.0.1:7102"));
-        options.Node.DataDirectory.ShouldBe("/tmp/x");
+        options.Node.DataDirectory.ShouldBe(Path.GetFullPath("/tmp/x"));
         options.Cluster.Members.Select(member => member.Name).ShouldBe(["node-1", "node-2", "node-3"]);
     }
 

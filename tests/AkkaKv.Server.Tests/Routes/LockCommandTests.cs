@@ -2,6 +2,7 @@ using System.Diagnostics;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Cli.Tests.Shell;
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Tests;
 
 namespace AkkaKv.Server.Tests.Routes;
 
@@ -9,7 +10,7 @@ namespace AkkaKv.Server.Tests.Routes;
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class LockCommandTests(ServedNode served)
 {
-    [Theory]
+    [TheoryExcept(Systems.Windows | Systems.MacOS, "needs the env of GNU, and /proc")]
     [InlineData("kill -QUIT $PPID")]
     [InlineData("kill -TERM $PPID; kill -HUP $PPID")]
     [InlineData("kill -USR1 $PPID")]

@@ -1,5 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Storage.Disk;
+using AkkaKv.Tests;
 using Microsoft.Win32.SafeHandles;
 
 namespace AkkaKv.Storage.Tests.Disk;
@@ -10,7 +11,7 @@ public sealed class LocalDiskTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [Fact]
+    [FactExcept(Systems.Windows | Systems.MacOS, "needs /dev/full")]
     public void A_failed_sync_throws_with_the_system_error()
     {
         using var nobodys = new SafeFileHandle(999_999, ownsHandle: false);
@@ -32,13 +33,13 @@ public sealed class LocalDiskTests : IDisposable
         // committer's guard and ended the process from the writer's thread.
         string path = Path.Combine(_directory.Path, "file");
         File.WriteAllText(path, "content");
-        using var readOnly = new LocalFile(path, File.OpenHandle(path, FileMode.Open, FileAccess.Read));
-        Should.Throw<IOException>(() => readOnly.WriteAt(0, new byte[10]));
-        using var writeOnly = new LocalFile(path, File.OpenHandle(path, FileMode.Open, FileAccess.Write));
+        using (var readOnly = new LocalFile(path, File.OpenHandle(path, FileMode.Open, FileAccess.Read)))
+            Should.Throw<IOException>(() => readOnly.WriteAt(0, new byte[10]));
+        using var writeOnly = new LocalFile(path, File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.None));
         Should.Throw<IOException>(() => writeOnly.ReadAt(0, new byte[10]));
     }
 
-    [Fact]
+    [FactExcept(Systems.Windows | Systems.MacOS, "only Linux frees a file in slices")]
     public void A_file_is_shrunk_only_after_its_last_name_was_deleted()
     {
         var disk = new LocalDisk(_directory.Path);
@@ -54,7 +55,7 @@ public sealed class LocalDiskTests : IDisposable
         file.TryShrinkDeleted(5).ShouldBeFalse();
     }
 
-    [Theory]
+    [TheoryExcept(Systems.Windows | Systems.MacOS, "only Linux frees a file in slices")]
     [InlineData("copy", 9)]
     [InlineData("hard link", 0)]
     [InlineData("symbolic link", 0)]
@@ -77,7 +78,7 @@ public sealed class LocalDiskTests : IDisposable
         SlicedDeletion.Steps(disk, "missing", 100, sliceBytesMin: 10, () => 10).ShouldBeEmpty();
     }
 
-    [Fact]
+    [FactExcept(Systems.Windows | Systems.MacOS, "only Linux allocates ahead")]
     public void Allocated_space_extends_a_file_by_zeros()
     {
         using IStoreFile file = new LocalDisk(_directory.Path).Create("segment");
@@ -111,7 +112,7 @@ public sealed class LocalDiskTests : IDisposable
         Should.Throw<IOException>(() => disk.Open("a"));
     }
 
-    [Fact]
+    [FactExcept(Systems.Windows, "it has no limit of descriptors")]
     public void Files_are_made_and_opened_while_the_process_has_no_other_descriptor()
     {
         const int ProcessTableFull = 24;
@@ -145,7 +146,7 @@ public sealed class LocalDiskTests : IDisposable
         LogStore.Open(_directory.Path, RealStore.Options(), 1, _ => 0).Dispose();
     }
 
-    [Fact]
+    [FactExcept(Systems.Windows | Systems.MacOS, "needs /dev/full")]
     public void A_full_disk_can_be_locked()
     {
         // This device rejects all bytes, as a full disk does.
@@ -162,7 +163,8 @@ public sealed class LocalDiskTests : IDisposable
     {
         var disk = new LocalDisk(Path.Combine(_directory.Path, "new"));
         disk.FreeBytes.ShouldBeGreaterThan(0);
-        new LocalDisk("/proc").FreeBytes.ShouldBe(0);
+        if (OperatingSystem.IsLinux())
+            new LocalDisk("/proc").FreeBytes.ShouldBe(0);
     }
 
     [Fact]

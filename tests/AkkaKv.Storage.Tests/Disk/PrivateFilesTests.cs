@@ -1,6 +1,7 @@
 using System.Runtime.Versioning;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Inspection;
+using AkkaKv.Tests;
 
 namespace AkkaKv.Storage.Tests.Disk;
 
@@ -11,7 +12,7 @@ public sealed class PrivateFilesTests : IDisposable
 
     public void Dispose() => _work.Dispose();
 
-    [Fact]
+    [FactExcept(Systems.Windows, "needs file modes")]
     public void Only_the_owner_can_use_the_files_of_a_store()
     {
         string data = Path.Combine(_work.Path, "data");
@@ -30,7 +31,7 @@ public sealed class PrivateFilesTests : IDisposable
         file.Length.ShouldBe(1);
     }
 
-    [Theory]
+    [TheoryExcept(Systems.Windows, "needs file modes")]
     [InlineData("755", "known", "700")]
     [InlineData("755", "foreign", "755")]
     [InlineData("1777", "known", "1777")]
@@ -42,7 +43,7 @@ public sealed class PrivateFilesTests : IDisposable
         ModeOf(_work.Path).ShouldBe(after);
     }
 
-    [Theory]
+    [TheoryExcept(Systems.Windows, "needs file modes")]
     [InlineData("segment-0000000001.index", "700")]
     [InlineData("notes.log", "755")]
     public void The_directory_of_a_store_is_restricted_unless_it_has_a_foreign_file(string file, string after)
