@@ -6,7 +6,7 @@ source .ci/tools.sh
 export CI=true DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 
 ci_stages=(lint build dependencies quick-tests packages compat ci-tests fresh-seeds)
-extra_stages=(site introductions deploy full-tests fixed-seeds)
+extra_stages=(site introductions deploy full-tests fixed-seeds wine-tests release archives)
 declare -A simulators=()
 
 run_stage() {
@@ -23,6 +23,11 @@ run_stage() {
     introductions) install_from_debian curl redis-cli:redis-tools && run_checks .ci/introductions ;;
     deploy) install_from_debian jq socat openssl ip:iproute2 systemd-analyze:systemd && run_checks .ci/deploy ;;
     full-tests) install_redis_programs && run_tier Full ;;
+    wine-tests) install_wine && run_checks .ci/wine-tests ;;
+    release) install_from_debian zip python3 && eng/release && run_checks echo "PASSED the files of a release are made" ;;
+    archives)
+      install_from_debian curl unzip redis-cli:redis-tools && install_wine && install_qemu && install_powershell && run_checks .ci/archives
+      ;;
     *-seeds) finish_simulator "$1" ;;
   esac
 }

@@ -42,3 +42,15 @@ install_redis_programs() {
     "$python/django_redis/__init__.py:python3-django-redis" &&
     install_from_npm bullmq@6 bull@4 socket.io@4 socket.io-client@4 @socket.io/redis-adapter@8 rate-limiter-flexible@11
 }
+
+install_wine() { install_from_debian wine /usr/lib/wine/wine64:wine64; }
+
+# OpenSSL for arm64 is only unpacked, with package lists of its own, so the machine gets no second architecture.
+install_qemu() {
+  local folder=$PWD/artifacts/arm64
+  local apt=(apt-get -qq -o APT::Architecture=arm64 -o APT::Architectures=arm64 -o "Dir::State::Lists=$folder/lists" -o "Dir::Cache=$folder")
+  install_from_debian qemu-aarch64:qemu-user /usr/aarch64-linux-gnu/lib/libstdc++.so.6:libstdc++6-arm64-cross || return
+  [ ! -d "$folder/usr" ] || return 0
+  mkdir -p "$folder/lists/partial"
+  (cd "$folder" && "${apt[@]}" update && "${apt[@]}" download libssl3:arm64 && dpkg-deb --extract libssl3_*.deb .)
+}
