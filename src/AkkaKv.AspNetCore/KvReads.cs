@@ -168,7 +168,7 @@ internal sealed class KvReads(IKeyValueStore store, INodeDiagnostics diagnostics
 
         // The size of a structured value that is too large to render is an estimate, or unknown.
         bool isUnmeasured = sibling is { ContentType: ContentTypes.Structured, Value.IsEmpty: true }
-            && (sibling.ValueBytes == 0 || sibling.ValueBytes > store.Limits.ValueBytesMax);
+            && (sibling.ValueBytes == 0 || sibling.ValueBytes > store.Limits.PageBytesMax);
         response.ContentLength = isStreamed || isUnmeasured ? null : sibling.ValueBytes;
         if (HttpMethods.IsHead(context.Request.Method))
             return Task.CompletedTask;

@@ -30,7 +30,7 @@ internal sealed class RefusalPace(RequestGate gate, TimeProvider clock)
         HttpRequest request = context.Request;
         if (!HttpProtocol.IsHttp11(request.Protocol) || request.Headers.Expect.Count > 0 || !RequestBodies.IsAnnounced(request))
             return;
-        long bytes = readBytes ?? request.ContentLength ?? gate.Limits.ValueBytesMax;
+        long bytes = readBytes ?? request.ContentLength ?? gate.Limits.PageBytesMax;
         if (bytes > RequestGate.SmallBodyBytes && PauseAfter(bytes) is { Ticks: > 0 } pause)
             context.Response.OnCompleted(delay => Task.Delay((TimeSpan)delay, clock, CancellationToken.None), pause);
     }

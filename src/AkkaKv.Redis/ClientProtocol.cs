@@ -20,7 +20,7 @@ internal sealed record ClientProtocol(
 {
     public static ClientProtocol Redis { get; } = new(
         "redis",
-        static bytesMax => new RequestParser(bytesMax),
+        static bytesMax => new RequestParser(bytesMax) { DiscardsLarge = true },
         static client => new Dispatcher(client).RunAsync,
         static error => error,
         "LOADING Redis is loading the dataset in memory");

@@ -114,6 +114,17 @@ internal sealed class Collection(CollectionType type, ICollectionSource source)
         : type == CollectionType.List ? new Collection(type).Splice(0, 0, All.Select(static one => one.Item))
         : new Collection(type).With(All.Select(static one => (one.Name, (Item?)one.Item)));
 
+    /// <summary>Adds the changes that write all of it to an absent key.</summary>
+    public void AddAllTo(List<Change> changes)
+    {
+        if (type == CollectionType.List || source == ArraySource.Empty)
+            Copy().AddChangesTo(changes);
+        else if (type == CollectionType.Set)
+            changes.Add(new Change.Members(Adds: true, [.. Names]));
+        else
+            changes.Add(new Change.Fields(type, [.. All.Select(static one => (one.Name, (Item?)one.Item))]));
+    }
+
     /// <summary>Adds its changes since it was read. They leave all other members to concurrent writers.</summary>
     public void AddChangesTo(List<Change> changes)
     {

@@ -47,7 +47,11 @@ internal static class SortKey
         return key;
     }
 
-    // LEB128. The store refuses a name that needs a third byte.
-    private static byte[] WithLength(byte[] name) =>
-        name.Length < 0x80 ? [(byte)name.Length, .. name] : [(byte)(name.Length | 0x80), (byte)(name.Length >> 7), .. name];
+    // LEB128. The store refuses a name that needs a fourth byte.
+    private static byte[] WithLength(byte[] name) => name.Length switch
+    {
+        < 1 << 7 and var length => [(byte)length, .. name],
+        < 1 << 14 and var length => [(byte)(length | 0x80), (byte)(length >> 7), .. name],
+        var length => [(byte)(length | 0x80), (byte)((length >> 7) | 0x80), (byte)(length >> 14), .. name],
+    };
 }

@@ -9,14 +9,26 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
     private const int InlineBytesMax = 64 << 10;
     private const int HeaderBytesMax = 24;
 
+    // Redis ends the connection at a longer part too.
+    private const int DiscardedBytesMax = 512 << 20;
+
     // A list that has grown past this is not kept, so that an idle connection stays small.
     private const int PartsKept = 16;
 
     private readonly List<byte[]> _parts = [];
     private long _partsMissing;
 
+    // While a request is discarded: the bytes that are left of its present part.
+    private long? _discardedBytes;
+
     // Clients mostly repeat their command.
     private (byte[] Bytes, string Text) _lastName = ([], "");
+
+    /// <summary>Takes the place of a request that was discarded.</summary>
+    public static Request TooLarge { get; } = Request.Of("too-large");
+
+    /// <summary>A request with too many bytes is read to its end and discarded, so that its connection stays usable.</summary>
+    public bool DiscardsLarge { get; init; }
 
     public long HeldBytes { get; private set; }
 
@@ -114,7 +126,8 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
                 return null;
         }
 
-        var request = new Request([.. _parts]);
+        Request request = _discardedBytes is null ? new Request([.. _parts]) : TooLarge;
+        _discardedBytes = null;
         _parts.Clear();
         _parts.Capacity = Math.Min(_parts.Capacity, PartsKept);
         HeldBytes = 0;
@@ -123,12 +136,23 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
 
     private bool TryReadPart(ref SequenceReader<byte> reader)
     {
+        if (_discardedBytes > 0)
+            return TryDiscard(ref reader);
         if (reader.TryPeek(out byte type) && type != '$')
             throw RedisException.Protocol($"expected '$', got '{(char)type}'");
         SequenceReader<byte> ahead = reader;
         if (!TryReadLine(ref ahead, HeaderBytesMax, out ReadOnlySpan<byte> line))
             return false;
-        long length = LengthOf(line, min: 0, requestBytesMax - HeldBytes - Request.PartOverheadBytes, "bulk");
+        long room = requestBytesMax - HeldBytes - Request.PartOverheadBytes;
+        long length = LengthOf(line, min: 0, DiscardsLarge && !IsBeforeLogin ? DiscardedBytesMax : room, "bulk");
+        if (length > room || _discardedBytes is not null)
+        {
+            _parts.Clear();
+            (HeldBytes, _discardedBytes) = (0, length + 2);
+            reader = ahead;
+            return TryDiscard(ref reader);
+        }
+
         if (IsBeforeLogin && HeldBytes + length > BeforeLogin.BytesMax)
             throw RedisException.Protocol($"unauthenticated bulk length: {BeforeLogin.Limits}");
         if (ahead.Remaining < length + 2)
@@ -140,6 +164,13 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
         HeldBytes += length + Request.PartOverheadBytes;
         reader = ahead;
         return true;
+    }
+
+    private bool TryDiscard(ref SequenceReader<byte> reader)
+    {
+        long bytes = Math.Min(_discardedBytes!.Value, reader.Remaining);
+        reader.Advance(bytes);
+        return (_discardedBytes -= bytes) == 0;
     }
 
     private long LengthOf(ReadOnlySpan<byte> header, long min, long max, string kind)

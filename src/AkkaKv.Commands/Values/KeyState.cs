@@ -47,8 +47,11 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
 
     public int ValueBytesMax => valueBytesMax;
 
+    /// <summary>A command that returns a part of a collection stops at about this size.</summary>
+    public int PageBytesMax => Math.Min(valueBytesMax, 1 << 20);
+
     /// <summary>The limit of replies that may repeat a value.</summary>
-    public long ReplyBytesMax => ReadBytesMax ?? ((2L * valueBytesMax) + (1 << 20));
+    public long ReplyBytesMax => ReadBytesMax ?? (((valueBytesMax > PageBytesMax ? 4L : 2L) * valueBytesMax) + (1 << 20));
 
     /// <summary>A lower limit for the command that runs, whose reader has other ways to get a large reply.</summary>
     public long? ReadBytesMax { get; set; }
@@ -120,6 +123,17 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     {
         if (members > RemovedMax)
             throw RedisException.TooMuchWork($"this command may remove {RemovedMax} members, so nothing was changed. Remove fewer.");
+    }
+
+    /// <summary>A collection without some adjacent members. If they are too many, the others make a new one.</summary>
+    /// <param name="rangeOf">Reads so many members from a rank on.</param>
+    /// <exception cref="RedisException">More than <see cref="RemovedMax"/> go, and more stay.</exception>
+    public static Collection WithoutRange(Collection all, int start, int count, Func<int, int, IEnumerable<Member>> rangeOf)
+    {
+        RequireRemovable(Math.Min(count, all.Count - count));
+        return count <= RemovedMax
+            ? all.Without([.. rangeOf(start, count).Select(static one => one.Name)])
+            : new Collection(all.Type, new ArraySource([.. rangeOf(0, start), .. rangeOf(start + count, all.Count - start - count)]));
     }
 
     /// <summary>Removes members, and returns how many of them existed.</summary>

@@ -36,7 +36,7 @@ internal static class SamplingCommands
             }
         }
 
-        (List<Member> page, ulong next) = collection.Count <= Collection.SmallCountMax && collection.Bytes <= key.ValueBytesMax
+        (List<Member> page, ulong next) = collection.Count <= Collection.SmallCountMax && collection.Bytes <= key.PageBytesMax
             ? ([.. type == CollectionType.SortedSet ? collection.ByScore.Range(0, collection.Count) : collection.All], 0)
             : ScanCursor.Read(collection.AsStored, cursor, count);
         HashSet<byte[]> matching = [.. Glob.Filter(pattern, page.Select(static member => member.Name))];

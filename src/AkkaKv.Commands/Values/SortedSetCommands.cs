@@ -87,8 +87,13 @@ internal static class SortedSetCommands
             return ranks.Count;
         }
 
-        KeyState.RequireRemovable(ranks.Count);
-        return key.Remove(CollectionType.SortedSet, range.Select(key, ranks).Select(static member => member.Name));
+        if (ranks.Count > 0)
+        {
+            key.Store(KeyState.WithoutRange(SetOf(key), ranks.Start, ranks.Count, (start, count) =>
+                range.Select(key, (start, count)).Select(static one => new Member(one.Name, new Item([]) { Score = one.Score }))));
+        }
+
+        return Math.Max(0, ranks.Count);
     });
 
     private static Reply StoreRange(KeyLookup keys, Request request)

@@ -148,8 +148,10 @@ internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentTy
         List<Change> changes = isNew && hasContext ? [new Change.Removal()] : [];
         if (!isNew && read!.ExpiresAt is { } end && end != ExpiresAt)
             changes.Add(new Change.Expiry(Field: null, ExpiresAt));
-        if (Collection is not null)
-            (isNew ? Collection.Copy() : Collection).AddChangesTo(changes);
+        if (Collection is not null && isNew)
+            Collection.AddAllTo(changes);
+        else if (Collection is not null)
+            Collection.AddChangesTo(changes);
         else if (Counter is null)
             return IsStructured && read is not null && this == read with { ExpiresAt = ExpiresAt } ? changes : null;
         else if (isNew && Request.TryParseInteger(Counter.Value, out long start))

@@ -54,7 +54,7 @@ internal static class StreamClaimCommands
         (List<Reply> claimed, List<Reply> deleted, UInt128 next, long bytes) = ([], [], 0, 0);
         foreach ((int examined, PendingEntry pending) in group.Pending(null, start, UInt128.MaxValue, long.MaxValue).Index())
         {
-            if (claimed.Count + deleted.Count == limit || examined == limit * ExaminedPerClaimMax || bytes > key.ValueBytesMax)
+            if (claimed.Count + deleted.Count == limit || examined == limit * ExaminedPerClaimMax || bytes > key.PageBytesMax)
             {
                 next = pending.Id;
                 break;

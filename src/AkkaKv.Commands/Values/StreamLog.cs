@@ -63,7 +63,7 @@ internal sealed class StreamLog
         return true;
     }
 
-    public void RemoveFirst(int count) => Rows.RemoveFirst(Entries, count);
+    public void RemoveFirst(int count) => Rows.Trim(Entries, count);
 
     /// <summary>Whether XDEL may have left a gap at or after an id.</summary>
     public bool HasGapFrom(UInt128 id) => HighestDeleted > 0 && id <= HighestDeleted && Length > 0 && FirstId <= HighestDeleted;

@@ -164,7 +164,7 @@ internal sealed class StreamRead
         foreach (Reply entry in entries)
         {
             taken.Add(entry);
-            if ((bytes += entry.Bytes.Length) > key.ValueBytesMax)
+            if ((bytes += entry.Bytes.Length) > key.PageBytesMax)
                 break;
         }
 

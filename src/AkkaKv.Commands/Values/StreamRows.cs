@@ -85,6 +85,13 @@ internal sealed class StreamRows(KeyState key)
             (_members, _isChanged) = (_members.Without([.. _members.Range(RankOf(table), count).Select(static one => one.Name)]), true);
     }
 
+    /// <summary>The same within the limit of <see cref="KeyState.WithoutRange"/>.</summary>
+    public void Trim(string table, int count)
+    {
+        if (count > 0)
+            (_members, _isChanged) = (KeyState.WithoutRange(_members, RankOf(table), count, (at, rows) => _members.Range(at, rows)), true);
+    }
+
     /// <summary>The last step of a command, so that a failed one changes nothing.</summary>
     public Reply Save(Reply reply)
     {

@@ -54,7 +54,6 @@ internal sealed class StreamTrim
             count = Math.Min(count, _limit ?? (100 * BlockEntries));
         if (_isApproximate && count > 0 && count < stream.Length)
             count -= count % BlockEntries;
-        KeyState.RequireRemovable((int)count);
         stream.RemoveFirst((int)count);
         return (int)count;
     }

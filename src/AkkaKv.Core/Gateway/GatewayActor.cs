@@ -91,7 +91,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     {
         StrongRequest request = _offers.IsDraining ? strong.Request.WaitingAtMost(TimeSpan.Zero) : strong.Request;
         request = DefaultExpiry.AddTo(request, _options.Agreed, context);
-        KvError? error = StrongChecks.Check(request, _options.Limits) ?? NotReady() ?? NotMember() ?? Shed(context)
+        KvError? error = StrongChecks.Check(request, _options.LimitsAt(_adoption.Ring)) ?? NotReady() ?? NotMember() ?? Shed(context)
             ?? CheckClock(context, request.Steps.Max(static step => step.ExpiresAt));
         if (error is not null)
         {
@@ -123,7 +123,8 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     private void OnPut(IActorContext context, GatewayPutRequest put)
     {
         put = DefaultExpiry.AddTo(put, _options.Agreed, context);
-        if ((RequestChecks.CheckPut(put.Put, _options.Limits, context.ClusterNow) ?? CheckClock(context, put.Put.ExpiresAt)) is { } fault)
+        if ((RequestChecks.CheckPut(put.Put, _options.LimitsAt(_adoption.Ring), context.ClusterNow)
+            ?? CheckClock(context, put.Put.ExpiresAt)) is { } fault)
         {
             context.Send(put.ReplyTo, new PutResponse(fault));
             return;

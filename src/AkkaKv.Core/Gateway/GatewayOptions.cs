@@ -17,6 +17,9 @@ public sealed record GatewayOptions
 
     public KvLimits Limits { get; init; } = new();
 
+    /// <summary>The limits of a write. Members of an earlier release may have no room for a larger one.</summary>
+    public KvLimits LimitsAt(RingSnapshot? ring) => ring?.Formats < FormatLevel.ParallelCommits ? Limits.BeforeUpgrade ?? Limits : Limits;
+
     public QuorumDefaults Quorum { get; init; } = new();
 
     /// <summary>The defaults of single buckets, by bucket name.</summary>

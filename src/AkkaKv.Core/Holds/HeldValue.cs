@@ -11,6 +11,10 @@ internal abstract record HeldValue
     /// <summary>The bytes of values that the commands of one step may go through, on an event loop.</summary>
     protected const long WorkBytesMax = 256 << 20;
 
+    /// <summary>The limit of values in a replay. The node that took the intent may have had more memory, and so a higher one.</summary>
+    /// <remarks>A limit below 1 MiB is a setting of all nodes. It stays, because it also bounds what XREADGROUP delivers.</remarks>
+    protected static int ReplayedBytesMaxOf(int valueBytesMax) => valueBytesMax < 1 << 20 ? valueBytesMax : 16 << 20;
+
     public required StoreKey Key { get; init; }
 
     /// <summary>The primary's wall clock when it read the value. All commands run at this time.</summary>

@@ -16,7 +16,7 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
     public int WaitingMax => waitingMax;
 
     /// <summary>Bounds the changes of a transaction to one key, and the replies of one step. The largest request fits.</summary>
-    public long BytesMax => (2L * valueBytesMax) + (14 << 20);
+    public long BytesMax => Math.Max((2L * valueBytesMax) + (14 << 20), 5L * valueBytesMax);
 
     public bool Has(StoreKey key) => _gates.Count > 0 && _gates.ContainsKey(key);
 

@@ -69,6 +69,11 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
 
     public bool IsBusy => _stage != Stage.Idle;
 
+    private bool OthersHaveMajority => view.Owners.Majorities.CanBeReachedWithout(view.Unreachable | (1u << view.OwnRank));
+
+    // A search insists also when the other owners were only slow. This node would then stop in the middle of a write.
+    private bool LeavesToOthers => _unwillingUntil == TimeSpan.MaxValue && OthersHaveMajority;
+
     public bool Asked(ulong ticket) =>
         IsBusy && PartitionView.RoundOf(ticket) == _round && PartitionView.RankOf(ticket) < view.Owners.Count;
 
@@ -122,7 +127,8 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     /// <returns>False when no other owner was willing either, so this one stays.</returns>
     public bool TryStepAside(IActorContext context, TimeSpan until)
     {
-        bool stays = Term > 0 && _isLastResort && context.Now < _unwillingUntil;
+        bool stays = Term > 0 && _isLastResort && context.Now < _unwillingUntil
+            && !(until == TimeSpan.MaxValue && OthersHaveMajority);
         if (!stays || until == TimeSpan.MaxValue)
             _unwillingUntil = until > _unwillingUntil ? until : _unwillingUntil;
         if (!stays)
@@ -159,7 +165,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
         {
             Answer(context, request, PrimaryAnswer.CutOff);
         }
-        else if (Term == 0 && (!view.MayLead || (context.Now < _unwillingUntil && !request.Insists)))
+        else if (Term == 0 && (!view.MayLead || (context.Now < _unwillingUntil && (!request.Insists || LeavesToOthers))))
         {
             Withdraw(context);
             Answer(context, request, PrimaryAnswer.Declined);

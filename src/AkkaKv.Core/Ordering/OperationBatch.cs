@@ -21,6 +21,9 @@ internal sealed class OperationBatch
     private long? _readBytesMax;
     private SiblingSet? _set;
 
+    /// <summary>For commands that have committed: the limit of values in the place of this node's. Else null.</summary>
+    public int? ReplayedBytesMax { get; init; }
+
     public long WorkBytes { get; private set; }
 
     /// <summary>The object after the operations.</summary>
@@ -121,7 +124,9 @@ internal sealed class OperationBatch
         Sibling[]? found = first.Operation.Overwrites
             ? null
             : ClientView.SiblingsOf(Set, _nowMillis, withoutValues: false, forCommands: true, withTags: false);
-        CommandRun run = _view.Loop.Commands ??= new(found, _nowMillis, _view.Gateway.Limits.ValueBytesMax, context.Random);
+        CommandRun run = ReplayedBytesMax is { } bytesMax
+            ? new CommandRun(found, _nowMillis, bytesMax, context.Random)
+            : _view.Loop.Commands ??= new(found, _nowMillis, _view.Gateway.Limits.ValueBytesMax, context.Random);
         run.Restart(found, _nowMillis);
         (run.ReadBytesMax, run.MissesOwner) = (_readBytesMax, _view.Unreachable != 0);
         run.DefaultExpiryMillis = _view.Ring.Buckets.DefaultExpiryOf(first.Key, _nowMillis);
@@ -161,7 +166,7 @@ internal sealed class OperationBatch
             return WriteLone(context, plain, requests.TrueForAll(static one => one.WithoutContext));
         StoreKey key = requests[0].Key;
         (PutRequest? put, IReadOnlyList<Change>? changes) = run.ToWrite(wasWritten: !Set.Seen.IsEmpty);
-        if (put is not null && RequestChecks.CheckPut(put, _view.Gateway.Limits, now: default) is { } invalid)
+        if (put is not null && ReplayedBytesMax is null && RequestChecks.CheckPut(put, _view.Limits, now: default) is { } invalid)
             return invalid;
         long expiresAt = put?.ExpiresAt?.ToUnixTimeMilliseconds() ?? 0;
         var content = new ValueContent(put?.Value ?? default, put?.ContentType, _nowMillis, expiresAt, put is null);
@@ -189,9 +194,30 @@ internal sealed class OperationBatch
         };
     }
 
+    // The raised limit is for large elements. As many bytes of small ones would keep the event loops beyond the timeout.
+    private ReplicaOptions BoundsOf(ReplicaPutRequest put)
+    {
+        const int elementsMax = 1 << 16;
+        (ReplicaOptions usual, int elements) = (_view.Replica, 0);
+        for (int at = 0; at < put.Changes?.Count; at++)
+        {
+            elements += put.Changes[at] switch
+            {
+                Change.Fields fields => fields.Items.Count,
+                Change.Members members => members.Names.Length,
+                Change.Push push => push.Added.Count,
+                _ => 0,
+            };
+        }
+
+        return ReplayedBytesMax is null && elements <= elementsMax
+            ? usual
+            : usual with { ShareBytesMax = ObjectBounds.ShareOf(ReplayedBytesMax ?? usual.StructureBytesMax) };
+    }
+
     private WriteEffect EffectOf(IActorContext context, ReplicaPutRequest put, Dot ballot) =>
         PutRules.RefusalOf(Set, put, ballot) is { } refusal
             ? new WriteEffect(Set, 0) { Refusal = WriteRefusals.Of(ReplicaPutResponse.Refused(0, refusal), context.Self.Node) }
             : PutRules.EffectOf(
-                Set, Set.WithoutHidden(_nowMillis), put.In(_view.Ring.Buckets), ballot, _nowMillis, _view.Replica, RecentTimes.Of(context));
+                Set, Set.WithoutHidden(_nowMillis), put.In(_view.Ring.Buckets), ballot, _nowMillis, BoundsOf(put), RecentTimes.Of(context));
 }

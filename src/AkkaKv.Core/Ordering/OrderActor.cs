@@ -18,6 +18,7 @@ internal sealed class OrderActor : Actor
     private readonly LoopPartitions _partitions;
     private readonly PartitionView _view;
     private readonly Election _election;
+    private readonly EarlyElection _earlyElection;
     private readonly Sequencer _sequencer;
     private readonly RouteLocator _routes;
     private readonly DetourSearch _detours;
@@ -32,6 +33,7 @@ internal sealed class OrderActor : Actor
         _view = new PartitionView(gateway, replica);
         _election = new Election(_view, context => _sequencer!.Resume(context));
         _sequencer = new Sequencer(_view, _election);
+        _earlyElection = new EarlyElection(_view, _election);
         _routes = new RouteLocator(_view);
         _detours = new DetourSearch(_view);
         _locator = new ProposerLocator(_view);
@@ -41,6 +43,8 @@ internal sealed class OrderActor : Actor
     {
         _partitions.Add((int)context.Self.Number, _sequencer);
         _view.Loop = LoopWrites.Of(context, _partitions);
+        if (_view.Replica.ElectsEarly)
+            Subscribe(context);
     }
 
     public override void Receive(IActorContext context, Message message)
@@ -85,7 +89,7 @@ internal sealed class OrderActor : Actor
             _election.Resign(context);
         _view.Loop.Queues.Recycle();
         _view.Loop.Writes.Recycle();
-        if (!_isTicking && (_sequencer.IsBusy || _routes.IsBusy || _election.IsBusy || _locator.IsBusy))
+        if (!_isTicking && (_sequencer.IsBusy || _routes.IsBusy || _election.IsBusy || _locator.IsBusy || _earlyElection.IsBusy))
         {
             _isTicking = true;
             context.StartTimer(TickPeriod, NextTick);
@@ -98,6 +102,11 @@ internal sealed class OrderActor : Actor
         // The gateway bounds its calls. Peers repeat what is dropped here.
         if (message is RouteRequest or ProposerRequest || _early.Count < JointQuorum.RanksMax)
             _early.Enqueue(message);
+        Subscribe(context);
+    }
+
+    private void Subscribe(IActorContext context)
+    {
         if (_isSubscribed)
             return;
         _isSubscribed = true;
@@ -117,6 +126,7 @@ internal sealed class OrderActor : Actor
         _sequencer.OnView(context, isNewRing);
         _routes.OnView(context);
         _locator.OnView();
+        _earlyElection.OnView(context);
         while (_early.TryDequeue(out Message? early))
             Receive(context, early);
     }
@@ -202,6 +212,7 @@ internal sealed class OrderActor : Actor
         context.Send(context.Self with { Role = ActorRole.Replica }, ended);
         _routes.OnTermEnded(context, ended);
         _locator.OnTermEnded(ended);
+        _earlyElection.OnTermEnded(context, ended);
     }
 
     private void OnDrain(IActorContext context, GatewayDrainRequest drain)
@@ -216,6 +227,7 @@ internal sealed class OrderActor : Actor
         if (_election.Term > 0)
             Probe(context);
         _election.OnTick(context);
+        _earlyElection.OnTick(context);
         _sequencer.OnTick(context);
         _routes.OnTick(context);
         _locator.OnTick(context);

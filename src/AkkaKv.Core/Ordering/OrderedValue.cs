@@ -141,7 +141,8 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
         if (commands.Count == 0)
             return this;
         var requests = new List<OrderRequest>(commands.Count);
-        OperationBatch batch = new OperationBatch().Begin(View, Election, Set, NowMillis);
+        var batch = new OperationBatch { ReplayedBytesMax = isReplay ? ReplayedBytesMaxOf(View.Gateway.Limits.ValueBytesMax) : null };
+        batch.Begin(View, Election, Set, NowMillis);
         while (batch.Results.Count < commands.Count)
         {
             if (batch.WorkBytes > WorkBytesMax && !isReplay)

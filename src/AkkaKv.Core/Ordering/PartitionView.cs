@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
@@ -16,7 +17,10 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
 
     public GatewayOptions Gateway => gateway;
 
-    public ReplicaOptions Replica => replica;
+    public ReplicaOptions Replica { get; private set; } = replica;
+
+    /// <summary>Those of the ring's format level.</summary>
+    public KvLimits Limits => gateway.LimitsAt(Ring);
 
     /// <summary>This node's voter, only to be read.</summary>
     public OrderAcceptor Acceptor { get; set; } = null!;
@@ -60,6 +64,7 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
         (Ring, Reachability, _lastQuorum) = (ring, reachability, (-1, default));
         if (!IsKnown)
             return;
+        Replica = Replica.At(ring.Formats);
         Owners = JointOwners.Of(ring, (int)context.Self.Number);
         All = (uint)((1UL << Owners.Count) - 1);
         Candidates = PrimaryOrder.Of(Owners.First);

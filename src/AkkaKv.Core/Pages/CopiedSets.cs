@@ -19,7 +19,7 @@ public static class CopiedSets
     {
         var content = new ValueContent(json, ContentTypes.Structured, WrittenAtMillis: 0);
         var write = new StructuredWrite(content, VersionVector.Empty, ReplacesAll: true, new Dot(1, 1), NowMillis: 0);
-        WriteEffect effect = (write with { WrittenBytesMax = int.MaxValue }).ApplyTo(SiblingSet.Empty);
+        WriteEffect effect = (write with { WrittenBytesMax = int.MaxValue, AllowsLongNames = true }).ApplyTo(SiblingSet.Empty);
         return effect.Refusal is { } refusal ? refusal : effect.Set;
     }
 

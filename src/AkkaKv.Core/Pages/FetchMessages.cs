@@ -68,6 +68,7 @@ internal readonly record struct RangeDigest(int Count, ulong Digest, EntryName L
 internal static class FetchResponder
 {
     private const int PartsMax = 16;
+    private const int NameBytesMax = 1 << 20;
 
     public static void Answer(IActorContext context, PageFetchRequest request)
     {
@@ -120,6 +121,10 @@ internal static class FetchResponder
         var range = new RankRange(request.Start, request.Start + request.Count);
         long wanted = (tree.Measure(range).Bytes / Math.Clamp(request.BytesMax, 1, options.FetchBytes)) + 1;
         int parts = (int)Math.Min(wanted, Math.Min(PartsMax, range.Count));
+
+        // The digest of each part has a name, which may be as large as a response should be.
+        while (parts > 2 && Enumerable.Range(1, parts).Sum(part => tree[At(part) - 1].Path.Length) > NameBytesMax)
+            parts = (parts + 1) / 2;
         var response = new PageFetchResponse(request.Ticket, IsDone: true);
         return parts == 1
             ? response with { Content = PageCodec.Encode(tree.ToArray([range])) }

@@ -19,7 +19,7 @@ internal sealed class PageCache(long bytesMax)
     {
         long bytes = node.Height == 0
             ? node.Bytes + ((long)node.Count * EntryBytes)
-            : node.Children.Length * (ChildBytes + (3L * node.Last.Path.Length));
+            : node.Children.Length * (ChildBytes + (3L * node.LastBytes));
         for (Bytes += bytes; Bytes > bytesMax && _loaded.TryDequeue(out (EntryNode Node, long Bytes) oldest);)
         {
             if (oldest.Node.WasUsed)

@@ -153,6 +153,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
             KeepsRedisTypes = RedisDatabases.Contains(call.Request.Bucket),
             DefaultExpiryMillis = call.DefaultExpiryMillis,
             AllowsLarge = content.AllowsTree,
+            AllowsLongNames = call.AllowsLongNames,
             UpdatedBytesMax = valueBytesMax,
             WrittenBytesMax = 3 * RegisterChange.BytesMaxOf(valueBytesMax),
         };

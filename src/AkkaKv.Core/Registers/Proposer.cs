@@ -8,7 +8,7 @@ using AkkaKv.Core.Ring;
 namespace AkkaKv.Core.Registers;
 
 /// <summary>The proposals of one replica: one for each register that has requests.</summary>
-internal sealed class Proposer(int requestsMax, int valueBytesMax, int partitions)
+internal sealed class Proposer(int requestsMax, Func<FormatLevel, int> valueBytesMaxAt, int partitions)
 {
     // The registers with locks that a node times; about 50 MB.
     private const int TimedRegistersMax = 131_072;
@@ -37,7 +37,7 @@ internal sealed class Proposer(int requestsMax, int valueBytesMax, int partition
     /// <summary>New with each process, each ring and each lost record. The votes and rounds of an earlier one do not count.</summary>
     public ulong Incarnation { get; private set; }
 
-    private HoldTable Holds => field ??= new(requestsMax, valueBytesMax);
+    private HoldTable Holds => field ??= new(requestsMax, valueBytesMaxAt(FormatLevels.Newest));
 
     private RequestBound Bound => field ??= new(requestsMax);
 
@@ -98,8 +98,11 @@ internal sealed class Proposer(int requestsMax, int valueBytesMax, int partition
             call = call with { NowMillis = now };
         if (Ring?.Buckets.DefaultExpiryOf(call.Key, call.NowMillis) is > 0 and long end)
             call = call with { DefaultExpiryMillis = end };
+        FormatLevel formats = Ring?.Formats ?? default;
+        if (formats < FormatLevel.ParallelCommits)
+            call = call with { AllowsLongNames = false };
         if (!_proposals.TryGetValue(call.Key, out Proposal? proposal))
-            _proposals.Add(call.Key, proposal = new Proposal(this, call.Key, new RequestBatch(this, Bound, valueBytesMax)));
+            _proposals.Add(call.Key, proposal = new Proposal(this, call.Key, new RequestBatch(this, Bound, valueBytesMaxAt(formats))));
         proposal.Add(context, call);
     }
 

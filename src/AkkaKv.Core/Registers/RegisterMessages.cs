@@ -16,6 +16,9 @@ public sealed record RegisterRequest(StoreKey Key, StrongRequest Request, long N
     /// <summary>The expiry that the bucket gives to updates and commands, in Unix milliseconds; 0 for none.</summary>
     internal long DefaultExpiryMillis { get; init; }
 
+    /// <summary>The proposer clears it below format level 3.</summary>
+    internal bool AllowsLongNames { get; init; } = true;
+
     /// <summary>Null for a plain request. For a transaction, the only step names the register.</summary>
     /// <remarks>
     /// A command replaces the only step, which names its key. Its result succeeds if it has written. The result's value is the reply, and

@@ -80,8 +80,11 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
     }
 
     // The commands have run on this very content, so only a faulty peer's intent can fail.
-    public override HeldValue Replay(IActorContext context, Intent intent) => (this with { NowMillis = intent.NowMillis })
-        .Run(context, intent.Commands, [], (long)new ByteReader(intent.Basis).UInt64()).ValueOrDefault ?? this;
+    public override HeldValue Replay(IActorContext context, Intent intent) =>
+        (this with { NowMillis = intent.NowMillis, ValueBytesMax = ReplayedBytesMaxOf(ValueBytesMax) })
+            .Run(context, intent.Commands, [], (long)new ByteReader(intent.Basis).UInt64()).ValueOrDefault is RegisterValue after
+            ? after with { ValueBytesMax = ValueBytesMax }
+            : this;
 
     private static ReadOnlyMemory<byte> NameOf(CommandOperation command)
     {

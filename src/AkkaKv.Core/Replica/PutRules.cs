@@ -54,6 +54,7 @@ internal static class PutRules
                 KeepsRedisTypes = put.Changes is null && RedisDatabases.Contains(put.Key.Bucket),
                 DefaultExpiryMillis = put.DefaultExpiryMillis,
                 AllowsLarge = mayPage,
+                AllowsLongNames = options.AllowsLongNames,
                 IsClockAhead = put.IsClockAhead,
                 Recent = recent,
                 UpdatedBytesMax = options.StructureBytesMax,

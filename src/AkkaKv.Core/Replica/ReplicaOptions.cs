@@ -1,4 +1,5 @@
 using AkkaKv.Core.Pages;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Trees;
 
 namespace AkkaKv.Core.Replica;
@@ -36,9 +37,28 @@ public sealed record ReplicaOptions(int SiblingsMax = 100, int UnderWayMax = 16_
     /// <summary>How long the other owners may take to answer for a damaged record.</summary>
     public TimeSpan HealTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>The partition gets a primary before its first ordered write. For nodes whose clients mostly send such writes.</summary>
+    public bool ElectsEarly { get; init; }
+
     /// <summary>The settings of its Merkle tree.</summary>
     public TreeOptions Tree { get; init; } = new();
 
     /// <summary>The settings of large structured values.</summary>
     public PageOptions Pages { get; init; } = new();
+
+    /// <summary>The largest value from format level 3; null when it stays at <see cref="StructureBytesMax"/>.</summary>
+    public int? RaisedValueBytesMax { get; init; }
+
+    /// <summary>Set by <see cref="At"/>.</summary>
+    internal bool AllowsLongNames { get; private init; }
+
+    /// <summary>The bounds once the cluster has reached a format level.</summary>
+    internal ReplicaOptions At(FormatLevel level) => level < FormatLevel.ParallelCommits || AllowsLongNames ? this : this with
+    {
+        AllowsLongNames = true,
+        ShareBytesMax = RaisedValueBytesMax is { } raised ? ObjectBounds.ShareOf(raised) : ShareBytesMax,
+    };
+
+    internal int ValueBytesMaxAt(FormatLevel level) =>
+        level >= FormatLevel.ParallelCommits && RaisedValueBytesMax is { } raised ? raised : StructureBytesMax;
 }

@@ -33,7 +33,9 @@ internal sealed class ReplicaPages
     }
 
     /// <summary>All members read paged objects.</summary>
-    public bool MayPage { get; private set; }
+    public bool MayPage => Formats >= FormatLevel.OrderedWrites;
+
+    public FormatLevel Formats { get; private set; }
 
     public CatchUps CatchUps => _catchUps;
 
@@ -43,7 +45,7 @@ internal sealed class ReplicaPages
 
     public void Adopt(IActorContext context, RingSnapshot ring)
     {
-        (int partition, MayPage) = ((int)context.Self.Number, ring.Formats >= FormatLevel.OrderedWrites);
+        (int partition, Formats) = ((int)context.Self.Number, ring.Formats);
         (ulong first, ulong last) = (Token.FirstOf(partition, ring.Partitions).Value, Token.LastOf(partition, ring.Partitions).Value);
         if (!_hasRing && context.Shared.Store is { HasPages: true })
             context.Spawn(ActorRole.Pages, new PageListCoordinator(first, last, context.Self));

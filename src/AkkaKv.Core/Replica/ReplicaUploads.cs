@@ -139,7 +139,7 @@ internal sealed class ReplicaUploads(
         // The lowest and the highest writer ids are reserved.
         ulong writer = (context.Random.NextUInt64() >> 1) | (1UL << 62);
         var tree = new UnfinishedTree(StoreKey.OfStored(put.Key.Bytes.ToArray())) { MemoryBytes = Upload.OverheadBytes };
-        _open.Add(new Upload(step.Id, writer, tree, options) { UsedAt = context.Now });
+        _open.Add(new Upload(step.Id, writer, tree, options.At(pages.Formats)) { UsedAt = context.Now });
         PageStore.Of(context).Unfinished.Add(tree);
         StartTimer(context);
         Respond(context, put, ReplicaOutcome.Done);

@@ -14,7 +14,6 @@ namespace AkkaKv.Core.Replica;
 /// </summary>
 internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
 {
-    private readonly ReplicaOptions _options;
     private readonly RequestBound _bound;
     private readonly PartitionTree _tree;
     private readonly DotAllocator _dots;
@@ -35,7 +34,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         RingFence fence,
         int partitions)
     {
-        _options = options;
+        Options = options;
         _bound = bound;
         _tree = tree;
         _dots = dots;
@@ -65,6 +64,8 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     public ReplicaUploads Uploads { get; }
 
     public Completeness Completeness { get => Order.Completeness; set => Order.Completeness = value; }
+
+    private ReplicaOptions Options { get => field = field.At(Pages.Formats); init; }
 
     public ulong TakeTicket() => _records.TakeTicket();
 
@@ -284,7 +285,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         SiblingSet visible = staged.WithoutHidden(put.IsClockAhead ? 0 : now);
         WriteEffect? effect = staged.IsPaged
             ? Pages.EffectOf(context, work, change, Later(staged, visible, put.In(_fence.Buckets), dot, now, RecentTimes.Of(context)))
-            : PutRules.EffectOf(staged, visible, put.In(_fence.Buckets), dot, now, _options, RecentTimes.Of(context), Pages.MayPage);
+            : PutRules.EffectOf(staged, visible, put.In(_fence.Buckets), dot, now, Options, RecentTimes.Of(context), Pages.MayPage);
         if (effect is not var (changed, siblings, results, error))
             return;
         if (error is not null)
@@ -294,9 +295,9 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             return;
         }
 
-        bool tooMany = siblings > _options.SiblingsMax || (siblings > 1 && changed.BytesOf(dot.Writer) > _options.ShareBytesMax);
+        bool tooMany = siblings > Options.SiblingsMax || (siblings > 1 && changed.BytesOf(dot.Writer) > Options.ShareBytesMax);
         ReadOnlyMemory<byte> encoded = tooMany ? default : Pages.EncodeChange(context, staged, changed, put);
-        if (tooMany || (siblings > 1 && encoded.Length > _options.ObjectBytesMax))
+        if (tooMany || (siblings > 1 && encoded.Length > Options.ObjectBytesMax))
         {
             Refuse(context, put, ReplicaOutcome.TooManySiblings, visible.WithoutEntries().Count + (visible.HasPaths ? 1 : 0));
             return;
@@ -376,7 +377,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
 
     // A method of its own, so that small values allocate no closure.
     private Func<WriteEffect> Later(SiblingSet staged, SiblingSet visible, ReplicaPutRequest put, Dot dot, long now, RecentTimes recent) =>
-        () => PutRules.EffectOf(staged, visible, put, dot, now, _options, recent, Pages.MayPage);
+        () => PutRules.EffectOf(staged, visible, put, dot, now, Options, recent, Pages.MayPage);
 
     private void Refuse(IActorContext context, ReplicaPutRequest put, ReplicaOutcome outcome, int siblings = 0)
     {

@@ -95,6 +95,7 @@ internal sealed class Upload(ulong id, ulong writer, UnfinishedTree tree, Replic
         WriteEffect effect = new StructuredWrite(content, before.Seen, ReplacesAll: true, NextDot, _structureMillis)
         {
             AllowsLarge = true,
+            AllowsLongNames = options.AllowsLongNames,
             WrittenBytesMax = 2 * options.ShareBytesMax,
         }.ApplyTo(before);
         SiblingSet after = pages.Paged(tree.Key, effect.Set);

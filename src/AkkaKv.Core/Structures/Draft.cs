@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
+using AkkaKv.Commands.Collections;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Versions;
 
@@ -22,6 +23,9 @@ internal sealed class RefusedException(KvError error) : Exception(error.Detail)
 /// <param name="addedBytesMax">Bounds the memory of a write whose value is refused in the end.</param>
 internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedBytesMax)
 {
+    // The other half is for the paths of bookkeeping.
+    private const int ShortPathBytesMax = SiblingSetCodec.ShortPathBytesMax / 2;
+
     private readonly List<VersionedValue> _dropped = [];
     private readonly List<VersionedValue> _added = [];
     private List<RankRange>? _droppedRanges;
@@ -42,6 +46,9 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
 
     /// <summary>The clock is far ahead of every other member's: nothing counts as expired, and no expiry may depend on it.</summary>
     public bool IsClockAhead { get; init; }
+
+    /// <inheritdoc cref="StructuredWrite.AllowsLongNames"/>
+    public bool AllowsLongNames { get; set; }
 
     /// <summary>Old ids are dropped only where that saves much, because a clock that has jumped makes new ones look old.</summary>
     public bool ForgetsIds { get; set; }
@@ -161,16 +168,32 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
         return sorted.AsSpan(0, count);
     }
 
+    // One name of a path may be long. Positions in lists may not, because they grow without a client's bytes.
+    private void RequireLongName(ReadOnlySpan<byte> path)
+    {
+        ReadOnlySpan<byte> longest = default;
+        var slot = new EntryPath(path);
+        while (AllowsLongNames && slot.TryDescend())
+            longest = slot.Container != Part.List && slot.Name.Length > longest.Length ? slot.Name : longest;
+        int bytes = path.Length > SiblingSetCodec.PathBytesMax ? path.Length
+            : longest.Length > StructureLimits.NameBytesMax ? BinaryText.Decode(longest).Length
+            : longest.Length;
+        if (AllowsLongNames && bytes > StructureLimits.NameBytesMax)
+            throw new RefusedException(UpdateErrors.NameTooLong());
+        if (path.Length - longest.Length > ShortPathBytesMax)
+            throw new RefusedException(UpdateErrors.PathTooLong(ShortPathBytesMax));
+    }
+
     private void Add(DotView place, ValueContent content)
     {
         // Bookkeeping is never refused, because reads and deletes make some. It has about the size of the entries that it is for.
         int pathBytes = place.Path.Length - Root.Path.Length;
-        if (!content.IsTombstone && pathBytes > SiblingSetCodec.PathBytesMax / 2)
-            throw new RefusedException(UpdateErrors.PathTooLong(SiblingSetCodec.PathBytesMax / 2));
+        if (!content.IsTombstone && pathBytes > ShortPathBytesMax)
+            RequireLongName(place.Path.Span[Root.Path.Length..]);
         _addedBytes += content.IsTombstone ? 0 : RangeSummary.EntryOverheadBytes + pathBytes + content.Payload.Length;
         if (_addedBytes > addedBytesMax)
             throw new RefusedException(UpdateErrors.AddsTooMuch(addedBytesMax));
-        if (place.Path.Length <= SiblingSetCodec.PathBytesMax && !IsRead)
+        if (place.Path.Length <= (AllowsLongNames ? SiblingSetCodec.PathBytesMax : SiblingSetCodec.ShortPathBytesMax) && !IsRead)
             _added.Add(new VersionedValue(dot, content) { Path = place.Path });
     }
 }

@@ -40,6 +40,9 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     /// <summary>All members store large values in pages, so the <see cref="StructureLimits"/> take the place of these sizes.</summary>
     internal bool AllowsLarge { get; init; }
 
+    /// <summary>All members read names of <see cref="StructureLimits.NameBytesMax"/>.</summary>
+    internal bool AllowsLongNames { get; init; }
+
     /// <summary>The path of the value's slot. The keys of a register share one tree.</summary>
     internal ReadOnlyMemory<byte> RootPath { get; init; }
 
@@ -69,7 +72,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             DotView root = RootPath.IsEmpty ? new DotView(held.Entries) : new DotView(held.Entries).Under(RootPath);
             var draft = new Draft(root, Dot, NowMillis, WrittenBytesMax) { IsClockAhead = IsClockAhead, NextPosition = FirstPosition };
             draft.ForgetsIds = draft.Summary.Live == 0 || draft.Summary.BookkeepingBytes > UpdatedBytesMax / ShareOfOldIds;
-            draft.Recent = Recent;
+            (draft.Recent, draft.AllowsLongNames) = (Recent, AllowsLongNames);
             using JsonDocument? update = Changes is null && Content.ContentType == ContentTypes.Update ? Parse() : null;
             JsonElement operations = update is null ? default : BeginUpdate(draft, update.RootElement);
             Sweep.Run(draft);

@@ -6,7 +6,12 @@ namespace AkkaKv.Core.Versions;
 /// <remarks>Its entries never change. Invariant: the content is unloaded only when all facts are known.</remarks>
 internal sealed class EntryNode
 {
-    private const int HeightMax = 64;
+    private const int HeightMax = 63;
+
+    // Above all paths of format level 2, also with the prefix of an index. Of a longer last path, a saved node keeps only the start.
+    private const int WholePathBytesMax = SiblingSetCodec.ShortPathBytesMax + 64;
+    private const int CutPathBytes = 512;
+    private const int CutFlag = HeightMax + 1;
 
     private VersionedValue[]? _entries;
     private EntryNode[]? _children;
@@ -14,17 +19,19 @@ internal sealed class EntryNode
     private RangeSummary _summary;
     private DotBounds[]? _dots;
     private ulong? _digest;
+    private EntryName _last;
+    private bool _isLastCut;
 
     public EntryNode(VersionedValue[] entries)
     {
-        (_entries, Count, Last) = (entries, entries.Length, entries is [.., var last] ? EntryName.Of(last) : default);
+        (_entries, Count, _last) = (entries, entries.Length, entries is [.., var last] ? EntryName.Of(last) : default);
         foreach (VersionedValue entry in entries)
             Bytes += BytesOf(entry);
     }
 
     public EntryNode(EntryNode[] children)
     {
-        (_children, Height, Last) = (children, children[0].Height + 1, children[^1].Last);
+        (_children, Height, _last, _isLastCut) = (children, children[0].Height + 1, children[^1]._last, children[^1]._isLastCut);
         foreach (EntryNode child in children)
             (Count, Bytes) = (Count + child.Count, Bytes + child.Bytes);
     }
@@ -33,12 +40,13 @@ internal sealed class EntryNode
     public EntryNode(ref ByteReader input, IPageSource source)
     {
         (_source, _digest, Page, IsSaved) = (source, input.UInt64(), input.UInt64(), true);
-        (Height, Bytes) = (input.Count(HeightMax), (long)input.VarInt());
+        int height = input.Count(HeightMax | CutFlag);
+        (Height, _isLastCut, Bytes) = (height & HeightMax, height >= CutFlag, (long)input.VarInt());
         _dots = new DotBounds[input.Count(VersionVector.WritersMax)];
         foreach (ref DotBounds dots in _dots.AsSpan())
             dots = new DotBounds(input.UInt64(), input.VarInt(), input.VarInt());
         _summary = RangeSummary.Read(ref input);
-        (Count, Last) = (_summary.Count, EntryName.Read(ref input));
+        (Count, _last) = (_summary.Count, EntryName.Read(ref input));
     }
 
     /// <summary>0 for a leaf.</summary>
@@ -49,7 +57,11 @@ internal sealed class EntryNode
     /// <summary>About the encoded size of its entries.</summary>
     public long Bytes { get; }
 
-    public EntryName Last { get; private set; }
+    /// <summary>It reads the last leaf if the name is long, so a search uses <see cref="LastFor"/>.</summary>
+    public EntryName Last => !_isLastCut ? _last : Height == 0 ? EntryName.Of(Entries[^1]) : Children[^1].Last;
+
+    /// <summary>The bytes of <see cref="Last"/> that a reference to it has.</summary>
+    public int LastBytes => IsLastLong ? CutPathBytes : _last.Path.Length;
 
     /// <summary>The number of its page; 0 until the page is written.</summary>
     public ulong Page { get; set; }
@@ -82,6 +94,8 @@ internal sealed class EntryNode
         }
     }
 
+    private bool IsLastLong => _isLastCut || _last.Path.Length > WholePathBytesMax;
+
     public static int BytesOf(VersionedValue entry) => RangeSummary.EntryOverheadBytes + entry.Path.Length + entry.Content.Payload.Length;
 
     public static ulong HashOf(VersionedValue entry)
@@ -90,6 +104,9 @@ internal sealed class EntryNode
         return StableHash.Of(entry.Content.Payload.Span, name ^ ulong.RotateLeft((ulong)entry.Content.ExpiresAtMillis, 20));
     }
 
+    /// <summary>A name that compares with this path as <see cref="Last"/> does.</summary>
+    public EntryName LastFor(ReadOnlySpan<byte> path) => _isLastCut && path.StartsWith(_last.Path.Span) ? Last : _last;
+
     /// <summary>True when both are known to have the same entries.</summary>
     public bool IsSameAs(EntryNode other) => this == other || (_digest is not null && _digest == other._digest && Count == other.Count);
 
@@ -97,7 +114,7 @@ internal sealed class EntryNode
     {
         output.UInt64(Digest);
         output.UInt64(Page);
-        output.VarInt((ulong)Height);
+        output.VarInt((ulong)(Height + (IsLastLong ? CutFlag : 0)));
         output.VarInt((ulong)Bytes);
         output.VarInt((ulong)Dots.Length);
         foreach (DotBounds dots in Dots)
@@ -108,7 +125,7 @@ internal sealed class EntryNode
         }
 
         Summary.Write(ref output);
-        Last.Write(ref output);
+        new EntryName(_last.Path[..LastBytes], _last.Dot).Write(ref output);
     }
 
     /// <summary>Its page. The children must have their numbers.</summary>
@@ -142,7 +159,8 @@ internal sealed class EntryNode
     // The paths are views of pages and messages, which they would keep in memory.
     private void Detach(IPageSource source)
     {
-        (_source, _digest, _summary, Last) = (source, Digest, Summary.Detached(), new EntryName(Last.Path.ToArray(), Last.Dot));
+        (_source, _digest, _summary) = (source, Digest, Summary.Detached());
+        (_last, _isLastCut) = (new EntryName(_last.Path[..LastBytes].ToArray(), _last.Dot), IsLastLong);
         _dots ??= BoundsOfDots();
         Unload();
     }

@@ -38,14 +38,18 @@ internal ref struct EntryPath(ReadOnlySpan<byte> path)
     {
         if (at < path.Length && path[at] < MoreBit)
             return (at + 1, at + 1 + path[at]);
-        return at + 1 < path.Length && path[at + 1] is > 0 and < MoreBit
-            ? (at + 2, at + 2 + path[at] - MoreBit + (path[at + 1] * MoreBit))
-            : (at, int.MaxValue);
+        return path[Math.Min(at, path.Length)..] switch
+        {
+            [var low, > 0 and < MoreBit and var high, ..] => (at + 2, at + 2 + low - MoreBit + (high << 7)),
+            [var low, >= MoreBit and var middle, > 0 and < MoreBit and var high, ..] =>
+                (at + 3, at + 3 + low - MoreBit + ((middle - MoreBit) << 7) + (high << 14)),
+            _ => (at, int.MaxValue),
+        };
     }
 
     public static ReadOnlyMemory<byte> Join(ReadOnlySpan<byte> path, ReadOnlySpan<byte> name)
     {
-        var joined = new ByteWriter(path.Length + name.Length + 2);
+        var joined = new ByteWriter(path.Length + name.Length + 3);
         joined.Bytes(path);
         joined.Block(name);
         return joined.Written;
@@ -58,15 +62,6 @@ internal ref struct EntryPath(ReadOnlySpan<byte> path)
         for (bool hasMore = true; hasMore;)
             hasMore = end.TryDescend();
         return end;
-    }
-
-    /// <summary>The length of the whole names with which both paths begin.</summary>
-    public static int SharedBytes(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right)
-    {
-        (int equal, int shared) = (left.CommonPrefixLength(right), 0);
-        while (NameAt(left, shared).End is var end && end <= equal)
-            shared = end;
-        return shared;
     }
 
     /// <returns>False when the path ends in the present slot.</returns>

@@ -20,6 +20,8 @@ internal sealed class EntryTree(EntryNode root, IPageSource? source, EntryTree? 
 
     private interface ISearch
     {
+        ReadOnlySpan<byte> Wanted { get; }
+
         bool IsBefore(ReadOnlySpan<byte> path, Dot dot);
     }
 
@@ -178,7 +180,7 @@ internal sealed class EntryTree(EntryNode root, IPageSource? source, EntryTree? 
     private int CountBefore<TSearch>(scoped TSearch search)
         where TSearch : ISearch, allows ref struct
     {
-        if (search.IsBefore(root.Last.Path.Span, root.Last.Dot))
+        if (root.LastFor(search.Wanted) is var end && search.IsBefore(end.Path.Span, end.Dot))
             return Count;
         (EntryNode node, int rank) = (root, 0);
         int low, high;
@@ -188,7 +190,7 @@ internal sealed class EntryTree(EntryNode root, IPageSource? source, EntryTree? 
             for ((low, high) = (0, children.Length - 1); low < high;)
             {
                 int middle = (low + high) / 2;
-                EntryName last = children[middle].Last;
+                EntryName last = children[middle].LastFor(search.Wanted);
                 (low, high) = search.IsBefore(last.Path.Span, last.Dot) ? (middle + 1, high) : (low, middle);
             }
 
@@ -284,17 +286,17 @@ internal sealed class EntryTree(EntryNode root, IPageSource? source, EntryTree? 
 
     private readonly ref struct NameSearch(ReadOnlySpan<byte> wanted, Dot wantedDot, bool orEqual) : ISearch
     {
-        private readonly ReadOnlySpan<byte> _wanted = wanted;
+        public ReadOnlySpan<byte> Wanted { get; } = wanted;
 
         public bool IsBefore(ReadOnlySpan<byte> path, Dot dot) =>
-            path.SequenceCompareTo(_wanted) is not 0 and var order ? order < 0 : dot < wantedDot || (orEqual && dot == wantedDot);
+            path.SequenceCompareTo(Wanted) is not 0 and var order ? order < 0 : dot < wantedDot || (orEqual && dot == wantedDot);
     }
 
     private readonly ref struct PrefixSearch(ReadOnlySpan<byte> prefix) : ISearch
     {
-        private readonly ReadOnlySpan<byte> _prefix = prefix;
+        public ReadOnlySpan<byte> Wanted { get; } = prefix;
 
         public bool IsBefore(ReadOnlySpan<byte> path, Dot dot) =>
-            path[..Math.Min(path.Length, _prefix.Length)].SequenceCompareTo(_prefix) <= 0;
+            path[..Math.Min(path.Length, Wanted.Length)].SequenceCompareTo(Wanted) <= 0;
     }
 }

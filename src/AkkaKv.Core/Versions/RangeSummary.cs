@@ -122,7 +122,8 @@ internal struct RangeSummary
             return;
         }
 
-        AddLive(entry.Path, entry.Path, count: 1, content.WrittenAtMillis);
+        ReadOnlyMemory<byte> path = SummaryPath.Of(entry.Path);
+        AddLive(path, path, count: 1, content.WrittenAtMillis);
         LiveBytes += bytes;
     }
 
@@ -152,7 +153,7 @@ internal struct RangeSummary
         if (Live == 0)
             (_firstLive, WrittenAtMillis) = (first, writtenAtMillis);
         else
-            AddShared(EntryPath.SharedBytes(_lastLive.Span, first.Span), count: 1);
+            AddShared(SummaryPath.SharedBytes(_lastLive.Span, first.Span), count: 1);
         (_lastLive, WrittenAtMillis) = (last, Math.Max(WrittenAtMillis, writtenAtMillis));
         Live += count;
     }

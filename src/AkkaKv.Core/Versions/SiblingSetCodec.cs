@@ -25,8 +25,11 @@ public static class SiblingSetCodec
     /// <summary>The format of a set with <see cref="Layers"/>, or with a value that yields to them (flag 32).</summary>
     public const byte FormatWithOrder = 3;
 
-    /// <summary>The maximum length of a path in bytes.</summary>
-    public const int PathBytesMax = 8 << 10;
+    /// <summary>The maximum length of a path in bytes: the longest name in Base64, and the names above it.</summary>
+    public const int PathBytesMax = 3 << 19;
+
+    /// <summary>The same below format level 3.</summary>
+    public const int ShortPathBytesMax = 8 << 10;
 
     /// <summary>The maximum length of a content type in bytes.</summary>
     public const int ContentTypeBytesMax = 255;

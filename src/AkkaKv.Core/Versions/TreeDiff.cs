@@ -70,7 +70,7 @@ internal sealed record TreeDiff(List<RankRange> Removed, List<RankRange> Added)
 
         public void Approach(VersionedValue other)
         {
-            if (Node.Last.Compare(other) < 0)
+            if (Node.LastFor(other.Path.Span).Compare(other) < 0)
                 SkipNode(isShared: false);
             else
                 Descend();

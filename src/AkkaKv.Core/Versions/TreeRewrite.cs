@@ -78,7 +78,7 @@ internal ref struct TreeRewrite(IPageSource? source, ReadOnlySpan<RankRange> rem
         for (int at = 0; at < old.Length; first += old[at++].Count)
         {
             (int taken, int before) = (at == old.Length - 1 ? inside.Length : 0, children.Count);
-            while (taken < inside.Length && old[at].Last.Compare(inside[taken]) >= 0)
+            while (taken < inside.Length && old[at].LastFor(inside[taken].Path.Span).Compare(inside[taken]) >= 0)
                 taken++;
             Rewrite(old[at], first, inside[..taken], children);
             inside = inside[taken..];

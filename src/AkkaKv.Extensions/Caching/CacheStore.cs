@@ -87,7 +87,7 @@ internal sealed class CacheStore(IKeyValueStore store, string bucket, TimeProvid
     private async ValueTask<(CacheHeader Header, ReadOnlyMemory<byte> End)> WritePartsAsync(
         ReadOnlyMemory<byte> value, CacheHeader header, CancellationToken cancellation)
     {
-        int partBytes = store.Limits.ValueBytesMax, parts = 0;
+        int partBytes = store.Limits.PageBytesMax, parts = 0;
         if (value.Length > partBytes)
         {
             long sliding = header.SlidingMillis == 0 ? LargeValueSlidingMillis : header.SlidingMillis;

@@ -4,8 +4,8 @@ using AkkaKv.Core.Node;
 namespace AkkaKv.Node.Services;
 
 /// <summary>
-/// Delays the first readiness of a founder until its cluster has agreed on a format level, so that the first clients get the guarantees
-/// of that level. The delay is limited, because the agreement needs all members and requests do not.
+/// Delays the first readiness of a founder until it votes and its cluster has agreed on a format level, so that the first clients get
+/// the guarantees of that level. The delay is limited, because the agreement needs all members and requests do not.
 /// </summary>
 internal sealed class FoundingWait(NodeOptions actors, TimeProvider clock)
 {
@@ -22,9 +22,9 @@ internal sealed class FoundingWait(NodeOptions actors, TimeProvider clock)
     public void Start() => Volatile.Write(ref _startedAt, clock.GetTimestamp());
 
     /// <summary>Called when the node is otherwise ready. Once true it stays true.</summary>
-    public bool IsOver(ClusterStatus? status, bool reachesAll)
+    public bool IsOver(ClusterStatus? status, bool reachesAll, bool mayVote = true)
     {
-        if (HasAgreed(status) || clock.GetElapsedTime(Volatile.Read(ref _startedAt)) >= (reachesAll ? AgreeMax : ConnectMax))
+        if ((mayVote && HasAgreed(status)) || clock.GetElapsedTime(Volatile.Read(ref _startedAt)) >= (reachesAll ? AgreeMax : ConnectMax))
             _isOver = true;
         return _isOver;
     }

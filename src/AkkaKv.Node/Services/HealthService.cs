@@ -55,12 +55,14 @@ internal sealed class HealthService(
             reasons.Add(noQuorum);
         if (plan.Security?.NotReadyBecause is { } noUsers)
             reasons.Add(noUsers);
-        if (reasons.Count == 0 && !Founding.IsOver(status, views.All(static view => view.Members.All(static member => member.Reachable))))
+        int recovering = await CountRecoveringAsync();
+        bool reachesAll = views.All(static view => view.Members.All(static member => member.Reachable));
+        if (reasons.Count == 0 && !Founding.IsOver(status, reachesAll, mayVote: recovering == 0))
             reasons.Add("The members are founding the cluster. This takes a few seconds at most.");
         var facts = StoreFacts.Of(stored, store.Identity, Siblings.CountRefusedKeys(), LastBackup.AgeSeconds);
         return new NodeHealth(_self.Name, reasons.Count == 0, reasons, facts)
         {
-            Warnings = await WarningsAsync(views.FirstOrDefault()),
+            Warnings = await WarningsAsync(views.FirstOrDefault(), recovering),
         };
     }
 
@@ -80,20 +82,22 @@ internal sealed class HealthService(
         return null;
     }
 
-    private async Task<List<string>> WarningsAsync(GatewayMembersResponse? known)
+    private async Task<int> CountRecoveringAsync() => plan.Actors.Votes && await gateway.AskAsync<RecoveryStatusResponse>(
+        new Address(_self, ActorRole.Recovery, 0), static to => new RecoveryStatusRequest(to), default) is { } status
+            ? status.PartitionsLeft
+            : 0;
+
+    private async Task<List<string>> WarningsAsync(GatewayMembersResponse? known, int recovering)
     {
         List<string> warnings = known is { ClockAhead.Ticks: > 0 } ? [ClockAhead(known.ClockAhead)] : [];
         warnings.AddRange(plan.Security?.Warnings ?? []);
-        var recovery = new Address(_self, ActorRole.Recovery, 0);
-        if (plan.Actors.Votes
-            && await gateway.AskAsync<RecoveryStatusResponse>(recovery, static to => new RecoveryStatusRequest(to), default)
-            is { PartitionsLeft: > 0 and var left })
+        if (recovering > 0)
         {
-            warnings.Add($"This node has not caught up with the strong keys of {left} partitions, and does not vote on them. "
+            warnings.Add($"This node has not caught up with the strong keys of {recovering} partitions, and does not vote on them. "
                 + "It needs all other owners for that: bring back the members that are away.");
         }
 
-        Address refill = recovery with { Role = ActorRole.AntiEntropy };
+        var refill = new Address(_self, ActorRole.AntiEntropy, 0);
         if (plan.Actors.Votes
             && await gateway.AskAsync<RefillStatusResponse>(refill, static to => new RefillStatusRequest(to), default)
                 is { PartitionsLeft: > 0 and var lacking })

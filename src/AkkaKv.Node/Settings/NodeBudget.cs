@@ -20,6 +20,9 @@ public sealed record NodeBudget(long MemoryBytes, long Files)
     /// <summary>The fewest open files with which a server runs.</summary>
     public const int FilesMin = 192;
 
+    /// <summary>The automatic limit of a value on the smallest node, and below format level 3.</summary>
+    internal const int ValueBytesMin = 1 << 20;
+
     private const int FilesOfIdleNode = 112;
     private const long BytesOfIdleNode = 16 << 20;
 
@@ -98,6 +101,15 @@ public sealed record NodeBudget(long MemoryBytes, long Files)
 
     // For operators, for the handshakes of both ports, and for new files of the store, all at once.
     private long Reserve => Math.Clamp(Files / 8, 48, 1024);
+
+    /// <summary>The largest value that the other settings leave room for. It is a power of two, so that similar nodes agree.</summary>
+    internal int ValueBytesWithin(IReadOnlyDictionary<string, SettingValue> values)
+    {
+        long bytes = Math.Min(Math.Min(RequestBytes, NumberOf("Limits:RequestBytesInFlightMax")) / 4, NumberOf("Store:SegmentBytes") / 2);
+        return 1 << (int)long.Log2(Math.Max(bytes, ValueBytesMin));
+
+        long NumberOf(string name) => long.TryParse(values[name].Text, CultureInfo.InvariantCulture, out long set) ? set : long.MaxValue;
+    }
 
     /// <summary>The value of a setting that is <see cref="Auto"/>.</summary>
     public long Of(string setting) => setting switch

@@ -193,6 +193,11 @@ public sealed record LimitsOptions
 
     public required int ValueBytesMax { get; init; }
 
+    /// <summary>No setting has chosen <see cref="ValueBytesMax"/>, so it applies only from format level 3.</summary>
+    internal bool IsValueBytesAuto { get; init; }
+
+    internal int ValueBytesBeforeUpgrade => IsValueBytesAuto ? Math.Min(ValueBytesMax, NodeBudget.ValueBytesMin) : ValueBytesMax;
+
     public required int SiblingsWarn { get; init; }
 
     public required int SiblingsMax { get; init; }

@@ -181,17 +181,22 @@ internal sealed class OptionsBuilder
     private LimitsOptions Limits() => new()
     {
         KeyBytesMax = Number("Limits:KeyBytesMax"),
-        ValueBytesMax = Number("Limits:ValueBytesMax"),
+        ValueBytesMax = ValueBytesMax(),
+        IsValueBytesAuto = IsValueBytesAuto(),
         SiblingsWarn = Number("Limits:SiblingsWarn"),
         SiblingsMax = Number("Limits:SiblingsMax"),
         RequestTimeoutMillis = Number("Limits:RequestTimeoutMillis"),
         RequestsInFlightMax = (int)LongOrAuto("Limits:RequestsInFlightMax"),
-        RequestBytesInFlightMax = LongOrAuto("Limits:RequestBytesInFlightMax", Number("Limits:ValueBytesMax")),
+        RequestBytesInFlightMax = LongOrAuto("Limits:RequestBytesInFlightMax", ValueBytesMax()),
         ResponseBytesInFlightMax = LongOrAuto("Limits:ResponseBytesInFlightMax"),
         ConnectionsMax = (int)LongOrAuto("Limits:ConnectionsMax"),
         RequestsPerLoopMax = Number("Limits:RequestsPerLoopMax"),
         ScriptTimeoutMillis = Number("Limits:ScriptTimeoutMillis"),
     };
+
+    private bool IsValueBytesAuto() => values["Limits:ValueBytesMax"].Text == NodeBudget.Auto;
+
+    private int ValueBytesMax() => IsValueBytesAuto() ? NodeBudget.OfProcess.ValueBytesWithin(values) : Number("Limits:ValueBytesMax");
 
     private UpkeepOptions Upkeep() => new()
     {

@@ -135,14 +135,18 @@ internal static class SettingsPlan
         Encoding.UTF8.GetBytes(cluster.ContextSecret ?? "context of cluster " + cluster.Name);
 
     /// <summary>The limits that clients of the node have to keep.</summary>
-    public static KvLimits LimitsOf(NodeSettings settings) =>
-        new(settings.Limits.KeyBytesMax, settings.Limits.ValueBytesMax, settings.Limits.SiblingsMax)
+    public static KvLimits LimitsOf(NodeSettings settings)
+    {
+        var limits = new KvLimits(settings.Limits.KeyBytesMax, settings.Limits.ValueBytesMax, settings.Limits.SiblingsMax)
         {
             RequestsInFlightMax = settings.Limits.RequestsInFlightMax,
             RequestBytesInFlightMax = settings.Limits.RequestBytesInFlightMax,
             ResponseBytesInFlightMax = settings.Limits.ResponseBytesInFlightMax,
             RequestTimeout = TimeSpan.FromMilliseconds(settings.Limits.RequestTimeoutMillis),
         };
+        int before = settings.Limits.ValueBytesBeforeUpgrade;
+        return before == limits.ValueBytesMax ? limits : limits with { BeforeUpgrade = limits with { ValueBytesMax = before } };
+    }
 
     /// <summary>The facts that a joining node must match.</summary>
     public static ClusterFacts FactsOf(NodeSettings settings) => new(
@@ -179,7 +183,7 @@ internal static class SettingsPlan
             WithoutMajority = cluster.WithoutMajority,
         };
         var actors = new NodeOptions(
-            self, new RingTopology(1, cluster.Partitions, cluster.N, members), gateway, ReplicaOf(settings.Limits, loops))
+            self, new RingTopology(1, cluster.Partitions, cluster.N, members), gateway, ReplicaOf(settings.Limits, settings.Node, loops))
         {
             ExpiryInterval = TimeSpan.FromSeconds(5),
             TopologyOptions = new TopologyOptions { FormatsMax = (FormatLevel?)cluster.FormatLevelMax ?? FormatLevels.Newest },
@@ -189,11 +193,13 @@ internal static class SettingsPlan
     }
 
     // Two of the largest values can always be concurrent.
-    private static ReplicaOptions ReplicaOf(LimitsOptions limits, int loops) => new(limits.SiblingsMax)
+    private static ReplicaOptions ReplicaOf(LimitsOptions limits, LocalNodeOptions node, int loops) => new(limits.SiblingsMax)
     {
-        StructureBytesMax = limits.ValueBytesMax,
+        ElectsEarly = (node.RedisListen ?? node.MemcachedListen) is not null,
+        StructureBytesMax = limits.ValueBytesBeforeUpgrade,
+        RaisedValueBytesMax = limits.ValueBytesMax,
         Pages = new PageOptions { CacheBytes = NodeBudget.OfProcess.PageBytes / loops },
-        ShareBytesMax = ObjectBounds.ShareOf(limits.ValueBytesMax),
+        ShareBytesMax = ObjectBounds.ShareOf(limits.ValueBytesBeforeUpgrade),
         ObjectBytesMax = Math.Max((limits.ValueBytesMax * 2) + (64 << 10), NodeBudget.OfProcess.ObjectBytes),
     };
 

@@ -15,7 +15,7 @@ internal static class SettingsTable
             if (!shown.Contains(definition.Name))
                 rows.Add((definition.Name, definition.Open ? definition.Default ?? "(unset)" : "(unset)", "default"));
             foreach (var setting in shown[definition.Name])
-                rows.Add((setting.Name, TextOf(definition, setting), setting.Origin.ToString()));
+                rows.Add((setting.Name, TextOf(definition, setting, result.Options), setting.Origin.ToString()));
         }
 
         var nameWidth = rows.Max(row => row.Name.Length);
@@ -26,11 +26,13 @@ internal static class SettingsTable
         return text.ToString();
     }
 
-    private static string TextOf(SettingDefinition definition, SettingValue setting)
+    private static string TextOf(SettingDefinition definition, SettingValue setting, NodeSettings? options)
     {
         if (definition.Secret)
             return "(secret)";
         bool isDerived = definition.Default == NodeBudget.Auto && setting.Text == NodeBudget.Auto;
+        if (isDerived && setting.Name == "Limits:ValueBytesMax")
+            return options is null ? setting.Text : $"{setting.Text} ({options.Limits.ValueBytesMax})";
         return isDerived ? $"{setting.Text} ({NodeBudget.OfProcess.Of(setting.Name)})" : setting.Text;
     }
 }

@@ -101,8 +101,11 @@ internal sealed class RedisNode
     /// <summary>The failed commands of memcached clients that asked for no reply.</summary>
     public StrongBox<long> UnreportedErrors { get; } = new();
 
-    /// <summary>A larger command ends its connection. A value that is only somewhat too large gets an ordinary error.</summary>
+    /// <summary>A larger command is refused without being kept in memory.</summary>
     public long RequestBytesMax => Api.Limits.ValueBytesMax + (7L << 20);
+
+    /// <summary>Bounds the replies of the commands of one EXEC.</summary>
+    public long ReplyBytesMax => Math.Max(RequestBytesMax, (4L * Api.Limits.ValueBytesMax) + (4 << 20));
 
     /// <summary>Checks the logins until the node stops, because subscribers, blocked and idle clients send no command to check.</summary>
     public void StartReviewingLogins()

@@ -71,8 +71,8 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
             {
                 replyBytes += await RunGatheredAsync(transaction, isLast: false);
                 _replies[index] = await Atomic.CallAsync(client, request);
-                if ((replyBytes += _replies[index].Bytes.Length) > client.Node.RequestBytesMax)
-                    throw RedisException.TooMuchWork($"the reply would exceed {client.Node.RequestBytesMax} bytes. Nothing was changed.");
+                if ((replyBytes += _replies[index].Bytes.Length) > client.Node.ReplyBytesMax)
+                    throw RedisException.TooMuchWork($"the reply would exceed {client.Node.ReplyBytesMax} bytes. Nothing was changed.");
             }
             else
             {

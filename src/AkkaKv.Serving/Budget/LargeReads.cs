@@ -56,9 +56,9 @@ internal sealed class LargeReads(IKeyValueStore store, ResponseBudget budget)
             options with { ObjectBytesMax = 0 },
             cancellation);
 
-        // An item may be as large as a value.
+        // An item may be as large as a page.
         bool fits = opened.ValueOrDefault?.Entry is not { Part.IsComplete: false } first
-            || lease.TryHold(BytesOf(first) + store.Limits.ValueBytesMax);
+            || lease.TryHold(BytesOf(first) + store.Limits.PageBytesMax);
         return fits ? opened : budget.Busy();
     }
 

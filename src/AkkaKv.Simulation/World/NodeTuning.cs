@@ -42,6 +42,7 @@ internal static class NodeTuning
             },
             new ReplicaOptions(shape.SiblingsMax, shape.UnderWayMax)
             {
+                ElectsEarly = world.Streams.Of("elections").Next(4) == 0,
                 Pages = shape.HasTinyPages ? TinyPages(world.Streams.Of("pages")) : new PageOptions(),
                 Tree = new TreeOptions { Leaves = shape.TreeLeaves, SliceKeys = 4, PageKeys = 4,
                     ReservationTime = TimeSpan.FromSeconds(1) },

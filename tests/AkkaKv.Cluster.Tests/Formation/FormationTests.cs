@@ -100,7 +100,7 @@ public sealed class FormationTests(ITestOutputHelper output)
         await Refused(http.PutAsync("/kv/bad/", "x"), 400, "invalid-key");
         await Refused(http.PutAsync(KvHttp.PathOf("bad", new string('k', 1025)), "x"), 400, "invalid-key");
         await Refused(http.PutAsync(KvHttp.PathOf(".bad", "key"), "x"), 400, "invalid-bucket");
-        await Refused(http.PutAsync(path, new byte[(1 << 20) + 1], "text/plain", null), 413, "value-too-large");
+        await Refused(http.PutAsync(path, new byte[(2 << 20) + 1], "text/plain", null), 413, "value-too-large");
         await Refused(http.PutAsync(path + "?n=4", "x"), 400, "invalid-quorum");
         await Refused(http.PutAsync(path + "?n=2&w=3", "x"), 400, "invalid-quorum");
         await Refused(http.GetAsync(path + "?r=0"), 400, "invalid-quorum");

@@ -80,7 +80,7 @@ public sealed class MemcachedTests(ITestOutputHelper output, SharedCluster share
             Ask(first, $"ms {key} 1 I C{version};x;mg {key};mg {key}").ShouldBe("HD;HD X W;HD Z X");
             Ask(second, $"mg {key} v").ShouldBe("VA 1 Z X;x");
 
-            string large = new('x', (1 << 20) + 1);
+            string large = new('x', (2 << 20) + 1);
             Ask(first, $"set {key} 0 0 {large.Length};{large}").ShouldBe("SERVER_ERROR object too large for cache");
             Ask(first, $"set {key} 0 0 {large.Length} noreply;{large};stats").ShouldMatch("^STAT .*akkakv_noreply_errors [1-3];END$");
 

@@ -82,7 +82,7 @@ public sealed class RedisClusterTests(ITestOutputHelper output, SharedCluster sh
         first.Pipeline("multi", "del cart", "exec")[2].ShouldBe("*-1");
         first.Ask("scan 0 match c* type string count 100").ShouldBe("*2 $0 *1 $cart");
         first.Pipeline("multi", "del cart", "del other", "exec")[3].ShouldBe("*2 :1 :0");
-        first.Ask("setrange cart 1048576 x").ShouldContain("Limits:ValueBytesMax");
+        first.Ask("setrange cart 16777216 x").ShouldContain("Limits:ValueBytesMax");
         first.Ask("kv.quorum 4 1").ShouldStartWith("-ERR");
         first.Ask("fcall f 0").ShouldContain("has no functions");
         first.Ask("set brief 1 px 1").ShouldBe("+OK");

@@ -46,12 +46,13 @@ public sealed class ProportionalCostTests(ITestOutputHelper output)
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public void A_removal_of_scattered_members_has_a_limit_unless_it_takes_all()
+    public void A_removal_of_scattered_members_has_a_limit_unless_few_stay()
     {
-        PagedKey key = new PagedKey(PageShape.Default).Fill("zadd", "# m#", 100_002);
+        PagedKey key = new PagedKey(PageShape.Default).Fill("zadd", "# m#", 200_002);
 
-        key.Send("zremrangebyrank k 1 -1").Single().ShouldStartWith("-ERR this command may remove 100000 members");
-        key.Send("zremrangebyrank k 0 -1").ShouldBe(["100002"]);
+        key.Send("zremrangebyrank k 0 100000").Single().ShouldStartWith("-ERR this command may remove 100000 members");
+        key.Send("zremrangebyrank k 1 -2").ShouldBe(["200000"]);
+        key.Send("zrange k 0 -1 withscores").ShouldBe(["m0", "0", "m200001", "200001"]);
     }
 
     [Fact]

@@ -147,7 +147,7 @@ public abstract class BucketContract(IAkkaKvClient client)
     public async Task A_failed_batch_names_exactly_the_keys_that_were_not_written()
     {
         IBucket<byte[]> bucket = client.Bucket<byte[]>(_name);
-        var values = Enumerable.Range(0, 130).ToDictionary(number => $"{number}", number => new byte[number == 5 ? (1 << 20) + 1 : 1]);
+        var values = Enumerable.Range(0, 130).ToDictionary(number => $"{number}", number => new byte[number == 5 ? (16 << 20) + 1 : 1]);
         var failed = await Assert.ThrowsAsync<AkkaKvBatchException>(async () => await bucket.PutManyAsync(values));
         failed.Errors.Keys.ShouldBe(["5", "128", "129"]);
         failed.Errors["5"].Code.ShouldBe(KvErrorCode.ValueTooLarge);

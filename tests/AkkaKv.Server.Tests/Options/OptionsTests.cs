@@ -30,7 +30,7 @@ public sealed partial class OptionsTests : IDisposable
         options.Node.DataDirectory.ShouldBe(Path.GetFullPath("data"));
         options.Store.Kind.ShouldBe(StoreKind.Log);
         options.Store.Durability.ShouldBe(StoreDurability.Always);
-        options.Limits.ValueBytesMax.ShouldBe(1 << 20);
+        options.Limits.ValueBytesMax.ShouldBe(16 << 20);
         options.Limits.SiblingsMax.ShouldBe(100);
         options.LogLevel.ShouldBe(LogLevel.Information);
     }

@@ -22,7 +22,7 @@ public sealed class ServedNode : IAsyncLifetime
             ["Cluster:N"] = "1", ["Cluster:R"] = "1", ["Cluster:W"] = "1", ["Cluster:Partitions"] = "16",
             ["Cluster:Members:0:Name"] = "solo", ["Cluster:Members:0:Endpoint"] = "127.0.0.1:4053",
             ["Node:Name"] = "solo", ["Node:DataDirectory"] = _data.FullName, ["Node:Loops"] = "1",
-            ["Limits:RequestTimeoutMillis"] = "50000",
+            ["Limits:RequestTimeoutMillis"] = "50000", ["Limits:ValueBytesMax"] = "1048576",
         }).Settings;
         settings = settings with { Node = settings.Node with { PeerListen = new IPEndPoint(IPAddress.Loopback, 0) } };
         Node = await NodeOpening.OpenAsync(

@@ -1,0 +1,108 @@
+using AkkaKv.Cluster.Tests.Processes;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Cluster.Tests.Redis;
+
+/// <summary>Ordinary sizes work, and a limit that Redis does not have never leaves half a transaction.</summary>
+public sealed class SizeTests(ITestOutputHelper output, DefaultSizeCluster nodes) : IClassFixture<DefaultSizeCluster>
+{
+    [Theory]
+    [InlineData(0)]
+    [InlineData(16)]
+    public Task A_refusal_that_Redis_would_not_make_aborts_the_transaction_or_the_script(int database) => RunAsync(database, client =>
+    {
+        string[] refused =
+        [
+            "setrange text 400000000 x", "srandmember jobs -1000000000", $"xgroup create s {new string('g', 9000)} 0 mkstream",
+            $"sscan jobs 0 match {new string('p', 50_000)}", $"publish {new string('c', 50_000)} m", "geoadd places 1 1 a",
+        ];
+        client.Ask("sadd jobs a b").ShouldBe(":2");
+        foreach (string command in refused)
+        {
+            client.Pipeline("multi", "srem jobs a", command, "del jobs", "exec")[^1].ShouldStartWith("-E");
+            client.Ask($"eval \"redis.call('spop','jobs') redis.pcall(unpack(ARGV)) return 1\" 1 jobs {command}").ShouldStartWith("-ERR");
+            client.Ask($"eval \"redis.call('spop','jobs') pcall(redis.call,unpack(ARGV)) return 1\" 0 {command}").ShouldStartWith("-ERR");
+            client.Ask("scard jobs").ShouldBe(":2", command[..8]);
+        }
+
+        client.Ask("eval \"redis.call('spop','jobs') redis.pcall('zadd','z',1,string.rep('j',5000000))\" 2 jobs z").ShouldStartWith("-ERR");
+        client.Pipeline("multi", "incr jobs", "srem jobs a b", "exec")[^1].ShouldMatch(@"^\*2 -WRONGTYPE .* :2$");
+    });
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(16)]
+    public Task A_backlog_is_read_and_renamed_in_a_transaction(int database) => RunAsync(database, client =>
+    {
+        string[] jobs = [.. Enumerable.Range(0, 3200).Select(number => $"{number}".PadLeft(1000, 'j'))];
+        client.Pipeline([.. jobs.Chunk(50).Select(some => $"rpush l {string.Join(' ', some)}"), "set live v"])[^2].ShouldBe(":3200");
+
+        client.Pipeline("multi", "del live", "rename l live", "exec")[^1].ShouldBe("*2 :1 +OK");
+
+        RequireEqual(client.Pipeline("multi", "lrange live 0 -1", "del live", "exec")[^1], $"*2 *3200 ${string.Join(" $", jobs)} :1");
+    });
+
+    [Theory]
+    [InlineData(0, 'j')]
+    [InlineData(0, '\xff')]
+    [InlineData(16, '\xff')]
+    public Task Members_and_fields_have_a_mebibyte_of_any_bytes(int database, char letter) => RunAsync(database, client =>
+    {
+        foreach (string job in new[] { 3055, 4082, 100_000, 1 << 20 }.Select(bytes => new string(letter, bytes)))
+        {
+            client.Pipeline(Resp("rpush", "q", job), Resp("sadd", "s", job), Resp("hset", "h", job, job)).ShouldBe([":1", ":1", ":1"]);
+            client.Ask("eval \"return redis.call('zadd',KEYS[2],1,redis.call('lpop',KEYS[1]))\" 2 q z").ShouldBe(":1");
+            RequireEqual(client.Ask("zrangebyscore z 0 1"), $"*1 ${job}");
+            RequireEqual(client.Ask("hgetall h"), $"*2 ${job} ${job}");
+            RequireEqual(client.Ask("spop s"), $"${job}");
+            client.Pipeline(Resp("zrem", "z", job), Resp("hdel", "h", job)).ShouldBe([":1", ":1"]);
+        }
+
+        client.Ask(Resp("sadd", "s", new string(letter, (1 << 20) + 1))).ShouldContain("at most 1048576 bytes");
+    });
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(16)]
+    public Task A_string_has_16_MiB_and_a_larger_one_keeps_its_connection(int database) => RunAsync(database, client =>
+    {
+        string value = new('v', 16 << 20);
+        client.Ask(Resp("set", "k", value)).ShouldBe("+OK");
+        client.Ask("append k v").ShouldContain("Limits:ValueBytesMax");
+        string[] replies = client.Pipeline("multi", "del k", Resp("set", "k", value + value, "nx"), "exec");
+        (replies[2].Contains("Limits:ValueBytesMax", StringComparison.Ordinal), replies[3][..10]).ShouldBe((true, "-EXECABORT"));
+        RequireEqual(client.Ask("get k"), $"${value}");
+        client.Pipeline("setbit bits 100000000 1", "getbit bits 100000000").ShouldBe([":0", ":1"]);
+    });
+
+    [Fact]
+    public Task A_late_cleaning_removes_110000_of_120000_members() => RunAsync(0, client =>
+    {
+        foreach (int[] scores in Enumerable.Range(0, 120_000).Chunk(2000))
+            client.Ask($"zadd z {string.Join(' ', scores.Select(score => $"{score} m{score}"))}").ShouldBe(":2000");
+
+        client.Pipeline("zremrangebyscore z 0 (110000", "zrange z 0 0", "zcard z").ShouldBe([":110000", "*1 $m110000", ":10000"]);
+    });
+
+    private static string Resp(params string[] parts) => $"*{parts.Length}{string.Concat(parts.Select(part => $"\r\n${part.Length}\r\n{part}"))}";
+
+    private static void RequireEqual(string reply, string expected) => (reply == expected).ShouldBeTrue(reply[..Math.Min(300, reply.Length)]);
+
+    private Task RunAsync(int database, Action<RawClient> test) => nodes.Cluster.RunAsync(output, cluster =>
+    {
+        using var client = new RawClient(cluster.Nodes[1].ClientPort());
+        client.Pipeline($"select {database}", "del l live q s h z k bits jobs").ShouldAllBe(reply => reply[0] != '-');
+        test(client);
+        return Task.CompletedTask;
+    });
+}
+
+/// <summary>Three nodes with the default size of segments, and so with the default limit of values.</summary>
+public sealed class DefaultSizeCluster : IAsyncLifetime
+{
+    internal ProcessCluster Cluster { get; private set; } = null!;
+
+    public async Task InitializeAsync() => Cluster = await ProcessCluster.StartAsync(RedisCluster.Shape with { Settings = [] });
+
+    public async Task DisposeAsync() => await Cluster.DisposeAsync();
+}

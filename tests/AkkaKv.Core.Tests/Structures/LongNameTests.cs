@@ -1,0 +1,75 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
+using AkkaKv.Core.Tests.Harness;
+using AkkaKv.Core.Tests.Ordering;
+using AkkaKv.Core.Versions;
+
+namespace AkkaKv.Core.Tests.Structures;
+
+public sealed class LongNameTests
+{
+    private static readonly int[] Lengths = [5, 511, 4081, 4096, 4097, 8240, 8300, 16_383, 16_384, 20_000];
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Members_of_all_lengths_keep_their_order_and_count_when_only_their_ends_differ(int seed)
+    {
+        (var random, var key, var model) = (new Random(seed), new PagedKey(CountedPages.Tiny), new SortedSet<string>(StringComparer.Ordinal));
+        for (int step = 0; step < 120; step++)
+        {
+            string name = $"{random.Next(4)}".PadLeft(Lengths[random.Next(Lengths.Length)], 'm');
+            bool adds = random.Next(3) > 0, changes = adds ? model.Add(name) : model.Remove(name);
+            key.Send(adds ? $"zadd k 0 {name}" : $"zrem k {name}").ShouldBe([changes ? "1" : "0"]);
+            key.Pages.Unload(key.Set.Entries);
+            key.Send("zcard k", "zrange k 0 -1").SequenceEqual([$"{model.Count}", .. model]).ShouldBeTrue($"step {step}");
+        }
+    }
+
+    [Fact]
+    public void Long_members_need_level_3_and_survive_a_restart_and_a_catch_up_in_pages_of_their_own_size()
+    {
+        TestWorld world = OrderWorld.Of(3);
+        NodeId[] owners = world.CandidatesOf(OrderWorld.Key);
+        string[] jobs = [.. Enumerable.Range(10, 24).Select(number => $"{number}".PadLeft(100_000, 'j'))];
+        world.Run(owners[0], $"zadd k 1 {jobs[0][..5000]}").ShouldBe("NotAttempted");
+        world.Adopt(world.Topology with { Epoch = 3, Formats = FormatLevel.ParallelCommits });
+        world.Split(owners[2]);
+        Array.ForEach(jobs, job => world.Run(owners[0], $"zadd k 1 {job}").ShouldBe("1"));
+        world.Advance(TimeSpan.FromSeconds(5));
+        world.Restart(owners[1]);
+        world.Adopt(world.Topology with { Epoch = 3, Formats = FormatLevel.ParallelCommits }, owners[1]);
+
+        world.Split(owners[0]);
+        world.Connect(owners[1], owners[2]);
+        world.Advance(TimeSpan.FromSeconds(5));
+
+        TestStore store = world.Stores[owners[1]];
+        store.KeysIn(StoreSpace.Pages).Max(page => store.Object(page, StoreSpace.Pages).Length).ShouldBeInRange(100_000, 210_000);
+        Array.ForEach(jobs, job => world.Run(owners[2], "zpopmin k").Replace(job, "job", StringComparison.Ordinal).ShouldBe("job 1"));
+    }
+
+    [Fact]
+    public void The_raised_limit_of_a_write_is_for_large_members_and_not_for_more()
+    {
+        var world = new TestWorld(replica: new() { RaisedValueBytesMax = 16 << 20 }, votes: true);
+        world.Adopt(world.Topology with { Epoch = 2, Formats = FormatLevel.ParallelCommits });
+        world.Advance(TimeSpan.FromSeconds(1));
+
+        (Add(70_000, bytes: 60), Add(7, bytes: 600_000)).ShouldBe(("NotAttempted", "7"));
+
+        string Add(int count, int bytes) =>
+            world.Run(world.Nodes[0], $"sadd k {string.Join(' ', Enumerable.Range(0, count).Select(number => $"{number}".PadLeft(bytes, 'm')))}");
+    }
+
+    [Fact]
+    public void The_stored_reference_to_a_long_name_has_its_start_and_its_hash()
+    {
+        var entry = new VersionedValue(new Dot(1, 1), new ValueContent(default, null, 7)) { Path = EntryPath.Join([1, (byte)Part.Set], new byte[20_000]) };
+
+        ReadOnlyMemory<byte> page = PageCodec.Encode([new EntryNode([entry])]);
+
+        (page.Length, StableHash.Of(page.Span)).ShouldBe((623, 18273081585179392549));
+        PageCodec.Encode(PageCodec.DecodeChildren(page, new CountedPages(PageShape.Default))!).ToArray().ShouldBe(page.ToArray());
+    }
+}
