@@ -19,7 +19,7 @@ internal sealed class ClientLogin(IAccessControl? access, RequestSource source)
     private Accepted? _ofCertificate;
     private string _certificateFault = "";
 
-    public RequestSource Source => source;
+    public RequestSource Source { get; private set; } = source;
 
     public bool IsRequired => access is not null;
 
@@ -44,7 +44,7 @@ internal sealed class ClientLogin(IAccessControl? access, RequestSource source)
     /// <exception cref="RedisException">The node cannot check it now.</exception>
     public void Present(X509Certificate2 certificate)
     {
-        KvResult<ILogin> result = access!.Login(certificate, source);
+        KvResult<ILogin> result = access!.Login(certificate, Source);
         if (TryAccept(result))
             _ofCertificate = _present;
         else
@@ -55,7 +55,7 @@ internal sealed class ClientLogin(IAccessControl? access, RequestSource source)
     /// <exception cref="RedisException">The node cannot check them now.</exception>
     public async ValueTask<bool> TryLoginAsync(byte[]? user, byte[] secret, CancellationToken cancellationToken)
     {
-        return TryAccept(await access!.LoginAsync(user is null ? null : TextOf(user), TextOf(secret), source, cancellationToken));
+        return TryAccept(await access!.LoginAsync(user is null ? null : TextOf(user), TextOf(secret), Source, cancellationToken));
 
         // No name and no secret is empty, so this fails like any other wrong one.
         static string TextOf(byte[] bytes) => bytes.Length <= BeforeLogin.BytesMax && StrictText.TryDecode(bytes, out var text) ? text : "";
@@ -63,7 +63,7 @@ internal sealed class ClientLogin(IAccessControl? access, RequestSource source)
 
     /// <summary>Takes the user of another node's client. That node has checked the login.</summary>
     public void ActFor(Principal user, IPAddress? address) =>
-        (_present, source) = (new Accepted(new CheckedLogin(user), user.Name) { Reviewed = user }, source with { Address = address });
+        (_present, Source) = (new Accepted(new CheckedLogin(user), user.Name) { Reviewed = user }, Source with { Address = address });
 
     /// <summary>Returns to the user of the certificate, or to none.</summary>
     public void Reset() => (_present, _latest) = (_ofCertificate, _ofCertificate ?? _latest);
@@ -87,9 +87,9 @@ internal sealed class ClientLogin(IAccessControl? access, RequestSource source)
 
     /// <summary>The texts must not contain a client's arguments: any of them may be a value or a secret.</summary>
     public void AuditRefusal(string action, string reason) =>
-        access?.Audit(new(source, _present?.User, action, reason) { IsRefusal = true });
+        access?.Audit(new(Source, _present?.User, action, reason) { IsRefusal = true });
 
-    public void AuditChange(string action, string change) => access?.Audit(new(source, _present?.User, action, change));
+    public void AuditChange(string action, string change) => access?.Audit(new(Source, _present?.User, action, change));
 
     private static bool ReadsAllOf(Principal now, Principal before) =>
         before.Grants.All(grant => now.Has(grant.Permissions & Permissions.Read, grant.Bucket, StrictText.Encode(grant.Prefix)));

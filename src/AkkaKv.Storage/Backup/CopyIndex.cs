@@ -10,7 +10,8 @@ namespace AkkaKv.Storage.Backup;
 internal readonly record struct KeyPrint(ulong Hash, int Check)
 {
     public static KeyPrint Of(ReadOnlySpan<byte> key) => new(
-        StableHash.Of(key, seed: 1), string.GetHashCode(MemoryMarshal.Cast<byte, char>(key)) ^ key[^1] ^ (key.Length << 8));
+        StableHash.Of(key, seed: 1),
+        string.GetHashCode(MemoryMarshal.Cast<byte, char>(key), StringComparison.Ordinal) ^ key[^1] ^ (key.Length << 8));
 
     public static int Compare(KeyPrint left, KeyPrint right) =>
         left.Hash != right.Hash ? left.Hash.CompareTo(right.Hash) : left.Check.CompareTo(right.Check);
