@@ -94,7 +94,7 @@ public sealed partial class DocumentTests
     }
 
     [Theory]
-    [InlineData(@"You need Linux")]
+    [InlineData(@"You need the SDK")]
     [InlineData(@"first build takes")]
     [InlineData(@"tests take")]
     public void The_readme_says_what_a_newcomer_needs_and_waits_for(string statement) => TextOf("README.md").ShouldMatch(statement);

@@ -28,6 +28,9 @@ internal sealed class LoopPartitions(int partitions, int loop, int loops)
     /// <returns>Nulls for a key of another loop.</returns>
     public (Sequencer? Sequencer, OrderAcceptor? Acceptor) Of(StoreKey key) => _parts[PartitionOf(key)];
 
+    /// <summary>True when this loop is the primary of the key in that term.</summary>
+    public bool Leads(StoreKey key, ulong term) => Of(key).Sequencer?.Leads(term) is true;
+
     public bool IsReserved(StoreKey key) => Reserved.Count > 0 && Reserved.ContainsKey(key);
 
     /// <summary>Stages the accepts of another node. The unusual ones go to their replicas alone.</summary>

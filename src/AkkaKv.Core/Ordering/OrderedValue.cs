@@ -92,11 +92,7 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
     // Writes without an order may have arrived since the prepare. They are concurrent: a pop must not take one of their elements.
     public override HeldValue Replay(IActorContext context, Intent intent)
     {
-        var input = new ByteReader(intent.Basis);
-        VersionVector known = SiblingSetCodec.TryReadVector(ref input, out VersionVector unordered)
-            ? unordered.With(new Dot(OrderBallot.Writer, Set.Ballot))
-            : Set.Seen;
-        SiblingSet prepared = known.Covers(Set.Seen) ? Set : Within(known);
+        SiblingSet prepared = Layers.AtBasis(Set, intent.Basis);
         var after = (OrderedValue)(this with { Set = prepared, NowMillis = intent.NowMillis })
             .Run(context, intent.Commands, [], isReplay: true).Value;
         return prepared == Set ? after : after with { Set = Layers.WithUnorderedOf(after.Set, Set) };
@@ -123,15 +119,6 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
     {
         var tombstone = new ValueContent(default, null, NowMillis, IsTombstone: true) { Yields = true };
         return this with { Set = Layers.WrittenBack(Set, ballot, tombstone).WithIntent(intent) };
-    }
-
-    private SiblingSet Within(VersionVector known)
-    {
-        EntryTree entries = Set.StoredEntries;
-        return new SiblingSet(
-            known,
-            Array.FindAll(Set.StoredPlain, value => known.Covers(value.Dot)),
-            entries.Splice(entries.Select([entries.All], new DotFilter(known, IsCovered: false)), []));
     }
 
     // A refusal aborts the transaction. A replay follows the commit, so it continues.

@@ -19,7 +19,7 @@ internal sealed class ProgramExecutor(LoopPartitions partitions, int runningMax)
     public void OnRequest(IActorContext context, ProgramRequest request)
     {
         // The term also proves that the request's time is one of this process.
-        if (partitions.Of(request.Key).Sequencer?.Leads(request.Term) is not true)
+        if (!partitions.Leads(request.Key, request.Term))
             Respond(context, request.ReplyTo, request.Ticket, ProgramState.Misrouted);
         else if (!_hasHost || _running.Count >= runningMax)
             Respond(context, request.ReplyTo, request.Ticket, ProgramState.Declined);
