@@ -54,7 +54,7 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
             case ExchangeSilence silence: With(context, silence.Exchange, exchange => exchange.LookForSilence(context)); break;
             case ExchangeTick: OnTick(context); break;
             case RingChanged changed: OnRing(context, changed.Ring); OnRefill(context, changed); break;
-            case DirectoryChecked or CompareResponse or RefillRequest or RefillStatusRequest: OnRefill(context, message); break;
+            case DirectoryChecked or CompareResponse or RefillStatusRequest: OnRefill(context, message); break;
             case FactReadResponse or FactWriteResponse or RefillWriteDue: OnRefill(context, message); break;
             case ReachabilityChanged changed: OnReachability(context, changed.Snapshot); break;
             case ForegroundLatency latency: _pace.Observe(latency); break;
@@ -89,7 +89,7 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
     {
         CompareRun? before = Refill?.Run;
         Refill?.Receive(context, message);
-        if (Refill?.Run == before && message is not RefillRequest)
+        if (Refill?.Run == before)
             return;
         EndAll(context, exchange => exchange.State.IsGone, ComparisonReasons.Replaced());
         TickIn(context, _pace.Pause);

@@ -44,8 +44,6 @@ internal sealed class CompareRun
         for (int left = _waiting.Count; left > 0; left--)
         {
             PairState state = _waiting.Dequeue();
-            if (state.IsGone)
-                continue;
             if (state.NotBefore <= now && reachable(state.Pair.Peer))
                 return state;
             _waiting.Enqueue(state);
@@ -54,25 +52,8 @@ internal sealed class CompareRun
         return null;
     }
 
-    public IEnumerable<PairState> StatesOf(int partition) => _states.Where(state => state.Pair.Partition == partition);
-
-    /// <summary>Compares a partition from now on, with these pairs. Its earlier exchanges do not count.</summary>
-    public void Restart(int partition, IEnumerable<ExchangePair> pairs)
-    {
-        foreach (PairState state in StatesOf(partition))
-            (state.IsGone, Left) = (true, Left - (state.FinishedAt is null ? 1 : 0));
-        _states.RemoveAll(static state => state.IsGone);
-        foreach (ExchangePair pair in pairs)
-        {
-            _states.Add(new PairState(pair) { Run = this });
-            _waiting.Enqueue(_states[^1]);
-            Left++;
-        }
-    }
-
     public void Finish(IActorContext context, PairState state, int damaged)
     {
-        state.FinishedAt = context.Now;
         Left--;
         DamagedKeys += damaged;
         Report(context, [state.Pair], Reason.None);

@@ -156,7 +156,6 @@ internal sealed class ExchangeMoves(
         _underWay--;
         _bytesUnderWay -= move.Bytes;
         Damaged += move.IsDamaged ? 1 : 0;
-        state.HasMetDamage |= move.IsUnreadable;
         Failed += move.HasFailed ? 1 : 0;
         Fill(context);
     }

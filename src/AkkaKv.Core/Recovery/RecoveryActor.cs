@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Registers;
@@ -23,11 +22,8 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
     private readonly DurableFact _fact = new(FactName);
     private readonly Queue<int> _waiting = new();
     private readonly List<int> _postponed = [];
-
-    // Partitions that vote, but may lack ordered writes, which the refill brings. It must begin after the scans for registers:
-    // 1. This node votes for an accept that the primary has not synced yet, and loses its disk.
-    // 2. If the accept is still not durable at the scan, the primary asks for all votes again.
-    // 3. Otherwise each later comparison finds it.
+    
+    // Partitions that vote, but may lack ordered writes. Those take much longer to copy than the registers, so they come second.
     private readonly HashSet<int> _refilling = [];
     private RingSnapshot? _ring;
     private ReachabilitySnapshot? _reachability;
@@ -49,8 +45,7 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
             case FactReadResponse done: OnRead(context, done); break;
             case RingChanged changed: _ring = changed.Ring; Requeue(); break;
             case ReachabilityChanged changed: _reachability = changed.Snapshot; Requeue(); break;
-            case RecoveryEnded ended: _running--; OnEnded(context, ended.Partition, ended.IsComplete, ended.HasTerm); break;
-            case RefillResponse done: OnEnded(context, done.Partition, done.IsComplete, lacksOrderedKeys: false); break;
+            case RecoveryEnded ended: OnEnded(context, ended); break;
             case RecoveryDue: _hasTimer = false; Requeue(); break;
             case FactWriteResponse done: OnWritten(context, done); break;
             case RecoveryStatusRequest status: context.Send(status.ReplyTo, new RecoveryStatusResponse(partitions - _allowed)); break;
@@ -99,29 +94,25 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
                 continue;
             }
 
-            if (_refilling.Contains(partition))
-            {
-                context.Send(context.Self with { Role = ActorRole.AntiEntropy }, new RefillRequest(partition, context.Self));
-                continue;
-            }
-
             _running++;
-            context.Spawn(ActorRole.Request, new RecoveryCoordinator(_ring, partition, others, context.Self));
+            bool refills = _refilling.Contains(partition);
+            context.Spawn(ActorRole.Request, new RecoveryCoordinator(_ring, partition, others, refills, context.Self));
         }
 
         if (_allowed == partitions && !_isRecorded && !_fact.IsWriting && !_hasTimer)
             _fact.Write(context, Identity());
     }
 
-    private void OnEnded(IActorContext context, int partition, bool isComplete, bool lacksOrderedKeys)
+    private void OnEnded(IActorContext context, RecoveryEnded ended)
     {
-        if (isComplete)
+        _running--;
+        if (ended.IsComplete)
         {
-            Allow(context, partition, lacksOrderedKeys);
+            Allow(context, ended.Partition, lacksOrderedKeys: ended.HasTerm);
             return;
         }
 
-        _postponed.Add(partition);
+        _postponed.Add(ended.Partition);
         RetryLater(context);
     }
 
