@@ -44,6 +44,8 @@ internal static class AccessRules
     public static KvResult<AccessResult> Run(
         IActorContext context, HeldValue value, IReadOnlyList<CommandOperation> commands, long bytesMax)
     {
+        if (commands.Count == 0 && value is { WriteVersion: 0, Key.Generation: 0 })
+            return Unchanged(value);
         var results = new List<CommandResult>(commands.Count);
         try
         {

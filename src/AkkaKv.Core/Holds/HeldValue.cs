@@ -58,6 +58,13 @@ internal abstract record HeldValue
     /// <param name="results">Gets one for each command.</param>
     public abstract KvResult<HeldValue> Run(IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results);
 
+    /// <summary>Decodes an ordinary key for commands that arrive one at a time.</summary>
+    public virtual CommandRun BeginCommands(IActorContext context, CommandOperation first) =>
+        throw new InvariantException("the commands of a register arrive in steps");
+
+    /// <summary>The value after such commands; null when their write is refused.</summary>
+    public virtual HeldValue? TryWrite(IActorContext context, CommandRun run) => null;
+
     public abstract HeldValue WithIntent(IActorContext context, ReadOnlyMemory<byte> intent);
 
     /// <summary>The value after commands that have run before. They may have committed, so their work has no limit.</summary>

@@ -23,6 +23,10 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
     /// <summary>True while a transaction has the key, or is about to get it. Its commit may have begun at its other keys.</summary>
     public bool IsHeld(StoreKey key) => _gates.Count > 0 && _gates.TryGetValue(key, out KeyGate? gate) && gate.IsHeld;
 
+    /// <returns>Null unless the transaction holds the key, and may still run commands.</returns>
+    public KeyDraft? DraftOf(IActorContext context, StoreKey key, TransactionId id) =>
+        _gates.TryGetValue(key, out KeyGate? gate) && gate.Renew(context, id) is { Stage: HoldStage.Open } hold ? hold.Draft : null;
+
     /// <summary>Takes a step of a transaction, or a request for a key that the table <see cref="Has"/>.</summary>
     public void Add(IActorContext context, KeyRequest request)
     {

@@ -50,6 +50,9 @@ internal abstract class KeyRequest
     /// <summary>The third node on the way to its sender.</summary>
     public virtual NodeId? Via => null;
 
+    /// <summary>The value for <see cref="AccessMode.OwnCopy"/>, if that takes no wait; else null.</summary>
+    public virtual HeldValue? PeekOwnCopy(IActorContext context) => null;
+
     /// <summary>Lets it run.</summary>
     public abstract void Submit(IActorContext context);
 
@@ -65,6 +68,6 @@ internal abstract class KeyRequest
 
     public void Fail(IActorContext context, KvError error) => Answer(context, (KvResult<OperationResult>)error);
 
-    public void Reply(IActorContext context, KvResult<TransactionReply> reply) =>
+    public virtual void Reply(IActorContext context, KvResult<TransactionReply> reply) =>
         Answer(context, reply.Error ?? (KvResult<OperationResult>)new OperationResult(TransactionCodec.Encode(reply.Value)));
 }

@@ -25,6 +25,9 @@ internal sealed class KeyDraft
     private HeldValue? _result;
     private long _changeBytes;
 
+    // They follow the value. Their changes are the last ones in the list.
+    private UnwrittenCommands? _unwritten;
+
     public KeyDraft(IActorContext context, HeldValue stored)
         : this(stored.BeginDraft(context, stored.NowMillis), new StrongBox<ulong?>(stored.Version))
     {
@@ -50,6 +53,8 @@ internal sealed class KeyDraft
     public KvResult<TransactionReply> Run(IActorContext context, IReadOnlyList<CommandOperation> commands, long bytesMax)
     {
         Invariant.Require(_result is null, "a draft with a result takes no commands", _start.Key);
+        if (WriteUnwritten(context) is { } refusal)
+            return refusal;
         var seeded = new CommandOperation[commands.Count];
         for (int at = 0; at < seeded.Length; at++)
             seeded[at] = commands[at] with { Seed = context.Random.NextUInt64() | 1 };
@@ -67,9 +72,27 @@ internal sealed class KeyDraft
         return _changeBytes > bytesMax ? TransactionErrors.TooLarge(bytesMax) : done.Reply;
     }
 
+    /// <summary>Runs one command on an ordinary key. A later step changes the object, for all such commands together.</summary>
+    /// <returns>A refusal, which must abort the transaction.</returns>
+    public KvError? Run(IActorContext context, CommandOperation command, long bytesMax, out CommandResult result)
+    {
+        Invariant.Require(_result is null, "a draft with a result takes no commands", _start.Key);
+        (result, command) = (default, command.IsRead ? command : command with { Seed = context.Random.NextUInt64() | 1 });
+        KvError? refusal = _unwritten is { IsFull: true } ? WriteUnwritten(context) : null;
+        refusal ??= (_unwritten ??= new UnwrittenCommands(_value)).Run(context, command, out result);
+        if (result.Change is not null)
+        {
+            _changes.Add(command);
+            _changeBytes += command.Bytes;
+        }
+
+        return refusal ?? (Math.Max(_changeBytes, result.Reply.Length) > bytesMax ? TransactionErrors.TooLarge(bytesMax) : null);
+    }
+
     /// <summary>The value to store for a confirmation, a commit or a prepare. Each needs the version that was read.</summary>
     public KvResult<HeldValue> Finish(IActorContext context, HeldValue stored, TransactionOperation step)
     {
+        Invariant.Require(_unwritten is null, "the step that finishes a draft writes its commands first", _start.Key);
         if (!stored.Intent.IsEmpty || stored.Version != _startVersion.Value)
             return TransactionErrors.Conflict;
         if (step.Verb is not (TransactionVerb.Prepare or TransactionVerb.Commit))
@@ -95,6 +118,21 @@ internal sealed class KeyDraft
 
         // After a write without an order, the result is not the value that the successor has seen.
         return !ReferenceEquals(settled, stored) && stored.Version == _startVersion.Value ? Publish(settled) : settled;
+    }
+
+    private KvError? WriteUnwritten(IActorContext context)
+    {
+        (UnwrittenCommands? unwritten, _unwritten) = (_unwritten, null);
+        if ((unwritten is null ? _value : unwritten.TryWrite(context)) is { } written)
+        {
+            _value = written;
+            return null;
+        }
+
+        // Each alone may pass the limits of a write.
+        KvResult<AccessResult> again = AccessRules.Run(context, _value, _changes[^unwritten!.Changes..], long.MaxValue);
+        _value = again.ValueOrDefault?.Value ?? _value;
+        return again.Error ?? AccessRules.RefusalOf(again.Value.Reply);
     }
 
     private KvError? RefusalOf(IActorContext context, HeldValue stored, Intent intent)

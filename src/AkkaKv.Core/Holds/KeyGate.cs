@@ -38,8 +38,7 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
     public void Add(IActorContext context, KeyRequest request)
     {
         _latest = request;
-        KeyHold? own = request.Step is not { Id: var id } ? null : _hold?.Id == id ? _hold : _successor?.Id == id ? _successor : null;
-        own?.Renew(context.Now);
+        KeyHold? own = request.Step is { Id: var id } ? Renew(context, id) : null;
         switch (request.Step?.Verb)
         {
             case null when !request.KeepsOrder: request.Submit(context); break;
@@ -64,6 +63,14 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
             case var _ when own == _successor: _postponed = request; break;
             default: Finish(context, request, own); break;
         }
+    }
+
+    /// <returns>The hold of the transaction; null for none.</returns>
+    public KeyHold? Renew(IActorContext context, TransactionId id)
+    {
+        KeyHold? own = _hold?.Id == id ? _hold : _successor?.Id == id ? _successor : null;
+        own?.Renew(context.Now);
+        return own;
     }
 
     public void TakeBack(IActorContext context, KeyRequest request)
@@ -151,7 +158,11 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
     {
         if (request.Step is { Verb: TransactionVerb.Hold, Id: var id })
         {
-            Read(context, request, _hold = new KeyHold(id, request.Via, context.Now));
+            _hold = new KeyHold(id, request.Via, context.Now);
+            if (!request.Step.ReadsMajority && request.PeekOwnCopy(context) is { Intent.IsEmpty: true } value)
+                Open(context, request, _hold, new KeyDraft(context, value));
+            else
+                Read(context, request, _hold);
             return;
         }
 

@@ -9,7 +9,12 @@ public static class TransactionCodec
 {
     private static readonly KeyEventKind?[] Changes = [null, KeyEventKind.Put, KeyEventKind.Update, KeyEventKind.Delete];
 
-    public static ReadOnlyMemory<byte> Encode(TransactionReply reply)
+    // Most steps of a commit have this reply.
+    private static readonly ReadOnlyMemory<byte> EmptyReply = BytesOf(TransactionReply.Empty);
+
+    public static ReadOnlyMemory<byte> Encode(TransactionReply reply) => reply == TransactionReply.Empty ? EmptyReply : BytesOf(reply);
+
+    private static ReadOnlyMemory<byte> BytesOf(TransactionReply reply)
     {
         var output = new ByteWriter(16 + (6 * reply.Results.Count) + (int)reply.Bytes);
         output.VarInt((ulong)reply.Results.Count);
@@ -33,6 +38,8 @@ public static class TransactionCodec
     /// <returns>Null when the bytes are no reply.</returns>
     public static TransactionReply? DecodeReply(ReadOnlyMemory<byte> bytes)
     {
+        if (bytes.Span.SequenceEqual(EmptyReply.Span))
+            return TransactionReply.Empty;
         var input = new ByteReader(bytes);
         var results = new CommandResult[input.Count(input.Left / 2)];
         for (int index = 0; index < results.Length; index++)

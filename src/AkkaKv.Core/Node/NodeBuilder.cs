@@ -165,7 +165,7 @@ public static class NodeBuilder
         .. byLoop.Select((loop, number) => new ActorPlan(ActorRole.Runs, (ulong)number, () => new RunActor(options.Gateway, loop))),
         .. byLoop.Select(static (loop, number) => new ActorPlan(ActorRole.Batches, (ulong)number, () => new BatchActor(loop))),
         .. byLoop.Select((loop, number) => new ActorPlan(
-            ActorRole.Transactions, (ulong)number, () => new TransactionActor(options.Gateway, options.Topology.Partitions, loop))),
+            ActorRole.Transactions, (ulong)number, () => new TransactionActor(options.Gateway, loop))),
     ];
 
     private static Refill? RefillOf(NodeOptions options, ClusterConfiguration first)

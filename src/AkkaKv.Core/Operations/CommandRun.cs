@@ -43,6 +43,12 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
 
     public int Count => _replies.Count;
 
+    public ReadOnlyMemory<byte> LastReply => _replies[^1].Reply.Bytes;
+
+    /// <summary>Null when the last command has changed nothing.</summary>
+    public KeyEventKind? LastChange =>
+        _replies[^1].HasChanged ? KindOf(Value is null, Value is { IsStructured: true } ? ContentTypes.Update : null) : null;
+
     public long WorkBytes => _handledBytes + (_state?.Read?.Collection?.ReadBytes ?? 0);
 
     public bool IsChanged => _state is { IsChanged: true };

@@ -6,7 +6,7 @@ using AkkaKv.Core.Operations;
 namespace AkkaKv.Core.Ordering;
 
 /// <summary>An operation on an ordinary key, for the table of holds.</summary>
-internal sealed class HeldOrderRequest(Sequencer sequencer, OrderRequest request) : KeyRequest
+internal class HeldOrderRequest(Sequencer sequencer, OrderRequest request) : KeyRequest
 {
     public override StoreKey Key => request.Key;
 
@@ -17,6 +17,10 @@ internal sealed class HeldOrderRequest(Sequencer sequencer, OrderRequest request
     public override bool Writes => Step?.Writes ?? request.Operation is not CommandOperation { IsRead: true };
 
     public override NodeId? Via => request.Route.Via;
+
+    protected HoldTable Holds => sequencer.Holds;
+
+    public override HeldValue? PeekOwnCopy(IActorContext context) => sequencer.PeekOwnCopy(context, request);
 
     public override void Submit(IActorContext context) => sequencer.Submit(context, request);
 

@@ -57,6 +57,15 @@ internal sealed class OperationBatch
         return this;
     }
 
+    /// <summary>Gives a run the values of a key, and the rules of its primary.</summary>
+    public static CommandRun Restart(CommandRun run, PartitionView view, StoreKey key, OrderedOperation first, SiblingSet set, long now)
+    {
+        run.Restart(
+            first.Overwrites ? null : ClientView.SiblingsOf(set, now, withoutValues: false, forCommands: true, withTags: false), now);
+        (run.MissesOwner, run.DefaultExpiryMillis) = (view.Unreachable != 0, view.Ring.Buckets.DefaultExpiryOf(key, now));
+        return run;
+    }
+
     public void Clear()
     {
         Results.Clear();
@@ -121,15 +130,10 @@ internal sealed class OperationBatch
     private void RunCommands(IActorContext context, List<OrderRequest> requests, int commandsMax)
     {
         OrderRequest first = requests[Results.Count];
-        Sibling[]? found = first.Operation.Overwrites
-            ? null
-            : ClientView.SiblingsOf(Set, _nowMillis, withoutValues: false, forCommands: true, withTags: false);
         CommandRun run = ReplayedBytesMax is { } bytesMax
-            ? new CommandRun(found, _nowMillis, bytesMax, context.Random)
-            : _view.Loop.Commands ??= new(found, _nowMillis, _view.Gateway.Limits.ValueBytesMax, context.Random);
-        run.Restart(found, _nowMillis);
-        (run.ReadBytesMax, run.MissesOwner) = (_readBytesMax, _view.Unreachable != 0);
-        run.DefaultExpiryMillis = _view.Ring.Buckets.DefaultExpiryOf(first.Key, _nowMillis);
+            ? new CommandRun(found: null, _nowMillis, bytesMax, context.Random)
+            : _view.Loop.Commands ??= new(found: null, _nowMillis, _view.Gateway.Limits.ValueBytesMax, context.Random);
+        Restart(run, _view, first.Key, first.Operation, Set, _nowMillis).ReadBytesMax = _readBytesMax;
         do
         {
             run.Run((CommandOperation)requests[Results.Count + run.Count].Operation);
@@ -158,7 +162,8 @@ internal sealed class OperationBatch
         return withoutContext ? OperationResult.Stored : OperationResult.Stored with { Seen = VersionVector.Of(ballot) };
     }
 
-    private KvResult<OperationResult> Write(IActorContext context, List<OrderRequest> requests, CommandRun run)
+    /// <summary>Brings the changes of commands into <see cref="Set"/>.</summary>
+    public KvResult<OperationResult> Write(IActorContext context, List<OrderRequest> requests, CommandRun run)
     {
         if (run.Value is { ContentType: null, IsStructured: false, ExpiresAt: null or <= ValueContent.LastMillis } plain
             && plain.Bytes.Length <= Math.Min(_view.Replica.Pages.Shape.InlineBytesMax, _view.Gateway.Limits.ValueBytesMax)

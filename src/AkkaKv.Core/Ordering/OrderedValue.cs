@@ -86,6 +86,15 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
     public override KvResult<HeldValue> Run(IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results) =>
         Run(context, commands, results, isReplay: false);
 
+    public override CommandRun BeginCommands(IActorContext context, CommandOperation first) => OperationBatch.Restart(
+        new CommandRun(found: null, NowMillis, View.Gateway.Limits.ValueBytesMax, context.Random), View, Key, first, Set, NowMillis);
+
+    public override HeldValue? TryWrite(IActorContext context, CommandRun run)
+    {
+        OperationBatch batch = new OperationBatch().Begin(View, Election, Set, NowMillis);
+        return batch.Write(context, [Origin], run).ValueOrDefault is { } written ? this with { Set = batch.Set, Written = written } : null;
+    }
+
     public override HeldValue WithIntent(IActorContext context, ReadOnlyMemory<byte> intent) =>
         WithIntent(intent, Election.NextBallot(context));
 

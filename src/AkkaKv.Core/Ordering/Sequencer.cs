@@ -21,6 +21,9 @@ internal sealed class Sequencer(PartitionView view, Election election)
     /// <summary>The operations that have no response yet.</summary>
     public int UnderWay { get; private set; }
 
+    /// <inheritdoc cref="Election.Term"/>
+    public ulong Term => election.Term;
+
     public bool IsBusy => _queues.Count > 0;
 
     /// <summary>True when the operation would run before all that arrive later.</summary>
@@ -47,27 +50,40 @@ internal sealed class Sequencer(PartitionView view, Election election)
             Continue(context, queue);
     }
 
+    /// <param name="isReserved">A pipeline has reserved the key. The step then returns by the way that waits for that.</param>
+    public void Add(IActorContext context, OwnStepRequest own, bool isReserved)
+    {
+        var step = new OwnStep(this, own);
+        if (isReserved || !Leads(own.Request.Term) || view.Ring.Buckets.IsRetired(step.Key))
+            step.Answer(context, result: null);
+        else
+            Holds.Add(context, step);
+    }
+
     /// <summary>Lets an operation run that has passed the <see cref="Holds"/>.</summary>
     public void Submit(IActorContext context, OrderRequest request)
     {
-        if (request.Operation is KeyAccess { Mode: AccessMode.OwnCopy } read && TryReadAtOnce(context, request, read))
-            return;
-        if (Enqueue(context, request, hasPassed: true) is { } queue && request.Operation is not KeyAccess { IsFollowed: true })
+        if (request.Operation is KeyAccess { Mode: AccessMode.OwnCopy } read && PeekOwnCopy(context, request) is { } value)
+        {
+            KvResult<AccessResult> done = read.Run(context, value);
+            read.End(context, done.Error ?? (KvResult<OperationResult>)new OperationResult(TransactionCodec.Encode(done.Value.Reply)));
+        }
+        else if (Enqueue(context, request, hasPassed: true) is { } queue && request.Operation is not KeyAccess { IsFollowed: true })
+        {
             Continue(context, queue);
+        }
     }
 
-    // A later step confirms such a read. So a script that takes one key after the other need not wait until each idle term is confirmed.
-    private bool TryReadAtOnce(IActorContext context, OrderRequest request, KeyAccess read)
+    /// <inheritdoc cref="KeyRequest.PeekOwnCopy"/>
+    /// <remarks>A later step confirms it. So a script that takes one key after the other waits for no idle term's confirmation.</remarks>
+    public HeldValue? PeekOwnCopy(IActorContext context, OrderRequest request)
     {
         if (!Leads(request.Term) || view.OwnRank < 0 || context.Now >= request.Deadline || view.Loop.ByKey.ContainsKey(request.Key)
             || view.Acceptor.Peek(context, request.Key, election.Term, view.Ring.Epoch) is not { IsPaged: false } own
             || election.IsBehind(OrderBallot.LatestOf(own.Seen)) || !own.Seen.HasRoomFor(OrderBallot.Writer, VersionVector.WritersMax))
-            return false;
+            return null;
         long now = context.ClusterNow.ToUnixTimeMilliseconds();
-        var value = new OrderedValue(view, election, request, own) { Key = request.Key, NowMillis = now };
-        KvResult<AccessResult> done = read.Run(context, value);
-        read.End(context, done.Error ?? (KvResult<OperationResult>)new OperationResult(TransactionCodec.Encode(done.Value.Reply)));
-        return true;
+        return new OrderedValue(view, election, request, own) { Key = request.Key, NowMillis = now };
     }
 
     private KeyQueue? Enqueue(IActorContext context, OrderRequest request, bool hasPassed = false)

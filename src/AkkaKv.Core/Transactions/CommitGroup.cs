@@ -20,6 +20,7 @@ internal sealed class CommitGroup
     private readonly List<GroupMember> _members;
     private readonly Workspace _workspace;
     private readonly GroupQueues _queues;
+    private readonly OwnDrafts _drafts;
     private readonly TransactionId _id;
     private Stage _stage;
     private TimeSpan _beganAt;
@@ -36,6 +37,7 @@ internal sealed class CommitGroup
         };
         (_members, _workspace, _queues, _id) = (members, workspace, queues, new TransactionId(self, all.Number, all.BeganTicks));
         Coordinator = new TransactionCoordinator(_id, all, calls, records) { Responds = OnResponse, Ended = queues.OnEnded };
+        _drafts = new OwnDrafts(_id, Coordinator, workspace, calls.Own, all.ReplyBytesMax);
     }
 
     private enum Stage
@@ -78,14 +80,21 @@ internal sealed class CommitGroup
         TransactionRequest request = member.Request!;
         switch (request.Action)
         {
-            case TransactionAction.Begin when Turns == 1 && _workspace.WantsCopies: Run(context, []); break;
+            case TransactionAction.Begin when Turns == 1 && _workspace.WantsCopies: TakeDeclared(context); break;
             case TransactionAction.Begin: Lend(context, []); break;
-            case TransactionAction.Run: Run(context, request.Steps); break;
+            case TransactionAction.Run: RunSteps(context, request.Steps); break;
             case TransactionAction.Commit: EndTurn(context, request.Steps); break;
             case TransactionAction.Block: Coordinator.Block(context, request.Steps, request.Waited); break;
             case TransactionAction.Await: Coordinator.Await(context); break;
             default: Execute(context, request.Steps); break;
         }
+    }
+
+    public void OnCall(IActorContext context, GroupMember member, DraftCall call)
+    {
+        Invariant.Require(_stage == Stage.Running, "a member calls only before its commit", _stage);
+        Invariant.Require(member == Current, "a member calls only in its turn", member.Attempt.Number);
+        call.Result = _drafts.TryRun(context, call.Steps, call.DropsReplies);
     }
 
     /// <summary>The changes of a member cannot be undone alone, so the earlier ones run again.</summary>
@@ -112,9 +121,28 @@ internal sealed class CommitGroup
         OnRequest(context, Current);
     }
 
+    private void TakeDeclared(IActorContext context)
+    {
+        if (Current.Attempt is { CallsDrafts: true, Keys: [var only] } && _workspace.KeyCount == 1 && _drafts.TryHold(context, only))
+            Lend(context, []);
+        else
+            Run(context, []);
+    }
+
+    private bool NeedsCopy(EntryKey key) => _stage == Stage.Running && !(Current.Attempt.CallsDrafts && _drafts.IsOwn(key));
+
+    private void RunSteps(IActorContext context, IReadOnlyList<TransactionStep> steps)
+    {
+        // After an error the workspace refuses the round.
+        if (Current.Attempt.CallsDrafts && _drafts.TryRun(context, steps, dropsReplies: false)?.ValueOrDefault is { } replies)
+            Lend(context, replies);
+        else
+            Run(context, steps);
+    }
+
     private void Run(IActorContext context, IReadOnlyList<TransactionStep> steps)
     {
-        List<TransactionStep> round = _workspace.RoundOf(steps, isLast: _stage == Stage.Closing);
+        List<TransactionStep> round = _workspace.RoundOf(steps, NeedsCopy);
         if (_workspace.Refusal is { } refusal)
             Coordinator.Abort(context, refusal);
         else

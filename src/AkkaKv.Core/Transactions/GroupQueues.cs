@@ -46,6 +46,12 @@ internal sealed class GroupQueues(KeyCalls calls, DecisionRecords records)
             member.Group!.OnRequest(context, member);
     }
 
+    public void OnCall(IActorContext context, DraftCall call)
+    {
+        if (_members.GetValueOrDefault(call.Number) is { Failure: null, Group: { } group } member)
+            group.OnCall(context, member, call);
+    }
+
     public void OnAborted(IActorContext context, ulong number)
     {
         if (!_members.TryGetValue(number, out GroupMember? member))

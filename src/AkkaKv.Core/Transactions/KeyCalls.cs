@@ -3,11 +3,16 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Runs;
 
 namespace AkkaKv.Core.Transactions;
+
+/// <summary>A step for an ordinary key or a register.</summary>
+/// <param name="Name">A client's name of the key.</param>
+internal readonly record struct KeyCall(StoreKey Key, EntryKey Name, TransactionOperation Step, RequestOptions Options);
 
 /// <param name="Receipt">That of a write to an ordinary key.</param>
 internal readonly record struct KeyCallEnded(KvResult<TransactionReply> Result, WriteReceipt? Receipt);
@@ -20,15 +25,15 @@ internal delegate void KeyAnswer(IActorContext context, KeyCallEnded call);
 /// <param name="record">Null for an absent one, and after an error.</param>
 internal delegate void RecordAnswer(IActorContext context, DecisionRecord? record, KvError? error);
 
-/// <summary>Sends the operations of transactions through the gateways. Each call ends exactly once, in a later handler.</summary>
-internal sealed class KeyCalls(GatewayOptions gateway, int partitions, RouteTable routes)
+/// <summary>Sends the operations of transactions to their primaries. Each call ends exactly once, in a later handler.</summary>
+internal sealed class KeyCalls(GatewayOptions gateway, LoopPartitions partitions, RouteTable routes)
 {
     // A large transaction must not fill the queues of the primaries.
     private const int WindowMax = 256;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
-    private readonly Dictionary<ulong, (TransactionOperation Step, KeyAnswer Ended)> _open = [];
+    private readonly Dictionary<ulong, (KeyCall Call, KeyAnswer Ended)> _open = [];
     private ulong _lastTicket;
 
     /// <summary>The gateway raises it to a majority. A larger quorum of a bucket must not keep an intent from being settled.</summary>
@@ -38,6 +43,8 @@ internal sealed class KeyCalls(GatewayOptions gateway, int partitions, RouteTabl
 
     /// <summary>Those of this event loop's commands.</summary>
     public RouteTable Routes => routes;
+
+    public OwnPrimaries Own { get; } = new(gateway, partitions, routes);
 
     public FormatLevel Formats => routes.IsKnown ? routes.Ring.Formats : FormatLevel.None;
 
@@ -65,13 +72,13 @@ internal sealed class KeyCalls(GatewayOptions gateway, int partitions, RouteTabl
         }
     }
 
-    public int PartitionOf(StoreKey key) => new Token(key.Hash).PartitionIn(partitions);
+    public int PartitionOf(StoreKey key) => partitions.PartitionOf(key);
 
     public void Send(IActorContext context, StoreKey key, TransactionOperation step, RequestOptions options, KeyAnswer ended) =>
-        Send(context, new(new EntryKey(key.Bucket, key.Name), step, options, context.Self, key) { Ticket = ++_lastTicket }, ended);
+        Send(context, new KeyCall(key, new EntryKey(key.Bucket, key.Name), step, options), ended);
 
     public void Send(IActorContext context, Participant to, TransactionOperation step, RequestOptions options, KeyAnswer ended) =>
-        Send(context, new(to.Name, step, options, context.Self, to.Key) { Ticket = ++_lastTicket }, ended);
+        Send(context, new KeyCall(to.Key, to.Name, step, options), ended);
 
     public void SendToRecord(IActorContext context, TransactionOperation step, RecordAnswer answer) =>
         Send(context, DecisionRecord.KeyOf(step.Decision.Record), step, Majority, (then, call) => answer(
@@ -83,8 +90,23 @@ internal sealed class KeyCalls(GatewayOptions gateway, int partitions, RouteTabl
 
     public void OnResponse(IActorContext context, GatewayOperationResponse done)
     {
-        if (_open.Remove(done.Ticket, out var call))
-            call.Ended(context, new KeyCallEnded(done.Result.Error ?? Decode(call.Step, done.Result.Value.Reply), done.Receipt));
+        if (_open.Remove(done.Ticket, out var open))
+            open.Ended(context, new KeyCallEnded(done.Result.Error ?? Decode(open.Call.Step, done.Result.Value.Reply), done.Receipt));
+    }
+
+    public void OnResponse(IActorContext context, OwnStepResponse done)
+    {
+        if (done.Result is not { } result)
+        {
+            SendToGateway(context, _open[done.Ticket].Call, done.Ticket);
+            return;
+        }
+
+        Invariant.Require(_open.Remove(done.Ticket, out var open), "a step has one response", done.Ticket);
+        WriteReceipt? receipt = result.ValueOrDefault is { Change: not null } written && !open.Call.Options.WithoutContext
+            ? Own.ReceiptOf(open.Call.Key, written)
+            : null;
+        open.Ended(context, new KeyCallEnded(result.Error ?? done.Reply ?? Decode(open.Call.Step, result.Value.Reply), receipt));
     }
 
     private static KvResult<TransactionReply> Decode(TransactionOperation step, ReadOnlyMemory<byte> bytes)
@@ -95,10 +117,17 @@ internal sealed class KeyCalls(GatewayOptions gateway, int partitions, RouteTabl
             : TransactionErrors.Unreadable() with { Outcome = KvOutcome.Indeterminate };
     }
 
-    // No message within an event loop is dropped, so a call to its own gateway needs no timer.
-    private void Send(IActorContext context, GatewayOperationRequest request, KeyAnswer ended)
+    private void Send(IActorContext context, in KeyCall call, KeyAnswer ended)
     {
-        _open.Add(request.Ticket, ((TransactionOperation)request.Operation, ended));
+        _open.Add(++_lastTicket, (call, ended));
+        if (!Own.TrySend(context, call, _lastTicket))
+            SendToGateway(context, call, _lastTicket);
+    }
+
+    // No message within an event loop is dropped, so a call to its own gateway needs no timer.
+    private void SendToGateway(IActorContext context, in KeyCall call, ulong ticket)
+    {
+        var request = new GatewayOperationRequest(call.Name, call.Step, call.Options, context.Self, call.Key) { Ticket = ticket };
         Address own = context.Self with { Role = ActorRole.Gateway };
         if (request.Hashed is not { IsStrong: true } register)
         {

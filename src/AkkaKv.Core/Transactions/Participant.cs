@@ -99,6 +99,13 @@ internal sealed class Participant(StoreKey key, EntryKey name)
         (IsRead, Version, NeedsRead, Generation, Reply) = (true, reply.Version, reply.NeedsRead, reply.Generation, null);
     }
 
+    /// <summary>A command has changed its draft without a step.</summary>
+    public void TakeChange(TransactionStep step, KeyEventKind kind, int request)
+    {
+        NoteChange(step, kind);
+        FirstChange ??= (request, 0);
+    }
+
     // A transaction has one change for each key: its last.
     private void NoteChange(TransactionStep step, KeyEventKind kind)
     {

@@ -8,7 +8,7 @@ using AkkaKv.Core.Runs;
 namespace AkkaKv.Core.Transactions;
 
 /// <summary>Coordinates the transactions and the waits of one event loop, and settles abandoned intents. See ADR 99 and ADR 103.</summary>
-internal sealed class TransactionActor(GatewayOptions gateway, int partitions, LoopPartitions loop) : Actor
+internal sealed class TransactionActor(GatewayOptions gateway, LoopPartitions loop) : Actor
 {
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(20);
 
@@ -22,7 +22,7 @@ internal sealed class TransactionActor(GatewayOptions gateway, int partitions, L
     public override void Start(IActorContext context)
     {
         Invariant.Require(context.Shared.Find<RouteTable>() is not null, "the run actor of a loop starts first");
-        _calls = new KeyCalls(gateway, partitions, context.Shared.Find<RouteTable>()!);
+        _calls = new KeyCalls(gateway, loop, context.Shared.Find<RouteTable>()!);
         (_groups, _settlements) = (new GroupQueues(_calls, new DecisionRecords(_calls)), new Settlements(_calls));
         _origin = new ProgramOrigin(_calls, _settlements, _groups.OnRequest);
     }
@@ -31,6 +31,8 @@ internal sealed class TransactionActor(GatewayOptions gateway, int partitions, L
     {
         switch (message)
         {
+            case DraftCall call: _groups.OnCall(context, call); break;
+            case OwnStepResponse done: _calls.OnResponse(context, done); break;
             case GatewayOperationResponse done: _calls.OnResponse(context, done); break;
             case TransactionRequest { Action: TransactionAction.Begin } request: _origin.Begin(context, request); break;
             case TransactionRequest request: _groups.OnRequest(context, request); break;

@@ -82,6 +82,31 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
             KeyCalls.ForEach(context, [.. _asked], Ask, static _ => { });
     }
 
+    /// <summary>Between two requests: a key that it holds, or that it can hold at once.</summary>
+    /// <param name="mayTake">False takes no further key.</param>
+    public Participant? HeldAtOnce(IActorContext context, EntryKey name, bool mayTake)
+    {
+        Invariant.Require(_stage == Stage.Idle, "a transaction has one request at a time", _stage);
+        if (RequestChecks.CheckKey(name, calls.Gateway.Limits, stores: true) is not null)
+            return null;
+        var key = StoreKey.Holding(name.Bucket, name.Name.Span);
+        if (_participants.TryGetValue(key, out Participant? held) || !mayTake || attempt.IsRepeated
+            || _participants.Count >= TransactionErrors.KeysMax
+            || calls.Own.TryHold(context, new KeyCall(key, name, new(TransactionVerb.Hold, id), attempt.Options)) is not { } reply)
+            return held is { IsRead: true } ? held : null;
+        _participants.Add(key, held = new Participant(key, name) { NeedsRelease = true });
+
+        // The round that takes the key again then aborts.
+        if (!IsConsistent(held, reply))
+            return null;
+        held.Take(reply, replies: null);
+        _since = context.Now;
+        return held;
+    }
+
+    /// <inheritdoc cref="Participant.TakeChange"/>
+    public void OnChanged(Participant held, TransactionStep step, KeyEventKind kind) => held.TakeChange(step, kind, ++_requests);
+
     /// <inheritdoc cref="TransactionAction.Execute"/>
     public void Execute(IActorContext context, IReadOnlyList<TransactionStep> steps)
     {

@@ -26,6 +26,9 @@ public sealed record TransactionAttempt(ulong Number, long BeganTicks, RequestOp
     /// <summary>It may share its commit, so a refusal may be due to another transaction. All such attempts have the same quorums.</summary>
     public bool MayShare { get; init; }
 
+    /// <summary>Its client makes a <see cref="DraftCall"/> for the keys of this event loop, so it needs no copies of them.</summary>
+    public bool CallsDrafts { get; init; }
+
     /// <summary>Null when it must run on this node.</summary>
     public TransactionProgram? Program { get; init; }
 
@@ -87,6 +90,15 @@ public sealed record TransactionRequest(
 
     /// <summary>For a block: how long its client has been blocked before.</summary>
     public TimeSpan Waited { get; init; }
+}
+
+/// <summary>Runs steps on keys whose primaries are on the coordinator's event loop. The host calls the handler, and queues nothing.</summary>
+/// <param name="Number">That of an attempt that has its turn, and no open request.</param>
+/// <param name="DropsReplies">As for deferred writes, an error among them fails the attempt later.</param>
+public sealed record DraftCall(ulong Number, IReadOnlyList<TransactionStep> Steps, bool DropsReplies) : Message
+{
+    /// <summary>The handler sets it. Null when no step has run. After an error the attempt cannot commit.</summary>
+    public KvResult<ReadOnlyMemory<byte>[]>? Result { get; set; }
 }
 
 /// <summary>Ends an attempt and its request, unless it commits already.</summary>

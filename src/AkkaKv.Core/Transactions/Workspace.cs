@@ -10,7 +10,7 @@ namespace AkkaKv.Core.Transactions;
 /// <remarks>
 /// Such writes reach the primary with the next step for their key, or with the commit. Each transaction is a *part*.
 /// Invariant: a workspace has one owner. A response lends it to the member that has the turn, and that member's next request returns it.
-/// It refers to nothing of its event loop, so the member may use it on any thread.
+/// Its public members use nothing of its event loop, so the member may use it on any thread.
 /// </remarks>
 public sealed class Workspace
 {
@@ -37,14 +37,13 @@ public sealed class Workspace
     // The first keys are those that a round has asked for.
     private int _taken;
     private (int FirstStep, int Steps, int FirstKey) _round;
-    private int _part;
     private long _writtenBytes;
     private bool _copiesNewKeys;
 
     internal Workspace(int valueBytesMax, RandomSource random) => (_valueBytesMax, _random) = (valueBytesMax, random);
 
     /// <summary>It has the commands of an earlier transaction.</summary>
-    public bool IsShared => _part > 0;
+    public bool IsShared => Part > 0;
 
     /// <summary>A key with blocked clients has changed. They come before any other transaction.</summary>
     private bool WakesClients => _withBlockedClients.Exists(static key => key.WrittenIn is not null);
@@ -52,11 +51,23 @@ public sealed class Workspace
     /// <summary>Its members run again without deferred writes after a refusal, so that each gets its error in its place.</summary>
     internal bool DefersWrites { get; init; }
 
+    /// <summary>The place of the running transaction in the group.</summary>
+    internal int Part { get; private set; }
+
     internal int KeyCount => _keys.Count;
 
     internal IEnumerable<EntryKey> Keys => _keys.Keys;
 
     internal bool WantsCopies { get; private set; }
+
+    /// <summary>The error of a command that has run on a draft.</summary>
+    internal KvError? Failure { get; set; }
+
+    /// <summary>False before the round for several declared keys. A key that is taken earlier cannot be given back in a deadlock.</summary>
+    internal bool MayTakeAtOnce => _taken > 0 || _keys.Count <= 1;
+
+    /// <summary>False when a command on a draft could overtake an unsent write in waking blocked clients.</summary>
+    internal bool MayUseDrafts => DefersWrites && Failure is null && (_withBlockedClients.Count == 0 || _unsent.Count == 0);
 
     internal bool HasUntakenWrites => _taken < _keys.Count && _unsent.Count > 0;
 
@@ -66,8 +77,9 @@ public sealed class Workspace
         : [.. _keys.Values.Where(static key => key.IsUsed).Select(static key => key.Name)];
 
     /// <summary>Why it cannot commit. A deferred write shows its blocked clients only when its key is taken.</summary>
-    internal KvError? Refusal => _writtenBytes > WrittenBytesMax ? TransactionErrors.TooManyWrites(WrittenBytesMax)
-        : _withBlockedClients.Count > 0 && _withBlockedClients.Exists(key => key.WrittenIn < _part) ? TransactionErrors.MustRunAlone
+    internal KvError? Refusal => Failure is not null ? Failure
+        : _writtenBytes > WrittenBytesMax ? TransactionErrors.TooManyWrites(WrittenBytesMax)
+        : _withBlockedClients.Count > 0 && _withBlockedClients.Exists(key => key.WrittenIn < Part) ? TransactionErrors.MustRunAlone
         : null;
 
     /// <summary>Runs commands on the copies of their keys. A refusal is thrown, and must abort the transaction.</summary>
@@ -104,7 +116,7 @@ public sealed class Workspace
     {
         if (WakesClients || _writtenBytes >= SharedBytesMax)
             return false;
-        _part++;
+        Part++;
         return true;
     }
 
@@ -126,7 +138,7 @@ public sealed class Workspace
     }
 
     /// <summary>A round has the unsent writes of its keys, then the steps, and then one step that takes each new key.</summary>
-    internal List<TransactionStep> RoundOf(IReadOnlyList<TransactionStep> steps, bool isLast)
+    internal List<TransactionStep> RoundOf(IReadOnlyList<TransactionStep> steps, Predicate<EntryKey> needsCopy)
     {
         List<TransactionStep> round = _withBlockedClients.Count > 0 ? TakeUnsent() : [];
         for (int at = _taken; at < _keys.Count; at++)
@@ -136,11 +148,13 @@ public sealed class Workspace
         _unsent.RemoveAll(static key => key.Unsent.Count == 0);
         _round = (round.Count, steps.Count, _taken);
         for (int at = 0; at < steps.Count; at++)
-            round.Add(steps[at] with { Part = _part });
+            round.Add(steps[at] with { Part = Part });
         for (; _taken < _keys.Count; _taken++)
         {
             WorkspaceKey key = _keys.GetAt(_taken).Value;
-            Request? dump = key.WantsCopy && !isLast ? TransactionSteps.DumpRequest(key.Name.Name, TransactionSteps.CopyBytesMax) : null;
+            Request? dump = key.WantsCopy && needsCopy(key.Name)
+                ? TransactionSteps.DumpRequest(key.Name.Name, TransactionSteps.CopyBytesMax)
+                : null;
             round.Add(new TransactionStep(key.Name, dump is null ? null : new CommandOperation(dump.Parts, IsResp3: false)));
         }
 
@@ -168,6 +182,25 @@ public sealed class Workspace
         }
 
         return replies.Skip(first).Take(steps).ToArray();
+    }
+
+    /// <summary>A key is held, so no round needs to take it.</summary>
+    internal void OnHeld(WorkspaceKey key, Participant held)
+    {
+        key.Held = held;
+        while (_taken < _keys.Count && _keys.GetAt(_taken).Value.Held is not null)
+            _taken++;
+    }
+
+    /// <summary>A command will run on the draft of a key.</summary>
+    /// <returns>The writes that must run before it.</returns>
+    internal TransactionStep[] UseDraft(WorkspaceKey key)
+    {
+        (key.Dump, key.IsUsed, TransactionStep[] earlier) = (null, true, [.. key.Unsent]);
+        if (earlier.Length > 0)
+            _unsent.Remove(key);
+        key.Unsent.Clear();
+        return earlier;
     }
 
     internal List<TransactionStep> TakeUnsent()
@@ -226,17 +259,17 @@ public sealed class Workspace
         return key;
     }
 
-    private void NoteWrite(WorkspaceKey key, CommandOperation write) =>
-        (key.WrittenIn, _writtenBytes) = (key.WrittenIn ?? _part, _writtenBytes + write.Bytes);
+    internal void NoteWrite(WorkspaceKey key, CommandOperation write) =>
+        (key.WrittenIn, _writtenBytes) = (key.WrittenIn ?? Part, _writtenBytes + write.Bytes);
 
     private void Postpone(WorkspaceKey key, TransactionStep write)
     {
         if (key.Unsent.Count == 0)
             _unsent.Add(key);
-        key.Unsent.Add(write with { Part = _part });
+        key.Unsent.Add(write with { Part = Part });
     }
 
-    private WorkspaceKey KeyOf(EntryKey name)
+    internal WorkspaceKey KeyOf(EntryKey name)
     {
         if (!_keys.TryGetValue(name, out WorkspaceKey? key))
             _keys.Add(name, key = new WorkspaceKey(name) { WantsCopy = _copiesNewKeys });

@@ -18,6 +18,9 @@ internal sealed class WorkspaceKey(EntryKey name)
     /// <summary>The first command decodes the dump, because many declared keys are never used.</summary>
     public KeyState? Copy { get; set; }
 
+    /// <summary>Set by <see cref="OwnDrafts"/>, and used only on the event loop.</summary>
+    public Participant? Held { get; set; }
+
     /// <summary>Its writes that the primary has not run yet.</summary>
     public List<TransactionStep> Unsent { get; } = [];
 

@@ -37,6 +37,10 @@ public interface INodeRuntime
     /// <returns>False when its inbox is full or the node has stopped. The caller then responds "busy".</returns>
     bool TryPost(Address to, Message message);
 
+    /// <summary>Runs an actor's handler at once, for a caller that has got a reply on the thread of that actor.</summary>
+    /// <returns>False on any other thread.</returns>
+    internal bool TryCall(Address to, Message message) => false;
+
     /// <summary>
     /// Sends a request to an actor of this node. The request contains the address for the reply, which may come from any node.
     /// </summary>

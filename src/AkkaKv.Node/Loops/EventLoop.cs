@@ -34,7 +34,6 @@ internal sealed class EventLoop : IActorHost
     private readonly DeliveryBatch[] _toLoops;
     private readonly PeerTurn _peers;
     private readonly RequestBatcher _requests;
-    private readonly List<(ulong Call, Message Reply)> _replies = [];
     private readonly LoopPace _pace = new();
     private readonly List<ActorCell> _unstarted = [];
     private readonly ILoopService? _store;
@@ -59,12 +58,15 @@ internal sealed class EventLoop : IActorHost
         _peers = new PeerTurn(world.Peers);
         _requests = new RequestBatcher(batch => Dispatch(new Delivery(ActorRole.Gateway, (ulong)index, batch)));
         _actors = new ActorTable(options.Self, index, ActorNumbers.From(Random, options.Loops), Timers, this);
+        Callers = new LoopCallers(world, _actors);
         _tracer = new LoopTracer(options.Self, _actors, world.Clock);
         _store = world.MakeStore?.Invoke(new LoopPort(index, Send, Inbox.PostCompletion));
         _thread = new Thread(Run) { Name = $"{options.Self.Name}-loop-{index}", IsBackground = true };
     }
 
     public Inbox Inbox { get; }
+
+    public LoopCallers Callers { get; }
 
     public LoopPoller Poller { get; }
 
@@ -121,7 +123,7 @@ internal sealed class EventLoop : IActorHost
         else if (to.Role == ActorRole.Store)
             SendToStore(message);
         else if (to.Role == ActorRole.Caller)
-            _replies.Add((to.Number, message));
+            Callers.Add(to.Number, message);
         else if (to.Role == ActorRole.Network)
             SendToNetwork(message);
         else
@@ -290,18 +292,10 @@ internal sealed class EventLoop : IActorHost
         _store?.EndTurn();
         PostToLoops();
         _tracer.EndOverdue();
-        CompleteCalls();
+        Callers.Complete();
 
         // A batch of requests is one message, and a pipeline is one input.
         bool IsShort() => Math.Max(inputs, Counters.Handled - handledBefore) < Math.Min(GatheredMessagesMax, _options.TurnMessagesMax);
-    }
-
-    // Last in the turn: callers may continue on this thread, and then peers, other loops and the disk already have their work.
-    private void CompleteCalls()
-    {
-        foreach ((ulong call, Message reply) in _replies)
-            _world.Calls.Complete(call, reply);
-        _replies.Clear();
     }
 
     // At most one turn's share. The next turn begins with the rest of the batch.

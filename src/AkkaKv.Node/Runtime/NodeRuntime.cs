@@ -156,6 +156,8 @@ public sealed class NodeRuntime : INodeRuntime, IAsyncDisposable
     /// <inheritdoc/>
     public int CallsWaiting => _calls.Waiting;
 
+    bool INodeRuntime.TryCall(Address to, Message message) => _loops[LoopOf(to.Role, to.Number)].Callers.TryCall(to, message);
+
     bool INodeRuntime.IsInProgram => _options.RunCallersAsynchronously;
 
     /// <inheritdoc/>

@@ -23,6 +23,7 @@ internal sealed class NodeTransaction(
         Keys = options.Keys,
         Style = options.IsInteractive ? TransactionStyle.Interactive : options.IsBlind ? TransactionStyle.Blind : TransactionStyle.Listed,
         MayShare = options.MayShare,
+        CallsDrafts = options.MayShare && !runtime.IsInProgram,
         Program = options.Program.IsEmpty ? null : new TransactionProgram(options.Program, options.WritesOneKey),
         Origin = (ProgramRequest?)options.Origin,
     };
@@ -40,14 +41,19 @@ internal sealed class NodeTransaction(
         return (response.Result, response.Error);
     }
 
-    public bool TryDefer(IReadOnlyList<CommandStep> steps) => _workspace?.TryDefer(StepsOf(steps)) is true;
+    public bool TryDefer(IReadOnlyList<CommandStep> steps)
+    {
+        TransactionStep[] all = StepsOf(steps);
+        return (options.IsInteractive && CallDrafts(all, dropsReplies: true) is not null) || _workspace?.TryDefer(all) is true;
+    }
 
     public bool TryBeginPart() => _workspace?.TryBeginPart() ?? true;
 
     public async ValueTask<KvResult<ReadOnlyMemory<byte>[]>> RunAsync(IReadOnlyList<CommandStep> steps)
     {
         TransactionStep[] all = StepsOf(steps);
-        return _workspace?.TryRun(all) ?? RepliesOf(await AskAsync(RequestOf(TransactionAction.Run, all), CancellationToken.None));
+        return _workspace?.TryRun(all) ?? CallDrafts(all, dropsReplies: false)
+            ?? RepliesOf(await AskAsync(RequestOf(TransactionAction.Run, all), CancellationToken.None));
     }
 
     public async ValueTask<KvResult<ReadOnlyMemory<byte>[]>> ExecuteAsync(IReadOnlyList<CommandStep> steps) =>
@@ -87,6 +93,14 @@ internal sealed class NodeTransaction(
 
     private static EntryKey FirstKeyOf(TransactionRequest request) =>
         request.Attempt.Keys is [var first, ..] ? first : request.Steps[0].Key;
+
+    private KvResult<ReadOnlyMemory<byte>[]>? CallDrafts(TransactionStep[] steps, bool dropsReplies)
+    {
+        if (!_attempt.CallsDrafts || _workspace is null)
+            return null;
+        var call = new DraftCall(_attempt.Number, steps, dropsReplies);
+        return runtime.TryCall(_coordinator!.Value, call) ? call.Result : null;
+    }
 
     private TransactionRequest RequestOf(TransactionAction action, TransactionStep[] steps) =>
         new(_attempt, action, steps, IsFirst: _coordinator is null, ReplyTo: default);

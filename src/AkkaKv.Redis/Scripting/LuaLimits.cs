@@ -10,6 +10,7 @@ internal sealed class LuaLimits
     /// <summary>Of a recursion on the caller's thread, whose stack may be small.</summary>
     public const int InlineDepthMax = 64;
 
+    private const int ReturnsMax = 3;
     private const int StepsPerCheck = 256;
 
     // Redis has as many slots on the stack of a function.
@@ -26,6 +27,7 @@ internal sealed class LuaLimits
     private TimeSpan _suspended;
     private bool _isInline;
     private uint _steps;
+    private int _returns;
 
     public LuaLimits(ScriptOptions options, TimeProvider clock, StrongBox<long> sharedBytes, Action<long> onLargeString)
     {
@@ -49,7 +51,15 @@ internal sealed class LuaLimits
     /// <summary>The present work has no effect, so an <see cref="OperationCanceledException"/> may end it when the run must move.</summary>
     public bool IsRepeatable { get; set; }
 
-    public void Begin(ScriptRun? run) => (Run, _startedAt, _elapsed, _suspended) = (run, _clock.GetTimestamp(), default, default);
+    public void Begin(ScriptRun? run) =>
+        (Run, _startedAt, _elapsed, _suspended, _returns) = (run, _clock.GetTimestamp(), default, default, 0);
+
+    /// <summary>Lets a long run continue inline after a command, a few times. A pause of its thread may have made it long.</summary>
+    public void OnCommandEnded()
+    {
+        if (IsLong && _returns++ < ReturnsMax)
+            (_longRun, _suspended) = (null, _elapsed);
+    }
 
     /// <summary>The run was suspended since the last check.</summary>
     public void Resume()

@@ -25,7 +25,11 @@ internal sealed class ScriptRunner(ScriptOptions options, TimeProvider clock)
             while (!lua.TryFinish(out reply))
             {
                 if (lua.Commands.TakePending() is { } command)
+                {
                     lua.Commands.Complete(await command);
+                    lua.Limits.OnCommandEnded();
+                }
+
                 if (lua.Limits.IsLong)
                     await _threads;
             }

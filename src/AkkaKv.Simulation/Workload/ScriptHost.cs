@@ -34,6 +34,7 @@ internal sealed class ScriptHost(SimWorld world)
             Keys = Array.ConvertAll(declared, static one => one.Key),
             Style = _random.Of(TransactionStyle.Interactive, TransactionStyle.Listed, TransactionStyle.Blind),
             MayShare = true,
+            CallsDrafts = _random.Chance(0.7),
         };
         var program = new TransactionProgram(BitConverter.GetBytes(_scripts.Count), HasOneKey: declared.Length == 1);
         _scripts.Add((steps, attempt));

@@ -192,7 +192,7 @@ public sealed class ParallelCommitTests
         record.Encode().ToArray().ShouldBe(stored);
     }
 
-    private static TransactionVerb? VerbOf(Message message) => ((message as OrderRequest)?.Operation as TransactionOperation)?.Verb;
+    private static TransactionVerb? VerbOf(Message message) => ((message as OrderRequest ?? (message as OwnStepRequest)?.Request)?.Operation as TransactionOperation)?.Verb;
 
     private void Found(int nodes)
     {

@@ -80,6 +80,7 @@ internal sealed class TestPrograms
         Keys = [.. script.Split(';').Select(line => StepOf(line).Key).Where(key => !key.Name.Span.StartsWith("new"u8)).Distinct()],
         Style = TransactionStyle.Interactive,
         MayShare = true,
+        CallsDrafts = true,
     };
 
     private bool Intercept(Address from, Address to, Message message)
