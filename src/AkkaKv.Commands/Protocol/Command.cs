@@ -25,9 +25,10 @@ internal abstract record Command(string Name, int Arity)
     {
         if (FindKeys is not null)
             return FindKeys(request);
-        IEnumerable<byte[]> placed = Keys.First == 0
-            ? []
-            : request.Parts[Keys.First..(Keys.Last + 1 + (Keys.Last < 0 ? request.Count : 0))].Where((_, index) => index % Keys.Step == 0);
+        int last = Keys.Last + (Keys.Last < 0 ? request.Count : 0);
+        var placed = new byte[Keys.First == 0 ? 0 : (last - Keys.First + Keys.Step) / Keys.Step][];
+        for (int at = 0; at < placed.Length; at++)
+            placed[at] = request[Keys.First + (at * Keys.Step)];
         return KeyCountIndex == 0 ? placed : placed.Concat(request.Counted(KeyCountIndex));
     }
 }

@@ -46,26 +46,32 @@ internal readonly struct Reply(ReadOnlyMemory<byte> bytes)
         return new(bulk);
     }
 
-    public static Reply Array(params IReadOnlyList<Reply> items) => Join([Header('*', items.Count), .. items]);
+    public static Reply Array(params IReadOnlyList<Reply> items) => Filled(LineOf('*', items.Count, LengthOf(items)), items);
 
     public static Reply Bulks(IEnumerable<byte[]> values) => Array([.. values.Select(static value => Bulk(value))]);
 
     /// <summary>Several replies, one after the other.</summary>
-    public static Reply Join(IReadOnlyList<Reply> replies)
-    {
-        if (replies.Count == 1)
-            return replies[0];
-        int length = 0;
-        for (int at = 0; at < replies.Count; at++)
-            length = checked(length + replies[at].Bytes.Length);
-        var joined = new RespWriter(length);
-        for (int at = 0; at < replies.Count; at++)
-            joined.Append(replies[at].Bytes.Span);
-        return new(joined.Written);
-    }
+    public static Reply Join(IReadOnlyList<Reply> replies) =>
+        replies.Count == 1 ? replies[0] : Filled(new byte[LengthOf(replies)], replies);
 
     /// <exception cref="RedisException">This reply is an error.</exception>
     public Reply UnlessError() => IsError ? throw new RedisException(Text) : this;
+
+    private static int LengthOf(IReadOnlyList<Reply> replies)
+    {
+        int length = 0;
+        for (int at = 0; at < replies.Count; at++)
+            length = checked(length + replies[at].Bytes.Length);
+        return length;
+    }
+
+    // Copies replies to the end of an array.
+    private static Reply Filled(byte[] all, IReadOnlyList<Reply> replies)
+    {
+        for (int at = replies.Count - 1, end = all.Length; at >= 0; at--)
+            replies[at].Bytes.Span.CopyTo(all.AsSpan(end -= replies[at].Bytes.Length));
+        return new(all);
+    }
 
     private static byte[] LineOf(char type, long number, int bytesAfter)
     {

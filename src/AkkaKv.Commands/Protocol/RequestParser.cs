@@ -14,6 +14,7 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
 
     // A list that has grown past this is not kept, so that an idle connection stays small.
     private const int PartsKept = 16;
+    private const int ShortPartsMax = 64;
 
     private readonly List<byte[]> _parts = [];
     private long _partsMissing;
@@ -69,9 +70,9 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
     {
         at = 0;
         int count = ShortLengthOf(input, '*', ref at);
-        if (count is < 1 or > PartsKept)
+        if (count is < 1 or > ShortPartsMax)
             return null;
-        Span<Range> ranges = stackalloc Range[PartsKept];
+        Span<Range> ranges = stackalloc Range[count];
         for (int index = 0; index < count; index++)
         {
             int length = ShortLengthOf(input, '$', ref at);

@@ -49,6 +49,9 @@ internal sealed class StreamTrim
     /// <returns>The number of removed entries.</returns>
     public int Apply(StreamLog stream)
     {
+        // Counting the entries takes two searches. The rows before this command, which include the head, are at least as many.
+        if ((stream.Key.Value?.Collection?.Count ?? 1) - _lengthMax < (_isApproximate && _lengthMax > 0 ? BlockEntries : 1))
+            return 0;
         long count = _idMin is { } id ? stream.CountBelow(id) : _lengthMax is { } max ? Math.Max(0, stream.Length - max) : 0;
         if (_isApproximate && _limit != 0)
             count = Math.Min(count, _limit ?? (100 * BlockEntries));

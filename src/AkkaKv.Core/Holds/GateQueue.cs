@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Values;
+using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Holds;
 
@@ -47,6 +48,9 @@ internal sealed class GateQueue
     /// <summary>The hold of a woken client that moves its element to this key; null for none.</summary>
     public KeyRequest? TakeWoken() =>
         _requests.Find(static one => one.Step is { IsWoken: true }) is { } move && _requests.Remove(move) ? move : null;
+
+    public void TimeOutLate(IActorContext context) =>
+        TakeAll(request => context.Now >= request.Deadline).ForEach(late => late.TimeOut(context));
 
     public List<KeyRequest> TakeAll(Predicate<KeyRequest> isMeant)
     {

@@ -8,6 +8,8 @@ namespace AkkaKv.Core.Holds;
 internal sealed class HoldTable(int waitingMax, int valueBytesMax)
 {
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(50);
+    private static readonly HoldsDue Due = new(IsTimer: false);
+    private static readonly HoldsDue Tick = new(IsTimer: true);
 
     private readonly OrderedDictionary<StoreKey, KeyGate> _gates = [];
     private readonly Queue<KeyGate> _due = new();
@@ -51,7 +53,7 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
     public void Schedule(IActorContext context, KeyGate gate)
     {
         if (_due.Count == 0)
-            context.Send(context.Self, new HoldsDue(IsTimer: false));
+            context.Send(context.Self, Due);
         _due.Enqueue(gate);
     }
 
@@ -86,7 +88,7 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
         if (!_gates.TryGetValue(request.Key, out KeyGate? gate))
             _gates.Add(request.Key, gate = new KeyGate(this, request));
         if (!_isTicking)
-            context.StartTimer(TickPeriod, new HoldsDue(IsTimer: true));
+            context.StartTimer(TickPeriod, Tick);
         _isTicking = true;
         return gate;
     }
@@ -94,7 +96,7 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
     private void Continue(IActorContext context, KeyGate gate)
     {
         gate.Continue(context);
-        if (gate.IsIdle && _gates.GetValueOrDefault(gate.Key) == gate)
-            _gates.Remove(gate.Key);
+        if (gate.IsIdle && _gates.TryGetValue(gate.Key, out KeyGate? present, out int at) && present == gate)
+            _gates.RemoveAt(at);
     }
 }

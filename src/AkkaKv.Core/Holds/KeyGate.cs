@@ -43,6 +43,9 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         {
             case null when !request.KeepsOrder: request.Submit(context); break;
             case TransactionVerb.Hold when own is { Stage: HoldStage.Reading }: Read(context, request, own); break;
+            case TransactionVerb.Hold when IsFree && _waiting.Count == 0 && !_inspection.IsDue && _turn.IsIdle:
+                Start(context, request);
+                break;
             case TransactionVerb.Hold: Drop(own); Enqueue(context, request); break;
             case TransactionVerb.Execute when own is not null: Access(context, request, own); break;
             case null or TransactionVerb.Execute or TransactionVerb.Peek or TransactionVerb.Validate: Enqueue(context, request); break;
@@ -120,7 +123,8 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         _turn.OnTick(context);
         if (context.Now >= _postponed?.Deadline)
             TakePostponed()!.TimeOut(context);
-        _waiting.TakeAll(request => context.Now >= request.Deadline).ForEach(late => late.TimeOut(context));
+        if (_waiting.Count > 0)
+            _waiting.TimeOutLate(context);
         if (_hold is not { } hold
             || hold.TryKeep(context, Key, othersWait: _successor is not null || _waiting.Count + _waiters.Count > 0))
             return;
@@ -323,7 +327,8 @@ internal sealed class KeyGate(HoldTable table, KeyRequest first)
         TransactionId id = request.Step!.Id;
         request.Reply(context, TransactionReply.Empty);
         _waiters.Remove(id);
-        _waiting.TakeAll(other => other.Step?.Id == id).ForEach(other => other.Fail(context, TransactionErrors.Conflict));
+        if (_waiting.Count > 0)
+            _waiting.TakeAll(other => other.Step?.Id == id).ForEach(one => one.Fail(context, TransactionErrors.Conflict));
         if (own is not null)
             Abandon(context, own);
     }

@@ -6,15 +6,15 @@ using AkkaKv.Core.Operations;
 namespace AkkaKv.Core.Ordering;
 
 /// <summary>A step of a transaction for a primary on its coordinator's event loop. Answered by <see cref="OwnStepResponse"/>.</summary>
-internal sealed record OwnStepRequest(OrderRequest Request) : Message
+public sealed record OwnStepRequest(OrderRequest Request) : Message
 {
     /// <summary>For the hold of a free key, within the handler that has read this value. It succeeds, and gets no response.</summary>
-    public HeldValue? Value { get; init; }
+    internal HeldValue? Value { get; init; }
 }
 
 /// <param name="Result">As in <see cref="OrderResponse"/>.</param>
 /// <param name="Reply">Takes the place of the encoded one in the result.</param>
-internal sealed record OwnStepResponse(ulong Ticket, KvResult<OperationResult>? Result, TransactionReply? Reply = null) : Message;
+public sealed record OwnStepResponse(ulong Ticket, KvResult<OperationResult>? Result, TransactionReply? Reply = null) : Message;
 
 /// <summary>An <see cref="OwnStepRequest"/>, for the table of holds.</summary>
 internal sealed class OwnStep(Sequencer sequencer, OwnStepRequest own) : HeldOrderRequest(sequencer, own.Request)

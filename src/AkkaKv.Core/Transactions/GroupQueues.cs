@@ -81,6 +81,8 @@ internal sealed class GroupQueues(KeyCalls calls, DecisionRecords records)
     {
         foreach (EntryKey key in group.Claimed)
             _byKey.Remove(key);
+        if (leftOver.Count + group.Followers.Count == 0)
+            return;
         List<GroupMember> waiting = [.. leftOver.Concat(group.Followers).Where(static one => one.Failure is null)];
         if (waiting.Count > 0)
             Start(context, waiting, leftOver.Count == 0 ? MembersMax : Math.Clamp(2 * group.Turns, MembersMin, MembersMax));

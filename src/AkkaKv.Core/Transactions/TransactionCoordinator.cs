@@ -216,9 +216,12 @@ internal sealed class TransactionCoordinator(TransactionId id, TransactionAttemp
     private KvError? Distribute(IReadOnlyList<TransactionStep> steps)
     {
         _asked.Clear();
+        if (_participants.Count == 0)
+            _participants.EnsureCapacity(_asked.EnsureCapacity(attempt.Keys.Count));
         _requests++;
-        foreach ((int index, TransactionStep step) in steps.Index())
+        for (int index = 0; index < steps.Count; index++)
         {
+            TransactionStep step = steps[index];
             bool stores = step.Command is { Command.Writes: true, Deletes: false };
             if (RequestChecks.CheckKey(step.Key, calls.Gateway.Limits, stores) is { } invalid)
                 return invalid;

@@ -8,8 +8,8 @@ namespace AkkaKv.Redis.Commands;
 /// <summary>Runs the commands of a script in its client's transaction, with that client's permissions.</summary>
 internal sealed class ScriptCalls(RedisClient client, LockAccess locks, bool isReadOnly)
 {
-    /// <summary>For the <see cref="KeyForecast"/>: the keys of its commands, up to one more than that takes.</summary>
-    public HashSet<byte[]> Used { get; } = new(BytesComparer.Instance);
+    /// <summary>For the <see cref="KeyForecast"/>: the keys of its commands, up to one more than that takes. Null keeps none.</summary>
+    public HashSet<byte[]>? Used { get; init; }
 
     /// <inheritdoc cref="ScriptRun.Call"/>
     public ValueTask<Reply> Run(Request request, RespVersion resp) => RunAsync(request, resp, needsReply: true);
@@ -81,7 +81,7 @@ internal sealed class ScriptCalls(RedisClient client, LockAccess locks, bool isR
                 Authorization.Require(client, hidden);
             if (!isOnLock)
                 Authorization.Require(client, request);
-            Used.UnionWith(command.KeysOf(request).Take(KeyForecast.KeysMax + 1 - Used.Count));
+            Used?.UnionWith(command.KeysOf(request).Take(KeyForecast.KeysMax + 1 - Used.Count));
             return request.Name is "xread" or "xreadgroup" && new StreamRead(request).Timeout is not null
                 ? $"ERR {request.Shown(0)} command is not allowed with BLOCK option from scripts"
                 : null;

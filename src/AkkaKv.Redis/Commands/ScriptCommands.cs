@@ -18,8 +18,8 @@ internal static class ScriptCommands
 
     /// <summary>The keys that a call of a script will probably use.</summary>
     /// <exception cref="RedisException">The call is malformed, or its script unknown.</exception>
-    public static async ValueTask<EntryKey[]> LikelyKeysAsync(RedisClient client, Request request) =>
-        [.. LikelyKeysOf(client, await ScriptOfAsync(client.Node.Scripts, request), KeysOf(request))];
+    public static async ValueTask<List<EntryKey>> LikelyKeysAsync(RedisClient client, Request request) =>
+        LikelyKeysOf(client, await ScriptOfAsync(client.Node.Scripts, request), KeysOf(request));
 
     public static bool MayWriteOneKey(Request request) => request is { Name: "eval" or "evalsha", Parts: [_, _, [(byte)'1'], ..] };
 
@@ -49,7 +49,10 @@ internal static class ScriptCommands
         {
             (int database, RespVersion resp) = (client.Database, client.Resp);
             var locks = new LockAccess(client, keys, arguments);
-            var calls = new ScriptCalls(client, locks, isReadOnly || script.Writes is false);
+            var calls = new ScriptCalls(client, locks, isReadOnly || script.Writes is false)
+            {
+                Used = script.Forecast.WantsLesson() ? new(BytesComparer.Instance) : null,
+            };
             var run = new ScriptRun(script, keys, arguments, resp)
             {
                 Call = calls.Run,
@@ -59,7 +62,8 @@ internal static class ScriptCommands
             try
             {
                 Reply reply = await scripts.Runner.RunAsync(run);
-                script.Forecast.Learn(keys, calls.Used);
+                if (calls.Used is { } used)
+                    script.Forecast.Learn(keys, used);
                 return locks.Check(reply);
             }
             catch (RedisException stopped)
@@ -78,8 +82,19 @@ internal static class ScriptCommands
         : await scripts.FindAsync(request.Keyword(1)) ?? throw new RedisException("NOSCRIPT No matching script. Please use EVAL.");
 
     // Each node has a forecast of its own. They all begin with the same key, so that the calls meet at its primary.
-    private static IEnumerable<EntryKey> LikelyKeysOf(RedisClient client, Script script, byte[][] declared) =>
-        declared.Take(1).Concat(script.Forecast.Predict(declared)).Where(key => MayHold(client, key)).Select(client.KeyOf);
+    private static List<EntryKey> LikelyKeysOf(RedisClient client, Script script, byte[][] declared)
+    {
+        var keys = new List<EntryKey>(declared.Length);
+        if (declared is [var first, ..] && MayHold(client, first))
+            keys.Add(client.KeyOf(first));
+        foreach (byte[] key in script.Forecast.Predict(declared))
+        {
+            if (key != declared[0] && MayHold(client, key))
+                keys.Add(client.KeyOf(key));
+        }
+
+        return keys;
+    }
 
     // Libraries pass an empty name for a key that they do not need.
     public static bool MayHold(RedisClient client, byte[] key) => key.Length is > 0 and <= EntryKey.StoredNameBytesMax

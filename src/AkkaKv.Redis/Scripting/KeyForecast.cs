@@ -9,6 +9,8 @@ internal sealed class KeyForecast
     /// <summary>A script with more declared or used keys takes the declared ones.</summary>
     public const int KeysMax = 32;
 
+    private const int FirstLessons = 64;
+    private const int RunsPerLesson = 7;
     private const int SuffixBytesMax = 32;
 
     // A bit for each of the latest runs; the lowest is the last one.
@@ -17,10 +19,25 @@ internal sealed class KeyForecast
     // It is replaced as a whole, and the lesson of a concurrent run may be lost.
     private volatile Pattern[] _patterns = [.. Enumerable.Range(0, KeysMax).Select(static index => new Pattern(index, [], UsedIn: 1))];
 
-    /// <summary>The declared keys that a recent run has used, and the derived ones that the last two have.</summary>
-    public IEnumerable<byte[]> Predict(byte[][] declared) => declared.Length > KeysMax ? declared : _patterns
-        .Where(one => one.Index < declared.Length && (one.Suffix.Length == 0 || (one.UsedIn & LastTwoRuns) == LastTwoRuns))
-        .Select(one => one.Suffix.Length == 0 ? declared[one.Index] : [.. declared[one.Index], .. one.Suffix]);
+    private uint _runs;
+
+    /// <summary>Counts a run. It learns from the first ones, and then from a sample.</summary>
+    public bool WantsLesson() => _runs++ < FirstLessons || _runs % RunsPerLesson == 0;
+
+    /// <summary>The declared keys that a recent lesson has used, and the derived ones that the last two have.</summary>
+    public IEnumerable<byte[]> Predict(byte[][] declared)
+    {
+        if (declared.Length > KeysMax)
+            return declared;
+        var keys = new List<byte[]>(declared.Length);
+        foreach ((int index, byte[] suffix, uint usedIn) in _patterns)
+        {
+            if (index < declared.Length && (suffix.Length == 0 || (usedIn & LastTwoRuns) == LastTwoRuns))
+                keys.Add(suffix.Length == 0 ? declared[index] : [.. declared[index], .. suffix]);
+        }
+
+        return keys;
+    }
 
     public void Learn(byte[][] declared, HashSet<byte[]> used)
     {

@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using KeraLua;
 
 namespace AkkaKv.Redis.Scripting;
@@ -94,6 +95,6 @@ internal sealed class LuaCommands(LuaLimits limits, int requestBytesMax)
             parts[at] = part.ToArray();
         }
 
-        return parts.Length > 0 ? new(parts) : null;
+        return parts.Length == 0 ? null : KeyCommand.Find(parts[0]) is { } known ? new(parts) { Name = known.Name } : new(parts);
     }
 }

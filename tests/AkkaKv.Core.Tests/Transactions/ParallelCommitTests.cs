@@ -45,6 +45,18 @@ public sealed class ParallelCommitTests
     }
 
     [Fact]
+    public void Commands_on_the_keys_of_the_executor_take_no_step_whatever_their_size()
+    {
+        _programs.Run(Primary, $"hset h large {new string('x', 5000)}");
+        _world.Trace.Clear();
+
+        _programs.Run(Other, "hlen h;hset h f 1;hincrby h f 2;incr new1;hget h f;get new1").ShouldBe("1,1,3,1,3,1");
+
+        _world.Trace.ShouldNotContain(sent => VerbOf(sent.Message) == TransactionVerb.Run || sent.Message is GatewayOperationRequest);
+        _programs.Run(Other, "hget h f;get new1").ShouldBe("3,1");
+    }
+
+    [Fact]
     public void A_commit_waits_for_one_round_of_syncs()
     {
         _programs.Delays = (_, _, message) => message is StoreWriteRequest;

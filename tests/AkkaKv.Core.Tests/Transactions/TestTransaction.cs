@@ -1,6 +1,9 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Core.Transactions;
@@ -16,6 +19,10 @@ internal sealed class TestTransaction(TestWorld world, NodeId node, string bucke
     public bool HasResponse => world.Reply<TransactionResponse>(_call!.Value) is not null;
 
     public int Ready => world.Wait<TransactionResponse>(_call!.Value).Ready;
+
+    /// <summary>The verb of a step as its coordinator sends it; null for another message.</summary>
+    public static TransactionVerb? VerbSentBy(Message message) => (((message as GatewayOperationRequest)?.Operation
+        ?? (message as GatewayStrongRequest)?.Operation ?? (message as OwnStepRequest)?.Request.Operation) as TransactionOperation)?.Verb;
 
     public TestTransaction Start(TransactionAction action, params string[] lines)
     {

@@ -300,7 +300,7 @@ public sealed class TransactionTests
         Abandon(TransactionVerb.Apply, "set k new", "set b new");
         Func<Address, Address, Message, bool> isCut = _world.Loses;
         _world.Loses = (from, to, message) => isCut(from, to, message)
-            || message is GatewayOperationRequest { Operation: TransactionOperation { Verb: TransactionVerb.Apply } };
+            || TestTransaction.VerbSentBy(message) == TransactionVerb.Apply;
         _world.Advance(TimeSpan.FromSeconds(6)); // The hold lapses.
         var attempt = new TransactionAttempt(2, 2, RequestOptions.Default) { IsOptimistic = true };
         TransactionStep[] steps = [new(OrderWorld.Key, OrderWorld.CommandOf("get k"))];
@@ -340,7 +340,7 @@ public sealed class TransactionTests
     private void CommitUntil(TransactionVerb lost, params string[] lines)
     {
         _world.Loses = (_, _, message) =>
-            ((message as GatewayOperationRequest)?.Operation ?? (message as GatewayStrongRequest)?.Operation) is TransactionOperation step && step.Verb == lost;
+            TestTransaction.VerbSentBy(message) == lost;
         TestTransaction dying = Begin();
         dying.Run(lines);
         dying.Start(TransactionAction.Commit);

@@ -54,7 +54,7 @@ public sealed class WaiterTurnTests
     public void A_key_that_gets_no_turn_serves_its_clients_by_itself()
     {
         TestTransaction waiter = Begin().Block("lpop a", "lpop b");
-        _world.Loses = (_, _, message) => message is GatewayOperationRequest { Operation: TransactionOperation { Verb: TransactionVerb.Serve } };
+        _world.Loses = (_, _, message) => TestTransaction.VerbSentBy(message) == TransactionVerb.Serve;
 
         Begin().Commit("rpush b x", "incr n");
 

@@ -94,7 +94,7 @@ internal sealed class Storyteller
     {
         bool isDead = false;
         _programs!.Delays = (from, to, message) => (from.Node == node || to.Node == node)
-            && (isDead |= message is GatewayOperationRequest { Operation: TransactionOperation step } && step.Verb == verb);
+            && (isDead |= TestTransaction.VerbSentBy(message) == verb);
     }
 
     // The actors of all partitions receive the same messages; show only the gateway's.

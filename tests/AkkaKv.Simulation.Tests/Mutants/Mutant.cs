@@ -208,7 +208,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
 
     internal static WorldSeams Changing(ActorRole role, Func<Mutation> make, Func<Actor, Mutation?>? ofSpawned = null) => new()
     {
-        ActorPlans = options => [.. NodeBuilder.Of(options).Select(plan => plan.Role == role
+        ActorPlans = options => [.. NodeBuilder.Of(options).Select(StepsPassGateway.Wrap).Select(plan => plan.Role == role
             ? plan with { Make = () => new MutantActor(plan.Make(), make(), ofSpawned) }
             : plan)],
     };

@@ -5,7 +5,9 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Node;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Transactions;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Running;
@@ -178,6 +180,21 @@ internal sealed class RefusesDecisions(bool repliesEarly = false) : Mutation
             || context.Random.Next(2) == 0)
             return message;
         context.StartTimer(TimeSpan.FromMilliseconds(50), request with { Operation = step with { Verb = TransactionVerb.DecideAbort, Keys = [] } });
+        return null;
+    }
+}
+
+/// <summary>Turns back the steps for the coordinator's own loop, as a primary may. They then pass the gateway, where mutations see them.</summary>
+internal sealed class StepsPassGateway : Mutation
+{
+    public static ActorPlan Wrap(ActorPlan plan) =>
+        plan.Role == ActorRole.Transactions ? plan with { Make = () => new MutantActor(plan.Make(), new StepsPassGateway()) } : plan;
+
+    public override Message? Out(IActorContext context, Address to, Message message)
+    {
+        if (message is not OwnStepRequest { Request.Ticket: > 0 } own)
+            return message;
+        context.Send(context.Self, new OwnStepResponse(own.Request.Ticket, Result: null));
         return null;
     }
 }
