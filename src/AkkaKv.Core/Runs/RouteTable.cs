@@ -78,6 +78,9 @@ internal sealed class RouteTable
         }
     }
 
+    /// <summary>That of the present route; 0 without one.</summary>
+    public ulong TermOf(int partition) => EntryOf(partition).Route?.Term ?? 0;
+
     public bool IsCut(PrimaryRoute route) => !Reachability.IsReachable(route.Way.Via ?? route.Way.Owner);
 
     /// <param name="deadline">The end of the caller's wait.</param>

@@ -60,6 +60,10 @@ internal sealed class OwnPrimaries(GatewayOptions gateway, LoopPartitions partit
     {
         if (PrimaryOf(call.Key) is not { } primary || QuorumOf(call.Name.Bucket, call.Options) is not { } quorum)
             return null;
+
+        // An idle primary may not know that it was deposed. A blocked client would lose its place there.
+        if (routes.TermOf(partitions.PartitionOf(call.Key)) > primary.Term)
+            return null;
         (StoreKey key, NodeId self) = (routes.Ring.Buckets.Current(call.Key), context.Self.Node);
         return new(new OrderRoute(self, self), key, call.Step, quorum.W, primary.Term, context.Now + quorum.Timeout, ticket);
     }
