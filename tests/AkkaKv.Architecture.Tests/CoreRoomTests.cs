@@ -22,7 +22,7 @@ public sealed class CoreRoomTests
         ["Pages"] = ["Trees", "Structures", "Versions"],
         ["Trees"] = ["Versions"],
         ["Registers"] = ["Holds", "Pages", "Operations", "Structures", "Versions", "Ring"],
-        ["Recovery"] = ["Versions", "Registers", "Replica", "Membership", "Ring"],
+        ["Recovery"] = ["AntiEntropy", "Registers", "Replica", "Membership", "Ring"],
         ["Replica"] = ["Holds", "Pages", "Registers", "Trees", "Structures", "Versions", "Ring"],
         ["Hints"] = ["Replica", "Versions", "Membership", "Ring"],
         ["Reaping"] = ["Pages", "Registers", "Replica", "Structures", "Versions", "Membership", "Ring"],

@@ -14,6 +14,8 @@ namespace AkkaKv.Core.AntiEntropy;
 /// <remarks>Source: Dynamo, DeCandia et al. 2007, section 4.7.</remarks>
 public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape) : Actor
 {
+    private const int UrgentExchangesMax = 4;
+
     // The longest time until it notices that the daily window has opened or the clock has jumped.
     private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(30);
 
@@ -54,7 +56,7 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
             case ExchangeSilence silence: With(context, silence.Exchange, exchange => exchange.LookForSilence(context)); break;
             case ExchangeTick: OnTick(context); break;
             case RingChanged changed: OnRing(context, changed.Ring); OnRefill(context, changed); break;
-            case DirectoryChecked or CompareResponse or RefillStatusRequest: OnRefill(context, message); break;
+            case DirectoryChecked or CompareResponse or RefillRequest or RefillStatusRequest: OnRefill(context, message); break;
             case FactReadResponse or FactWriteResponse or RefillWriteDue: OnRefill(context, message); break;
             case ReachabilityChanged changed: OnReachability(context, changed.Snapshot); break;
             case ForegroundLatency latency: _pace.Observe(latency); break;
@@ -89,10 +91,10 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
     {
         CompareRun? before = Refill?.Run;
         Refill?.Receive(context, message);
-        if (Refill?.Run == before)
+        if (Refill?.Run == before && message is not RefillRequest)
             return;
         EndAll(context, exchange => exchange.State.IsGone, ComparisonReasons.Replaced());
-        TickIn(context, _pace.Pause);
+        TickIn(context, Pause);
     }
 
     private void OnReachability(IActorContext context, ReachabilitySnapshot snapshot)
@@ -112,25 +114,31 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
         _reachability = snapshot;
         EndAll(context, exchange => !snapshot.IsReachable(exchange.State.Pair.Peer), ComparisonReasons.ConnectionLost());
         if (HasWaiting)
-            TickIn(context, _pace.Pause);
+            TickIn(context, Pause);
     }
 
     private void OnTick(IActorContext context)
     {
         _tick = null;
+
+        // An urgent refill neither waits for other comparisons nor gives way to clients.
+        while (HasRoomForUrgent && Refill!.Run?.Take(context.Now, IsReachable) is { } urgent)
+            Begin(context, urgent, new ExchangePace(options.PauseMin, options.PauseMax));
         bool onSchedule = options.Window is not { } window || window.Contains(context.WallNow);
         while (_exchanges.Count < options.ExchangesMax
             && (_compare?.Take(context.Now, IsReachable) ?? Refill?.Run?.Take(context.Now, IsReachable)
                 ?? _schedule.Take(context.Now, onSchedule, IsReachable, context.Random)) is { } state)
-        {
-            uint number = NewNumber(context.Random);
-            var exchange = new Exchange(number, state, shape, options, _pace, () => state.Run?.RingEpoch ?? _ringEpoch);
-            _exchanges.Add(number, exchange);
-            exchange.Begin(context);
-        }
-
-        if (_exchanges.Count < options.ExchangesMax)
+            Begin(context, state, _pace);
+        if (_exchanges.Count < options.ExchangesMax || HasRoomForUrgent)
             TickIn(context, DelayOfNext(context.Now, onSchedule));
+    }
+
+    private void Begin(IActorContext context, PairState state, ExchangePace pace)
+    {
+        uint number = NewNumber(context.Random);
+        var exchange = new Exchange(number, state, shape, options, pace, () => state.Run?.RingEpoch ?? _ringEpoch);
+        _exchanges.Add(number, exchange);
+        exchange.Begin(context);
     }
 
     private TimeSpan DelayOfNext(TimeSpan now, bool onSchedule)
@@ -194,7 +202,7 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
         }
 
         EndRepair(context);
-        TickIn(context, _pace.Pause);
+        TickIn(context, Pause);
     }
 
     private void Finish(IActorContext context, PairState state, Exchange exchange)
@@ -220,7 +228,7 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
             _compare?.Abandon();
             EndAll(context, exchange => exchange.State.IsGone, ComparisonReasons.Replaced());
             _compare = new CompareRun(start, context.Random);
-            TickIn(context, _pace.Pause);
+            TickIn(context, Pause);
         }
 
         _compare.Report(context, [], Reason.None);
@@ -235,7 +243,7 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
             DiscardTrees(context);
             _schedule.StartRepair(context.Random);
             EndRepair(context);
-            TickIn(context, _pace.Pause);
+            TickIn(context, Pause);
         }
 
         context.Send(start.ReplyTo, Repair(context));
@@ -291,6 +299,10 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
             return ComparisonReasons.OutsideWindow($"{window.From:HH\\:mm}", $"{window.To:HH\\:mm}");
         return _schedule.Pairs.Count == 0 ? ComparisonReasons.NothingShared() : ComparisonReasons.NotDue();
     }
+
+    private TimeSpan Pause => Refill is { IsUrgent: true } ? options.PauseMin : _pace.Pause;
+
+    private bool HasRoomForUrgent => Refill is { IsUrgent: true } && _exchanges.Count < options.ExchangesMax + UrgentExchangesMax;
 
     private bool HasWaiting => _schedule.HasWaiting || _compare is { HasWaiting: true } || Refill?.Run is { HasWaiting: true };
 

@@ -16,7 +16,11 @@ namespace AkkaKv.Core.AntiEntropy;
 /// </param>
 /// <param name="IsPushOnly">This node sends its objects to the peers and fetches nothing from them.</param>
 public sealed record CompareStartRequest(
-    ulong Run, long RingEpoch, IReadOnlyList<ExchangePair> Pairs, bool IsPushOnly, Address ReplyTo) : Message;
+    ulong Run, long RingEpoch, IReadOnlyList<ExchangePair> Pairs, bool IsPushOnly, Address ReplyTo) : Message
+{
+    /// <summary>This node sends nothing, so a peer with a full disk does not delay the run.</summary>
+    public bool IsFetchOnly { get; init; }
+}
 
 /// <param name="Done">The pairs that were compared since the last response.</param>
 /// <param name="Left">The number of pairs that are not compared yet.</param>

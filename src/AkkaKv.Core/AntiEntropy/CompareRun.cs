@@ -30,6 +30,8 @@ internal sealed class CompareRun
 
     public bool IsPushOnly => _start.IsPushOnly;
 
+    public bool IsFetchOnly => _start.IsFetchOnly;
+
     /// <summary>Pairs that are not compared yet.</summary>
     public int Left { get; private set; }
 
@@ -44,6 +46,8 @@ internal sealed class CompareRun
         for (int left = _waiting.Count; left > 0; left--)
         {
             PairState state = _waiting.Dequeue();
+            if (state.IsGone)
+                continue;
             if (state.NotBefore <= now && reachable(state.Pair.Peer))
                 return state;
             _waiting.Enqueue(state);
@@ -52,8 +56,25 @@ internal sealed class CompareRun
         return null;
     }
 
+    public IEnumerable<PairState> StatesOf(int partition) => _states.Where(state => state.Pair.Partition == partition);
+
+    /// <summary>Compares a partition from now on, with these pairs. Its earlier exchanges do not count.</summary>
+    public void Restart(int partition, IEnumerable<ExchangePair> pairs)
+    {
+        foreach (PairState state in StatesOf(partition))
+            (state.IsGone, Left) = (true, Left - (state.FinishedAt is null ? 1 : 0));
+        _states.RemoveAll(static state => state.IsGone);
+        foreach (ExchangePair pair in pairs)
+        {
+            _states.Add(new PairState(pair) { Run = this });
+            _waiting.Enqueue(_states[^1]);
+            Left++;
+        }
+    }
+
     public void Finish(IActorContext context, PairState state, int damaged)
     {
+        state.FinishedAt = context.Now;
         Left--;
         DamagedKeys += damaged;
         Report(context, [state.Pair], Reason.None);

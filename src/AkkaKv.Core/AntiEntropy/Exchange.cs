@@ -275,6 +275,7 @@ internal sealed class Exchange
         (Queue<(StoreKey Key, MoveKind Kind)> moves, int damaged) = _listing.Find();
         DifferingKeys += moves.Count + damaged;
         _damagedListed += damaged;
+        State.HasMetDamage |= _listing.HasDamaged;
         _listing = KeyListing.None;
         _moves.Take(moves);
         Become(ExchangeStep.MovingObjects);

@@ -18,6 +18,7 @@ internal sealed class ExchangeMoves(
     PairState state, AntiEntropyOptions options, ExchangeRequests requests, ExchangePace pace, Func<long> ringEpoch)
 {
     private readonly bool _isPushOnly = state.Run is { IsPushOnly: true };
+    private readonly bool _isFetchOnly = state.Run is { IsFetchOnly: true };
     private Queue<(StoreKey Key, MoveKind Kind)> _waiting = new();
     private long _bytesUnderWay;
     private int _underWay;
@@ -54,7 +55,7 @@ internal sealed class ExchangeMoves(
         while (_budget > 0 && _underWay < options.MovesMax && _bytesUnderWay < options.MoveBytesMax
             && _waiting.TryDequeue(out (StoreKey Key, MoveKind Kind) next))
         {
-            if (_isPushOnly && next.Kind == MoveKind.Fetch)
+            if ((_isPushOnly && next.Kind == MoveKind.Fetch) || (_isFetchOnly && next.Kind == MoveKind.Push))
                 continue;
             _budget--;
             _underWay++;
@@ -105,7 +106,7 @@ internal sealed class ExchangeMoves(
     private void Exchange(IActorContext context, KeyMove move)
     {
         bool weLack = !_isPushOnly && !move.Ours.Includes(move.Theirs);
-        bool theyLack = !move.Theirs.Includes(move.Ours);
+        bool theyLack = !_isFetchOnly && !move.Theirs.Includes(move.Ours);
         if (weLack)
             Merge(context, move, ours: true, move.TheirBytes);
         if (theyLack)
@@ -156,6 +157,7 @@ internal sealed class ExchangeMoves(
         _underWay--;
         _bytesUnderWay -= move.Bytes;
         Damaged += move.IsDamaged ? 1 : 0;
+        state.HasMetDamage |= move.IsUnreadable;
         Failed += move.HasFailed ? 1 : 0;
         Fill(context);
     }

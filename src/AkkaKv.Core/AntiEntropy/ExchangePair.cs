@@ -22,6 +22,9 @@ internal sealed class PairState(ExchangePair pair)
     /// <summary>Keys of that exchange whose record on this node is damaged.</summary>
     public int DamagedKeys { get; set; }
 
+    /// <summary>An exchange has met a damaged record on either side, and so may have missed a write.</summary>
+    public bool HasMetDamage { get; set; }
+
     /// <summary>Its peer has returned, so it is compared before the others.</summary>
     public bool IsUrgent { get; set; }
 

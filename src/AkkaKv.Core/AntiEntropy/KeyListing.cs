@@ -29,6 +29,8 @@ internal sealed class KeyListing(IReadOnlyList<int> leaves)
     /// <summary>Keys held.</summary>
     public int Count => _difference.Count;
 
+    public bool HasDamaged => _difference.HasDamaged;
+
     /// <summary>The start of the side's next page.</summary>
     public long CursorOf(ExchangeSide side) => _cursors[(int)side];
 

@@ -17,7 +17,8 @@ internal sealed class Refill(int partitions, IReadOnlyList<ulong> buckets, Direc
     private static readonly TimeSpan WriteRetry = TimeSpan.FromSeconds(2);
 
     private readonly DurableFact _fact = new(RefillRecord.FactName);
-    private readonly int[] _ownersLeft = new int[partitions];
+    private readonly bool[] _isCompared = new bool[partitions];
+    private readonly Dictionary<int, Address> _askers = [];
     private RefillRecord _record = new(directory is { IsReplaced: true } ? Completeness.Refilling : Completeness.Complete, buckets);
     private DirectoryChecked? _directory = directory;
     private RingSnapshot? _ring;
@@ -28,6 +29,9 @@ internal sealed class Refill(int partitions, IReadOnlyList<ulong> buckets, Direc
 
     /// <summary>Null while nothing is to be compared.</summary>
     public CompareRun? Run { get; private set; }
+
+    /// <summary>Recovery waits for it, and the node does not count for the majority of a read until then.</summary>
+    public bool IsUrgent => _askers.Count > 0;
 
     private bool IsNeeded => _record.Completeness != Completeness.Complete;
 
@@ -40,6 +44,7 @@ internal sealed class Refill(int partitions, IReadOnlyList<ulong> buckets, Direc
             case FactReadResponse done: OnRead(context, done); break;
             case DirectoryChecked found: OnChecked(context, found); break;
             case RingChanged changed: OnRing(context, changed.Ring); break;
+            case RefillRequest request: OnRequest(context, request); break;
             case CompareResponse compared: OnCompared(context, compared); break;
             case FactWriteResponse done: OnWritten(context, done); break;
             case RefillWriteDue: Store(context); break;
@@ -70,8 +75,21 @@ internal sealed class Refill(int partitions, IReadOnlyList<ulong> buckets, Direc
     private void OnRing(IActorContext context, RingSnapshot ring)
     {
         _ring = ring;
-        if (IsNeeded)
+        if (IsNeeded || IsUrgent)
             Begin(context);
+    }
+
+    private void OnRequest(IActorContext context, RefillRequest request)
+    {
+        _askers[request.Partition] = request.ReplyTo;
+        if (Run is null)
+        {
+            Begin(context);
+            return;
+        }
+
+        Run.Restart(request.Partition, PairsOf(context.Self.Node, request.Partition));
+        Review(context, request.Partition);
     }
 
     private void Begin(IActorContext context)
@@ -79,42 +97,46 @@ internal sealed class Refill(int partitions, IReadOnlyList<ulong> buckets, Direc
         if (!_fact.IsLoaded)
             return;
         Run?.Abandon();
-        Run = IsNeeded && _ring?.Epoch >= (_directory?.RingEpoch ?? 0) ? Plan(context, _ring) : null;
-        for (int partition = 0; partition < _ownersLeft.Length; partition++)
-            Publish(context, partition);
+        Run = (IsNeeded || IsUrgent) && _ring?.Epoch >= (_directory?.RingEpoch ?? 0) ? Plan(context, _ring) : null;
+        Array.Clear(_isCompared);
+        for (int partition = 0; partition < _isCompared.Length; partition++)
+            Review(context, partition);
         Store(context);
         Run?.Report(context, [], Reason.None);
     }
 
     private CompareRun Plan(IActorContext context, RingSnapshot ring)
     {
-        var pairs = new List<ExchangePair>();
-        for (int partition = 0; partition < _ownersLeft.Length; partition++)
-        {
-            var owners = JointOwners.Of(ring, partition);
-            NodeId[] others = owners.Contains(context.Self.Node) ? owners.Except(context.Self.Node) : [];
-            _ownersLeft[partition] = others.Length;
-            foreach (NodeId other in others)
-                pairs.Add(new ExchangePair(partition, other));
-        }
-
-        return new CompareRun(new CompareStartRequest(++_runs, ring.Epoch, pairs, IsPushOnly: false, context.Self), context.Random);
+        ExchangePair[] pairs = [.. Enumerable.Range(0, _isCompared.Length).Where(partition => IsNeeded || _askers.ContainsKey(partition))
+            .SelectMany(partition => PairsOf(context.Self.Node, partition))];
+        var start = new CompareStartRequest(++_runs, ring.Epoch, pairs, IsPushOnly: false, context.Self) { IsFetchOnly = true };
+        return new CompareRun(start, context.Random);
     }
 
+    private IEnumerable<ExchangePair> PairsOf(NodeId self, int partition) => _ring!.OwnsInEitherHalf(self, partition)
+        ? JointOwners.Of(_ring, partition).Except(self).Select(other => new ExchangePair(partition, other))
+        : [];
+
+    // A partition may have been restarted since the response was sent, so only the run's present state counts.
     private void OnCompared(IActorContext context, CompareResponse compared)
     {
         if (compared.Run != Run?.Number)
             return;
         foreach (ExchangePair pair in compared.Done)
-        {
-            if (--_ownersLeft[pair.Partition] == 0)
-                Publish(context, pair.Partition);
-        }
-
-        if (compared.Left > 0)
+            Review(context, pair.Partition);
+        if (compared.Left + Run.Left > 0)
             return;
         (Run, _record) = (null, _record with { Completeness = Completeness.Complete });
         Store(context);
+    }
+
+    private void Review(IActorContext context, int partition)
+    {
+        bool isCompared = Run is not null && Run.StatesOf(partition).All(static pair => pair.FinishedAt is not null);
+        _isCompared[partition] |= isCompared;
+        Publish(context, partition);
+        if (isCompared && _askers.Remove(partition, out Address asker))
+            context.Send(asker, new RefillResponse(partition, Run!.StatesOf(partition).All(static pair => !pair.HasMetDamage)));
     }
 
     private void OnWritten(IActorContext context, FactWriteResponse done)
@@ -136,9 +158,9 @@ internal sealed class Refill(int partitions, IReadOnlyList<ulong> buckets, Direc
             _fact.Write(context, _stored = bytes);
     }
 
-    private bool IsIncomplete(int partition) => IsNeeded && (Run is null || _ownersLeft[partition] > 0);
+    private bool IsIncomplete(int partition) => IsNeeded && !_isCompared[partition];
 
-    private int CountIncomplete() => Enumerable.Range(0, _ownersLeft.Length).Count(IsIncomplete);
+    private int CountIncomplete() => Enumerable.Range(0, _isCompared.Length).Count(IsIncomplete);
 
     // Before its cluster is founded, a node cannot know whether it had another directory.
     private void Publish(IActorContext context, int partition) => context.Send(
@@ -146,6 +168,12 @@ internal sealed class Refill(int partitions, IReadOnlyList<ulong> buckets, Direc
         new CompletenessChanged(
             IsIncomplete(partition) ? _record.Completeness : _directory is null ? Completeness.Doubtful : Completeness.Complete));
 }
+
+/// <summary>Compares a partition with all its other owners from now on. Answered by <see cref="RefillResponse"/>.</summary>
+internal sealed record RefillRequest(int Partition, Address ReplyTo) : Message;
+
+/// <param name="IsComplete">False when a damaged record could not be compared.</param>
+internal sealed record RefillResponse(int Partition, bool IsComplete) : Message;
 
 /// <summary>Answered by <see cref="RefillStatusResponse"/>.</summary>
 public sealed record RefillStatusRequest(Address ReplyTo) : Message;

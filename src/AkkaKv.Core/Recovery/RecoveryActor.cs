@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Registers;
@@ -22,8 +23,11 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
     private readonly DurableFact _fact = new(FactName);
     private readonly Queue<int> _waiting = new();
     private readonly List<int> _postponed = [];
-    
-    // Partitions that vote, but may lack ordered writes. Those take much longer to copy than the registers, so they come second.
+
+    // Partitions that vote, but may lack ordered writes, which the refill brings. It must begin after the scans for registers:
+    // 1. This node votes for an accept that the primary has not synced yet, and loses its disk.
+    // 2. If the accept is still not durable at the scan, the primary asks for all votes again.
+    // 3. Otherwise each later comparison finds it.
     private readonly HashSet<int> _refilling = [];
     private RingSnapshot? _ring;
     private ReachabilitySnapshot? _reachability;
@@ -45,7 +49,8 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
             case FactReadResponse done: OnRead(context, done); break;
             case RingChanged changed: _ring = changed.Ring; Requeue(); break;
             case ReachabilityChanged changed: _reachability = changed.Snapshot; Requeue(); break;
-            case RecoveryEnded ended: OnEnded(context, ended); break;
+            case RecoveryEnded ended: _running--; OnEnded(context, ended.Partition, ended.IsComplete, ended.HasTerm); break;
+            case RefillResponse done: OnEnded(context, done.Partition, done.IsComplete, lacksOrderedKeys: false); break;
             case RecoveryDue: _hasTimer = false; Requeue(); break;
             case FactWriteResponse done: OnWritten(context, done); break;
             case RecoveryStatusRequest status: context.Send(status.ReplyTo, new RecoveryStatusResponse(partitions - _allowed)); break;
@@ -94,25 +99,29 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
                 continue;
             }
 
+            if (_refilling.Contains(partition))
+            {
+                context.Send(context.Self with { Role = ActorRole.AntiEntropy }, new RefillRequest(partition, context.Self));
+                continue;
+            }
+
             _running++;
-            bool refills = _refilling.Contains(partition);
-            context.Spawn(ActorRole.Request, new RecoveryCoordinator(_ring, partition, others, refills, context.Self));
+            context.Spawn(ActorRole.Request, new RecoveryCoordinator(_ring, partition, others, context.Self));
         }
 
         if (_allowed == partitions && !_isRecorded && !_fact.IsWriting && !_hasTimer)
             _fact.Write(context, Identity());
     }
 
-    private void OnEnded(IActorContext context, RecoveryEnded ended)
+    private void OnEnded(IActorContext context, int partition, bool isComplete, bool lacksOrderedKeys)
     {
-        _running--;
-        if (ended.IsComplete)
+        if (isComplete)
         {
-            Allow(context, ended.Partition, lacksOrderedKeys: ended.HasTerm);
+            Allow(context, partition, lacksOrderedKeys);
             return;
         }
 
-        _postponed.Add(ended.Partition);
+        _postponed.Add(partition);
         RetryLater(context);
     }
 

@@ -3,24 +3,20 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
-using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Recovery;
 
 /// <summary>Merges the registers of one partition from each other owner into this node's replica, one at a time.</summary>
 /// <remarks>If this node is no owner, it copies nothing. The owners only confirm that its ring is not outdated.</remarks>
-/// <param name="refills">It merges the keys with ordered writes instead, but only those that anti-entropy has not brought.</param>
-internal sealed class RecoveryCoordinator(RingSnapshot ring, int partition, NodeId[] others, bool refills, Address replyTo) : Actor
+internal sealed class RecoveryCoordinator(RingSnapshot ring, int partition, NodeId[] others, Address replyTo) : Actor
 {
     private const int TriesMax = 3;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
-    private static readonly IndexQuery Versions = new(IndexView.ByHash, Limit: 256) { WithDeleted = true };
 
     private readonly ulong _lastHash = Token.LastOf(partition, ring.Partitions).Value;
     private Queue<StoreKey> _keys = new();
     private (Address To, Message Message) _request;
-    private IReadOnlyList<IndexedKey> _theirs = [];
     private ulong? _nextHash;
     private ulong _ticket;
     private TimerId _timer;
@@ -53,9 +49,7 @@ internal sealed class RecoveryCoordinator(RingSnapshot ring, int partition, Node
         else if (_nextHash is not null || ++_source < others.Length)
         {
             ulong first = IsOwner(context) ? _nextHash ?? Token.FirstOf(partition, ring.Partitions).Value : _lastHash;
-            string bucket = refills ? "" : StrongNames.Prefix;
-            var scan = new ReplicaScanRequest(bucket, first, ++_ticket, context.Self, ring.Epoch) { Query = refills ? Versions : null };
-            Ask(context, others[_source], scan);
+            Ask(context, others[_source], new ReplicaScanRequest(StrongNames.Prefix, first, ++_ticket, context.Self, ring.Epoch));
         }
         else
         {
@@ -67,28 +61,10 @@ internal sealed class RecoveryCoordinator(RingSnapshot ring, int partition, Node
 
     private void OnListed(IActorContext context, ReplicaScanResponse done)
     {
-        if (_request.Message is not ReplicaScanRequest scan)
+        if (_request.Message is not ReplicaScanRequest)
             return;
-        if (_request.To.Node == context.Self.Node)
-        {
-            // The index does not know the version of every record.
-            var held = done.Part!.Keys.Where(static one => new IndexState(one.Presence, one.Version).IsKnown)
-                .Select(static one => (one.Key, one.Version)).ToHashSet();
-            Copy(context, _theirs.Where(one => !one.Key.IsStrong && !held.Contains((one.Key, one.Version))).Select(static one => one.Key));
-            return;
-        }
-
-        ulong last = done.Part is { } part ? (part.HasMore ? part.LastHash : _lastHash) : done.LastHash;
-        (_nextHash, _theirs) = (last < _lastHash ? last + 1 : null, done.Part?.Keys ?? []);
-        if (refills && _theirs.Count > 0)
-            Ask(context, context.Self.Node, scan with { Ticket = ++_ticket });
-        else
-            Copy(context, done.Keys);
-    }
-
-    private void Copy(IActorContext context, IEnumerable<StoreKey> keys)
-    {
-        _keys = new(keys.Where(key => ring.PartitionOf(key) == partition && IsOwner(context) && !ring.Buckets.IsRetired(key)));
+        _nextHash = done.LastHash < _lastHash ? done.LastHash + 1 : null;
+        _keys = new(done.Keys.Where(key => ring.PartitionOf(key) == partition && IsOwner(context) && !ring.Buckets.IsRetired(key)));
         _hasTerm |= _keys.Any(RegisterState.IsTermKey);
         Continue(context);
     }
@@ -99,10 +75,7 @@ internal sealed class RecoveryCoordinator(RingSnapshot ring, int partition, Node
             return;
         StoreKey key = _keys.Dequeue();
         var merge = new ReplicaMergeRequest(key, done.Object, ++_ticket, context.Self, ring.Epoch) { Source = others[_source] };
-        if (refills && done.Object.Span is not [>= SiblingSetCodec.FormatWithOrder, ..])
-            Continue(context);
-        else
-            Ask(context, context.Self.Node, merge);
+        Ask(context, context.Self.Node, merge);
     }
 
     private void Ask(IActorContext context, NodeId node, Message request)

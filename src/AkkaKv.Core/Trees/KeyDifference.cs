@@ -27,6 +27,8 @@ internal sealed class KeyDifference
     /// <summary>Keys held.</summary>
     public int Count => _ours.Count + _theirs.Count;
 
+    public bool HasDamaged => _ours.Concat(_theirs).Any(static key => key.Version == VersionHash.Damaged);
+
     public void AddOurs(KeyVersion key) => Add(key, _ours, _ourVersions);
 
     public void AddTheirs(KeyVersion key) => Add(key, _theirs, _theirVersions);
