@@ -15,6 +15,12 @@ internal static class OrderErrors
         "Too few owners of the key can vote, so the result of this command could be lost. Nothing was changed. Retry when they are back.",
         Retryable: true);
 
+    public static KvError NoPrimaries() => new(
+        KvErrorCode.NotReady,
+        "The cluster orders no command until all its founders have met, and WithoutMajority is refuse. Nothing was changed. "
+            + "'akkakv cluster status' names the member that it waits for.",
+        Retryable: true);
+
     public static KvError ReadUnconfirmed() => new(
         KvErrorCode.QuorumNotReached,
         "No majority of the key's owners confirmed the value, so it could be outdated. Retry.",
@@ -40,4 +46,10 @@ internal static class OrderErrors
 
     public static KvError Changed() =>
         new(KvErrorCode.PreconditionFailed, "The key has changed since it was read. Nothing was written. Read it again.");
+
+    public static KvError FewCopies(int w) => new(
+        KvErrorCode.QuorumNotReached,
+        $"A majority of the owners has the write, but fewer than W = {w} nodes confirmed it. Read the key before you write again.",
+        KvOutcome.Indeterminate,
+        Retryable: true);
 }

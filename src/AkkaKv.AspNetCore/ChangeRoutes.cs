@@ -10,6 +10,8 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
     private static readonly string[] ChangesMethods = [HttpMethods.Get, HttpMethods.Head, HttpMethods.Post, HttpMethods.Delete];
     private static readonly string[] PostMethods = [HttpMethods.Post];
 
+    private readonly OlderClients _older = new();
+
     /// <summary>Adds the routes.</summary>
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -37,7 +39,7 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
     {
         KvResult<ClusterStatus> status = await node.Value.StatusAsync(context.RequestAborted);
         await JsonReply.WriteAsync(
-            context, status, found => ChangesBody.Of(OlderClients.StatusFor(context.Request, found)), PlainJson.Bodies.ChangesBody);
+            context, status, found => ChangesBody.Of(_older.StatusFor(context.Request, found)), PlainJson.Bodies.ChangesBody);
     }
 
     private async Task StageAsync(HttpContext context)
@@ -53,6 +55,7 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
             return;
         }
 
+        _older.OnStaging(context.Request, kind);
         var change = new ClusterChange(kind, NodeOf(order!), order!.Member, order.Dead) { N = order.N };
         await AnswerAsync(context, ChangeAuditText.Stage(change), node.Value.StageAsync(change, context.RequestAborted));
     }

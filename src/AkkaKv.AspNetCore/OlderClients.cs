@@ -7,12 +7,21 @@ namespace AkkaKv.AspNetCore;
 /// They send neither Accept nor User-Agent, and cannot be told from each other. The plan is never adapted, because a client could then
 /// commit a change that it has not seen.
 /// </remarks>
-internal static class OlderClients
+internal sealed class OlderClients
 {
-    public static ClusterStatus StatusFor(HttpRequest request, ClusterStatus status)
+    // Only a client that can read a change of N can stage one.
+    private volatile bool _haveStagedReplicas;
+
+    public void OnStaging(HttpRequest request, ChangeKind kind)
     {
-        bool isOlder = request.Headers.Accept.Count == 0 && request.Headers.UserAgent.Count == 0;
-        if (!isOlder || status.Staged.FirstOrDefault(static change => change.Kind == ChangeKind.Replicas) is not { } replicas)
+        if (kind == ChangeKind.Replicas)
+            _haveStagedReplicas = HaveSent(request);
+    }
+
+    public ClusterStatus StatusFor(HttpRequest request, ClusterStatus status)
+    {
+        if (!HaveSent(request) || _haveStagedReplicas
+            || status.Staged.FirstOrDefault(static change => change.Kind == ChangeKind.Replicas) is not { } replicas)
             return status;
         return status with
         {
@@ -20,4 +29,6 @@ internal static class OlderClients
             Waiting = $"A change is staged: N becomes {replicas.N}. {status.Waiting}".TrimEnd(),
         };
     }
+
+    private static bool HaveSent(HttpRequest request) => request.Headers.Accept.Count == 0 && request.Headers.UserAgent.Count == 0;
 }

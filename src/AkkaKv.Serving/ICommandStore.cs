@@ -33,6 +33,12 @@ internal interface ICommandStore
     /// <summary>True where the user has chosen that all commands run without a majority, at the risk of their results.</summary>
     bool AllowsUnordered(string bucket, RequestOptions options);
 
+    /// <summary>What follows an attempt of a transaction on these keys.</summary>
+    NextAttempt After(RefusedAttempt attempt, IEnumerable<EntryKey> keys, RequestOptions options);
+
+    /// <summary>What follows the error of a command on one key, which has been sent so many times.</summary>
+    NextAttempt After(KvError error, int tries, string bucket, RequestOptions options);
+
     /// <summary>The least number of nodes that have an acknowledged write.</summary>
     int CopiesOf(string bucket, RequestOptions options);
 

@@ -41,7 +41,7 @@ public sealed class CoreRoomTests
         ["Runs"] = ["Ordering", "Gateway", "Operations", "Coordination", "Replica", "Trees", "Versions", "Membership", "Ring"],
         ["Ordering"] =
             ["Holds", "Pages", "Gateway", "Operations", "Coordination", "Hints", "Replica", "Registers", "Trees", "Structures", "Versions", "Membership", "Ring"],
-        ["Gateway"] = ["Holds", "Operations", "Registers", "Coordination", "Ring", "Membership", "Versions", "Hints", "AntiEntropy", "Reaping", "Topology"],
+        ["Gateway"] = ["Replica", "Holds", "Operations", "Registers", "Coordination", "Ring", "Membership", "Versions", "Hints", "AntiEntropy", "Reaping", "Topology"],
         ["Node"] = ["Transactions", "Pages", "Buckets", "Expiry", "Registers", "Watching", "Runs", "Ordering", "Recovery", "Versions", "Agreement", "Ring", "Membership", "Topology", "Transfer", "Trees", "Replica", "Hints", "AntiEntropy", "Reaping", "Ids", "Coordination", "Gateway"],
     };
 

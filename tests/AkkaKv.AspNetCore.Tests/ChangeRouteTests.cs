@@ -31,7 +31,7 @@ public class ChangeRouteTests
     [InlineData("Accept", "leave replicas", "")]
     [InlineData("User-Agent", "leave replicas", "")]
     [InlineData("X-Other", "leave", "A change is staged: N becomes 2.")]
-    public async Task An_older_client_gets_a_staged_change_of_N_as_text(string header, string kinds, string waiting)
+    public async Task An_older_client_gets_a_staged_change_of_N_as_text_unless_it_has_staged_it(string header, string kinds, string waiting)
     {
         await using var server = await TestServer.StartAsync();
         server.Node.Cluster = FakeAkkaKv.Founded with { Staged = [new(ChangeKind.Leave, "node-3"), ClusterChange.OfReplicas(2)] };
@@ -40,6 +40,9 @@ public class ChangeRouteTests
 
         string.Join(' ', body.GetProperty("staged").EnumerateArray().Select(change => change.GetProperty("kind"))).ShouldBe(kinds);
         body.GetProperty("waiting").GetString().ShouldBe(waiting);
+
+        await SendAsync(server, "POST", "/cluster/changes", """{"kind":"replicas","n":2}""");
+        (await JsonAsync(await server.GetAsync("/cluster/changes"))).GetProperty("staged").GetArrayLength().ShouldBe(2);
     }
 
     [Theory]

@@ -54,6 +54,7 @@ internal sealed class AdminOverHttp(RequestSender sender, TimeSpan attemptTimeou
         {
             Body = JsonSerializer.SerializeToUtf8Bytes(body, JsonSerializerOptions.Web),
             ContentType = "application/json",
+            Accept = "application/json",
         };
         Attempt attempt = await sender.SendAsync(shape, new Deadline(ChangeTimeout, time), cancellationToken).ConfigureAwait(false);
         return attempt is { Error: { } error, Received.Status: HttpStatusCode.Conflict }

@@ -30,6 +30,8 @@ public sealed class RequestPlan
 
     public int Partition { get; }
 
+    internal RingSnapshot Ring => _ring;
+
     public Quorum Quorum { get; }
 
     /// <summary>The epoch of the ring by which the request is planned.</summary>

@@ -209,7 +209,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
     {
         if (_runs?.Fits(run, Ring) is not true)
             _runs = TryResolve(run, out _, out var own, out _) ? new(run.Bucket, run.Options, Ring, own, OrderOf(run, own), _seal) : null;
-        if (_adoption.UnderWay >= _options.RequestsMax || _runs is null or { Policy.Writes: OrderNeed.None })
+        if (_adoption.UnderWay >= _options.RequestsMax || _runs is null or { Policy.Writes: OrderNeed.None } || !Ring.HasPrimaries)
         {
             context.Send(run.ReplyTo, new GatewayRunResponse([default]));
             return;
@@ -226,7 +226,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         var call = new OrderedCall(request, operation, plan, OrderOf(request, plan.Quorum).NeedOf(operation));
         _adoption.Begin();
         TimeSpan deadline = context.Now + call.Plan.Quorum.Timeout;
-        if (call.Need != OrderNeed.None)
+        if (call.Need != OrderNeed.None && Ring.HasPrimaries)
             context.Send(context.Self with { Role = ActorRole.Runs }, call);
         else
             context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, _options.Limits.ValueBytesMax, deadline));

@@ -31,13 +31,21 @@ public readonly record struct OrderPolicy(OrderNeed Writes, OrderNeed Reads)
     /// <summary>It depends on settings and on the ring, never on who is reachable.</summary>
     public static OrderPolicy Of(GatewayOptions settings, RingSnapshot ring, string bucket, Quorum quorum)
     {
-        if (ring.Formats < FormatLevel.OrderedWrites)
-            return Unordered;
+        if (ring.Formats >= FormatLevel.OrderedWrites)
+            return At(ring.Formats, settings, ring, bucket, quorum);
+
+        // A new cluster has no primaries until all founders have met. A command that will need one is refused until then.
+        OrderPolicy later = At(FormatLevels.Newest, settings, ring, bucket, quorum);
+        return settings.ExpectsOrder && later.Writes == OrderNeed.Required && !StrongNames.IsStrong(bucket) ? later : Unordered;
+    }
+
+    private static OrderPolicy At(FormatLevel formats, GatewayOptions settings, RingSnapshot ring, string bucket, Quorum quorum)
+    {
         // A register orders its reads by itself.
         if (StrongNames.IsStrong(bucket))
             return new(OrderNeed.Required, OrderNeed.None);
         // Only the ring's owners vote. And a member of an earlier release would bypass the primary unless the quorums overlap.
-        if (quorum.N != ring.ReplicaCount || (!quorum.Overlapping && ring.Formats < FormatLevel.ParallelCommits))
+        if (quorum.N != ring.ReplicaCount || (!quorum.Overlapping && formats < FormatLevel.ParallelCommits))
             return Unordered;
 
         bool hasOthers = quorum.N > 1;

@@ -128,7 +128,9 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
 
         (_stage, _offers) = (Stage.AtPrimary, _primary + 1);
         OfferTo(context, _primary);
-        WakeAfter(context, Patience);
+
+        // A command waits longer, because at another owner it would pass the clients that are blocked at the primary.
+        WakeAfter(context, Operation is null ? Patience : Min(SilenceMax, plan.Quorum.Timeout / 4));
     }
 
     private void OnLate(IActorContext context)

@@ -22,7 +22,7 @@ public sealed class UnorderedCoordinator(OrderedCall call, int valueBytesMax, Ti
     public override void Start(IActorContext context)
     {
         if (call.Need == OrderNeed.Required || call.Operation is not (CommandOperation or WriteOperation))
-            Fail(context, OrderErrors.NoMajority());
+            Fail(context, call.Plan.Ring.HasPrimaries ? OrderErrors.NoMajority() : OrderErrors.NoPrimaries());
         else if (!MayBeAlone || UnorderedTurns.Of(context).TryEnter(context, call.Plan.Key))
             Begin(context);
     }

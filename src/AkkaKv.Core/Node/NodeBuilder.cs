@@ -66,6 +66,14 @@ public sealed record NodeOptions(NodeId Self, RingTopology Topology, GatewayOpti
 
     /// <summary>Whether the node catches up after a loss of data, and votes on strong keys and ordered writes.</summary>
     public bool Votes { get; init; }
+
+    /// <summary><see cref="Gateway"/>, with what follows from the other options.</summary>
+    public GatewayOptions CompleteGateway() => Gateway with
+    {
+        Votes = Votes,
+        ExpectsOrder = TopologyOptions.FormatsMax > FormatLevel.Baseline
+            && Configuration is not { ClusterId: not 0, Formats.Required: FormatLevel.Baseline },
+    };
 }
 
 /// <summary>An actor that a host starts with the node.</summary>
@@ -85,7 +93,7 @@ public static class NodeBuilder
         Invariant.Require(isMember || options.Configuration is not null, "a node is a member of the cluster that it begins", options.Self);
         bool isOfSettings = options.Configuration is null;
         NodeId[] members = [.. new SortedSet<NodeId>(first.Everyone.Select(member => member.Node)) { options.Self }];
-        options = options with { Topology = first.Ring, Gateway = options.Gateway with { Votes = options.Votes } };
+        options = options with { Topology = first.Ring, Gateway = options.CompleteGateway() };
         options = options with { TopologyOptions = TopologyOf(options) };
         var plans = new List<ActorPlan>
         {

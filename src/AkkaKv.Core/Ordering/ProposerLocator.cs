@@ -1,6 +1,7 @@
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Ordering;
 
@@ -19,6 +20,9 @@ internal sealed class ProposerLocator(PartitionView view)
     private (NodeId Node, TimeSpan Until)? _avoided;
     private TimeSpan? _searchedAt;
 
+    // False while the primary is a guess. All nodes must guess alike, or their blocked clients and writes would not meet.
+    private bool _isFound;
+
     public bool IsBusy => _search.IsRunning;
 
     public void OnRequest(IActorContext context, ProposerRequest request)
@@ -34,7 +38,7 @@ internal sealed class ProposerLocator(PartitionView view)
     public void OnPrimary(IActorContext context, PrimaryResponse response)
     {
         if (_search.OnResponse(context, response))
-            _primary = response.Route.Via is null ? response.Primary : null;
+            (_primary, _isFound) = (response.Route.Via is null ? response.Primary : null, true);
         else if (response.Answer == PrimaryAnswer.CutOff && response.Route is { Via: null } route && route.Owner == _primary)
             _primary = null;
     }
@@ -44,16 +48,17 @@ internal sealed class ProposerLocator(PartitionView view)
         TimeSpan time = failed.Waited * AvoidFactor;
         if (time > TimeSpan.Zero)
             _avoided = (failed.Primary, context.Now + (time < AvoidTimeMax ? time : AvoidTimeMax));
-        Forget(failed.Primary);
+        Replace(failed.Primary, guess: null);
     }
 
-    public void OnTermEnded(TermEnded ended) => Forget(ended.Primary);
+    // An owner that withdraws a bid usually wins the next one.
+    public void OnTermEnded(TermEnded ended) =>
+        Replace(ended.Primary, ended.Term == OrderBallot.TermMax && !_isFound ? _primary : Guess(without: ended.Primary));
 
-    // The first reachable owner usually wins the search.
     public void OnView()
     {
-        if (_primary is not { } known || !view.Reachability.IsReachable(known) || !view.Owners.First.Contains(known))
-            _primary = view.Candidates.Where(view.Reachability.IsReachable).Select(static owner => (NodeId?)owner).FirstOrDefault();
+        if (!_isFound || _primary is not { } known || !view.Reachability.IsReachable(known) || !view.Owners.First.Contains(known))
+            (_primary, _isFound) = (Guess(without: null), false);
         _searchedAt = null;
         _search.Stop();
     }
@@ -65,9 +70,13 @@ internal sealed class ProposerLocator(PartitionView view)
         _search.OnTick(context);
     }
 
-    private void Forget(NodeId node)
+    // The first reachable owner usually wins the search.
+    private NodeId? Guess(NodeId? without) =>
+        view.Candidates.Where(view.Reachability.IsReachable).Cast<NodeId?>().FirstOrDefault(owner => owner != without);
+
+    private void Replace(NodeId node, NodeId? guess)
     {
         if (node == _primary)
-            (_primary, _searchedAt) = (null, _search.IsRunning ? _searchedAt : null);
+            (_primary, _isFound, _searchedAt) = (guess, false, _search.IsRunning ? _searchedAt : null);
     }
 }

@@ -73,6 +73,8 @@ public sealed class RingSnapshot
     /// </summary>
     public FormatLevel Formats => Topology.Formats;
 
+    internal bool HasPrimaries => Formats >= FormatLevel.OrderedWrites;
+
     /// <summary>Q.</summary>
     public int Partitions => Topology.Partitions;
 

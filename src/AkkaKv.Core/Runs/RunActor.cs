@@ -223,6 +223,8 @@ internal sealed class RunActor : Actor
             call.Succeed(context, done, run.Steps[0].Route!.Way.Owner, context.Now - run.StartedAt);
         else if (run.Results[0].Error is { } error)
             call.Fail(context, error);
+        else if (WideWriteCoordinator.Serves(call))
+            context.Spawn(ActorRole.Request, new WideWriteCoordinator(call, run.Deadline));
         else
             context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, _options.Limits.ValueBytesMax, run.Deadline));
     }

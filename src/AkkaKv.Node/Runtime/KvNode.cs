@@ -59,7 +59,8 @@ public sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRela
         bool votes = plan.Node.Actors.Votes;
         var peers = new NodePeers(runtime, plan.Node.Actors, Gateways, () => Ring, runtime.Fail)
         {
-            Commands = new CommandService(runtime, Gateways, plan.Node.Actors.Gateway, () => votes ? Ring : null, Events, Traffic),
+            Commands = new CommandService(
+                runtime, Gateways, plan.Node.Actors.CompleteGateway(), () => votes ? Ring : null, Events, Traffic),
             HasOlderPeer = () => runtime.HasOlderPeer,
         };
         peers.Relay = _relay = new NodeRelay(runtime, peers, Gateways, runtime.Fail);

@@ -36,6 +36,15 @@ internal sealed class CommandService(
 
     public bool AllowsUnordered(string bucket, RequestOptions options) => PolicyOf(bucket, options).Writes <= OrderNeed.Optional;
 
+    public NextAttempt After(RefusedAttempt attempt, IEnumerable<EntryKey> keys, RequestOptions options)
+    {
+        OrderNeed need = keys.Select(key => PolicyOf(key.Bucket, options).Writes).DefaultIfEmpty().Max();
+        return RetryPolicy.OfTransaction(attempt, need, options, _settings.Limits.RequestTimeout);
+    }
+
+    public NextAttempt After(KvError error, int tries, string bucket, RequestOptions options) =>
+        RetryPolicy.OfCommand(error, tries, bucket, PolicyOf(bucket, options).Writes, options);
+
     public int CopiesOf(string bucket, RequestOptions options) => ring() is not { } known ? 1
         : StrongNames.IsStrong(bucket) ? (known.ReplicaCount / 2) + 1
         : SettingsOf(known).QuorumOf(bucket, options, known.ReplicaCount).W;

@@ -8,14 +8,10 @@ using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Commands;
 
-/// <summary>Runs a transaction of a client until it commits, fails, or has no time left.</summary>
+/// <summary>Runs a transaction of a client until it commits, or the core decides that no further attempt follows.</summary>
 /// <param name="keys">The keys that it will probably use.</param>
 internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
 {
-    // Both in timeouts of a request. Programs for Redis expect a slow reply, but no error. A majority that is lost for longer is reported.
-    private const int PatienceTimeouts = 10;
-    private const int MajorityPatienceTimeouts = 2;
-
     // A larger transaction would keep the others of its group waiting.
     private const int SharedKeysMax = 256;
 
@@ -32,6 +28,8 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     private TimeSpan? _majorityLostAt;
     private int _forwards;
     private bool _isGrouped;
+    private bool _isOrdered;
+    private NextAttempt _next;
 
     /// <summary>Its first attempt holds no key.</summary>
     public bool OnlyReads { get; init; }
@@ -103,50 +101,36 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys)
     /// <exception cref="RedisException">No further attempt follows.</exception>
     private TimeSpan PauseAfter(RedisException error, TimeSpan elapsed, ResponseLease lease)
     {
-        (bool wasGrouped, TimeSpan timeout) = (_isGrouped, Node.Gate.Limits.RequestTimeout);
-        bool hasTime = elapsed < (2 * client.Options.Timeout ?? PatienceTimeouts * timeout);
-
-        // During an outage, the waits of a pipeline must not add up.
-        bool isOutage = client.GaveUpAt is { } last && Node.Clock.GetElapsedTime(last) < timeout;
-        bool waits = hasTime && !isOutage && !client.Closed.IsCancellationRequested && !Node.Stopping.IsCancellationRequested;
-
-        // Another member or a deferred write may have caused the refusal.
-        _isGrouped &= error.Refusal == KvErrorCode.PreconditionFailed && _used.Count <= SharedKeysMax;
-        switch (error.Refusal)
+        var refused = new RefusedAttempt(error.Refusal!.Value, elapsed)
         {
-            case KvErrorCode.PreconditionFailed:
-                return hasTime ? TimeSpan.Zero : throw RedisException.Of(TransactionErrors.Contended());
-            case var _ when wasGrouped:
-            case KvErrorCode.UpdateFailed when !_options.IsRepeated:
-                return TimeSpan.Zero;
-            case KvErrorCode.ObjectTooLarge:
+            WasGrouped = _isGrouped,
+            WasOrdered = _isOrdered,
+            WasRepeated = _options.IsRepeated,
+            WithoutMajority = elapsed - (_majorityLostAt ?? elapsed),
+            SinceOutage = client.GaveUpAt is { } last ? Node.Clock.GetElapsedTime(last) : null,
+            IsAbandoned = client.Closed.IsCancellationRequested || Node.Stopping.IsCancellationRequested,
+        };
+        _next = Node.Commands?.After(refused, _keys.Concat(_used), client.Options) ?? NextAttempt.None;
+        _isGrouped &= _next == NextAttempt.Same && _used.Count <= SharedKeysMax;
+        switch (_next)
+        {
+            case NextAttempt.None: throw error;
+            case NextAttempt.NoneInOutage: client.GaveUpAt = Node.Clock.GetTimestamp(); throw error;
+            case NextAttempt.NoneForConflicts: throw RedisException.Of(TransactionErrors.Contended());
+            case NextAttempt.WhenMajorityReturns: _majorityLostAt ??= elapsed; return RetryPause;
+            case NextAttempt.AfterPause: return RetryPause;
+            case NextAttempt.WithLargerReplies:
                 _options = _options with { ReplyBytesMax = Enlarge(lease, _options.ReplyBytesMax) };
                 return TimeSpan.Zero;
-            case KvErrorCode.NotEnoughReplicas or KvErrorCode.NotReady
-                when waits && elapsed - (_majorityLostAt ??= elapsed) < MajorityPatienceTimeouts * timeout:
-            case KvErrorCode.QuorumNotReached when waits:
-                return RetryPause;
-            case KvErrorCode.NotEnoughReplicas or KvErrorCode.NotReady or KvErrorCode.QuorumNotReached:
-                client.GaveUpAt = Node.Clock.GetTimestamp();
-                throw error;
-            default:
-                throw error;
+            default: return TimeSpan.Zero;
         }
     }
 
     private async ValueTask<Reply> AttemptAsync()
     {
-        try
-        {
-            if (AreOrdered(client, _keys))
-                return await Node.AdmitAsync(AttemptAtPrimariesAsync);
-        }
-        catch (RedisException error) when (error.Refusal == KvErrorCode.NotEnoughReplicas && !_isGrouped
-            && _keys.Concat(_used).All(key => Node.Commands!.AllowsUnordered(key.Bucket, client.Options)))
-        {
-            // Nothing has changed, and the user prefers a result to atomicity.
-        }
-
+        _isOrdered = _next != NextAttempt.Unordered && AreOrdered(client, _keys);
+        if (_isOrdered)
+            return await Node.AdmitAsync(AttemptAtPrimariesAsync);
         if (Unordered is not null)
             return await Unordered();
         using var transaction = new SlotTransaction(Node.Store, Node.Router, Node.Gate, client.Options) { Now = Node.Store.Now };

@@ -8,13 +8,7 @@ namespace AkkaKv.Redis.Execution;
 /// <summary>Gives commands to the primaries of their keys. See ADR 84.</summary>
 internal sealed class OrderedCommands(ICommandStore commands, KeyStore store, RequestGate gate)
 {
-    private const int TriesMax = 3;
-
     public ICommandStore Commands => commands;
-
-    /// <summary>True when no primary has begun a command in time. Programs for Redis expect a slow reply then, but no error.</summary>
-    public static bool IsWorthRepeating(KvError? error, RequestOptions options) =>
-        error is { Code: KvErrorCode.QuorumNotReached, Outcome: KvOutcome.NotAttempted } && options.Timeout is null;
 
     /// <returns>No reply when the operation must run unordered, and the store allows that.</returns>
     /// <exception cref="RedisException">The operation has failed.</exception>
@@ -35,19 +29,18 @@ internal sealed class OrderedCommands(ICommandStore commands, KeyStore store, Re
             throw RedisException.Of(gate.Shed(WriteWindow.Limit));
         try
         {
-            (KvResult<CommandReply> result, int tries) = (default, StrongNames.IsStrong(bucket) ? 1 : TriesMax);
-            do
+            (KvResult<CommandReply> result, NextAttempt next) = (default, NextAttempt.Same);
+            for (int tries = 1; next == NextAttempt.Same; tries++)
             {
                 result = await commands.RunAsync(operation.Key, request.Parts, operation.Resp.IsThree, options);
+                next = result.Error is { } error ? commands.After(error, tries, bucket, options) : NextAttempt.None;
             }
-            while (--tries > 0 && IsWorthRepeating(result.Error, options));
+
+            if (next == NextAttempt.Unordered)
+                return Reply.None;
             CommandReply reply = RedisException.Unless(result);
             store.CountReplaced(reply.SiblingsReplaced);
             return new Reply(reply.Bytes);
-        }
-        catch (RedisException error) when (error.Refusal == KvErrorCode.NotEnoughReplicas && commands.AllowsUnordered(bucket, options))
-        {
-            return Reply.None;
         }
         finally
         {

@@ -117,7 +117,8 @@ internal sealed class Pipeline(
         long held = 0;
 
         // No later command has overtaken these, so they can wait for a primary again.
-        while (count > 0 && OrderedCommands.IsWorthRepeating(_run[count - 1].Error, _settings.Options))
+        while (count > 0 && _run[count - 1].Error is { } last
+            && commands!.After(last, tries: 1, _settings.Bucket, _settings.Options) == NextAttempt.Same)
             count--;
         for (int at = 0; at < count; at++)
         {

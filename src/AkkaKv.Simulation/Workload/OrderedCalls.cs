@@ -66,7 +66,7 @@ internal sealed class OrderedCalls : IWorldObserver
 
     public KvError? LastError { get; private set; }
 
-    // Puts are never refused for lack of a majority, and neither are commands at format level 1.
+    // Puts are never refused for lack of a majority, and neither are commands in a cluster that is being upgraded from level 1.
     private bool MayBeUnordered => _hasBypassedOrder || !_world.Shape.Refuses;
 
     public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
@@ -133,7 +133,7 @@ internal sealed class OrderedCalls : IWorldObserver
         var timeout = TimeSpan.FromMilliseconds(Through is null ? _random.Of(50, 300, 1500) : 1500);
         var options = new RequestOptions(N: null, majority, majority, _merges ? QuorumMode.Sloppy : QuorumMode.Strict, timeout);
         bool isUp = node.IsUp;
-        _hasBypassedOrder |= isUp && _world.Line.LevelOf(node) < FormatLevel.OrderedWrites;
+        _hasBypassedOrder |= isUp && _world.Line.LevelOf(node) < FormatLevel.OrderedWrites && _world.Shape.Formats != FormatScenario.Newest;
         Address gateway = node.Life?.GatewayOf(Key) ?? default;
         _world.Calls.Ask(node, gateway, to => request(options, to), PatienceTicks, reply => answered(reply, isUp));
     }

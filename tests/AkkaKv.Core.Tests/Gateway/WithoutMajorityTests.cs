@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Replica;
@@ -79,6 +80,8 @@ public sealed class WithoutMajorityTests
     [InlineData(2, 1)]
     [InlineData(3, 1)]
     [InlineData(3, 2)]
+    [InlineData(1, 3)]
+    [InlineData(3, 3)]
     public void A_majority_orders_commands_whatever_the_quorums(int r, int w)
     {
         TestWorld world = Of(nodes: 5, formats: FormatLevels.Newest);
@@ -105,6 +108,31 @@ public sealed class WithoutMajorityTests
         held.ForEach(one => world.Post(one.To, one.Message));
 
         calls.Select(world.Finish).ToArray().ShouldBe(["1", "2", "3"]);
+    }
+
+    [Fact]
+    public void A_W_above_the_reachable_owners_still_needs_its_copies()
+    {
+        TestWorld world = Of(nodes: 5, formats: FormatLevels.Newest);
+        NodeId[] owners = world.OwnersOf(Key);
+        world.Split(owners[0]);
+        var cut = world.Loses;
+        world.Loses = (from, to, message) => cut(from, to, message) || message is HintStoreRequest;
+
+        world.Finish(Start(world, owners[1], "set k v", new(W: 3))).ShouldBe(nameof(KvOutcome.Indeterminate));
+        world.Finish(Start(world, owners[1], "set k v", new(W: 3, Mode: QuorumMode.Strict))).ShouldBe(Refused);
+    }
+
+    [Fact]
+    public void A_new_cluster_refuses_commands_until_it_has_primaries_and_takes_puts()
+    {
+        TestWorld world = Of(nodes: 3, WithoutMajority.Refuse, FormatLevel.Baseline);
+        NodeId node = world.Nodes[0];
+
+        (world.Run(node, "set k v"), Read(world, node), world.RunAll(node, "set k v")[0]).ShouldBe((Refused, Refused, Alone));
+        world.Put(node, Key, "p", options: new() { Order = WriteOrder.Replace }).Error.ShouldBeNull();
+        world.Adopt(world.Topology with { Epoch = 3, Formats = FormatLevels.Newest });
+        world.Run(node, "append k v").ShouldBe("2");
     }
 
     [Fact]

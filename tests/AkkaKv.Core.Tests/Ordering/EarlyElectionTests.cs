@@ -4,6 +4,7 @@ using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Tests.Ordering;
 
@@ -44,5 +45,20 @@ public sealed class EarlyElectionTests
 
         _world.Run(owners[2], "incr k").ShouldBe("1");
         Terms.ShouldBe(_world.Ring.Partitions + 1);
+    }
+
+    [Fact]
+    public void Nodes_that_met_one_by_one_name_the_same_proposer_to_their_first_strong_request()
+    {
+        NodeId first = _world.CandidatesOf(OrderWorld.Key)[0];
+        var order = new Address(first, ActorRole.Order, (ulong)_world.Ring.PartitionOf(StoreKey.Of("db0", "k"u8)));
+        Array.ForEach(_world.Nodes, node => _world.Split(node));
+        _world.Heal();
+
+        foreach (NodeId node in _world.Nodes)
+        {
+            _world.Post(order with { Node = node }, new TermEnded(first, OrderBallot.TermMax));
+            _world.TakeReply<ProposerResponse>(_world.Ask(order with { Node = node }, to => new ProposerRequest(to))).Primary.ShouldBe(first);
+        }
     }
 }

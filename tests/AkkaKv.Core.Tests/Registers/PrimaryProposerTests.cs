@@ -84,6 +84,18 @@ public sealed class PrimaryProposerTests
     }
 
     [Fact]
+    public void A_command_stays_with_a_primary_that_pauses_briefly()
+    {
+        _world.Loses = (_, _, message) => message is GatewayOfferRequest;
+        _world.Trace.Clear();
+        ulong call = Command(_nodes[1], "incr key");
+        _world.Advance(TimeSpan.FromMilliseconds(200));
+
+        _world.Trace.ShouldNotContain(sent => sent.Message is RegisterRequest);
+        _world.Await(call).Text().ShouldBe(":1\r\n");
+    }
+
+    [Fact]
     public void A_primary_that_accepts_offers_and_finishes_nothing_is_avoided()
     {
         _world.Loses = (_, to, message) => to.Node == Primary && message is RegisterVoteResponse;

@@ -1,0 +1,49 @@
+using AkkaKv.Api;
+
+namespace AkkaKv.Core.Gateway;
+
+/// <summary>Decides whether a refused command or transaction runs again, runs unordered, or ends. See ADR 102.</summary>
+/// <remarks>Programs for Redis expect a slow reply, but no error. So a node repeats what has certainly had no effect.</remarks>
+internal static class RetryPolicy
+{
+    // Both in timeouts of a request.
+    private const int PatienceTimeouts = 10;
+    private const int MajorityPatienceTimeouts = 2;
+
+    private const int CommandTriesMax = 3;
+
+    /// <param name="need">The greatest of its keys' buckets.</param>
+    /// <param name="timeout">The node's default for a request.</param>
+    public static NextAttempt OfTransaction(RefusedAttempt attempt, OrderNeed need, RequestOptions options, TimeSpan timeout)
+    {
+        bool hasTime = attempt.Elapsed < (2 * options.Timeout ?? PatienceTimeouts * timeout);
+
+        // During an outage, the waits of a pipeline must not add up.
+        bool waits = hasTime && !attempt.IsAbandoned && !(attempt.SinceOutage < timeout);
+        return attempt.Refusal switch
+        {
+            KvErrorCode.PreconditionFailed => hasTime ? NextAttempt.Same : NextAttempt.NoneForConflicts,
+            _ when attempt.WasGrouped => NextAttempt.Alone,
+            _ when attempt.WasOrdered && FallsBack(attempt.Refusal, need) => NextAttempt.Unordered,
+            KvErrorCode.UpdateFailed when !attempt.WasRepeated => NextAttempt.Alone,
+            KvErrorCode.ObjectTooLarge => NextAttempt.WithLargerReplies,
+            KvErrorCode.NotEnoughReplicas or KvErrorCode.NotReady => waits && attempt.WithoutMajority < MajorityPatienceTimeouts * timeout
+                ? NextAttempt.WhenMajorityReturns
+                : NextAttempt.NoneInOutage,
+            KvErrorCode.QuorumNotReached => waits ? NextAttempt.AfterPause : NextAttempt.NoneInOutage,
+            _ => NextAttempt.None,
+        };
+    }
+
+    /// <summary>For a command on one key. A register has tried all its owners already.</summary>
+    public static NextAttempt OfCommand(KvError error, int tries, string bucket, OrderNeed need, RequestOptions options) => error switch
+    {
+        { Outcome: not KvOutcome.NotAttempted } => NextAttempt.None,
+        { Code: KvErrorCode.QuorumNotReached } when options.Timeout is null && tries < CommandTriesMax && !StrongNames.IsStrong(bucket) =>
+            NextAttempt.Same,
+        _ => FallsBack(error.Code, need) ? NextAttempt.Unordered : NextAttempt.None,
+    };
+
+    private static bool FallsBack(KvErrorCode refusal, OrderNeed need) =>
+        refusal == KvErrorCode.NotEnoughReplicas && need <= OrderNeed.Optional;
+}
