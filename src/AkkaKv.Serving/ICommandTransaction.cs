@@ -50,6 +50,12 @@ internal interface ICommandTransaction : IDisposable
     /// <summary>It has the commands of an earlier transaction that shares its commit.</summary>
     bool IsShared { get; }
 
+    /// <summary>All members can read and change collections in pieces.</summary>
+    bool HasPieces { get; }
+
+    /// <summary>It is repeated and shares no commit, so its keys may get large drafts.</summary>
+    bool IsAlone { get; }
+
     /// <summary>Waits for its turn. It is the first call of an attempt that may share its commit.</summary>
     /// <returns>With a result, another node has run its program, and the attempt is over.</returns>
     ValueTask<(ReadOnlyMemory<byte>? Result, KvError? Error)> BeginAsync();

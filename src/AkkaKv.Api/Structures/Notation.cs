@@ -55,6 +55,15 @@ internal static class Notation
     /// <exception cref="JsonException">The bytes are not JSON, or repeat a name.</exception>
     public static JsonDocument Parse(ReadOnlyMemory<byte> json) => JsonDocument.Parse(json, Reading);
 
+    /// <exception cref="JsonException">One of the first tokens is malformed.</exception>
+    public static bool HasMoreTokens(ReadOnlySpan<byte> json, int tokens)
+    {
+        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = Reading.MaxDepth });
+        while (tokens >= 0 && reader.Read())
+            tokens--;
+        return tokens < 0;
+    }
+
     public static Utf8JsonWriter WriterOf(IBufferWriter<byte> bytes) => new(bytes, Writing);
 
     public static ReadOnlyMemory<byte> Write(Action<Utf8JsonWriter> write)

@@ -146,6 +146,9 @@ internal static class UpdateErrors
     public static KvError AddsTooMuch(long max) =>
         Large($"The write would add more than {max} bytes with its metadata. {Unchanged} Spread the value over several keys.");
 
+    public static KvError TooDense(int elements, long max) =>
+        Large($"A write of more than {elements} elements may add {max} bytes with its metadata. {Unchanged} Send several writes.");
+
     public static KvError TooMuchWork(int operations) =>
         Large($"An update of parts of this size may have {operations} operations. {Unchanged} Send several updates.");
 

@@ -22,6 +22,9 @@ internal abstract record Change
     /// <summary>Replaces fields of a hash or a stream, or scores of a sorted set. A null removes one.</summary>
     public sealed record Fields(CollectionType Type, List<(byte[] Name, Item? Item)> Items) : Change;
 
+    /// <summary>Removes rows of a stream from a rank on. No update in JSON can express it.</summary>
+    public sealed record Trim(int Start, int Count) : Change;
+
     public sealed record Push(bool IsAtFront, List<Item> Added) : Change;
 
     /// <param name="Length">The length that the list was read with.</param>

@@ -90,6 +90,19 @@ internal sealed class Collection(CollectionType type, ICollectionSource source)
 
     public Collection Without(IEnumerable<byte[]> names) => With(names.Select(static name => (name, (Item?)null)));
 
+    /// <summary>Removes adjacent rows of a stream, and reads only the first and the last one.</summary>
+    public Collection WithoutRun(int start, int count)
+    {
+        (byte[] first, byte[] after) = (KeyAt(start), [.. KeyAt(start + count - 1), 0]);
+        int from = source.RankOf(MemberOrder.Name, first);
+        return new Collection(type, new TrimmedSource(source, from, source.RankOf(MemberOrder.Name, after) - from))
+            .With(Edits.Values.Where(edit => !IsRemoved(BinaryText.EncodeToUtf8(edit.Name))).Select(static edit => (edit.Name, edit.Item)));
+
+        byte[] KeyAt(int rank) => SortKey.Of(MemberOrder.Name, Range(rank, 1).First());
+
+        bool IsRemoved(byte[] key) => key.SequenceCompareTo(first) >= 0 && key.SequenceCompareTo(after) < 0;
+    }
+
     /// <summary>Removes elements of a list from an index on, and inserts others in their place.</summary>
     public Collection Splice(int at, int removed, params IEnumerable<Item> added) => Splice([new ListRange(at, removed, [.. added])]);
 
@@ -107,7 +120,8 @@ internal sealed class Collection(CollectionType type, ICollectionSource source)
     public Collection AsStructured() => IsWhole ? Copy() : this;
 
     /// <summary>True when its changes lead from that collection to this one.</summary>
-    public bool Follows(Collection? read) => read is { Edits.IsEmpty: true, Spliced: null } && read.Source == source && read.Type == type;
+    public bool Follows(Collection? read) => read is { Edits.IsEmpty: true, Spliced: null } && read.Type == type
+        && read.Source == ((source as TrimmedSource)?.Original ?? source);
 
     /// <summary>The same members, all as changes of an empty collection.</summary>
     public Collection Copy() => source == ArraySource.Empty && !IsWhole ? this
@@ -134,6 +148,7 @@ internal sealed class Collection(CollectionType type, ICollectionSource source)
             return;
         }
 
+        (source as TrimmedSource)?.AddTrimsTo(changes);
         var written = new List<(byte[] Name, Item? Item)>(Edits.Count);
         foreach ((byte[] name, MemberEdit edit) in Edits)
         {

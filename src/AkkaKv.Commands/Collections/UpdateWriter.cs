@@ -21,7 +21,8 @@ internal static class UpdateWriter
 
     /// <summary>A merge would drop the nulls of a copied document, and keep the old fields of its maps.</summary>
     public static bool CanWrite(Change change) =>
-        change is not Change.Fields fields || !fields.Items.Exists(static one => one.Item?.Json is [(byte)'n' or (byte)'{', ..]);
+        change is not Change.Trim
+        && (change is not Change.Fields fields || !fields.Items.Exists(static one => one.Item?.Json is [(byte)'n' or (byte)'{', ..]));
 
     public static string PathOf(byte[]? field) => field is null ? "" : "/" + BinaryText.Encode(field).Replace("~", "~0").Replace("/", "~1");
 

@@ -17,6 +17,9 @@ internal sealed class RedisException(string message) : Exception(message)
     public static RedisException NoPrimary =>
         new("LOADING This node is starting or stopping, and reaches no other one that serves these clients.");
 
+    /// <summary>The command has changed nothing. It runs again, in a transaction that does not share its commit.</summary>
+    public static RedisException NeedsPieces => Of(TransactionErrors.MustRunAlone);
+
     /// <summary>The reason for which the store has refused a request without any effect; null for all other errors.</summary>
     public KvErrorCode? Refusal { get; private init; }
 
@@ -61,7 +64,9 @@ internal sealed class RedisException(string message) : Exception(message)
     };
 
     /// <summary>The failure of the transaction that this error ends. <see cref="Of"/> gives its text back.</summary>
-    public KvError AsAbort() => new(KvErrorCode.ValueTooLarge, Message[(Message.IndexOf(' ', StringComparison.Ordinal) + 1)..]);
+    public KvError AsAbort() => Message == NeedsPieces.Message
+        ? TransactionErrors.MustRunAlone
+        : new(KvErrorCode.ValueTooLarge, Message[(Message.IndexOf(' ', StringComparison.Ordinal) + 1)..]);
 
     /// <summary>The value of a call to the node.</summary>
     /// <exception cref="RedisException">The call has failed.</exception>

@@ -9,52 +9,66 @@ internal static class CombiningCommands
     public static KeyCommand[] All =>
     [
         .. FormsOf("union"), .. FormsOf("inter"), .. FormsOf("diff"),
-        KeyCommand.Read("sintercard", -3, CountCommon, keys: default) with { KeyCountIndex = 1 },
-        KeyCommand.Read("zintercard", -3, CountCommon, keys: default) with { KeyCountIndex = 1 },
+        KeyCommand.Read("sintercard", -3, Show, keys: default) with { KeyCountIndex = 1 },
+        KeyCommand.Read("zintercard", -3, Show, keys: default) with { KeyCountIndex = 1 },
     ];
 
-    private static KeyCommand[] FormsOf(string name) =>
-    [
-        KeyCommand.Read($"s{name}", -2, ShowSet, keys: (1, -1, 1)),
-        KeyCommand.Write($"s{name}store", -3, StoreSet, keys: (1, -1, 1)),
-        KeyCommand.Read($"z{name}", -3, ShowSorted, keys: default) with { KeyCountIndex = 1 },
-        KeyCommand.Write($"z{name}store", -4, StoreSorted, keys: (1, 1, 1)) with { KeyCountIndex = 2 },
-    ];
+    public static bool Has(Request request) =>
+        request.Name[1..] is "union" or "inter" or "diff" or "unionstore" or "interstore" or "diffstore" or "intercard";
 
-    private static Reply ShowSet(KeyLookup keys, Request request)
+    public static bool Stores(Request request) => request.Name.EndsWith("store", StringComparison.Ordinal);
+
+    public static CollectionType TypeOf(Request request) => request.Name[0] == 's' ? CollectionType.Set : CollectionType.SortedSet;
+
+    /// <summary>The result. For parts of the sources that span the same names, it is that part of the result.</summary>
+    public static IEnumerable<Scored> MembersOf(KeyLookup keys, Request request)
     {
-        KeyState first = keys(request[1]);
-        return first.Resp.Set(SortedSetCommands.Show(first, Combine(request, SetsOf(keys, request, request.Parts[1..])), hasScores: false));
+        if (LimitOf(request) is { } limit)
+            return Combine(request, SetsOf(keys, request, request.Counted(1))).Take(limit);
+        int first = Stores(request) ? 2 : 1;
+        if (TypeOf(request) == CollectionType.Set)
+            return Combine(request, SetsOf(keys, request, request.Parts[first..]));
+        Collection[] sets = SetsOf(keys, request, request.Counted(first));
+        return Combine(request, sets, Options.Parse(request, first + 1 + sets.Length, sets.Length));
     }
 
-    private static Reply StoreSet(KeyLookup keys, Request request) =>
-        SortedSetCommands.Replace(keys(request[1]), CollectionType.Set, Combine(request, SetsOf(keys, request, request.Parts[2..])));
-
-    private static Reply ShowSorted(KeyLookup keys, Request request)
+    /// <summary>The highest reply of a command that only counts; null for the others.</summary>
+    public static int? LimitOf(Request request)
     {
-        Collection[] sets = SetsOf(keys, request, request.Counted(1));
-        var options = Options.Parse(request, first: 2 + sets.Length, sets.Length);
-        IEnumerable<Scored> members = Combine(request, sets, options)
-            .OrderBy(static one => one.Score).ThenBy(static one => one.Name, BytesComparer.Instance);
-        return SortedSetCommands.Show(keys(request[2]), members, options.HasScores);
-    }
-
-    private static Reply StoreSorted(KeyLookup keys, Request request)
-    {
-        Collection[] sets = SetsOf(keys, request, request.Counted(2));
-        var options = Options.Parse(request, first: 3 + sets.Length, sets.Length);
-        return SortedSetCommands.Replace(keys(request[1]), CollectionType.SortedSet, Combine(request, sets, options));
-    }
-
-    private static Reply CountCommon(KeyLookup keys, Request request)
-    {
-        byte[][] names = request.Counted(1);
-        int at = 2 + names.Length;
+        if (!request.Name.EndsWith("card", StringComparison.Ordinal))
+            return null;
+        int at = 2 + request.Counted(1).Length;
         if (request.Count != at && (request.Count != at + 2 || request.Keyword(at) != "limit"))
             throw RedisException.Syntax;
         long limit = request.Count == at ? 0 : request.Natural(at + 1, "ERR LIMIT can't be negative");
-        return Combine(request, SetsOf(keys, request, names)).Take(limit == 0 ? int.MaxValue : int.CreateSaturating(limit)).Count();
+        return limit == 0 ? int.MaxValue : int.CreateSaturating(limit);
     }
+
+    /// <summary>The reply of a command that lists its result.</summary>
+    /// <param name="source">Has the protocol of the client, and the limit of a reply.</param>
+    public static Reply ReplyOf(KeyState source, Request request, IEnumerable<Scored> members)
+    {
+        if (TypeOf(request) == CollectionType.Set)
+            return source.Resp.Set(SortedSetCommands.Show(source, members, hasScores: false));
+        int sets = request.Counted(1).Length;
+        members = members.OrderBy(static one => one.Score).ThenBy(static one => one.Name, BytesComparer.Instance);
+        return SortedSetCommands.Show(source, members, Options.Parse(request, first: 2 + sets, sets).HasScores);
+    }
+
+    private static KeyCommand[] FormsOf(string name) =>
+    [
+        KeyCommand.Read($"s{name}", -2, Show, keys: (1, -1, 1)),
+        KeyCommand.Write($"s{name}store", -3, Store, keys: (1, -1, 1)),
+        KeyCommand.Read($"z{name}", -3, Show, keys: default) with { KeyCountIndex = 1 },
+        KeyCommand.Write($"z{name}store", -4, Store, keys: (1, 1, 1)) with { KeyCountIndex = 2 },
+    ];
+
+    private static Reply Show(KeyLookup keys, Request request) => MembersOf(keys, request) is var members && LimitOf(request) is null
+        ? ReplyOf(keys(request[TypeOf(request) == CollectionType.Set ? 1 : 2]), request, members)
+        : members.Count();
+
+    private static Reply Store(KeyLookup keys, Request request) =>
+        SortedSetCommands.Replace(keys(request[1]), TypeOf(request), MembersOf(keys, request));
 
     private static Collection[] SetsOf(KeyLookup keys, Request request, byte[][] names) =>
     [
@@ -80,7 +94,7 @@ internal static class CombiningCommands
         public static Options Parse(Request request, int first, int sets)
         {
             var options = new Options([.. Enumerable.Repeat(1.0, sets)]);
-            bool isDifference = request.Name[1] == 'd', stores = request.Name.EndsWith("store", StringComparison.Ordinal);
+            bool isDifference = request.Name[1] == 'd', stores = Stores(request);
             for (int at = first; at < request.Count; at++)
             {
                 options = request.Keyword(at) switch

@@ -59,6 +59,8 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     /// <summary>The write of a structured value checks its size, whose limit is above that of a plain one.</summary>
     public bool HasLargeStructures { get; init; }
 
+    public WorkLimits Work { get; set; } = WorkLimits.OfValues;
+
     /// <summary>The protocol of the client whose command runs.</summary>
     public RespVersion Resp { get; set; }
 

@@ -26,7 +26,9 @@ internal static class SortedSetCommands
         KeyCommand.Read("zrevrank", -3, Rank),
         Count("zcount", RangeKind.Score), Count("zlexcount", RangeKind.Name),
         .. Ranges.Select(static form => Range(form.Key, form.Value)),
-        Remove("zremrangebyrank", RangeKind.Rank), Remove("zremrangebyscore", RangeKind.Score), Remove("zremrangebylex", RangeKind.Name),
+        Remove("zremrangebyrank"),
+        Remove("zremrangebyscore"),
+        Remove("zremrangebylex"),
         KeyCommand.Write("zadd", -4, Add),
         KeyCommand.Write("zincrby", 4, Add),
         KeyCommand.Write("zrem", -3, static (key, request) => key.Remove(CollectionType.SortedSet, request.Parts.Skip(2))),
@@ -34,6 +36,15 @@ internal static class SortedSetCommands
         KeyCommand.Write("zpopmax", -2, Pop),
         KeyCommand.Write("zrangestore", -5, StoreRange, keys: (1, 2, 1)),
     ];
+
+    /// <summary>The form of the range that a command removes; null for other commands.</summary>
+    public static SortedRange? RemovedBy(string name) => name switch
+    {
+        "zremrangebyrank" => new(RangeKind.Rank, false),
+        "zremrangebyscore" => new(RangeKind.Score, false),
+        "zremrangebylex" => new(RangeKind.Name, false),
+        _ => null,
+    };
 
     /// <summary>Whether a ZADD has the option INCR.</summary>
     public static bool ShowsScore(Request add) =>
@@ -77,9 +88,9 @@ internal static class SortedSetCommands
         return Show(key, range.Select(key, ranks), range.HasScores);
     });
 
-    private static KeyCommand Remove(string name, RangeKind kind) => KeyCommand.Write(name, 4, (key, request) =>
+    private static KeyCommand Remove(string name) => KeyCommand.Write(name, 4, (key, request) =>
     {
-        var range = new SortedRange(kind, false);
+        SortedRange range = RemovedBy(name)!;
         (int Start, int Count) ranks = range.RanksOf(key, request, 2);
         if (ranks.Count > 0 && ranks.Count == SetOf(key).Count)
         {
@@ -89,6 +100,8 @@ internal static class SortedSetCommands
 
         if (ranks.Count > 0)
         {
+            if (key.Work.AsksForPieces && PieceSteps.IsLong(SetOf(key), ranks.Count))
+                throw RedisException.NeedsPieces;
             key.Store(KeyState.WithoutRange(SetOf(key), ranks.Start, ranks.Count, (start, count) =>
                 range.Select(key, (start, count)).Select(static one => new Member(one.Name, new Item([]) { Score = one.Score }))));
         }

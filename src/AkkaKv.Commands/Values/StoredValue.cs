@@ -25,6 +25,9 @@ internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentTy
     /// <summary>Set for a value that was read from the store's entries. A copy needs all that its items leave out.</summary>
     public IStoredEntries? Entries { get; init; }
 
+    /// <summary>Set for a collection of which only this change is known. No command may follow it before its write.</summary>
+    public Change? Addition { get; private init; }
+
     public bool IsString => ContentType is not (Hash or List or ContentTypes.Structured);
 
     public bool IsStructured => Counter is not null || ContentType == ContentTypes.Structured;
@@ -78,6 +81,8 @@ internal sealed record StoredValue(ReadOnlyMemory<byte> Bytes, string? ContentTy
     /// <summary>Siblings are ordered by their tags, so every node chooses the same one when their times are equal.</summary>
     public static Sibling? ChosenOf(IReadOnlyList<Sibling> siblings) =>
         siblings is [var only] ? only : siblings.MaxBy(static sibling => sibling.WrittenAt);
+
+    public static StoredValue Adding(Change addition) => new(default, ContentTypes.Structured) { Addition = addition };
 
     public static StoredValue Of(Item counter, long? expiresAt) => new(counter.Value, null, expiresAt) { Counter = counter };
 

@@ -81,14 +81,18 @@ internal sealed class StreamRows(KeyState key)
 
     public void RemoveFirst(string table, int count)
     {
-        if (count > 0)
+        if (IsTrimmedUnread(count))
+            (_members, _isChanged) = (_members.WithoutRun(RankOf(table), count), true);
+        else if (count > 0)
             (_members, _isChanged) = (_members.Without([.. _members.Range(RankOf(table), count).Select(static one => one.Name)]), true);
     }
 
     /// <summary>The same within the limit of <see cref="KeyState.WithoutRange"/>.</summary>
     public void Trim(string table, int count)
     {
-        if (count > 0)
+        if (IsTrimmedUnread(count))
+            RemoveFirst(table, count);
+        else if (count > 0)
             (_members, _isChanged) = (KeyState.WithoutRange(_members, RankOf(table), count, (at, rows) => _members.Range(at, rows)), true);
     }
 
@@ -108,6 +112,8 @@ internal sealed class StreamRows(KeyState key)
         digits.Length == IdDigits && UInt128.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out UInt128 id)
             ? id
             : throw Malformed;
+
+    private bool IsTrimmedUnread(int count) => count > 0 && key.Work.TrimsUnread && PieceSteps.IsLong(_members, count);
 
     private int RankOf(string name) => _members.RankOf(BytesOf(name));
 

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
@@ -17,14 +18,19 @@ internal sealed class IntentReplay(StoreKey key, Intent intent, BucketCatalog bu
     // The commands have passed the limits of their cluster, which a backup does not know.
     private const int BytesMax = 512 << 20;
 
-    private static readonly ReplicaOptions Unlimited = new() { ShareBytesMax = BytesMax };
+    private static readonly ReplicaOptions Unlimited = new() { ShareBytesMax = BytesMax, IsReplay = true };
 
     private readonly WithoutNode _context = new();
+
+    /// <summary>The object that the intent has in the place of commands; else null.</summary>
+    public SiblingSet? Draft { get; init; }
 
     private long DefaultExpiryMillis => buckets.DefaultExpiryOf(key, intent.NowMillis);
 
     public SiblingSet On(SiblingSet stored)
     {
+        if (Draft is not null)
+            return Layers.AfterDraft(stored, Draft);
         SiblingSet set = stored.WithIntent(default), prepared = Layers.AtBasis(set, intent.Basis);
         SiblingSet after = intent.Commands.Aggregate(prepared, Run);
         return prepared == set ? after : Layers.WithUnorderedOf(after, set);
@@ -37,7 +43,8 @@ internal sealed class IntentReplay(StoreKey key, Intent intent, BucketCatalog bu
             DefaultExpiryMillis = DefaultExpiryMillis,
         };
         var value = new RegisterValue(content, origin, (long)state.Accepted + 1, BytesMax) { Key = key, NowMillis = intent.NowMillis };
-        return ((RegisterValue)value.WithIntent(_context, default).Replay(_context, intent)).Content;
+        HeldValue cleared = value.WithIntent(_context, default);
+        return ((RegisterValue)(Draft is null ? cleared.Replay(_context, intent) : cleared.Adopt(Draft, intent))).Content;
     }
 
     private SiblingSet Run(SiblingSet set, CommandOperation command)
@@ -46,7 +53,11 @@ internal sealed class IntentReplay(StoreKey key, Intent intent, BucketCatalog bu
             throw new FormatException(key.ToString());
         long now = intent.NowMillis;
         Sibling[]? found = command.Overwrites ? null : ClientView.SiblingsOf(set, now, withoutValues: false, forCommands: true);
-        var run = new CommandRun(found, now, BytesMax, _context.Random) { DefaultExpiryMillis = DefaultExpiryMillis };
+        var run = new CommandRun(found, now, BytesMax, _context.Random)
+        {
+            DefaultExpiryMillis = DefaultExpiryMillis,
+            Work = WorkLimits.OfReplay,
+        };
         run.Run(command);
         if (!run.IsChanged)
             return set;

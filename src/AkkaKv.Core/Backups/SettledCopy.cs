@@ -15,12 +15,15 @@ public sealed class SettledCopy(Func<StoreKey, SiblingSet> mergedOf, BucketCatal
     // Each key of a large transaction would otherwise read all the others. Callers may share it between threads.
     private ImmutableDictionary<DecisionId, bool> _staged = [];
 
+    /// <summary>Opens the paged draft that the intent of a key names.</summary>
+    public Func<StoreKey, ObjectHead, SiblingSet> DraftOf { get; init; } = static (key, _) => throw Unknown(key);
+
     /// <summary>The object of an ordinary key.</summary>
     /// <exception cref="FormatException">A newer release wrote its intent or the decision.</exception>
     public SiblingSet ObjectOf(StoreKey key)
     {
         SiblingSet set = mergedOf(key);
-        return CommittedOf(key, set.Intent) is { } intent ? new IntentReplay(key, intent, buckets).On(set) : set.WithIntent(default);
+        return CommittedOf(key, set.Intent) is { } intent ? ReplayOf(key, intent).On(set) : set.WithIntent(default);
     }
 
     /// <summary>The keys of a register.</summary>
@@ -29,10 +32,17 @@ public sealed class SettledCopy(Func<StoreKey, SiblingSet> mergedOf, BucketCatal
     {
         var state = RegisterState.Of(mergedOf(key));
         RegisterContent content = state.Decode() ?? throw Unknown(key);
-        return CommittedOf(key, content.Intent) is { } intent ? new IntentReplay(key, intent, buckets).On(content, state) : content;
+        return CommittedOf(key, content.Intent) is { } intent ? ReplayOf(key, intent).On(content, state) : content;
     }
 
     private static FormatException Unknown(StoreKey key) => new(key.ToString());
+
+    private IntentReplay ReplayOf(StoreKey key, Intent intent) => new(key, intent, buckets)
+    {
+        Draft = intent.Draft.IsEmpty ? null
+            : !ObjectHead.TryDecode(intent.Draft, out ObjectHead head) ? throw Unknown(key)
+            : head.IsPaged ? DraftOf(key, head) : head.Set,
+    };
 
     private Intent? CommittedOf(StoreKey key, ReadOnlyMemory<byte> encoded)
     {

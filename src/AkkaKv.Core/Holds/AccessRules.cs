@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Pages;
@@ -22,6 +23,7 @@ internal static class AccessRules
         step.Verb switch
         {
             _ when step.IsOnRecord => Decide(context, value, step),
+            TransactionVerb.Apply when !LargeDraft.TryObtain(context, value) => ReplicaErrors.Busy(context.Self.Node.Name),
             TransactionVerb.Apply or TransactionVerb.Discard => new AccessResult(Settle(context, value, step), TransactionReply.Empty),
             TransactionVerb.Fence => new AccessResult(value, FindIntent(value, step.Decision)),
             // The own copy may have missed the settlement. The next attempt holds the key, and reads a majority.
@@ -38,7 +40,9 @@ internal static class AccessRules
         if (Intent.Decode(value.Intent) is not { } intent || intent.Decision != step.Decision)
             return value;
         HeldValue cleared = value.WithIntent(context, intent: default);
-        return step.Verb == TransactionVerb.Apply ? cleared.Replay(context, intent) : cleared;
+        return step.Verb != TransactionVerb.Apply ? cleared
+            : intent.Draft.IsEmpty ? cleared.Replay(context, intent)
+            : cleared.Adopt(LargeDraft.Open(context, value.Key, intent), intent);
     }
 
     public static KvResult<AccessResult> Run(
@@ -49,7 +53,10 @@ internal static class AccessRules
         var results = new List<CommandResult>(commands.Count);
         try
         {
-            if (!value.Run(context, commands, results).TryGetValue(out HeldValue? after, out KvError? error))
+            KvResult<HeldValue> run = commands is [{ Request.Name: PieceSteps.ReadName }]
+                ? Scan(context, value, commands, results)
+                : value.Run(context, commands, results);
+            if (!run.TryGetValue(out HeldValue? after, out KvError? error))
                 return error;
             var reply = new TransactionReply(results, value.WriteVersion) { Generation = value.Key.Generation };
             return reply.Bytes > bytesMax ? TransactionErrors.TooLarge(bytesMax) : new AccessResult(after, reply);
@@ -74,6 +81,10 @@ internal static class AccessRules
     }
 
     public static KvResult<AccessResult> Unchanged(HeldValue value) => new AccessResult(value, TransactionReply.Empty);
+
+    private static KvResult<HeldValue> Scan(
+        IActorContext context, HeldValue value, IReadOnlyList<CommandOperation> reads, List<CommandResult> results) =>
+        PageStore.Of(context).Scan(() => value.Run(context, reads, results));
 
     private static KvResult<AccessResult> Peek(IActorContext context, HeldValue value, TransactionOperation step, long bytesMax) =>
         Run(context, value, step.Commands, bytesMax).TryGetValue(out AccessResult? read, out KvError? error)

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Holds;
 
@@ -69,6 +70,15 @@ internal abstract record HeldValue
 
     /// <summary>The value after commands that have run before. They may have committed, so their work has no limit.</summary>
     public abstract HeldValue Replay(IActorContext context, Intent intent);
+
+    /// <summary>This value as the object of a <see cref="LargeDraft"/>.</summary>
+    public abstract SiblingSet ToDraft();
+
+    /// <summary>The same value with the entries of <see cref="ToDraft"/> in another tree.</summary>
+    public abstract HeldValue WithEntries(EntryTree entries);
+
+    /// <summary>The value after a committed intent with a draft.</summary>
+    public abstract HeldValue Adopt(SiblingSet draft, Intent intent);
 
     /// <summary>The commands for an intent, given those that have led to this value.</summary>
     public virtual IReadOnlyList<CommandOperation> Condense(IReadOnlyList<CommandOperation> commands) => commands;

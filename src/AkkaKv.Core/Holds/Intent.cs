@@ -13,9 +13,23 @@ public sealed record Intent(
     DecisionId Decision, long NowMillis, ReadOnlyMemory<byte> Basis, IReadOnlyList<CommandOperation> Commands, bool Grows)
 {
     private const byte Format = 1;
+    private const byte GrowsFlag = 1;
+
+    // From format level 3.
+    private const byte DraftFlag = 2;
+
     private const long LifetimeMillis = 10_000;
 
-    public static bool NeedsSpace(ReadOnlyMemory<byte> encoded) => encoded.Span is [Format, 1, ..];
+    /// <summary>The encoded object of a <see cref="LargeDraft"/>; else empty. The commands then only name the changed keys.</summary>
+    public ReadOnlyMemory<byte> Draft { get; init; }
+
+    public static bool NeedsSpace(ReadOnlyMemory<byte> encoded) => encoded.Span is [Format, GrowsFlag or (GrowsFlag | DraftFlag), ..];
+
+    /// <summary>The digest of the paged entries of an encoded intent's <see cref="Draft"/>; 0 for none.</summary>
+    public static ulong DraftDigestOf(ReadOnlyMemory<byte> encoded) =>
+        encoded.Span is [Format, >= DraftFlag, ..] && Decode(encoded) is { } intent && ObjectHead.TryDecode(intent.Draft, out var head)
+            ? head.Digest
+            : 0;
 
     /// <summary>When an encoded intent or decision should be settled without a client, in Unix milliseconds.</summary>
     public static long DueMillisOf(ReadOnlyMemory<byte> encoded)
@@ -31,9 +45,12 @@ public sealed record Intent(
         var input = new ByteReader(bytes);
         if (input.Byte() != Format)
             return null;
-        (bool grows, long now) = (input.Count(1) == 1, ReadMillis(ref input));
+        (int flags, long now) = (input.Count(GrowsFlag | DraftFlag), ReadMillis(ref input));
         var decision = new DecisionId(input.UInt64(), input.VarInt());
-        var intent = new Intent(decision, now, input.Block(int.MaxValue), TransactionCodec.ReadCommands(ref input), grows);
+        var intent = new Intent(decision, now, input.Block(int.MaxValue), TransactionCodec.ReadCommands(ref input), NeedsSpace(bytes))
+        {
+            Draft = flags >= DraftFlag ? input.Block(int.MaxValue) : default,
+        };
         return input.IsComplete ? intent : null;
     }
 
@@ -51,12 +68,14 @@ public sealed record Intent(
     {
         var output = new ByteWriter(128);
         output.Byte(Format);
-        output.VarInt(Grows ? 1UL : 0);
+        output.VarInt((Grows ? GrowsFlag : 0UL) | (Draft.IsEmpty ? 0UL : DraftFlag));
         output.VarInt((ulong)Math.Max(0, NowMillis));
         output.UInt64(Decision.Record);
         output.VarInt(Decision.Sequence);
         output.Block(Basis.Span);
         TransactionCodec.Write(ref output, Commands);
+        if (!Draft.IsEmpty)
+            output.Block(Draft.Span);
         return output.Written;
     }
 

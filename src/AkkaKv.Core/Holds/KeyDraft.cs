@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using AkkaKv.Api;
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 
@@ -35,7 +36,10 @@ internal sealed class KeyDraft
 
     private KeyDraft(HeldValue start, StrongBox<ulong?> version) => (_start, _value, _startVersion) = (start, start, version);
 
-    public bool HasChanges => _changes.Count > 0;
+    public bool HasChanges => Large?.HasChanges ?? _changes.Count > 0;
+
+    /// <summary>Set once the transaction changes the key in pieces. It then has all changes.</summary>
+    public LargeDraft? Large { get; private set; }
 
     /// <summary>It is known what the key will be if the transaction commits. A register's intent has no such result.</summary>
     public bool HasResult => _result is not null;
@@ -55,6 +59,8 @@ internal sealed class KeyDraft
         Invariant.Require(_result is null, "a draft with a result takes no commands", _start.Key);
         if (WriteUnwritten(context) is { } refusal)
             return refusal;
+        if (Large is not null || commands.Any(static command => command.Request.Name == PieceSteps.PaceName))
+            return (Large ??= new LargeDraft(context, _value, _changes)).Run(context, commands, bytesMax);
         var seeded = new CommandOperation[commands.Count];
         for (int at = 0; at < seeded.Length; at++)
             seeded[at] = commands[at] with { Seed = context.Random.NextUInt64() | 1 };
@@ -98,6 +104,8 @@ internal sealed class KeyDraft
         if (step.Verb is not (TransactionVerb.Prepare or TransactionVerb.Commit))
             return Publish(stored);
         bool isReusable = HasChanges && stored.IsSameObjectAs(_start);
+        if (Large is { HasChanges: true })
+            return Large.Prepare(context, stored, step, isReusable);
         if (isReusable && step.Verb == TransactionVerb.Commit)
             return Publish(stored.Rebase(_value, _start));
         var intent = new Intent(step.Decision, _value.NowMillis, stored.Basis, _value.Condense(_changes), _value.HasGrown);

@@ -73,6 +73,7 @@ internal sealed class KeyHold(TransactionId id, NodeId? via, TimeSpan since)
     /// <returns>False when that has not come.</returns>
     public bool TryKeep(IActorContext context, StoreKey key, bool othersWait)
     {
+        Draft?.Large?.Renew();
         if (_askedAt is { } asked)
             return context.Now - asked < RenewalPatience;
         if (context.Now - _heardAt > (othersWait ? WantedSilenceMax : SilenceMax))

@@ -38,6 +38,8 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     /// <summary>For a value that a command changes and leaves without an expiry, in Unix milliseconds; 0 for none.</summary>
     public long DefaultExpiryMillis { get; set; }
 
+    public WorkLimits Work { get => _reusedState.Work; set => _reusedState.Work = value; }
+
     /// <summary>After the commands; null for none.</summary>
     public StoredValue? Value => _state?.Value;
 
@@ -75,6 +77,8 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
         try
         {
             KeyCommand command = operation.Command ?? throw RedisException.OtherRelease;
+            if (command.Writes && operation.Parts.Length > Work.PartsMax)
+                throw RedisException.TooMuchWork($"a write may have {Work.PartsMax} arguments, so nothing was changed. Send several.");
             KeyState state = _state ??= Read();
             (StoredValue? before, bool wasChanged) = (state.Value, state.IsChanged);
             Merges &= !IsUnordered || Merging.Allows(operation.Request, before);
@@ -110,7 +114,8 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
         if (_state!.Value is not { } value)
             return default;
         bool mayUpdate = value.IsStructured && _found?.Count == (_state.Read is null ? 0 : 1);
-        IReadOnlyList<Change>? changes = isTyped && value.IsStructured && Math.Max(value.Size, _state.Read?.Size ?? 0) > WholeBytesMax
+        IReadOnlyList<Change>? changes = value.Addition is { } piece ? [piece]
+            : isTyped && value.IsStructured && Math.Max(value.Size, _state.Read?.Size ?? 0) > WholeBytesMax
             ? value.ChangesFrom(_state.Read, wasWritten)
             : mayUpdate ? value.ChangesFrom(_state.Read, wasWritten, valueBytesMax) : null;
         return changes is not null

@@ -47,6 +47,9 @@ internal sealed class OperationBatch
     /// <summary>Further operations would keep the event loop too long.</summary>
     public bool IsFull => WorkBytes >= CommandRun.WorkBytesMax;
 
+    private ReplicaOptions Bounds =>
+        ReplayedBytesMax is { } bytes ? _view.Replica with { ShareBytesMax = ObjectBounds.ShareOf(bytes), IsReplay = true } : _view.Replica;
+
     /// <param name="nowMillis">The wall clock for all operations.</param>
     /// <param name="readBytesMax">As <see cref="CommandRun.ReadBytesMax"/>.</param>
     public OperationBatch Begin(PartitionView view, Election election, SiblingSet start, long nowMillis, long? readBytesMax = null)
@@ -63,6 +66,7 @@ internal sealed class OperationBatch
         run.Restart(
             first.Overwrites ? null : ClientView.SiblingsOf(set, now, withoutValues: false, forCommands: true, withTags: false), now);
         (run.MissesOwner, run.DefaultExpiryMillis) = (view.Unreachable != 0, view.Ring.Buckets.DefaultExpiryOf(key, now));
+        run.Work = view.Replica.Work;
         return run;
     }
 
@@ -134,6 +138,7 @@ internal sealed class OperationBatch
             ? new CommandRun(found: null, _nowMillis, bytesMax, context.Random)
             : _view.Loop.Commands ??= new(found: null, _nowMillis, _view.Gateway.Limits.ValueBytesMax, context.Random);
         Restart(run, _view, first.Key, first.Operation, Set, _nowMillis).ReadBytesMax = _readBytesMax;
+        run.Work = Bounds.Work;
         do
         {
             run.Run((CommandOperation)requests[Results.Count + run.Count].Operation);
@@ -199,30 +204,9 @@ internal sealed class OperationBatch
         };
     }
 
-    // The raised limit is for large elements. As many bytes of small ones would keep the event loops beyond the timeout.
-    private ReplicaOptions BoundsOf(ReplicaPutRequest put)
-    {
-        const int elementsMax = 1 << 16;
-        (ReplicaOptions usual, int elements) = (_view.Replica, 0);
-        for (int at = 0; at < put.Changes?.Count; at++)
-        {
-            elements += put.Changes[at] switch
-            {
-                Change.Fields fields => fields.Items.Count,
-                Change.Members members => members.Names.Length,
-                Change.Push push => push.Added.Count,
-                _ => 0,
-            };
-        }
-
-        return ReplayedBytesMax is null && elements <= elementsMax
-            ? usual
-            : usual with { ShareBytesMax = ObjectBounds.ShareOf(ReplayedBytesMax ?? usual.StructureBytesMax) };
-    }
-
     private WriteEffect EffectOf(IActorContext context, ReplicaPutRequest put, Dot ballot) =>
         PutRules.RefusalOf(Set, put, ballot) is { } refusal
             ? new WriteEffect(Set, 0) { Refusal = WriteRefusals.Of(ReplicaPutResponse.Refused(0, refusal), context.Self.Node) }
             : PutRules.EffectOf(
-                Set, Set.WithoutHidden(_nowMillis), put.In(_view.Ring.Buckets), ballot, _nowMillis, BoundsOf(put), RecentTimes.Of(context));
+                Set, Set.WithoutHidden(_nowMillis), put.In(_view.Ring.Buckets), ballot, _nowMillis, Bounds, RecentTimes.Of(context));
 }

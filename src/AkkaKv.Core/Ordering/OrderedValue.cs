@@ -107,6 +107,13 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
         return prepared == Set ? after : after with { Set = Layers.WithUnorderedOf(after.Set, Set) };
     }
 
+    // A draft is applied only after its commit, so it needs no masks.
+    public override SiblingSet ToDraft() => Layers.Committed(Set);
+
+    public override HeldValue WithEntries(EntryTree entries) => this with { Set = ToDraft().With(entries) };
+
+    public override HeldValue Adopt(SiblingSet draft, Intent intent) => this with { Set = Layers.AfterDraft(Set, draft) };
+
     // A replica frees a plain value when it expires, so a later APPEND or PERSIST could find nothing.
     public override IReadOnlyList<CommandOperation> Condense(IReadOnlyList<CommandOperation> commands)
     {

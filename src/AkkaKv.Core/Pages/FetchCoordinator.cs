@@ -46,7 +46,10 @@ internal sealed class FetchCoordinator(
     /// <summary>A full store takes the pages.</summary>
     public bool UsesReserve { get => _writer.FreesSpace; init => _writer.FreesSpace = value; }
 
-    private PageOptions Options => pages.Options;
+    /// <summary>The digest of a draft that it copies instead, without a merge; 0 for none.</summary>
+    public ulong Draft { get; init; }
+
+    public PageOptions Options { get; init; } = pages.Options;
 
     public override void Start(IActorContext context) => AskNextNode(context);
 
@@ -81,7 +84,7 @@ internal sealed class FetchCoordinator(
         EndSnapshot(context);
         (_detours, _via) = (null, null);
         if (++_node < nodes.Length)
-            Ask(context, new PageFetchRequest(source.Key, Snapshot: 0, ++_ticket, context.Self));
+            Ask(context, new PageFetchRequest(source.Key, Snapshot: 0, ++_ticket, context.Self) { Draft = Draft });
         else
             End(context, merged: null);
     }
@@ -139,7 +142,7 @@ internal sealed class FetchCoordinator(
         {
             GiveUpNode(context);
         }
-        else if (!_offer.Seen.Covers(wanted) || ObjectHead.Of(held).Includes(_offer))
+        else if (Draft != 0 ? _offer.Digest != Draft : !_offer.Seen.Covers(wanted) || ObjectHead.Of(held).Includes(_offer))
         {
             AskNextNode(context);
         }
@@ -176,10 +179,12 @@ internal sealed class FetchCoordinator(
         }
 
         var entries = new EntryTree(_copies[0].Tree.Root, source, _copies[1].Tree);
-        if (_copies[1].IsEqual && _offer.Describes(entries) && Deltas.Complete(_offer, entries) is { } theirs)
-            Merge(context, new SetMerge(theirs, held));
-        else
+        if (!_copies[1].IsEqual || !_offer.Describes(entries) || Deltas.Complete(_offer, entries) is not { } theirs)
             GiveUpNode(context);
+        else if (Draft != 0)
+            Finish(context, theirs);
+        else
+            Merge(context, new SetMerge(theirs, held));
     }
 
     private void Merge(IActorContext context, SetMerge merge)

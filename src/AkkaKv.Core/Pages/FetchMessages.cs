@@ -7,6 +7,9 @@ namespace AkkaKv.Core.Pages;
 /// <param name="Snapshot">0 asks for the durable object, and for a snapshot of it.</param>
 public sealed record PageFetchRequest(StoreKey Key, ulong Snapshot, ulong Ticket, Address ReplyTo) : Message
 {
+    /// <summary>The digest of a sealed draft that takes the place of the durable object; 0 for none. From format level 3.</summary>
+    public ulong Draft { get; init; }
+
     /// <summary>The range lies in the index of the entries.</summary>
     public bool OfIndex { get; init; }
 
@@ -95,16 +98,18 @@ internal static class FetchResponder
 
         void Read()
         {
-            if (request.Snapshot == 0 && !pages.IsDamaged(request.Key))
+            if (request.Snapshot == 0 && (request.Draft != 0 || !pages.IsDamaged(request.Key)))
                 response = Open(context, pages, request);
             else if (pages.Snapshots.Use(context, request.Key, request.Snapshot)?.Set.StoredEntries is { } entries)
-                response = Describe(request.OfIndex ? entries.Index : entries, request, pages.Options) ?? response;
+                response = pages.Scan(() => Describe(request.OfIndex ? entries.Index : entries, request, pages.Options)) ?? response;
         }
     }
 
     private static PageFetchResponse Open(IActorContext context, PageStore pages, PageFetchRequest request)
     {
-        SiblingSet set = pages.Read(request.Key);
+        SiblingSet set = request.Draft == 0
+            ? pages.Read(request.Key)
+            : pages.SealedDraftOf(request.Key, request.Draft)?.ToSet() ?? SiblingSet.Empty;
         EntryTree entries = set.StoredEntries;
         return new PageFetchResponse(request.Ticket, IsDone: true)
         {

@@ -71,7 +71,7 @@ internal sealed class Journal
     public static Func<Journal> OpenerOf(PageSource source, ObjectHead head)
     {
         var input = new ByteReader(head.Rest);
-        var saved = new EntryTree(ReadRoot(ref input, source), source, new EntryTree(ReadRoot(ref input, source), source));
+        EntryTree saved = ReadRoots(ref input, source);
         (var journal, int count) = (new Journal(source, saved), input.Count(int.MaxValue));
         (long places, long bytes, ulong page) = ((long)input.VarInt(), (long)input.VarInt(), input.UInt64());
         List<ReadOnlyMemory<byte>> edits = ReadEdits(ref input);
@@ -96,6 +96,20 @@ internal sealed class Journal
             return head.Describes(tree) ? journal : throw source.Unavailable(0);
         };
     }
+
+    /// <summary>Writes the references to the roots of a saved tree and of its index.</summary>
+    public static void WriteRoots(ref ByteWriter output, EntryTree saved)
+    {
+        foreach (EntryNode root in (ReadOnlySpan<EntryNode>)[saved.Root, saved.Index.Root])
+        {
+            output.Byte(root.Count == 0 ? (byte)0 : (byte)1);
+            if (root.Count > 0)
+                root.WriteReference(ref output);
+        }
+    }
+
+    public static EntryTree ReadRoots(ref ByteReader input, PageSource source) =>
+        new(ReadRoot(ref input, source), source, new EntryTree(ReadRoot(ref input, source), source));
 
     /// <summary>Makes these the newest entries.</summary>
     public void Append(EntryTree next)
@@ -124,13 +138,7 @@ internal sealed class Journal
     public ReadOnlyMemory<byte> EncodeHead(SiblingSet set)
     {
         ByteWriter output = ObjectHead.Of(set).Begin(ObjectHead.HeadFormat, (int)TailBytes + (_tail.Count * 3) + 320);
-        foreach (EntryNode root in (ReadOnlySpan<EntryNode>)[Base.Tree.Root, Base.Tree.Index.Root])
-        {
-            output.Byte(root.Count == 0 ? (byte)0 : (byte)1);
-            if (root.Count > 0)
-                root.WriteReference(ref output);
-        }
-
+        WriteRoots(ref output, Base.Tree);
         output.VarInt((ulong)Edits);
         output.VarInt((ulong)Places);
         output.VarInt((ulong)Bytes);

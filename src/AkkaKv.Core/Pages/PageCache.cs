@@ -9,14 +9,27 @@ internal sealed class PageCache(long bytesMax)
     // The objects of a decoded entry, and of a reference to a child.
     private const int EntryBytes = 144;
     private const int ChildBytes = 440;
+    private const int ScannedLeavesMax = 4;
 
     private readonly Queue<(EntryNode Node, long Bytes)> _loaded = new();
+    private readonly Queue<EntryNode> _scanned = new();
 
     public long Bytes { get; private set; }
+
+    /// <summary>Each leaf is read once. If kept, they would displace others, and lengthen the pauses of the garbage collector.</summary>
+    public bool IsScanning { get; set; }
 
     /// <summary>Counts a node that was just decoded, and unloads others.</summary>
     public void Add(EntryNode node)
     {
+        if (IsScanning && node.Height == 0 && node.Count > 1)
+        {
+            if (_scanned.Count == ScannedLeavesMax && _scanned.Dequeue() is var passed && passed != node)
+                passed.Unload();
+            _scanned.Enqueue(node);
+            return;
+        }
+
         long bytes = node.Height == 0
             ? node.Bytes + ((long)node.Count * EntryBytes)
             : node.Children.Length * (ChildBytes + (3L * node.LastBytes));

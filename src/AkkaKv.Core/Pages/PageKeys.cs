@@ -18,6 +18,9 @@ public static class PageKeys
         return StoreKey.OfPage(key.Hash, name);
     }
 
+    /// <summary>The page with the roots of a draft. Other pages have lower numbers, and a patch has an odd one.</summary>
+    public static StoreKey AnchorOf(StoreKey key, ulong digest) => Of(key, (digest | (1UL << 63)) & ~1UL);
+
     public static StoreKey OwnerOf(StoreKey page) => StoreKey.OfStored(page.Name[sizeof(ulong)..^sizeof(ulong)]);
 
     public static ulong NumberOf(StoreKey page) => BinaryPrimitives.ReadUInt64LittleEndian(page.Bytes.Span[^sizeof(ulong)..]);

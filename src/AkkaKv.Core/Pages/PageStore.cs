@@ -45,6 +45,10 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
     {
         if (set.IsPaged && Of(context).Values.Find(key) is { } value)
             value.Proposed = set.StoredEntries;
+
+        // The owners have copied the draft before they stored its intent.
+        if (DraftTree.Under(set) is { } draft)
+            return ObjectHead.EncodeChange(from.With(draft.Entries), set);
         // A primary that has the payload from another owner must store it first.
         return key.IsStrong || KeptIn(context, from, set) is not { IsEmpty: false } kept
             || context.Store.VersionOf(key) != VersionHash.Of(from)
@@ -82,6 +86,32 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
     /// <summary>The durable set of a key, paged or not.</summary>
     /// <exception cref="PageUnavailableException">A record cannot be read.</exception>
     public SiblingSet Read(StoreKey key) => Attach(key, ReadHead(key));
+
+    /// <summary>The draft that the intent in a key's record names; null when this store lacks it. For the copy of a store.</summary>
+    public SiblingSet? ReadDraft(StoreKey key, ObjectHead draft) =>
+        new DraftTree(key, draft.Digest) is var tree && tree.TryOpen(SourceOf(key)) ? draft.Set.With(tree.Entries) : null;
+
+    /// <summary>Runs one step of a walk through a whole value. Its leaves do not stay in the cache.</summary>
+    internal T Scan<T>(Func<T> step)
+    {
+        _cache.IsScanning = true;
+        try
+        {
+            return step();
+        }
+        finally
+        {
+            _cache.IsScanning = false;
+        }
+    }
+
+    /// <summary>The drafts of a key whose pages are kept.</summary>
+    internal IEnumerable<DraftTree> DraftsOf(StoreKey key) =>
+        Unfinished.Count == 0 ? [] : Unfinished.OfType<DraftTree>().Where(draft => draft.Key.Equals(key));
+
+    /// <returns>Null unless the draft is sealed and open.</returns>
+    internal DraftTree? SealedDraftOf(StoreKey key, ulong digest) =>
+        DraftsOf(key).FirstOrDefault(draft => draft.Stage == DraftStage.Sealed && draft.Digest == digest);
 
     /// <summary>As <see cref="Read"/>; null after reporting a damaged page.</summary>
     internal SiblingSet? TryRead(IActorContext context, StoreKey key)

@@ -7,8 +7,8 @@ namespace AkkaKv.Core.Pages;
 internal sealed record UpkeepDue : Message, IPageNews;
 
 /// <summary>Decides when the journals of one partition are spilled and folded, and when their unused pages are freed.</summary>
-/// <param name="isFetching">True while a fetch of the key has pages that no version names.</param>
-internal sealed class PageUpkeep(PageOptions options, Func<StoreKey, bool> isFetching)
+/// <param name="maySweep">False while the key has pages in use that a sweep could not find, such as those of a fetch.</param>
+internal sealed class PageUpkeep(PageOptions options, Func<IActorContext, StoreKey, bool> maySweep)
 {
     // A shorter journal opens fast enough, and its fold would write the upper pages for too few changes.
     private const int ShortJournalShare = 64;
@@ -74,7 +74,7 @@ internal sealed class PageUpkeep(PageOptions options, Func<StoreKey, bool> isFet
     /// <summary>Sweeps at once and without grace, because the store evicts other keys until the pages are gone.</summary>
     public void Free(IActorContext context, StoreKey key)
     {
-        if (isFetching(key))
+        if (!maySweep(context, key))
             Sweep(context, key);
         else
             BeginSweep(context, key, suspect: null, grace: TimeSpan.Zero);
@@ -127,7 +127,7 @@ internal sealed class PageUpkeep(PageOptions options, Func<StoreKey, bool> isFet
         {
             StoreKey key = _sweeps.Dequeue();
             _suspects.Remove(key, out StoreKey? suspect);
-            if (!isFetching(key) && (suspect is not null || !PageStore.Of(context).BeingFreed.Contains(key)))
+            if (maySweep(context, key) && (suspect is not null || !PageStore.Of(context).BeingFreed.Contains(key)))
                 BeginSweep(context, key, suspect, options.Grace);
             else
                 Sweep(context, key, suspect);

@@ -71,6 +71,8 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
         }
 
         pages.Unfinished.FindAll(tree => tree.Key.Equals(key)).ForEach(tree => Add(tree.Entries));
+        foreach (DraftTree draft in pages.DraftsOf(key))
+            Add(draft.Replaced);
         EntryTree[] snapshots = pages.Snapshots.TreesOf(context, key);
         Array.ForEach(snapshots, Add);
         _leavesPages = snapshots.Length > 0 || value is { Journal: not null, Durable: null }
@@ -147,8 +149,15 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
 
     private void Remove(IActorContext context)
     {
-        for (_wasBusy = false; _underWay < _window && _unused.TryDequeue(out ulong page); _underWay++)
+        for (_wasBusy = false; _underWay < _window && _unused.TryDequeue(out ulong page);)
+        {
+            // An anchor has a fixed number, so it may be in use again.
+            if (IsAnchor(page))
+                continue;
             context.Send(PageWriter.StoreOf(context), new StoreRemoveRequest(PageKeys.Of(key, page), page, context.Self, StoreSpace.Pages));
+            _underWay++;
+        }
+
         if (_underWay > 0)
             return;
         pages.BeingFreed.Remove(key);
@@ -156,6 +165,8 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
             context.Send(replica, new SweepWanted([key]));
         context.Stop();
     }
+
+    private bool IsAnchor(ulong page) => pages.DraftsOf(key).Any(draft => draft.Anchor == page);
 
     private void OnRemoved(IActorContext context, StoreWriteResponse done)
     {

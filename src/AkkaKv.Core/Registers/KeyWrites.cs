@@ -26,6 +26,8 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
 
     private long TrustedMillis => call.IsClockAhead ? 0 : call.NowMillis;
 
+    public static int WrittenBytesMaxOf(int valueBytesMax) => 3 * RegisterChange.BytesMaxOf(valueBytesMax);
+
     /// <summary>An expiry is a write. So a value that one node has seen expire does not return through a node with another clock.</summary>
     public RegisterContent Expire(RegisterContent content)
     {
@@ -155,6 +157,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
             AllowsLarge = content.AllowsTree,
             AllowsLongNames = call.AllowsLongNames,
             UpdatedBytesMax = valueBytesMax,
-            WrittenBytesMax = 3 * RegisterChange.BytesMaxOf(valueBytesMax),
+            WrittenBytesMax = WrittenBytesMaxOf(valueBytesMax),
+            DenseBytesMax = call.Work.DenseBytesMax,
         };
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Api;
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
@@ -40,6 +41,8 @@ internal sealed class Proposer(int requestsMax, Func<FormatLevel, int> valueByte
     private HoldTable Holds => field ??= new(requestsMax, valueBytesMaxAt(FormatLevels.Newest));
 
     private RequestBound Bound => field ??= new(requestsMax);
+
+    private WorkLimits Work => field ??= WorkLimits.OfPrimary(KeyWrites.WrittenBytesMaxOf(Math.Max(1 << 20, valueBytesMaxAt(default))));
 
     public void Receive(IActorContext context, Message message)
     {
@@ -99,8 +102,7 @@ internal sealed class Proposer(int requestsMax, Func<FormatLevel, int> valueByte
         if (Ring?.Buckets.DefaultExpiryOf(call.Key, call.NowMillis) is > 0 and long end)
             call = call with { DefaultExpiryMillis = end };
         FormatLevel formats = Ring?.Formats ?? default;
-        if (formats < FormatLevel.ParallelCommits)
-            call = call with { AllowsLongNames = false };
+        call = formats < FormatLevel.ParallelCommits ? call with { AllowsLongNames = false } : call with { Work = Work };
         if (!_proposals.TryGetValue(call.Key, out Proposal? proposal))
             _proposals.Add(call.Key, proposal = new Proposal(this, call.Key, new RequestBatch(this, Bound, valueBytesMaxAt(formats))));
         proposal.Add(context, call);

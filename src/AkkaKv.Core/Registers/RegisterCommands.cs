@@ -37,6 +37,7 @@ internal sealed class RegisterCommands(
         var run = new CommandRun(ValuesOf(Content.KeyOf(Key)), calls[^1].NowMillis, valueBytesMax, random)
         {
             DefaultExpiryMillis = calls[^1].DefaultExpiryMillis,
+            Work = calls[^1].Work,
         };
         do
         {

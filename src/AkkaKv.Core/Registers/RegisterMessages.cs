@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Versions;
@@ -18,6 +19,9 @@ public sealed record RegisterRequest(StoreKey Key, StrongRequest Request, long N
 
     /// <summary>The proposer clears it below format level 3.</summary>
     internal bool AllowsLongNames { get; init; } = true;
+
+    /// <summary>Set by the proposer.</summary>
+    internal WorkLimits Work { get; init; } = WorkLimits.OfValues;
 
     /// <summary>Null for a plain request. For a transaction, the only step names the register.</summary>
     /// <remarks>

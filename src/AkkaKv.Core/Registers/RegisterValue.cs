@@ -81,10 +81,34 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
 
     // The commands have run on this very content, so only a faulty peer's intent can fail.
     public override HeldValue Replay(IActorContext context, Intent intent) =>
-        (this with { NowMillis = intent.NowMillis, ValueBytesMax = ReplayedBytesMaxOf(ValueBytesMax) })
+        (this with
+        {
+            NowMillis = intent.NowMillis,
+            ValueBytesMax = ReplayedBytesMaxOf(ValueBytesMax),
+            Origin = Origin with { Work = WorkLimits.OfReplay },
+        })
             .Run(context, intent.Commands, [], (long)new ByteReader(intent.Basis).UInt64()).ValueOrDefault is RegisterValue after
-            ? after with { ValueBytesMax = ValueBytesMax }
+            ? after with { ValueBytesMax = ValueBytesMax, Origin = Origin }
             : this;
+
+    public override SiblingSet ToDraft() =>
+        new RegisterState(Promised: 1, WriteVersion, Content.ToValue(NowMillis)) { Entries = Content.Tree.Entries }.ToSet();
+
+    public override HeldValue WithEntries(EntryTree entries) => this with { Content = Content with { Tree = new KeyTree(entries) } };
+
+    // The versions in a draft are those of a read. The client has got that of the prepare.
+    public override HeldValue Adopt(SiblingSet draft, Intent intent)
+    {
+        RegisterContent content = (RegisterState.Of(draft).Decode() ?? Content) with { Marks = Content.Marks };
+        var writes = new KeyWrites(CallOf(Origin.Request), (long)new ByteReader(intent.Basis).UInt64(), ValueBytesMax);
+        foreach (ReadOnlyMemory<byte> name in intent.Commands.Select(NameOf))
+        {
+            if (content.KeyOf(name) is { } key)
+                content = writes.Store(content, new StrongStep(StepKind.Put, name), key.Value, key.Structure);
+        }
+
+        return this with { Content = content };
+    }
 
     private static ReadOnlyMemory<byte> NameOf(CommandOperation command)
     {

@@ -46,7 +46,7 @@ internal sealed class RequestBatch(Proposer proposer, RequestBound bound, int va
     public RegisterContent Run(IActorContext context, RegisterContent content, ulong ballot, ulong? adopted, LockRules locks)
     {
         _requests.ForEach(static pending => pending.Result = null);
-        long work = 0;
+        (long work, RegisterContent start) = (0, content);
         for (Count = 0; Count < Math.Min(_requests.Count, RequestsMax) && _requests[Count].IsAdmitted; Count++)
         {
             Pending pending = _requests[Count];
@@ -62,8 +62,9 @@ internal sealed class RequestBatch(Proposer proposer, RequestBound bound, int va
 
             if (pending.Call.Operation is KeyAccess)
             {
-                (pending.Result, content) =
-                    RegisterValue.Access(context, content, pending.Call, (long)ballot + Count + 1, locks, valueBytesMax);
+                // A batch of reads takes no ballots, and the next write must cover the dots of a draft that begins here.
+                long version = (long)ballot + 1 + (ReferenceEquals(content, start) ? 0 : Count);
+                (pending.Result, content) = RegisterValue.Access(context, content, pending.Call, version, locks, valueBytesMax);
                 continue;
             }
 

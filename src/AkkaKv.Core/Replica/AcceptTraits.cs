@@ -19,7 +19,8 @@ internal static class AcceptTraits
             return OrderBallot.TermOf(ballot) == accept.Term;
         }
 
-        if ((set is null && !SiblingSetCodec.TryDecode(accept.Object, out set)) || set.StoredEntries.Bytes > inlineBytesMax)
+        if ((set is null && !SiblingSetCodec.TryDecode(accept.Object, out set)) || set.StoredEntries.Bytes > inlineBytesMax
+            || ReplicaDrafts.NamedBy(key, set) != 0)
             return false;
         freesSpace = !SpaceRules.NeedsSpace(key, SiblingSet.Empty, set);
         life = WriteTraits.LifeOf(key, set) with { State = IndexStates.Of(key, set), IsReplaceable = Layers.IsReplaceable(set) };

@@ -55,6 +55,7 @@ internal static class PutRules
                 DefaultExpiryMillis = put.DefaultExpiryMillis,
                 AllowsLarge = mayPage,
                 AllowsLongNames = options.AllowsLongNames,
+                DenseBytesMax = options.Work.DenseBytesMax,
                 IsClockAhead = put.IsClockAhead,
                 Recent = recent,
                 UpdatedBytesMax = options.StructureBytesMax,

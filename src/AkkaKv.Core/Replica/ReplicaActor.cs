@@ -85,6 +85,7 @@ public sealed class ReplicaActor : Actor
             case StoreReserveDotsResponse reserved: _writes.OnDotsReserved(context, reserved); break;
             case FactReadResponse done: _dots.OnRead(context, done); break;
             case FactWriteResponse done: _dots.OnWritten(context, done); break;
+            case IDraftNews: _writes.Pages.Drafts.Receive(context, message); break;
             case IPageNews or PageFetchRequest: _writes.Pages.Receive(context, message); break;
             case StoreRecordDamaged { Space: StoreSpace.Pages }: _writes.Pages.Receive(context, message); break;
             case ReplicaViewRequest view: OnView(context, view); break;

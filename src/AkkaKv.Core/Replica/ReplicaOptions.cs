@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Trees;
@@ -52,10 +53,17 @@ public sealed record ReplicaOptions(int SiblingsMax = 100, int UnderWayMax = 16_
     /// <summary>Set by <see cref="At"/>.</summary>
     internal bool AllowsLongNames { get; private init; }
 
+    /// <summary>The write has committed.</summary>
+    internal bool IsReplay { get; init; }
+
+    /// <summary>Set by <see cref="At"/>.</summary>
+    internal WorkLimits Work { get => IsReplay ? WorkLimits.OfReplay : field; private init; } = WorkLimits.OfValues;
+
     /// <summary>The bounds once the cluster has reached a format level.</summary>
     internal ReplicaOptions At(FormatLevel level) => level < FormatLevel.ParallelCommits || AllowsLongNames ? this : this with
     {
         AllowsLongNames = true,
+        Work = WorkLimits.OfPrimary(ObjectBounds.ShareOf(StructureBytesMax)),
         ShareBytesMax = RaisedValueBytesMax is { } raised ? ObjectBounds.ShareOf(raised) : ShareBytesMax,
     };
 

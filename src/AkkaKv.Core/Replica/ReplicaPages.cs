@@ -29,7 +29,9 @@ internal sealed class ReplicaPages
     public ReplicaPages(PageOptions options, StagedRecords<SiblingSet, ReplicaChange> records)
     {
         (_options, _records, _catchUps) = (options, records, new CatchUps(records));
-        _upkeep = new PageUpkeep(options, _catchUps.IsFetching);
+        Drafts = new ReplicaDrafts(records);
+        records.RefusalOf = Drafts.RefusalOf;
+        _upkeep = new PageUpkeep(options, (context, key) => !_catchUps.IsFetching(key) && Drafts.TryOpenAll(context, key));
     }
 
     /// <summary>All members read paged objects.</summary>
@@ -38,6 +40,8 @@ internal sealed class ReplicaPages
     public FormatLevel Formats { get; private set; }
 
     public CatchUps CatchUps => _catchUps;
+
+    public ReplicaDrafts Drafts { get; }
 
     private PageStore Store => _store!;
 
@@ -49,7 +53,7 @@ internal sealed class ReplicaPages
         (ulong first, ulong last) = (Token.FirstOf(partition, ring.Partitions).Value, Token.LastOf(partition, ring.Partitions).Value);
         if (!_hasRing && context.Shared.Store is { HasPages: true })
             context.Spawn(ActorRole.Pages, new PageListCoordinator(first, last, context.Self));
-        _hasRing = true;
+        (_hasRing, Drafts.Ring) = (true, ring);
         _catchUps.Adopt(context, ring);
     }
 
@@ -70,6 +74,7 @@ internal sealed class ReplicaPages
             case PageFetchRequest request: FetchResponder.Answer(context, request); break;
             case CatchUpDue due: _catchUps.OnDue(context, due.Key); break;
             case RetryDue due: _catchUps.OnRetryDue(context, due.Key); break;
+            case FetchEnded fetch when Drafts.TryEnd(context, fetch): break;
             case FetchEnded fetch: OnFetched(context, fetch); break;
             default: throw new InvariantException($"the pages do not handle {message.GetType().Name}");
         }
@@ -174,6 +179,10 @@ internal sealed class ReplicaPages
             return head.Set.With(proposed);
         }
 
+        // The application of an intent is a change of its draft.
+        if (Store.Unfinished.Count > 0 && (head.Base?.Digest ?? head.Digest) is var basis && basis != held.StoredEntries.Digest
+            && !head.Describes(held.StoredEntries) && Store.SealedDraftOf(work.Key, basis) is { } draft)
+            held = held.With(draft.Entries);
         (SiblingSet? resolved, bool isSenders) = (null, false);
         if (!TryRunWarm(context, work, change, () => resolved = Deltas.Resolve(held, head, out isSenders)))
             return null;
@@ -202,6 +211,8 @@ internal sealed class ReplicaPages
             : !set.IsPaged && ObjectHead.NeedsPages(bytes) ? SiblingSetCodec.Encode(set) : bytes;
         if (!set.IsPaged && Store.Values.Find(work.Key) is null)
             return (set, bytes);
+        if (DraftTree.Under(set) is { } draft)
+            Rebase(work.Key, draft.ToSet());
         OpenValue value = BeginWrite(work.Key);
         value.Journal = set.IsPaged ? value.Journal ?? new Journal(Store.SourceOf(work.Key), EntryTree.Empty) : null;
         if (value.Journal is not { } journal)

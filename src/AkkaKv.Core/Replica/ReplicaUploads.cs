@@ -165,9 +165,9 @@ internal sealed class ReplicaUploads(
         }
 
         (upload.Stage, upload.Tree.MemoryBytes) = (UploadStage.Saving, upload.RestingBytes + content.Payload.Length);
-        EntryTree entries = upload.Tree.Entries;
+        (EntryTree entries, Address replica) = (upload.Tree.Entries, context.Self);
         if (entries.Source is PageSource source)
-            context.Spawn(ActorRole.Pages, new SaveCoordinator(new(store, source), entries, context.Self, Saved));
+            context.Spawn(ActorRole.Pages, new SaveCoordinator(new(store, source), entries, (then, all) => then.Send(replica, Saved(all))));
         else
             OnSaved(context, Saved(0));
 

@@ -69,6 +69,9 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
     /// <summary>Writes of the same records that need no work here; null for none.</summary>
     public StagedAccepts? Accepts { get; set; }
 
+    /// <summary>Says why a record cannot be written yet; null when all can.</summary>
+    public Func<IActorContext, StagedWork<TRecord, TChange>, TRecord, ReplicaOutcome?>? RefusalOf { get; set; }
+
     /// <summary>A ticket for a request to the store that no other request of this actor has.</summary>
     public ulong TakeTicket() => _nextTicket++;
 
@@ -165,6 +168,12 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
     /// <param name="bytes">The encoded record; empty to remove the key.</param>
     public void Write(IActorContext context, StagedWork<TRecord, TChange> work, TRecord record, ReadOnlyMemory<byte> bytes, TChange change)
     {
+        if (RefusalOf?.Invoke(context, work, record) is { } refusal)
+        {
+            rules.Finish(context, change, refusal);
+            return;
+        }
+
         (record, bytes) = rules.Stage(context, work, record, bytes);
         var write = new StagedWrite<TRecord, TChange>(work, record, change);
         WriteTraits traits = rules.TraitsOf(context, write);

@@ -20,7 +20,8 @@ internal sealed class UnreadWrites(
     {
         // Near a limit, the store must know what a write frees.
         if (!Holds(context, key, includes) || !context.Store.HasRoomFor(bytes.Length)
-            || (decoded is null && !SiblingSetCodec.TryDecode(bytes, out decoded)) || decoded.Seen.IsEmpty)
+            || (decoded is null && !SiblingSetCodec.TryDecode(bytes, out decoded)) || decoded.Seen.IsEmpty
+            || ReplicaDrafts.NamedBy(key, decoded) != 0)
             return false;
         records.Write(context, records.BeginUnread(key, includes, SiblingSet.Empty), decoded, bytes, change);
         return true;

@@ -21,6 +21,7 @@ internal sealed class ChangeWriter(Draft draft)
                 case Change.Increment increment: Increment(increment, index); break;
                 case Change.Members members: WriteMembers(members); break;
                 case Change.Fields fields: WriteFields(fields); break;
+                case Change.Trim trim: Trim(trim); break;
                 case Change.Push or Change.Splice: Splice(changes[index]); break;
                 default: break; // There is nothing to remove.
             }
@@ -74,6 +75,13 @@ internal sealed class ChangeWriter(Draft draft)
             else if (item is not null)
                 Write(draft, slot, item);
         }
+    }
+
+    private void Trim(Change.Trim trim)
+    {
+        DotView rows = draft.Root[Part.Map][CollectionReader.StreamName][Part.Map];
+        foreach (DotView run in new NameOrder(rows).Slices(trim.Start, trim.Start + trim.Count)!)
+            Slots.DropUnread(draft, run);
     }
 
     private DotView MapOf(DotView slot)

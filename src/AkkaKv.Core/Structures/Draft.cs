@@ -23,6 +23,9 @@ internal sealed class RefusedException(KvError error) : Exception(error.Detail)
 /// <param name="addedBytesMax">Bounds the memory of a write whose value is refused in the end.</param>
 internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedBytesMax)
 {
+    /// <summary>Each entry takes time on an event loop, however small it is. Past this number the lower limit applies.</summary>
+    public const int DenseEntries = 1 << 16;
+
     // The other half is for the paths of bookkeeping.
     private const int ShortPathBytesMax = SiblingSetCodec.ShortPathBytesMax / 2;
 
@@ -32,6 +35,7 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
     private StrongBox<RangeSummary>? _summary;
     private long _addedBytes;
     private long _walkedBytes;
+    private int _addedEntries;
 
     public Dot Dot => dot;
 
@@ -49,6 +53,9 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
 
     /// <inheritdoc cref="StructuredWrite.AllowsLongNames"/>
     public bool AllowsLongNames { get; set; }
+
+    /// <inheritdoc cref="StructuredWrite.DenseBytesMax"/>
+    public long DenseBytesMax { get; set; } = long.MaxValue;
 
     /// <summary>Old ids are dropped only where that saves much, because a clock that has jumped makes new ones look old.</summary>
     public bool ForgetsIds { get; set; }
@@ -193,6 +200,8 @@ internal sealed class Draft(DotView root, Dot dot, long nowMillis, long addedByt
         _addedBytes += content.IsTombstone ? 0 : RangeSummary.EntryOverheadBytes + pathBytes + content.Payload.Length;
         if (_addedBytes > addedBytesMax)
             throw new RefusedException(UpdateErrors.AddsTooMuch(addedBytesMax));
+        if (!content.IsTombstone && ++_addedEntries > DenseEntries && _addedBytes > DenseBytesMax)
+            throw new RefusedException(UpdateErrors.TooDense(DenseEntries, DenseBytesMax));
         if (place.Path.Length <= (AllowsLongNames ? SiblingSetCodec.PathBytesMax : SiblingSetCodec.ShortPathBytesMax) && !IsRead)
             _added.Add(new VersionedValue(dot, content) { Path = place.Path });
     }

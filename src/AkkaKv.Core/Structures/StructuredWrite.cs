@@ -37,6 +37,9 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
     /// <summary>The size of a value that is written whole, and that of an updated one with its bookkeeping.</summary>
     public int WrittenBytesMax { get; init; } = 3 << 20;
 
+    /// <summary>The lower limit of a write with more than <see cref="Draft.DenseEntries"/> entries.</summary>
+    internal int DenseBytesMax { get; init; } = int.MaxValue;
+
     /// <summary>All members store large values in pages, so the <see cref="StructureLimits"/> take the place of these sizes.</summary>
     internal bool AllowsLarge { get; init; }
 
@@ -72,7 +75,7 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             DotView root = RootPath.IsEmpty ? new DotView(held.Entries) : new DotView(held.Entries).Under(RootPath);
             var draft = new Draft(root, Dot, NowMillis, WrittenBytesMax) { IsClockAhead = IsClockAhead, NextPosition = FirstPosition };
             draft.ForgetsIds = draft.Summary.Live == 0 || draft.Summary.BookkeepingBytes > UpdatedBytesMax / ShareOfOldIds;
-            (draft.Recent, draft.AllowsLongNames) = (Recent, AllowsLongNames);
+            (draft.Recent, draft.AllowsLongNames, draft.DenseBytesMax) = (Recent, AllowsLongNames, DenseBytesMax);
             using JsonDocument? update = Changes is null && Content.ContentType == ContentTypes.Update ? Parse() : null;
             JsonElement operations = update is null ? default : BeginUpdate(draft, update.RootElement);
             Sweep.Run(draft);
@@ -272,9 +275,16 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
         draft.Commit();
     }
 
-    private JsonDocument Parse() => Utf8.IsValid(Content.Payload.Span)
-        ? Notation.Parse(Content.Payload)
-        : throw new RefusedException(UpdateErrors.NotUtf8());
+    private JsonDocument Parse()
+    {
+        if (!Utf8.IsValid(Content.Payload.Span))
+            throw new RefusedException(UpdateErrors.NotUtf8());
+
+        // The parser takes more memory for a token than most tokens have bytes. An entry has at most eight of them.
+        return Content.Payload.Length > DenseBytesMax && Notation.HasMoreTokens(Content.Payload.Span, 8 * Draft.DenseEntries)
+            ? throw new RefusedException(UpdateErrors.TooDense(Draft.DenseEntries, DenseBytesMax))
+            : Notation.Parse(Content.Payload);
+    }
 
     private SiblingSet VisiblePlainOf(SiblingSet held) => held.WithoutEntries().WithoutHidden(IsClockAhead ? 0 : NowMillis);
 

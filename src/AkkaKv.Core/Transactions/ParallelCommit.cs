@@ -63,7 +63,8 @@ internal sealed class ParallelCommit(TransactionId id, TransactionAttempt attemp
         bool locksRegisters = !attempt.IsOptimistic && all.Count > 1 && all.Exists(static one => one.Key.IsStrong);
         _written = [.. all.Where(one => one.IsWritten || (locksRegisters && one.Key.IsStrong))];
         _read = _written.Length == all.Count ? [] : [.. all.Except(_written)];
-        if (locksRegisters || _written.Length > 1 || Consents?.NeedRecord(context.Now, writes: _written.Length > 0) is true)
+        if (locksRegisters || _written is [_, _, ..] or [{ IsSealed: true }]
+            || Consents?.NeedRecord(context.Now, writes: _written.Length > 0) is true)
             records.Take(context, id, near, OnRecord);
         else if (_written.Length == 1)
             Ask(context, _read, TransactionVerb.Confirm, WriteOnlyKey);

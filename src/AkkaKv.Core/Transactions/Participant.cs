@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Commands.Values;
 using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
@@ -33,6 +34,9 @@ internal sealed class Participant(StoreKey key, EntryKey name)
     public bool IsWanted { get; set; }
 
     public bool IsUsed { get; set; }
+
+    /// <summary>It has a <see cref="LargeDraft"/>, which only an intent can commit.</summary>
+    public bool IsSealed { get; private set; }
 
     /// <summary>The reply in the present request; null until it arrives.</summary>
     public TransactionReply? Reply { get; set; }
@@ -87,6 +91,7 @@ internal sealed class Participant(StoreKey key, EntryKey name)
         for (int at = 0; at < Steps.Count; at++)
         {
             replies?[Steps[at].Index] = reply.Results[at].Reply;
+            IsSealed |= Steps[at].Step.Command!.Request.Name == PieceSteps.SealName;
             if (reply.Results[at].Change is not { } kind)
                 continue;
             NoteChange(Steps[at].Step, kind);

@@ -17,7 +17,7 @@ public sealed class Workspace
     private const int UnsentCommandsMax = 256;
     private const int UnsentCommandBytesMax = 32 << 10;
 
-    // The primaries keep the changes in memory until the commit.
+    // The primaries keep the changes in memory until the commit, except for the pieces of a large draft.
     private const long WrittenBytesMax = 128 << 20;
 
     // Past this no further part begins.
@@ -254,7 +254,7 @@ public sealed class Workspace
     {
         WorkspaceKey key = KeyOf(step.Key);
         (key.Dump, key.IsUsed) = (null, true);
-        if (step.Command is { Command.Writes: true } write)
+        if (step.Command is { Command.Writes: true, Request.Name: not PieceSteps.AddName } write)
             NoteWrite(key, write);
         return key;
     }

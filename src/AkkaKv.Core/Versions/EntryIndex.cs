@@ -40,16 +40,42 @@ internal static class EntryIndex
     /// <param name="before">A version whose index is known.</param>
     public static EntryTree Of(EntryTree after, EntryTree before)
     {
+        (EntryTree index, List<VersionedValue> oldKeys, List<VersionedValue> newKeys) = KeysBetween(after, before);
+        return index.Apply([.. oldKeys], [.. newKeys]);
+    }
+
+    /// <summary>As <see cref="Of"/>, but the sorted new keys are left to the caller.</summary>
+    public static (EntryTree Index, List<VersionedValue> Added) ChangeOf(EntryTree after, EntryTree before)
+    {
+        if (!after.Summary.Has(Indexed))
+            return (EntryTree.Empty, []);
+        (EntryTree index, List<VersionedValue> oldKeys, List<VersionedValue> newKeys) = KeysBetween(after, before);
+        return (index.Apply([.. oldKeys], []), newKeys);
+    }
+
+    private static (EntryTree Index, List<VersionedValue> Old, List<VersionedValue> New) KeysBetween(EntryTree after, EntryTree before)
+    {
         var diff = TreeDiff.Of(before, after);
-        if (diff.Removed.Sum(static range => range.Count) > after.Count)
-            return Of(after, EntryTree.Empty);
+        (EntryTree index, List<RankRange> removed) = WithoutSortedSets(before, diff.Removed);
+        if (removed.Sum(static range => range.Count) > after.Count)
+            return KeysBetween(after, EntryTree.Empty);
         (List<ReadOnlyMemory<byte>> places, EntryKinds kinds) = ([], before.Summary.Kinds | after.Summary.Kinds);
-        foreach (RankRange range in diff.Removed)
+        foreach (RankRange range in removed)
             AddPlaces(places, before, range, kinds);
-        foreach (RankRange range in diff.Added)
-            AddPlaces(places, after, range, kinds);
-        places.Sort(static (left, right) => left.Span.SequenceCompareTo(right.Span));
         (List<VersionedValue> oldKeys, List<VersionedValue> newKeys) = ([], []);
+        foreach (RankRange range in diff.Added)
+        {
+            if (kinds != EntryKinds.Score || removed.Count > 0 || !TryAddScores(newKeys, after, range))
+            {
+                AddPlaces(places, after, range, kinds);
+                continue;
+            }
+
+            AddPlaces(places, after[range.Start].Path, kinds);
+            AddPlaces(places, after[range.End - 1].Path, kinds);
+        }
+
+        places.Sort(static (left, right) => left.Span.SequenceCompareTo(right.Span));
         for (int at = 0; at < places.Count; at++)
         {
             if (at > 0 && places[at].Span.SequenceEqual(places[at - 1].Span))
@@ -60,7 +86,58 @@ internal static class EntryIndex
 
         oldKeys.Sort(VersionedValue.Order);
         newKeys.Sort(VersionedValue.Order);
-        return before.Index.Apply([.. oldKeys], [.. newKeys]);
+        return (index, oldKeys, newKeys);
+    }
+
+    // The usual run of new members needs no searches: each is one entry. Only those at its ends may have others outside of it.
+    private static bool TryAddScores(List<VersionedValue> keys, EntryTree entries, RankRange range)
+    {
+        if (range.Count <= EntriesPerSearch)
+            return false;
+        VersionedValue[] run = entries.ToArray([range]);
+        ReadOnlySpan<byte> container = run[0].Path.Span[..EntryPath.EndOf(run[0].Path.Span).ContainerBytes];
+        var found = new VersionedValue[run.Length];
+        for (int at = 0; at < run.Length; at++)
+        {
+            ReadOnlySpan<byte> whole = run[at].Path.Span;
+            var path = EntryPath.EndOf(whole);
+            if (!path.IsScore || !whole[..path.ContainerBytes].SequenceEqual(container)
+                || whole[path.SlotBytes..] is not [1, (byte)Part.Register]
+                || (at > 0 && whole.SequenceEqual(run[at - 1].Path.Span)) || run[at].Content.IsTombstone
+                || Scalars.ScoreOf(run[at].Content.Payload) is not { } score)
+                return false;
+            found[at] = ScoreKeyOf(container, path.Name, score);
+        }
+
+        keys.AddRange(found.AsSpan(1..^1));
+        return true;
+    }
+
+    private static VersionedValue ScoreKeyOf(ReadOnlySpan<byte> container, ReadOnlySpan<byte> name, double score) =>
+        new(default, score == 0 && double.IsNegative(score) ? NoPayload with { Payload = "-"u8.ToArray() } : NoPayload)
+        {
+            Path = KeyOf(IndexKind.Score, container, SortKey.Of(score, BinaryText.Decode(name.ToArray()))),
+        };
+
+    // A sorted set that goes as a whole takes its keys along unread. Its own entry stays among the removed ones, for the slots above it.
+    private static (EntryTree Index, List<RankRange> Left) WithoutSortedSets(EntryTree before, List<RankRange> removed)
+    {
+        (EntryTree index, List<RankRange> left) = (before.Index, removed);
+        foreach (RankRange range in removed)
+        {
+            if (range.Count <= EntriesPerSearch)
+                continue;
+            ReadOnlyMemory<byte> middle = before[range.Start + (range.Count / 2)].Path;
+            var path = EntryPath.EndOf(middle.Span);
+            DotView scores = new DotView(before).Under(middle[..path.ContainerBytes]);
+            if (!path.IsScore || scores.Ranks.Start < range.Start || scores.Ranks.End > range.End
+                || scores.Summary.Kinds != EntryKinds.Score)
+                continue;
+            index = index.RemovePrefix([(byte)IndexKind.Score, .. scores.Path.Span]);
+            left = RankRange.Except(left, [new RankRange(scores.Ranks.Start + 1, scores.Ranks.End)]);
+        }
+
+        return (index, left);
     }
 
     /// <summary>The keys for the children of a container. Each is the view's path and a sort key.</summary>
@@ -114,8 +191,7 @@ internal static class EntryIndex
         }
         else if (path.IsScore && Scalars.ScoreOf(place) is { } score)
         {
-            byte[] key = KeyOf(IndexKind.Score, container, SortKey.Of(score, BinaryText.Decode(path.Name.ToArray())));
-            Add(key, score == 0 && double.IsNegative(score) ? [(byte)'-'] : null);
+            keys.Add(ScoreKeyOf(container, path.Name, score));
         }
         else if (path.Container == Part.List && place.Count > 1 && place[Part.Position].Own is [.., var moved])
         {

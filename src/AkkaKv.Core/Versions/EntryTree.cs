@@ -49,6 +49,10 @@ internal sealed class EntryTree(EntryNode root, IPageSource? source, EntryTree? 
 
     public RankRange All => new(0, Count);
 
+    /// <summary>The least vector that covers all entries.</summary>
+    public VersionVector NewestDots =>
+        root.Dots.ToArray().Aggregate(VersionVector.Empty, static (all, one) => all.With(new Dot(one.Writer, one.Max)));
+
     /// <summary>The <see cref="EntryIndex"/> of these entries.</summary>
     public EntryTree Index
     {

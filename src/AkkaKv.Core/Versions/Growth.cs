@@ -28,9 +28,7 @@ internal static class Growth
     {
         if (before.Count == 0)
             return after.Summary.Live > 0;
-        VersionVector known = before.Root.Dots.ToArray()
-            .Aggregate(VersionVector.Empty, static (all, one) => all.With(new Dot(one.Writer, one.Max)));
-        return after.Select([after.All], new DotFilter(known, IsCovered: false) { SkipsTombstones = true })
+        return after.Select([after.All], new DotFilter(before.NewestDots, IsCovered: false) { SkipsTombstones = true })
             .SelectMany(after.In).Any(static entry => IsData(entry.Path.Span));
     }
 

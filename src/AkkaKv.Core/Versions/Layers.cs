@@ -107,6 +107,13 @@ public static class Layers
             entries.Splice(entries.Select([entries.All], new DotFilter(known, IsCovered: false)), []));
     }
 
+    /// <summary>A committed draft in the place of a set, with the unordered writes that have arrived since the draft began.</summary>
+    public static SiblingSet AfterDraft(SiblingSet held, SiblingSet draft)
+    {
+        var after = new SiblingSet(draft.Seen.With(new Dot(OrderBallot.Writer, held.Ballot)), draft.StoredPlain, draft.StoredEntries);
+        return after.Seen.Covers(held.Seen) ? after : WithUnorderedOf(after, held);
+    }
+
     /// <summary>Merges the unordered layer of another set, which leaves the ballot as it is.</summary>
     public static SiblingSet WithUnorderedOf(SiblingSet set, SiblingSet other) =>
         new SetMerge(set, new SiblingSet(other.Seen.Without(OrderBallot.Writer), other.StoredPlain, other.StoredEntries)).Finish();

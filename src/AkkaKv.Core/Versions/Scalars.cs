@@ -51,7 +51,7 @@ internal static class Scalars
 
     public static bool IsBoolean(VersionedValue entry) => entry.Content.Payload.Span is [(byte)'t' or (byte)'f', ..];
 
-    private static double? ScoreOf(ReadOnlyMemory<byte> scalar)
+    public static double? ScoreOf(ReadOnlyMemory<byte> scalar)
     {
         if (!scalar.Span.Contains((byte)'\\'))
             return Score.TryParse(scalar.Span.Trim((byte)'"'), out double score) ? score : null;

@@ -116,7 +116,10 @@ internal sealed class CommandService(
     }
 
     public ICommandTransaction Begin(AttemptOptions attempt) => new NodeTransaction(
-        runtime, gateways, attempt with { Options = attempt.Options with { WithoutContext = !events.IsActive } }, Observe);
+        runtime, gateways, attempt with { Options = attempt.Options with { WithoutContext = !events.IsActive } }, Observe)
+    {
+        HasPieces = ring()?.Formats >= FormatLevel.ParallelCommits,
+    };
 
     public void Serve(ProgramRunner run)
     {

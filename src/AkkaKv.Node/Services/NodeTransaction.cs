@@ -35,6 +35,10 @@ internal sealed class NodeTransaction(
 
     public bool IsShared => _workspace is { IsShared: true };
 
+    public bool HasPieces { get; init; }
+
+    public bool IsAlone => options is { IsRepeated: true, MayShare: false };
+
     public async ValueTask<(ReadOnlyMemory<byte>? Result, KvError? Error)> BeginAsync()
     {
         TransactionResponse response = await AskAsync(RequestOf(TransactionAction.Begin, []), CancellationToken.None);

@@ -46,7 +46,7 @@ internal sealed class Dispatcher(RedisClient client)
         }
 
         int end = _next;
-        while (end < _requests.Count && !IsAbandonedRead(_requests[end]) && OnOneKey(_requests[end]) is { } command
+        while (end < _requests.Count && MayJoinRun(_next, end) && OnOneKey(_requests[end]) is { } command
             && Pipeline.TryAdd(_requests[end], command, client.Bucket, client.Options, client.Resp))
             end++;
         if (end > _next)
@@ -55,8 +55,26 @@ internal sealed class Dispatcher(RedisClient client)
             return ReplyToScriptsAsync();
         if (OnOneKey(_requests[_next]) is null)
             return ReplyAloneAsync(_requests[_next++], client.UsedAt);
-        var run = _requests.Skip(_next).TakeWhile(one => !IsAbandonedRead(one) && OnOneKey(one) is not null);
+        return RunByRouterAsync(_next);
+    }
+
+    private ValueTask RunByRouterAsync(int first)
+    {
+        var run = _requests.Skip(first).TakeWhile((one, at) => MayJoinRun(first, first + at) && OnOneKey(one) is not null);
         return client.Node.Router.RunAllAsync(run.Select(one => client.OperationOf(one)), ReplyToNextAsync);
+    }
+
+    // The removal of a long range runs again in pieces. Only such removals from other keys may overtake it.
+    private bool MayJoinRun(int first, int at)
+    {
+        Request request = _requests[at];
+        while (--at >= first && LargeCollections.RemovesRange(_requests[at]))
+        {
+            if (request.Count < 2 || !LargeCollections.RemovesRange(request) || request[1].SequenceEqual(_requests[at][1]))
+                return false;
+        }
+
+        return !IsAbandonedRead(request);
     }
 
     // Writes that have been parsed still run, because a client need not wait for their replies.
@@ -70,7 +88,16 @@ internal sealed class Dispatcher(RedisClient client)
 
     private ValueTask ReplyToNextAsync(Reply reply) => client.RepliesToSkip == 0 && StreamedReply.Replaces(_requests[_next], reply)
         ? StreamAsync(_requests[_next++])
+        : LargeCollections.Replaces(_requests[_next], reply) ? RemoveInPiecesAsync(_requests[_next++])
         : ReplyAsync(_requests[_next++], reply, client.UsedAt);
+
+    private async ValueTask RemoveInPiecesAsync(Request request)
+    {
+        await _replies.FlushAsync();
+        var attempts = new Attempts(client, [client.KeyOf(request[1])]);
+        Reply reply = await Atomic.ReplyOfAsync(() => attempts.RunAsync(_ => Atomic.CallAsync(client, request)));
+        await ReplyAsync(request, reply, client.UsedAt);
+    }
 
     // A later write of the key in this pipeline has not begun, because a read may always have to be repeated.
     private async ValueTask StreamAsync(Request request)

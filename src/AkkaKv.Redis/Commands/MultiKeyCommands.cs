@@ -86,13 +86,21 @@ internal static class MultiKeyCommands
         new Attempts(client, [copying.Source, copying.Target]) { Unordered = () => KeyByKeyCommands.CopyAsync(client, copying) }
             .RunAsync(async transaction =>
             {
-                if ((await transaction.ReadAsync(copying.Source)).Value is not { } value)
-                    return client.Resp.Null;
-                Reply stored = copying.Source == copying.Target ? 0 : await transaction.RunAsync(copying.Target, copying.StoreOf(value));
-                if (copying.RemovesSource && stored is { IsError: false, Number: 1 })
+                Reply stored = await StoreAsync(transaction, copying, client.Resp);
+                if (copying.RemovesSource && stored is { IsError: false, IsNull: false, Number: 1 })
                     transaction.RequireAll([await transaction.RunAsync(copying.Source, KeyTransaction.WriteOf(copying.Source, null))]);
                 return stored;
             });
+
+    private static async ValueTask<Reply> StoreAsync(KeyTransaction transaction, KeyCopying copying, RespVersion resp)
+    {
+        KeyState[]? small = await transaction.ReadSmallAsync([copying.Source], deciding: 0);
+        if (small is null && await transaction.Large!.CopyAsync(copying.Source, copying.Target, copying.Replaces) is { } copied)
+            return copied;
+        if ((small?[0] ?? await transaction.ReadAsync(copying.Source)).Value is not { } value)
+            return resp.Null;
+        return copying.Source == copying.Target ? 0 : await transaction.RunAsync(copying.Target, copying.StoreOf(value));
+    }
 
     private static ValueTask<Reply> SetIfAllAbsentAsync(RedisClient client, Request request)
     {

@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
+using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
 using AkkaKv.Redis.Execution;
@@ -47,6 +48,12 @@ internal static class SortCommands
         byte[]?[] values = options.Gets is [] ? elements : await LookUpAsync(client, elements, options.Gets);
         if (options.Keys is not [_, var name])
             return Reply.Array([.. values.Select(client.Resp.BulkOrNull)]);
+        if (client.Running!.Large?.FillOf(client.KeyOf(name), CollectionType.List) is { } fill)
+        {
+            await fill.AddAsync(values.Select(static value => new Member([], new Item(value ?? []))));
+            return await fill.EndAsync();
+        }
+
         IEnumerable<Request> pushes = values.Chunk(1000).Select(some => Request.Of("rpush", [name, .. some.Select(one => one ?? [])]));
         await new SplitCommands(client.Running!, client.Bucket, client.Resp)
             .WriteAsync([.. pushes.Prepend(Request.Of("del", name)).Select(write => new KeyStep(client.KeyOf(name), write))]);
@@ -56,6 +63,8 @@ internal static class SortCommands
     private static async ValueTask<(byte[][] Elements, bool IsSet)> ElementsAsync(RedisClient client, byte[] name)
     {
         string type = (await client.Running!.RunAsync(client.KeyOf(name), Request.Of("type", name))).Text;
+        if (type is "list" or "set" or "zset" && client.Running.Large is { } large)
+            return (await large.ElementsAsync(client.KeyOf(name)), type == "set");
         Request read = type == "set"
             ? Request.Of("smembers", name)
             : Request.Of(type == "zset" ? "zrange" : "lrange", name, Request.Digits(0), Request.Digits(-1));

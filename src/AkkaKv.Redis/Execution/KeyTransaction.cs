@@ -29,6 +29,9 @@ internal abstract class KeyTransaction : IDisposable
     /// <summary>The keys of its commands so far.</summary>
     public abstract IEnumerable<EntryKey> Keys { get; }
 
+    /// <summary>Its way to collections of any size; null where they must be read and written whole.</summary>
+    public virtual LargeCollections? Large => null;
+
     /// <summary>Runs commands: those of one key in their order, and those of different keys concurrently.</summary>
     public abstract ValueTask<Reply[]> RunAsync(IReadOnlyList<KeyStep> steps);
 
@@ -47,7 +50,8 @@ internal abstract class KeyTransaction : IDisposable
 
     /// <summary>As <see cref="ReadAsync(IReadOnlyList{EntryKey})"/>, but a large set may lack members that a small one lacks.</summary>
     /// <param name="deciding">The small one is among so many of the first keys.</param>
-    public virtual ValueTask<KeyState[]> ReadCommonAsync(IReadOnlyList<EntryKey> keys, int deciding) => ReadAsync(keys);
+    /// <returns>Null when the values are left to <see cref="Large"/>.</returns>
+    public virtual async ValueTask<KeyState[]?> ReadSmallAsync(IReadOnlyList<EntryKey> keys, int deciding) => await ReadAsync(keys);
 
     public abstract ValueTask CommitAsync();
 

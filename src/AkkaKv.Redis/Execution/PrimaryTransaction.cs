@@ -14,6 +14,10 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, int valueByte
     // A primary looks up the members of such a set within some milliseconds.
     private const int SmallSetBytesMax = 256 << 10;
 
+    // Values up to this size are copied in one step.
+    private const int CopiedBytesMax = 64 << 10;
+
+    private LargeKeys? _large;
     private bool _hasBegun;
 
     /// <summary>Gets the key of each command.</summary>
@@ -27,6 +31,8 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, int valueByte
     public bool MayList => !core.IsShared && (IsRepeated || !_hasBegun);
 
     public override IEnumerable<EntryKey> Keys => Used;
+
+    public override LargeCollections? Large => core.HasPieces ? new LargeCollections(this) : null;
 
     /// <summary>Bounds a value that a command needs as a whole.</summary>
     private long WholeBytesMax => valueBytesMax + (7L << 20);
@@ -43,17 +49,41 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, int valueByte
     /// <inheritdoc cref="ICommandTransaction.TryBeginPart"/>
     public bool TryBeginPart() => core.TryBeginPart();
 
-    public override ValueTask<Reply[]> RunAsync(IReadOnlyList<KeyStep> steps)
+    /// <summary>Lets later steps change a key by any amount.</summary>
+    /// <exception cref="RedisException">The transaction must run again, alone.</exception>
+    public void BeginLarge(EntryKey key)
+    {
+        if (!core.IsAlone)
+            throw Fail(RedisException.NeedsPieces);
+        (_large ??= new LargeKeys(steps => RepliesOfAsync(core.RunAsync(Admit(steps))))).Add(key);
+    }
+
+    /// <summary>A value as a key on which commands run as at its primary.</summary>
+    public KeyState StateOf(StoredValue? value) => new(value, Now, valueBytesMax) { HasLargeStructures = true, Draw = Random.Shared.Next };
+
+    public override ValueTask<Reply[]> RunAsync(IReadOnlyList<KeyStep> steps) =>
+        MayRemoveInPieces(steps) ? Large!.RunAsync(steps) : SendAsync(steps);
+
+    /// <summary>Runs one of many steps. It leaves the event loop on which the reply ends, so other clients get their turns.</summary>
+    public async ValueTask<Reply> RunPieceAsync(EntryKey key, Request step)
+    {
+        Reply[] replies = await SendAsync([new KeyStep(key, step)]);
+        await Task.Yield();
+        return replies[0];
+    }
+
+    /// <summary>Runs commands as they are. A primary may then refuse the removal of a long range.</summary>
+    public ValueTask<Reply[]> SendAsync(IReadOnlyList<KeyStep> steps)
     {
         _hasBegun |= steps.Count > 0;
-        return steps.Count == 0 ? new([]) : RepliesOfAsync(core.RunAsync(Admit(steps)));
+        return steps.Count == 0 ? new([]) : _large?.RunAsync(steps) ?? RepliesOfAsync(core.RunAsync(Admit(steps)));
     }
 
     public override bool TryDefer(IReadOnlyList<KeyStep> steps) => core.TryDefer(Admit(steps));
 
     public override async ValueTask<Reply[]> RunLastAsync(IReadOnlyList<KeyStep> steps)
     {
-        if (_hasBegun || steps.Count == 0 || steps.Any(step => !SharesObject(step.Key, steps[0].Key)))
+        if (_hasBegun || steps.Count == 0 || MayRemoveInPieces(steps) || steps.Any(step => !SharesObject(step.Key, steps[0].Key)))
             return await RunAsync(steps);
         return await RepliesOfAsync(core.ExecuteAsync(Admit(steps)));
     }
@@ -73,13 +103,16 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, int valueByte
         return Array.ConvertAll(dumps, dump => StateOf(dump.UnlessError()));
     }
 
-    public override async ValueTask<KeyState[]> ReadCommonAsync(IReadOnlyList<EntryKey> keys, int deciding)
+    public override async ValueTask<KeyState[]?> ReadSmallAsync(IReadOnlyList<EntryKey> keys, int deciding)
     {
-        Reply[] dumps = await RunAsync([.. keys.Select(key => new KeyStep(key, TransactionSteps.DumpRequest(key.Name, SmallSetBytesMax)))]);
+        int bytesMax = deciding > 0 ? SmallSetBytesMax : Math.Max(2 * TransactionSteps.CopyBytesMax, CopiedBytesMax / keys.Count);
+        Reply[] dumps = await RunAsync([.. keys.Select(key => new KeyStep(key, TransactionSteps.DumpRequest(key.Name, bytesMax)))]);
         await Task.Yield();
         KeyState?[] small = Array.ConvertAll(dumps, dump => dump.IsNull ? null : StateOf(dump.UnlessError()));
+        if (small.OfType<KeyState>().ToArray() is var all && all.Length == keys.Count)
+            return all;
         if (small.Take(deciding).OfType<KeyState>().MinBy(static one => one.Value?.Size ?? 0) is not { } smallest)
-            return await ReadAsync(keys);
+            return core.HasPieces ? null : await ReadAsync(keys);
         IEnumerable<byte[]> names = smallest.Value?.Collection?.Names ?? [];
         var parts = new Queue<Reply>(await RunAsync([.. keys.Where((_, at) => small[at] is null)
             .Select(key => new KeyStep(key, TransactionSteps.MembersRequest(key.Name, names)))]));
@@ -89,15 +122,21 @@ internal sealed class PrimaryTransaction(ICommandTransaction core, int valueByte
 
     public override async ValueTask CommitAsync()
     {
+        if (_large is not null)
+            await _large.SealAsync(Used);
         if (_hasBegun && await core.CommitAsync(Result.Bytes, hasEffects: Effects.Count > 0) is { } error)
             throw RedisException.Of(error);
     }
 
     public override void Dispose() => core.Dispose();
 
-    private static bool SharesObject(EntryKey one, EntryKey other) => one == other || (one.Bucket == other.Bucket
+    public static bool SharesObject(EntryKey one, EntryKey other) => one == other || (one.Bucket == other.Bucket
         && StrongNames.IsStrong(one.Bucket)
         && StrongNames.RegisterOf(one.Name.Span).SequenceEqual(StrongNames.RegisterOf(other.Name.Span)));
+
+    // A first attempt does not ask for the length of its ranges, because few are long.
+    private bool MayRemoveInPieces(IReadOnlyList<KeyStep> steps) =>
+        core is { IsAlone: true, HasPieces: true } && steps.Any(static step => LargeCollections.RemovesRange(step.Request));
 
     private CommandStep[] Admit(IReadOnlyList<KeyStep> steps)
     {

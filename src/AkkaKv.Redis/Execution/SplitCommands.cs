@@ -5,7 +5,7 @@ using AkkaKv.Commands.Values;
 namespace AkkaKv.Redis.Execution;
 
 /// <summary>Runs a <see cref="KeyCommand"/> in a transaction, as commands on one key each.</summary>
-/// <remarks>Pops and moves touch only their elements. Other commands that combine keys get the whole values.</remarks>
+/// <remarks>Pops and moves touch only their elements. Other commands get whole values, or go through them in pieces.</remarks>
 internal readonly struct SplitCommands(KeyTransaction transaction, string bucket, RespVersion resp)
 {
     /// <summary>The steps of a command whose keys do not depend on each other; null for another command.</summary>
@@ -16,6 +16,10 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
             return [new(new EntryKey(bucket, request[command.Keys.First]), request, resp)];
         if (command.Run is not null)
             return [.. command.Split(request).Select(part => new KeyStep(new EntryKey(bucket, part[1]), part, resp))];
+
+        // The result of a STORE form may need pieces, also if it replaces its only source.
+        if (CombiningCommands.Stores(request))
+            return null;
         return command.KeysOf(request).Distinct(BytesComparer.Instance).Take(2).ToArray() is [var only]
             ? [new(new EntryKey(bucket, only), request, resp)]
             : null;
@@ -97,6 +101,8 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
 
     private async ValueTask<Reply> StoreRangeAsync(Request request)
     {
+        if (transaction.Large is { } large)
+            return await large.StoreRangeAsync(KeyOf(request[2]), KeyOf(request[1]), request);
         Reply dump = await transaction.RunAsync(KeyOf(request[2]), TransactionSteps.RangeRequest(request));
         await Task.Yield();
         (EntryKey target, StoredValue? range) = (KeyOf(request[1]), TransactionSteps.Load(dump.UnlessError()).Value);
@@ -110,14 +116,12 @@ internal readonly struct SplitCommands(KeyTransaction transaction, string bucket
         EntryKey[] keys = [.. command.KeysOf(request).Select(keyOf).Distinct()];
 
         // A target that is no source is replaced unread.
-        bool stores = request.Name.EndsWith("store", StringComparison.Ordinal);
-        EntryKey[] read = [.. command.KeysOf(request).Skip(stores ? 1 : 0).Select(keyOf).Distinct()];
-        KeyState[] found = await (request.Name[1..] switch
-        {
-            "inter" or "interstore" or "intercard" => transaction.ReadCommonAsync(read, deciding: read.Length),
-            "diff" or "diffstore" => transaction.ReadCommonAsync(read, deciding: 1),
-            _ => transaction.ReadAsync(read),
-        });
+        EntryKey[] read = [.. command.KeysOf(request).Skip(CombiningCommands.Stores(request) ? 1 : 0).Select(keyOf).Distinct()];
+        KeyState[]? found = CombiningCommands.Has(request)
+            ? await transaction.ReadSmallAsync(read, deciding: request.Name[1] switch { 'i' => read.Length, 'd' => 1, _ => 0 })
+            : await transaction.ReadAsync(read);
+        if (found is null)
+            return await transaction.Large!.CombineAsync(read, request, resp);
         Dictionary<EntryKey, KeyState> states = read.Zip(found).ToDictionary();
         states.TryAdd(keys[0], states[read[0]].Unread());
         foreach (KeyState state in states.Values)

@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Ring;
 using AkkaKv.Core.Transactions;
 using AkkaKv.Simulation.World;
 
@@ -12,6 +13,7 @@ internal sealed class TransactionClient(SimWorld world)
     private const long PatienceTicks = 4 * TimeSpan.TicksPerSecond;
 
     private readonly RandomSource _random = world.Streams.Of("transaction-client");
+    private readonly RandomSource _drafts = world.Streams.Of("large-drafts");
     private readonly ScriptHost _scripts = new(world);
 
     /// <summary>Runs the steps as one transaction, and gives them the replies that it gets.</summary>
@@ -23,7 +25,9 @@ internal sealed class TransactionClient(SimWorld world)
             IsRepeated = _random.Chance(0.4),
         };
         Queue<(TransactionAction Action, BookingStep[] Steps)> plan = PlanOf(steps);
-        if (!attempt.IsOptimistic && !Array.Exists(steps, static step => step.Account.Stored.IsStrong) && _random.Chance(0.6))
+        if (!attempt.IsOptimistic && world.Shape.HasTinyPages && world.Ring.Formats >= FormatLevel.ParallelCommits && _drafts.Chance(0.2))
+            RunOnLargeDrafts(node, attempt with { IsRepeated = true }, steps, done);
+        else if (!attempt.IsOptimistic && !Array.Exists(steps, static step => step.Account.Stored.IsStrong) && _random.Chance(0.6))
             _scripts.Run(node, steps, attempt, done);
         else if (attempt.IsOptimistic || !_random.Chance(0.1))
             Next(isFirst: true);
@@ -58,6 +62,35 @@ internal sealed class TransactionClient(SimWorld world)
         (TransactionAttempt attempt, var step) = (AttemptOf(node, options), new TransactionStep(key, command));
         Block(node, attempt, step, _ => Ask(node, attempt, TransactionAction.Execute, [step], isFirst: false, reply =>
             done(reply is { Error: null, Replies: [var only] } ? only : default)));
+    }
+
+    // With tiny pages, the draft of a short statement is saved, copied and sealed like that of a large collection.
+    private void RunOnLargeDrafts(SimNode node, TransactionAttempt attempt, BookingStep[] steps, Action<OperationOutcome, KvError?> done)
+    {
+        TransactionStep[] all =
+            [.. steps.Select(static one => new TransactionStep(one.Account.Key, one.Command)), .. ForEachKey("kv.pace")];
+        Ask(node, attempt, TransactionAction.Run, all, isFirst: true, reply =>
+        {
+            foreach ((BookingStep step, ReadOnlyMemory<byte> bytes) in steps.Zip(reply?.Replies ?? []))
+                step.Take(bytes);
+            Continue(reply, isSealed: false);
+        });
+
+        TransactionStep[] ForEachKey(string command) =>
+            [.. steps.Select(static one => one.Account).Distinct().Select(one => new TransactionStep(one.Key, one.CommandOf(command)))];
+
+        void Continue(TransactionResponse? reply, bool isSealed)
+        {
+            if (reply is not { Error: null })
+                done(OperationOutcome.NotAttempted, reply?.Error);
+            else if (isSealed)
+                Ask(node, attempt, TransactionAction.Commit, [], isFirst: false, end => done(Bank.OutcomeOf(end, end?.Error), end?.Error));
+            else
+                world.After(_drafts.Micros(100, 20_000), Seal);
+        }
+
+        void Seal() => Ask(node, attempt, TransactionAction.Run, ForEachKey("kv.seal"), isFirst: false, reply =>
+            Continue(reply, isSealed: reply?.Replies.All(static one => one.Span.StartsWith(":1"u8)) is true));
     }
 
     private TransactionAttempt AttemptOf(SimNode node, RequestOptions options) =>

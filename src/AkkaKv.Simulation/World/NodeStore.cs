@@ -84,12 +84,14 @@ internal sealed class NodeStore
     }
 
     /// <summary>Reads an object with all its pages, for checkers; null when one cannot be read.</summary>
-    public SiblingSet? WholeSetOf(StoreKey key)
+    /// <param name="draft">A draft of the key to read instead.</param>
+    public SiblingSet? WholeSetOf(StoreKey key, ObjectHead? draft = null)
     {
         try
         {
-            SiblingSet set = new PageStore(ReaderOf(_life.LoopOfHash(key.Hash)), new PageOptions()).Read(key);
-            return SiblingSetCodec.TryDecode(SiblingSetCodec.EncodeWhole(set), out SiblingSet whole) ? whole : null;
+            var pages = new PageStore(ReaderOf(_life.LoopOfHash(key.Hash)), new PageOptions());
+            SiblingSet? set = draft is null ? pages.Read(key) : pages.ReadDraft(key, draft);
+            return set is not null && SiblingSetCodec.TryDecode(SiblingSetCodec.EncodeWhole(set), out SiblingSet whole) ? whole : null;
         }
         catch (PageUnavailableException)
         {

@@ -55,6 +55,12 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     public SiblingSet MergedOf(StoreKey key) =>
         AgreedOf(key) ?? CopiedSets.Merge(_nodes.Select(node => node.Read(key)), [.. _nodes.Select(node => node.ReadHint(key))]);
 
+    /// <inheritdoc cref="SettledCopy.DraftOf"/>
+    /// <exception cref="IOException">No copy has it.</exception>
+    public SiblingSet DraftOf(StoreKey key, ObjectHead draft) =>
+        _nodes.Select(node => node.ReadDraft(key, draft)).FirstOrDefault(static set => set is not null)
+        ?? throw new IOException($"The backup lacks the pages of a transaction on {key}. Restore from another backup.");
+
     /// <summary>The concurrent values of a key, including expired ones; none when it is deleted or absent.</summary>
     /// <exception cref="IOException">A record cannot be read.</exception>
     public IReadOnlyList<CopiedValue> ValuesOf(string bucket, ReadOnlySpan<byte> name)
@@ -130,7 +136,7 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     {
         try
         {
-            return read(new SettledCopy(MergedOf, _buckets), key);
+            return read(new SettledCopy(MergedOf, _buckets) { DraftOf = DraftOf }, key);
         }
         catch (FormatException unknown)
         {

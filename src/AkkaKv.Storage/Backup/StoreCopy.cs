@@ -1,6 +1,8 @@
 using AkkaKv.Core.Hints;
+using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
+using AkkaKv.Core.Registers;
 using AkkaKv.Core.Versions;
 using AkkaKv.Storage.Disk;
 using AkkaKv.Storage.Encryption;
@@ -77,6 +79,13 @@ internal sealed class StoreCopy : IRecordReader, IDisposable
     /// <exception cref="IOException">The record cannot be read.</exception>
     public ObjectBundle ReadHint(StoreKey key) =>
         HintCodec.TryDecode(BytesOf(key, StoreSpace.Hints), out HintRecord hint) ? hint.Bundle : throw Unreadable(key, StoreSpace.Hints);
+
+    /// <returns>Null unless this node's record names the draft. Another node may have freed some of its pages.</returns>
+    public SiblingSet? ReadDraft(StoreKey key, ObjectHead draft) =>
+        Intent.DraftDigestOf(RegisterState.IntentOf(key, Read(key))) == draft.Digest
+        && !BytesOf(PageKeys.AnchorOf(key, draft.Digest), StoreSpace.Pages).IsEmpty
+            ? _pages.ReadDraft(key, draft)
+            : null;
 
     StoreOutcome IRecordReader.Read(StoreKey key, StoreSpace space, out ReadOnlyMemory<byte> stored)
     {

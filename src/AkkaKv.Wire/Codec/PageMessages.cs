@@ -37,6 +37,17 @@ internal static class PageMessages
             ToProto = (envelope, fetch, _) => envelope.PageFetchResponse = ToProto(fetch),
             FromProto = (envelope, _) => FromProto(envelope.PageFetchResponse),
         },
+        new MessageRegistration<DraftCopyRequest>
+        {
+            Case = BodyCase.DraftCopyRequest,
+            Version = 8,
+            TakenBy = [ActorRole.Replica],
+            Class = ClassRules.Data,
+            Response = new(typeof(ReplicaMergeResponse), copy => copy.ReplyTo),
+            PartitionKey = copy => copy.Key,
+            ToProto = (envelope, copy, sender) => envelope.DraftCopyRequest = ToProto(copy, sender),
+            FromProto = (envelope, sender) => FromProto(envelope.DraftCopyRequest, sender),
+        },
         new MessageRegistration<ReplicaViewRequest>
         {
             Case = BodyCase.ReplicaViewRequest,
@@ -70,6 +81,7 @@ internal static class PageMessages
         Ticket = fetch.Ticket,
         ReplyTo = Fields.ToProto(fetch.ReplyTo, sender),
         OfIndex = fetch.OfIndex,
+        Draft = fetch.Draft,
         Start = (uint)fetch.Start,
         Count = (uint)fetch.Count,
         BytesMax = (uint)fetch.BytesMax,
@@ -80,6 +92,7 @@ internal static class PageMessages
         new(Fields.KeyOf(fetch.Key), fetch.Snapshot, fetch.Ticket, Fields.FromProto(fetch.ReplyTo, sender))
         {
             OfIndex = fetch.OfIndex,
+            Draft = fetch.Draft,
             Start = int.CreateSaturating(fetch.Start),
             Count = int.CreateSaturating(fetch.Count),
             BytesMax = int.CreateSaturating(fetch.BytesMax),
@@ -97,6 +110,21 @@ internal static class PageMessages
 
     private static PageFetchResponse FromProto(V1.PageFetchResponse fetch) =>
         new(fetch.Ticket, fetch.IsDone) { Snapshot = fetch.Snapshot, Content = fetch.Content.Memory, Digests = fetch.Digests.Memory };
+
+    private static V1.DraftCopyRequest ToProto(DraftCopyRequest copy, NodeId sender) => new()
+    {
+        Key = Fields.Opaque(copy.Key.Bytes),
+        Digest = copy.Digest,
+        UsesReserve = copy.UsesReserve,
+        Ticket = copy.Ticket,
+        ReplyTo = Fields.ToProto(copy.ReplyTo, sender),
+    };
+
+    private static DraftCopyRequest FromProto(V1.DraftCopyRequest copy, NodeId sender)
+    {
+        Fields.Require(copy.Digest != 0, "a draft has a digest", copy.Digest);
+        return new(Fields.KeyOf(copy.Key), copy.Digest, copy.UsesReserve, copy.Ticket, Fields.FromProto(copy.ReplyTo, sender));
+    }
 
     private static V1.ReplicaViewRequest ToProto(ReplicaViewRequest view, NodeId sender) => new()
     {

@@ -18,6 +18,9 @@ internal sealed class RawClient : IDisposable
         _input = new BufferedStream(_socket.GetStream());
     }
 
+    /// <summary>A command that may have any bytes, and any length.</summary>
+    public static string Resp(params string[] parts) => $"*{parts.Length}{string.Concat(parts.Select(part => $"\r\n${part.Length}\r\n{part}"))}";
+
     public string Ask(string command) => Pipeline(command)[0];
 
     /// <summary>Sends all commands before it reads.</summary>

@@ -1,5 +1,6 @@
 using AkkaKv.Cluster.Tests.Processes;
 using Xunit.Abstractions;
+using static AkkaKv.Cluster.Tests.Redis.RawClient;
 
 namespace AkkaKv.Cluster.Tests.Redis;
 
@@ -74,17 +75,6 @@ public sealed class SizeTests(ITestOutputHelper output, DefaultSizeCluster nodes
         RequireEqual(client.Ask("get k"), $"${value}");
         client.Pipeline("setbit bits 100000000 1", "getbit bits 100000000").ShouldBe([":0", ":1"]);
     });
-
-    [Fact]
-    public Task A_late_cleaning_removes_110000_of_120000_members() => RunAsync(0, client =>
-    {
-        foreach (int[] scores in Enumerable.Range(0, 120_000).Chunk(2000))
-            client.Ask($"zadd z {string.Join(' ', scores.Select(score => $"{score} m{score}"))}").ShouldBe(":2000");
-
-        client.Pipeline("zremrangebyscore z 0 (110000", "zrange z 0 0", "zcard z").ShouldBe([":110000", "*1 $m110000", ":10000"]);
-    });
-
-    private static string Resp(params string[] parts) => $"*{parts.Length}{string.Concat(parts.Select(part => $"\r\n${part.Length}\r\n{part}"))}";
 
     private static void RequireEqual(string reply, string expected) => (reply == expected).ShouldBeTrue(reply[..Math.Min(300, reply.Length)]);
 

@@ -27,6 +27,11 @@ internal sealed class TestTransaction(TestWorld world, NodeId node, string bucke
     public TestTransaction Start(TransactionAction action, params string[] lines)
     {
         TransactionStep[] steps = [.. lines.Select(line => new TransactionStep(EntryKey.FromText(bucket, line.Split(' ')[1]), line[0] == '-' ? null : OrderWorld.CommandOf(line)))];
+        return Send(action, steps);
+    }
+
+    public TestTransaction Send(TransactionAction action, TransactionStep[] steps)
+    {
         bool isFirst = _call is null;
         _call = world.Ask(new Address(node, ActorRole.Transactions, 0), to => new TransactionRequest(_attempt, action, steps, isFirst, to));
         return this;

@@ -45,9 +45,10 @@ internal sealed class MessageGenerator(ulong seed)
         g => new ReplicaMergeRequest(g.Key(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { IfHeld = g.Flip(), Includes = g.Random.NextUInt64(), Source = g.Flip() ? null : Sender },
         g => new PageFetchRequest(g.Key(), g.Random.NextUInt64(), g.Random.NextUInt64(), g.Reply())
         {
-            OfIndex = g.Flip(), Start = g.Random.Next(1 << 30), Count = g.Random.Next(1 << 30), BytesMax = g.Random.Next(1 << 30),
+            Draft = g.Random.NextUInt64(), OfIndex = g.Flip(), Start = g.Random.Next(1 << 30), Count = g.Random.Next(1 << 30), BytesMax = g.Random.Next(1 << 30),
             Source = g.Flip() ? null : new NodeId("source"),
         },
+        g => new DraftCopyRequest(g.Key(), g.Random.NextUInt64() | 1, g.Flip(), g.Random.NextUInt64(), g.Reply()),
         g => new PageFetchResponse(g.Random.NextUInt64(), g.Flip()) { Snapshot = g.Random.NextUInt64(), Content = g.Bytes(3000), Digests = g.Bytes(300) },
         g => new ReplicaViewRequest(
             g.Key(), new(g.Epoch(), g.Flip(), g.Flip(), g.Maybe(() => new PartQuery("/a"))), [Sender], [new(g.Name())], g.Random.NextUInt64(), g.Reply(), g.Epoch()),

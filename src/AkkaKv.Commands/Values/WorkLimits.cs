@@ -1,0 +1,26 @@
+namespace AkkaKv.Commands.Values;
+
+/// <summary>Bounds the time for which one write keeps an event loop.</summary>
+/// <param name="DenseBytesMax">
+/// A write of very many elements may add only this much. Format level 3 raises the limit of a write for large elements alone.
+/// </param>
+internal sealed record WorkLimits(int DenseBytesMax)
+{
+    /// <summary>Below format level 3, and away from the data. The limit of a value is the only bound there.</summary>
+    public static WorkLimits OfValues { get; } = new(int.MaxValue);
+
+    /// <summary>Commands that have committed must have their effect.</summary>
+    public static WorkLimits OfReplay { get; } = OfValues with { TrimsUnread = true };
+
+    /// <summary>A stream drops a long run of entries without reading them.</summary>
+    public bool TrimsUnread { get; private init; }
+
+    /// <summary>The removal of a long range of a sorted set is refused. Its client then runs it in pieces.</summary>
+    public bool AsksForPieces { get; private init; }
+
+    /// <summary>The arguments of a write. No element takes less than a dozen bytes for each of its own.</summary>
+    public int PartsMax => DenseBytesMax / 12;
+
+    /// <summary>At a primary, from format level 3.</summary>
+    public static WorkLimits OfPrimary(int denseBytesMax) => new(denseBytesMax) { TrimsUnread = true, AsksForPieces = true };
+}

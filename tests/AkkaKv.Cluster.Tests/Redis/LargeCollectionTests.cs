@@ -1,0 +1,64 @@
+using AkkaKv.Cluster.Tests.Processes;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Cluster.Tests.Redis;
+
+/// <summary>Commands that go through whole collections work at any size, on nodes with a heap of 256 MiB.</summary>
+public sealed class LargeCollectionTests(ITestOutputHelper output, SmallHeapCluster nodes) : IClassFixture<SmallHeapCluster>
+{
+    [Fact]
+    public Task A_sorted_set_of_100000_is_renamed_and_copied() => RunAsync(client =>
+    {
+        Fill(client, "a", 0, 100_000);
+
+        client.Pipeline("expireat a 4000000000", "rename a b", "copy b c", "exists a").ShouldBe([":1", "+OK", ":1", ":0"]);
+
+        client.Pipeline("zcard b", "zcard c", "zrank c m77777", "expiretime c").ShouldBe([":100000", ":100000", ":77777", ":4000000000"]);
+    });
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public Task Two_sorted_sets_of_100000_are_united_and_intersected() => RunAsync(client =>
+    {
+        Fill(client, "a", 0, 100_000);
+        Fill(client, "b", 50_000, 100_000);
+
+        client.Pipeline("zunionstore c 2 a b", "zinterstore a 2 a b").ShouldBe([":150000", ":50000"]);
+
+        client.Pipeline("zmscore c m1 m50000", "zrange a -1 -1 withscores").ShouldBe(["*2 $1 $100000", "*2 $m99999 $199998"]);
+    });
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public Task A_late_cleaning_removes_110000_members_and_leaves_as_many() => RunAsync(client =>
+    {
+        Fill(client, "a", 0, 220_000);
+
+        client.Pipeline("zremrangebyscore a 0 (110000", "zrange a 0 0", "zcard a").ShouldBe([":110000", "*1 $m110000", ":110000"]);
+    });
+
+    private static void Fill(RawClient client, string key, int first, int count)
+    {
+        foreach (int[] scores in Enumerable.Range(first, count).Chunk(2000))
+            client.Ask($"zadd {key} {string.Join(' ', scores.Select(score => $"{score} m{score}"))}").ShouldBe(":2000");
+    }
+
+    private Task RunAsync(Action<RawClient> test) => nodes.Cluster.RunAsync(output, cluster =>
+    {
+        using var client = new RawClient(cluster.Nodes[1].ClientPort());
+        client.Ask("del a b c").ShouldStartWith(":");
+        test(client);
+        return Task.CompletedTask;
+    });
+}
+
+public sealed class SmallHeapCluster : IAsyncLifetime
+{
+    internal static ClusterShape Shape => RedisCluster.Shape with { Settings = [], Wrapper = static (_, _) => ["env", "DOTNET_GCHeapHardLimit=0x10000000"] };
+
+    internal ProcessCluster Cluster { get; private set; } = null!;
+
+    public async Task InitializeAsync() => Cluster = await ProcessCluster.StartAsync(Shape);
+
+    public async Task DisposeAsync() => await Cluster.DisposeAsync();
+}
