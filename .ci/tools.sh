@@ -39,7 +39,8 @@ install_test_tools() {
 install_redis_programs() {
   local python=/usr/lib/python3/dist-packages
   install_from_debian "$python/celery/__init__.py:python3-celery" "$python/rq/__init__.py:python3-rq" \
-    "$python/django_redis/__init__.py:python3-django-redis" &&
+    "$python/django_redis/__init__.py:python3-django-redis" "$python/channels_redis/__init__.py:python3-channels-redis" \
+    sidekiq:ruby-sidekiq &&
     install_from_npm bullmq@6 bull@4 socket.io@4 socket.io-client@4 @socket.io/redis-adapter@8 rate-limiter-flexible@11
 }
 

@@ -84,7 +84,8 @@ internal sealed class RedisConnection(RedisClient client, ClientProtocol protoco
         (long batchBytes, int parts, bool isFull, malformed) = (0, 0, false, null);
         try
         {
-            memory.Resize(Counted(_parser.HeldBytes + rest.Length));
+            if (!memory.TryResize(Counted(_parser.HeldBytes + rest.Length)) && !_parser.TryShed())
+                throw RedisException.Of(client.Node.Gate.TooManyBytes());
             while (!isFull && _parser.Next(ref rest) is { } request)
             {
                 if (_parser.IsBeforeLogin && ++_requestsBeforeLogin > BeforeLogin.RequestsMax)

@@ -28,7 +28,7 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
     /// <param name="services">The services of the application that <c>HttpFacade.Build</c> made.</param>
     public void Open(IAkkaKvNode node, INodePeers peers, IServiceProvider services, TimeProvider clock)
     {
-        var scripts = new ScriptOptions { Timeout = ScriptTimeout };
+        ScriptOptions scripts = new ScriptOptions { Timeout = ScriptTimeout }.Within(node.Limits.ResponseBytesInFlightMax);
         _node = new RedisNode(node, peers, services.GetRequiredService<RequestGate>(), clock, clusterEndpoint, scripts)
         {
             Stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping,

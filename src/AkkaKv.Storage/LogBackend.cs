@@ -32,7 +32,7 @@ internal sealed class LogBackend(
     public StoreOutcome? Read(in EntryRead read, out ReadOnlyMemory<byte> stored)
     {
         stored = default;
-        if (read.Space == StoreSpace.Objects && index.Cache.TryGet(read.Number, out stored))
+        if (read is { Space: StoreSpace.Objects, SkipsPatch: false } && index.Cache.TryGet(read.Number, out stored))
             return StoreOutcome.Done;
         (LogPosition at, int recordBytes) = index.Of(read.Space).RecordOf(read.Number);
         bool isFetched = read.Fetched?.At == at;
@@ -47,6 +47,12 @@ internal sealed class LogBackend(
         {
             damaged.Add(at, read.Key);
             return StoreOutcome.Corrupt;
+        }
+
+        if (read.SkipsPatch)
+        {
+            stored = value;
+            return StoreOutcome.Done;
         }
 
         ReadOnlyMemory<byte> patch = default;

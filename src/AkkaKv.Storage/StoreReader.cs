@@ -1,4 +1,5 @@
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Versions;
 using AkkaKv.Storage.Index;
 
 namespace AkkaKv.Storage;
@@ -40,6 +41,16 @@ internal sealed class StoreReader(
         int number = NumberOf(key, StoreSpace.Objects);
         return number < 0 || (backend.ObjectBytesOf(StoreSpace.Objects, number, key) <= SmallBytesMax
             && backend.Read(new(key, StoreSpace.Objects, number, isUse, MayWait: false), out stored) == StoreOutcome.Done);
+    }
+
+    public ReadOnlyMemory<byte>? ReadBeforeEdits(StoreKey key)
+    {
+        int number = NumberOf(key, StoreSpace.Objects);
+        if (!index.Patches.Has(number)
+            || (Read(ObjectPatches.KeyOf(key), StoreSpace.Pages, out var patch) == StoreOutcome.Done && !KeptPayload.HasEdit(patch)))
+            return null;
+        backend.Read(new(key, StoreSpace.Objects, number, IsUse: false, MayWait: true) { SkipsPatch = true }, out var record);
+        return record;
     }
 
     public ulong? VersionOf(StoreKey key) => NumberOf(key, StoreSpace.Objects) is not (>= 0 and var number) ? 0

@@ -11,7 +11,7 @@ namespace AkkaKv.Cli.Commands;
 internal sealed class ValueSource(Terminal terminal)
 {
     /// <summary>The largest value that a cluster can be configured for. Larger ones are refused before they are read.</summary>
-    private const int BytesMax = 16 << 20;
+    private const int BytesMax = 128 << 20;
 
     private readonly Argument<string?> _value = new("VALUE")
     {
@@ -64,7 +64,7 @@ internal sealed class ValueSource(Terminal terminal)
             bytes.Write(buffer, 0, read);
             if (bytes.Length > BytesMax)
                 throw new UsageException(
-                    $"a value has at most {BytesMax} bytes (1 MiB unless the cluster is configured for more), but this one is larger");
+                    $"a value has at most {BytesMax} bytes (16 MiB unless the cluster is configured for more), but this one is larger");
         }
         return bytes.ToArray();
     }

@@ -10,7 +10,7 @@ namespace AkkaKv.ClusterClient.Sending;
 internal static class SystemRequirements
 {
     private const string FrameSetting = "akka.remote.dot-netty.tcp.maximum-frame-size";
-    private const int ValueBytesMost = 16 * 1024 * 1024;
+    private const int ValueBytesMost = 128 * 1024 * 1024;
 
     // A key, the longest context, the envelopes and the addresses.
     private const int FrameOverheadBytes = 24 * 1024;

@@ -26,7 +26,7 @@ internal static class KvMessageKinds
 {
     // Enough for a bad key or context to arrive and be answered.
     private const int SmallBytesMax = 128 * 1024;
-    private const int PutBytesMax = (16 * 1024 * 1024) + SmallBytesMax;
+    private const int PutBytesMax = (128 * 1024 * 1024) + SmallBytesMax;
     private const int GetResponseBytesMax = 256 * 1024 * 1024;
     private const int ConfigurationBytesMax = 4 * 1024 * 1024;
     private const int IdsBytesMax = 1024 * 1024;

@@ -18,6 +18,7 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
 
     private readonly List<byte[]> _parts = [];
     private long _partsMissing;
+    private bool _isShed;
 
     // While a request is discarded: the bytes that are left of its present part.
     private long? _discardedBytes;
@@ -27,6 +28,9 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
 
     /// <summary>Takes the place of a request that was discarded.</summary>
     public static Request TooLarge { get; } = Request.Of("too-large");
+
+    /// <summary>Takes the place of a request for which there was no memory.</summary>
+    public static Request Shed { get; } = Request.Of("shed");
 
     /// <summary>A request with too many bytes is read to its end and discarded, so that its connection stays usable.</summary>
     public bool DiscardsLarge { get; init; }
@@ -47,6 +51,15 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
         while (!rest.IsEmpty)
             requests.Add((rest.FirstSpan[0] == '*' ? parser.Next(ref rest) : null) ?? throw RedisException.Protocol("expected an array"));
         return requests;
+    }
+
+    public bool TryShed()
+    {
+        if (!DiscardsLarge || _partsMissing <= 0)
+            return false;
+        _parts.Clear();
+        (_isShed, _discardedBytes, HeldBytes) = (_isShed || _discardedBytes is null, _discardedBytes ?? 0, 0);
+        return true;
     }
 
     public Request? Next(ref ReadOnlySequence<byte> input)
@@ -127,8 +140,8 @@ internal sealed class RequestParser(long requestBytesMax) : IRequestParser
                 return null;
         }
 
-        Request request = _discardedBytes is null ? new Request([.. _parts]) : TooLarge;
-        _discardedBytes = null;
+        Request request = _discardedBytes is null ? new Request([.. _parts]) : _isShed ? Shed : TooLarge;
+        (_discardedBytes, _isShed) = (null, false);
         _parts.Clear();
         _parts.Capacity = Math.Min(_parts.Capacity, PartsKept);
         HeldBytes = 0;

@@ -13,8 +13,9 @@ internal abstract record HeldValue
     protected const long WorkBytesMax = 256 << 20;
 
     /// <summary>The limit of values in a replay. The node that took the intent may have had more memory, and so a higher one.</summary>
-    /// <remarks>A limit below 1 MiB is a setting of all nodes. It stays, because it also bounds what XREADGROUP delivers.</remarks>
-    protected static int ReplayedBytesMaxOf(int valueBytesMax) => valueBytesMax < 1 << 20 ? valueBytesMax : 16 << 20;
+    /// <remarks>A limit outside 1 to 16 MiB is a setting of all nodes. It stays, because it also bounds what XREADGROUP delivers.</remarks>
+    protected static int ReplayedBytesMaxOf(int valueBytesMax) =>
+        valueBytesMax is < 1 << 20 or > 16 << 20 ? valueBytesMax : 16 << 20;
 
     public required StoreKey Key { get; init; }
 

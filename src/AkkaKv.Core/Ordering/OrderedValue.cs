@@ -120,6 +120,13 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
         if (commands is [] or [{ Overwrites: true }] || StructuredValue.ExistsAt(Set, NowMillis))
             return commands;
         StoredValue? value = StoredValue.Of(ClientView.SiblingsOf(Set, NowMillis, withoutValues: false, forCommands: true));
+        if (value is not null && IsEditOfLongString(value))
+        {
+            return value.ExpiresAt is { } end
+                ? [.. commands, new(Request.Of("pexpireat", [], Request.Digits(end)).Parts, IsResp3: false)]
+                : commands;
+        }
+
         Request write = value is null ? Request.Of("del", [[]]) : GenericCommands.StoreRequest([], value, replaces: true);
         var store = new CommandOperation(write.Parts, IsResp3: false);
         return value is { ExpiresAt: null } && View.Ring.Buckets.DefaultExpiryOf(Key, NowMillis) != 0
@@ -128,6 +135,11 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
     }
 
     private static bool AsksForVersion(CommandOperation command) => command.Request.Name == TransactionSteps.VersionName;
+
+    // The result ends no later than the value at the start, so a replay that finds nothing has no lasting effect.
+    private bool IsEditOfLongString(StoredValue result) => AtStart is { HasPaths: false, Plain: [{ Content: var start }] }
+        && Math.Min(start.Payload.Length, result.Bytes.Length) > View.Replica.Pages.Shape.InlineBytesMax
+        && (start.ExpiresAtMillis == 0 || result.ExpiresAt <= start.ExpiresAtMillis);
 
     private OperationResult WatchedVersion() => new(Reply.Status($"{Version:x}{StructuredValue.HasAnyValue(Set, NowMillis)}").Bytes);
 

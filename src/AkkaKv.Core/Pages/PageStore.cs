@@ -19,6 +19,9 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
 
     internal PageOptions Options => options;
 
+    /// <summary>All members read a <see cref="PayloadEdit"/>.</summary>
+    internal bool MayEditPayloads { get; set; }
+
     internal OpenValues Values { get; } = new(options.CacheBytes / 2);
 
     internal ColdPages Cold { get; } = new(store);
@@ -53,12 +56,12 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
         return key.IsStrong || KeptIn(context, from, set) is not { IsEmpty: false } kept
             || context.Store.VersionOf(key) != VersionHash.Of(from)
             ? ObjectHead.EncodeChange(from, set)
-            : KeptPayload.Encode(set, kept);
+            : kept;
     }
 
     /// <summary>As <see cref="ObjectHead.EncodeChange"/>, and without a <see cref="KeptPayload"/>.</summary>
     public static ReadOnlyMemory<byte> EncodeChange(IActorContext context, SiblingSet from, SiblingSet set) =>
-        KeptIn(context, from, set) is { IsEmpty: false } kept ? KeptPayload.Encode(set, kept) : ObjectHead.EncodeChange(from, set);
+        KeptIn(context, from, set) is { IsEmpty: false } kept ? kept : ObjectHead.EncodeChange(from, set);
 
     /// <summary>This node's write as a whole object, for a node without its base; empty when it is too large, or cannot be read.</summary>
     public static ReadOnlyMemory<byte> ForFallback(IActorContext context, StoreKey key, ReadOnlyMemory<byte> written)
@@ -207,8 +210,8 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
 
     // The first test spares the usual overwrite the search for the options.
     private static ReadOnlyMemory<byte> KeptIn(IActorContext context, SiblingSet from, SiblingSet set) =>
-        KeptPayload.Between(from, set, aboveBytes: 0) is { IsEmpty: false } kept && kept.Length > Of(context).Options.Shape.InlineBytesMax
-            ? kept
+        from.Count > 0 && !KeptPayload.OnlyOf(set, aboveBytes: 0).IsEmpty && Of(context) is var pages
+            ? KeptPayload.Between(from, set, pages.Options.Shape.InlineBytesMax, editBytesMax: pages.MayEditPayloads ? int.MaxValue : 0)
             : default;
 
     // An opening that has met a cold page is kept for the next attempt.

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Structures;
@@ -16,6 +17,11 @@ internal sealed class KeyTree(EntryTree entries)
     /// <summary>The steps of a request share a dot, so each write of a key gets its own numbers for positions in lists.</summary>
     public const ulong PositionsPerWrite = 1 << 24;
 
+    public const int ChunkBytes = 8 << 10;
+
+    // A request asks for its key several times, and joining the chunks of a value reads them all.
+    private KeyEntry? _chunked;
+
     public static KeyTree Empty { get; } = new(EntryTree.Empty);
 
     public EntryTree Entries => entries;
@@ -29,6 +35,8 @@ internal sealed class KeyTree(EntryTree entries)
 
     public KeyEntry? KeyOf(ReadOnlyMemory<byte> name)
     {
+        if (_chunked is { } known && known.Name.Span.SequenceEqual(name.Span))
+            return known;
         if (IsEmpty || Keys[name.Span] is not { Count: > 0 } slot || slot[Part.KeyHead].Own is not [var head])
             return null;
         var input = new ByteReader(head.Content.Payload);
@@ -36,6 +44,8 @@ internal sealed class KeyTree(EntryTree entries)
         string? type = input.Text(SiblingSetCodec.ContentTypeBytesMax) is { Length: > 0 } text ? text : null;
         ReadOnlyMemory<byte> bytes = slot[Part.KeyBytes].Own is [var plain] ? plain.Content.Payload : default;
         var value = new ValueContent(bytes, type, Math.Clamp(writtenAt, 0, ValueContent.LastMillis), Slots.ExpiryOf(slot));
+        if (bytes.IsEmpty && slot[Part.KeyBytes] is { Count: > 1 } chunks)
+            return _chunked = new KeyEntry(name.ToArray(), version, token, value with { Payload = Join(chunks) }) { IsChunked = true };
         return new KeyEntry(name, version, token, value) { Structure = type == ContentTypes.Structured ? RootIn(slot) : null };
     }
 
@@ -89,12 +99,42 @@ internal sealed class KeyTree(EntryTree entries)
         SetExpiry(draft, slot, key.Value.ExpiresAtMillis);
         if (key.Structure is not null)
         {
-            draft.Drop(slot[Part.KeyBytes].All);
+            draft.DropAll(slot[Part.KeyBytes]);
             return;
         }
 
         draft.DropAll(slot[Part.List]);
-        Replace(draft, slot[Part.KeyBytes], key.Value.Payload);
+        DotView place = slot[Part.KeyBytes];
+        if (key.IsChunked)
+        {
+            WriteChunks(draft, place, key.Value.Payload);
+            return;
+        }
+
+        draft.DropAll(place.Slice(place.Own.Count, place.Count));
+        Replace(draft, place, key.Value.Payload);
+    }
+
+    // A value with chunks never shrinks. Each is a copy, because a view would keep all of the value in memory.
+    private static void WriteChunks(Draft draft, DotView place, ReadOnlyMemory<byte> payload)
+    {
+        draft.Drop(place.Own);
+        Span<byte> name = stackalloc byte[sizeof(int)];
+        for (int at = 0; at < payload.Length; at += ChunkBytes)
+        {
+            BinaryPrimitives.WriteInt32BigEndian(name, at);
+            ReadOnlySpan<byte> chunk = payload.Span[at..Math.Min(payload.Length, at + ChunkBytes)];
+            if (place[name] is var view && !(view.Own is [var old] && chunk.SequenceEqual(old.Content.Payload.Span)))
+                Replace(draft, view, chunk.ToArray());
+        }
+    }
+
+    private static ReadOnlyMemory<byte> Join(DotView chunks)
+    {
+        var joined = new ByteWriter((int)chunks.Summary.LiveBytes);
+        foreach (VersionedValue chunk in chunks.From(0))
+            joined.Bytes(chunk.Content.Payload.Span);
+        return joined.Written;
     }
 
     // An entry that stays as it is does not travel.

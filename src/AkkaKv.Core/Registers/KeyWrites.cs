@@ -51,13 +51,15 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
         KeyEntry? key = value is null
             ? null
             : new KeyEntry(step.Key, version, step.FencingToken ?? old?.FencingToken ?? 0, value) { Structure = structure };
+        if (key is not null && old is not null && IsEdit(old, key.Value.Payload))
+            key = key with { IsChunked = true };
         if (old is null && key is null)
             return content;
         bool wasListed = content.Keys.Contains(old!, ReferenceEqualityComparer.Instance);
         content = content with { Keys = content.Keys.Remove(old!, ReferenceEqualityComparer.Instance) };
         if (key is null && wasListed)
             return content;
-        if (key is not null && StaysListed(content, old, key))
+        if (key is { IsChunked: false } && StaysListed(content, old, key))
             return content with { Keys = content.Keys.Add(key) };
         return content with { Tree = content.Tree.With(step.Key, key, Dot) };
     }
@@ -102,6 +104,12 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
 
     private static DotView RootOf(RegisterContent content, ReadOnlyMemory<byte> name) =>
         content.AllowsTree ? content.Tree.RootOf(name) : new DotView(EntryTree.Empty);
+
+    // Only commands edit, and members read chunks from format level 3. A value that keeps its bytes keeps its form.
+    private bool IsEdit(KeyEntry old, ReadOnlyMemory<byte> payload) => payload.Equals(old.Value.Payload)
+        ? old.IsChunked
+        : payload.Length > 2 * KeyTree.ChunkBytes && call is { AllowsLongNames: true, Operation: not null }
+            && PayloadEdit.Between(old.Value.Payload.Span, payload.Span, int.MaxValue) is not null;
 
     private RegisterContent Expire(RegisterContent content, KeyEntry key)
     {

@@ -65,6 +65,9 @@ public sealed record KeyEntry(ReadOnlyMemory<byte> Name, long Version, long Fenc
     /// <summary>The slot of a structured value in a tree. The value then has no payload.</summary>
     internal DotView? Structure { get; init; }
 
+    /// <summary>A plain value that is edited is many entries in a tree, so that only the changed ones are written. See ADR 114.</summary>
+    internal bool IsChunked { get; init; }
+
     /// <summary>The stored size of a structured value in a tree; else 0.</summary>
     public long StructureBytes => Structure?.Summary.LiveBytes ?? 0;
 

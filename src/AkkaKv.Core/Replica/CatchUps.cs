@@ -22,6 +22,7 @@ internal sealed class CatchUps(StagedRecords<SiblingSet, ReplicaChange> records)
     private const int FetchesOfRequestMax = 3;
     private const int WaitingMax = 1024;
     private const int WaitingBytesMax = 4 << 20;
+    private const int BytesPerTimeout = 2 << 20;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(2);
 
@@ -168,6 +169,12 @@ internal sealed class CatchUps(StagedRecords<SiblingSet, ReplicaChange> records)
         {
             ThirdNodes = [sender, .. _ring.MembersInOrder.Select(static member => member.Node)],
             UsesReserve = catchUp.Cause.UsesReserve,
+
+            // A plain value arrives in one response.
+            Options = pages.Options with
+            {
+                FetchTimeout = pages.Options.FetchTimeout * (1 + (head.KeepsPayload ? head.PagedEntries / BytesPerTimeout : 0)),
+            },
         };
         (catchUp.Held, catchUp.Fetch) = (ObjectHead.Of(held), context.Spawn(ActorRole.Request, fetch));
         context.Count(Counter.PageFetches);

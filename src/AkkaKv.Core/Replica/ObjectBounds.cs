@@ -14,9 +14,15 @@ public static class ObjectBounds
     // Fifteen of them fit a frame of 64 MiB, which earlier releases accept.
     private const int ShareMin = 3 << 20;
 
+    // Fifteen of them fit a record of 1 GiB.
+    private const int DoubledShareMax = 64 << 20;
+
     /// <summary>The share of one replica: at least two of the largest values, so that a conflict between two writers is kept.</summary>
-    public static int ShareOf(int valueBytesMax) => Math.Max(2 * valueBytesMax, ShareMin);
+    /// <remarks>Above 32 MiB it has room for only one, so that a merged object still fits a record.</remarks>
+    public static int ShareOf(int valueBytesMax) =>
+        Math.Max(Math.Clamp(2 * valueBytesMax, ShareMin, DoubledShareMax), valueBytesMax + (valueBytesMax / 64));
 
     /// <summary>The largest object that merges can make, without the few bytes that describe each value.</summary>
-    public static int MergedOf(int valueBytesMax) => OwnersMax * ShareOf(valueBytesMax);
+    /// <remarks>With values of 128 MiB, it has the shares of seven owners.</remarks>
+    public static int MergedOf(int valueBytesMax) => OwnersMax * Math.Min(ShareOf(valueBytesMax), DoubledShareMax);
 }

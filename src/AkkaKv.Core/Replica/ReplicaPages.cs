@@ -54,6 +54,7 @@ internal sealed class ReplicaPages
         if (!_hasRing && context.Shared.Store is { HasPages: true })
             context.Spawn(ActorRole.Pages, new PageListCoordinator(first, last, context.Self));
         (_hasRing, Drafts.Ring) = (true, ring);
+        Store.MayEditPayloads |= Formats >= FormatLevel.ParallelCommits;
         _catchUps.Adopt(context, ring);
     }
 
@@ -137,9 +138,15 @@ internal sealed class ReplicaPages
         return TryRunWarm(context, work, change, () => (effect = compute()).Set) ? effect : null;
     }
 
-    /// <returns>False when the change waits for a fold or a page, or has failed.</returns>
+    /// <returns>False when the change waits for a fold, a page, or the record that it would patch, or has failed.</returns>
     public bool Admits(IActorContext context, Work work, ReplicaChange change)
     {
+        if (PatchRules.MayBePatch(change) && (work.WholeWritesUnderWay > 0 || _deferred.ContainsKey(work.Key)))
+        {
+            Defer(context, work.Key, change);
+            return false;
+        }
+
         if (!work.Staged!.IsPaged || change is ReplicaChange.Heal or ReplicaChange.Fetched)
             return true;
         if (Store.IsDamaged(work.Key))
@@ -207,7 +214,7 @@ internal sealed class ReplicaPages
         if (bytes.IsEmpty)
             _catchUps.Cancel(context, work.Key);
         set = MayPage ? Store.Paged(work.Key, set) : set;
-        bytes = KeptBy(work, set) is { IsEmpty: false } kept ? KeptPayload.Encode(set, kept)
+        bytes = MayPage && PatchRules.PatchOf(context, Store, work, set, bytes) is { IsEmpty: false } patch ? patch
             : !set.IsPaged && ObjectHead.NeedsPages(bytes) ? SiblingSetCodec.Encode(set) : bytes;
         if (!set.IsPaged && Store.Values.Find(work.Key) is null)
             return (set, bytes);
@@ -234,6 +241,7 @@ internal sealed class ReplicaPages
     {
         (StoreKey key, SiblingSet? before) = (write.Work.Key, write.Work.Durable);
         _catchUps.OnChanged(context, key);
+        ResumePatches(context, key);
         if (Store.Values.Find(key) is not { } value)
             return;
         int at = value.PlaceOf(write.Record.StoredEntries);
@@ -254,6 +262,7 @@ internal sealed class ReplicaPages
     // Pages may have been written for it.
     public void OnRefused(IActorContext context, StagedWrite<SiblingSet, ReplicaChange> write)
     {
+        ResumePatches(context, write.Work.Key);
         if (write.Record.IsPaged && write.Work.Durable is not { IsPaged: true })
             _upkeep.Sweep(context, write.Work.Key);
     }
@@ -293,13 +302,6 @@ internal sealed class ReplicaPages
         _records.Write(context, work, merged, SiblingSetCodec.Encode(merged), change);
     }
 
-    // The payload that a write may leave out, because the store has it whichever of the earlier writes succeed.
-    private ReadOnlyMemory<byte> KeptBy(Work work, SiblingSet set) => MayPage && work is { Durable: { } durable, Staged: { } staged }
-        && KeptPayload.Between(durable, set, _options.Shape.InlineBytesMax) is { IsEmpty: false } kept && !work.Key.IsStrong
-        && !KeptPayload.Between(staged, set, _options.Shape.InlineBytesMax).IsEmpty && KeptPayload.Follows(set, staged)
-        ? kept
-        : default;
-
     private OpenValue BeginWrite(StoreKey key)
     {
         OpenValue value = Store.Values.Use(key);
@@ -326,6 +328,12 @@ internal sealed class ReplicaPages
     {
         if (_deferred.Remove(key, out List<ReplicaChange>? waiting))
             waiting.ForEach(change => _records.Change(context, key, change));
+    }
+
+    private void ResumePatches(IActorContext context, StoreKey key)
+    {
+        if (_deferred.Count > 0 && _deferred.TryGetValue(key, out List<ReplicaChange>? waiting) && PatchRules.MayBePatch(waiting[0]))
+            context.Send(context.Self, new PageArrived(key));
     }
 
     private void OnFetched(IActorContext context, FetchEnded fetch)

@@ -149,6 +149,7 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
         Invariant.Require(known, "the store replies only to requests of this actor", done.Ticket);
         StagedWork<TRecord, TChange> work = write!.Work;
         work.WritesUnderWay--;
+        work.WholeWritesUnderWay -= write.IsPatch ? 0 : 1;
         if (work.Newest == write)
             work.Newest = null;
         rules.OnWritten(context, write, done.Outcome);
@@ -180,6 +181,8 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
         work.Staged = record;
         work.Newest = write;
         write.Version = traits.Life.State.Version;
+        write.IsPatch = space == StoreSpace.Objects && bytes.Span is [KeptPayload.Format, ..];
+        work.WholeWritesUnderWay += write.IsPatch ? 0 : 1;
         work.WritesUnderWay++;
         ulong ticket = TakeTicket();
         _writes.Add(ticket, write);
@@ -190,7 +193,7 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
                 FreesSpace = traits.FreesSpace,
                 IsCopy = traits.IsCopy,
                 Life = traits.Life,
-                Whole = space == StoreSpace.Objects && bytes.Span[0] == KeptPayload.Format ? EncoderOf(record) : null,
+                Whole = write.IsPatch ? EncoderOf(record) : null,
             });
     }
 
@@ -311,6 +314,9 @@ internal sealed class StagedWork<TRecord, TChange>(StoreKey key)
 
     /// <summary>Writes that the store has not answered.</summary>
     public int WritesUnderWay { get; set; }
+
+    /// <summary>Those of them that are no patches.</summary>
+    public int WholeWritesUnderWay { get; set; }
 }
 
 /// <summary>One write at the store, with the changes that are finished when it is durable.</summary>
@@ -323,6 +329,8 @@ internal sealed class StagedWrite<TRecord, TChange>(StagedWork<TRecord, TChange>
 
     /// <summary>The <see cref="IndexState.Version"/> of the record.</summary>
     public ulong Version { get; set; }
+
+    public bool IsPatch { get; set; }
 
     /// <summary>The change that led to the write, and later ones that brought nothing new.</summary>
     public List<TChange> Changes { get; } = [change];

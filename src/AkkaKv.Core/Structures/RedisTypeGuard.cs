@@ -12,6 +12,12 @@ namespace AkkaKv.Core.Structures;
 /// <param name="hasContext">Commands without a primary write as updates too, and those have one.</param>
 internal sealed class RedisTypeGuard(Draft draft, bool isOrdered, bool hasContext)
 {
+    private const int ExaminedChildrenMax = 64;
+
+    /// <summary>True for a plain value that no command has written. Commands name no content type, or one of this product.</summary>
+    public static bool IsOfHttp(VersionedValue plain) => plain is { IsOrdered: false, Content.ContentType: { } type }
+        && !type.StartsWith("application/vnd.akkakv.", StringComparison.Ordinal);
+
     /// <summary>Turns a plain number into a counter, if the update counts on it.</summary>
     public bool TryAdopt(ValueContent plain, JsonElement operations)
     {
@@ -29,7 +35,7 @@ internal sealed class RedisTypeGuard(Draft draft, bool isOrdered, bool hasContex
     {
         CollectionType? before = CommandView.SourceOf(draft.Root)?.Type;
         bool isTyped = before is not null || ValueReader.ValuesOf(draft.Root) is [{ Type: Part.Counter }];
-        if (!isTyped || !ChangesContent(operation))
+        if (!isTyped || !ChangesContent(operation) || (before is CollectionType.Hash or CollectionType.List && IsDocument()))
         {
             runner.Run(operation);
             return;
@@ -43,6 +49,7 @@ internal sealed class RedisTypeGuard(Draft draft, bool isOrdered, bool hasContex
         for (int depth = 0; depth <= Math.Min(path.Length, before == CollectionType.SortedSet ? 2 : 1); depth++)
         {
             if (Location.Find(draft.Root, path[..depth]) is { IsPastEnd: false, Slot: { Exists: true } slot }
+                && (depth == 0 || before is not (CollectionType.Hash or CollectionType.List) || IsOfCommands(slot))
                 && !TryPrepare(slot, operation, isTarget: depth == path.Length))
                 throw operation.Failed(UpdateErrors.RedisType);
         }
@@ -73,6 +80,14 @@ internal sealed class RedisTypeGuard(Draft draft, bool isOrdered, bool hasContex
         "merge" when operation.Pointer("path") is [] => Part.Map,
         _ => null,
     };
+
+    // A field or an element that a command has written is a string or a counter.
+    private static bool IsOfCommands(DotView slot) => slot[Part.Counter].Exists || Scalars.Of(slot).Any(static one => one.Span[0] == '"');
+
+    // No primary has written to it. A restored value of Redis looks the same, so it must also hold something that commands never write.
+    private bool IsDocument() => !isOrdered && !draft.Root.Tree.Any(draft.Root.Ranks, DotFilter.Ordered with { SkipsTombstones = true })
+        && CommandView.SourceOf(draft.Root)!.Container.Children().Take(ExaminedChildrenMax)
+            .Any(static child => child.View.Exists && !IsOfCommands(child.View));
 
     /// <returns>False when the operation would put another type beside the slot's value.</returns>
     private bool TryPrepare(DotView slot, Operation operation, bool isTarget)

@@ -154,6 +154,9 @@ public sealed record StructuredWrite(ValueContent Content, VersionVector Context
             : null;
         if (plain.Values is [var only] && isSeen(only) && guard?.TryAdopt(only.Content, operations) is true)
             plain = SiblingSet.Empty;
+        if (guard is not null && !HasOneValue && !draft.Root.Exists && plain.Count > 0
+            && plain.Values.ToArray().All(RedisTypeGuard.IsOfHttp))
+            guard = null;
         draft.HasPlainValue = plain.Count > 0;
         ReadOnlyMemory<byte> results = earlier?.Content.Payload ?? Run(draft, operations, isSeen, guard);
         RequireSize(draft.Summary, before);

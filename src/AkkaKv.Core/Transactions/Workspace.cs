@@ -17,9 +17,6 @@ public sealed class Workspace
     private const int UnsentCommandsMax = 256;
     private const int UnsentCommandBytesMax = 32 << 10;
 
-    // The primaries keep the changes in memory until the commit, except for the pieces of a large draft.
-    private const long WrittenBytesMax = 128 << 20;
-
     // Past this no further part begins.
     private const int SharedBytesMax = 256 << 10;
 
@@ -44,6 +41,9 @@ public sealed class Workspace
 
     /// <summary>It has the commands of an earlier transaction.</summary>
     public bool IsShared => Part > 0;
+
+    // The primaries keep the changes in memory until the commit, except for the pieces of a large draft.
+    private long WrittenBytesMax => Math.Max(128 << 20, 2L * _valueBytesMax);
 
     /// <summary>A key with blocked clients has changed. They come before any other transaction.</summary>
     private bool WakesClients => _withBlockedClients.Exists(static key => key.WrittenIn is not null);

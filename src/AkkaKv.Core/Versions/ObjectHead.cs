@@ -37,7 +37,7 @@ public sealed class ObjectHead
     /// <summary>The version from which a change was made; null for other objects.</summary>
     public (VersionVector Seen, ulong Digest)? Base { get; private init; }
 
-    /// <summary>The edit of a change, or the places of the pages of a stored head.</summary>
+    /// <summary>The edit of a change or of a payload, or the places of the pages of a stored head.</summary>
     internal ReadOnlyMemory<byte> Rest { get; private init; }
 
     public static ObjectHead Of(SiblingSet set) => set.IsPaged
@@ -85,7 +85,7 @@ public sealed class ObjectHead
             Digest = input.UInt64(),
             PagedEntries = input.Count(int.MaxValue),
             Base = format == ChangeFormat && SiblingSetCodec.TryReadVector(ref input, out var seen) ? (seen, input.UInt64()) : null,
-            Bytes = format == ChangeFormat ? bytes : bytes[..^input.Left],
+            Bytes = format != HeadFormat ? bytes : bytes[..^input.Left],
             Rest = bytes[^input.Left..],
         };
         return isValid && (!isPaged || (!input.Failed && head.IsPaged && !set.Seen.IsEmpty

@@ -139,7 +139,7 @@ public sealed record RuntimeOptions
         Invariant.Require(InboxMessagesMax > 0, "InboxMessagesMax is positive", InboxMessagesMax);
         Invariant.Require(TurnMessagesMax > 0, "TurnMessagesMax is positive", TurnMessagesMax);
         Invariant.Require(CallsMax is > 0 and <= CallTable.SlotsMax, "CallsMax is 1 to 16777216", CallsMax);
-        Invariant.Require(FrameBytesMax is >= 1024 and <= 512 << 20, "FrameBytesMax is 1 KiB to 512 MiB", FrameBytesMax);
+        Invariant.Require(FrameBytesMax is >= 1024 and <= 1 << 30, "FrameBytesMax is 1 KiB to 1 GiB", FrameBytesMax);
         Invariant.Require(
             PeerBytesOutstandingMax is > 0 and <= 512 << 20, "PeerBytesOutstandingMax is 1 byte to 512 MiB", PeerBytesOutstandingMax);
         Invariant.Require(HandshakesMax > 0, "HandshakesMax is positive", HandshakesMax);

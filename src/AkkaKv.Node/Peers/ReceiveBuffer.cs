@@ -1,7 +1,7 @@
-using System.Buffers;
 using System.Runtime.CompilerServices;
 using AkkaKv.Node.Connections;
 using AkkaKv.Serving;
+using AkkaKv.Wire.Frames;
 
 namespace AkkaKv.Node.Peers;
 
@@ -10,7 +10,7 @@ namespace AkkaKv.Node.Peers;
 /// </summary>
 internal sealed class ReceiveBuffer(int bytesKept) : IDisposable
 {
-    private byte[] _bytes = ArrayPool<byte>.Shared.Rent(bytesKept);
+    private byte[] _bytes = FrameArrays.Rent(bytesKept);
     private int _start;
     private int _end;
 
@@ -42,8 +42,7 @@ internal sealed class ReceiveBuffer(int bytesKept) : IDisposable
     {
         byte[] bytes = _bytes;
         _bytes = [];
-        if (bytes.Length > 0)
-            ArrayPool<byte>.Shared.Return(bytes);
+        FrameArrays.Return(bytes);
     }
 
     private void MakeRoom(int frameBytes)
@@ -54,9 +53,9 @@ internal sealed class ReceiveBuffer(int bytesKept) : IDisposable
         bool isTooLarge = _bytes.Length > 2 * needed && unread <= needed;
         if (isTooSmall || isTooLarge)
         {
-            byte[] other = ArrayPool<byte>.Shared.Rent(Math.Max(needed, unread));
+            byte[] other = FrameArrays.Rent(Math.Max(needed, unread));
             Unread.CopyTo(other);
-            ArrayPool<byte>.Shared.Return(_bytes);
+            FrameArrays.Return(_bytes);
             _bytes = other;
         }
         else if (_start > 0 && (unread == 0 || _start + needed > _bytes.Length))

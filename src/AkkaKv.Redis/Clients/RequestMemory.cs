@@ -13,14 +13,21 @@ internal sealed class RequestMemory(RequestGate gate, StrongBox<long>? lasting =
     /// <exception cref="RedisException">The budget has no space.</exception>
     public void Resize(long bytes)
     {
+        if (!TryResize(bytes))
+            throw RedisException.Of(gate.TooManyBytes());
+    }
+
+    public bool TryResize(long bytes)
+    {
         long more = bytes - Bytes;
         if (more < 0)
             gate.Release(-more);
         else if (more > 0 && (lasting?.Value + more > gate.Limits.RequestBytesInFlightMax / 4 || !gate.TryReserve(more, bytes)))
-            throw RedisException.Of(gate.TooManyBytes());
+            return false;
         if (lasting is not null)
             Interlocked.Add(ref lasting.Value, more);
         Bytes = bytes;
+        return true;
     }
 
     public void Dispose() => Resize(0);

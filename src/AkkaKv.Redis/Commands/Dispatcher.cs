@@ -157,6 +157,8 @@ internal sealed class Dispatcher(RedisClient client)
         bool isQueued = client.Transaction.IsOpen && request.Name is not ("exec" or "discard" or "multi" or "watch" or "quit" or "reset");
         try
         {
+            if (ReferenceEquals(request, RequestParser.Shed))
+                throw RedisException.Of(client.Node.Gate.TooManyBytes());
             if (ReferenceEquals(request, RequestParser.TooLarge))
                 throw RedisException.CommandTooLarge(client.Node.RequestBytesMax, client.Node.Api.Limits.ValueBytesMax);
             if ((isQueued || client.Login.IsRequired) && request.Count > KeyOperation.KeysMax)

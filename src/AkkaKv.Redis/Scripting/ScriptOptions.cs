@@ -22,4 +22,11 @@ internal sealed record ScriptOptions
 
     /// <summary>For long runs. There are more than processors, so that a few endless scripts do not stop the other long ones.</summary>
     public int ThreadsMax { get; init; } = 32;
+
+    /// <summary>Lets a script read and return as much as a MULTI, where the node has the memory for such responses.</summary>
+    public ScriptOptions Within(long responseBytesMax) => this with
+    {
+        MemoryBytesMax = Math.Clamp(responseBytesMax / 2, MemoryBytesMax, SharedBytesMax),
+        MessageBytesMax = (int)Math.Clamp(responseBytesMax / 4, MessageBytesMax, SharedBytesMax / 2),
+    };
 }

@@ -77,8 +77,7 @@ public sealed class FrameBuffer(int bytesKept) : IBufferWriter<byte>, IDisposabl
         _bytes = [];
         _length = 0;
         Frames = 0;
-        if (bytes.Length > 0)
-            ArrayPool<byte>.Shared.Return(bytes);
+        FrameArrays.Return(bytes);
     }
 
     private byte[] Room(int sizeHint)
@@ -87,10 +86,9 @@ public sealed class FrameBuffer(int bytesKept) : IBufferWriter<byte>, IDisposabl
         if (needed <= _bytes.Length)
             return _bytes;
         long doubled = Math.Min(Array.MaxLength, Math.Max(4096, 2L * _bytes.Length));
-        byte[] larger = ArrayPool<byte>.Shared.Rent((int)Math.Max(needed, doubled));
+        byte[] larger = FrameArrays.Rent((int)Math.Max(needed, doubled));
         _bytes.AsSpan(0, _length).CopyTo(larger);
-        if (_bytes.Length > 0)
-            ArrayPool<byte>.Shared.Return(_bytes);
+        FrameArrays.Return(_bytes);
         _bytes = larger;
         return larger;
     }

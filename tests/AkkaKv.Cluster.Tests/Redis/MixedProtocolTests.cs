@@ -95,6 +95,27 @@ public sealed class MixedProtocolTests(ITestOutputHelper output, SharedCluster s
         }
     });
 
+    [Theory]
+    [InlineData(ContentTypes.Structured, """{"name":"Ann","age":7}""", "/name")]
+    [InlineData(ContentTypes.Structured, """{"name":"Ann","age":7}""", "")]
+    [InlineData(ContentTypes.Structured, """[{"a":"b"}]""", "/0")]
+    [InlineData("text/plain", "tea", "")]
+    public Task A_document_of_HTTP_keeps_a_value_of_another_type_as_in_any_bucket(string type, string document, string path) =>
+        shared.RunAsync(output, async cluster =>
+        {
+            using var client = AkkaKvClient.Connect(cluster.Nodes[0].Url);
+            var results = new List<string>();
+            foreach (EntryKey key in new[] { "db0", "documents" }.Select(bucket => EntryKey.FromText(bucket, $"{document}{path}")))
+            {
+                (await client.PutAsync(key, new PutRequest(Encoding.UTF8.GetBytes(document), type), new RequestOptions(W: 3))).Error.ShouldBeNull();
+                (await client.UpdateAsync(key, new Update().Include(path, "x"))).Error.ShouldBeNull();
+                results.Add(string.Join(" beside ", (await client.GetAsync(key)).Value.Siblings.Select(one => Encoding.UTF8.GetString(one.Value.Span))));
+            }
+
+            results[0].ShouldMatch(@"\$conflict| beside ");
+            results[0].ShouldBe(results[1]);
+        });
+
     private static EntryKey KeyOf(int database) => EntryKey.FromText(database < 16 ? $"db{database}" : $"strong:db{database}", "k");
 
     private static async Task<HttpStatusCode> PostAsync(NodeProcess node, int database, string update)

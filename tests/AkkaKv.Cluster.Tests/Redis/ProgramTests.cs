@@ -27,6 +27,17 @@ public sealed class ProgramTests(ITestOutputHelper output)
     [ToolFact(HasAll)]
     public Task Programs_work_with_their_default_settings_on_five_nodes() => RunProgramsAsync(nodes: 5);
 
+    [ToolFact("command -v sidekiq && /usr/bin/python3 -c 'import channels_redis'")]
+    public Task Sidekiq_and_Django_Channels_carry_500_kB() => ProcessCluster.RunAsync(output, RedisCluster.Shape with { Settings = [] }, async cluster =>
+    {
+        string url = $"REDIS_URL=redis://127.0.0.1:{cluster.Nodes[2].ClientPort()}";
+        await using var sidekiq = ChildProcess.Start(["env", url, "sidekiq", "--require", "./Redis/Scripts/sidekiq.rb"], AppContext.BaseDirectory);
+        await using ChildProcess channels = Start(cluster, "/usr/bin/python3", "Redis/Scripts/channel_layers.py");
+
+        (await channels.WaitForExitAsync()).ShouldBe(0, channels.Text);
+        await sidekiq.WaitForTextAsync("3 jobs were retried whole");
+    });
+
     [ToolFact(HasBullMq)]
     public Task BullMQ_loses_no_acknowledged_job_by_kills_and_a_cut_link() => WithMeshAsync(async (cluster, mesh) =>
     {

@@ -76,6 +76,38 @@ public sealed class SizeTests(ITestOutputHelper output, DefaultSizeCluster nodes
         client.Pipeline("setbit bits 100000000 1", "getbit bits 100000000").ShouldBe([":0", ":1"]);
     });
 
+    [Theory]
+    [InlineData(0, "db0")]
+    [InlineData(16, "strong:db16")]
+    public Task A_write_of_very_many_elements_is_refused_by_every_protocol(int database, string bucket) => RunAsync(database, client =>
+    {
+        string[] members = [.. Enumerable.Range(0, 70_000).Select(number => $"{number:D40}")];
+        client.Ask(Resp(["rpush", "l", .. members])).ShouldContain("more than 65536 elements");
+        client.Ask(Resp(["rpush", "l", .. Enumerable.Repeat("1", 400_000)])).ShouldContain("arguments");
+        using var http = new HttpClient();
+        foreach (IEnumerable<string> values in new[] { members.Select(one => $"\"{one}\""), Enumerable.Repeat("1", 4_000_000) })
+        {
+            using var push = new HttpRequestMessage(HttpMethod.Post, new Uri(nodes.Cluster.Nodes[0].Url, $"/kv/{bucket}/l"));
+            push.Content = new StringContent($$"""[{"op":"push","path":"","values":[{{string.Join(',', values)}}]}]""", null, "application/json");
+            using HttpResponseMessage response = http.Send(push);
+            using var problem = new StreamReader(response.Content.ReadAsStream());
+            problem.ReadToEnd().ShouldContain("more than 65536 elements");
+        }
+
+        client.Ask("exists l").ShouldBe(":0");
+    });
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public Task A_reply_in_a_transaction_or_a_script_has_60_MiB() => RunAsync(0, client =>
+    {
+        for (int count = 1; count <= 60; count++)
+            client.Ask(Resp("rpush", "l", new string('j', 1 << 20))).ShouldBe($":{count}");
+
+        client.Pipeline("multi", "lrange l 0 -1", "exec")[^1].Count(letter => letter == 'j').ShouldBe(60 << 20);
+        client.Ask("eval \"return redis.call('lrange',KEYS[1],0,-1)\" 1 l")[..7].ShouldBe("*60 $jj");
+    });
+
     private static void RequireEqual(string reply, string expected) => (reply == expected).ShouldBeTrue(reply[..Math.Min(300, reply.Length)]);
 
     private Task RunAsync(int database, Action<RawClient> test) => nodes.Cluster.RunAsync(output, cluster =>

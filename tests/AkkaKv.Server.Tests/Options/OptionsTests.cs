@@ -123,7 +123,7 @@ public sealed partial class OptionsTests : IDisposable
     [InlineData("--Store:BytesMax=500000000", "at least 8 times Store:SegmentBytes (536870912)")]
     [InlineData("--Store:Eviction=lru", "needs Store:Kind memory")]
     [InlineData("--Tombstones:LowSpaceGraceSeconds=5", "LowSpaceGraceSeconds must be at least 300")]
-    [InlineData("--Limits:ValueBytesMax=16777217", "from 1 to 16777216")]
+    [InlineData("--Limits:ValueBytesMax=134217729", "from 1 to 134217728")]
     [InlineData("--Limits:RequestBytesInFlightMax=5", "at least one value")]
     [InlineData("--Limits:SiblingsWarn=101", "at most Limits:SiblingsMax")]
     [InlineData("--Cluster:ContextSecret=short", "at least 16 characters; found another text, which is not shown")]

@@ -69,6 +69,32 @@ public sealed class ObjectPatchTests : IDisposable
         KeptPayload.Patched(SiblingSetCodec.Encode(Version(1)), Convert.FromBase64String("ByEBAU0AAAAAAAAAAgEAAgoBAAAAAAAAAAIAAAAAAAAA0A9DfpyZFPn2xtAP"))
             .ToArray().ShouldBe(SiblingSetCodec.Encode(Version(2)).ToArray());
 
+    [Fact]
+    public void The_first_format_of_an_edit_is_read()
+    {
+        byte[] patch = [.. Convert.FromBase64String("ByEBAU0AAAAAAAAAAgEAAgoBAAAAAAAAAAIAAAAAAAAA0A9DfpyZFPn2xtAP"), 1, 3, 2, 7, 8];
+
+        KeptPayload.Patched(SiblingSetCodec.Encode(Version(1)), patch).ToArray()
+            .ShouldBe(SiblingSetCodec.Encode(Version(2, [0, 0, 0, 7, 8, .. Payload[5..]])).ToArray());
+    }
+
+    [Fact]
+    public void Random_edits_are_restored_from_their_patch()
+    {
+        var random = new Random(1);
+        for (int round = 0; round < 500; round++)
+        {
+            byte[] before = random.GetItems<byte>([0, 0, 1], 2000), after = [.. before, .. new byte[random.Next(2) * random.Next(400)]];
+            for (int runs = random.Next(6), length; runs > 0; runs--)
+                random.NextBytes(after.AsSpan(random.Next(after.Length + 1 - (length = random.Next(30))), length));
+
+            ReadOnlyMemory<byte> patch = KeptPayload.Between(Version(1, before), Version(2, after), aboveBytes: 0, editBytesMax: 400);
+
+            KeptPayload.Patched(SiblingSetCodec.Encode(Version(1, before)), patch).Span.SequenceEqual(SiblingSetCodec.Encode(Version(2, after)).Span)
+                .ShouldBeTrue($"round {round} of seed 1");
+        }
+    }
+
     public void Dispose() => _driver.Dispose();
 
     internal static SiblingSet Version(int number, byte[]? payload = null) =>
