@@ -4,8 +4,8 @@ namespace AkkaKv.Core.Versions;
 
 /// <summary>A set without the large payload that its receiver has in an earlier version, as after a change of the expiry.</summary>
 /// <remarks>
-/// It has the layout of an <see cref="ObjectHead"/>: the set as a summary of that one payload, the payload's hash, and its length. If the set
-/// has changed some of its bytes, a <see cref="PayloadEdit"/> follows.
+/// It has the layout of an <see cref="ObjectHead"/>: the set as a summary of that one payload, the payload's hash, and its length.
+/// If the set has changed some of its bytes, a <see cref="PayloadEdit"/> follows.
 /// </remarks>
 public static class KeptPayload
 {

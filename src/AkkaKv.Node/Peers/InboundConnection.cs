@@ -5,6 +5,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Node.Connections;
 using AkkaKv.Node.Inboxes;
 using AkkaKv.Node.Options;
+using AkkaKv.Serving.Budget;
 using AkkaKv.Wire;
 using AkkaKv.Wire.Codec;
 using AkkaKv.Wire.Frames;
@@ -17,6 +18,7 @@ internal sealed class InboundConnection(
     Socket socket, PeerListener listener, RuntimeOptions options, IMessageCodec codec, TimeProvider clock)
 {
     private static readonly byte[] SignOfLife = MakeSignOfLife();
+    private static readonly TimeSpan RoomPause = TimeSpan.FromMilliseconds(20);
 
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Liveness _life = new(options.PingInterval);
@@ -152,6 +154,8 @@ internal sealed class InboundConnection(
                 answeredAt = clock.GetTimestamp();
             }
 
+            if (frameBytes > options.BufferBytesKept && buffer.MustMoveFor(frameBytes))
+                await AwaitRoomAsync(frameBytes);
             ValueTask<bool> filling = buffer.FillAsync(connection, frameBytes, CancellationToken.None);
             readsWithoutWait = filling.IsCompleted ? (readsWithoutWait % ReadsPerTurn) + 1 : 0;
             if (!await filling)
@@ -160,6 +164,16 @@ internal sealed class InboundConnection(
             if (readsWithoutWait == ReadsPerTurn)
                 await Task.Yield();
             Interlocked.Increment(ref listener.Counters.Reads);
+            _life.HeardNow();
+        }
+    }
+
+    // The peer's queue fills meanwhile, and drops what follows. The wait is bounded, because stored keys may fill the heap permanently.
+    private async Task AwaitRoomAsync(int frameBytes)
+    {
+        for (long began = clock.GetTimestamp(); !HeapRoom.Admits(frameBytes) && clock.GetElapsedTime(began) < options.SilenceMax;)
+        {
+            await Task.Delay(RoomPause, clock);
             _life.HeardNow();
         }
     }

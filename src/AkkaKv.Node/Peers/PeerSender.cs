@@ -136,8 +136,17 @@ internal sealed class PeerSender(
     {
         EndShared();
         int start = _gathering.BeginFrame();
-        codec.Encode(options.Self, role, number, message, _gathering);
-        EndFrame(start);
+        try
+        {
+            codec.Encode(options.Self, role, number, message, _gathering);
+            EndFrame(start);
+        }
+        catch (OutOfMemoryException) when (group == MessageClass.Bulk)
+        {
+            // The protocol survives the loss of any message.
+            _gathering.Rollback(start);
+            Interlocked.Increment(ref counters.DroppedFull);
+        }
     }
 
     private void EndFrame(int start)

@@ -18,6 +18,9 @@ internal sealed class ReceiveBuffer(int bytesKept) : IDisposable
 
     public void Consume(int count) => _start += count;
 
+    /// <summary>True once for each frame that does not fit the rest of the array: before its first <see cref="FillAsync"/>.</summary>
+    public bool MustMoveFor(int frameBytes) => _start + (long)frameBytes > _bytes.Length;
+
     /// <summary>Adds bytes that were received elsewhere, at most the size that the buffer keeps.</summary>
     public void Append(ReadOnlySpan<byte> received)
     {

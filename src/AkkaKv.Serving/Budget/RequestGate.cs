@@ -93,6 +93,8 @@ internal sealed class RequestGate(IAkkaKvNode node)
     /// <param name="bodyBytes">The size of the whole body as far as it is known. A quarter of the bytes is kept for small bodies.</param>
     public bool TryReserve(long count, long bodyBytes)
     {
+        if (!HeapRoom.Admits(bodyBytes))
+            return false;
         long max = Limits.RequestBytesInFlightMax;
         if (bodyBytes > SmallBodyBytes)
             max = Math.Max(max - (max / 4), Math.Min(max, Limits.ValueBytesMax));

@@ -7,8 +7,11 @@ public static class FrameArrays
 {
     private const int PooledBytesMax = 4 << 20;
 
+    // A sign of life behind a large frame must not double its array.
+    private const int SpareBytes = 64;
+
     public static byte[] Rent(int bytes) =>
-        bytes <= PooledBytesMax ? ArrayPool<byte>.Shared.Rent(bytes) : GC.AllocateUninitializedArray<byte>(bytes);
+        bytes <= PooledBytesMax ? ArrayPool<byte>.Shared.Rent(bytes) : GC.AllocateUninitializedArray<byte>(bytes + SpareBytes);
 
     public static void Return(byte[] array)
     {
