@@ -6,7 +6,7 @@ source .ci/tools.sh
 export CI=true DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 
 ci_stages=(lint build dependencies quick-tests packages compat ci-tests fresh-seeds)
-extra_stages=(site introductions deploy full-tests fixed-seeds wine-tests release archives)
+extra_stages=(full-compat site introductions deploy full-tests fixed-seeds wine-tests release archives)
 declare -A simulators=()
 
 run_stage() {
@@ -17,7 +17,8 @@ run_stage() {
     dependencies) .ci/dependencies ;;
     quick-tests) run_tests Quick AkkaKv.sln ;;
     packages) install_from_debian unzip && run_checks .ci/packages --no-build ;;
-    compat) install_from_debian curl ip:iproute2 && run_checks .ci/compat ;;
+    compat) install_from_debian curl && run_checks .ci/compat --last api upgrade ;;
+    full-compat) install_from_debian curl ip:iproute2 && run_checks .ci/compat --last samples && run_checks .ci/compat --earlier ;;
     ci-tests) run_tier Ci ;;
     site) run_checks check_site ;;
     introductions) install_from_debian curl redis-cli:redis-tools && run_checks .ci/introductions ;;

@@ -51,6 +51,7 @@ public sealed class ScalingTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_cluster_grows_raises_N_and_shrinks_as_processes_start_stop_and_die()
     {
         await StartAsync(1, MemberEventMode.Commit);

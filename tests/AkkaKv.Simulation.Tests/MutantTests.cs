@@ -112,6 +112,7 @@ public sealed class MutantTests(ITestOutputHelper output)
     };
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void Every_mutant_is_caught_by_the_checker_of_its_promise()
     {
         // All mutants, or only those whose names contain one of the texts in this variable, which | separates.

@@ -9,6 +9,7 @@ namespace AkkaKv.Simulation.Tests;
 public sealed class RepairMeasurementTests
 {
     [Theory]
+    [Trait(Tier.Name, Tier.Full)]
     [InlineData(8)]
     [InlineData(64)]
     public void A_small_difference_transfers_a_small_part_of_the_data(int partitions)

@@ -31,7 +31,7 @@ public sealed class StrongTests
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Ci)]
+    [Trait(Tier.Name, Tier.Full)]
     public void Strong_keys_and_locks_keep_their_promises_under_all_faults()
     {
         RunResult[] results = [.. ParallelEnumerable.Range(1, Seeds).Select(seed => SimulationRun.Of(OptionsOf(seed)))];

@@ -20,6 +20,7 @@ public sealed class HotKeyTests(ITestOutputHelper output)
     private int _steps;
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task Every_acknowledged_write_is_visible_or_was_replaced_by_a_write_that_covers_it()
     {
         int seed = int.TryParse(Environment.GetEnvironmentVariable(SeedVariable), CultureInfo.InvariantCulture, out int given)

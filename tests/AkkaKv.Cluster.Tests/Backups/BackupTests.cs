@@ -28,6 +28,7 @@ public sealed class BackupTests(ITestOutputHelper output) : IDisposable
     public void Dispose() => _work.Dispose();
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task A_backup_under_load_restores_every_earlier_write_to_three_nodes_and_to_five()
     {
         string[] before = [];

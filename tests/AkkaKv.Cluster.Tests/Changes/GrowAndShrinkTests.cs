@@ -21,6 +21,7 @@ public sealed class GrowAndShrinkTests(ITestOutputHelper output)
     private static readonly int Clients = Setting("AKKAKV_CHANGE_CLIENTS", 50);
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Growing_from_three_to_six_nodes_and_shrinking_to_four_loses_no_acknowledged_write()
     {
         await using var cluster = new ChangingCluster(output, nodes: 6);

@@ -23,6 +23,7 @@ public sealed class ShiftedClockTests(ITestOutputHelper output)
         });
 
     [FaketimeFact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task A_node_restarted_with_its_clock_set_back_repeats_no_id() =>
         RunAsync(static async (node, clock, back) =>
         {

@@ -12,6 +12,7 @@ public sealed class AvailabilityTests(ITestOutputHelper output)
     private static readonly TimeSpan Fifteen = TimeSpan.FromSeconds(15);
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task No_request_fails_after_one_node_is_killed_and_another_is_paused() =>
         ProcessCluster.RunAsync(output, FiveNodes, async cluster =>
     {

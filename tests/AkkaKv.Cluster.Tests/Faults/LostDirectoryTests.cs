@@ -17,6 +17,7 @@ public sealed class LostDirectoryTests(ITestOutputHelper output)
     private static readonly IReadOnlyList<string> Names = SpreadKeys.Names(Bucket, KeysOfEachPartition);
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task An_empty_directory_is_refilled_by_repair_alone() => ProcessCluster.RunAsync(output, new ClusterShape(), async cluster =>
     {
         NodeProcess lost = cluster.Nodes[2];

@@ -32,6 +32,7 @@ public sealed class StructuredValueTests(ITestOutputHelper output)
     private int _acknowledged;
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Concurrent_updates_take_effect_once_through_partitions_and_kills()
     {
         int seed = Random.Shared.Next(), seconds = int.Parse(Environment.GetEnvironmentVariable(SecondsVariable) ?? "0");

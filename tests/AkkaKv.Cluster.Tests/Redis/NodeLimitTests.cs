@@ -22,6 +22,7 @@ public sealed class NodeLimitTests(ITestOutputHelper output)
     });
 
     [ToolFact("test $(ulimit -Hn) -ge 8000")]
+    [Trait(Tier.Name, Tier.Full)]
     public Task Five_thousand_clients_stay_connected_and_one_script_deletes_their_keys() => RunAsync(["--Limits:ScriptTimeoutMillis=60000"], port =>
     {
         var clients = new List<RawClient>();

@@ -17,6 +17,7 @@ public sealed class OrderedCommandTests(ITestOutputHelper output)
     private readonly List<(string Command, long? Sum)> _effects = [];
 
     [FaketimeFact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task With_one_link_cut_all_nodes_serve_and_each_command_counts_once() => RunAsync(async (cluster, mesh) =>
     {
         mesh.Partition([cluster.Nodes[0]], [cluster.Nodes[2]]);

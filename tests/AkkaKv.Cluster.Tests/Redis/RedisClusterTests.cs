@@ -9,6 +9,7 @@ namespace AkkaKv.Cluster.Tests.Redis;
 public sealed class RedisClusterTests(ITestOutputHelper output, SharedCluster shared)
 {
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task Increments_through_different_nodes_are_atomic_with_and_without_a_dead_node() =>
         ProcessCluster.RunAsync(output, RedisCluster.Shape, cluster => cluster.AcrossKillAsync(async phase =>
         {

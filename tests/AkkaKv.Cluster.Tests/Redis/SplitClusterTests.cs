@@ -50,6 +50,7 @@ public sealed class SplitClusterTests(ITestOutputHelper output)
         });
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task An_isolated_node_splits_commands_only_where_the_user_chose_that() => RunAsync(
         nodes: 3, ["--Buckets:db1:R=1", "--Buckets:db2:R=1", "--Buckets:db2:W=1"], async (cluster, mesh) =>
         {

@@ -13,6 +13,7 @@ public sealed class SteadyServiceTests(ITestOutputHelper output)
     private volatile string _phase = "start";
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public Task Five_new_nodes_take_their_first_load() => ProcessCluster.RunAsync(output, ShapeOf(5, "--Node:Loops=2"), async cluster =>
     {
         await Task.WhenAll(Enumerable.Range(0, 48).Select(number => ClientAsync(cluster.Nodes[number % 5], client =>
@@ -46,6 +47,7 @@ public sealed class SteadyServiceTests(ITestOutputHelper output)
     });
 
     [Theory]
+    [Trait(Tier.Name, Tier.Full)]
     [InlineData("--Store:BytesMax=41943040", "--Store:Kind=log")]
     [InlineData("--Store:MemoryBytesMax=8000000", "--Store:Kind=memory")]
     public Task Full_nodes_can_be_read_and_emptied(string limit, string kind) => ProcessCluster.RunAsync(output, ShapeOf(3, limit, kind), async cluster =>

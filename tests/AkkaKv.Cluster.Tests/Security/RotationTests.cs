@@ -16,6 +16,7 @@ public sealed class RotationTests(ITestOutputHelper output)
     private static readonly string[] ReadWrite = ["readwrite"];
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Authority_certificates_credentials_and_the_key_at_rest_rotate_without_a_failed_call()
     {
         using var secrets = new TempDirectory();

@@ -19,7 +19,7 @@ public class RingBalanceTests(ITestOutputHelper output)
     [InlineData(30, 15)]
     [InlineData(100, 4)]
     [InlineData(300, 2)]
-    [Trait(Tier.Name, Tier.Ci)]
+    [Trait(Tier.Name, Tier.Full)]
     public void Load_is_even_and_a_change_moves_little_more_than_the_minimum(int nodes, int changes) =>
         Measure(nodes, zones: 0, Token.PartitionsFor(nodes), changes);
 

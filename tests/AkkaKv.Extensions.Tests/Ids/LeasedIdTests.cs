@@ -77,6 +77,7 @@ public sealed class LeasedIdTests(ClusterFixture cluster) : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Tier.Name, Tier.Full)]
     [InlineData(1)]
     [InlineData(-1)]
     public async Task A_wrong_clock_gets_no_lease(int hours)

@@ -53,6 +53,7 @@ public sealed class MergingTests
 
     // The twin never leaves memory, so it has no JSON and no difference.
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void A_batch_of_commands_is_stored_as_it_was_in_memory()
     {
         for (int seed = 0; seed < 400; seed++)

@@ -19,6 +19,7 @@ public class KeyIndexMemoryTests(ITestOutputHelper output)
     private const int BytesPerKeyMax = 64;
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void A_key_costs_at_most_64_bytes_beyond_itself_at_every_size()
     {
         const int keys = 1_000_000;

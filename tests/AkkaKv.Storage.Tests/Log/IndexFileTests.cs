@@ -14,6 +14,7 @@ public class IndexFileTests
     private const string Segment = "segment-0000000001.log";
 
     [Fact]
+    [Trait(Tier.Name, Tier.Full)]
     public void The_state_is_the_same_with_all_indexes_with_none_and_with_each_byte_of_one_flipped()
     {
         FakeDisk disk = Filled();
