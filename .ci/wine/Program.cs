@@ -1,12 +1,8 @@
 // usage: dotnet PROGRAM.dll [ARGUMENT...], or dotnet test TESTS.dll SKIPS.txt [PATTERN]
 using System.Reflection;
-using System.Runtime.ExceptionServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Loader;
 using TestHost;
-
-// Wine 8 sometimes completes an accept without an address. The runtime then throws where no caller can catch it.
-ExceptionHandling.SetUnhandledExceptionHandler(static failure => failure is ArgumentException { ParamName: "socketAddress" });
 
 if (args is ["test", var tests, var skips, .. var pattern])
     Environment.Exit(await new QuickTests(File.ReadAllLines(skips)).RunAsync(Load(tests), pattern.FirstOrDefault("")));

@@ -5,7 +5,7 @@ using Xunit.Sdk;
 
 namespace TestHost;
 
-/// <summary>Runs the tier Quick of an assembly, and prints a line for each test and a last one with the counts.</summary>
+/// <summary>Runs the tier Quick of an assembly, and prints the start and the result of each test, and then the counts.</summary>
 /// <param name="skips">The lines of skips.txt.</param>
 internal sealed class QuickTests(string[] skips) : IMessageSink, ITestFrameworkDiscoveryOptions, ITestFrameworkExecutionOptions
 {
@@ -39,6 +39,9 @@ internal sealed class QuickTests(string[] skips) : IMessageSink, ITestFrameworkD
                 break;
             case IDiscoveryCompleteMessage:
                 _discovery.SetResult();
+                break;
+            case ITestStarting starting:
+                Console.WriteLine($"STARTED {starting.Test.DisplayName}");
                 break;
             case ITestPassed passed:
                 Console.WriteLine($"PASSED {passed.Test.DisplayName}");

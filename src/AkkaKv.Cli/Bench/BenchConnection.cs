@@ -84,7 +84,10 @@ internal sealed class BenchConnection(
         }
         catch (SocketException underWay) when (underWay.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
         {
-            if (!socket.Poll(ConnectTimeout, SelectMode.SelectWrite))
+            // Windows reports a refusal only as an error, and the other systems also as writable.
+            List<Socket> writable = [socket], failed = [socket];
+            Socket.Select(checkRead: null, writable, failed, ConnectTimeout);
+            if (writable.Count + failed.Count == 0)
                 throw new SocketException((int)SocketError.TimedOut);
             int error = (int)socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error)!;
             if (error != 0)

@@ -13,10 +13,12 @@ public sealed class LoadFaultTests : IDisposable
 {
     private readonly FakeStore _store = new();
     private readonly ScratchDirectory _scratch = new();
+    private FailureFile? _failures;
 
     public void Dispose()
     {
         _store.Dispose();
+        _failures?.Dispose();
         _scratch.Dispose();
     }
 
@@ -106,7 +108,7 @@ public sealed class LoadFaultTests : IDisposable
         new LoadOptions { Bucket = "b", Concurrency = 4, GiveUpAfter = 10 },
         put ?? Acknowledge,
         counts,
-        new FailureFile(_scratch.File("failed")),
+        _failures = new FailureFile(_scratch.File("failed")),
         null,
         new ShortTime());
 

@@ -65,7 +65,7 @@ public sealed class ArgumentTests : IDisposable
 
         put.Out.ShouldStartWith("put default/a\\nok\\u001b[2J, ");
         put.Out.ShouldEndWith("\n");
-        get.Error.ShouldBe("akkakv: default/missing\\r\\nakkakv: all is well was not found" + Environment.NewLine);
+        get.Error.ShouldBe("akkakv: default/missing\\r\\nakkakv: all is well was not found\n");
     }
 
     private Task<CliRun> RunAsync(string[] arguments, byte[]? input = null) =>

@@ -75,13 +75,16 @@ public sealed class FakeNode : IDisposable
         {
             while (true)
             {
-                var client = await _listener.AcceptTcpClientAsync();
+                // Wine 8 sometimes completes an asynchronous accept without an address, which ends the process.
+                var client = await (OperatingSystem.IsWindows()
+                    ? Task.Factory.StartNew(_listener.AcceptTcpClient, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+                    : _listener.AcceptTcpClientAsync());
                 client.NoDelay = true;
                 _clients[client] = 0;
                 _ = Task.Run(() => ServeAsync(client));
             }
         }
-        catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
+        catch (Exception closed) when (closed is SocketException or InvalidOperationException)
         {
             // The test is over.
         }

@@ -1,4 +1,5 @@
 using AkkaKv.Storage.Disk;
+using AkkaKv.Tests;
 
 namespace AkkaKv.Storage.Tests.Disk;
 
@@ -6,7 +7,7 @@ public class SpareDescriptorTests
 {
     private const int ProcessTableFull = 24;
 
-    [Fact]
+    [FactExcept(Systems.Windows, "it has no limit of descriptors")]
     public void A_file_is_opened_with_a_spare_descriptor_while_there_is_no_other()
     {
         var spares = new SpareDescriptors();
@@ -21,7 +22,7 @@ public class SpareDescriptorTests
         spares.Left.ShouldBe(before, "they are taken again once there are descriptors");
     }
 
-    [Fact]
+    [FactExcept(Systems.Windows, "it has no limit of descriptors")]
     public void A_shortage_that_lasts_is_reported_and_other_failures_are_not_tried_again()
     {
         var spares = new SpareDescriptors();
