@@ -9,6 +9,7 @@ import argparse
 import http.client
 import itertools
 import json
+import os
 import statistics
 import subprocess
 import time
@@ -90,19 +91,22 @@ def listings(build: Build, data: str, sizes: list[int]) -> None:
             servers.print_row("this, first after a restart", found - others, "", "", 1000 * (time.perf_counter() - began))
 
 
-def run_cli(build: Build, cluster: servers.Cluster, *arguments: str) -> float:
-    began = time.perf_counter()
-    subprocess.run(["dotnet", build.cli, *arguments, *(f"--endpoint={url}" for url in cluster.http.endpoints)],
-                   check=True, capture_output=True)
-    return time.perf_counter() - began
+def run_cli(build: Build, cluster: servers.Cluster, *arguments: str) -> tuple[float, float]:
+    """Returns its seconds, and the peak of its resident memory in MiB."""
+    began, command = time.perf_counter(), ["dotnet", build.cli, *arguments, *(f"--endpoint={url}" for url in cluster.http.endpoints)]
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
+        _, status, usage = os.wait4(process.pid, 0)
+    if status != 0:
+        raise subprocess.CalledProcessError(os.waitstatus_to_exitcode(status), command)
+    return time.perf_counter() - began, usage.ru_maxrss / 1024
 
 
-def restore(build: Build, data: str, backup: str, keys: int) -> float:
+def restore(build: Build, data: str, backup: str, keys: int) -> tuple[float, float]:
     with servers.Cluster(build.server, data) as cluster:
-        seconds = run_cli(build, cluster, "restore", backup)
+        cost = run_cli(build, cluster, "restore", backup)
         if listed(cluster, "/keys/saved?prefix=key-77") != sum(str(number).startswith("77") for number in range(keys)):
             raise SystemExit("The measurement is void: keys are missing.")
-        return seconds
+        return cost
 
 
 def restores(builds: list[Build], data: str, keys: int, rounds: int) -> None:
@@ -111,9 +115,9 @@ def restores(builds: list[Build], data: str, keys: int, rounds: int) -> None:
         fill(cluster, "saved", "key-", range(keys))
         run_cli(builds[-1], cluster, "backup", "create", "--to", f"{data}/backup")
     times = [[restore(build, f"{data}/{build.name}-{turn}", f"{data}/backup", keys) for build in builds] for turn in range(rounds)]
-    servers.print_head("Build", f"restore of {keys:,} keys, s")
+    servers.print_head("Build", f"restore of {keys:,} keys, s", "memory of the command, MiB")
     for at, build in enumerate(builds):
-        servers.print_row(build.name, statistics.median(each[at] for each in times))
+        servers.print_row(build.name, *(statistics.median(each[at][figure] for each in times) for figure in range(2)))
 
 
 def main() -> None:

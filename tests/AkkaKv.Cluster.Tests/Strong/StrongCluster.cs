@@ -35,9 +35,10 @@ internal static class StrongCluster
         cluster.Work.Path,
         new Dictionary<string, string> { ["AKKAKV_ENDPOINTS"] = string.Join(',', cluster.Nodes.Select(static node => node.Url)) });
 
-    public static async Task RunToolAsync(this ProcessCluster cluster, int exitCode, params string[] arguments)
+    public static async Task<string> RunToolAsync(this ProcessCluster cluster, int exitCode, params string[] arguments)
     {
         await using ChildProcess tool = cluster.StartTool(arguments);
         (await tool.WaitForExitAsync()).ShouldBe(exitCode, tool.Text);
+        return tool.Text;
     }
 }

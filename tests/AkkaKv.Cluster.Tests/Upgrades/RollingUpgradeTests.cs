@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using AkkaKv.Api;
 using AkkaKv.Client;
@@ -91,6 +92,38 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output) : IDisposable
             exitCode.ShouldBe(0, text);
             text.ShouldContain("N becomes 2");
             (await client.Admin.StatusAsync()).Value.Staged.ShouldBe([ClusterChange.OfReplicas(2)]);
+        });
+
+    [UpgradeFact]
+    public Task Nodes_of_the_previous_release_are_backed_up_and_restored() =>
+        ProcessCluster.RunAsync(output, new ClusterShape { Prepare = Prepare }, async cluster =>
+        {
+            using AkkaKvClient client = await cluster.ConnectVotersAsync();
+            string list = JsonSerializer.Serialize(Enumerable.Repeat(new string('v', 1000), 600));
+            EntryKey[] keys = [EntryKey.FromText("b", "list"), EntryKey.FromText("strong:b", "list")];
+            var patient = new RequestOptions(Timeout: TimeSpan.FromSeconds(9));
+            foreach (EntryKey key in keys)
+                (await client.PutAsync(key, new PutRequest(Encoding.ASCII.GetBytes(list), ContentTypes.Structured), patient)).Error.ShouldBeNull();
+
+            await CopyAsync("old");
+            await ReplaceAsync(cluster.Nodes[0], new(0, Programs.Server));
+            await cluster.WaitWholeAsync();
+            await CopyAsync("mixed");
+
+            async Task CopyAsync(string name)
+            {
+                (await cluster.RunToolAsync(0, "backup", "create", "--to", name)).ShouldContain("it is not of one instant");
+                (await cluster.RunToolAsync(5, "backup", "create", "--to", name, "--instant")).ShouldContain("older release");
+                await cluster.RunToolAsync(0, "export", $"{name}.jsonl");
+                foreach (string[] load in (string[][])[["restore", name, "--key-file", $"{cluster.Nodes[1].DataDirectory}.keys"], ["import", $"{name}.jsonl"]])
+                {
+                    foreach (EntryKey key in keys)
+                        (await client.DeleteAsync(key, null, patient)).Error.ShouldBeNull();
+                    await cluster.RunToolAsync(0, load);
+                    foreach (EntryKey key in keys)
+                        Assert.Equal(list, Encoding.ASCII.GetString((await client.GetAsync(key, patient)).Value.Siblings.ShouldHaveSingleItem().Value.Span));
+                }
+            }
         });
 
     private static bool HasRemoteSpan(FakeRequest export) => export.Body.AsSpan().IndexOf("replica merge"u8) >= 0;
