@@ -62,6 +62,10 @@ internal sealed class BackupRun(IBackupCluster cluster, BackupOptions options, P
                 ? "The members that are left out can acknowledge writes without the others."
                 : await CutAsync(nodes, stop);
             Report(obstacle);
+
+            // A slow node's checkpoint may be so much later that it lacks the decisions for the intents in the others.
+            if (obstacle is not null)
+                await Task.WhenAll(nodes.Select(node => node.OpenAsync(stop)));
             (status, RingInfo later) = await SettledClusterAsync(stop);
             if (later.Epoch != ring.Epoch)
                 throw MembersChange();

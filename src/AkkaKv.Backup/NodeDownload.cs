@@ -20,8 +20,10 @@ internal sealed class NodeDownload(string name, ICheckpoints node, ProgressLine 
     /// <summary>The bytes that came over the network.</summary>
     public long BytesCopied { get; private set; }
 
+    /// <summary>Opens a checkpoint, in the place of an earlier one.</summary>
     public async Task OpenAsync(CancellationToken cancellation)
     {
+        await DisposeAsync();
         Checkpoint = await RetryAsync(() => node.OpenCheckpointAsync(cancellation), cancellation);
         if (Checkpoint.Node != name)
         {

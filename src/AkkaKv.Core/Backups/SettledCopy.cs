@@ -18,6 +18,9 @@ public sealed class SettledCopy(Func<StoreKey, SiblingSet> mergedOf, BucketCatal
     /// <summary>Opens the paged draft that the intent of a key names.</summary>
     public Func<StoreKey, ObjectHead, SiblingSet> DraftOf { get; init; } = static (key, _) => throw Unknown(key);
 
+    /// <summary>False when each node was copied at its own moment.</summary>
+    public bool IsInstant { get; init; } = true;
+
     /// <summary>The object of an ordinary key.</summary>
     /// <exception cref="FormatException">A newer release wrote its intent or the decision.</exception>
     public SiblingSet ObjectOf(StoreKey key)
@@ -52,13 +55,20 @@ public sealed class SettledCopy(Func<StoreKey, SiblingSet> mergedOf, BucketCatal
         return HasCommitted(intent.Decision) ? intent : null;
     }
 
-    // A record outlives the intents of its commit, so an absent or reused one means an abort.
+    // A record outlives the intents of its commit, so at one instant an absent or reused one means an abort.
     private bool HasCommitted(DecisionId decision)
     {
         StoreKey key = DecisionRecord.KeyOf(decision.Record);
         if (IntentOf(key) is not { IsEmpty: false } encoded)
             return false;
         DecisionRecord record = DecisionRecord.Decode(encoded) ?? throw Unknown(key);
+
+        // Copies of different moments can hide the proof of a commit that was acknowledged before all of them:
+        // 1. The owners of this key are copied with the intent.
+        // 2. The transaction is applied, and its record may then serve the next one.
+        // 3. The owners of another key are copied without the intent, or those of the record with a later sequence number.
+        if (!IsInstant && (record.Stages(decision) || record.Sequence > decision.Sequence))
+            return true;
         return record.Commits(decision) || (record.Stages(decision) && HasAllIntents(decision, record.Keys));
     }
 

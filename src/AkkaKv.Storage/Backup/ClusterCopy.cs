@@ -24,6 +24,10 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
 
     // The keys of a register are read one after the other.
     private (StoreKey Key, RegisterContent Content)? _register;
+    private SettledCopy? _settled;
+
+    /// <inheritdoc cref="SettledCopy.IsInstant"/>
+    public bool IsInstant { get; init; } = true;
 
     /// <summary>The buckets that have agreed settings.</summary>
     public IEnumerable<(string Bucket, int? R, int? W, bool? LastWriteWins, TimeSpan? DefaultTtl)> Settings => _buckets.Settings;
@@ -40,6 +44,7 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     public void Add(IStoreDisk disk)
     {
         _nodes.Add(new StoreCopy(disk, keys));
+        _settled = null;
         if (StoredNumbers.BucketsOf(_nodes[^1].FactOf) is var known && known.Epoch > _buckets.Epoch)
             _buckets = known;
     }
@@ -136,7 +141,7 @@ public sealed class ClusterCopy(KeyRing? keys = null) : IDisposable
     {
         try
         {
-            return read(new SettledCopy(MergedOf, _buckets) { DraftOf = DraftOf }, key);
+            return read(_settled ??= new SettledCopy(MergedOf, _buckets) { DraftOf = DraftOf, IsInstant = IsInstant }, key);
         }
         catch (FormatException unknown)
         {

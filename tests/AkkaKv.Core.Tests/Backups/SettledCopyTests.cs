@@ -53,6 +53,27 @@ public sealed class SettledCopyTests
         Encoding.ASCII.GetString(Copy.ObjectOf(Ordinary).Plain[0].Content.Payload.Span).ShouldBe(expected);
     }
 
+    [Theory]
+    [InlineData(2, "staged", "10ab")]
+    [InlineData(2, "committed", "10ab")]
+    [InlineData(3, "staged", "10ab")]
+    [InlineData(3, "committed", "10ab")]
+    [InlineData(3, "aborted", "10ab")]
+    [InlineData(2, "aborted", "10")]
+    [InlineData(1, "staged", "10")]
+    [InlineData(1, "committed", "10")]
+    public void Copies_of_different_moments_keep_every_intent_that_may_be_acknowledged(ulong sequence, string state, string expected)
+    {
+        var applied = StoreKey.Of("db0", "copied later"u8);
+        var record = new DecisionRecord(sequence, state == "committed", 1, [Ordinary, applied]) { Staged = state == "staged" ? new(1, 0) : null };
+        (_backup[Ordinary], _backup[applied]) = (Ordered.WithIntent(IntentOf(basis: [0])), Ordered);
+        _backup[DecisionRecord.KeyOf(Decision.Record)] = Ordered.WithIntent(record.Encode());
+
+        var copy = new SettledCopy(key => _backup[key], BucketCatalog.Empty) { IsInstant = false };
+
+        Encoding.ASCII.GetString(copy.ObjectOf(Ordinary).Plain[0].Content.Payload.Span).ShouldBe(expected);
+    }
+
     [Fact]
     public void The_intent_of_a_newer_release_is_refused()
     {
