@@ -9,6 +9,9 @@ internal static class UploadErrors
     public static KvError Unknown() =>
         new(KvErrorCode.UpdateFailed, $"{Lost} An owner may have restarted. Write the value again.", Retryable: true);
 
+    public static KvError Ended() => new(
+        KvErrorCode.UpdateFailed, "The earlier pieces of the value have expired, or another restore writes the key. Write it again.");
+
     public static bool IsUnknown(KvError error) => error.Detail.Contains(Lost, StringComparison.Ordinal);
 
     public static KvError TooManySiblings(int max, long bytesMax) => new(

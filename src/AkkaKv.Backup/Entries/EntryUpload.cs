@@ -6,7 +6,7 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Backup.Entries;
 
-/// <summary>One upload, which replaces all values of an ordinary key at once or not at all. See ADR 106.</summary>
+/// <summary>One upload, which replaces all values of a key at once or not at all. See ADR 106.</summary>
 internal sealed class EntryUpload(IKeyValueStore store, OwnerReads reads, ProgressLine progress, KeyValues entry)
 {
     private const int AttemptsMax = 3;
@@ -19,7 +19,7 @@ internal sealed class EntryUpload(IKeyValueStore store, OwnerReads reads, Progre
     private readonly ulong _id = (ulong)Random.Shared.NextInt64();
     private int _steps;
 
-    /// <returns><see cref="KvErrorCode.InvalidUpdate"/> when the key's owner runs an older release, or is at format level 1.</returns>
+    /// <returns><see cref="KvErrorCode.InvalidUpdate"/> when the key's owner has an older release or a lower format level.</returns>
     public async Task<KvError?> BeginAsync(CancellationToken cancellation) =>
         (await SendAsync(new UploadStep(UploadVerb.Begin, _id, 0), cancellation)).Error;
 
@@ -36,7 +36,7 @@ internal sealed class EntryUpload(IKeyValueStore store, OwnerReads reads, Progre
             progress.Update($"{entry.Key}: sent {Shown.Count(_steps)} pieces");
         }
 
-        return await SendAsync(new UploadStep(UploadVerb.Commit, _id, ++_steps), cancellation);
+        return await SendAsync(new UploadStep(UploadVerb.Commit, _id, ++_steps) { FencingToken = entry.FencingToken }, cancellation);
     }
 
     // A later time of writing counts as now.
@@ -52,7 +52,8 @@ internal sealed class EntryUpload(IKeyValueStore store, OwnerReads reads, Progre
         for (int attempt = 1; ; attempt++)
         {
             // The read brings the values of the other owners to the one that commits, so that it replaces them too.
-            KvResult<EntrySummary> present = commits ? await reads.HeadAsync(entry.Key, cancellation) : default;
+            bool readsFirst = commits && !StrongNames.IsStrong(entry.Key.Bucket);
+            KvResult<EntrySummary> present = readsFirst ? await reads.HeadAsync(entry.Key, cancellation) : default;
             put = put with { Context = present.ValueOrDefault?.Context };
             KvResult<WriteReceipt> sent = present.Error ?? await store.PutAsync(entry.Key, put, ValuePieces.Patient, cancellation);
             if (sent.Error is not ({ Retryable: true } or { Outcome: KvOutcome.Indeterminate }))

@@ -29,12 +29,13 @@ internal sealed record KeyValues(EntryKey Key, IReadOnlyList<PutRequest> Values)
     {
         // Its pages are in memory or in a backup, so they are read synchronously.
         ReadOnlyMemory<byte> outline = ValuePieces.OutlineAsync(local, CancellationToken.None).AsTask().GetAwaiter().GetResult();
-        return With(outline) with { Pieces = ValuePieces.UpdatesAsync(local, CancellationToken.None), RepeatsPieces = true };
+        return this with
+        {
+            Values = [.. Values.Select(value => ReferenceEquals(value, Structure) ? value with { Value = outline } : value)],
+            Pieces = ValuePieces.UpdatesAsync(local, CancellationToken.None),
+            RepeatsPieces = true,
+        };
     }
-
-    /// <summary>The same entry with other JSON as its structured value.</summary>
-    public KeyValues With(ReadOnlyMemory<byte> json) =>
-        this with { Values = [.. Values.Select(value => ReferenceEquals(value, Structure) ? value with { Value = json } : value)] };
 
     /// <summary>Divides a whole structured value into pieces; null for any other entry, and for a small or invalid value.</summary>
     public KeyValues? InPieces() => Pieces is null && Structure is { } whole && CopiedSets.Parse(whole.Value).ValueOrDefault is { } set

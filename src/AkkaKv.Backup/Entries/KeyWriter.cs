@@ -25,6 +25,7 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
     private KeyValues _entry = entry;
     private bool _isLive;
     private bool _hasReadPieces;
+    private bool _lacksToken;
 
     // Without an upload, the key has had some of its writes.
     private bool _isPartial;
@@ -32,12 +33,8 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
     private EntryKey Key => _entry.Key;
 
     /// <exception cref="AkkaKvException">The cluster stayed unavailable, or denied the access.</exception>
-    public async Task<KeyOutcome> WriteAsync()
-    {
-        // The token is first, because its write has the present time.
-        bool isFenced = _entry.FencingToken == 0 || await TryAsync(FenceAsync);
-        return !await TryAsync(ReplaceAsync) || !isFenced ? KeyOutcome.Failed : _isLive ? KeyOutcome.Written : KeyOutcome.Expired;
-    }
+    public async Task<KeyOutcome> WriteAsync() =>
+        !await TryAsync(ReplaceAsync) || _lacksToken ? KeyOutcome.Failed : _isLive ? KeyOutcome.Written : KeyOutcome.Expired;
 
     /// <returns>Whether the key had a value; null after a refusal.</returns>
     public async Task<bool?> DeleteAsync()
@@ -59,8 +56,8 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
 
     private async Task<KvError?> ReplaceAsync()
     {
-        // One write is atomic by itself.
-        if (_entry is { Values: [_], Pieces: null } || StrongNames.IsStrong(Key.Bucket))
+        // One write is atomic by itself, and a strong key has no siblings.
+        if (_entry is { Values: [_], Pieces: null } || (StrongNames.IsStrong(Key.Bucket) && _entry.Values.Count > 1))
             return await PutAllAsync();
         var upload = new EntryUpload(store, reads, progress, _entry);
         if (await upload.BeginAsync(stop) is { } refusal)
@@ -74,6 +71,9 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
     // The cluster's clock decides what has expired, so a wrong clock here deletes nothing.
     private async Task<KvError?> PutAllAsync()
     {
+        // The token is first, because its write has the present time.
+        if (_entry.FencingToken != 0 && !_lacksToken && await FenceAsync() is { } unfenced)
+            return unfenced;
         if (!(await reads.HeadAsync(Key, stop)).TryGetValue(out EntrySummary? present, out KvError? unread))
             return unread;
         if (Sequences.Has(Key))
@@ -121,7 +121,11 @@ internal sealed class KeyWriter(IAkkaKvClient store, OwnerReads reads, ProgressL
         };
         KvError? error = (await store.ExecuteAsync(new StrongRequest(Key.Bucket, [step]), stop)).Error;
         _isPartial |= error is null && _entry.Pieces is not null;
-        return error is null ? null : error with { Detail = $"Its fencing token was not restored. {error.Detail}" };
+        if (error is null || !IsRefusal(error) || (error.Code == KvErrorCode.ValueTooLarge && _entry.InPieces() is not null))
+            return error;
+        progress.Announce($"akkakv: {Key} is incomplete: Its fencing token was not restored. {error.Detail}");
+        _lacksToken = true;
+        return null;
     }
 
     // Each attempt reads the context again, which then covers what the attempt before has written.

@@ -1,4 +1,3 @@
-using System.Buffers;
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
 using AkkaKv.Api.Structures;
@@ -13,15 +12,12 @@ namespace AkkaKv.Backup.Folders;
 /// <summary>The keys of a backup as entries. Restores, verifications and exports all read them here. For one thread at a time.</summary>
 internal sealed class BackupReader : IDisposable
 {
-    // A strong key has no uploads, so only one write replaces it at once. A write of a copy may have this size with any limits.
-    private const int StrongWholeBytesMax = 3 << 20;
-
     /// <summary>Verifies every checksum of the copies, and indexes them.</summary>
     /// <param name="without">The nodes whose copies are left out.</param>
     /// <exception cref="IOException">A copy is damaged, or one of its keys is missing.</exception>
     public BackupReader(BackupFolder backup, IReadOnlyList<string> without, KeyRing? keys, ProgressLine progress, CancellationToken stop)
     {
-        Copy = new ClusterCopy(keys);
+        Copy = new ClusterCopy(keys) { IsInstant = backup.Instant };
         try
         {
             foreach (CheckpointInfo node in backup.Manifest.Nodes.Where(node => !without.Contains(node.Node)))
@@ -65,27 +61,12 @@ internal sealed class BackupReader : IDisposable
     private static KeyValues EntryOf(EntryKey key, IReadOnlyList<CopiedValue> values)
     {
         var entry = new KeyValues(key, [.. values.Select(PutOf)]) { FencingToken = values is [var only] ? only.Token : 0 };
-        if (values.FirstOrDefault(static one => one.ReadPart is not null) is not { ReadPart: { } read })
-            return entry;
-        var large = ValueSnapshot.Of(read);
-        return StrongNames.IsStrong(key.Bucket) && WholeOf(large) is { IsEmpty: false } json ? entry.With(json) : entry.With(large);
+        return values.FirstOrDefault(static one => one.ReadPart is not null)?.ReadPart is { } read
+            ? entry.With(ValueSnapshot.Of(read))
+            : entry;
     }
 
     private static PutRequest PutOf(CopiedValue one) => new(one.Value, one.ContentType, null, one.ExpiresAt) { WrittenAt = one.WrittenAt };
-
-    /// <returns>Empty when the value is too large.</returns>
-    private static ReadOnlyMemory<byte> WholeOf(ValueSnapshot value)
-    {
-        var json = new ArrayBufferWriter<byte>();
-        foreach (ReadOnlyMemory<byte> piece in value.ReadJsonAsync(CancellationToken.None).ToBlockingEnumerable())
-        {
-            json.Write(piece.Span);
-            if (json.WrittenCount > StrongWholeBytesMax)
-                return default;
-        }
-
-        return json.WrittenMemory;
-    }
 
     /// <returns>Why the node's copy cannot be used; null when it was added.</returns>
     private string? Add(BackupFolder backup, CheckpointInfo node)

@@ -31,6 +31,9 @@ public sealed record UploadStep(UploadVerb Verb, ulong Id, int Number)
     /// <summary>What the step adds.</summary>
     public ValueContent Content { get; init; } = new(default, null, 0);
 
+    /// <summary>After a commit, a strong key refuses writes with a lower token; 0 for none.</summary>
+    public long FencingToken { get; init; }
+
     /// <returns>Null for any other write.</returns>
     public static UploadVerb? VerbOf(string? contentType, ReadOnlyMemory<byte> body) =>
         contentType == ContentTypes.Update && body.Span is [Mark, Format, <= (byte)UploadVerb.Commit and var verb, ..]
@@ -43,7 +46,7 @@ public sealed record UploadStep(UploadVerb Verb, ulong Id, int Number)
         if (VerbOf(write.ContentType, write.Payload) is not { } verb)
             return null;
         var input = new ByteReader(write.Payload[3..]);
-        var step = new UploadStep(verb, input.UInt64(), input.Count(int.MaxValue));
+        var step = new UploadStep(verb, input.UInt64(), input.Count(int.MaxValue)) { FencingToken = (long)input.VarInt() };
         (long writtenAt, long expiresAt) = ((long)input.UInt64(), (long)input.UInt64());
         string type = input.Text(PutRequest.ContentTypeCharsMax);
         var content = new ValueContent(input.Block(int.MaxValue), type.Length == 0 ? null : type, writtenAt, expiresAt);
@@ -58,6 +61,7 @@ public sealed record UploadStep(UploadVerb Verb, ulong Id, int Number)
         output.Bytes([Mark, Format, (byte)Verb]);
         output.UInt64(Id);
         output.VarInt((ulong)Number);
+        output.VarInt((ulong)FencingToken);
         output.UInt64((ulong)Content.WrittenAtMillis);
         output.UInt64((ulong)Content.ExpiresAtMillis);
         output.Text(Content.ContentType ?? "");

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Structures;
@@ -11,6 +12,7 @@ namespace AkkaKv.Core.Registers;
 /// The keys are the children of one container, whose own entry has the <see cref="Totals"/>. A key's slot has its head, its expiry, and the
 /// bytes of a plain value or the slot of a structured one. The root expires with the last key, so expiry and reaping need not know keys.
 /// Every dot is an ordered one with the version of its request, so a merge takes all entries from the later ballot.
+/// A key has a spare slot for a structured value, which an upload fills. Invariant: that slot is empty unless the key has an upload.
 /// </remarks>
 internal sealed class KeyTree(EntryTree entries)
 {
@@ -52,7 +54,8 @@ internal sealed class KeyTree(EntryTree entries)
     /// <summary>In the order of their paths.</summary>
     /// <param name="after">Empty for all.</param>
     public IEnumerable<ReadOnlyMemory<byte>> Names(ReadOnlyMemory<byte> after = default) => IsEmpty ? []
-        : Keys.ChildrenFrom(Keys.IndexOf(EntryPath.Join(Keys.Path.Span, after.Span).Span, orPrefixed: true)).Select(static key => key.Name);
+        : Keys.ChildrenFrom(Keys.IndexOf(EntryPath.Join(Keys.Path.Span, after.Span).Span, orPrefixed: true))
+            .Where(static key => key.View[Part.KeyHead].Count > 0).Select(static key => key.Name);
 
     /// <summary>The keys that have expired, or have a part that has.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> NamesDueAt(long nowMillis) => Keys.ChildrenWith((in all) => all.HasExpiryBy(nowMillis))
@@ -61,22 +64,73 @@ internal sealed class KeyTree(EntryTree entries)
     /// <summary>The slot of a key's structured value.</summary>
     public DotView RootOf(ReadOnlyMemory<byte> name) => RootIn(Keys[name.Span]);
 
+    /// <summary>The slot that an upload fills. No reader sees it.</summary>
+    public DotView SpareOf(ReadOnlyMemory<byte> name) => RootIn(Keys[name.Span], isSpare: true);
+
+    public KeyUpload? UploadOf(ReadOnlyMemory<byte> name) => UploadIn(Keys[name.Span]) is var slot && slot[Part.KeyHead].Own is [var head]
+        ? KeyUpload.Decode(head.Content.Payload, Slots.ExpiryOf(slot))
+        : null;
+
     /// <summary>The first number for the positions of a write, above those of all earlier writes with its dot.</summary>
     public ulong FirstPositionOf(ReadOnlyMemory<byte> name, Dot dot) => WritesOf(Keys[name.Span], dot) * PositionsPerWrite;
 
     /// <param name="key">Null removes the key. A structure must lie in a version of this tree that differs in nothing else.</param>
     public KeyTree With(ReadOnlyMemory<byte> name, KeyEntry? key, Dot dot)
     {
-        var draft = new Draft(new DotView(key?.Structure?.Tree ?? entries), dot, nowMillis: 0, addedBytesMax: long.MaxValue);
-        DotView keys = draft.Root[Part.List], slot = keys[name.Span];
+        Draft draft = DraftOf(key?.Structure?.Tree ?? entries, dot);
+        DotView slot = draft.Root[Part.List][name.Span];
+        long? uploadEnd = EndOf(UploadIn(slot));
+        if (key is not null)
+            Write(draft, slot, key);
+        else if (uploadEnd is not null)
+            Array.ForEach([slot[Part.KeyHead], slot[Part.KeyBytes], slot[Part.Expiry], RootIn(slot)], draft.DropAll);
+        return Finish(draft, slot, key?.Value.ExpiresAtMillis, uploadEnd);
+    }
+
+    /// <param name="upload">Null removes the upload, with all that it has added.</param>
+    public KeyTree WithUpload(ReadOnlyMemory<byte> name, KeyUpload? upload, Dot dot)
+    {
+        Draft draft = DraftOf(entries, dot);
+        DotView slot = draft.Root[Part.List][name.Span];
+        if (upload is not null)
+        {
+            Replace(draft, UploadIn(slot)[Part.KeyHead], upload.Encode());
+            SetExpiry(draft, UploadIn(slot), upload.EndMillis);
+        }
+        else
+        {
+            draft.DropAll(UploadIn(slot));
+            draft.DropAll(RootIn(slot, isSpare: true));
+        }
+
+        return Finish(draft, slot, EndOf(slot), upload?.EndMillis);
+    }
+
+    /// <summary>Drops the structured value of a key unread, and puts the spare slot in its place.</summary>
+    public KeyTree Swapped(ReadOnlyMemory<byte> name, Dot dot)
+    {
+        Draft draft = DraftOf(entries, dot);
+        DotView slot = draft.Root[Part.List][name.Span], mark = slot[Part.KeySwapped];
+        Invariant.Require(EndOf(UploadIn(slot)) is not null, "only an upload swaps the slots of a key", dot);
+        draft.DropAll(RootIn(slot));
+        if (mark.Count > 0)
+            draft.DropAll(mark);
+        else
+            draft.Add(mark);
+        draft.Commit();
+        return new KeyTree(draft.Root.Tree);
+    }
+
+    // An upload counts as an expiring key, so a register with nothing else is reaped.
+    private static KeyTree Finish(Draft draft, DotView slot, long? keyEnd, long? uploadEnd)
+    {
+        DotView keys = draft.Root[Part.List];
         Totals before = Totals.Of(keys);
-        Totals after = before.With(slot[Part.KeyHead].Count > 0 ? Slots.ExpiryOf(slot) : null, key?.Value.ExpiresAtMillis);
+        Totals after = before.With(EndOf(UploadIn(slot)), null).With(EndOf(slot), keyEnd).With(null, uploadEnd);
         if (after.Lasting + after.Expiring == 0)
             return Empty;
-        if (key is null)
+        if (keyEnd is null && uploadEnd is null)
             draft.DropAll(slot);
-        else
-            Write(draft, slot, key);
         if (after != before)
         {
             Replace(draft, keys, after.Encode());
@@ -103,7 +157,7 @@ internal sealed class KeyTree(EntryTree entries)
             return;
         }
 
-        draft.DropAll(slot[Part.List]);
+        draft.DropAll(RootIn(slot));
         DotView place = slot[Part.KeyBytes];
         if (key.IsChunked)
         {
@@ -158,11 +212,20 @@ internal sealed class KeyTree(EntryTree entries)
     private static ulong WritesOf(DotView slot, Dot dot) =>
         slot[Part.KeyHead].Own is [var head] && head.Dot == dot ? new ByteReader(head.Content.Payload).VarInt() : 0;
 
-    private static DotView RootIn(DotView slot) => slot[Part.List][[]];
+    private static DotView RootIn(DotView slot, bool isSpare = false) =>
+        slot[Part.List][(slot[Part.KeySwapped].Count > 0) == isSpare ? [] : [1]];
+
+    private static DotView UploadIn(DotView slot) => slot[Part.List][[2]];
+
+    /// <summary>The expiry of a key or of an upload: null for an absent one, and 0 for a lasting one.</summary>
+    private static long? EndOf(DotView slot) => slot[Part.KeyHead].Count > 0 ? Slots.ExpiryOf(slot) : null;
+
+    private static Draft DraftOf(EntryTree tree, Dot dot) => new(new DotView(tree), dot, nowMillis: 0, addedBytesMax: long.MaxValue);
 
     /// <param name="Lasting">The keys without an expiry.</param>
     /// <param name="EndMillis">At least the latest expiry of a key.</param>
-    private sealed record Totals(long Lasting, long Expiring, long EndMillis)
+    [StructLayout(LayoutKind.Auto)]
+    private readonly record struct Totals(long Lasting, long Expiring, long EndMillis)
     {
         public static Totals Of(DotView keys)
         {

@@ -22,7 +22,7 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
     private static readonly Dot Scratch = new(1, 1);
     private static readonly VersionVector ScratchSeen = VersionVector.Of(Scratch);
 
-    private Dot Dot => new(OrderBallot.Writer, (ulong)Math.Max(1, call.TransactionBallot ?? version));
+    public Dot Dot => new(OrderBallot.Writer, (ulong)Math.Max(1, call.TransactionBallot ?? version));
 
     private long TrustedMillis => call.IsClockAhead ? 0 : call.NowMillis;
 
@@ -38,7 +38,8 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
         if (content.Tree.EndMillis is > 0 and var end && end <= TrustedMillis)
             return content with { Tree = KeyTree.Empty };
         IEnumerable<ReadOnlyMemory<byte>> used = call.Request.Steps.Select(static step => step.Key);
-        return Expire(content, used.Concat(content.Tree.NamesDueAt(TrustedMillis).Take(ExpiredKeysMax)));
+        ReadOnlyMemory<byte>[] due = [.. content.Tree.NamesDueAt(TrustedMillis).Take(ExpiredKeysMax)];
+        return Expire(due.Aggregate(content, ExpireUpload), used.Concat(due));
     }
 
     public RegisterContent Expire(RegisterContent content, IEnumerable<ReadOnlyMemory<byte>> names) =>
@@ -92,6 +93,22 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
         return effect;
     }
 
+    /// <summary>Adds a piece of a copied value to a slot. It runs at the time of the original write, so nothing expires.</summary>
+    public WriteEffect Copy(RegisterContent content, DotView root, ValueContent piece, long writtenAtMillis)
+    {
+        StructuredWrite write = WriteOf(content, root, piece) with
+        {
+            NowMillis = writtenAtMillis, IsClockAhead = false, KeepsRedisTypes = false, DefaultExpiryMillis = 0,
+        };
+        return write.ApplyTo(new SiblingSet(ScratchSeen, [], root.Tree));
+    }
+
+    /// <summary>Writes the parts of a structured value that have not expired. Without any, it deletes the key.</summary>
+    public RegisterContent StoreVisible(RegisterContent content, StrongStep step, DotView root, long writtenAtMillis) =>
+        StructuredValue.VisibleOf(root, TrustedMillis) is { Exists: true } rest
+            ? Store(content, step, rest, writtenAtMillis)
+            : Store(content, step, value: null);
+
     /// <summary>The entries of a structured value; none for other values.</summary>
     public DotView StructureOf(RegisterContent content, KeyEntry? key) => key?.Structure
         ?? new DotView(key?.Value.ContentType == ContentTypes.Structured ? Parse(content, key).Set.Entries : EntryTree.Empty)
@@ -110,6 +127,11 @@ internal sealed class KeyWrites(RegisterRequest call, long version, int valueByt
         ? old.IsChunked
         : payload.Length > 2 * KeyTree.ChunkBytes && call is { AllowsLongNames: true, Operation: not null }
             && PayloadEdit.Between(old.Value.Payload.Span, payload.Span, int.MaxValue) is not null;
+
+    private RegisterContent ExpireUpload(RegisterContent content, ReadOnlyMemory<byte> name) =>
+        content.Tree.UploadOf(name)?.EndMillis <= TrustedMillis
+            ? content with { Tree = content.Tree.WithUpload(name, null, Dot) }
+            : content;
 
     private RegisterContent Expire(RegisterContent content, KeyEntry key)
     {

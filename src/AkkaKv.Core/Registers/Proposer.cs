@@ -102,7 +102,9 @@ internal sealed class Proposer(int requestsMax, Func<FormatLevel, int> valueByte
         if (Ring?.Buckets.DefaultExpiryOf(call.Key, call.NowMillis) is > 0 and long end)
             call = call with { DefaultExpiryMillis = end };
         FormatLevel formats = Ring?.Formats ?? default;
-        call = formats < FormatLevel.ParallelCommits ? call with { AllowsLongNames = false } : call with { Work = Work };
+        call = formats < FormatLevel.ParallelCommits
+            ? call with { AllowsLongNames = false, AllowsUploads = false }
+            : call with { Work = Work };
         if (!_proposals.TryGetValue(call.Key, out Proposal? proposal))
             _proposals.Add(call.Key, proposal = new Proposal(this, call.Key, new RequestBatch(this, Bound, valueBytesMaxAt(formats))));
         proposal.Add(context, call);

@@ -6,6 +6,7 @@ using AkkaKv.Api.Structures;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Pages;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Versions;
 
@@ -46,7 +47,22 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
             return RunOnce(id, Steps.Aggregate(0UL, static (seed, step) => HashOf(step, seed)));
         if (!call.Request.IsRead && call.TransactionBallot is null)
             Content = RecordedIds.WithoutOld(Content, call, Recent);
-        return RunWithinLimits();
+        return UploadStepOf(call) is { } step && Content.AllowsTree ? Upload(step) : RunWithinLimits();
+    }
+
+    // In any other request its bytes are an invalid update.
+    private static UploadStep? UploadStepOf(RegisterRequest call) =>
+        call is { AllowsUploads: true, TransactionBallot: null, Request.Steps: [{ IfVersion: null, FencingToken: null } only] }
+        && UploadStep.VerbOf(only.ContentType, only.Value) is not null
+            ? UploadStep.Decode(new ValueContent(only.Value, only.ContentType, 0))
+            : null;
+
+    private KvResult<StrongResult> Upload(UploadStep step)
+    {
+        if (!new RegisterUpload(Content, _keys, Steps[0].Key, call.NowMillis).Run(step).TryGetValue(out var after, out KvError? error))
+            return error;
+        Content = after;
+        return new StrongResult(Succeeded: true, [new StepResult(after.KeyOf(Steps[0].Key)?.Version ?? 0)]);
     }
 
     // A failure is recorded too. Otherwise a delayed copy of the request could succeed after its client has seen it fail.

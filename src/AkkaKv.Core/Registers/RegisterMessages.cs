@@ -23,6 +23,9 @@ public sealed record RegisterRequest(StoreKey Key, StrongRequest Request, long N
     /// <summary>Set by the proposer.</summary>
     internal WorkLimits Work { get; init; } = WorkLimits.OfValues;
 
+    /// <inheritdoc cref="AllowsLongNames"/>
+    internal bool AllowsUploads { get; init; } = true;
+
     /// <summary>Null for a plain request. For a transaction, the only step names the register.</summary>
     /// <remarks>
     /// A command replaces the only step, which names its key. Its result succeeds if it has written. The result's value is the reply, and

@@ -83,11 +83,24 @@ public static class IndexStates
     private static IndexState OfRegister(StoreKey key, SiblingSet set) => RegisterCodec.Decode(RegisterState.Of(set).Value) switch
     {
         { Keys: [] } when !set.HasPaths => With(Presence.Deleted),
-        { Keys: [], Locks: [] } when StrongNames.TagOf(key.Name.Span).IsEmpty =>
+        { Keys: [], Locks: [] } when StrongNames.TagOf(key.Name.Span).IsEmpty && !MayHaveUpload(key, set) =>
             With(Presence.Plain, set.Plain[0].Content.ExpiresAtMillis),
         { Keys: [var only] } when StrongNames.TagOf(key.Name.Span).IsEmpty => With(Presence.Plain, only.Value.ExpiresAtMillis),
         _ => With(Presence.Unsure),
     };
+
+    // An upload keeps a register in existence without a key.
+    private static bool MayHaveUpload(StoreKey key, SiblingSet set)
+    {
+        try
+        {
+            return set.Entries.Summary.FirstExpiryMillis != 0 && new KeyTree(set.Entries).UploadOf(key.Name) is not null;
+        }
+        catch (PageUnavailableException)
+        {
+            return true;
+        }
+    }
 
     private static IndexState With(Presence presence, long expiresAtMillis = 0) => new(presence, Version: 0, expiresAtMillis);
 }

@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Api.Security;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Pages;
 using AkkaKv.Node.Callers;
 using AkkaKv.Node.Listings;
 using AkkaKv.Node.Tracing;
@@ -134,9 +135,12 @@ internal sealed class StrongService(INodeRuntime runtime, GatewayCalls gateways,
     {
         foreach (var (index, step) in request.Steps.Index().Where(static one => one.Item.Kind is StepKind.Put or StepKind.Delete))
         {
+            UploadVerb? upload = UploadStep.VerbOf(step.ContentType, step.Value);
+            if (upload is not (null or UploadVerb.Commit))
+                continue;
             var key = new EntryKey(request.Bucket, step.Key);
             KeyEventKind kind = step.Kind == StepKind.Delete ? KeyEventKind.Delete
-                : step.ContentType == ContentTypes.Update ? KeyEventKind.Update : KeyEventKind.Put;
+                : step.ContentType == ContentTypes.Update && upload is null ? KeyEventKind.Update : KeyEventKind.Put;
             events.Record(kind, key, result.Error is { } error ? error : StrongKeys.ReceiptOf(key, result.Value.Steps[index]));
         }
     }

@@ -41,7 +41,7 @@ internal sealed class InstantChecker(SimWorld world, SettledCopy backup, long be
         }
 
         // Two owners may have committed uploads concurrently. The list then has both.
-        foreach ((int upload, int elements) in StatementOf(UploadSession.Stored).CountBy(static number => number))
+        foreach ((int upload, int elements) in UploadSession.Keys.SelectMany(key => StatementOf(key).CountBy(static number => number)))
         {
             if (elements != UploadSession.Elements)
                 world.Fail(Uploaded, $"{backupAt} has {elements} elements of upload {upload}");

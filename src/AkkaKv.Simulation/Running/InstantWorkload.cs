@@ -47,9 +47,10 @@ internal sealed class InstantWorkload(SimWorld world, Bank? bank, long durationT
     {
         if (number <= _begun)
             return;
-        (_begun, _running) = (number, _running + 2);
+        (_begun, _running) = (number, _running + 1 + UploadSession.Keys.Length);
         _chain.Write(LinksOfBackup, () => _running--);
-        new UploadSession(_chain).Upload(number, () => _running--);
+        foreach (StoreKey key in UploadSession.Keys)
+            new UploadSession(_chain, new EntryKey(key.Bucket, key.Name)).Upload(number, () => _running--);
 
         // An operator may also leave out a member that still runs.
         NodeLifecycle[] nodes =

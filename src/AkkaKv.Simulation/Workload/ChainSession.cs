@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Registers;
 using AkkaKv.Simulation.Seeds;
 using AkkaKv.Simulation.World;
 
@@ -39,16 +40,19 @@ internal sealed class ChainSession(SimWorld world)
         });
     }
 
-    /// <summary>A write by a sloppy majority.</summary>
+    /// <summary>A write by a sloppy majority, or to a strong key.</summary>
     public void Put(EntryKey key, PutRequest put, Action<bool> done)
     {
         SimNode node = _random.Of<SimNode>([.. world.Members.Where(static one => one.IsUp).DefaultIfEmpty(world.Nodes[0])]);
         var options = new RequestOptions(W: world.Shape.Resizes ? null : (world.Shape.Replicas / 2) + 1, Timeout: new(PatienceTicks));
+        var step = new StrongStep(StepKind.Put, key.Name) { Value = put.Value, ContentType = put.ContentType };
         world.Calls.Ask(
             node,
             node.Life?.GatewayOf(StoreKey.Of(key.Bucket, key.Name.Span)) ?? default,
-            to => new GatewayPutRequest(key, put, options, to),
+            to => StrongNames.IsStrong(key.Bucket)
+                ? new GatewayStrongRequest(new StrongRequest(key.Bucket, [step]) { Timeout = options.Timeout }, to)
+                : new GatewayPutRequest(key, put, options, to),
             2 * PatienceTicks,
-            reply => done(reply is PutResponse { Result.IsSuccess: true }));
+            reply => done(reply is PutResponse { Result.IsSuccess: true } or RegisterResponse { Result.IsSuccess: true }));
     }
 }

@@ -7,16 +7,15 @@ using AkkaKv.Core.Versions;
 namespace AkkaKv.Simulation.Workload;
 
 /// <summary>A restore that replaces one list by uploads. Each element has the number of its upload.</summary>
-internal sealed class UploadSession(ChainSession client)
+internal sealed class UploadSession(ChainSession client, EntryKey key)
 {
     public const int Elements = Pieces * PieceElements;
 
     private const int Pieces = 3;
     private const int PieceElements = 4;
 
-    private static readonly EntryKey Key = EntryKey.FromText(ChainSession.Bucket, "uploaded");
-
-    public static StoreKey Stored { get; } = StoreKey.Of(Key.Bucket, Key.Name.Span);
+    public static StoreKey[] Keys { get; } =
+        [StoreKey.Of(ChainSession.Bucket, "uploaded"u8), StoreKey.Of(StrongNames.Prefix + ChainSession.Bucket, "uploaded"u8)];
 
     /// <param name="number">From 1.</param>
     public void Upload(int number, Action done) => Send(number, step: 0, repetitions: 2, done);
@@ -31,7 +30,7 @@ internal sealed class UploadSession(ChainSession client)
         };
     }
 
-    private void Send(int number, int step, int repetitions, Action done) => client.Put(Key, StepOf(number, step).ToPut(), isDone =>
+    private void Send(int number, int step, int repetitions, Action done) => client.Put(key, StepOf(number, step).ToPut(), isDone =>
     {
         if (isDone && StepOf(number, step).Verb != UploadVerb.Commit)
             Send(number, step + 1, repetitions, done);

@@ -9,7 +9,7 @@ using static AkkaKv.Core.Tests.Registers.RegisterWorld;
 namespace AkkaKv.Core.Tests.Registers;
 
 /// <summary>The twin of a register with a tree lists all its keys, as earlier releases do.</summary>
-public sealed class KeyTreeTests
+public sealed partial class KeyTreeTests
 {
     private static readonly string[] Commands =
         ("rpush k a b;lpush k c;lpop k;lrange k 0 -1;hset k a 1;hincrby k n 2;hpexpire k 25 fields 1 a;hgetall k;incr k;get k;zadd k 2 a 1 b;"

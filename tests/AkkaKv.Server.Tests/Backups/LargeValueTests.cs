@@ -63,6 +63,7 @@ public sealed class LargeValueTests(ITestOutputHelper output) : IDisposable
     [InlineData(0, false)]
     [InlineData(0, true)]
     [InlineData(16, false)]
+    [InlineData(16, true)]
     public async Task A_truncated_export_leaves_its_last_key_as_it_was(int database, bool isPiped)
     {
         await using LocalCluster cluster = await StartAsync();
@@ -75,6 +76,45 @@ public sealed class LargeValueTests(ITestOutputHelper output) : IDisposable
 
         run.Error.ShouldContain("piece 3 of");
         (run.Code, await cluster.RedisAsync($"SELECT {database}", "HLEN k")).ShouldBe((2, "+OK :5000 +OK "));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public async Task Readers_of_a_large_strong_value_see_the_old_one_or_the_restored_one()
+    {
+        await using LocalCluster cluster = await StartAsync(nodes: 3);
+        var fenced = new StrongStep(StepKind.Put, "k"u8.ToArray()) { Value = "[0]"u8.ToArray(), ContentType = ContentTypes.Structured };
+        await cluster.Node.ExecuteAsync(new StrongRequest(Buckets[1], [fenced with { FencingToken = 5 }]));
+        string push = CommandOf(["RPUSH", "k", .. Enumerable.Repeat(new string('v', 500), 1000)]);
+        await cluster.RedisAsync(["SELECT 16", .. Enumerable.Repeat(push, 12)]);
+        await cluster.RunAsync("backup", "create", "--to", Backups);
+        await cluster.RedisAsync(["SELECT 16", "DEL k", .. Enumerable.Repeat(push, 8)]);
+
+        (Task restore, HashSet<string> lengths) = (cluster.RunAsync("restore", Backups), []);
+        for (bool isOver = false; !isOver;)
+        {
+            isOver = restore.IsCompleted;
+            lengths.Add(await cluster.RedisAsync("SELECT 16", "LLEN k"));
+        }
+
+        await restore;
+        lengths.ShouldBe(["+OK :8000 +OK ", "+OK :12001 +OK "], ignoreOrder: true);
+        (await cluster.Node.ExecuteAsync(new StrongRequest(Buckets[1], [fenced with { FencingToken = 4 }]))).Value.Succeeded.ShouldBeFalse();
+        await cluster.RestartAsync();
+        (await cluster.RedisAsync("SELECT 16", "RPUSH k last", "DBSIZE")).ShouldBe("+OK :12002 :1 +OK ");
+    }
+
+    [Fact]
+    public async Task A_strong_value_is_filled_in_place_with_a_warning_until_all_members_know_uploads()
+    {
+        await using LocalCluster cluster = await StartAsync(formats: FormatLevel.OrderedWrites);
+        await cluster.RedisAsync("SELECT 16", FieldsOf("k", 5000));
+        await cluster.RunAsync("backup", "create", "--to", Backups);
+        await cluster.RedisAsync("SELECT 16", "HDEL k f1");
+
+        (await cluster.RunAsync("restore", Backups)).ShouldContain("readers see it grow");
+
+        (await cluster.RedisAsync("SELECT 16", "HLEN k")).ShouldBe("+OK :5000 +OK ");
     }
 
     [Fact]
@@ -98,7 +138,7 @@ public sealed class LargeValueTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Ci)]
+    [Trait(Tier.Name, Tier.Full)]
     public async Task Values_of_all_sizes_up_to_their_limits_are_copied_under_any_settings_of_their_buckets()
     {
         int seed = Random.Shared.Next();
