@@ -2,7 +2,7 @@
 export WINEPREFIX=${root:?}/artifacts/wine/prefix WINEDEBUG=-all LC_ALL=C.UTF-8 DOTNET_EnableWriteXorExecute=0
 export WINEDLLOVERRIDES=winedbg.exe=
 
-# With several cores and AVX-512, .NET crashes under Wine 8 when it suspends its threads for a collection.
+# The garbage collector stops threads by calls that Wine 8 has only in part. One core and the older registers avoid depending on the rest.
 # shellcheck disable=SC2034 # The scripts that source this file use it.
 under_wine=(env DOTNET_EnableAVX512=0 DOTNET_PROCESSOR_COUNT=2 taskset -c "$(taskset -cp $$ | grep -o '[0-9]*$')" wine)
 
