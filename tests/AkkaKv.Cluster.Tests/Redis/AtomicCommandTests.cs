@@ -32,7 +32,7 @@ public sealed class AtomicCommandTests(ITestOutputHelper output, SharedCluster s
     });
 
     [Theory, MemberData(nameof(Databases))]
-    public Task A_set_that_is_too_large_to_copy_is_intersected_subtracted_and_stored_in_part(int database) => RunAsync(database, (a, _, _) =>
+    public Task A_large_set_is_intersected_subtracted_and_stored_in_part(int database) => RunAsync(database, (a, _, _) =>
     {
         string pad = new('x', 1000);
         foreach (int[] some in Enumerable.Range(0, 9000).Chunk(50))
@@ -46,7 +46,7 @@ public sealed class AtomicCommandTests(ITestOutputHelper output, SharedCluster s
         a.Ask("sinter few huge").ShouldStartWith("-WRONGTYPE");
         a.Ask("zrangestore part huge +inf 8990 byscore rev limit 1 3").ShouldBe(":3");
         a.Ask($"zrank part 8998{pad}").ShouldBe(":2");
-        a.Ask("zrangestore part huge 0 -1").ShouldContain("shorter range");
+        a.Ask("zrangestore part huge 0 -1").ShouldBe(":9000");
         a.Ask("del huge few part").ShouldBe(":3");
     });
 
