@@ -20,7 +20,7 @@ import listings
 import servers
 
 NODES = 3
-ROUNDS = 5
+ROUNDS = 3
 ROUND_TRIP_SECONDS = 0.1
 
 
