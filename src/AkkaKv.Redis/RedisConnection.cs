@@ -116,7 +116,7 @@ internal sealed class RedisConnection(RedisClient client, ClientProtocol protoco
     {
         _batch.Clear();
         // A subscriber is silent but in use, so it must not be closed for a new connection.
-        if (client.Channels.Count == 0)
+        if (!client.IsListening)
             place.End();
     }
 }

@@ -24,6 +24,9 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
     /// <summary>The longest run of a script.</summary>
     public TimeSpan ScriptTimeout { get; init; } = new ScriptOptions().Timeout;
 
+    /// <summary>Null for a node that Sentinels must not name.</summary>
+    public SentinelOptions? Sentinel { get; init; }
+
     /// <summary>Begins to serve clients, and the calls of other nodes.</summary>
     /// <param name="services">The services of the application that <c>HttpFacade.Build</c> made.</param>
     public void Open(IAkkaKvNode node, INodePeers peers, IServiceProvider services, TimeProvider clock)
@@ -32,6 +35,7 @@ public sealed class RedisFacade(DnsEndPoint? clusterEndpoint = null)
         _node = new RedisNode(node, peers, services.GetRequiredService<RequestGate>(), clock, clusterEndpoint, scripts)
         {
             Stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping,
+            Sentinel = Sentinel,
         };
         _node.StartReviewingLogins();
         _node.Commands?.Serve(new ForwardedPrograms(_node).RunAsync);

@@ -43,7 +43,13 @@ internal interface IFacadeHost : IFacadeCalls
     /// <summary>It is not upgraded, and knows no member that prevents that.</summary>
     bool MayUpgradeSoon { get; }
 
+    /// <summary>The cluster has reached format level 3.</summary>
+    bool HasLevel3 { get; }
+
     IFacadeHandler? Facade { get; set; }
+
+    /// <summary>For each partition that one of these nodes owns: the first of them that would try to be its primary.</summary>
+    IEnumerable<string> PreferredPrimariesAmong(IReadOnlyCollection<string> nodes);
 
     /// <summary>Requests <see cref="IFacadeHandler.NoteExpiry"/> for the next five seconds.</summary>
     void WantExpiries();

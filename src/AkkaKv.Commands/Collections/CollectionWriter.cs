@@ -7,21 +7,23 @@ namespace AkkaKv.Commands.Collections;
 /// <summary>The inverse of <see cref="CollectionReader"/>.</summary>
 internal static class CollectionWriter
 {
-    public static void Write(Utf8JsonWriter json, Collection collection)
+    public static void Write(Utf8JsonWriter json, Collection collection) => Write(json, collection.Type, collection.All);
+
+    public static void Write(Utf8JsonWriter json, CollectionType type, IEnumerable<Member> members)
     {
-        switch (collection.Type)
+        switch (type)
         {
             case CollectionType.List:
-                WriteElements(json, collection.All.Select(static element => element.Item));
+                WriteElements(json, members.Select(static element => element.Item));
                 break;
             case CollectionType.Set:
                 json.WriteStartObject();
                 json.WritePropertyName(Notation.Set);
-                WriteNames(json, collection.Names);
+                WriteNames(json, members.Select(static member => member.Name));
                 json.WriteEndObject();
                 break;
             default:
-                WriteMap(json, collection.Type, collection.All.Select(static member => (member.Name, (Item?)member.Item)));
+                WriteMap(json, type, members.Select(static member => (member.Name, (Item?)member.Item)));
                 break;
         }
     }

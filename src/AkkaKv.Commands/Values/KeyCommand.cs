@@ -25,7 +25,7 @@ internal sealed record KeyCommand(string Name, int Arity, Func<KeyState, Request
         StringCommands.All, NumberCommands.All, BitCommands.All, GenericCommands.All, ExpiryCommands.All, HashCommands.All,
         FieldExpiryCommands.All, ListCommands.All, PopCommands.All, SetCommands.All, SortedSetCommands.All, SamplingCommands.All,
         CombiningCommands.All, HyperLogLogCommands.All, ItemCommands.All, TransactionSteps.All, LockCommands.All,
-        StreamCommands.All, BitFieldCommands.All, BitOperationCommands.All, PieceSteps.All,
+        StreamCommands.All, BitFieldCommands.All, BitOperationCommands.All, PieceSteps.All, DumpCommands.All, GeoCommands.All,
     }.SelectMany(static group => group).ToFrozenDictionary(static command => command.Name, StringComparer.Ordinal);
 
     /// <summary>Takes the place of <see cref="Run"/>. It runs on the primary of its first key.</summary>

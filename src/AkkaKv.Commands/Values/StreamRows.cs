@@ -37,8 +37,10 @@ internal sealed class StreamRows(KeyState key)
     public static T NumberOf<T>(string word)
         where T : struct, INumber<T> => T.TryParse(word, CultureInfo.InvariantCulture, out T number) ? number : throw Malformed;
 
-    public static Reply TextOf(string hex) =>
-        hex.Length % 2 == 0 && hex.All(char.IsAsciiHexDigit) ? Reply.Bulk(Convert.FromHexString(hex)) : throw Malformed;
+    public static Reply TextOf(string hex) => Reply.Bulk(BytesOfHex(hex));
+
+    public static byte[] BytesOfHex(string hex) =>
+        hex.Length % 2 == 0 && hex.All(char.IsAsciiHexDigit) ? Convert.FromHexString(hex) : throw Malformed;
 
     public byte[]? Find(string name) => _members[BytesOf(name)]?.Value;
 
@@ -108,7 +110,7 @@ internal sealed class StreamRows(KeyState key)
 
     private static byte[] BytesOf(string text) => Encoding.Latin1.GetBytes(text);
 
-    private static UInt128 IdOf(ReadOnlySpan<byte> digits) =>
+    public static UInt128 IdOf(ReadOnlySpan<byte> digits) =>
         digits.Length == IdDigits && UInt128.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out UInt128 id)
             ? id
             : throw Malformed;

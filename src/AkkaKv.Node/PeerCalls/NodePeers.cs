@@ -31,6 +31,8 @@ internal sealed class NodePeers(
 
     public bool IsUpgraded => newestRing()?.Formats >= FormatLevel.OrderedWrites;
 
+    public bool HasLevel3 => newestRing()?.Formats >= FormatLevel.ParallelCommits;
+
     public bool MayUpgradeSoon => !IsUpgraded && options.TopologyOptions.FormatsMax >= FormatLevel.OrderedWrites && !HasOlderPeer();
 
     public Func<bool> HasOlderPeer { get; init; } = static () => false;
@@ -64,6 +66,11 @@ internal sealed class NodePeers(
                 yield return member.Name;
         }
     }
+
+    public IEnumerable<string> PreferredPrimariesAmong(IReadOnlyCollection<string> nodes) => newestRing() is not { } ring
+        ? []
+        : Enumerable.Range(0, ring.Partitions).SelectMany(partition =>
+            PrimaryOrder.Of(ring.OwnersOf(partition)).Select(static owner => owner.Name).Where(nodes.Contains).Take(1));
 
     public void Avoid(string node) => _avoided = [.. _avoided.Union([new NodeId(node)]).Where(Reaches)];
 

@@ -9,6 +9,10 @@ internal static class ClientPortSettings
             "Where a server listens for Redis clients; by default it does not. Set it on all nodes or on none."),
         new("Node:RedisCluster", "false", SettingRule.OneOf("true", "false"),
             "The nodes appear as a Redis Cluster, so that its clients find all of them. Set it on all nodes or on none."),
+        new("Node:SentinelListen", null, SettingRule.AddressPort,
+            "Where a server calls itself a Redis Sentinel, for clients that refuse one on a Redis port. Set it on all nodes or on none."),
+        new("Node:SentinelNames", "mymaster", SettingRule.Text,
+            "The master names that a node lists as a Sentinel, separated by commas. Clients that ask for one name may use any."),
         new("Node:CommandsNeedMajority", "true", SettingRule.OneOf("true", "false"),
             "With false, all commands run without a majority of a key's owners, unless its bucket refuses them. They may be lost, and "
                 + "transactions half done."),

@@ -136,6 +136,15 @@ public sealed record LocalNodeOptions
 
     /// <summary>The address for memcached clients; null for none.</summary>
     public IPEndPoint? MemcachedListen { get; init; }
+
+    /// <summary>The address of <see cref="RedisListen"/> for other machines; null for none.</summary>
+    internal DnsEndPoint? RedisEndpoint { get; init; }
+
+    /// <summary>The address at which the node calls itself a Sentinel; null for none.</summary>
+    internal IPEndPoint? SentinelListen { get; init; }
+
+    /// <summary>The masters that it lists as a Sentinel, separated by commas.</summary>
+    internal string SentinelNames { get; init; } = "";
 }
 
 /// <summary>The kinds of stores.</summary>

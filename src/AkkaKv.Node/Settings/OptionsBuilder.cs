@@ -107,12 +107,13 @@ internal sealed class OptionsBuilder
         return IPEndPoint.Parse(address);
     }
 
-    private DnsEndPoint? Announced(IPEndPoint? listen, MemberOptions self)
+    private DnsEndPoint? Announced(IPEndPoint? listen, MemberOptions self, string? neededBy)
     {
         bool isWildcard = IPAddress.Any.Equals(listen?.Address) || IPAddress.IPv6Any.Equals(listen?.Address);
         if (listen is not null && (isWildcard ? HostPort(self.Http)?.Host : $"{listen.Address}") is { } host)
             return new DnsEndPoint(host, listen.Port);
-        errors.Add("Node:RedisCluster needs an address that clients can reach. Set Node:RedisListen; a local cluster has --redis-port.");
+        if (neededBy is not null)
+            errors.Add($"{neededBy} needs an address that clients can reach. Set Node:RedisListen; a local cluster has --redis-port.");
         return null;
     }
 
@@ -121,6 +122,10 @@ internal sealed class OptionsBuilder
         var name = Optional("Node:Name");
         var self = members.FirstOrDefault(member => member.Name == name);
         var redis = ClientListen("Node:RedisListen", "--redis-port");
+        var sentinel = ClientListen("Node:SentinelListen", "--sentinel-port");
+        bool isCluster = bool.Parse(values["Node:RedisCluster"].Text);
+        string? neededBy = isCluster ? "Node:RedisCluster" : sentinel is null ? null : "Node:SentinelListen";
+        DnsEndPoint? announced = self is null ? null : Announced(redis, self, neededBy);
         IReadOnlyList<Uri> founders = pattern?.FounderUrlsExcept(name) ?? [];
         return new LocalNodeOptions
         {
@@ -136,7 +141,10 @@ internal sealed class OptionsBuilder
                 : Listen("Node:HttpListen", HostPort(self.Http), self.Http, $"the Http of member {name}"),
             RedisListen = redis,
             CommandsNeedMajority = bool.Parse(values["Node:CommandsNeedMajority"].Text),
-            RedisClusterEndpoint = self is not null && bool.Parse(values["Node:RedisCluster"].Text) ? Announced(redis, self) : null,
+            RedisClusterEndpoint = isCluster ? announced : null,
+            RedisEndpoint = announced,
+            SentinelListen = sentinel,
+            SentinelNames = values["Node:SentinelNames"].Text,
             MemcachedListen = ClientListen("Node:MemcachedListen", "--memcached-port"),
             PeerListen = self is null
                 ? null

@@ -70,7 +70,7 @@ internal static class SecuritySettings
     private static string? ExposureOf(NodeSettings settings)
     {
         LocalNodeOptions node = settings.Node;
-        IPEndPoint?[] clients = [node.HttpListen, node.RedisListen, node.MemcachedListen];
+        IPEndPoint?[] clients = [node.HttpListen, node.RedisListen, node.SentinelListen, node.MemcachedListen];
         IPEndPoint?[] unprotected = settings.Tls is null ? [.. clients, node.PeerListen] : settings.Security.Authentication ? [] : clients;
         string open = string.Join(", ", unprotected.Where(static port => port is not null && !IPAddress.IsLoopback(port.Address)));
         return open.Length == 0

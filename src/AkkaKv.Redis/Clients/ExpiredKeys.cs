@@ -35,7 +35,7 @@ internal sealed class ExpiredKeys(IFacadeHost? host, TimeProvider clock)
         }
     }
 
-    /// <returns>The database, the name and the time of each key.</returns>
+    /// <returns>The database, the name and the time of each key. One more part says that some may have been dropped.</returns>
     public List<byte[]> TakeFor(string node)
     {
         if (clock.GetElapsedTime(Volatile.Read(ref _wantedAt)) > RenewalPeriod)
@@ -48,9 +48,10 @@ internal sealed class ExpiredKeys(IFacadeHost? host, TimeProvider clock)
         {
             (Queue<Request> waiting, List<byte[]> parts) = (_byNode.GetValueOrDefault(node).Waiting ?? [], []);
             _byNode[node] = (clock.GetTimestamp(), waiting);
+            bool wasFull = waiting.Count == WaitingMax;
             for (long bytes = 0; bytes < ReplyBytesMax && waiting.TryDequeue(out Request? expiry); bytes += expiry.Bytes)
                 parts.AddRange(expiry.Parts);
-            return parts;
+            return wasFull ? [.. parts, []] : parts;
         }
     }
 }

@@ -5,7 +5,7 @@ using AkkaKv.Redis.Execution;
 
 namespace AkkaKv.Redis.Clients;
 
-/// <summary>Publishes the event "expired" to this node's subscribers of keyspace notifications, while it has some.</summary>
+/// <summary>Publishes the event "expired" to this node's subscribers of keyspace notifications, and to its tracking clients.</summary>
 /// <remarks>
 /// Every owner reports an expiry, so the loss of one loses no event, and repetitions are dropped here. An owner may have missed a
 /// prolongation, so a read confirms that the key is gone. Watches do not carry expiries: many at once would overflow their buffers.
@@ -44,7 +44,7 @@ internal sealed class ExpiryNotifier
     private bool Continues()
     {
         lock (_lock)
-            return _isRunning = _node.Subscriptions.HasKeyspace && !_node.Stopping.IsCancellationRequested;
+            return _isRunning = (_node.Subscriptions.HasKeyspace || _node.Tracker.IsWatching) && !_node.Stopping.IsCancellationRequested;
     }
 
     private async Task PollAsync()
@@ -57,6 +57,8 @@ internal sealed class ExpiryNotifier
                 byte[][][] replies = await _node.Peers.AskAllAsync(Request.Of(PollCall, Encoding.UTF8.GetBytes(_node.Members.Self)));
                 early.AddRange(replies.SelectMany(static parts => parts.Chunk(3)).Where(static row => row.Length == 3)
                     .Select(static row => ExpiryOf(new Request(row))).Where(one => newer.Add(one) && !older.Contains(one)));
+                if (Array.Exists(replies, static parts => parts.Length % 3 > 0))
+                    _node.Tracker.InvalidateAll();
                 early = await PublishAsync(early);
                 if (newer.Count > RememberedMax / 2)
                     (older, newer) = (newer, []);
@@ -67,6 +69,7 @@ internal sealed class ExpiryNotifier
             {
                 // Events may be missing, which a subscriber learns in this way.
                 _node.Subscriptions.DisconnectKeyspace();
+                _node.Tracker.InvalidateAll();
                 early.Clear();
             }
 
@@ -84,7 +87,10 @@ internal sealed class ExpiryNotifier
             long[] ends = await Task.WhenAll(some.Select(one => EndOfAsync(one.Key))).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             early.AddRange(some.Where((one, index) => ends[index] == one.At));
             foreach ((EntryKey key, _) in some.Where((_, index) => ends[index] == Absent))
+            {
                 _node.Notifier.Publish(key, "expired");
+                _node.Tracker.Invalidate(key);
+            }
         }
 
         return early;

@@ -21,6 +21,8 @@ internal sealed class PeerNodes(INodePeers peers, Subscriptions subscriptions, R
 
     public DnsEndPoint? Endpoint => ownEndpoint;
 
+    public bool IsStopping => _isStopping;
+
     public required ExpiredKeys Expired { get; init; }
 
     private IFacadeCalls Calls =>
@@ -41,16 +43,23 @@ internal sealed class PeerNodes(INodePeers peers, Subscriptions subscriptions, R
     });
 
     /// <summary>Runs a call on this node and on all reachable ones.</summary>
+    /// <param name="patience">Ends the wait for other nodes before the timeout of a request.</param>
     /// <returns>The strings of each. A node that is silent or busy, or does not know the call, has none.</returns>
     /// <exception cref="RedisException">A node has refused the call.</exception>
-    public async Task<byte[][][]> AskAllAsync(Request call, bool onlySelf = false)
+    public async Task<byte[][][]> AskAllAsync(Request call, bool onlySelf = false, Task? patience = null)
     {
         ReadOnlyMemory<byte> bytes = Reply.Bulks(call.Parts).Bytes;
-        IEnumerable<Task<ReadOnlyMemory<byte>>> others = onlySelf ? [] : peers.ReachablePeers.Select(peer => Calls.AskAsync(peer, bytes));
+        IEnumerable<Task<ReadOnlyMemory<byte>>> others = onlySelf ? [] : peers.ReachablePeers.Select(AskAsync);
         ReadOnlyMemory<byte>[] replies =
             await Task.WhenAll(others.Append(Task.Run(() => Answer(call).Bytes))).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         return [.. replies.Select(static one => new Reply(one)).Where(static one => !one.IsBusy)
             .SelectMany(static one => RequestParser.ReadAll(one.UnlessError().Bytes)).Select(static one => one.Parts)];
+
+        async Task<ReadOnlyMemory<byte>> AskAsync(string peer)
+        {
+            Task<ReadOnlyMemory<byte>> asking = Calls.AskAsync(peer, bytes);
+            return patience is null || await Task.WhenAny(asking, patience) == asking ? await asking : default;
+        }
     }
 
     public async Task<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> call)

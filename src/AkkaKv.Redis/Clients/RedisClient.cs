@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Immutable;
 using System.Net;
 using AkkaKv.Api;
 using AkkaKv.Api.Security;
@@ -57,6 +58,17 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
     public ArrayBufferWriter<byte>? HeldMessages { get; set; }
 
     public RequestMemory ChannelMemory { get; } = new(node.Gate, node.LastingBytes);
+
+    /// <summary>Null unless it keeps a cache.</summary>
+    public ClientTracking? Tracking { get; set; }
+
+    /// <summary>It has connected to the port on which the node calls itself a Sentinel.</summary>
+    public bool IsSentinel { get; } = connection.LocalEndPoint is IPEndPoint local && local.Port == node.Sentinel?.SentinelPort;
+
+    public string Mode => IsSentinel ? "sentinel" : node.IsCluster ? "cluster" : "standalone";
+
+    /// <summary>It waits for messages, so it is in use even while it is silent.</summary>
+    public bool IsListening => Channels.Count > 0 || Tracking is not null || node.Monitors.Value!.Contains(this);
 
     public RespVersion Resp { get; set; }
 
@@ -161,8 +173,17 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
         Transaction.Dispose();
         foreach (Topic topic in Channels.ToArray())
             node.Subscriptions.Remove(this, topic);
+        StopTracking();
+        ImmutableInterlocked.Update(ref node.Monitors.Value!, static (all, own) => all.Remove(own), this);
         Login.Reset();
         (Resp, Database, Options, Name, RepliesToSkip) = (default, 0, RequestOptions.Default, "", 0);
+    }
+
+    public void StopTracking()
+    {
+        if (Tracking is { } tracking)
+            node.Tracker.Remove(tracking);
+        Tracking = null;
     }
 
     public void Dispose() => Reset();

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Net;
 using System.Runtime.CompilerServices;
 using AkkaKv.Api;
@@ -39,6 +40,7 @@ internal sealed class RedisNode
         Channels = new ClusterChannels(Peers, Subscriptions, IsCluster);
         Scripts = new NodeScripts(Peers, scripts ?? new(), clock);
         (Expiries, Counts) = (new ExpiryNotifier(this), new CommandCounts(clock));
+        (LiveNodes, Tracker) = (new LiveNodes(this), new KeyTracker(this));
         Keyspace = new KeyspaceCounts(api as IBucketCounter, clock);
         Access = api.Access is { RequiresLogin: true } access ? access : null;
     }
@@ -59,7 +61,15 @@ internal sealed class RedisNode
     /// <summary>The node appears as a part of a Redis Cluster, not as a single Redis.</summary>
     public bool IsCluster { get; }
 
-    public string Mode => IsCluster ? "cluster" : "standalone";
+    /// <summary>Null when the node has no address for Redis clients.</summary>
+    public SentinelOptions? Sentinel { get; init; }
+
+    public LiveNodes LiveNodes { get; }
+
+    public KeyTracker Tracker { get; }
+
+    /// <summary>The clients that have sent MONITOR.</summary>
+    public StrongBox<ImmutableHashSet<RedisClient>> Monitors { get; } = new([]);
 
     public long StartedAt { get; }
 
@@ -183,7 +193,7 @@ internal sealed class RedisNode
     {
         foreach ((_, RedisClient client) in Clients)
         {
-            if (!client.Output.IsClosed && !client.Login.Review(isSubscriber: client.Channels.Count > 0))
+            if (!client.Output.IsClosed && !client.Login.Review(isSubscriber: client.IsListening))
                 client.Output.Abort();
         }
     }

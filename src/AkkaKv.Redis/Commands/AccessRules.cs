@@ -40,8 +40,10 @@ internal static class AccessRules
         OnKeys(Read).For("xlen xrange xrevrange xread xpending xinfo|stream xinfo|groups xinfo|consumers bitfield_ro sort_ro"),
         OnKeys(Write).For("xadd xdel xtrim xsetid xack xgroup|create xgroup|setid xgroup|destroy xgroup|createconsumer xgroup|delconsumer"),
         OnKeys(Read | Write).For("xreadgroup xclaim xautoclaim bitfield"),
-        OnKeys(Read, others: Write).For("sort"),
-        OnKeys(Write, others: Read).For("bitop"),
+        OnKeys(Read).For("dump geodist geopos geohash geosearch georadius_ro georadiusbymember_ro"),
+        OnKeys(Write).For("restore restore-asking geoadd"),
+        OnKeys(Read, others: Write).For("sort georadius georadiusbymember"),
+        OnKeys(Write, others: Read).For("bitop geosearchstore"),
         (OnKeys(Write) with { OfOptions = static request => StringCommands.ShowsOldValue(request) ? Read : None }).For("set"),
         (OnKeys(Write) with { OfOptions = static request => SortedSetCommands.ShowsScore(request) ? Read : None }).For("zadd"),
         OnKeys(Read | Write).For("""
@@ -65,10 +67,12 @@ internal static class AccessRules
             command command|count command|list command|info command|docs command|getkeys acl|whoami acl|cat acl|help
             role wait sunsubscribe pubsub|channels pubsub|numsub pubsub|numpat pubsub|shardchannels pubsub|shardnumsub
             readonly readwrite asking cluster|keyslot cluster|myid cluster|info cluster|slots cluster|shards cluster|nodes
+            client|tracking client|caching client|getredir client|trackinginfo sentinel|get-master-addr-by-name
+            sentinel|master sentinel|masters sentinel|replicas sentinel|slaves sentinel|sentinels sentinel|myid
             """),
         new AccessRule(AccessScope.Node, Operator).For("client|list client|kill config|set slowlog|get slowlog|len slowlog|reset"),
         new AccessRule(AccessScope.Script).For("eval evalsha eval_ro evalsha_ro"),
-        new AccessRule(AccessScope.Node, Operator).For("script|flush script|kill client|unblock"),
+        new AccessRule(AccessScope.Node, Operator).For("script|flush script|kill client|unblock monitor"),
         new AccessRule(AccessScope.Node, Users).For("acl|list acl|users"),
         new AccessRule(AccessScope.Node, Ids).For("id.next"),
         new AccessRule(AccessScope.SomeKeys, Read).For("scan keys dbsize randomkey"),

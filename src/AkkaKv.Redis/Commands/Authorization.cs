@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaKv.Api.Security;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Redis.Clients;
@@ -114,8 +115,9 @@ internal static class Authorization
         ? RedisClient.Buckets.Any(bucket => HasOnSomeKeys(user, Permissions.Read, bucket))
         : user.Has(Permissions.Read, Subscriptions.Bucket, topic.Prefix) || IsConfigurationChannel(topic);
 
-    // StackExchange.Redis subscribes to it whenever it connects.
-    private static bool IsConfigurationChannel(Topic topic) => topic.Name.AsSpan().SequenceEqual("__Booksleeve_MasterChanged"u8);
+    // Clients subscribe to these by themselves: when they connect, at a Sentinel, and for their cache.
+    private static bool IsConfigurationChannel(Topic topic) => Encoding.Latin1.GetString(topic.Name)
+        is "__Booksleeve_MasterChanged" or "+switch-master" or "+sentinel" or ClientTracking.Channel;
 
     private static bool HasOnSomeKeys(Principal user, Permissions needed, string bucket) =>
         user.Grants.Any(grant => grant.Permissions.HasFlag(needed) && (grant.Bucket ?? bucket) == bucket);

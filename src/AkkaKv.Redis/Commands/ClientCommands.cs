@@ -9,7 +9,8 @@ internal static class ClientCommands
 {
     private const int NameBytesMax = 256;
 
-    public static NodeCommand[] All => [NodeCommand.Immediate("client", -2, Run)];
+    public static NodeCommand[] All =>
+        [new("client", -2, static (client, request) => TrackingCommands.TryRunAsync(client, request) ?? new(Run(client, request)))];
 
     public static string NameOf(byte[] name)
     {

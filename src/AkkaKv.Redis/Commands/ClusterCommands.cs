@@ -56,7 +56,7 @@ internal static class ClusterCommands
     }
 
     // Clients expect 40 hexadecimal digits.
-    private static string IdOf(string name) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)), 0, 20);
+    public static string IdOf(string name) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)), 0, 20);
 
     private static string InfoOf(Primary[] primaries) => string.Join(
         "\r\n", "cluster_state:ok", $"cluster_slots_assigned:{HashSlot.Count}", $"cluster_slots_ok:{HashSlot.Count}",

@@ -14,7 +14,8 @@ internal static class CommandTable
         ConnectionCommands.All, ClientCommands.All, ServerCommands.All, TransactionCommands.All, ChannelCommands.All, ScanCommands.All,
         FlushCommands.All,
         MultiKeyCommands.All, ClusterCommands.All, AkkaKvCommands.All, ScriptCommands.All, AclCommands.All,
-        StreamReadCommands.All, SortCommands.All, [NodeCommand.Immediate("command", -1, Describe)],
+        StreamReadCommands.All, SortCommands.All,
+        SentinelCommands.All, MonitorCommand.All, [NodeCommand.Immediate("command", -1, Describe)],
     }.SelectMany(static group => group).ToFrozenDictionary(static command => command.Name, StringComparer.Ordinal);
 
     /// <exception cref="RedisException">The command is unknown, or has the wrong number of arguments.</exception>
@@ -26,15 +27,35 @@ internal static class CommandTable
         {
             "function" or "fcall" or "fcall_ro" => "AkkaKv has no functions. Use EVAL.",
             "module" => "AkkaKv loads no modules.",
-            ['g', 'e', 'o', ..] => "AkkaKv has no geo commands.",
+            "migrate" => "AkkaKv sends no keys to other servers. Use DUMP, or 'akkakv export FILE.rdb'.",
             _ => "COMMAND LIST shows the commands of AkkaKv.",
         };
         throw new RedisException($"ERR unknown command '{request.Shown(0)}'. {reason}");
     }
 
     /// <summary>True for a command that AkkaKv lacks, and that a script may use on a key in Redis.</summary>
-    public static bool IsOnlyInRedis(string name) =>
-        !ByName.ContainsKey(name) && name is ['g', 'e', 'o', ..] or "dump" or "restore" or "migrate" or "object";
+    public static bool IsOnlyInRedis(string name) => name is "migrate";
+
+    /// <summary>The owners of a key repeat the writes of a transaction, so all of them must know these.</summary>
+    /// <exception cref="RedisException">A member may run a release without the command.</exception>
+    public static void RequireKnownToAll(RedisNode node, Command command)
+    {
+        if (command is { Writes: true, Name: ['g', 'e', 'o', ..] or "restore" or "restore-asking" } && node.Store.Host?.HasLevel3 is false)
+            throw RedisException.Refused($"'{command.Name}' needs format level 3 in a transaction or a script. Finish the upgrade.");
+    }
+
+    /// <returns>None for an unknown or malformed request.</returns>
+    public static byte[][] KeysIn(Request request)
+    {
+        try
+        {
+            return ByName.TryGetValue(request.Name, out Command? command) && command.Fits(request) ? [.. command.KeysOf(request)] : [];
+        }
+        catch (RedisException)
+        {
+            return [];
+        }
+    }
 
     private static Reply Describe(RedisClient client, Request request)
     {

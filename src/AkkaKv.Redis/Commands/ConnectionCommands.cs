@@ -66,7 +66,7 @@ internal static class ConnectionCommands
             throw Authorization.WithoutLogin(client, request);
         (client.Resp, client.Name) = (new RespVersion(version == 3), name);
         return client.Resp.Map(
-            "server", "redis", "version", RedisVersion, "proto", version, "id", client.Id, "mode", client.Node.Mode, "role", "master",
+            "server", "redis", "version", RedisVersion, "proto", version, "id", client.Id, "mode", client.Mode, "role", "master",
             "modules", Reply.Array());
     }
 

@@ -23,6 +23,7 @@ internal sealed class Dispatcher(RedisClient client)
 
     private IReadOnlyList<Request> _requests = [];
     private int _next;
+    private int _nextUntracked;
     private long _slowStart;
 
     private Pipeline Pipeline => field ??= client.Node.Router.OpenPipeline(ReplyToNextAsync);
@@ -30,10 +31,14 @@ internal sealed class Dispatcher(RedisClient client)
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder))]
     public async ValueTask RunAsync(IReadOnlyList<Request> requests)
     {
-        for ((_requests, _next) = (requests, 0); _next < requests.Count && !client.IsQuitting;)
+        for ((_requests, _next, _nextUntracked) = (requests, 0, 0); _next < requests.Count && !client.IsQuitting;)
             await RunNextAsync();
-        await _replies.FlushAsync();
+        await FlushAsync();
     }
+
+    // Only between commands, when each tracked read has its reply.
+    private Task FlushAsync() =>
+        client.Tracking is { } tracking ? client.Node.Tracker.FlushAsync(tracking, _replies) : _replies.FlushAsync();
 
     private ValueTask RunNextAsync()
     {
@@ -45,6 +50,8 @@ internal sealed class Dispatcher(RedisClient client)
             return default;
         }
 
+        if (client.Tracking is { } tracking && _next >= _nextUntracked)
+            _nextUntracked = TrackingCommands.Note(tracking, _requests, _next);
         int end = _next;
         while (end < _requests.Count && MayJoinRun(_next, end) && OnOneKey(_requests[end]) is { } command
             && Pipeline.TryAdd(_requests[end], command, client.Bucket, client.Options, client.Resp))
@@ -179,7 +186,7 @@ internal sealed class Dispatcher(RedisClient client)
             // Confirmations go directly to the output, and earlier replies must not wait with a blocked command.
             client.IsBlocked = command is KeyCommand { TimeoutIndex: not 0 } or NodeCommand { MayWait: true };
             if (client.IsBlocked)
-                await _replies.FlushAsync();
+                await FlushAsync();
             return await (command switch
             {
                 KeyCommand { Attempts: not null } pop => BlockingCommands.RunAsync(client, pop, request),
@@ -201,6 +208,8 @@ internal sealed class Dispatcher(RedisClient client)
     {
         TimeSpan time = client.Node.Clock.GetElapsedTime(startedAt);
         _metrics.Record(request.Name, reply, time);
+        if (!client.Node.Monitors.Value!.IsEmpty)
+            MonitorCommand.Show(client, request);
 
         // The replies behind a slow one are late too. Recording them all would add work when the node is busiest.
         if (startedAt != _slowStart && client.Node.SlowLog.TryRecord(client, request, time, _showSlow))

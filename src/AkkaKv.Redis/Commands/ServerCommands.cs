@@ -15,7 +15,7 @@ internal static class ServerCommands
     public static NodeCommand[] All =>
     [
         new("info", -1, InfoCommand.RunAsync),
-        NodeCommand.Immediate("role", 1, static (_, _) => Reply.Array("master", 0, Reply.Array())),
+        NodeCommand.Immediate("role", 1, static (client, _) => SentinelCommands.RoleOf(client)),
         NodeCommand.Immediate("wait", 3, CountCopies),
         NodeCommand.Immediate("config", -2, Config),
         NodeCommand.Immediate("time", 1, Time),

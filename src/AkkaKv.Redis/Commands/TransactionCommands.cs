@@ -23,6 +23,8 @@ internal static class TransactionCommands
     /// <exception cref="RedisException">The command is refused, and with it the transaction.</exception>
     public static Reply Queue(RedisClient client, Command command, Request request)
     {
+        CommandTable.RequireKnownToAll(client.Node, command);
+
         // Redis refuses the first too. The second would break the reply of EXEC. The others work on siblings, outside of the order.
         if (request.Name is "ssubscribe" || (request.Name == "client" && request.Keyword(1) == "reply")
             || request.Name is "kv.get" or "kv.set")

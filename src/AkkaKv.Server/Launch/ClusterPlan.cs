@@ -23,6 +23,9 @@ internal sealed record PlannedNode(string Name, int HttpPort, int PeerPort, stri
     /// <summary>The port for memcached clients on loopback; null for none.</summary>
     public int? MemcachedPort { get; init; }
 
+    /// <summary>Null without a port of its own as a Sentinel.</summary>
+    public int? SentinelPort { get; init; }
+
     /// <summary>The cluster exists, and the node is no member yet.</summary>
     public bool Joins { get; init; }
 
@@ -52,6 +55,7 @@ internal static class ClusterPlan
             string[] config = configFile is null ? [] : [$"--config={configFile}"];
             int? redisPort = line.RedisPort == 0 ? null : line.RedisPort + index;
             int? memcachedPort = line.MemcachedPort == 0 ? null : line.MemcachedPort + index;
+            int? sentinelPort = line.SentinelPort == 0 ? null : line.SentinelPort + index;
             bool joins = existing?.Joiners.Contains(name) == true;
             string[] cluster = joins ? [members[index], $"--join={PlannedNode.UrlOf(line.HttpPort, tls)}"] : members;
             return new PlannedNode(
@@ -62,6 +66,7 @@ internal static class ClusterPlan
                 [
                     $"--node={name}", $"--data={data}", .. cluster, .. config, .. certs, .. quorum, .. loops, .. memory,
                     .. ListenFlag("Node:RedisListen", redisPort), .. ListenFlag("Node:MemcachedListen", memcachedPort),
+                    .. ListenFlag("Node:SentinelListen", sentinelPort),
                     .. IdSettings.LocalFlags(index, existing?.Founders ?? line.Nodes, configured),
                     .. SharedFlags(line, configured.Options.Akka, index),
                 ])
@@ -70,6 +75,7 @@ internal static class ClusterPlan
                 Joins = joins,
                 RedisPort = redisPort,
                 MemcachedPort = memcachedPort,
+                SentinelPort = sentinelPort,
             };
         })];
     }
@@ -126,6 +132,8 @@ internal static class ClusterPlan
                 taken.Add(new TakenPort(node.PeerPort, "--peer-port", node.Name));
             if (node.RedisPort is { } redis && !IsFree(redis))
                 taken.Add(new TakenPort(redis, "--redis-port", node.Name));
+            if (node.SentinelPort is { } sentinel && !IsFree(sentinel))
+                taken.Add(new TakenPort(sentinel, "--sentinel-port", node.Name));
             if (node.MemcachedPort is { } memcached && !IsFree(memcached))
                 taken.Add(new TakenPort(memcached, "--memcached-port", node.Name));
         }

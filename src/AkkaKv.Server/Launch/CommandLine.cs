@@ -61,6 +61,9 @@ public sealed class CommandLine
     /// <summary>The Redis port of the first node; the others follow. 0 for none.</summary>
     public int RedisPort => (int)Value(_command.RedisPort, 0);
 
+    /// <summary>The Sentinel port of the first node; the others follow. 0 for none.</summary>
+    public int SentinelPort => (int)Value(_command.SentinelPort, 0);
+
     /// <summary>The memcached port of the first node; the others follow. 0 for none.</summary>
     public int MemcachedPort => (int)Value(_command.MemcachedPort, 0);
 
@@ -154,7 +157,8 @@ public sealed class CommandLine
     private void RequireOneMode()
     {
         Option[] launcher =
-            [_command.Nodes, _command.HttpPort, _command.PeerPort, _command.RedisPort, _command.MemcachedPort, _command.Restart];
+            [_command.Nodes, _command.HttpPort, _command.PeerPort, _command.RedisPort, _command.MemcachedPort, _command.Restart,
+                _command.SentinelPort];
         string given = string.Join(", ", launcher.Where(_parse.IsGiven).Select(option => option.Name));
         if (given.Length > 0 && _settings.Exists(setting => setting.Name == "Node:Name"))
             _errors.Add($"{given} are options of a local cluster, but --node starts a single node. Remove one of them.");

@@ -26,8 +26,14 @@ namespace AkkaKv.Server.Launch;
 /// </summary>
 internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, TextWriter errors)
 {
-    private readonly RedisFacade _redis =
-        new(options.Node.RedisClusterEndpoint) { ScriptTimeout = TimeSpan.FromMilliseconds(options.Limits.ScriptTimeoutMillis) };
+    private readonly RedisFacade _redis = new(options.Node.RedisClusterEndpoint)
+    {
+        ScriptTimeout = TimeSpan.FromMilliseconds(options.Limits.ScriptTimeoutMillis),
+        Sentinel = options.Node is { RedisEndpoint: { } own } node
+            ? new(own.Host, own.Port, node.SentinelListen?.Port ?? 0, node.SentinelNames.Split(',', StringSplitOptions.TrimEntries))
+            : null,
+    };
+
 
     private readonly SystemdService? _systemd = SystemdService.OfProcess(errors);
     private volatile INodePeers? _peers;
@@ -230,6 +236,8 @@ internal sealed class NodeRunner(NodeSettings options, NodeHostFactory factory, 
     {
         if (options.Node.RedisListen is { } redis)
             yield return (redis, _redis.ServeAsync, "redis", "Redis clients", "Node:RedisListen");
+        if (options.Node.SentinelListen is { } sentinel)
+            yield return (sentinel, _redis.ServeAsync, "redis", "Sentinel clients", "Node:SentinelListen");
         if (options.Node.MemcachedListen is { } memcached)
             yield return (memcached, _redis.ServeMemcachedAsync, "memcached", "memcached clients", "Node:MemcachedListen");
     }

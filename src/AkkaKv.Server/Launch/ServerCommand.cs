@@ -26,6 +26,8 @@ internal sealed class ServerCommand
 
     public Option<long> RedisPort { get; } = ClientPort("--redis-port", "Redis");
 
+    public Option<long> SentinelPort { get; } = ClientPort("--sentinel-port", "Redis Sentinel");
+
     public Option<long> MemcachedPort { get; } = ClientPort("--memcached-port", "memcached");
 
     public Option<bool> Restart { get; } = CheckedOption.Flag("--restart", "Local cluster: restart a node that ends.");
@@ -95,7 +97,8 @@ internal sealed class ServerCommand
 
     private Option[] All() =>
     [
-        Nodes, HttpPort, PeerPort, RedisPort, MemcachedPort, Restart, Node, Member, Data, Bootstrap, Join, LeaveOnStop, RepairDamaged,
+        Nodes, HttpPort, PeerPort, RedisPort, SentinelPort, MemcachedPort, Restart,
+        Node, Member, Data, Bootstrap, Join, LeaveOnStop, RepairDamaged,
         Certs, Insecure, Config, ExitWithParent, Set, Host,
     ];
 

@@ -84,6 +84,38 @@ public sealed class SameAsRedisTests(ITestOutputHelper output, SharedCluster sha
         eval return E, evalsha V 0, script exists V, pubsub numsub c, pubsub numpat, spublish c V
         """.Split(',', StringSplitOptions.TrimEntries);
 
+    // Only sorted searches have a defined order, and only without ties: so each member of P has places of its own.
+    // From a longitude of exactly 180, Redis misses the places beyond it.
+    private static readonly string[] PlaceForms = """
+        geoadd Z P, geoadd Z P P P, geoadd Z A P P, geoadd Z A A P, geoadd Z C, geopos Z F F, geohash Z F F, geodist Z F F, geodist Z F F U,
+        geosearch Z fromlonlat C byradius R U S W, geosearch Z frommember F bybox R R U S W, geosearch Z fromlonlat C bybox R R km S W,
+        geosearch Z byradius R U asc withdist, georadius Z C R U S W, georadius_ro Z C R km S W, georadiusbymember Z F R U S W,
+        georadiusbymember_ro Z F R km S W, geosearchstore out Z fromlonlat C byradius R km S W;zrange out 0 -1 withscores,
+        geosearchstore far Z frommember F bybox R R km storedist;zrange far 0 -1, georadius Z C R km S store out;zrange out 0 -1,
+        georadiusbymember Z F R km storedist far;zcard far, zrem Z F, set d V, multi;geoadd Z P;geodist Z F F;exec,
+        L geoadd Z P, L georadius Z C R km asc, rpush i1 V V, sadd m1 V, hset h1 F V, xadd x1 5-* F V, dump none, restore out N V O,
+        D 2 K copy T O;type copy;expiretime copy, D 2 i1 copy 0 replace;lrange copy 0 -1, D 2 m1 copy 0 replace;smembers copy, del copy,
+        D 2 h1 copy 0 replace;hgetall copy, D 2 x1 copy 0 replace;xinfo stream copy, D 2 Z copy 0 replace;zrange copy 0 -1 withscores,
+        client tracking on M;client caching Y;client trackinginfo;client getredir;client tracking off
+        """.Split(',', StringSplitOptions.TrimEntries);
+
+    private static readonly Dictionary<string, string[]> PlaceChoices = new(StringComparer.Ordinal)
+    {
+        ["P"] = ["13.361389 38.115556 f", "15.087269 37.502669 g", "13.4 38.1 h", "179.9 -16.8 i", "-179.7 -16.5 j", "-0.13 51.5 f", "15.6 78.2 k", "0 0 l", "181 0 m"],
+        ["C"] = ["15 37", "13.37 38.11", "179.999 -16", "-179.99 -17", "0.1 0.2", "20 70", "0 86", "x 0"],
+        ["R"] = ["0", "5", "100", "200", "400", "2000", "-1", "x"],
+        ["U"] = ["m", "km", "KM", "mi", "ft", "x"],
+        ["S"] = ["asc", "desc", "count 2", "desc count 1", "count 99 any asc", "count 0", "any"],
+        ["W"] = ["", "", "withdist", "withcoord withhash withdist"],
+        ["A"] = ["nx", "xx", "ch"],
+        ["O"] = ["", "replace", "replace idletime 5", "freq 5", "freq 256", "idletime -1", "idletime 1 freq 1"],
+        ["T"] = ["0", "-1", "1 absttl", "4000000000000 absttl"],
+        ["M"] = ["", "optin", "optout noloop", "bcast prefix none", "prefix a", "redirect 999999", "x"],
+        ["Y"] = ["yes", "no", "x"],
+        ["L"] = ["eval 'return redis.pcall(unpack(ARGV))' 0"],
+        ["D"] = ["eval 'return redis.pcall([[restore]], KEYS[2], ARGV[1], redis.call([[dump]], KEYS[1]) or 1, unpack(ARGV, 2))'"],
+    };
+
     private static readonly string[] ExtremeForms = """
         set a ohmytext, getrange a E E, bitcount a E E U, bitpos a B E E U, getbit a E, set n E, incrby n E, decrby n E, decr n,
         hincrby h f E, rpush i 1 2 3, lrange i E E, lindex i E, ltrim i E E, lset i E x, lpop i E, lrem i E 1, lpos i 1 count E maxlen E,
@@ -164,6 +196,22 @@ public sealed class SameAsRedisTests(ITestOutputHelper output, SharedCluster sha
                 Dictionary<string, string[]> choices = own.UnionBy(Choices, one => one.Key, StringComparer.Ordinal).ToDictionary(StringComparer.Ordinal);
                 return Enumerable.Range(0, count).Select(_ => Draw(random, forms, choices));
             }
+        }
+    });
+
+    [ToolFact("redis-server --version | grep v=7.0")]
+    public Task Places_dumps_and_tracking_reply_as_in_Redis() => shared.RunAsync(output, async cluster =>
+    {
+        await using var server = new Moving.RealRedis();
+        await server.StartAsync();
+        Dictionary<string, string[]> choices = PlaceChoices.UnionBy(Choices, one => one.Key).ToDictionary();
+        foreach (int protocol in new[] { 2, 3 })
+        {
+            output.WriteLine($"seed {protocol}");
+            var random = new Random(protocol);
+            using RawClient redis = new(server.Port), ours = new(cluster.Nodes[protocol - 2].ClientPort());
+            Array.ForEach([redis, ours], client => client.Ask($"hello {protocol}"));
+            Compare([.. Enumerable.Range(0, 1500).SelectMany(_ => Draw(random, PlaceForms, choices).Split(';')), "flushdb"], redis, ours);
         }
     });
 

@@ -15,7 +15,7 @@ public sealed class SizeTests(ITestOutputHelper output, DefaultSizeCluster nodes
         string[] refused =
         [
             "setrange text 400000000 x", "srandmember jobs -1000000000", $"xgroup create s {new string('g', 9000)} 0 mkstream",
-            $"sscan jobs 0 match {new string('p', 50_000)}", $"publish {new string('c', 50_000)} m", "geoadd places 1 1 a",
+            $"sscan jobs 0 match {new string('p', 50_000)}", $"publish {new string('c', 50_000)} m", "migrate localhost 0 jobs 0 1",
         ];
         client.Ask("sadd jobs a b").ShouldBe(":2");
         foreach (string command in refused)

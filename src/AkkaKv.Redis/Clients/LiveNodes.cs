@@ -1,0 +1,42 @@
+using System.Text;
+using AkkaKv.Commands.Protocol;
+
+namespace AkkaKv.Redis.Clients;
+
+/// <summary>A node that serves Redis clients.</summary>
+internal sealed record LiveNode(string Name, string Host, long RedisPort, long SentinelPort);
+
+/// <summary>Finds the nodes that a Sentinel may name. See ADR 117.</summary>
+internal sealed class LiveNodes
+{
+    private const string AddressCall = "sentinel.address";
+
+    // Clients ask just after a node has died, when the failure detector still trusts it, and some wait only 500 ms.
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(250);
+
+    private readonly RedisNode _node;
+
+    public LiveNodes(RedisNode node)
+    {
+        _node = node;
+        node.Peers.Serve(AddressCall, 1, _ => node.Sentinel is { } own && !node.Peers.IsStopping
+            ? new[] { node.Members.Self, own.Host, $"{own.RedisPort}", $"{own.SentinelPort}" }.Select(Encoding.UTF8.GetBytes)
+            : []);
+    }
+
+    /// <returns>Those that respond now. The first is the one that most partitions prefer as their primary.</returns>
+    public async Task<LiveNode[]> FindAsync()
+    {
+        Task patience = Task.Delay(Patience, _node.Clock, CancellationToken.None);
+        LiveNode[] nodes =
+        [
+            .. from parts in await _node.Peers.AskAllAsync(Request.Of(AddressCall), onlySelf: false, patience)
+               where parts.Length >= 4
+               let row = new Request(parts)
+               select new LiveNode(Encoding.UTF8.GetString(row[0]), Encoding.UTF8.GetString(row[1]), row.Integer(2), row.Integer(3)),
+        ];
+        string[] primaries = [.. _node.Store.Host?.PreferredPrimariesAmong([.. nodes.Select(static one => one.Name)]) ?? []];
+        return [.. nodes.OrderByDescending(one => primaries.Count(name => name == one.Name))
+            .ThenBy(one => one.Name, StringComparer.Ordinal)];
+    }
+}
