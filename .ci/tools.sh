@@ -41,7 +41,19 @@ install_redis_programs() {
   install_from_debian "$python/celery/__init__.py:python3-celery" "$python/rq/__init__.py:python3-rq" \
     "$python/django_redis/__init__.py:python3-django-redis" "$python/channels_redis/__init__.py:python3-channels-redis" \
     sidekiq:ruby-sidekiq &&
-    install_from_npm bullmq@6 bull@4 socket.io@4 socket.io-client@4 @socket.io/redis-adapter@8 rate-limiter-flexible@11
+    install_from_npm bullmq@6 bull@4 socket.io@4 socket.io-client@4 @socket.io/redis-adapter@8 rate-limiter-flexible@11 &&
+    install_redis_releases
+}
+
+# Each writes other encodings than Debian's Redis. Valkey's package has the name redis-server too.
+install_redis_releases() {
+  local package prefix
+  export AKKAKV_REDIS_SERVERS=
+  for package in redis-server=6.2 redis-server=8.8 valkey-server=9.1; do
+    prefix=$PWD/artifacts/servers/${package/=/-}
+    [ -x "$prefix/bin/redis-server" ] || micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge "$package" || return
+    AKKAKV_REDIS_SERVERS+=:$prefix/bin/redis-server
+  done
 }
 
 install_wine() { install_from_debian wine /usr/lib/wine/wine64:wine64; }

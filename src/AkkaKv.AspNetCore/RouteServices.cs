@@ -24,6 +24,7 @@ internal sealed class RouteServices
     {
         (Node, Clock) = (new(node, Retried), clock);
         Stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        RedisPort = own?.OtherProtocols.FirstOrDefault(static port => port.Protocol == "redis").Address?.Port;
         Guard = new(() => new RequestGuard(Node.Value, ownsHost: own is not null), Retried);
         var log = services.GetRequiredService<ILogger<KvEndpoint>>();
         TimeSpan bodyTimeout = own?.BodyTimeout ?? AkkaKvRoutes.BodyTimeout;
@@ -44,6 +45,9 @@ internal sealed class RouteServices
     public RouteGate Listings { get; }
 
     public RouteGate Watchers { get; }
+
+    /// <summary>Null when this node serves no Redis clients.</summary>
+    public int? RedisPort { get; }
 
     public TimeProvider Clock { get; }
 

@@ -5,13 +5,14 @@ using AkkaKv.Api.Backups;
 namespace AkkaKv.AspNetCore;
 
 /// <summary>The ring and the limits for clients. Each partition lists its owners as indexes of the members.</summary>
-internal sealed record RoutingBody(IReadOnlyList<RoutingMember> Members, IReadOnlyList<int[]> Owners, CopyLimits? Limits = null);
+internal sealed record RoutingBody(
+    IReadOnlyList<RoutingMember> Members, IReadOnlyList<int[]> Owners, CopyLimits? Limits = null, int? RedisPort = null);
 
 /// <summary>A member, and its URL if it has one.</summary>
 internal sealed record RoutingMember(string Name, string? Url);
 
 /// <summary>Gives every user the cluster's id, this node's name and the owners, so that clients can send a key to an owner.</summary>
-internal sealed class RoutingRoute(Lazy<IAkkaKvNode> node, TimeProvider clock)
+internal sealed class RoutingRoute(Lazy<IAkkaKvNode> node, TimeProvider clock, int? redisPort)
 {
     /// <summary>An event loop lists the ring, so all requests within this time share one listing.</summary>
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(1);
@@ -60,7 +61,8 @@ internal sealed class RoutingRoute(Lazy<IAkkaKvNode> node, TimeProvider clock)
         var body = new RoutingBody(
             [.. ring.Members.Select(static member => new RoutingMember(member.Name, member.HttpEndpoint))],
             [.. ring.Owners.Select(owners => owners.Select(owner => indexes[owner]).ToArray())],
-            CopyLimits.Of(node.Value.Limits));
+            CopyLimits.Of(node.Value.Limits),
+            redisPort);
         return new Snapshot(status.ClusterId, self.Name, JsonSerializer.SerializeToUtf8Bytes(body, PlainJson.Bodies.RoutingBody));
     }
 

@@ -12,7 +12,7 @@ namespace AkkaKv.Backup;
 internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options, ProgressLine progress, Action<string> changes)
 {
     // For fewer keys, their reads cost less than a scan of the cluster.
-    private const int ScanKeysMin = 4096;
+    public const int ScanKeysMin = 4096;
 
     /// <param name="path">A backup, or a directory of backups for its newest.</param>
     /// <exception cref="AkkaKvException">The cluster stayed unavailable, or denied the access.</exception>

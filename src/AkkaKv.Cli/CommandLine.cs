@@ -14,6 +14,7 @@ using AkkaKv.Cli.Export;
 using AkkaKv.Cli.Ids;
 using AkkaKv.Cli.Live;
 using AkkaKv.Cli.Load;
+using AkkaKv.Cli.Migration;
 using AkkaKv.Cli.Output;
 using AkkaKv.Cli.Pbm;
 using AkkaKv.Cli.Shell;
@@ -104,6 +105,7 @@ internal static class CommandLine
         root.Subcommands.Add(new LoadCommand(terminal, connection).Build());
         root.Subcommands.Add(new ExportCommand(terminal, connection).Build());
         root.Subcommands.Add(new ImportCommand(terminal, connection).Build());
+        root.Subcommands.Add(new MigrateCommand(terminal, connection).Build());
         root.Subcommands.Add(new BackupCommand(terminal, connection).Build());
         root.Subcommands.Add(new RestoreCommand(terminal, connection).Build());
         root.Subcommands.Add(new StatusCommand(terminal, connection).Build());

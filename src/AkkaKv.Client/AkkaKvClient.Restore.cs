@@ -54,6 +54,20 @@ public sealed partial class AkkaKvClient
             return body.RootElement.GetProperty("limits").Deserialize(OverviewJson.Default.CopyLimits)!;
         }).ValueOrDefault;
 
+    /// <summary>The URL and the name of a node that responds now, and its port for Redis clients if it has one.</summary>
+    /// <exception cref="AkkaKvException">No node responds.</exception>
+    internal async Task<Tuple<Uri, string, int?>> RedisPortAsync(CancellationToken cancellation)
+    {
+        CallShape shape = RingReader.ShapeOf(HttpMethod.Get, _options.AttemptTimeout);
+        Attempt attempt = await _sender.SendAsync(shape, cancellation).ConfigureAwait(false);
+        return AnswerReader.Read(attempt, received =>
+        {
+            using var body = JsonDocument.Parse(received.Body);
+            bool hasPort = body.RootElement.TryGetProperty("redisPort", out JsonElement port) && port.ValueKind == JsonValueKind.Number;
+            return Tuple.Create(received.Endpoint, RingReader.IdentityOf(attempt)!.Name, hasPort ? port.GetInt32() : default(int?));
+        }).Value;
+    }
+
     /// <summary>Sends a step of a backup to any node. No step changes data, so it is retried like a read.</summary>
     internal async Task<KvResult<BackupReceipt>> SendBackupOrderAsync(BackupOrder order, CancellationToken cancellationToken)
     {

@@ -42,7 +42,7 @@ public sealed class ProjectArrowTests
         ["AkkaKv.Server"] =
             ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.AspNetCore", "AkkaKv.Node", "AkkaKv.Persistence.Sql", "AkkaKv.Redis",
                 "AkkaKv.Grpc", "AkkaKv.Security", "AkkaKv.Serving"],
-        ["AkkaKv.Cli"] = ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.Backup", "AkkaKv.Client", "AkkaKv.Ids", "AkkaKv.Security", "AkkaKv.Storage"],
+        ["AkkaKv.Cli"] = ["AkkaKv.Api", "AkkaKv.Arguments", "AkkaKv.Backup", "AkkaKv.Client", "AkkaKv.Commands", "AkkaKv.Ids", "AkkaKv.Security", "AkkaKv.Storage"],
     };
 
     [Theory]

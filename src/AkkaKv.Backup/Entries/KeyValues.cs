@@ -13,8 +13,11 @@ internal sealed record KeyValues(EntryKey Key, IReadOnlyList<PutRequest> Values)
     /// <summary>The <see cref="ValuePieces"/> of its structured value; null for none. They must be read before the next entry.</summary>
     public IAsyncEnumerable<ReadOnlyMemory<byte>>? Pieces { get; init; }
 
+    /// <summary>The value of which the pieces are made; null when they come from a stream.</summary>
+    public ValueSnapshot? Large { get; private init; }
+
     /// <summary>The pieces can be read more than once.</summary>
-    public bool RepeatsPieces { get; init; }
+    public bool RepeatsPieces => Large is not null;
 
     /// <summary>Why the backup's values of the key cannot be read; null when they can.</summary>
     public string? Damage { get; init; }
@@ -33,7 +36,7 @@ internal sealed record KeyValues(EntryKey Key, IReadOnlyList<PutRequest> Values)
         {
             Values = [.. Values.Select(value => ReferenceEquals(value, Structure) ? value with { Value = outline } : value)],
             Pieces = ValuePieces.UpdatesAsync(local, CancellationToken.None),
-            RepeatsPieces = true,
+            Large = local,
         };
     }
 

@@ -4,13 +4,15 @@ using AkkaKv.Api.Structures;
 using AkkaKv.Backup.Clusters;
 using AkkaKv.Backup.Entries;
 using AkkaKv.Cli.Output;
+using AkkaKv.Cli.Rdb;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client;
 using AkkaKv.Client.Reports;
+using AkkaKv.Commands.Rdb;
 
 namespace AkkaKv.Cli.Export;
 
-/// <summary><c>akkakv export</c>: writes all keys with their values as JSON Lines.</summary>
+/// <summary><c>akkakv export</c>: writes all keys with their values as JSON Lines, or as a snapshot of Redis.</summary>
 internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connection)
 {
     private const int ReadsAtOnce = 16;
@@ -19,12 +21,23 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
     private readonly Option<string?> _bucket = new("--bucket", "-b") { Description = "Only this bucket. Default: all.", HelpName = "NAME" };
     private readonly Option<bool> _resume = new("--resume") { Description = "Continue an interrupted export to the same file." };
     private readonly InstantExport _instant = new(terminal);
+
+    private readonly Option<int?> _rdbVersion = new("--rdb-version")
+    {
+        Description = "The newest format for FILE.rdb: 9 for Redis 5, 10 for 7.0, 12 (the default) for 7.4, 80 for Valkey 9.",
+    };
+
+    private RdbExport? _rdb;
     private long _keys;
     private long _failed;
 
     public Command Build()
     {
-        var command = new Command("export", "Writes all keys with their values as JSON Lines.") { _file, _bucket, _resume };
+        var command = new Command("export", "Writes all keys as JSON Lines; to FILE.rdb, as a snapshot for Redis.")
+        {
+            _file, _bucket, _resume, _rdbVersion,
+        };
+        _rdbVersion.AcceptOnlyFromAmong("9", "10", "12", "80");
         _instant.AddTo(command);
         command.SetAction(RunAsync);
         return command;
@@ -38,6 +51,9 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
         bool instant = _instant.IsWanted(parse);
         if (instant && parse.GetValue(_resume))
             throw new UsageException("an export of one instant cannot be resumed. Delete its .partial file, and leave --resume out");
+        bool isRdb = path.EndsWith(".rdb", StringComparison.OrdinalIgnoreCase) || parse.GetValue(_rdbVersion) is not null;
+        if (isRdb && (path == "-" || parse.GetValue(_resume)))
+            throw new UsageException("an RDB export needs a file, and cannot be resumed. Delete its .partial file, if there is one");
         using AkkaKvClient client = connection.Connect(parse);
         // An invalid bucket or an unreachable cluster leaves no file behind.
         _ = (await client.ScanAsync(bucket, ulong.MaxValue, cancellation)).Value;
@@ -45,6 +61,8 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
         using IDisposable? exclusive = path == "-" ? null : ExportFile.Lock(path);
         using ExportFile? file = path == "-" ? null : new ExportFile(path, clusterId, bucket, parse.GetValue(_resume));
         (_keys, _failed) = (file?.Start.Keys ?? 0, file?.Start.Failed ?? 0);
+        if (isRdb)
+            file!.Rdb = _rdb = new RdbExport(file.Output, parse.GetValue(_rdbVersion) ?? RdbVersion.Redis74, terminal.Error.WriteLine);
         try
         {
             if (instant)
@@ -52,7 +70,7 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
             else
                 await ExportAsync(client, bucket, file, cancellation);
         }
-        catch when (instant)
+        catch when (instant || isRdb)
         {
             file?.Discard();
             throw;
@@ -102,6 +120,13 @@ internal sealed class ExportCommand(Terminal terminal, ConnectionFlags connectio
     {
         bool isLarge = read.ValueOrDefault?.Siblings.Any(ValuePieces.IsLarge) ?? read.Error!.Code == KvErrorCode.CollectionTooLarge;
         KvResult<ValueSnapshot> opened = isLarge ? await reads.OpenAsync(key, stop) : default;
+        if (_rdb is not null && (opened.ValueOrDefault?.Entry ?? read.ValueOrDefault) is { } entry)
+        {
+            (int keys, int failed) = await _rdb.AddAsync(key, entry.Siblings, opened.ValueOrDefault, stop);
+            (_keys, _failed) = (_keys + keys, _failed + failed);
+            return;
+        }
+
         if (opened.ValueOrDefault is not { } value)
         {
             // An older node has no pages, and has returned the whole value.

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using AkkaKv.Api.Spelling;
+using AkkaKv.Cli.Rdb;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Storage.Disk;
 
@@ -40,7 +41,7 @@ internal sealed class ExportFile : IDisposable
             throw new UsageException($"{partial} is an export of cluster {Start.ClusterId}. Give an --endpoint of that one, or delete it");
         if (Start.Bucket != bucket || Start.Bytes < 0 || (resumes && new FileInfo(partial).Length < Start.Bytes))
             throw new UsageException($"{partial} was begun with another --bucket, or was shortened since. Delete it, and start again");
-        _output = PrivateFiles.Open(partial, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite, bufferBytes: 1 << 16);
+        _output = PrivateFiles.Open(partial, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite, bufferBytes: 1 << 16);
         _output.SetLength(Start.Bytes);
         _output.Position = Start.Bytes;
     }
@@ -48,6 +49,9 @@ internal sealed class ExportFile : IDisposable
     public ExportPosition Start { get; }
 
     public Stream Output => _output;
+
+    /// <summary>Writes the keys of an RDB file; null for JSON Lines.</summary>
+    public RdbExport? Rdb { get; set; }
 
     public string Directory => _disk.Directory;
 
@@ -69,6 +73,10 @@ internal sealed class ExportFile : IDisposable
     /// <summary>Makes the lines durable and records where to continue; without a cursor, completes the file.</summary>
     public void Save(ulong? cursor, long keys, long failed)
     {
+        // An RDB file cannot be continued.
+        if (Rdb is not null && cursor is not null)
+            return;
+        Rdb?.Complete();
         _output.Flush();
         // The sync of a stream hides errors.
         using (IStoreFile file = _disk.Open(_name + PartialExtension))

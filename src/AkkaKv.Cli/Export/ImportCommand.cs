@@ -3,28 +3,30 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using AkkaKv.Api;
+using AkkaKv.Backup;
 using AkkaKv.Backup.Clusters;
 using AkkaKv.Backup.Entries;
 using AkkaKv.Cli.Load;
 using AkkaKv.Cli.Output;
+using AkkaKv.Cli.Rdb;
 using AkkaKv.Cli.Shell;
 using AkkaKv.Client;
 
 namespace AkkaKv.Cli.Export;
 
-/// <summary><c>akkakv import</c>: writes the keys of an export.</summary>
+/// <summary><c>akkakv import</c>: writes the keys of an export, or of a snapshot of Redis.</summary>
 internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connection)
 {
     // The largest key with all its siblings fits, even if JSON escapes every character.
     private const int LineBytesMax = 512 << 20;
 
-    private readonly Argument<string> _file = new("FILE") { Description = "A file of 'akkakv export'; - for standard input." };
+    private readonly Argument<string> _file = new("FILE") { Description = "An export, or a dump.rdb of Redis; - for standard input." };
     private readonly WriteFlags _flags = new(terminal, connection);
     private readonly EncodingOption _encoding = new();
 
     public Command Build()
     {
-        var command = new Command("import", "Writes the keys of an export. Their values replace the present ones.")
+        var command = new Command("import", "Writes the keys of an export or an RDB file. Their values replace the present ones.")
         {
             _file, _flags.Resume, _flags.DryRun, _encoding,
         };
@@ -41,7 +43,12 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
         using AkkaKvClient client = connection.Connect(parse);
         (var cluster, ProgressLine progress, var encoding) = (new HttpCluster(client), terminal.NewProgress(), _encoding.Read(parse));
         EntryCheck check = await EntryCheck.OfAsync(cluster, progress, cancellation);
-        if (file is { CanSeek: true })
+        (Stream input, bool isRdb) = await RdbImport.PeekAsync(file ?? terminal.In, cancellation);
+        RdbImport? rdb = isRdb ? new RdbImport(input, progress, cancellation) : null;
+
+        // Unlike an export, a snapshot has no key twice.
+        var present = rdb?.Check() > RestoreRun.ScanKeysMin ? await PresentKeys.ScanAsync(client, bucket: null, cancellation) : null;
+        if (!isRdb && file is { CanSeek: true })
         {
             await CheckAsync(check, Entries(), cancellation);
             file.Position = 0;
@@ -49,15 +56,16 @@ internal sealed class ImportCommand(Terminal terminal, ConnectionFlags connectio
 
         IEntrySink sink = parse.GetValue(_flags.DryRun)
             ? new EntryPreview(cluster, check, progress, _flags.ChangesOf(parse))
-            : new EntryWriter(cluster, check, progress);
-        await sink.WriteAsync(Entries(), parse.GetValue(_flags.Resume), cancellation);
+            : new EntryWriter(cluster, check, progress) { Present = present };
+        string? resume = parse.GetValue(_flags.Resume);
+        await (rdb?.WriteAsync(sink, resume) ?? sink.WriteAsync(Entries(), resume, cancellation));
         if (connection.IsJson(parse))
             JsonText.Print(terminal, new { sink.Written, sink.Failed, sink.Expired });
         else
             await terminal.OutText.WriteLineAsync(_flags.SummaryOf(parse, "imported", sink.Written, sink.Failed, sink.Expired));
         return sink.Failed == 0 ? ExitCode.Ok : ExitCode.LoadIncomplete;
 
-        IEnumerable<KeyValues> Entries() => Read(new ByteSource(file ?? terminal.In) { Stop = cancellation, Encoding = encoding });
+        IEnumerable<KeyValues> Entries() => Read(new ByteSource(input) { Stop = cancellation, Encoding = encoding });
     }
 
     // A truncated export may be all that is left of a cluster, so its first lines are still imported.

@@ -42,7 +42,7 @@ internal sealed class InstantExport(Terminal terminal)
         {
             BackupFolder backup = (await new BackupRun(cluster, options, progress).CopyAsync(scratch, cancellation)).Backup;
             using var reader = new BackupReader(backup, without: [], keys, progress, cancellation);
-            (long written, long failed) = await WriteAsync(reader.Entries(bucket), file?.Output ?? terminal.Out, progress, cancellation);
+            (long written, long failed) = await WriteAsync(reader.Entries(bucket), file, progress, cancellation);
             file?.Save(cursor: null, written, failed);
             return (written, failed);
         }
@@ -54,10 +54,10 @@ internal sealed class InstantExport(Terminal terminal)
     }
 
     // Values keep their expiries, even those that have just passed: only the clock of a cluster decides that.
-    private static async Task<(long Keys, long Failed)> WriteAsync(
-        IEnumerable<KeyValues> entries, Stream output, ProgressLine progress, CancellationToken cancellation)
+    private async Task<(long Keys, long Failed)> WriteAsync(
+        IEnumerable<KeyValues> entries, ExportFile? file, ProgressLine progress, CancellationToken cancellation)
     {
-        (long keys, long failed) = (0, 0);
+        (long keys, long failed, Stream output) = (0, 0, file?.Output ?? terminal.Out);
         foreach (KeyValues entry in entries)
         {
             cancellation.ThrowIfCancellationRequested();
@@ -70,6 +70,14 @@ internal sealed class InstantExport(Terminal terminal)
 
             Sibling[] values =
                 [.. entry.Values.Select(static one => new Sibling("", one.Value, one.ContentType, one.WrittenAt, one.ExpiresAt))];
+            if (file?.Rdb is { } rdb)
+            {
+                var added = await rdb.AddAsync(entry.Key, values, entry.Large, cancellation);
+                failed += added.Failed;
+                progress.Update($"exported {Shown.Count(keys += added.Keys)} keys");
+                continue;
+            }
+
             ExportedEntry.Write(output, entry.Key, new EntrySnapshot(values, Context: null, Quorum: null), entry.Pieces is not null);
             if (entry.Pieces is { } pieces)
                 await ExportedPiece.WriteAllAsync(output, entry.Key, pieces);

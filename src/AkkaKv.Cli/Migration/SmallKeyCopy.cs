@@ -1,0 +1,87 @@
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Rdb;
+
+namespace AkkaKv.Cli.Migration;
+
+/// <summary>Makes keys equal to those of Redis by pipelines of DUMP and RESTORE. Repeating that does no harm.</summary>
+internal sealed class SmallKeyCopy(MigrationSides sides, LargeKeyCopy large)
+{
+    /// <param name="keys">Of one database.</param>
+    /// <returns>The number of keys that it has changed.</returns>
+    public async Task<int> CopyAsync(RedisKey[] keys, CopyMode mode)
+    {
+        // The sizes come first, because Redis would have to buffer the dumps of many large keys.
+        int database = keys[0].Database;
+        RespValue[] sizes = await sides.Source.AskAsync(database, [.. keys.Select(key => Request.Of("memory", [.. "usage"u8], key.Name))]);
+        List<RedisKey> others = [.. keys.Where((key, at) => sizes[at].Number > LargeKeyCopy.BytesMin || large.Knows(key))];
+        List<Dump> dumps = await ReadAsync(database, [.. keys.Except(others)], others);
+        if (mode != CopyMode.Write)
+            dumps = [.. (await DifferencesAsync(database, dumps, others)).Select(static one => one.Dump)];
+
+        RespValue[] replies = await sides.Target.AskAsync(database, dumps.ConvertAll(static dump => dump.Value.Bytes is { } payload
+            ? dump.Key.Command("restore", dump.ExpiresAt ?? 0, payload, "replace", "absttl")
+            : dump.Key.Command("del")));
+        Array.Find(replies, static reply => reply.ErrorKind == "NOPERM").Required(sides.Target, "restore");
+
+        // The other way has higher limits, and names the reason of a refusal.
+        others.AddRange(dumps.Where((_, at) => replies[at].IsError).Select(static dump => dump.Key));
+        dumps = [.. dumps.Where((_, at) => !replies[at].IsError)];
+        foreach (var (dump, written, found) in await DifferencesAsync(database, mode == CopyMode.Write ? [] : dumps, others))
+            sides.Verify(dump.Key, written, found);
+        int changed = dumps.Count(dump => !sides.Failed.ContainsKey(dump.Key));
+        foreach (RedisKey key in others)
+            changed += await large.CopyAsync(key, mode) ? 1 : 0;
+        return changed;
+    }
+
+    // A write between the two reads of a key makes the key be copied again.
+    private async Task<List<Dump>> ReadAsync(int database, RedisKey[] keys, List<RedisKey> others)
+    {
+        RespValue[] replies = await sides.Source.AskAsync(
+            database, [sides.AskForTime, .. keys.Select(sides.AskForExpiry), .. keys.Select(static key => key.Command("dump"))]);
+        var dumps = new List<Dump>(keys.Length);
+        foreach ((int at, RedisKey key) in keys.Index())
+        {
+            // The key belongs to another shard of a Redis Cluster.
+            RespValue value = replies[1 + keys.Length + at];
+            if (value.ErrorKind == "MOVED")
+                continue;
+            if (value.Required(sides.Source, "dump").Bytes?.Length > LargeKeyCopy.BytesMin)
+                others.Add(key);
+            else
+                dumps.Add(new Dump(key, value, sides.ExpiryOf(replies[1 + at], replies[0])));
+        }
+
+        return dumps;
+    }
+
+    /// <param name="others">Gets the keys that cannot be compared here.</param>
+    private async Task<List<(Dump Dump, ValueDigest? Wanted, ValueDigest? Found)>> DifferencesAsync(
+        int database, List<Dump> dumps, List<RedisKey> others)
+    {
+        RespValue[] replies = await sides.Target.AskAsync(
+            database, [.. dumps.SelectMany(static one => new[] { one.Key.Command("dump"), one.Key.Command("pexpiretime") })]);
+        (List<(Dump, ValueDigest?, ValueDigest?)> different, long now) = ([], sides.Now);
+        foreach ((int at, Dump dump) in dumps.Index())
+        {
+            try
+            {
+                long? end = replies[(2 * at) + 1].Number is > 0 and var millis ? millis : null;
+                var wanted = ValueDigest.Of(MigrationSides.ValueOf(dump.Value, dump.ExpiresAt), now);
+                var found = ValueDigest.Of(MigrationSides.ValueOf(replies[2 * at], end), now);
+                if (sides.AreEqual(wanted, found))
+                    sides.Note(dump.Key, failure: null);
+                else
+                    different.Add((dump, wanted, found));
+            }
+            catch (Exception unreadable) when (unreadable is RdbException or RedisException)
+            {
+                others.Add(dump.Key);
+            }
+        }
+
+        return different;
+    }
+
+    private sealed record Dump(RedisKey Key, RespValue Value, long? ExpiresAt);
+}

@@ -1,0 +1,85 @@
+using System.Text;
+using AkkaKv.Api;
+using AkkaKv.Api.Structures;
+using AkkaKv.Commands.Protocol;
+using AkkaKv.Commands.Rdb;
+using AkkaKv.Commands.Values;
+
+namespace AkkaKv.Cli.Rdb;
+
+/// <summary>Writes keys as a snapshot that Redis loads. It gets the earliest version that has all its encodings.</summary>
+internal sealed class RdbExport
+{
+    private const int DefaultDatabases = 16;
+
+    private readonly HashSet<string> _buckets = new(StringComparer.Ordinal);
+    private readonly Stream _file;
+    private readonly RdbOutput _output;
+    private readonly RdbValueWriter _values;
+    private readonly Action<string> _say;
+
+    /// <param name="file">Empty. It must read and seek too.</param>
+    public RdbExport(Stream file, int versionMax, Action<string> say)
+    {
+        (_file, _output, _say) = (file, new RdbOutput(file), say);
+        _values = new RdbValueWriter(_output, versionMax);
+        _output.Bytes(new byte[RdbFile.HeaderBytes]);
+    }
+
+    /// <inheritdoc cref="ClusterValues.OfAsync"/>
+    /// <returns>The numbers of written and of failed keys. A key that Redis clients do not see is neither.</returns>
+    public async Task<(int Keys, int Failed)> AddAsync(
+        EntryKey key, IReadOnlyList<Sibling> siblings, ValueSnapshot? large, CancellationToken cancellation)
+    {
+        (int database, long start) = (RedisDatabases.Buckets.TakeWhile(bucket => bucket != key.Bucket).Count(), _file.Position);
+        bool isDatabase = database < RedisDatabases.Buckets.Count;
+        if (database >= DefaultDatabases && _buckets.Add(key.Bucket))
+        {
+            _say(isDatabase
+                ? $"warning: the file has database {database}, so Redis needs the setting 'databases {RedisDatabases.Buckets.Count}'"
+                : $"warning: bucket '{key.Bucket}' is left out, because it is no database of Redis");
+        }
+
+        try
+        {
+            if (!isDatabase || await ClusterValues.OfAsync(siblings, large, cancellation) is not var (value, expiresAt))
+                return default;
+
+            // A scan mixes the buckets.
+            _output.Bytes([(byte)RdbOpcode.Database, (byte)database]);
+            if (expiresAt is { } end)
+            {
+                _output.Byte((int)RdbOpcode.ExpiryMillis);
+                _output.Integer(end);
+            }
+
+            _values.Write(value, key.Name.ToArray());
+            return (1, 0);
+        }
+        catch (RedisException refused)
+        {
+            _file.SetLength(start);
+            _say($"akkakv: {key} is left out: {refused.AsAbort().Detail}");
+            return (0, 1);
+        }
+    }
+
+    public void Complete()
+    {
+        _output.Byte((int)RdbOpcode.End);
+        _file.Position = 0;
+        _output.Bytes(Encoding.ASCII.GetBytes($"{(_values.Version == RdbVersion.Valkey9 ? "VALKEY" : "REDIS0")}{_values.Version:D3}"));
+        _file.Position = 0;
+        (byte[] buffer, ulong sum) = (new byte[64 << 10], 0);
+        while (_file.Read(buffer) is > 0 and var read)
+            sum = Crc64.Of(buffer.AsSpan(0, read), sum);
+        _output.Integer((long)sum);
+        _say($"the file has RDB version {_values.Version}, for " + _values.Version switch
+        {
+            RdbVersion.Redis5 => "Redis from 5.0 and Valkey",
+            RdbVersion.Redis7 => "Redis from 7.0 and Valkey. For an older Redis, add --rdb-version 9",
+            RdbVersion.Redis74 => "Redis from 7.4. For Valkey add --rdb-version 80, and for an older Redis 10",
+            _ => "Valkey from 9.0",
+        });
+    }
+}

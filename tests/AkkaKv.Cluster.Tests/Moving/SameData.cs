@@ -1,0 +1,73 @@
+using System.Text.RegularExpressions;
+using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Cluster.Tests.Redis;
+
+namespace AkkaKv.Cluster.Tests.Moving;
+
+/// <summary>Compares two servers by ordinary commands, so it shares nothing with the code that copies.</summary>
+internal static class SameData
+{
+    public static string[] Akkakv(this ProcessCluster cluster, params string[] arguments) =>
+        [Programs.Dotnet, Programs.CommandLineTool, .. arguments, .. cluster.Nodes.Select(node => $"--endpoint={node.Url}")];
+
+    public static async Task<string> ExpectAsync(this ProcessCluster cluster, int exitCode, params string[] arguments)
+    {
+        (int code, string text) = await ChildProcess.RunAsync(cluster.Akkakv(arguments), cluster.Work.Path);
+        code.ShouldBe(exitCode, text);
+        return text;
+    }
+
+    /// <param name="toleranceMillis">For the expiries of keys.</param>
+    public static void ShouldEqual(this RealRedis redis, int port, int database = 0, int toleranceMillis = 0)
+    {
+        using RawClient left = new(redis.Port), right = new(port);
+        Both([$"select {database}"]);
+        (bool hasTimes, bool hasFieldTimes) = (left.Ask("pexpiretime none") == ":-2", left.Ask("httl none fields 1 a")[0] != '-');
+        List<string> keys = KeysOf(left);
+        foreach (string[] some in keys.Chunk(2000))
+        {
+            string[] types = left.Pipeline([.. some.Select(key => $"type {key}")]);
+            var differences = Both([.. some.Zip(types).SelectMany(one => ReadsOf(one.First, one.Second))]).Where(one => one.Left != one.Right)
+                .Select(one => (one.Command, Left: Comparable(one.Command, one.Left), Right: Comparable(one.Command, one.Right)))
+                .Where(one => one.Left != one.Right && !AreClose(one.Command, one.Left, one.Right));
+            differences.Take(5).Select(one => $"\n{one.Command}: {Rest(one.Right, one.Left)} instead of {Rest(one.Left, one.Right)}").ShouldBeEmpty();
+        }
+
+        right.Ask("dbsize").ShouldBe($":{keys.Count}");
+
+        IEnumerable<(string Command, string Left, string Right)> Both(string[] commands) => commands.Zip(left.Pipeline(commands), right.Pipeline(commands));
+
+        IEnumerable<string> ReadsOf(string key, string type) => (type switch
+        {
+            "+string" => [$"get {key}"],
+            "+list" => [$"lrange {key} 0 -1"],
+            "+set" => [$"smembers {key}"],
+            "+zset" => [$"zrange {key} 0 -1 withscores"],
+            "+hash" => [$"hgetall {key}", .. hasFieldTimes ? new[] { $"hpexpiretime {key} fields 5 a b 1 2 3" } : []],
+            _ => new[] { $"xrange {key} - +", $"xinfo stream {key} full" },
+        }).Append(hasTimes ? $"pexpiretime {key}" : $"pttl {key}");
+
+        bool AreClose(string command, string one, string other) => command[0] == 'p'
+            && Math.Abs(long.Parse(one[1..]) - long.Parse(other[1..])) <= (hasTimes ? toleranceMillis : Wait.Long.TotalMilliseconds);
+
+        // Of XINFO, the fields that all releases have: the counts, the groups and their consumers, and the pending entries.
+        string Comparable(string command, string reply) => command.Split(' ')[0] switch
+        {
+            "smembers" => string.Join(' ', reply.Split(" $").Order(StringComparer.Ordinal)),
+            "hgetall" => string.Join(' ', reply.Split(" $").Skip(1).Chunk(2).Select(pair => string.Join('=', pair)).Order(StringComparer.Ordinal)),
+            "xinfo" => string.Join(' ', Regex.Matches(
+                reply, $@"\$(length|last-\w+-id|name|pel-count{(hasTimes ? "|entries-added|entries-read|max-deleted-entry-id" : "")}) \S+| \S+ :\d{{13}} :\d+")),
+            _ => reply,
+        };
+
+        static string Rest(string text, string other) => string.Concat(text.Skip(text.AsSpan().CommonPrefixLength(other) - 30).Take(90));
+    }
+
+    /// <summary>The keys of the selected database, quoted for inline commands.</summary>
+    public static List<string> KeysOf(RawClient client)
+    {
+        client.Send("keys *");
+        return [.. Enumerable.Range(0, int.Parse(client.ReadLine()[1..]))
+            .Select(_ => $"\"{Regex.Replace(client.Read()[1..], "[^#-Z_-~]", letter => $"\\x{(int)letter.Value[0]:x2}")}\"")];
+    }
+}
