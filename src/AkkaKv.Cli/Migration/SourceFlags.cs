@@ -53,7 +53,8 @@ internal sealed class SourceFlags(Terminal terminal)
     public (Uri Server, ClientSecurityOptions Security, int? Database) Read(ParseResult parse)
     {
         (Uri server, string[] login, int? database) = Parse(parse.GetRequiredValue(_url));
-        (string user, string? password) = (login[0] is "" ? "default" : login[0], login.ElementAtOrDefault(1) ?? terminal.Variable(PasswordVariable));
+        string user = login[0] is "" ? "default" : login[0];
+        string? password = login.ElementAtOrDefault(1) ?? terminal.Variable(PasswordVariable);
         if (user != "default" && password is null)
             throw new UsageException($"the address has a user, so put its password into {PasswordVariable}");
         if (server.Scheme == "redis" && (parse.GetValue(_authority) ?? parse.GetValue(_certificate)) is not null)

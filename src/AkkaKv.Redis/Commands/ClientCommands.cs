@@ -9,8 +9,7 @@ internal static class ClientCommands
 {
     private const int NameBytesMax = 256;
 
-    public static NodeCommand[] All =>
-        [new("client", -2, static (client, request) => TrackingCommands.TryRunAsync(client, request) ?? new(Run(client, request)))];
+    public static NodeCommand[] All => [new("client", -2, RunAsync)];
 
     public static string NameOf(byte[] name)
     {
@@ -20,6 +19,9 @@ internal static class ClientCommands
             throw new RedisException("ERR Client names cannot contain spaces, newlines or special characters.");
         return Encoding.ASCII.GetString(name);
     }
+
+    private static async ValueTask<Reply> RunAsync(RedisClient client, Request request) =>
+        request.Count > 2 && request.Keyword(1) == "tracking" ? await TrackingCommands.SwitchAsync(client, request) : Run(client, request);
 
     private static Reply Run(RedisClient client, Request request) => (request.Keyword(1), request.Count) switch
     {
@@ -34,6 +36,9 @@ internal static class ClientCommands
         ("kill", 3) => Kill(client, each => each.Address == request.Shown(2)) > 0 ? Reply.Ok : Reply.Error("ERR No such client"),
         ("kill", 4 or 6 or 8 or 10) => KillByFilters(client, request),
         ("unblock", 3 or 4) => Unblock(client, request),
+        ("caching", 3) => TrackingCommands.MakeException(client.Tracking, request.Keyword(2)),
+        ("getredir", 2) => client.Tracking?.Options.Redirect ?? -1,
+        ("trackinginfo", 2) => TrackingCommands.Describe(client),
         _ => Set(client, request),
     };
 

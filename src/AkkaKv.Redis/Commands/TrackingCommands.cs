@@ -10,16 +10,6 @@ internal static class TrackingCommands
     // Each write of the cluster is compared with all prefixes.
     private const int PrefixesMax = 64;
 
-    /// <returns>Null for another subcommand.</returns>
-    public static ValueTask<Reply>? TryRunAsync(RedisClient client, Request request) => (request.Keyword(1), request.Count) switch
-    {
-        ("tracking", > 2) => SwitchAsync(client, request),
-        ("caching", 3) => new(MakeException(client.Tracking, request.Keyword(2))),
-        ("getredir", 2) => new(client.Tracking?.Options.Redirect ?? -1),
-        ("trackinginfo", 2) => new(Describe(client)),
-        _ => default(ValueTask<Reply>?),
-    };
-
     /// <summary>Notes the keys of a request, and of those that may run together with it.</summary>
     /// <returns>The index of the first other request.</returns>
     public static int Note(ClientTracking tracking, IReadOnlyList<Request> requests, int next)
@@ -60,7 +50,7 @@ internal static class TrackingCommands
         }
     }
 
-    private static async ValueTask<Reply> SwitchAsync(RedisClient client, Request request)
+    public static async ValueTask<Reply> SwitchAsync(RedisClient client, Request request)
     {
         TrackingOptions options = OptionsOf(client, request);
         switch (request.Keyword(2), client.Tracking)
@@ -114,7 +104,7 @@ internal static class TrackingCommands
             : throw new RedisException($"ERR a connection may track {PrefixesMax} prefixes, none of them longer than a key");
     }
 
-    private static Reply MakeException(ClientTracking? tracking, string answer)
+    public static Reply MakeException(ClientTracking? tracking, string answer)
     {
         if (tracking is null)
         {
@@ -130,7 +120,7 @@ internal static class TrackingCommands
         return Reply.Ok;
     }
 
-    private static Reply Describe(RedisClient client)
+    public static Reply Describe(RedisClient client)
     {
         ClientTracking? tracking = client.Tracking;
         string?[] flags = tracking is null ? ["off"] :
