@@ -43,7 +43,7 @@ async def proxy(port: int, target: int) -> None:
 
 def start_nodes(stack: contextlib.ExitStack, data: str) -> int:
     """Returns the first HTTP port."""
-    port = compare.free_ports(130)
+    port: int = compare.free_ports(130)
     members = [f"--member=name=n{n},endpoint=127.0.0.1:{port + 10 + n},http=http://127.0.0.1:{port + n}" for n in range(NODES)]
     for n in range(NODES):
         threading.Thread(target=asyncio.run, args=[proxy(port + 10 + n, port + 20 + n)], daemon=True).start()
