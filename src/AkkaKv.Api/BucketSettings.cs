@@ -7,10 +7,10 @@ public sealed record BucketSettings
     /// <summary>The longest <see cref="DefaultTtl"/>: 100 years.</summary>
     public static TimeSpan TtlMax { get; } = TimeSpan.FromDays(36_500);
 
-    /// <summary>The replies that a read needs, 1 to N.</summary>
+    /// <summary>The replies that a read needs: 1 to N, or <see cref="Quorums.Local"/>.</summary>
     public int? R { get; init; }
 
-    /// <summary>The acknowledgements that a write needs, 1 to N.</summary>
+    /// <summary>The acknowledgements that a write needs: 1 to N, or one of <see cref="Quorums"/>.</summary>
     public int? W { get; init; }
 
     /// <summary>Whether each write replaces all values that its coordinating replica holds.</summary>

@@ -18,7 +18,7 @@ public enum ChangeKind : byte
     /// <summary>A member gets another weight.</summary>
     Weight = 3,
 
-    /// <summary>A member gets another failure zone.</summary>
+    /// <summary>A member gets another failure zone, and another datacenter if the change names one.</summary>
     Zone = 4,
 
     /// <summary>A member gets other addresses. No data moves.</summary>
@@ -45,6 +45,14 @@ public sealed partial record ClusterChange(ChangeKind Kind, string Node, Cluster
     /// <summary>The new N of <see cref="ChangeKind.Replicas"/>; null for the other kinds.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? N { get; init; }
+
+    /// <summary>The new <see cref="DatacenterLayout"/> of <see cref="ChangeKind.Replicas"/>, as text; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Datacenters { get; init; }
+
+    /// <summary>A change of the replicas in each datacenter. Members without a datacenter get the first of a first layout.</summary>
+    /// <param name="layout">As in <c>east=3,west=2</c>.</param>
+    public static ClusterChange OfDatacenters(string layout) => new(ChangeKind.Replicas, AllNodes) { Datacenters = layout };
 
     /// <summary>A change of the number of replicas of each key. The default R and W follow it.</summary>
     /// <param name="n">1 to 15, and at most the number of members after the commit.</param>

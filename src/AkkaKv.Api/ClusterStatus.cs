@@ -27,7 +27,12 @@ public enum TopologyPhase : byte
 /// <param name="Zone">Its failure zone; empty for none.</param>
 /// <param name="StoreId">The id of its data directory, 16 hexadecimal digits; empty until it is known.</param>
 public sealed record ClusterMember(
-    string Name, string Endpoint = "", string Http = "", double Weight = 1, string Zone = "", string StoreId = "");
+    string Name, string Endpoint = "", string Http = "", double Weight = 1, string Zone = "", string StoreId = "")
+{
+    /// <summary>Its datacenter; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Datacenter { get; init; }
+}
 
 /// <summary>The progress of one member in the current epoch.</summary>
 /// <param name="Node">Its name.</param>
@@ -101,6 +106,14 @@ public sealed record ClusterStatus(
     /// <summary>N after the running change; null when it stays.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? NextN { get; init; }
+
+    /// <summary>The <see cref="DatacenterLayout"/> before the change, as text; null without datacenters.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Datacenters { get; init; }
+
+    /// <summary>Says which datacenter's loss would stop ordered and strong keys; null when they survive the loss of any one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? DatacenterRisk { get; init; }
 
     /// <summary>Which votes are missing while the members can decide nothing; otherwise null.</summary>
     public string? NoMajority { get; init; }

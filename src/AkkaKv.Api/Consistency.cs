@@ -32,8 +32,8 @@ public enum WriteOrder
 
 /// <summary>How many replicas a request involves. For null the bucket's default applies, then the cluster's.</summary>
 /// <param name="N">Replicas of the key, 1 to 15.</param>
-/// <param name="R">Replies a read waits for, 1 to N. A write does not wait for them.</param>
-/// <param name="W">Acknowledgements a write waits for, 1 to N. Ignored by reads.</param>
+/// <param name="R">Replies a read waits for: 1 to N, or <see cref="Quorums.Local"/>. A write does not wait for them.</param>
+/// <param name="W">Acknowledgements a write waits for: 1 to N, or one of <see cref="Quorums"/>. Ignored by reads.</param>
 /// <param name="Mode">The nodes that count towards the quorum.</param>
 /// <param name="Timeout">The request's timeout, more than zero and at most one minute.</param>
 public sealed record RequestOptions(int? N = null, int? R = null, int? W = null, QuorumMode? Mode = null, TimeSpan? Timeout = null)
@@ -83,6 +83,9 @@ public sealed record RequestOptions(int? N = null, int? R = null, int? W = null,
 
     /// <summary>The named level "one": R = W = 1.</summary>
     public static RequestOptions One { get; } = new(R: 1, W: 1);
+
+    /// <summary>R and W are <see cref="Quorums.Local"/>, so a request waits for no other datacenter.</summary>
+    public static RequestOptions Local { get; } = new(R: Quorums.Local, W: Quorums.Local);
 }
 
 /// <summary>The result of a quorum. Every response contains it.</summary>

@@ -40,6 +40,10 @@ public sealed record MemberInfo(
 {
     /// <summary>Its health as the answering node sees it; null outside of a <see cref="NodeReport"/>.</summary>
     public MemberHealth? Health { get; init; }
+
+    /// <summary>Its datacenter; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Datacenter { get; init; }
 }
 
 /// <summary>The health of a member as the answering node sees it.</summary>
@@ -63,7 +67,12 @@ public sealed record MemberHealth(
     long HintBytes,
     TimeSpan? SinceExchange,
     long DifferingKeys,
-    int PartitionsNeverCompared);
+    int PartitionsNeverCompared)
+{
+    /// <summary>The recent time of a message to it and its response; null before the first.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TimeSpan? RoundTrip { get; init; }
+}
 
 /// <summary>The ring as the answering node sees it.</summary>
 /// <param name="Epoch">The epoch in which this ring was introduced. Later epochs of the cluster may have kept it.</param>

@@ -197,4 +197,13 @@ public static class QuorumErrors
         };
         return $"{why}: {string.Join(", ", facts.Missing)}.";
     }
+
+    internal static KvError UnreachableInDatacenter(int needed, int reachable, IReadOnlyList<string> missing) => new(
+        KvErrorCode.NotEnoughReplicas,
+        $"The write needs {needed} nodes in the datacenter of {string.Join(", ", missing)}, but only {reachable} can take it. "
+            + "Nothing was written. Retry when these owners are back, or choose another W.",
+        Retryable: true,
+        Needed: needed,
+        Got: reachable,
+        Nodes: missing);
 }

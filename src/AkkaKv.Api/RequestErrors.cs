@@ -92,6 +92,11 @@ public static class RequestErrors
     /// <summary>N is out of its range.</summary>
     public static KvError ReplicaCount(int found, int max) => Quorum($"N must be from 1 to {max}; found {found}.");
 
+    internal static KvError EachForReads() => Quorum("R must be a number or local; found each.");
+
+    internal static KvError LocalWithOwnN() =>
+        Quorum("local and each count the cluster's replicas. Remove N from the request or its bucket.");
+
     /// <summary>N is larger than the cluster.</summary>
     public static KvError ReplicasPastMembers(int found, int members) => Quorum(
         $"N must be at most the number of members, {members}; found {found}. Request fewer replicas, or add members.");

@@ -15,6 +15,8 @@ internal sealed record ChangeOrder
     public bool Dead { get; init; }
 
     public int? N { get; init; }
+
+    public string? Datacenters { get; init; }
 }
 
 /// <summary>The body of a commit.</summary>
@@ -69,6 +71,10 @@ internal sealed record ChangesBody(
 
     public string? SplitRisk { get; init; }
 
+    public string? Datacenters { get; init; }
+
+    public string? DatacenterRisk { get; init; }
+
     public static ChangesBody Of(ClusterStatus info) => new(
         info.Epoch,
         info.ClusterId,
@@ -88,6 +94,8 @@ internal sealed record ChangesBody(
     {
         NextN = info.NextN,
         SplitRisk = info.SplitRisk,
+        Datacenters = info.Datacenters,
+        DatacenterRisk = info.DatacenterRisk,
     };
 }
 

@@ -56,7 +56,7 @@ internal sealed class ChangeRoutes(Lazy<IAkkaKvNode> node)
         }
 
         _older.OnStaging(context.Request, kind);
-        var change = new ClusterChange(kind, NodeOf(order!), order!.Member, order.Dead) { N = order.N };
+        var change = new ClusterChange(kind, NodeOf(order!), order!.Member, order.Dead) { N = order.N, Datacenters = order.Datacenters };
         await AnswerAsync(context, ChangeAuditText.Stage(change), node.Value.StageAsync(change, context.RequestAborted));
     }
 

@@ -76,8 +76,8 @@ internal static class KvQueryParser
 
     private static string? ReadNumber(char name, ReadOnlySpan<char> value, ref KvQuery query)
     {
-        if (!int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
-            return "a whole number from 1 to 15";
+        if (Quorums.Parse(value) is not { } number || (name == 'n' && number < 0))
+            return "a whole number from 1 to 15" + name switch { 'n' => "", 'r' => ", or local", _ => ", local or each" };
         query.Options = name switch
         {
             'n' => query.Options with { N = number },

@@ -9,7 +9,7 @@ internal sealed record RoutingBody(
     IReadOnlyList<RoutingMember> Members, IReadOnlyList<int[]> Owners, CopyLimits? Limits = null, int? RedisPort = null);
 
 /// <summary>A member, and its URL if it has one.</summary>
-internal sealed record RoutingMember(string Name, string? Url);
+internal sealed record RoutingMember(string Name, string? Url, string? Datacenter);
 
 /// <summary>Gives every user the cluster's id, this node's name and the owners, so that clients can send a key to an owner.</summary>
 internal sealed class RoutingRoute(Lazy<IAkkaKvNode> node, TimeProvider clock, int? redisPort)
@@ -59,7 +59,7 @@ internal sealed class RoutingRoute(Lazy<IAkkaKvNode> node, TimeProvider clock, i
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var indexes = ring.Members.Index().ToDictionary(static each => each.Item.Name, static each => each.Index, StringComparer.Ordinal);
         var body = new RoutingBody(
-            [.. ring.Members.Select(static member => new RoutingMember(member.Name, member.HttpEndpoint))],
+            [.. ring.Members.Select(static member => new RoutingMember(member.Name, member.HttpEndpoint, member.Datacenter))],
             [.. ring.Owners.Select(owners => owners.Select(owner => indexes[owner]).ToArray())],
             CopyLimits.Of(node.Value.Limits),
             redisPort);

@@ -6,7 +6,8 @@ namespace AkkaKv.Serving;
 internal static class ChangeAuditText
 {
     public static string Stage(ClusterChange change) =>
-        $"stage {EnumText.Of(change.Kind)} of {change.Node}{(change.Dead ? " (dead)" : "")} {change.Member}{change.N}".TrimEnd();
+        $"stage {EnumText.Of(change.Kind)} of {change.Node}{(change.Dead ? " (dead)" : "")} {change.Member}{change.N}{change.Datacenters}"
+            .TrimEnd();
 
     public static string Unstage(string node) => $"unstage {node}";
 

@@ -28,6 +28,9 @@ public sealed class TestNode
     /// <summary><c>node-1</c>, <c>node-2</c> and so on.</summary>
     public string Name => _current.Self.Name;
 
+    /// <summary>Null without <see cref="TestStoreOptions.Datacenters"/>.</summary>
+    public string? Datacenter => _plan.Node.Actors.Topology.Members.First(member => member.Node == _current.Self).Datacenter;
+
     /// <summary>A client that uses only this node, also after a restart.</summary>
     public IAkkaKvClient Client { get; }
 

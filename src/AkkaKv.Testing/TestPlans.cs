@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Node;
 using AkkaKv.Node.Hosting;
 using AkkaKv.Node.Runtime;
@@ -36,9 +37,12 @@ internal static class TestPlans
 
     private static NodeSettings SettingsOf(TestStoreOptions options)
     {
-        int replicas = Math.Min(options.Nodes, 3);
+        var layout = DatacenterLayout.Of(options.Datacenters);
+        int replicas = layout?.N ?? Math.Min(options.Nodes, 3);
         var node = new AkkaKvNodeOptions { NodeName = "node-1", Partitions = 16, N = replicas };
         node.R = node.W = (replicas / 2) + 1;
+        if (options.Datacenters is { } datacenters)
+            node.Settings[DatacenterSettings.LayoutName] = datacenters;
 
         // A FakeTimeProvider begins in the year 2000, before the default epoch.
         const string Epoch = "Ids:EpochMillis";
@@ -50,7 +54,7 @@ internal static class TestPlans
 
         // A member needs an endpoint, although it is neither opened nor dialled.
         for (int number = 1; number <= options.Nodes; number++)
-            node.Members.Add(new AkkaKvMember($"node-{number}", $"127.0.0.1:{number}"));
+            node.Members.Add(new AkkaKvMember($"node-{number}", $"127.0.0.1:{number}") { Datacenter = layout?.DatacenterAt(number - 1) });
         return node.Build(system: null).Settings;
     }
 

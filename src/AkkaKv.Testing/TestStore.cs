@@ -63,6 +63,11 @@ public sealed class TestStore : IAsyncDisposable, IDisposable
         return SettleAsync();
     }
 
+    /// <summary>Separates a datacenter from the others, as <see cref="CutAsync"/> does with its nodes.</summary>
+    public Task CutDatacenterAsync(string name) => Array.FindAll(_nodes, node => node.Datacenter == name) is { Length: > 0 } nodes
+        ? CutAsync(nodes)
+        : throw new ArgumentException($"No node is in the datacenter {name}. See {nameof(TestStoreOptions.Datacenters)}.", nameof(name));
+
     /// <summary>Ends all cuts. If all nodes run, it completes when each replica has the writes that it has missed.</summary>
     public Task HealAsync() => CutAsync(_nodes);
 

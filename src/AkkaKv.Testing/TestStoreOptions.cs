@@ -1,3 +1,5 @@
+using AkkaKv.Api;
+
 namespace AkkaKv.Testing;
 
 /// <summary>The cluster of a <see cref="TestStore"/>.</summary>
@@ -6,8 +8,13 @@ public sealed record TestStoreOptions
     /// <summary>The most nodes. Each has a thread.</summary>
     public const int NodesMax = 16;
 
+    private readonly int? _nodes;
+
     /// <summary>1 to <see cref="NodesMax"/>. Default: 3. Each key is on up to three of them, and a quorum is a majority of those.</summary>
-    public int Nodes { get; init; } = 3;
+    public int Nodes { get => _nodes ?? DatacenterLayout.Of(Datacenters)?.N ?? 3; init => _nodes = value; }
+
+    /// <summary>The replicas in each datacenter, as in <c>east=3,west=2</c>. By default there is a node for each, in this order.</summary>
+    public string? Datacenters { get; init; }
 
     /// <summary>The nodes' time of day, for expiries, times of writing and ids. Timeouts and the leases of locks take real time.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;

@@ -36,6 +36,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         ["pipelines: keeps its early writer id after a crash"] = 47,
         ["waits for no replica but its own"] = 46,
         ["uses a worker number before its lease"] = 43,
+        ["datacenters: reaps a tombstone during a cut"] = 43,
         ["uses the lease of the process before it"] = 42,
         ["waits for one acknowledgement too few"] = 41,
         ["reaps too early"] = 38,

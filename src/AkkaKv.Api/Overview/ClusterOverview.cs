@@ -23,6 +23,9 @@ internal sealed record ClusterOverview(
     /// <summary>The length of each list of keys.</summary>
     public const int KeysMax = 10;
 
+    /// <summary>Null for a cluster without datacenters.</summary>
+    public IReadOnlyList<DatacenterState>? Datacenters { get; init; }
+
     /// <summary>Leaves out the keys that the user may not read, because a key may be a secret.</summary>
     public ClusterOverview VisibleTo(Principal user)
     {

@@ -43,4 +43,8 @@ internal static class Shown
     /// <summary>A moment to the second; empty for an unknown one.</summary>
     public static string Moment(DateTimeOffset? moment) =>
         moment?.ToUniversalTime().ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture) ?? "";
+
+    /// <summary>A zone with its datacenter, as in east/rack-1.</summary>
+    public static string Place(string? datacenter, string zone) =>
+        datacenter is null ? zone : zone.Length == 0 ? datacenter : $"{datacenter}/{zone}";
 }

@@ -75,8 +75,8 @@ internal static class Parameters
     private static JsonObject InQuery(string name) => name switch
     {
         "n" => Of(Number(1, 15), "The replicas of the key. The default is the bucket's, then the cluster's."),
-        "r" => Of(Number(1, 15), "The replies that a read waits for; at most N."),
-        "w" => Of(Number(1, 15), "The acknowledgements that a write waits for; at most N."),
+        "r" => Of(QuorumOf("local"), "The replies that a read waits for; at most N."),
+        "w" => Of(QuorumOf("local", "each"), "The acknowledgements that a write waits for; at most N."),
         "quorum" => Of(OneOf(EnumText.All<QuorumMode>()), "With `strict`, only the key's owners count."),
         "timeout" => Of(Duration(), "The request's timeout; at most `1m`."),
         "key" => Of(Text(), "Only this key. `+` is a plus sign, not a space."),
@@ -95,6 +95,8 @@ internal static class Parameters
         "count" => Of(Number(1, IIdService.CountMax), "The number of ids; 1 by default."),
         _ => throw Unknown(name),
     };
+
+    private static JsonObject QuorumOf(params string[] names) => new() { ["oneOf"] = new JsonArray(Number(1, 15), OneOf(names)) };
 
     private static JsonObject Of(JsonObject schema, string meaning) => new() { ["description"] = meaning, ["schema"] = schema };
 

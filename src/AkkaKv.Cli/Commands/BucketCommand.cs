@@ -12,8 +12,8 @@ namespace AkkaKv.Cli.Commands;
 internal sealed class BucketCommand(Terminal terminal, ConnectionFlags connection)
 {
     private readonly Argument<string> _name = new("BUCKET") { Description = "The bucket's name." };
-    private readonly Option<int?> _r = new("--r") { Description = "Replies a read waits for.", HelpName = "R" };
-    private readonly Option<int?> _w = new("--w") { Description = "Acknowledgements a write waits for.", HelpName = "W" };
+    private readonly Option<int?> _r = QuorumFlags.NewR();
+    private readonly Option<int?> _w = QuorumFlags.NewW();
     private readonly Option<bool?> _lww = new("--lww") { Description = "Whether the last write wins.", HelpName = "true|false" };
     private readonly Option<TimeSpan?> _ttl = DurationOption.Of("--ttl", "The lifetime of a key whose write names none.");
     private readonly Option<bool> _replace = new("--replace") { Description = "Remove the agreed settings that are not named." };
@@ -40,7 +40,7 @@ internal sealed class BucketCommand(Terminal terminal, ConnectionFlags connectio
     private static string[] RowOf(BucketInfo bucket) =>
     [
         bucket.Name, bucket.Keys is { } keys ? Shown.Count(keys) : "unknown", OverviewPrinter.Size(bucket.Bytes),
-        $"{bucket.N}", $"{bucket.R}", $"{bucket.W}",
+        $"{bucket.N}", Quorums.TextOf(bucket.R), Quorums.TextOf(bucket.W),
         StrongNames.IsStrong(bucket.Name) ? "none" : bucket.LastWriteWins ? "last write wins" : "kept",
         bucket.Settings?.DefaultTtl is { } ttl ? DurationText.Shortest(ttl) : "none",
     ];

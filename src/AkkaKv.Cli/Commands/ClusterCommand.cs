@@ -13,7 +13,11 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
     private readonly Argument<string> _newNode = new("NEW") { Description = "The name of the node that replaces it." };
     private readonly Argument<double> _weight = new("WEIGHT") { Description = "Its share of the data relative to the others, 0.1 to 100." };
     private readonly Argument<string> _zone = new("ZONE") { Description = "Its failure zone; '' for no zone." };
-    private readonly Argument<int> _replicas = new("N") { Description = "The replicas of each key, 1 to 15." };
+    private readonly Argument<string> _replicas = new("N")
+    {
+        Description = "The replicas of each key, 1 to 15; or those in each datacenter, as in east=3,west=2.",
+    };
+
     private readonly Option<bool> _dead = new("--dead")
     {
         Description = "The node will never return: the change fetches no data from it and does not wait for it.",
@@ -132,8 +136,14 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
     private Command Zone()
     {
         Command command = OfNode(
-            "zone", "Stages a member's new zone.", parse => new ClusterChange(
-                ChangeKind.Zone, NodeOf(parse), new ClusterMember(NodeOf(parse), Zone: parse.GetRequiredValue(_zone))), _undo);
+            "zone",
+            "Stages a member's new zone.",
+            parse => new ClusterChange(ChangeKind.Zone, NodeOf(parse), new ClusterMember(NodeOf(parse), Zone: parse.GetRequiredValue(_zone))
+            {
+                Datacenter = parse.GetValue(_member.Datacenter),
+            }),
+            _undo,
+            _member.Datacenter);
         command.Arguments.Add(_zone);
         return command;
     }
@@ -143,11 +153,16 @@ internal sealed class ClusterCommand(Terminal terminal, ConnectionFlags connecti
         Command command = Sub(
             "replicas",
             "Stages a new N for the cluster; the default R and W follow.",
-            (parse, cancellation) => StageAsync(parse, ClusterChange.OfReplicas(parse.GetValue(_replicas)), cancellation),
+            (parse, cancellation) => StageAsync(parse, ReplicasOf(parse.GetRequiredValue(_replicas)), cancellation),
             _undo);
         command.Arguments.Add(_replicas);
         return command;
     }
+
+    private static ClusterChange ReplicasOf(string text) =>
+        int.TryParse(text, CultureInfo.InvariantCulture, out int n) ? ClusterChange.OfReplicas(n)
+        : DatacenterLayout.Of(text) is not null ? ClusterChange.OfDatacenters(text)
+        : throw new UsageException($"N must be a whole number, or {DatacenterLayout.Rule}; found '{text}'");
 
     private string NodeOf(ParseResult parse) => parse.GetRequiredValue(_node);
 

@@ -29,10 +29,11 @@ internal sealed class StatusCommand(Terminal terminal, ConnectionFlags connectio
         var cluster = await client.Admin.StatusAsync(cancellation);
         ListedProblem[] problems = ProblemList.Of(cluster.ValueOrDefault, answers, answerer, terminal.Time.GetUtcNow());
         StatusRow[] rows = StatusReport.RowsOf(answers, problems);
+        string last = $"{cluster.ValueOrDefault?.DatacenterRisk} {Last(rows)}".TrimStart();
         if (connection.IsJson(parse))
             JsonText.Print(terminal, rows.Select(Json));
         else
-            ReportPrinter.Print(terminal, StatusReport.Of(rows, problems, report.IsComplete, answerer, Last(rows)), OptionalColumns);
+            ReportPrinter.Print(terminal, StatusReport.Of(rows, problems, report.IsComplete, answerer, last), OptionalColumns);
         return ExitCode.Ok;
     }
 

@@ -35,6 +35,8 @@ internal sealed class ClusterPrinter(Terminal terminal)
                 .OrderBy(member => member.Name, StringComparer.Ordinal)
                 .Select(member => Cells(info, member)),
             ["PARTITIONS", "WAITS FOR", "BYTES/S", "ZONE", "HTTP", "WEIGHT", "EPOCH", "PEERS AT", "BYTES", "KEYS", "WORKER"]);
+        if (info.Datacenters is { } layout)
+            output.WriteLine($"datacenters: {layout}. {info.DatacenterRisk}".TrimEnd());
         foreach (ClusterChange change in info.Staged)
             output.WriteLine("staged: " + Text(change));
         if (info.Waiting.Length > 0)
@@ -47,15 +49,18 @@ internal sealed class ClusterPrinter(Terminal terminal)
         string dead = change.Dead ? ", dead" : "";
         return change.Kind switch
         {
-            ChangeKind.Join => $"{change.Node} joins at {member?.Endpoint}{Place(member)}",
+            ChangeKind.Join => $"{change.Node} joins at {member?.Endpoint}{Place(member)}{InDatacenter(member)}",
             ChangeKind.Replace => $"{member?.Name} at {member?.Endpoint} replaces {change.Node}{dead}",
             ChangeKind.Weight => string.Create(CultureInfo.InvariantCulture, $"{change.Node} gets the weight {member?.Weight}"),
             ChangeKind.Move => $"{change.Node} moves to {member?.Endpoint}{(member?.Http.Length > 0 ? ", clients at " + member.Http : "")}",
-            ChangeKind.Zone => $"{change.Node} gets the zone '{member?.Zone}'",
+            ChangeKind.Zone => $"{change.Node} gets the zone '{member?.Zone}'{InDatacenter(member)}",
+            ChangeKind.Replicas when change.Datacenters is { } layout => $"the replicas become {layout}",
             ChangeKind.Replicas => $"N becomes {change.N}",
             _ => $"{change.Node} leaves{dead}",
         };
     }
+
+    private static string InDatacenter(ClusterMember? member) => member?.Datacenter is { } name ? $", datacenter {name}" : "";
 
     private static string Place(ClusterMember? member) =>
         member is null ? "" : string.Create(
@@ -69,7 +74,7 @@ internal sealed class ClusterPrinter(Terminal terminal)
             member.Name,
             member.Endpoint,
             member.Http,
-            member.Zone,
+            Shown.Place(member.Datacenter, member.Zone),
             member.Weight.ToString("0.##", CultureInfo.InvariantCulture),
             StateOf(info, member.Name),
             progress is null ? "?" : progress.EnteredEpoch.ToString(CultureInfo.InvariantCulture),

@@ -26,6 +26,8 @@ internal sealed class MemberFlags
         DefaultValueFactory = _ => 1,
     };
 
+    public Option<string?> Datacenter { get; } = new("--datacenter") { Description = "Its datacenter.", HelpName = "NAME" };
+
     /// <summary>Adds only the options for the addresses.</summary>
     public void AddAddressesTo(Command command)
     {
@@ -37,6 +39,7 @@ internal sealed class MemberFlags
     {
         AddAddressesTo(command);
         command.Options.Add(_zone);
+        command.Options.Add(Datacenter);
         command.Options.Add(_weight);
     }
 
@@ -57,6 +60,9 @@ internal sealed class MemberFlags
             parse.GetValue(_peer) ?? "",
             parse.GetRequiredValue(_http),
             parse.GetRequiredValue(_weight),
-            parse.GetRequiredValue(_zone));
+            parse.GetRequiredValue(_zone))
+        {
+            Datacenter = parse.GetValue(Datacenter),
+        };
     }
 }

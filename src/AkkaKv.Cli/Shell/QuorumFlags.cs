@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using AkkaKv.Api;
 
 namespace AkkaKv.Cli.Shell;
@@ -11,8 +12,8 @@ internal sealed class QuorumFlags
         Description = "Replicas of the key. Default: the bucket's, else the cluster's.",
         HelpName = "N",
     };
-    private readonly Option<int?> _r = new("--r") { Description = "Replies a read waits for.", HelpName = "R" };
-    private readonly Option<int?> _w = new("--w") { Description = "Acknowledgements a write waits for.", HelpName = "W" };
+    private readonly Option<int?> _r = NewR();
+    private readonly Option<int?> _w = NewW();
 
     private readonly Option<string?> _quorum = new("--quorum")
     {
@@ -31,6 +32,10 @@ internal sealed class QuorumFlags
     {
         _quorum.AcceptOnlyFromAmong("strict", "sloppy");
     }
+
+    public static Option<int?> NewR() => Counting("--r", "R", "Replies a read waits for, or local.");
+
+    public static Option<int?> NewW() => Counting("--w", "W", "Acknowledgements a write waits for, or local, or each.");
 
     public void AddTo(Command command)
     {
@@ -51,4 +56,18 @@ internal sealed class QuorumFlags
         };
         return new RequestOptions(parse.GetValue(_n), parse.GetValue(_r), parse.GetValue(_w), mode, parse.GetValue(_timeout));
     }
+
+    private static Option<int?> Counting(string name, string helpName, string description) => new(name)
+    {
+        Description = description,
+        HelpName = helpName,
+        CustomParser = result =>
+        {
+            string text = result.Tokens[0].Value;
+            int? quorum = int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : Quorums.Parse(text);
+            if (quorum is null)
+                result.AddError($"{name} must be a whole number, local or each; found \"{text}\".");
+            return quorum;
+        },
+    };
 }

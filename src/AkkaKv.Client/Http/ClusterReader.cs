@@ -103,6 +103,7 @@ internal static class ClusterReader
         Flag(each, "self", absent: false),
         (int)Long(each, "partitions"))
     {
+        Datacenter = Text(each, "datacenter"),
         Health = each.TryGetProperty("health", out var health) && health.ValueKind == JsonValueKind.Object
             ? ReportReader.Health(health)
             : null,

@@ -43,7 +43,10 @@ internal static class ReportReader
         Number(health, "hintBytes"),
         Duration(health, "sinceExchange"),
         Number(health, "differingKeys"),
-        (int)Number(health, "partitionsNeverCompared"));
+        (int)Number(health, "partitionsNeverCompared"))
+    {
+        RoundTrip = Duration(health, "roundTrip"),
+    };
 
     private static HintsInfo Hints(JsonElement hints) =>
         new(Text(hints, "target"), Number(hints, "keys"), Number(hints, "bytes"), Duration(hints, "oldestAge") ?? TimeSpan.Zero);

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Api.Reports;
 
 namespace AkkaKv.Client.Reports;
 
@@ -16,5 +17,8 @@ internal static class PlacementReport
         []);
 
     private static IReadOnlyList<string> Row(string role, int at, MemberInfo member) =>
-        [$"{role} {at + 1}", member.Name, member.Zone, member.HttpEndpoint ?? member.Endpoint, member.Reachable ? "yes" : "no"];
+        [
+            $"{role} {at + 1}", member.Name, Shown.Place(member.Datacenter, member.Zone), member.HttpEndpoint ?? member.Endpoint,
+            member.Reachable ? "yes" : "no",
+        ];
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaKv.Api;
+using AkkaKv.Api.Overview;
 
 namespace AkkaKv.Client.Reports;
 
@@ -47,6 +48,8 @@ internal static class StatusReport
             .Select(nodes => $"The compaction of {string.Join(", ", nodes)} {nodes.Key}."));
         if (rows.Min(row => BackupAgeOf(row.Answer)) is { } age)
             foot.Add($"The last good backup began {Shown.Age(age)} ago.");
+        HintsInfo[] hints = [.. rows.SelectMany(row => row.Answer.Report?.Hints ?? [])];
+        foot.AddRange(DatacenterState.Of(rows.Select(row => row.Answer.Member), hints).Select(LineOf));
         foot.AddRange(problems.Select(problem => $"! {problem.Line}"));
         int away = rows.Count(row => !row.Answer.Member.Reachable);
         if (away > 1)
@@ -60,6 +63,10 @@ internal static class StatusReport
         foot.Add(last);
         return new TextReport([], new TextTable(Columns, [.. rows.Select(Cells)]), foot);
     }
+
+    private static string LineOf(DatacenterState one) => $"Datacenter {one.Name}: {one.Reachable} of {one.Members} members reachable"
+        + (one.RoundTrip is { } trip ? $", round trip {Shown.Age(trip)}" : "")
+        + (one.Hints > 0 ? $", behind by {Shown.Count(one.Hints)} writes and {Shown.Age(one.Behind)}." : ", no writes wait for it.");
 
     private static TimeSpan? BackupAgeOf(NodeAnswer answer) =>
         int.TryParse(Fact(answer, "backupAgeSeconds"), CultureInfo.InvariantCulture, out int age) ? TimeSpan.FromSeconds(age) : null;
@@ -81,7 +88,7 @@ internal static class StatusReport
         [
             member.Name + (member.Self ? " *" : ""),
             member.HttpEndpoint ?? "",
-            member.Zone,
+            Shown.Place(member.Datacenter, member.Zone),
             member.Weight.ToString("0.##", CultureInfo.InvariantCulture),
             health is not null ? EnumText.Of(health.State) : member.Reachable ? "reachable" : "unreachable",
             Ready(row.Answer),

@@ -5,7 +5,7 @@ namespace AkkaKv.Client.Sending;
 
 /// <summary>The endpoints of the owners of each partition, as of a time stamp.</summary>
 /// <param name="Endpoints">The listed endpoints, and then the discovered ones.</param>
-/// <param name="Owners">By partition. An owner without an endpoint is left out.</param>
+/// <param name="Owners">By partition. An owner without an endpoint, or in another datacenter, is left out.</param>
 /// <param name="LearnedAt">When the endpoints were identified.</param>
 internal sealed record RouteTable(NodeEndpoint[] Endpoints, NodeEndpoint[][] Owners, long LearnedAt);
 
@@ -77,14 +77,19 @@ internal sealed class EndpointRing(AkkaKvClientOptions options, TimeProvider tim
 
     private NodeEndpoint AnyAt(long turn) => Choose(All, turn) ?? Listed[turn % Listed.Length];
 
+    private static NodeEndpoint? Choose(NodeEndpoint[] candidates, long turn) =>
+        Choose(candidates, turn, isFar: false) ?? Choose(candidates, turn, isFar: true);
+
     // A node that has just begun to hang is not suspect yet. In strict turns every caller would reach it within milliseconds, so a
     // node with fewer requests takes its turn. A node that refuses requests has few too, and must not attract more.
-    private static NodeEndpoint? Choose(NodeEndpoint[] candidates, long turn)
+    private static NodeEndpoint? Choose(NodeEndpoint[] candidates, long turn, bool isFar)
     {
         NodeEndpoint? chosen = null;
         for (int step = 0; step < candidates.Length; step++)
         {
             NodeEndpoint each = candidates[(turn + step) % candidates.Length];
+            if (each.IsFar != isFar)
+                continue;
             if (chosen is null ? !each.IsSuspect : each.Slots.Load < chosen.Slots.Load && each.IsProven && !each.Health.HasJustRefused)
                 chosen = each;
         }

@@ -21,6 +21,12 @@ internal sealed class NodeEndpoint(Uri url, AkkaKvClientOptions options, TimePro
     /// <summary>True for a URL that a node has reported, and that the options do not list.</summary>
     public bool IsDiscovered { get; init; }
 
+    /// <summary>Null until the ring is known, and without datacenters.</summary>
+    public string? Datacenter { get; set; }
+
+    /// <summary>Its node is in another datacenter than the client, so it is used only when the near ones fail.</summary>
+    public bool IsFar { get; set; }
+
     /// <summary>The latest search for a responding endpoint that began at this one. Concurrent writes share it.</summary>
     public Task<Attempt>? Proof { get; set; }
 

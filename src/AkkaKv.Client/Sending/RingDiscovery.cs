@@ -81,10 +81,22 @@ internal sealed class RingDiscovery(AkkaKvClientOptions options, TimeProvider ti
     {
         NodeEndpoint?[] members = [.. ring.Members.Select(member => new NodeIdentity(ring.ClusterId, member.Name))
             .Select(identity => Array.FindLast(found, each => each.Identity == identity)?.Endpoint)];
+        MarkFar(ring, found);
         return new RouteTable(
             [.. endpoints.Listed.Union(members.OfType<NodeEndpoint>())],
-            [.. ring.Owners.Select(owners => owners.Select(index => members[index]).OfType<NodeEndpoint>().ToArray())],
+            [.. ring.Owners.Select(owners => owners.Select(index => members[index]).OfType<NodeEndpoint>()
+                .Where(static endpoint => !endpoint.IsFar).ToArray())],
             time.GetTimestamp());
+    }
+
+    // The client is in the datacenter of its first listed endpoint. One that is silent now keeps its datacenter from before.
+    private void MarkFar(ReportedRing ring, Identified[] found)
+    {
+        foreach ((NodeEndpoint endpoint, NodeIdentity identity) in found)
+            endpoint.Datacenter = Array.Find(ring.Members, member => member.Name == identity.Name).Datacenter;
+        string? own = Array.Find(endpoints.Listed, static endpoint => endpoint.Datacenter is not null)?.Datacenter;
+        foreach ((NodeEndpoint endpoint, _) in found)
+            endpoint.IsFar = own is not null && endpoint.Datacenter != own;
     }
 
     private sealed record Identified(NodeEndpoint Endpoint, NodeIdentity Identity);

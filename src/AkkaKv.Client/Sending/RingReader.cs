@@ -8,7 +8,7 @@ namespace AkkaKv.Client.Sending;
 internal sealed record NodeIdentity(string ClusterId, string Name);
 
 /// <summary>The members of a cluster, and for each partition the indexes of its owners among them.</summary>
-internal sealed record ReportedRing(string ClusterId, (string Name, Uri? Url)[] Members, int[][] Owners);
+internal sealed record ReportedRing(string ClusterId, (string Name, Uri? Url, string? Datacenter)[] Members, int[][] Owners);
 
 /// <summary>Requests and responses of <c>/cluster/routing</c>.</summary>
 internal static class RingReader
@@ -32,7 +32,7 @@ internal static class RingReader
         try
         {
             using var document = JsonDocument.Parse(attempt.Received!.Body);
-            (string, Uri?)[] members = [.. document.RootElement.GetProperty("members").EnumerateArray().Select(MemberOf)];
+            (string, Uri?, string?)[] members = [.. document.RootElement.GetProperty("members").EnumerateArray().Select(MemberOf)];
             int[][] owners = [.. document.RootElement.GetProperty("owners").EnumerateArray().Select(IndexesOf)];
             bool isValid = members.Length <= MembersMax && BitOperations.IsPow2(owners.Length)
                 && owners.SelectMany(static indexes => indexes).All(index => (uint)index < members.Length);
@@ -46,7 +46,8 @@ internal static class RingReader
 
     private static int[] IndexesOf(JsonElement list) => [.. list.EnumerateArray().Select(static index => index.GetInt32())];
 
-    private static (string, Uri?) MemberOf(JsonElement member) => (
+    private static (string, Uri?, string?) MemberOf(JsonElement member) => (
         member.GetProperty("name").ToString(),
-        member.TryGetProperty("url", out var text) && Uri.TryCreate(text.GetString(), UriKind.Absolute, out Uri? url) ? url : null);
+        member.TryGetProperty("url", out var text) && Uri.TryCreate(text.GetString(), UriKind.Absolute, out Uri? url) ? url : null,
+        member.TryGetProperty("datacenter", out var datacenter) ? datacenter.GetString() : null);
 }

@@ -29,12 +29,16 @@ internal static class MemberParts
         Weight = response.Member.Weight,
         Zone = response.Member.Zone,
         StoreId = response.Member.StoreId,
+        Datacenter = response.Member.Datacenter ?? "",
     };
 
     public static KvMemberResponse ReadMember(V1.Envelope envelope)
     {
         V1.MemberResponse member = envelope.MemberResponse;
         return new KvMemberResponse(
-            new ClusterMember(member.Name, member.Endpoint, member.Http, member.Weight, member.Zone, member.StoreId));
+            new ClusterMember(member.Name, member.Endpoint, member.Http, member.Weight, member.Zone, member.StoreId)
+            {
+                Datacenter = member.Datacenter.Length > 0 ? member.Datacenter : null,
+            });
     }
 }

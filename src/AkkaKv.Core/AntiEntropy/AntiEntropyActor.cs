@@ -25,8 +25,9 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
     private readonly SortedDictionary<NodeId, PeerTotals> _totals = [];
     private readonly HashSet<int> _builtTrees = [];
     private readonly HashSet<NodeId> _lost = [];
+    private readonly Bandwidth _far = new(options.FarBytesPerSecondMax);
     private ReachabilitySnapshot? _reachability;
-    private long _ringEpoch;
+    private RingSnapshot? _ring;
     private TimerId? _tick;
     private RepairRun? _repair;
     private CompareRun? _compare;
@@ -72,7 +73,7 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
 
     private void OnRing(IActorContext context, RingSnapshot ring)
     {
-        _ringEpoch = ring.Epoch;
+        _ring = ring;
         var pairs = new List<ExchangePair>();
         foreach (int partition in ring.PartitionsOf(context.Self.Node))
         {
@@ -104,8 +105,7 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
             members.Add(state.Pair.Peer);
         foreach (NodeId peer in members)
         {
-            bool was = _reachability is { } before && before.IsReachable(peer);
-            if (was && !snapshot.IsReachable(peer))
+            if (_reachability is { } before && IsInTouch(context, peer, before) && !IsInTouch(context, peer, snapshot))
                 _lost.Add(peer);
             else if (snapshot.IsReachable(peer) && _lost.Remove(peer))
                 _schedule.Return(peer, context.Random);
@@ -117,26 +117,32 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
             TickIn(context, Pause);
     }
 
+    // A far peer that was away alone catches up from the other owners in its datacenter.
+    private bool IsInTouch(IActorContext context, NodeId peer, ReachabilitySnapshot snapshot) => snapshot.IsReachable(peer)
+        || (!_ring!.AreNear(context.Self.Node, peer) && _ring.RanksOf(_ring.DatacenterOf(peer)).Count > 1
+            && snapshot.Reachable.Any(other => _ring.AreNear(other, peer)));
+
     private void OnTick(IActorContext context)
     {
         _tick = null;
 
         // An urgent refill neither waits for other comparisons nor gives way to clients.
-        while (HasRoomForUrgent && Refill!.Run?.Take(context.Now, IsReachable) is { } urgent)
+        while (HasRoomForUrgent && Refill!.Run?.Take(context, _ring, IsReachable) is { } urgent)
             Begin(context, urgent, new ExchangePace(options.PauseMin, options.PauseMax));
         bool onSchedule = options.Window is not { } window || window.Contains(context.WallNow);
-        while (_exchanges.Count < options.ExchangesMax
-            && (_compare?.Take(context.Now, IsReachable) ?? Refill?.Run?.Take(context.Now, IsReachable)
+        while (_exchanges.Count < ExchangesMax
+            && (_compare?.Take(context, _ring, IsReachable) ?? Refill?.Run?.Take(context, _ring, IsReachable)
                 ?? _schedule.Take(context.Now, onSchedule, IsReachable, context.Random)) is { } state)
             Begin(context, state, _pace);
-        if (_exchanges.Count < options.ExchangesMax || HasRoomForUrgent)
+        if (_exchanges.Count < ExchangesMax || HasRoomForUrgent)
             TickIn(context, DelayOfNext(context.Now, onSchedule));
     }
 
     private void Begin(IActorContext context, PairState state, ExchangePace pace)
     {
+        state.Link = _ring?.AreNear(context.Self.Node, state.Pair.Peer) is false ? _far : null;
         uint number = NewNumber(context.Random);
-        var exchange = new Exchange(number, state, shape, options, pace, () => state.Run?.RingEpoch ?? _ringEpoch);
+        var exchange = new Exchange(number, state, shape, options, pace, () => state.Run?.RingEpoch ?? _ring!.Epoch);
         _exchanges.Add(number, exchange);
         exchange.Begin(context);
     }
@@ -300,9 +306,12 @@ public sealed class AntiEntropyActor(AntiEntropyOptions options, TreeShape shape
         return _schedule.Pairs.Count == 0 ? ComparisonReasons.NothingShared() : ComparisonReasons.NotDue();
     }
 
+    // An exchange with another datacenter mostly waits for responses.
+    private int ExchangesMax => options.ExchangesMax * (_ring is { HasFarLinks: true } ? 8 : 1);
+
     private TimeSpan Pause => Refill is { IsUrgent: true } ? options.PauseMin : _pace.Pause;
 
-    private bool HasRoomForUrgent => Refill is { IsUrgent: true } && _exchanges.Count < options.ExchangesMax + UrgentExchangesMax;
+    private bool HasRoomForUrgent => Refill is { IsUrgent: true } && _exchanges.Count < ExchangesMax + UrgentExchangesMax;
 
     private bool HasWaiting => _schedule.HasWaiting || _compare is { HasWaiting: true } || Refill?.Run is { HasWaiting: true };
 

@@ -62,4 +62,7 @@ public sealed record AntiEntropyOptions
 
     /// <summary>Keys of one step that are held in memory; an exchange with more is given up. No correct peer lists as many.</summary>
     public int HeldKeysMax { get; init; } = 200_000;
+
+    /// <summary>The bytes of objects that comparisons move between this node and other datacenters; 0 for no limit.</summary>
+    public long FarBytesPerSecondMax { get; init; } = 8 << 20;
 }

@@ -1,5 +1,6 @@
 using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.AntiEntropy;
 
@@ -41,19 +42,25 @@ internal sealed class CompareRun
     public bool HasWaiting => _waiting.Count > 0;
 
     /// <summary>The next pair to compare now; null when there is none.</summary>
-    public PairState? Take(TimeSpan now, Func<NodeId, bool> reachable)
+    public PairState? Take(IActorContext context, RingSnapshot? ring, Func<NodeId, bool> reachable)
     {
         for (int left = _waiting.Count; left > 0; left--)
         {
             PairState state = _waiting.Dequeue();
             if (state.IsGone)
                 continue;
-            if (state.NotBefore <= now && reachable(state.Pair.Peer))
+            if (state.NotBefore <= context.Now && reachable(state.Pair.Peer) && !AwaitsNearPeer(state))
                 return state;
             _waiting.Enqueue(state);
         }
 
         return null;
+
+        // After the owners of this datacenter, a far one has little left to send.
+        bool AwaitsNearPeer(PairState state) => !IsNear(state)
+            && StatesOf(state.Pair.Partition).Any(other => other.FinishedAt is null && IsNear(other) && reachable(other.Pair.Peer));
+
+        bool IsNear(PairState state) => ring?.AreNear(context.Self.Node, state.Pair.Peer) is not false;
     }
 
     public IEnumerable<PairState> StatesOf(int partition) => _states.Where(state => state.Pair.Partition == partition);

@@ -307,6 +307,7 @@ internal sealed class Exchange
     private void Pause(IActorContext context, TimeSpan delay)
     {
         _isPaused = true;
+        delay += Step == ExchangeStep.AwaitingRebuild ? TimeSpan.Zero : State.Link?.DelayAt(context.Now) ?? TimeSpan.Zero;
         context.StartTimer(delay, new ExchangePause(_id, Step, null));
     }
 

@@ -84,6 +84,7 @@ internal sealed class ExchangeMoves(
             Note(move, ours, ReplicaOutcome.Corrupt);
         else
             Hold(move, ours, set, done.Object);
+        state.Link?.Add(context.Now, ours ? 0 : move.TheirBytes.Length);
         if (move.Pending > 0)
             return;
         if (!move.IsUnreadable && !move.HasFailed)
@@ -116,6 +117,7 @@ internal sealed class ExchangeMoves(
     private void Merge(IActorContext context, KeyMove move, bool ours, ReadOnlyMemory<byte> bytes)
     {
         move.Pending++;
+        state.Link?.Add(context.Now, ours ? 0 : bytes.Length);
         ulong ticket = requests.For((at, answer) => OnMerged(at, move, ours, bytes.Length, answer));
         context.Send(ReplicaOf(context, ours), new ReplicaMergeRequest(move.Key, bytes, ticket, context.Self, ringEpoch())
         {

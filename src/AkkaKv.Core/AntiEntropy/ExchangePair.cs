@@ -31,6 +31,9 @@ internal sealed class PairState(ExchangePair pair)
     /// <summary>A repair on command waits for it.</summary>
     public bool IsInRepair { get; set; }
 
+    /// <summary>The limit of the link to a peer in another datacenter; null for a near one.</summary>
+    public Bandwidth? Link { get; set; }
+
     /// <summary>It is being compared.</summary>
     public bool IsActive { get; set; }
 

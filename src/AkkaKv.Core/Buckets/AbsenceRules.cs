@@ -20,6 +20,8 @@ internal static class AbsenceRules
             int agreed = BucketRules.LowestQuorumOf(configuration.Buckets.Find(bucket) ?? new BucketEntry(bucket)) ?? int.MaxValue;
             int replicas = Math.Min(configuration.ReplicaCount, configuration.NextReplicaCount ?? int.MaxValue);
             Quorum usual = own.QuorumOf(bucket, RequestOptions.Default, replicas), named = own.QuorumOf(bucket, request.Clients, replicas);
+            if (usual.Named.IsByDatacenter || named.Named.IsByDatacenter)
+                return 0;
             absentMax = Math.Min(absentMax, new[] { agreed, usual.R, usual.W, named.R, request.Clients.W ?? 1 }.Min() - 1);
         }
 

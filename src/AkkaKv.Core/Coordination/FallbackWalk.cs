@@ -10,6 +10,7 @@ namespace AkkaKv.Core.Coordination;
 internal struct FallbackWalk(RequestPlan plan)
 {
     private int _next;
+    private NodeId[] _taken = [];
 
     /// <returns>False when no fallback is left.</returns>
     public bool TryTake(out NodeId node)
@@ -19,6 +20,23 @@ internal struct FallbackWalk(RequestPlan plan)
             node = plan.Fallbacks[_next++];
             if (plan.CanStandIn(node))
                 return true;
+        }
+
+        node = default;
+        return false;
+    }
+
+    /// <summary>As <see cref="TryTake"/>, to hold a write for the owner of a rank.</summary>
+    public bool TryTakeFor(int rank, out NodeId node)
+    {
+        if (!plan.WritesByDatacenter)
+            return TryTake(out node);
+        foreach (NodeId fallback in plan.Fallbacks)
+        {
+            if (_taken.Contains(fallback) || !DatacenterQuorum.MayReplace(plan, fallback, rank))
+                continue;
+            (node, _taken) = (fallback, [.. _taken, fallback]);
+            return true;
         }
 
         node = default;

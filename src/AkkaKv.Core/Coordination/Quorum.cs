@@ -23,7 +23,11 @@ public sealed record QuorumDefaults(int N = 3, int R = 2, int W = 2)
 }
 
 /// <summary>The R and W that a request or its bucket has named; 0 for the default.</summary>
-public readonly record struct NamedQuorum(byte R, byte W);
+public readonly record struct NamedQuorum(sbyte R, sbyte W)
+{
+    /// <summary>One of them is a value of <see cref="Quorums"/>.</summary>
+    public bool IsByDatacenter => Quorums.IsByDatacenter(R) || Quorums.IsByDatacenter(W);
+}
 
 /// <summary>A bucket's settings for requests that name none; null takes the cluster's.</summary>
 /// <param name="LastWriteWins">Each write and delete replaces all values that its coordinating replica holds.</param>
@@ -33,6 +37,7 @@ public sealed record BucketDefaults(int? N = null, int? R = null, int? W = null,
 }
 
 /// <summary>The quorum of one request, checked: 1 ≤ R, W ≤ N.</summary>
+/// <remarks>Only plain reads and writes count by datacenter. For all others, local is a majority and each is N.</remarks>
 public readonly record struct Quorum(int N, int R, int W, bool Strict, TimeSpan Timeout)
 {
     /// <summary>True when each read quorum meets each write quorum.</summary>
@@ -46,11 +51,18 @@ public readonly record struct Quorum(int N, int R, int W, bool Strict, TimeSpan 
     /// <summary>The quorum of the same request in a ring with this N.</summary>
     internal Quorum For(int n)
     {
-        if (Defaults is null || n == N)
+        if (Defaults is null || (n == N && !Named.IsByDatacenter))
             return this;
         (int r, int w) = Defaults.For(n);
-        return this with { N = n, R = Named.R == 0 ? r : Math.Min(Named.R, n), W = Named.W == 0 ? w : Math.Min(Named.W, n) };
+        return this with
+        {
+            N = n,
+            R = Named.R == 0 ? r : CountOf(Math.Min(Named.R, n), n),
+            W = Named.W == 0 ? w : CountOf(Math.Min(Named.W, n), n),
+        };
     }
+
+    internal static int CountOf(int named, int n) => named switch { Quorums.Local => (n / 2) + 1, Quorums.Each => n, _ => named };
 }
 
 /// <summary>Resolves a request's quorum from the request, its bucket and the cluster's defaults.</summary>
@@ -73,10 +85,11 @@ public static class QuorumRules
         int n = named ?? replicas;
         (int r, int w) = cluster.For(replicas == cluster.N ? replicas : n);
         (r, w) = (request.R ?? Math.Min(bucket.R ?? r, n), request.W ?? Math.Min(bucket.W ?? w, n));
+        (r, w) = (Quorum.CountOf(r, n), Quorum.CountOf(w, n));
         return new Quorum(n, r, w, request.Mode == QuorumMode.Strict, request.Timeout ?? defaultTimeout)
         {
             Defaults = named is null ? cluster : null,
-            Named = new(byte.CreateSaturating(request.R ?? bucket.R ?? 0), byte.CreateSaturating(request.W ?? bucket.W ?? 0)),
+            Named = new(sbyte.CreateSaturating(request.R ?? bucket.R ?? 0), sbyte.CreateSaturating(request.W ?? bucket.W ?? 0)),
         };
     }
 
@@ -91,6 +104,10 @@ public static class QuorumRules
             return RequestErrors.ReplicaCount(quorum.N, ReplicasMax);
         if (request.N > members)
             return RequestErrors.ReplicasPastMembers(quorum.N, members);
+        if (quorum.Named.R == Quorums.Each)
+            return RequestErrors.EachForReads();
+        if (quorum is { Named.IsByDatacenter: true, Defaults: null })
+            return RequestErrors.LocalWithOwnN();
         if (quorum.R < 1 || quorum.R > quorum.N)
             return RequestErrors.QuorumSize("R", quorum.R, quorum.N);
         if (quorum.W < 1 || quorum.W > quorum.N)

@@ -96,8 +96,8 @@ public sealed class QuorumRead(RequestPlan plan, ReadPolicy policy) : KeyQuorum
         ReplyForm further = !_awaitsObject ? ReplyForm.Object : count < _plan.Owners.Count ? ReplyForm.Version : ReplyForm.Digest;
         if (own >= 0)
             AskOwner(context, own, further);
-        for (int rank = 0; rank < _plan.Owners.Count && _silent - before < count; rank++)
-            AskOwner(context, rank, further);
+        for (int turn = 0; turn < _plan.Owners.Count && _silent - before < count; turn++)
+            AskOwner(context, _plan.RankAt(turn), further);
         while (!_plan.Quorum.Strict && _silent - before < atLeast && _fallbacks.TryTake(out NodeId node))
             AskFallback(context, node);
         return _silent - before;
@@ -190,6 +190,8 @@ public sealed class QuorumRead(RequestPlan plan, ReadPolicy policy) : KeyQuorum
     {
         if (_phase == CoordinationPhase.Repairing)
             RepairWhenAllReplied(context);
+        else if (Evidence.NeedsOtherDatacenters)
+            Restart(context, _plan.Everywhere());
         else if (IsDoubtful)
             HearAllOwners(context);
         else if (_tally.IsReached && !AwaitsSecondOwner(context) && !AwaitsFirstOwner(context))
@@ -359,10 +361,13 @@ public sealed class QuorumRead(RequestPlan plan, ReadPolicy policy) : KeyQuorum
     // here, replies by the older ring count: two rings that follow each other are safe together.
     private void OnRing(IActorContext context, RingSnapshot ring)
     {
-        if (_phase == CoordinationPhase.Repairing || !_newerRing.TryEnd(_plan, ring))
-            return;
-        _firstTicket += (ulong)_tally.Slots;
-        _plan = _plan.Under(ring);
+        if (_phase != CoordinationPhase.Repairing && _newerRing.TryEnd(_plan, ring))
+            Restart(context, _plan.Under(ring));
+    }
+
+    private void Restart(IActorContext context, RequestPlan next)
+    {
+        (_firstTicket, _plan) = (_firstTicket + (ulong)_tally.Slots, next);
         _tally = new ReadTally(_plan.Quorum.R, _plan.Owners.Count, policy.WithoutValues);
         _fallbacks = new FallbackWalk(_plan);
         (_digests, _paged, _askedRanks, _silent, _silentOwners) = (default, null, 0, 0, 0);

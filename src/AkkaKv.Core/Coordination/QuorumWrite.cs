@@ -194,7 +194,7 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
     // hint does not count. Neither does any hint in a strict quorum.
     private void StandInFor(IActorContext context, int rank)
     {
-        bool isOther = _fallbacks.TryTake(out NodeId node);
+        bool isOther = _fallbacks.TryTakeFor(rank, out NodeId node);
         if (isOther && !_plan.Quorum.Strict && !IsHeadEnough(rank) && TryAskStandIn(context, node, rank))
             return;
 
@@ -227,7 +227,7 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
         uint expected = _tally.Held;
         for (int rank = 0; rank < _plan.Targets.Count; rank++)
         {
-            if (!_tally.Quorum.Needs(rank, expected) || !_tally.IsSilent(rank) || !_fallbacks.TryTake(out NodeId node)
+            if (!_tally.Quorum.Needs(rank, expected) || !_tally.IsSilent(rank) || !_fallbacks.TryTakeFor(rank, out NodeId node)
                 || !TryAskStandIn(context, node, rank))
                 continue;
             expected |= 1u << rank;
@@ -287,7 +287,7 @@ public sealed class QuorumWrite(RequestPlan plan, WriteContent write, TimeSpan l
     }
 
     // As in a read, one owner alone is not believed: it may have lost its disk.
-    private bool HasReplacedAll => write.ReplacesOlder && _put!.Siblings == 1
+    private bool HasReplacedAll => write.ReplacesOlder && _put!.Siblings == 1 && !_plan.Quorum.Named.IsByDatacenter
         && BitOperations.PopCount(_replaced) >= Math.Max(_plan.Quorum.R, Math.Min(2, _plan.Owners.Count));
 
     private void Fail(IActorContext context, KvError error)

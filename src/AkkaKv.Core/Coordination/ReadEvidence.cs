@@ -16,6 +16,9 @@ internal readonly struct ReadEvidence(RequestPlan plan, ReadTally tally, ReadPol
     /// <summary>True when the read should hear the other owners too.</summary>
     public bool IsDoubtful => !tally.Witnesses.AreCertain(Owners) || !tally.Witnesses.AreCertain(RingOwners);
 
+    /// <summary>All owners of a local read may lack any key, as after the loss of their datacenter's disks.</summary>
+    public bool NeedsOtherDatacenters => plan.IsLocalRead && tally.Witnesses.Refilling == Owners.Ranks && tally.IsNothing;
+
     /// <summary>True when the read has a value, or may say that there is none.</summary>
     public bool IsEnough(DateTimeOffset now)
     {

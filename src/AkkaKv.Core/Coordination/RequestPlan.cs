@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
@@ -14,6 +15,10 @@ public sealed class RequestPlan
     private readonly IReadOnlySet<NodeId> _reachable;
     private RingSnapshot? _before;
     private uint? _reachableRanks;
+
+    // Boxed, so that the plans of other requests stay small.
+    private StrongBox<JointQuorum>? _byDatacenter;
+    private NodeId[]? _nearFirst;
 
     /// <param name="reachable">The members believed reachable; others receive no request.</param>
     public RequestPlan(StoreKey key, Quorum quorum, RingSnapshot ring, IReadOnlySet<NodeId> reachable)
@@ -32,7 +37,24 @@ public sealed class RequestPlan
 
     internal RingSnapshot Ring => _ring;
 
-    public Quorum Quorum { get; }
+    public Quorum Quorum { get; private set; }
+
+    /// <summary>The node that has taken the request from its client. Its datacenter is the local one.</summary>
+    internal NodeId Origin => ReplyTo.Node;
+
+    /// <summary>A read whose owners and fallbacks are only those of the local datacenter.</summary>
+    internal bool IsLocalRead { get; private set; }
+
+    internal bool WritesByDatacenter => _byDatacenter is not null;
+
+    /// <summary>The ranks of the owners in the local datacenter.</summary>
+    internal (int First, int Count) NearRanks => _ring.HasFarLinks && !IsLocalRead && Owners.Count == RingOwners
+        ? _ring.RanksOf(_ring.DatacenterOf(Origin))
+        : (0, Owners.Count);
+
+    /// <inheritdoc cref="RingSnapshot.FarPatience"/>
+    internal TimeSpan FarPatience =>
+        IsLocalRead || (WritesByDatacenter && Quorum.Named.W == Quorums.Local) ? TimeSpan.Zero : _ring.FarPatience;
 
     /// <summary>The epoch of the ring by which the request is planned.</summary>
     public long Epoch => _ring.Epoch;
@@ -41,19 +63,22 @@ public sealed class RequestPlan
     public long Revision => _ring.Revision;
 
     /// <summary>The nodes that a write goes to. Beyond <see cref="Owners"/>, some only while the cluster's members change.</summary>
-    public JointOwners Targets { get; }
+    public JointOwners Targets { get; private set; }
 
     /// <summary>The key's owners, by preference: reads and writes go to them.</summary>
     public PreferenceList Owners => Targets.First;
 
     /// <summary>The ranks among <see cref="Targets"/> that must hold a write durably.</summary>
-    public JointQuorum WriteQuorum => Targets.QuorumOf(Quorum.W, Quorum.For((_ring.Second ?? _ring).ReplicaCount).W);
+    public JointQuorum WriteQuorum =>
+        _byDatacenter?.Value ?? Targets.QuorumOf(Quorum.W, Quorum.For((_ring.Second ?? _ring).ReplicaCount).W);
 
     /// <summary>The ranks below this one are owners by the ring's own N. Only they get the keys of transfers and anti-entropy.</summary>
     internal int RingOwners => _ring.OwnersPerPartition;
 
     /// <summary>What another node needs to plan the request for another N; null when its N cannot change.</summary>
-    internal NamedQuorum? Named => Quorum.Defaults is not null && _ring.Formats >= FormatLevel.OrderedWrites ? Quorum.Named : null;
+    /// <remarks>An earlier release reads only numbers. It cannot be a member of a cluster with datacenters.</remarks>
+    internal NamedQuorum? Named => Quorum.Defaults is not null && (_ring.HasFarLinks
+        || _ring.Formats >= (Quorum.Named.IsByDatacenter ? FormatLevel.ParallelCommits : FormatLevel.OrderedWrites)) ? Quorum.Named : null;
 
     /// <summary>An earlier release would not notice that it must end a writer id after a crash.</summary>
     internal bool MayOverlapSyncs => Targets.Count > 1 && _ring.Formats >= FormatLevel.OrderedWrites;
@@ -74,7 +99,42 @@ public sealed class RequestPlan
     public required Address Gateway { get; init; }
 
     /// <summary>Members that can replace an unavailable owner, in order; none of them counts for a strict quorum.</summary>
-    public PreferenceList Fallbacks => _ring.FallbacksOf(Partition, Quorum.N);
+    public PreferenceList Fallbacks => _ring.HasFarLinks
+        ? new(_nearFirst ??= FindNearFirst(), 0, _nearFirst.Length)
+        : _ring.FallbacksOf(Partition, Quorum.N);
+
+    /// <summary>Makes a new plan that of a plain read, whose R may be local.</summary>
+    internal RequestPlan ForPlainRead()
+    {
+        if (Quorum.Named.R == Quorums.Local && NearRanks is var (first, count) && count < Owners.Count)
+        {
+            (Targets, _reachableRanks) = (Targets.Slice(first, count), null);
+            (Quorum, IsLocalRead) = (Quorum with { R = (count / 2) + 1 }, true);
+        }
+
+        return this;
+    }
+
+    /// <summary>Makes a new plan that of a plain write, whose W may be local or each.</summary>
+    internal RequestPlan ForPlainWrite()
+    {
+        if (Quorums.IsByDatacenter(Quorum.Named.W))
+        {
+            _byDatacenter = new(DatacenterQuorum.Of(this));
+            Quorum = Quorum with { W = WriteQuorum.First.Needed };
+        }
+
+        return this;
+    }
+
+    /// <summary>A local read as one of a majority of all owners.</summary>
+    internal RequestPlan Everywhere() => Copy(Quorum, _ring, _before);
+
+    /// <summary>The owners in the order in which they are asked: those of the local datacenter first.</summary>
+    internal int RankAt(int turn) => (NearRanks.First + turn) % Owners.Count;
+
+    /// <summary>A write that counts by datacenter begins in the local one.</summary>
+    internal bool MayCoordinate(int rank) => IsReachable(rank) && (!WritesByDatacenter || WriteQuorum.First.Has(rank));
 
     // A node that joined after the request was planned has no reachability yet: a message to it is the way to find out.
     public bool IsReachable(NodeId node) =>
@@ -90,7 +150,13 @@ public sealed class RequestPlan
 
     internal RequestPlan Within(TimeSpan timeout) => With(Quorum with { Timeout = timeout }, _ring, _before);
 
-    private RequestPlan With(Quorum quorum, RingSnapshot ring, RingSnapshot? before) => new(Key, quorum, ring, _reachable)
+    private RequestPlan With(Quorum quorum, RingSnapshot ring, RingSnapshot? before)
+    {
+        RequestPlan plan = Copy(quorum, ring, before);
+        return IsLocalRead ? plan.ForPlainRead() : WritesByDatacenter ? plan.ForPlainWrite() : plan;
+    }
+
+    private RequestPlan Copy(Quorum quorum, RingSnapshot ring, RingSnapshot? before) => new(Key, quorum, ring, _reachable)
     {
         Seal = Seal,
         ReplyTo = ReplyTo,
@@ -103,7 +169,7 @@ public sealed class RequestPlan
     public int ReachableOwners => BitOperations.PopCount(ReachableRanks() & ((1ul << Owners.Count) - 1));
 
     /// <summary>True when no reachable owner comes before the node.</summary>
-    public bool IsFirstReachableOwner(NodeId node) => Owners.Contains(node) && !Owners.Take(Owners.RankOf(node)).Any(IsReachable);
+    public bool IsFirstReachableOwner(NodeId node) => Owners.Contains(node) && !Enumerable.Range(0, Owners.RankOf(node)).Any(MayCoordinate);
 
     public Address ReplicaOf(int rank) => new(Targets[rank], ActorRole.Replica, (ulong)Partition);
 
@@ -111,7 +177,12 @@ public sealed class RequestPlan
 
     /// <summary>The quorum's figures for the reply.</summary>
     public QuorumReport Report(int needed, int got, NodeId coordinator) =>
-        new(Quorum.N, needed, got, Quorum.Overlapping, coordinator.Name);
+        new(Quorum.N, needed, got, Overlaps, coordinator.Name);
+
+    // A local write need not meet a read in another datacenter.
+    private bool Overlaps => _ring.HasFarLinks && Quorum.Named.IsByDatacenter
+        ? Quorum.Named is { R: Quorums.Local, W: Quorums.Each }
+        : Quorum.Overlapping;
 
     /// <summary>The error when too few nodes are reachable before anything is sent; null when enough are.</summary>
     /// <remarks>
@@ -133,7 +204,9 @@ public sealed class RequestPlan
     /// <summary>As <see cref="Shortage"/>, for a write: by both halves of the quorum.</summary>
     public KvError? WriteShortage()
     {
-        KvError? shortage = Shortage(Quorum.W) ?? (WriteQuorum.IsJoint ? JointShortage() : null);
+        KvError? shortage = WritesByDatacenter
+            ? DatacenterQuorum.Shortage(this)
+            : Shortage(Quorum.W) ?? (WriteQuorum.IsJoint ? JointShortage() : null);
         IReadOnlyList<string> full = shortage is null ? [] : TargetsWhere(rank => Full.Contains(Targets[rank]));
         return full.Count == 0 ? shortage : ReplicaErrors.InsufficientStorage(full);
     }
@@ -194,4 +267,7 @@ public sealed class RequestPlan
 
         return count;
     }
+
+    private NodeId[] FindNearFirst() => [.. _ring.FallbacksOf(Partition, Quorum.N)
+        .Where(node => !IsLocalRead || _ring.AreNear(node, Origin)).OrderBy(node => !_ring.AreNear(node, Origin))];
 }

@@ -15,7 +15,7 @@ public sealed record SettleResponse(KvError? Error) : Message;
 internal sealed class SettledRead(RequestPlan plan, ReadPolicy policy, long beganUnder, TimeSpan deadline) : Actor
 {
     // A read that promises no recent value does not depend on a primary.
-    private bool MayBeOld => !plan.Quorum.Strict || plan.Quorum.R <= plan.Quorum.N / 2;
+    private bool MayBeOld => !plan.Quorum.Strict || plan.IsLocalRead || plan.Quorum.R <= plan.Quorum.N / 2;
 
     /// <summary>Takes over the request of a read, unless that is the second one.</summary>
     public static bool TryReplace(IActorContext context, RequestPlan plan, ReadPolicy policy, long beganUnder, TimeSpan deadline)

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Coordination;
 
@@ -11,8 +12,10 @@ internal static class WriteFailures
         // A write that has failed before its deadline names the nodes that refused it, not those that may still answer.
         IReadOnlyList<string> missing =
             plan.TargetsWhere(rank => !tally.HasAcknowledged(rank) && !(tally.IsHopeless && tally.IsOpen(rank)));
+        QuorumHalf part = plan.WritesByDatacenter ? tally.Quorum.Parts.MaxBy(one => one.MissingFrom(tally.Held)) : tally.Quorum.First;
+        int needed = plan.WritesByDatacenter ? part.Needed : plan.Quorum.W;
         return QuorumErrors.WriteFailed(
-            new QuorumFacts(plan.Quorum.W, plan.Owners.Count, tally.Got, obstacle, plan.Quorum.Timeout, missing),
+            new QuorumFacts(needed, part.Count, part.CountOf(tally.Held), obstacle, plan.Quorum.Timeout, missing),
             tally.Quorum.IsJoint ? SecondHalf(plan, tally) : null);
     }
 

@@ -56,6 +56,9 @@ internal sealed class ClusterView(RingSnapshot ring, ReachabilitySnapshot reacha
             member.Weight,
             reachability.IsReachable(member.Node),
             member.Node == self,
-            ring.ReplicasOf(member.Node));
+            ring.ReplicasOf(member.Node))
+        {
+            Datacenter = ring.DatacenterOf(member.Node),
+        };
     }
 }

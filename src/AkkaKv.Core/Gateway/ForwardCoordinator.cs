@@ -24,7 +24,7 @@ public sealed class ForwardCoordinator(RequestPlan plan, WriteContent write, Tim
     private readonly bool[] _offered = new bool[plan.Owners.Count];
     private readonly bool[] _refused = new bool[plan.Owners.Count];
     private TimeSpan _startedAt;
-    private TimeSpan _patience = late;
+    private TimeSpan _patience = late + plan.FarPatience;
     private TimerId _late;
     private TimerId _deadline;
     private int _sentTo = -1;
@@ -71,9 +71,11 @@ public sealed class ForwardCoordinator(RequestPlan plan, WriteContent write, Tim
 
     private bool TryOffer(IActorContext context)
     {
-        for (int rank = 0; rank < plan.Owners.Count; rank++)
+        for (int turn = 0; turn < plan.Owners.Count; turn++)
         {
-            if (_asked[rank] || (plan.Owners[rank] == context.Self.Node && !write.IsStructured) || !plan.IsReachable(rank))
+            // All nodes offer an update to the same owner first.
+            int rank = write.IsStructured ? turn : plan.RankAt(turn);
+            if (_asked[rank] || (plan.Owners[rank] == context.Self.Node && !write.IsStructured) || !plan.MayCoordinate(rank))
                 continue;
             _asked[rank] = true;
             _offered[rank] = true;

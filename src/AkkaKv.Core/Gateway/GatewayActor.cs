@@ -84,7 +84,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         else if (get is { IsCommand: true, Options.Part: not { Snapshot: not null } } && OrderOf(get, quorum).Reads == OrderNeed.Required)
             context.Spawn(ActorRole.Request, new ConfirmedRead(get, PlanOf(context, key!, quorum, get.ReplyTo), Ring.Formats));
         else
-            Begin(new QuorumRead(PlanOf(context, key!, quorum, get.ReplyTo), _options.PolicyOf(get.Options, _late.ReadsLate)));
+            Begin(_options.ReadOf(get, PlanOf(context, key!, quorum, get.ReplyTo), _late.ReadsLate));
     }
 
     private void OnStrong(IActorContext context, GatewayStrongRequest strong)
@@ -234,11 +234,13 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
 
     private void Route(IActorContext context, RequestPlan plan, WriteContent write)
     {
+        plan = plan.ForPlainWrite();
+
         // While the nodes agree on who is reachable, one replica runs all updates of a key, and each sees the ones before it.
         NodeId self = context.Self.Node;
         bool choosesOwner = write is { IsStructured: true, IsForwarded: false };
         if (choosesOwner ? !_offers.IsDraining && plan.IsFirstReachableOwner(self) : plan.Owners.Contains(self))
-            Begin(new QuorumWrite(plan, write, _late.WritesLate));
+            Begin(new QuorumWrite(plan, write, _late.WritesLate + plan.FarPatience));
         else if (write.IsForwarded)
             context.Send(plan.ReplyTo, NotOwner.Of(plan, write.PassedOnBy, self));
         else
@@ -267,7 +269,7 @@ public sealed class GatewayActor(GatewayOptions options) : Actor
         quorum = quorum with { Timeout = left > TimeSpan.Zero ? left : TimeSpan.Zero };
         RequestPlan plan = PlanOf(context, back.Plan.Key, quorum, back.Plan.ReplyTo, back.Plan.ReplyTicket, back.Write.Value);
         if (back.IsElsewhere)
-            Forward(context, plan, back.Write);
+            Forward(context, plan.ForPlainWrite(), back.Write);
         else
             Route(context, plan, back.Write);
     }

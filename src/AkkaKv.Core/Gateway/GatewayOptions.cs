@@ -126,7 +126,14 @@ public sealed record GatewayOptions
             OwnersOf = bucket => QuorumOf(bucket, RequestOptions.Default, ring.ReplicaCount).N,
         };
 
-    internal ReadPolicy PolicyOf(RequestOptions read, TimeSpan late) => new(
+    // A command must see the ordered writes for as long as it can, and a local quorum may lack them.
+    internal QuorumRead ReadOf(GatewayGetRequest get, RequestPlan plan, TimeSpan late)
+    {
+        plan = get.IsCommand && plan.ReachableOwners >= plan.Quorum.R ? plan : plan.ForPlainRead();
+        return new QuorumRead(plan, PolicyOf(get.Options, late + plan.FarPatience));
+    }
+
+    private ReadPolicy PolicyOf(RequestOptions read, TimeSpan late) => new(
         late, ReadsAskAllOneIn, read.ObjectBytesMax, read.WithoutValues, read.WithoutContext, read.WithoutValues ? 0 : DigestAboveBytes)
     {
         ForCommands = read.ForCommands,

@@ -59,7 +59,10 @@ internal static class MemberReports
         waiting?.Bytes ?? 0,
         comparison?.SinceFinished,
         comparison?.DifferingKeys ?? 0,
-        comparison?.PartitionsNeverCompared ?? 0);
+        comparison?.PartitionsNeverCompared ?? 0)
+    {
+        RoundTrip = status.RoundTrip,
+    };
 }
 
 /// <summary>Sums the pending hints per target over all partitions.</summary>

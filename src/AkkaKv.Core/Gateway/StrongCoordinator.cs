@@ -53,7 +53,7 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
     /// <inheritdoc cref="RegisterRequest.Operation"/>
     internal OrderedOperation? Operation { get; init; }
 
-    private TimeSpan Patience => Min(PatienceMax, plan.Quorum.Timeout / 4);
+    private TimeSpan Patience => Min(PatienceMax + plan.FarPatience, plan.Quorum.Timeout / 4);
 
     // A late copy of a renewal only prolongs a lease. That of an acquisition could take the lock after its release.
     private bool MayRunTwice => request.IsRead || request.Id is not null || request.Steps is [{ Kind: StepKind.Renew }];
@@ -130,7 +130,7 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
         OfferTo(context, _primary);
 
         // A command waits longer, because at another owner it would pass the clients that are blocked at the primary.
-        WakeAfter(context, Operation is null ? Patience : Min(SilenceMax, plan.Quorum.Timeout / 4));
+        WakeAfter(context, Operation is null ? Patience : Min(SilenceMax + (2 * plan.FarPatience), plan.Quorum.Timeout / 4));
     }
 
     private void OnLate(IActorContext context)
@@ -174,7 +174,7 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
     {
         for (int left = plan.Owners.Count; left > 0; left--)
         {
-            int rank = _offers++ % plan.Owners.Count;
+            int rank = plan.RankAt(_offers++);
             if (!IsCandidate(rank))
                 continue;
             OfferTo(context, rank);
@@ -202,7 +202,7 @@ public sealed class StrongCoordinator(RequestPlan plan, StrongRequest request, b
             return;
         CancelTimer(context);
         TimeSpan runsAt = _waitEnd > context.Now ? _waitEnd : context.Now;
-        (_sentTo, _silentAt) = (rank, runsAt + Min(SilenceMax, plan.Quorum.Timeout / 2));
+        (_sentTo, _silentAt) = (rank, runsAt + Min(SilenceMax + (2 * plan.FarPatience), plan.Quorum.Timeout / 2));
         StrongRequest timed = request.WaitingAtMost(runsAt - context.Now) with { Timeout = _deadline - runsAt };
 
         // A command makes its times of expiry by the cluster's clock.

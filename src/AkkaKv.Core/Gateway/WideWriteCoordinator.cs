@@ -28,7 +28,10 @@ internal sealed class WideWriteCoordinator(OrderedCall call, TimeSpan deadline) 
     public static bool Serves(OrderedCall call) =>
         call is { Operation: CommandOperation { IsRead: false } or WriteOperation, Plan: { Quorum.Strict: false } plan }
         && plan.ReachableOwners < plan.Quorum.W && plan.Targets.Majorities.IsReachedBy(plan.ReachableRanks())
-        && plan.WriteShortage() is null;
+        && (plan.Quorum.Named.W == Quorums.Each ? ReachesEachDatacenter(plan) : plan.WriteShortage() is null);
+
+    // Then the votes of all reachable owners are enough, and no fallback is needed.
+    private static bool ReachesEachDatacenter(RequestPlan plan) => DatacenterQuorum.Of(plan).IsReachedBy(plan.ReachableRanks());
 
     public override void Start(IActorContext context)
     {
@@ -45,6 +48,7 @@ internal sealed class WideWriteCoordinator(OrderedCall call, TimeSpan deadline) 
     {
         switch (message)
         {
+            case PutResponse or GatewayOperationResponse when Plan.Quorum.Named.W == Quorums.Each: End(context, message); break;
             case PutResponse spread when _committed is not null: End(context, spread.Result.IsSuccess ? _committed : null); break;
             case PutResponse { Result.IsSuccess: true } or GatewayOperationResponse { Result.ValueOrDefault.Change: not null }:
                 OnCommitted(context, message);

@@ -50,6 +50,9 @@ public sealed record HintOptions
     /// <summary>The pause between two sweeps for hints that are too old.</summary>
     public TimeSpan SweepPause { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>The bytes of hints that this node delivers to other datacenters; 0 for no limit. Each partition has its share.</summary>
+    public long FarBytesPerSecondMax { get; init; } = 8 << 20;
+
     /// <summary>One partition's part of <see cref="BytesMax"/>.</summary>
     public long ShareOf(int partitions) => BytesMax / partitions;
 }

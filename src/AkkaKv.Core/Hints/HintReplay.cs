@@ -15,6 +15,8 @@ namespace AkkaKv.Core.Hints;
 internal sealed class HintReplay(HintOptions options, HintLedger ledger, HintTable table)
 {
     private readonly Dictionary<ulong, HintDelivery> _sent = [];
+    private readonly Bandwidth _far = new(options.FarBytesPerSecondMax);
+    private RingSnapshot? _ring;
     private HintLocations? _locations;
     private ReachabilitySnapshot? _reachability;
     private ulong? _nextTicket;
@@ -32,6 +34,7 @@ internal sealed class HintReplay(HintOptions options, HintLedger ledger, HintTab
     /// <summary>The owners of the partition may have changed, and with them the destinations of the hints.</summary>
     public void OnRing(IActorContext context, RingSnapshot ring)
     {
+        _ring = ring;
         _locations = new HintLocations((int)context.Self.Number, ring);
         foreach (HintQueue queue in new List<HintQueue>(ledger.Queues))
         {
@@ -152,6 +155,13 @@ internal sealed class HintReplay(HintOptions options, HintLedger ledger, HintTab
 
     private void Send(IActorContext context, HintQueue queue)
     {
+        bool isFar = !_ring!.AreNear(context.Self.Node, queue.Target);
+        if (isFar && _far.DelayAt(context.Now) is { Ticks: > 0 } delay)
+        {
+            Rest(context, queue, delay + Jittered(context, options.Pause));
+            return;
+        }
+
         var batch = new HintBatch(queue, _nextBatch++);
         while (HasRoom() && queue.TryTake(out HintMark mark))
         {
@@ -159,6 +169,7 @@ internal sealed class HintReplay(HintOptions options, HintLedger ledger, HintTab
             batch.Deliveries.Add(delivery);
             _keysUnderWay++;
             _bytesUnderWay += delivery.Bytes;
+            _far.Add(context.Now, isFar ? (long)delivery.Bytes * _ring.Partitions : 0);
         }
 
         if (batch.Deliveries.Count == 0)

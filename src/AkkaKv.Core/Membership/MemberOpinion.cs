@@ -21,6 +21,9 @@ internal sealed class MemberOpinion(NodeId node, PhiOptions options)
 
     public double? SkewMillis { get; set; }
 
+    /// <summary>Of its last response to gossip.</summary>
+    public TimeSpan? RoundTrip { get; set; }
+
     /// <summary>Its wall clock minus this node's monotonic clock, as last pushed; null before the first response.</summary>
     public long? PushedClockMillis { get; set; }
 
@@ -38,7 +41,10 @@ internal sealed class MemberOpinion(NodeId node, PhiOptions options)
     public bool IsDoubtful(TimeSpan now) => IsReachable && Detector.Doubts(now);
 
     public MemberStatus ToStatus(TimeSpan now, ulong incarnation) => new(
-        node, State, Detector.Phi(now), _heard ? now - Detector.Last : null, Detector.SuspectAfter, incarnation, SkewMillis, Since);
+        node, State, Detector.Phi(now), _heard ? now - Detector.Last : null, Detector.SuspectAfter, incarnation, SkewMillis, Since)
+    {
+        RoundTrip = IsReachable ? RoundTrip : null,
+    };
 
     /// <returns>True when the state changed; the same for the methods below.</returns>
     public bool Connected(TimeSpan now)

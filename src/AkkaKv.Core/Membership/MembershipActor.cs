@@ -210,6 +210,7 @@ public sealed class MembershipActor : Actor
         if (WallClockSkew.Estimate(context.Now, context.WallNow, delta) is { } skew)
         {
             _clocks.Take(context, opinion, skew, _opinions);
+            opinion.RoundTrip = context.Now - TimeSpan.FromMicroseconds(delta.SentAtMicros);
             opinion.ClockReading = WallClockSkew.ReadingOf(context.Now, delta) ?? opinion.ClockReading;
             SetClock(context);
         }

@@ -65,4 +65,8 @@ public sealed record MemberStatus(
     TimeSpan SuspectAfter,
     ulong Incarnation,
     double? SkewMillis,
-    DateTimeOffset Since);
+    DateTimeOffset Since)
+{
+    /// <summary>Null while it is unreachable.</summary>
+    public TimeSpan? RoundTrip { get; init; }
+}

@@ -35,7 +35,7 @@ internal sealed class DetourSearch(PartitionView view)
         NodeId[] thirds = [.. view.Ring.MembersInOrder.Select(static member => member.Node)
             .Where(node => node != context.Self.Node && view.Reachability.IsReachable(node)).Take(ThirdNodesMax)];
         if (thirds.Length > 0 && !(context.Now - _probedAt < Memory))
-            _waitsUntil = context.Now + FirstPatience;
+            _waitsUntil = context.Now + FirstPatience + view.Ring.FarPatience;
         (_probedAt, _round, _owners) = (context.Now, view.NextRound(context), view.Owners);
         bool hasLost = false;
         for (int rank = 0; rank < _owners.Count; rank++)

@@ -45,6 +45,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     private TimeSpan _due;
     private TimeSpan _wonAt;
     private TimeSpan _confirmedAt;
+    private TimeSpan _viewChangedAt;
     private TimeSpan _unwillingUntil;
 
     private enum Stage
@@ -90,7 +91,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     /// <summary>False while the term must be confirmed first.</summary>
     public bool TryUse(IActorContext context)
     {
-        if (IsHandingOver || (Term > 0 && context.Now - _confirmedAt < ConfirmedTime))
+        if (IsHandingOver || (Term > 0 && (context.Now - _confirmedAt < ConfirmedTime || IsUncontested(context))))
             return true;
         if (!IsBusy)
             Poll(context);
@@ -141,7 +142,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     {
         (int rank, int own) = (Array.IndexOf(view.Candidates, candidate), Array.IndexOf(view.Candidates, context.Self.Node));
         if (Term > 0 && rank >= 0 && rank < own && context.Now - _wonAt > TenureMin)
-            TryStepAside(context, context.Now + HandOverTime);
+            TryStepAside(context, context.Now + HandOverTime + view.Ring.FarPatience);
     }
 
     public void Resign(IActorContext context)
@@ -186,6 +187,7 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
 
     public void OnView(IActorContext context)
     {
+        _viewChangedAt = context.Now;
         HandOverBelowFloor(context);
         if (!view.MayLead || !view.ReachesMajority)
             End(context, view.MayLead ? PrimaryAnswer.CutOff : PrimaryAnswer.Declined);
@@ -245,6 +247,10 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
         End(context, PrimaryAnswer.Leads);
     }
 
+    // Between datacenters, confirming an idle term would double the time of a write. While all links stay, a rival's bid arrives here.
+    private bool IsUncontested(IActorContext context) => view.Ring.HasFarLinks && view.Unreachable == 0 && _confirmedAt > _viewChangedAt
+        && view.Acceptor.Promised == Term && view.Candidates[0] == context.Self.Node;
+
     private void Poll(IActorContext context)
     {
         Enter(context, Stage.Polling, PollPatience);
@@ -293,8 +299,8 @@ internal sealed class Election(PartitionView view, Action<IActorContext> confirm
     }
 
     // The patience grows, so that slow disks and links elect a primary too.
-    private void Enter(IActorContext context, Stage stage, TimeSpan patience) =>
-        (_stage, _round, _votes, _due) = (stage, view.NextRound(context), default, context.Now + (patience * (1 << _timeouts)));
+    private void Enter(IActorContext context, Stage stage, TimeSpan patience) => (_stage, _round, _votes, _due) =
+        (stage, view.NextRound(context), default, context.Now + ((patience + view.Ring.FarPatience) * (1 << _timeouts)));
 
     private void End(IActorContext context, PrimaryAnswer answer, NodeId? primary = null)
     {

@@ -67,7 +67,7 @@ internal sealed class PartitionView(GatewayOptions gateway, ReplicaOptions repli
         Replica = Replica.At(ring.Formats);
         Owners = JointOwners.Of(ring, (int)context.Self.Number);
         All = (uint)((1UL << Owners.Count) - 1);
-        Candidates = PrimaryOrder.Of(Owners.First);
+        Candidates = PrimaryOrder.Of(ring, (int)context.Self.Number);
         OwnRank = Owners.RankOf(context.Self.Node);
         Unreachable = All & ~RanksOf(reachability.Reachable);
         HasDirectMajority = ReachesMajority;

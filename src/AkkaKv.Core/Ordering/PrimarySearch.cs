@@ -7,7 +7,7 @@ internal sealed class PrimarySearch(PartitionView view)
 {
     private const int DetoursMax = 2;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan NearPatience = TimeSpan.FromMilliseconds(100);
 
     // The owners of a new cluster vote after a moment.
     private static readonly TimeSpan VotersPatience = TimeSpan.FromSeconds(1);
@@ -15,6 +15,7 @@ internal sealed class PrimarySearch(PartitionView view)
     private readonly List<OrderRoute> _candidates = [];
     private OrderRoute _asked;
     private NodeId? _named;
+    private OrderRoute? _silent;
     private ulong _firstTicket;
     private ulong _ticket;
     private TimeSpan _due;
@@ -34,6 +35,9 @@ internal sealed class PrimarySearch(PartitionView view)
 
     /// <summary>The search has ended, because no owner has a majority.</summary>
     public bool HasFailed { get; private set; }
+
+    // The owner answers after its pre-vote and its prepare.
+    private TimeSpan Patience => NearPatience + (2 * view.Ring.FarPatience);
 
     public void Start(IActorContext context)
     {
@@ -75,7 +79,7 @@ internal sealed class PrimarySearch(PartitionView view)
     {
         if (!IsRunning || context.Now < _due)
             return;
-        _hasHope = true;
+        (_hasHope, _silent) = (true, _asked);
         if (_isPausing)
             BeginPass(context);
         else
@@ -85,7 +89,7 @@ internal sealed class PrimarySearch(PartitionView view)
     private void BeginPass(IActorContext context)
     {
         (_isPausing, _hasHope, _lacksVoters, _wasDeclined, _named) = (false, false, false, false, null);
-        (_passAt, _hasDetours) = (context.Now, false);
+        (_passAt, _hasDetours, _silent) = (context.Now, false, null);
         _candidates.Clear();
         foreach (NodeId owner in view.Candidates)
         {
@@ -108,8 +112,11 @@ internal sealed class PrimarySearch(PartitionView view)
     {
         _named = primary;
         _candidates.InsertRange(0, DetoursTo(context.Self.Node, primary).Take(DetoursMax));
-        if (view.Reachability.IsReachable(primary))
-            _candidates.Insert(0, new OrderRoute(context.Self.Node, primary));
+        var direct = new OrderRoute(context.Self.Node, primary);
+
+        // Between datacenters, a second wait for a silent link would use up the time of the request.
+        if (view.Reachability.IsReachable(primary) && !(view.Ring.HasFarLinks && direct == _silent))
+            _candidates.Insert(0, direct);
     }
 
     // A primary reaches a majority of the owners, so they come first.
@@ -155,5 +162,6 @@ internal sealed class PrimarySearch(PartitionView view)
     }
 
     // At random, so that two candidates do not meet again.
-    private void Pause(IActorContext context) => (_isPausing, _due) = (true, context.Now + (Patience * 0.3 * context.Random.NextDouble()));
+    private void Pause(IActorContext context) =>
+        (_isPausing, _due) = (true, context.Now + (NearPatience * 0.3 * context.Random.NextDouble()));
 }

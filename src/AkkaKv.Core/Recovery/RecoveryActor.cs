@@ -15,8 +15,6 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
     /// <summary>The fact with the id of the directory that has caught up. The store removes it from a copy.</summary>
     public const string FactName = "registers/voter";
 
-    private const int PartitionsAtOnce = 8;
-
     private static readonly TimeSpan RetryMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan RetryMax = TimeSpan.FromSeconds(2);
 
@@ -36,6 +34,9 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
     private int _running;
     private bool _hasTimer;
     private bool _isRecorded;
+
+    // Between datacenters a partition mostly waits for responses.
+    private int PartitionsAtOnce => _ring!.HasFarLinks ? 64 : 8;
 
     /// <summary>The fact of a directory that may have lost writes. Only registers and terms are always synced.</summary>
     public static byte[] AfterUnsyncedWrites(ReadOnlySpan<byte> fact) => fact.Length == sizeof(ulong) ? [.. fact, 0] : [.. fact];

@@ -42,6 +42,8 @@ internal sealed class OrderAcceptor(
 
     public Completeness Completeness { get; set; }
 
+    public ulong Promised => _promised;
+
     public void Start(IActorContext context) =>
         (_staged, _pageStore, _self) = (records.Accepts = StagedAccepts.Of(context), PageStore.Of(context), context.Self);
 

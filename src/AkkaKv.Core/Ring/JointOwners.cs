@@ -49,6 +49,9 @@ public readonly struct JointOwners
     public static JointOwners Of(RingSnapshot ring, int partition, int n) =>
         new(ring.OwnersOf(partition, n), ring.Second?.OwnersOf(partition, n) ?? default);
 
+    /// <summary>Some of the owners of the first half.</summary>
+    internal JointOwners Slice(int first, int count) => new(First.Slice(first, count), default);
+
     /// <summary>The node's rank, or −1.</summary>
     public int RankOf(NodeId node)
     {

@@ -50,18 +50,25 @@ public readonly record struct JointQuorum(QuorumHalf First, QuorumHalf Second)
     /// <summary>A set of ranks is a mask of 32 bits; a request has at most two lists of 15 owners.</summary>
     public const int RanksMax = 32;
 
+    /// <summary>The datacenters that must agree beyond those of the two halves; null for none.</summary>
+    internal IReadOnlyList<QuorumHalf>? Further { get; init; }
+
+    internal IEnumerable<QuorumHalf> Parts => [First, Second, .. Further ?? []];
+
     /// <summary>True when both halves count.</summary>
     public bool IsJoint => !Second.IsEmpty;
 
-    public bool IsReachedBy(uint agreed) => First.IsReachedBy(agreed) && Second.IsReachedBy(agreed);
+    public bool IsReachedBy(uint agreed) => First.IsReachedBy(agreed) && Second.IsReachedBy(agreed) && LackingFurther(agreed) == 0;
 
     /// <summary>False once a half cannot be reached any more.</summary>
-    public bool CanBeReachedWithout(uint failed) => First.CanBeReachedWithout(failed) && Second.CanBeReachedWithout(failed);
+    public bool CanBeReachedWithout(uint failed) =>
+        First.CanBeReachedWithout(failed) && Second.CanBeReachedWithout(failed) && LackingFurther(~failed) == 0;
 
     /// <summary>True when the agreement of the rank would bring a half nearer to its quorum.</summary>
     public bool Needs(int rank, uint agreed) =>
         (agreed & (1u << rank)) == 0
-        && ((First.Has(rank) && !First.IsReachedBy(agreed)) || (Second.Has(rank) && !Second.IsReachedBy(agreed)));
+        && ((First.Has(rank) && !First.IsReachedBy(agreed)) || (Second.Has(rank) && !Second.IsReachedBy(agreed))
+            || (LackingFurther(agreed) & (1u << rank)) != 0);
 
     /// <summary>The fewest further ranks that reach both halves. A rank that is in both counts for both.</summary>
     public int MissingFrom(uint agreed)
@@ -70,5 +77,14 @@ public readonly record struct JointQuorum(QuorumHalf First, QuorumHalf Second)
         int second = Second.MissingFrom(agreed);
         int shared = BitOperations.PopCount(First.Ranks & Second.Ranks & ~agreed);
         return first + second - Math.Min(shared, Math.Min(first, second));
+    }
+
+    // The ranks of the further datacenters that have not agreed.
+    private uint LackingFurther(uint agreed)
+    {
+        uint ranks = 0;
+        for (int at = 0; at < Further?.Count; at++)
+            ranks |= Further[at].IsReachedBy(agreed) ? 0 : Further[at].Ranks;
+        return ranks;
     }
 }

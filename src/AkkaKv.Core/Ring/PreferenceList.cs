@@ -32,6 +32,8 @@ public readonly struct PreferenceList : IReadOnlyList<NodeId>
         return new PreferenceList([.. rest], 0, rest.Count);
     }
 
+    internal PreferenceList Slice(int first, int count) => new(_nodes, _start + first, count);
+
     /// <summary>The number of nodes.</summary>
     public int Count { get; }
 

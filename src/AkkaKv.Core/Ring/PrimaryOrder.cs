@@ -7,6 +7,10 @@ namespace AkkaKv.Core.Ring;
 /// <remarks>It depends only on the set of owners. So partitions with the same owners share a primary, and with it their messages.</remarks>
 public static class PrimaryOrder
 {
+    /// <summary>The owners of an earlier datacenter come first.</summary>
+    public static NodeId[] Of(RingSnapshot ring, int partition) =>
+        [.. ring.DatacenterRanks.SelectMany(ranks => Of(ring.OwnersOf(partition).Slice(ranks.First, ranks.Count)))];
+
     public static NodeId[] Of(IReadOnlyList<NodeId> owners)
     {
         ulong ofSet = owners.Aggregate(0UL, static (sum, owner) => sum ^ HashOf(owner, seed: 0));

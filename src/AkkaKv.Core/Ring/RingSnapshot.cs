@@ -14,7 +14,7 @@ namespace AkkaKv.Core.Ring;
 /// </remarks>
 public sealed class RingSnapshot
 {
-    private readonly RingPlacement _placement;
+    private readonly DatacenterPlacement _placement;
     private readonly NodeId[] _owners;
     private readonly NodeId[]?[] _walks;
     private readonly Dictionary<NodeId, int> _indexes;
@@ -28,6 +28,9 @@ public sealed class RingSnapshot
         OwnersPerPartition = Math.Min(topology.ReplicaCount, members.Length);
         if (topology.SecondHalf() is { } second)
             Second = Of(second, before);
+        HasFarLinks = topology.Datacenters is not null
+            ? members.Concat(topology.SecondMembers ?? []).Any(one => (one.Datacenter ?? members[0].Datacenter) != members[0].Datacenter)
+            : Second is { HasFarLinks: true };
         if (before?.WithSamePlaces(topology, members) is { } same)
         {
             (_placement, _owners, _walks, _indexes) = (same._placement, same._owners, same._walks, same._indexes);
@@ -35,7 +38,7 @@ public sealed class RingSnapshot
             return;
         }
 
-        _placement = new RingPlacement(members, topology.Partitions, OwnersPerPartition);
+        _placement = new DatacenterPlacement(members, topology);
         _owners = new NodeId[topology.Partitions * OwnersPerPartition];
         _walks = new NodeId[topology.Partitions][];
         _indexes = [];
@@ -44,7 +47,7 @@ public sealed class RingSnapshot
         for (int i = 0; i < members.Length; i++)
             _indexes.Add(members[i].Node, i);
         for (int slot = 0; slot < _owners.Length; slot++)
-            Own(slot, _placement.Owners[slot]);
+            Own(slot, _placement.OwnerOf(slot / OwnersPerPartition, slot % OwnersPerPartition));
     }
 
     /// <summary>
@@ -86,6 +89,15 @@ public sealed class RingSnapshot
 
     /// <summary>The members by the ordinal order of their names.</summary>
     public IReadOnlyList<RingMember> MembersInOrder { get; }
+
+    /// <summary>The members are in more than one datacenter.</summary>
+    public bool HasFarLinks { get; }
+
+    /// <summary>Added to each wait after which a silent owner counts as late. It suits a round trip between continents.</summary>
+    internal TimeSpan FarPatience => HasFarLinks ? TimeSpan.FromMilliseconds(300) : TimeSpan.Zero;
+
+    /// <summary>The ranks of each datacenter's owners in this half, in the order in which primaries prefer them.</summary>
+    internal IReadOnlyList<(string? Datacenter, int First, int Count)> DatacenterRanks => _placement.Ranks;
 
     /// <summary>Computes the ring.</summary>
     /// <param name="before">An older ring whose arrays are reused where they are equal. The result does not depend on it.</param>
@@ -133,6 +145,25 @@ public sealed class RingSnapshot
         return new PreferenceList(WalkOf(partition), owners, MembersInOrder.Count - owners);
     }
 
+    /// <summary>By this half, or else by the second; null for none.</summary>
+    public string? DatacenterOf(NodeId node) =>
+        (_indexes.TryGetValue(node, out int index) ? MembersInOrder[index].Datacenter : null) ?? Second?.DatacenterOf(node);
+
+    /// <summary>False for nodes of different datacenters.</summary>
+    public bool AreNear(NodeId one, NodeId other) => !HasFarLinks || DatacenterOf(one) == DatacenterOf(other);
+
+    /// <summary>The ranks of a datacenter's owners in this half. One without owners, as while it is added, uses all.</summary>
+    internal (int First, int Count) RanksOf(string? datacenter)
+    {
+        foreach ((string? name, int first, int count) in _placement.Ranks)
+        {
+            if (name == datacenter)
+                return (first, count);
+        }
+
+        return (0, OwnersPerPartition);
+    }
+
     /// <summary>Whether the node is a member.</summary>
     public bool IsMember(NodeId node) => _indexes.ContainsKey(node);
 
@@ -164,11 +195,12 @@ public sealed class RingSnapshot
         return partitions;
     }
 
-    // The half of this ring whose members have the same places: places depend on names, weights and zones alone.
+    // The half of this ring whose members have the same places: places depend on names, weights, zones and datacenters.
     private RingSnapshot? WithSamePlaces(RingTopology topology, RingMember[] members)
     {
         bool isSame = topology.Partitions == Partitions
             && topology.ReplicaCount == ReplicaCount
+            && topology.Datacenters == Topology.Datacenters
             && members.AsSpan().SequenceEqual(MembersInOrder.ToArray(), SamePlace.Instance);
         return isSame ? this : Second?.WithSamePlaces(topology, members);
     }
@@ -186,8 +218,9 @@ public sealed class RingSnapshot
     private NodeId[] MakeWalk(int partition)
     {
         var walk = new NodeId[MembersInOrder.Count];
-        int rank = 0;
-        foreach (int member in _placement.WalkOf(partition))
+        OwnersOf(partition).Span.CopyTo(walk);
+        int rank = OwnersPerPartition;
+        foreach (int member in _placement.FallbacksOf(partition))
             walk[rank++] = MembersInOrder[member].Node;
         Volatile.Write(ref _walks[partition], walk);
         return walk;
@@ -204,7 +237,8 @@ public sealed class RingSnapshot
         public static readonly SamePlace Instance = new();
 
         public bool Equals(RingMember? left, RingMember? right) =>
-            (left!.Node, left.Zone, left.Place) == (right!.Node, right.Zone, right.Place) && left.Weight.Equals(right.Weight);
+            (left!.Node, left.Zone, left.Place) == (right!.Node, right.Zone, right.Place) && left.Weight.Equals(right.Weight)
+            && left.Datacenter == right.Datacenter;
 
         public int GetHashCode(RingMember member) => member.Weight.GetHashCode();
     }

@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Api.Reasons;
 using AkkaKv.Core.Kernel;
 
@@ -11,6 +12,9 @@ public sealed record RingMember(NodeId Node, double Weight = 1, string Zone = ""
 {
     public const double WeightMin = 0.1;
     public const double WeightMax = 100;
+
+    /// <summary>Its site, which contains its zone; null in a ring without datacenters.</summary>
+    public string? Datacenter { get; init; }
 
     /// <summary>Its address for other nodes, host:port; empty in hosts without a network.</summary>
     public string Endpoint { get; init; } = "";
@@ -55,6 +59,12 @@ public sealed record RingTopology(long Epoch, int Partitions, int ReplicaCount, 
     /// <summary>N of the second half while N changes; null when both halves have the same.</summary>
     public int? SecondReplicaCount { get; init; }
 
+    /// <summary>Divides N among the datacenters of the members; null for none.</summary>
+    public DatacenterLayout? Datacenters { get; init; }
+
+    /// <summary>That of the second half. It counts only with a <see cref="SecondReplicaCount"/>.</summary>
+    public DatacenterLayout? SecondDatacenters { get; init; }
+
     /// <summary>The formats that requests of this ring may write. A higher level begins a new epoch.</summary>
     public FormatLevel Formats { get; init; } = FormatLevel.Baseline;
 
@@ -76,9 +86,19 @@ public sealed record RingTopology(long Epoch, int Partitions, int ReplicaCount, 
     /// <summary>Limits the time to compute a ring. Larger than any cluster for which the balance was measured.</summary>
     public const int MembersMax = 1024;
 
+    private DatacenterLayout? DatacentersOfSecond => SecondReplicaCount is null ? Datacenters : SecondDatacenters;
+
     /// <summary>The second half as a topology of its own; null when nothing changes.</summary>
     public RingTopology? SecondHalf() => SecondMembers is { } second
-        ? this with { Members = second, ReplicaCount = SecondReplicaCount ?? ReplicaCount, SecondMembers = null, SecondReplicaCount = null }
+        ? this with
+        {
+            Members = second,
+            ReplicaCount = SecondReplicaCount ?? ReplicaCount,
+            Datacenters = DatacentersOfSecond,
+            SecondMembers = null,
+            SecondReplicaCount = null,
+            SecondDatacenters = null,
+        }
         : null;
 
     /// <summary>All problems; empty when it is valid.</summary>
@@ -96,15 +116,15 @@ public sealed record RingTopology(long Epoch, int Partitions, int ReplicaCount, 
         if (Members is null || Members.Count is < 1 or > MembersMax)
             problems.Add(RingReasons.MemberCount(MembersMax, Members?.Count ?? 0));
         else
-            AddMemberProblems(Members, problems);
+            AddMemberProblems(Members, Datacenters, problems);
         if (SecondMembers is { Count: >= 1 and <= MembersMax } second)
-            AddMemberProblems(second, problems);
+            AddMemberProblems(second, DatacentersOfSecond, problems);
         else if (SecondMembers is not null)
             problems.Add(RingReasons.SecondMemberCount(MembersMax, SecondMembers.Count));
         return problems;
     }
 
-    private static void AddMemberProblems(IReadOnlyList<RingMember> members, List<Reason> problems)
+    private static void AddMemberProblems(IReadOnlyList<RingMember> members, DatacenterLayout? layout, List<Reason> problems)
     {
         var names = new HashSet<string>(StringComparer.Ordinal);
         foreach (RingMember member in members)
@@ -117,6 +137,10 @@ public sealed record RingTopology(long Epoch, int Partitions, int ReplicaCount, 
                 problems.Add(RingReasons.Weight(member.Node.Name, RingMember.WeightMin, RingMember.WeightMax, member.Weight));
             if (member.Zone is null)
                 problems.Add(RingReasons.NoZone(member.Node.Name));
+            if (member.Datacenter is null && layout is not null)
+                problems.Add(DatacenterReasons.Unnamed(member.Node.Name));
+            if (member.Datacenter is { } datacenter && layout?.ReplicasOf(datacenter) is not > 0)
+                problems.Add(DatacenterReasons.Unlisted(member.Node.Name, datacenter));
         }
     }
 }

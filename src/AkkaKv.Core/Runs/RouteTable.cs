@@ -137,7 +137,8 @@ internal sealed class RouteTable
     public Peer PeerOf(NodeId node) => _peers.TryGetValue(node, out Peer? peer) ? peer : _peers[node] = new Peer(node);
 
     private Peer[] FindOwners(NodeId self, int partition) =>
-        [.. PrimaryOrder.Of(Ring.OwnersOf(partition)).Where(Reachability.IsReachable).OrderBy(owner => owner != self).Select(PeerOf)];
+        [.. PrimaryOrder.Of(Ring, partition).Where(Reachability.IsReachable)
+            .OrderBy(owner => (owner != self, !Ring.AreNear(owner, self))).Select(PeerOf)];
 
     // A loop without ordered writes has no table.
     private ref Entry EntryOf(int partition)

@@ -18,7 +18,7 @@ internal sealed class RunActor : Actor
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(20);
 
     // After this time reads do without their primary.
-    private static readonly TimeSpan ReadPatience = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan NearReadPatience = TimeSpan.FromMilliseconds(300);
 
     private readonly GatewayOptions _options;
     private readonly RouteTable _routes = new();
@@ -35,6 +35,8 @@ internal sealed class RunActor : Actor
 
     public RunActor(GatewayOptions options, LoopPartitions partitions) =>
         (_options, _sender, _reads) = (options, new RunSender(_routes), new RunReads(_routes, partitions, options, Continue));
+
+    private TimeSpan ReadPatience => NearReadPatience + (2 * _routes.Ring.FarPatience);
 
     public override void Start(IActorContext context)
     {
@@ -183,7 +185,7 @@ internal sealed class RunActor : Actor
         }
     }
 
-    private static bool IsLateRead(IActorContext context, Run run) =>
+    private bool IsLateRead(IActorContext context, Run run) =>
         run.OnlyReads && context.Now - (run.Deadline - run.Quorum.Timeout) >= ReadPatience;
 
     private List<(Run Run, int Partition)> TakeUnrouted(Predicate<(Run Run, int Partition)> isDue)

@@ -85,7 +85,7 @@ internal sealed class RunReads(RouteTable routes, LoopPartitions partitions, Gat
 
     public void OnTick(IActorContext context)
     {
-        while (_sent is [{ Peer: var peer, SentAt: var sentAt }, ..] && context.Now - sentAt > Patience)
+        while (_sent is [{ Peer: var peer, SentAt: var sentAt }, ..] && context.Now - sentAt > Patience + routes.Ring.FarPatience)
         {
             // A node may have started again with fewer loops.
             if (peer.SilenceAt(context.Now) == TimeSpan.Zero)

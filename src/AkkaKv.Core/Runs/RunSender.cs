@@ -20,12 +20,14 @@ internal sealed class RunSender(RouteTable routes)
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(100);
 
     // Each operation that follows a silent one could have an unknown outcome too.
-    private static readonly TimeSpan SilenceMax = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan NearSilenceMax = TimeSpan.FromMilliseconds(300);
 
     private readonly Dictionary<ulong, Run> _byAttempt = [];
     private readonly List<int> _chosen = [];
     private readonly List<OrderRequest> _batch = [];
     private ulong _lastAttempt;
+
+    private TimeSpan SilenceMax => NearSilenceMax + (2 * routes.Ring.FarPatience);
 
     /// <summary>Begins an attempt, unless the first waiting step has no route yet.</summary>
     public void Send(IActorContext context, Run run)

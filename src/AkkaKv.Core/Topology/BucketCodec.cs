@@ -8,6 +8,7 @@ namespace AkkaKv.Core.Topology;
 /// <remarks>
 /// Layout: epoch (varint), change id (8 bytes), count. Each entry has its name, generation (varint), former quorum, and 0, or 1 and its
 /// settings: R, W, last-write-wins (1 no, 2 yes; one byte each) and the lifetime in milliseconds (varint), each 0 when it is not set.
+/// From format level 3, R and W may be the negative values of <see cref="Quorums"/>.
 /// </remarks>
 internal static class BucketCodec
 {
@@ -47,8 +48,8 @@ internal static class BucketCodec
     // A lifetime past the limit is read as none, so the configuration is refused as not canonical.
     private static BucketSettings ReadSettings(ref ByteReader reader) => new()
     {
-        R = reader.Byte() is > 0 and var r ? r : null,
-        W = reader.Byte() is > 0 and var w ? w : null,
+        R = (sbyte)reader.Byte() is not 0 and var r ? r : null,
+        W = (sbyte)reader.Byte() is not 0 and var w ? w : null,
         LastWriteWins = reader.Byte() is > 0 and var wins ? wins == 2 : null,
         DefaultTtl = reader.VarInt() is > 0 and var millis && millis <= BucketSettings.TtlMax.TotalMilliseconds
             ? TimeSpan.FromMilliseconds((long)millis)

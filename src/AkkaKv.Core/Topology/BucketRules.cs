@@ -44,7 +44,8 @@ internal static class BucketRules
 
     /// <summary>The lowest agreed R or W that any member may use; null when there is none.</summary>
     public static int? LowestQuorumOf(BucketEntry entry) =>
-        new[] { entry.Settings?.R, entry.Settings?.W, entry.FormerQuorum == 0 ? null : entry.FormerQuorum }.Min();
+        new[] { entry.Settings?.R, entry.Settings?.W, entry.FormerQuorum == 0 ? null : entry.FormerQuorum }
+            .Min(static quorum => Quorums.IsByDatacenter(quorum) ? 1 : quorum);
 
     /// <summary>Why a successor with other buckets may not follow; null when it may.</summary>
     public static Reason? WhyNot(ClusterConfiguration before, ClusterConfiguration after) =>
@@ -66,6 +67,9 @@ internal static class BucketRules
             return null;
         if (configuration.Formats.Active < FormatLevel.OrderedWrites)
             return FloorReasons.OlderFormats();
+        if (configuration.Formats.Active < FormatLevel.ParallelCommits
+            && catalog.Entries.Any(static entry => Quorums.IsByDatacenter(entry.Settings?.R) || Quorums.IsByDatacenter(entry.Settings?.W)))
+            return DatacenterReasons.OldFormats();
         if (catalog.Entries.Count(static entry => entry.Generation > 0) > BucketsMax)
             return BucketReasons.TooManyEmptied(BucketsMax);
         if (catalog.Entries.Count(static entry => entry.Settings is not null || entry.Generation == 0) > BucketsMax)
@@ -80,7 +84,8 @@ internal static class BucketRules
     // A new register would begin with low versions, and would not know who holds its locks. So strong buckets have no generations.
     private static bool IsValid(BucketEntry entry) => StoreKey.CanBe(entry.Name, "k"u8)
         && (entry.Generation == 0 || (entry.Generation > 0 && !StrongNames.IsStrong(entry.Name)))
-        && entry.Settings is not ({ R: < 1 or > RingTopology.ReplicaCountMax } or { W: < 1 or > RingTopology.ReplicaCountMax })
+        && entry.Settings?.R is null or Quorums.Local or (>= 1 and <= RingTopology.ReplicaCountMax)
+        && entry.Settings?.W is null or Quorums.Local or Quorums.Each or (>= 1 and <= RingTopology.ReplicaCountMax)
         && (entry.Settings?.DefaultTtl is not { } ttl || (ttl.TotalMilliseconds >= 1 && ttl <= BucketSettings.TtlMax));
 
     private static ClusterConfiguration With(ClusterConfiguration before, BucketCatalog buckets) =>

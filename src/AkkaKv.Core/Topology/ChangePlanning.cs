@@ -59,7 +59,9 @@ public static class ChangePlanning
             {
                 if (alive.Length == 0)
                     continue;
-                NodeId from = leaving.TryDequeue(out NodeId left) ? left : alive[0];
+                NodeId from = leaving.TryDequeue(out NodeId left)
+                    ? left
+                    : alive.FirstOrDefault(owner => after.AreNear(owner, to), alive[0]);
                 moves[(from, to)] = moves.GetValueOrDefault((from, to)) + 1;
             }
         }
@@ -69,14 +71,15 @@ public static class ChangePlanning
 
     private static PlannedLoad[] LoadsOf(RingSnapshot ring)
     {
-        double replicas = (double)ring.Partitions * ring.OwnersPerPartition;
-        double weights = ring.MembersInOrder.Sum(member => member.Weight);
         return [.. ring.MembersInOrder.Select(member => new PlannedLoad(
             member.Node,
             member.Zone,
             member.Weight,
             ring.ReplicasOf(member.Node),
-            ring.ReplicasOf(member.Node) / (replicas * member.Weight / weights)))];
+            ring.ReplicasOf(member.Node) / FairShareOf(member)))];
+
+        double FairShareOf(RingMember member) => (double)ring.Partitions * ring.RanksOf(member.Datacenter).Count * member.Weight
+            / ring.MembersInOrder.Where(other => other.Datacenter == member.Datacenter).Sum(static other => other.Weight);
     }
 
     private static void AddWarnings(
@@ -90,7 +93,8 @@ public static class ChangePlanning
             warnings.Add(ReplicaCountReasons.Falls(before.ReplicaCount, replicas));
         if (next.Count < replicas)
             warnings.Add(PlanReasons.FewMembers(next.Count, replicas));
-        int zones = next.Select(member => member.Zone).Distinct(StringComparer.Ordinal).Count();
+        warnings.AddRange(DatacenterRules.WarningsOf(committed.NextRing()));
+        int zones = next.Select(member => (member.Datacenter, member.Zone)).Distinct().Count();
         if (zones < replicas && next.Any(member => member.Zone.Length > 0))
             warnings.Add(PlanReasons.FewZones(zones, replicas));
         foreach (RingMember member in before.Members)

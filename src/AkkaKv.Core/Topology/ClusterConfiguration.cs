@@ -20,8 +20,14 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
     /// <summary>The members after the change, ordered by name; null when settled.</summary>
     public IReadOnlyList<RingMember>? Next { get; init; }
 
-    /// <summary>N after the change; null when it stays.</summary>
+    /// <summary>N after the change; null when it and the datacenters stay.</summary>
     public int? NextReplicaCount { get; init; }
+
+    /// <summary>Divides N among the datacenters before the change; null for none.</summary>
+    public DatacenterLayout? Datacenters { get; init; }
+
+    /// <summary>The same after the change; null when it stays.</summary>
+    public DatacenterLayout? NextDatacenters { get; init; }
 
     /// <summary>
     /// Members before or after the change that the operator declared dead, ordered by name. The change neither waits for
@@ -96,16 +102,21 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
     public RingTopology Ring => Phase switch
     {
         TopologyPhase.Settled => RingOf(Members, ReplicaCount),
-        TopologyPhase.WriteBothReadOld =>
-            RingOf(Members, ReplicaCount) with { SecondMembers = Next, SecondReplicaCount = NextReplicaCount },
-        TopologyPhase.WriteBothReadNew =>
-            NextRing() with { SecondMembers = Members, SecondReplicaCount = NextReplicaCount is null ? null : ReplicaCount },
+        TopologyPhase.WriteBothReadOld => RingOf(Members, ReplicaCount) with
+        {
+            SecondMembers = Next, SecondReplicaCount = NextReplicaCount, SecondDatacenters = NextDatacenters,
+        },
+        TopologyPhase.WriteBothReadNew => NextRing() with
+        {
+            SecondMembers = Members, SecondReplicaCount = NextReplicaCount is null ? null : ReplicaCount, SecondDatacenters = Datacenters,
+        },
         TopologyPhase.WriteNew => IsTakenBack ? RingOf(Members, ReplicaCount) : NextRing(),
         _ => throw new InvariantException($"every phase has a ring; {Phase} has none"),
     };
 
     /// <summary>The topology at the end of the change, unless that is aborted.</summary>
-    public RingTopology NextRing() => RingOf(Next ?? Members, NextReplicaCount ?? ReplicaCount);
+    public RingTopology NextRing() =>
+        RingOf(Next ?? Members, NextReplicaCount ?? ReplicaCount) with { Datacenters = NextDatacenters ?? Datacenters };
 
     /// <summary>A copy with the next epoch, to be modified further.</summary>
     internal ClusterConfiguration Following() => this with { Epoch = Epoch + 1, LeaseEpochs = 0 };
@@ -131,6 +142,6 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
     private RingTopology RingOf(IReadOnlyList<RingMember> members, int replicaCount) =>
         new(RingEpoch, Partitions, replicaCount, members)
         {
-            Formats = Formats.Active, OwnersEpoch = OwnersEpoch, Floors = Floors, Buckets = Buckets,
+            Formats = Formats.Active, OwnersEpoch = OwnersEpoch, Floors = Floors, Buckets = Buckets, Datacenters = Datacenters,
         };
 }

@@ -20,6 +20,7 @@ namespace AkkaKv.Core.Topology;
 /// epochs of <see cref="ClusterFormats"/> (varints). It is used once a level above 1 is required, so that older releases refuse it.
 /// Version 5 appends the next N, or 0, and a staged change of N ends with its N (varints). It is used only while N is to change.
 /// Version 6 appends the number of lease epochs (varint) and the buckets (<see cref="BucketCodec"/>), once these have changed.
+/// Version 7 appends the datacenters (<see cref="DatacenterCodec"/>). It is used only by a configuration that names one.
 /// If the highest bit of the version byte is set, the three <see cref="NumberFloors"/> (varints) follow that byte.
 /// </remarks>
 public static class ConfigurationCodec
@@ -40,6 +41,7 @@ public static class ConfigurationCodec
     private const byte WithFormats = 4;
     private const byte WithNextReplicas = 5;
     private const byte WithBuckets = 6;
+    private const byte WithDatacenters = 7;
 
     public static ReadOnlyMemory<byte> Encode(ClusterConfiguration configuration)
     {
@@ -83,6 +85,8 @@ public static class ConfigurationCodec
             BucketCodec.Write(ref writer, configuration.Buckets);
         }
 
+        if (version >= WithDatacenters)
+            DatacenterCodec.Write(ref writer, configuration);
         return writer.Written;
     }
 
@@ -94,7 +98,7 @@ public static class ConfigurationCodec
             return false;
         var reader = new ByteReader(bytes);
         (byte version, NumberFloors floors) = ReadHead(ref reader);
-        if (version is < WithoutLeases or > WithBuckets)
+        if (version is < WithoutLeases or > WithDatacenters)
             return false;
         ClusterConfiguration read = Read(ref reader) with { Floors = floors };
         if (version == WithLeases || (version >= WithMoves && reader.Byte() != 0))
@@ -107,6 +111,8 @@ public static class ConfigurationCodec
             read = read with { NextReplicaCount = replicas };
         if (version >= WithBuckets)
             read = read with { LeaseEpochs = (long)reader.VarInt(), Buckets = BucketCodec.Read(ref reader) };
+        if (version >= WithDatacenters)
+            read = DatacenterCodec.Read(ref reader, read);
         if (!reader.IsComplete || ConfigurationRules.Problems(read).Count > 0)
             return false;
 
@@ -167,6 +173,8 @@ public static class ConfigurationCodec
 
     private static byte VersionOf(ClusterConfiguration configuration)
     {
+        if (DatacenterRules.AreNamedIn(configuration))
+            return WithDatacenters;
         if (configuration.Buckets.Epoch != 0)
             return WithBuckets;
         if (ReplicaCountRules.WantedIn(configuration) is not null)

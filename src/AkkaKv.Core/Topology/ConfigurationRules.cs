@@ -92,7 +92,7 @@ public static class ConfigurationRules
             return ConfigurationReasons.OtherPartitions(news.Partitions, current.Partitions);
         bool isOtherRing = !AreAlike(news.Ring.Members, current.Ring.Members)
             || !AreAlike(news.Ring.SecondMembers, current.Ring.SecondMembers) || news.Ring.ReplicaCount != current.Ring.ReplicaCount
-            || news.Ring.SecondReplicaCount != current.Ring.SecondReplicaCount;
+            || news.Ring.SecondReplicaCount != current.Ring.SecondReplicaCount || news.Ring.Datacenters != current.Ring.Datacenters;
         bool isOfSameOwners = news.OwnersEpoch <= current.RingEpoch;
         if (news.RingEpoch < current.RingEpoch || (isOfSameOwners && isOtherRing))
             return ConfigurationReasons.OtherRing();
@@ -118,7 +118,7 @@ public static class ConfigurationRules
         for (int i = 0; i < left.Count; i++)
         {
             if (left[i].Node != right[i].Node || left[i].Weight != right[i].Weight || left[i].Zone != right[i].Zone
-                || left[i].Place != right[i].Place)
+                || left[i].Place != right[i].Place || left[i].Datacenter != right[i].Datacenter)
                 return false;
         }
 
@@ -214,7 +214,8 @@ public static class ConfigurationRules
 
     private static void AddTextProblems(RingMember member, List<Reason> problems)
     {
-        foreach (string? text in (string?[])[member.Node.Name, member.Zone, member.Endpoint, member.Http, member.Place])
+        string?[] texts = [member.Node.Name, member.Zone, member.Endpoint, member.Http, member.Place, member.Datacenter ?? ""];
+        foreach (string? text in texts)
         {
             if (text is null || !ConfigurationCodec.IsText(text))
                 problems.Add(RingReasons.TextLength(ConfigurationCodec.TextBytesMax, member.Node.Name));

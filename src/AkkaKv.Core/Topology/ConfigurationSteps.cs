@@ -96,7 +96,8 @@ public static class ConfigurationSteps
         {
             RingEpoch = before.Epoch + 1,
             Phase = TopologyPhase.WriteBothReadOld,
-            Next = outcome.Members,
+            Next = DatacenterRules.Assign(before, outcome.Members),
+            NextDatacenters = DatacenterRules.WantedIn(before),
             NextReplicaCount = replicas,
             Gone = outcome.Gone,
             Staged = [],
@@ -167,6 +168,8 @@ public static class ConfigurationSteps
         ReplicaCount = before.Ring.ReplicaCount,
         Next = null,
         NextReplicaCount = null,
+        Datacenters = before.Ring.Datacenters,
+        NextDatacenters = null,
         Gone = [],
         IsTakenBack = false,
     };

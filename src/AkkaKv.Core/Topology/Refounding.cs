@@ -34,6 +34,7 @@ public static class Refounding
 
         // In each phase of an interrupted change, the owners that serve the reads have all acknowledged writes.
         RingTopology ring = old.Ring;
+        survivors = survivors.ConvertAll(one => one with { Datacenter = DatacenterIn(ring, one) });
         RingMember[] members = [.. ring.Members.Select(member => StagedChanges.Find(survivors, member.Node) is { } survivor
             ? survivor with { Weight = member.Weight, Zone = member.Zone }
             : member with { StoreId = LostStore })];
@@ -45,16 +46,24 @@ public static class Refounding
             Formats = FormatRules.Requiring(old, FormatLevel.OrderedWrites).Formats, // Older releases cannot read floors.
             Workers = old.Workers,
             Buckets = old.Buckets,
+            Datacenters = ring.Datacenters,
             Floors = old.Floors.After(nowMillis),
             Staged =
             [
                 .. members.Where(static one => !Votes(one)).Select(static one => new StagedChange(ChangeKind.Leave, one.Node, null, true)),
                 .. survivors.Where(one => !StagedChanges.Has(members, one.Node))
                     .Select(static one => new StagedChange(ChangeKind.Join, one.Node, one with { Place = "" })),
+                .. DatacenterRules.AfterLoss(ring, survivors),
             ],
         };
         return settled.Staged.Count == 0 ? ConfigurationStep.To(settled) : ConfigurationSteps.Commit(settled);
     }
+
+    // The interrupted change may have been adding or removing the survivor's datacenter.
+    private static string? DatacenterIn(RingTopology ring, RingMember survivor) =>
+        (StagedChanges.Find(ring.Members, survivor.Node) ?? survivor).Datacenter is var named && ring.Datacenters?.ReplicasOf(named) > 0
+            ? named
+            : ring.Datacenters?.Entries[0].Name;
 
     internal static bool Votes(RingMember member) => member.StoreId != LostStore;
 

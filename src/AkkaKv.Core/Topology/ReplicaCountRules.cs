@@ -18,8 +18,10 @@ internal static class ReplicaCountRules
         if (staged.Length > 1)
             return ReplicaCountReasons.Twice();
         if (configuration is { NextReplicaCount: not null, Next: null }
-            || (staged is [var change] && change != StagedChange.OfReplicas(change.ReplicaCount ?? 0)))
+            || (staged is [var change] && change with { Datacenters = null } != StagedChange.OfReplicas(change.ReplicaCount ?? 0)))
             return ReplicaCountReasons.Malformed();
+        if (DatacenterRules.AreNamedIn(configuration))
+            return DatacenterRules.ProblemOf(configuration);
         return WantedIn(configuration) switch
         {
             null => null,
@@ -36,7 +38,7 @@ internal static class ReplicaCountRules
         int before = configuration.ReplicaCount;
         foreach ((string name, int own) in buckets)
         {
-            if (WantedIn(configuration) is { } wanted && (own == before || wanted < Math.Min(own, before)))
+            if (WantedIn(configuration) is { } wanted && wanted != before && (own == before || wanted < Math.Min(own, before)))
                 return ReplicaCountReasons.BucketStays(name, own, wanted);
         }
 

@@ -13,5 +13,10 @@ public sealed record StagedChange(ChangeKind Kind, NodeId Node, RingMember? Memb
     /// <summary>The new N of <see cref="ChangeKind.Replicas"/>; null for the other kinds.</summary>
     public int? ReplicaCount { get; init; }
 
+    /// <summary>Divides that N among datacenters; null for none.</summary>
+    public DatacenterLayout? Datacenters { get; init; }
+
     public static StagedChange OfReplicas(int n) => new(ChangeKind.Replicas, new NodeId(ClusterChange.AllNodes), null) { ReplicaCount = n };
+
+    public static StagedChange OfDatacenters(DatacenterLayout layout) => OfReplicas(layout.N) with { Datacenters = layout };
 }

@@ -83,7 +83,8 @@ public static class StagedChanges
                 members[change.Node] = members[change.Node] with { Weight = change.Member!.Weight };
                 break;
             case ChangeKind.Zone:
-                members[change.Node] = members[change.Node] with { Zone = change.Member!.Zone };
+                string? datacenter = change.Member!.Datacenter ?? members[change.Node].Datacenter;
+                members[change.Node] = members[change.Node] with { Zone = change.Member.Zone, Datacenter = datacenter };
                 break;
             case ChangeKind.Move:
                 members[change.Node] = members[change.Node] with
@@ -132,7 +133,8 @@ public static class StagedChanges
                 StagingReasons.ReplacementIsMember(change.Member.Node.Name, change.Node.Name),
             ChangeKind.Weight when change.Member!.Weight == member.Weight => StagingReasons.SameWeight(change.Node.Name, member.Weight),
             ChangeKind.Move => ProblemOfMove(members, change.Member!, member),
-            ChangeKind.Zone when change.Member!.Zone == member.Zone => StagingReasons.SameZone(change.Node.Name, member.Zone),
+            ChangeKind.Zone when change.Member!.Zone == member.Zone && (change.Member.Datacenter ?? member.Datacenter) == member.Datacenter
+                => StagingReasons.SameZone(change.Node.Name, member.Zone),
             _ => ProblemOfMember(change.Member!),
         };
     }

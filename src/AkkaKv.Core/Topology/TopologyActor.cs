@@ -52,7 +52,10 @@ public sealed class TopologyActor : Actor
 
     /// <summary>The first configuration of a cluster, from the members in the settings.</summary>
     public static ClusterConfiguration FirstOf(RingTopology settings) =>
-        new(1, 0, settings.Partitions, settings.ReplicaCount, [.. settings.Members.OrderBy(member => member.Node)]);
+        new(1, 0, settings.Partitions, settings.ReplicaCount, [.. settings.Members.OrderBy(member => member.Node)])
+        {
+            Datacenters = settings.Datacenters,
+        };
 
     public override void Start(IActorContext context)
     {

@@ -11,6 +11,9 @@ namespace AkkaKv.Core.Transfer;
 /// <param name="Leaving">The sources that will not own it after the change: they have the time to serve copies.</param>
 internal sealed record PartitionFetch(int Partition, bool MustCopy, IReadOnlyList<NodeId> Sources, IReadOnlyList<NodeId> Leaving)
 {
+    /// <summary>The sources in other datacenters.</summary>
+    public IReadOnlyList<NodeId> Far { get; init; } = [];
+
     /// <summary>Every partition that the node will own and whose owners, or their order, will change; ascending.</summary>
     public static IReadOnlyList<PartitionFetch> Plan(NodeId self, RingSnapshot before, RingSnapshot after, IReadOnlyList<NodeId> gone)
     {
@@ -37,7 +40,10 @@ internal sealed record PartitionFetch(int Partition, bool MustCopy, IReadOnlyLis
                 leaving.Add(owner);
         }
 
-        return new PartitionFetch(partition, !before.Owns(self, partition), sources, leaving);
+        return new PartitionFetch(partition, !before.Owns(self, partition), sources, leaving)
+        {
+            Far = sources.FindAll(source => !before.AreNear(self, source)),
+        };
     }
 
     private static bool IsSame(PreferenceList left, PreferenceList right)

@@ -4,7 +4,7 @@ using AkkaKv.Core.Membership;
 
 namespace AkkaKv.Core.Transfer;
 
-/// <summary>Chooses the source of a partition: a reachable owner, preferably one that leaves it and serves the fewest others.</summary>
+/// <summary>Chooses the source of a partition: a reachable owner, preferably a near one that leaves it and serves few others.</summary>
 internal sealed class SourceChoice
 {
     private readonly SortedDictionary<NodeId, int> _chosen = [];
@@ -49,6 +49,8 @@ internal sealed class SourceChoice
 
     private bool IsBetter(PartitionFetch fetch, NodeId source, NodeId before)
     {
+        if (fetch.Far.Contains(source) != fetch.Far.Contains(before))
+            return fetch.Far.Contains(before);
         bool leaves = fetch.Leaving.Contains(source);
         if (leaves != fetch.Leaving.Contains(before))
             return leaves;

@@ -1,3 +1,5 @@
+using AkkaKv.Core.Kernel;
+
 namespace AkkaKv.Core.Transfer;
 
 /// <summary>The bytes received, their recent rate, and the pause that keeps the rate below its bound.</summary>
@@ -6,8 +8,8 @@ internal sealed class TransferMeter(long bytesPerSecondMax)
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(10);
 
     private readonly Queue<(TimeSpan At, long Bytes)> _recent = new();
+    private readonly Bandwidth _bandwidth = new(bytesPerSecondMax);
     private long _recentBytes;
-    private TimeSpan _freeAt;
 
     public long Keys { get; private set; }
 
@@ -20,12 +22,11 @@ internal sealed class TransferMeter(long bytesPerSecondMax)
         _recent.Enqueue((now, bytes));
         _recentBytes += bytes;
         DropOld(now);
-        if (bytesPerSecondMax > 0)
-            _freeAt = (_freeAt > now ? _freeAt : now) + TimeSpan.FromSeconds((double)bytes / bytesPerSecondMax);
+        _bandwidth.Add(now, bytes);
     }
 
     /// <summary>The time until more may be requested.</summary>
-    public TimeSpan DelayAt(TimeSpan now) => _freeAt > now ? _freeAt - now : TimeSpan.Zero;
+    public TimeSpan DelayAt(TimeSpan now) => _bandwidth.DelayAt(now);
 
     public long BytesPerSecond(TimeSpan now)
     {

@@ -59,6 +59,7 @@ internal sealed class TopologyEvents(ClusterConfiguration? known, Action<NodeEve
     {
         null => "joins",
         _ when before.Endpoint != after.Endpoint => $"moves to {after.Endpoint}",
+        _ when before.Datacenter != after.Datacenter => $"gets the datacenter {after.Datacenter}",
         _ when before.Zone != after.Zone => $"gets the zone \"{after.Zone}\"",
         _ when !before.Weight.Equals(after.Weight) => FormattableString.Invariant($"gets the weight {after.Weight}"),
         _ => "is updated",

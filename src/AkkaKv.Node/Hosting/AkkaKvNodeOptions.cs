@@ -49,6 +49,9 @@ public sealed class AkkaKvNodeOptions
     /// <summary>The node's failure zone; empty for none.</summary>
     public string Zone { get; set; } = "";
 
+    /// <summary>The node's datacenter; null for none. Founders also need the setting <c>Cluster:Datacenters</c>.</summary>
+    public string? Datacenter { get; set; }
+
     /// <summary>The members that found the cluster, this node among them or not. The same on every member.</summary>
     public IList<AkkaKvMember> Members => _members;
 
@@ -111,7 +114,7 @@ public sealed class AkkaKvNodeOptions
         string[] listed = [.. settings.Where(setting => IsMemberName(setting.Key)).Select(setting => setting.Value)];
         var members = new List<AkkaKvMember>(_members);
         if (!listed.Contains(name, StringComparer.Ordinal) && members.All(member => member.Name != name))
-            members.Add(new AkkaKvMember(name, Endpoint ?? EndpointOf(system!)) { Http = Http, Zone = Zone });
+            members.Add(new AkkaKvMember(name, Endpoint ?? EndpointOf(system!)) { Http = Http, Zone = Zone, Datacenter = Datacenter });
         for (int index = 0; index < members.Count; index++)
             members[index].AddTo(settings, listed.Length + index);
     }
@@ -154,6 +157,9 @@ public sealed record AkkaKvMember(string Name, string Endpoint)
     /// <summary>Its failure zone; empty for none.</summary>
     public string Zone { get; init; } = "";
 
+    /// <summary>Its datacenter; null for none.</summary>
+    public string? Datacenter { get; init; }
+
     /// <summary>Its share of the data relative to the others.</summary>
     public double Weight { get; init; } = 1;
 
@@ -165,6 +171,8 @@ public sealed record AkkaKvMember(string Name, string Endpoint)
         if (Http is not null)
             settings[at + "Http"] = Http;
         settings[at + "Zone"] = Zone;
+        if (Datacenter is not null)
+            settings[at + "Datacenter"] = Datacenter;
         settings[at + "Weight"] = Weight.ToString(CultureInfo.InvariantCulture);
     }
 }

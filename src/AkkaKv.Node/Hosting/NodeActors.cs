@@ -76,7 +76,7 @@ internal sealed class NodeActors
     }
 
     private static ClusterMember MemberOf(NodeSettings settings) => settings.Self is { } self
-        ? new ClusterMember(self.Name, self.Endpoint, self.Http ?? "", self.Weight, self.Zone)
+        ? new ClusterMember(self.Name, self.Endpoint, self.Http ?? "", self.Weight, self.Zone) { Datacenter = self.Datacenter }
         : new ClusterMember(settings.Node.Name!);
 
     // Akka hands the shards over, so the region delivers the requests that it has buffered. Meanwhile the node must not start shards

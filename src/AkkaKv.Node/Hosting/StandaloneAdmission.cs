@@ -145,7 +145,10 @@ internal sealed class StandaloneAdmission(
     }
 
     private static ClusterMember MemberOf(MemberOptions self, NodeStore store) =>
-        new(self.Name, self.Endpoint, self.Http ?? "", self.Weight, self.Zone, store.Identity.VoterId.ToString("x16"));
+        new(self.Name, self.Endpoint, self.Http ?? "", self.Weight, self.Zone, store.Identity.VoterId.ToString("x16"))
+        {
+            Datacenter = self.Datacenter,
+        };
 
     // Logged once, with names and addresses: an outdated list does no harm, but the operator should know that it is not used.
     private void SayWhatDiffers(ClusterConfiguration stored)

@@ -20,6 +20,9 @@ internal static class LeaveRules
             ?? (info.Members.Count + changes.Sum(static one => one.Kind switch { ChangeKind.Join => 1, ChangeKind.Leave => -1, _ => 0 }));
         int replicas = info.NextN ?? changes.Max(static change => change.N) ?? info.N;
         string waits = $"The leave of {string.Join(", ", dead)} waits:";
+        if (ring.Members.GroupBy(static one => one.Datacenter, static one => one.Name).FirstOrDefault(names => names.All(away.Contains))
+            is { Key: { } datacenter })
+            return $"{waits} the datacenter {datacenter} may only be cut off, and still take writes. See docs/operating/datacenters.md.";
         if (endangered > 0)
         {
             return $"{waits} a majority of the owners of {endangered} partitions is away, so acknowledged writes could be lost. Start "

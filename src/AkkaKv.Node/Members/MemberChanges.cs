@@ -25,7 +25,7 @@ internal static class MemberChanges
 
         // Staged changes wait until no other change is running, and leaves also until they are old enough.
         bool commits = rules.Mode == MemberEventMode.Commit;
-        int replicas = commits ? Math.Min(rules.RaiseNTo, (info.Next ?? info.Members).Count) : 0;
+        int replicas = commits && info.Datacenters is null ? Math.Min(rules.RaiseNTo, (info.Next ?? info.Members).Count) : 0;
         bool waits = commits && (info.Staged.Count > 0 || replicas > (info.NextN ?? info.N));
         var done = new List<PendingMemberChange>();
         var log = new List<string>();

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using AkkaKv.Api;
+using AkkaKv.Api.Overview;
 using AkkaKv.Api.Telemetry;
 using AkkaKv.Serving.Budget;
 
@@ -34,6 +35,7 @@ internal sealed class NodeMetrics : IDisposable
         AddCounters();
         AddMembers();
         AddBacklogs();
+        AddDatacenters();
         AddNode();
     }
 
@@ -127,6 +129,17 @@ internal sealed class NodeMetrics : IDisposable
             "exchange_pause_seconds",
             () => [new(Report.AntiEntropy.Pause.TotalSeconds)],
             "The pause between two steps of a comparison; it grows while clients are served slower than usual.");
+    }
+
+    private void AddDatacenters()
+    {
+        Gauge("datacenter_members_reachable", () => Of(static one => one.Reachable), "The members of a datacenter that this node reaches.");
+        Gauge("datacenter_round_trip_seconds", () => Of(static one => one.RoundTrip?.TotalSeconds), "The median round trip to them.");
+        Gauge("datacenter_behind_seconds", () => Of(static one => one.Behind.TotalSeconds), "Age of this node's oldest hint for them.");
+
+        IEnumerable<Measurement<double>> Of(Func<DatacenterState, double?> figure) =>
+            DatacenterState.Of(Report.Members, Report.Hints).Where(one => figure(one) is not null)
+                .Select(one => new Measurement<double>(figure(one)!.Value, new KeyValuePair<string, object?>("datacenter", one.Name)));
     }
 
     private void AddNode()

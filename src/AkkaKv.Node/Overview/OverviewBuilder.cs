@@ -60,7 +60,12 @@ internal sealed class OverviewBuilder(
             [.. samples.SelectMany(static sample => sample.Events).OrderByDescending(static logged => logged.At).Take(EventsMax)]);
         NodeAnswer[] answers = [.. members.Select(
             one => new NodeAnswer(one.Member, one.Details?.Health, byName[one.Member.Name].Sample?.Details.Report, Error: null))];
-        return overview with { Problems = ClusterProblems.Of(overview, byName[self].Sample!.Details, answers, plan.Error, Options) };
+        DatacenterState[] datacenters = DatacenterState.Of(seen, [.. samples.SelectMany(static one => one.Details.Report.Hints)]);
+        return overview with
+        {
+            Problems = ClusterProblems.Of(overview, byName[self].Sample!.Details, answers, plan.Error, Options),
+            Datacenters = datacenters.Length > 0 ? datacenters : null,
+        };
     }
 
     private static IdsOverview? IdsOf(NodeOptions options) => options.Ids?.Layout is { } ids

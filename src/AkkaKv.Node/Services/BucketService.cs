@@ -48,6 +48,8 @@ internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId
             return invalid;
         if (!(await ConfigurationAsync(cancellationToken)).TryGetValue(out ClusterConfiguration? known, out KvError? error))
             return error;
+        if (own.DefaultsOf(bucket).N is not null && (Quorums.IsByDatacenter(settings?.R) || Quorums.IsByDatacenter(settings?.W)))
+            return RequestErrors.LocalWithOwnN();
         return RefusalOf(bucket, settings, Math.Min(Describe(bucket, known).N, known.Members.Count))
             ?? await EditAsync(new BucketEdit([bucket], Empties: false, settings), RequestOptions.Default, cancellationToken);
     }
@@ -71,8 +73,9 @@ internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId
     {
         { R: not null } or { W: not null } or { LastWriteWins: not null } when StrongNames.IsStrong(bucket) =>
             new(KvErrorCode.InvalidQuorum, "A strong bucket always uses majorities, and has no conflicts. Set only its default lifetime."),
-        { R: { } r } when r < 1 || r > n => RequestErrors.QuorumSize("R", r, n),
-        { W: { } w } when w < 1 || w > n => RequestErrors.QuorumSize("W", w, n),
+        { R: Quorums.Each } => RequestErrors.EachForReads(),
+        { R: { } r and not Quorums.Local } when r < 1 || r > n => RequestErrors.QuorumSize("R", r, n),
+        { W: { } w and not (Quorums.Local or Quorums.Each) } when w < 1 || w > n => RequestErrors.QuorumSize("W", w, n),
         { DefaultTtl: { } ttl } when ttl.TotalMilliseconds < 1 || ttl > BucketSettings.TtlMax =>
             new(KvErrorCode.InvalidMetadata, $"The default lifetime must be 1 ms to {BucketSettings.TtlMax.Days} days; found {ttl}."),
         _ => null,
@@ -85,9 +88,11 @@ internal sealed class BucketService(NodeService node, GatewayCalls calls, NodeId
     {
         (GatewayOptions options, int n) = (own.With(known.Buckets), known.Ring.ReplicaCount);
         Quorum quorum = options.QuorumOf(bucket, RequestOptions.Default, n);
+        int r = Quorums.IsByDatacenter(quorum.Named.R) ? quorum.Named.R : quorum.R;
+        int w = Quorums.IsByDatacenter(quorum.Named.W) ? quorum.Named.W : quorum.W;
         BucketInfo info = StrongNames.IsStrong(bucket)
             ? new(bucket, n, (n / 2) + 1, (n / 2) + 1, LastWriteWins: false)
-            : new(bucket, quorum.N, quorum.R, quorum.W, options.DefaultsOf(bucket).LastWriteWins);
+            : new(bucket, quorum.N, r, w, options.DefaultsOf(bucket).LastWriteWins);
         return info with { Settings = known.Buckets.Find(bucket)?.Settings };
     }
 

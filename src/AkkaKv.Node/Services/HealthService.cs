@@ -51,7 +51,7 @@ internal sealed class HealthService(
             reasons.Add($"The node is drained, so load balancers avoid it. End that with 'akkakv drain {_self} --undo'.");
         if (stored.ReadOnlyBecause is { } readOnly)
             reasons.Add($"The store takes no writes: {readOnly}");
-        if (WhyNoQuorum(views, status?.N ?? plan.Actors.Topology.ReplicaCount) is { } noQuorum)
+        if (WhyNoQuorum(views, status?.N ?? plan.Actors.Topology.ReplicaCount, LayoutOf(status)) is { } noQuorum)
             reasons.Add(noQuorum);
         if (plan.Security?.NotReadyBecause is { } noUsers)
             reasons.Add(noUsers);
@@ -66,7 +66,15 @@ internal sealed class HealthService(
         };
     }
 
-    private string? WhyNoQuorum(GatewayMembersResponse[] views, int replicas)
+    private DatacenterLayout? LayoutOf(ClusterStatus? status) =>
+        status is null ? plan.Actors.Topology.Datacenters : DatacenterLayout.Of(status.Datacenters);
+
+    // A datacenter that is cut off must keep its clients, because it still serves local quorums.
+    private static bool HasLocalQuorum(IReadOnlyList<MemberInfo> members, DatacenterLayout? layout) =>
+        members.FirstOrDefault(static member => member.Self)?.Datacenter is { } own
+        && members.Count(member => member.Reachable && member.Datacenter == own) > layout?.ReplicasOf(own) / 2;
+
+    private string? WhyNoQuorum(GatewayMembersResponse[] views, int replicas, DatacenterLayout? layout)
     {
         QuorumDefaults quorum = plan.Actors.Gateway.Quorum;
         foreach (GatewayMembersResponse view in views)
@@ -75,7 +83,7 @@ internal sealed class HealthService(
                 return $"The node does not know its ring yet. If this lasts, check the other members. {runtime.PeerProblems}".TrimEnd();
             int needed = Math.Min(quorum.NeededOf(replicas), view.Members.Count);
             int reachable = view.Members.Count(static member => member.Reachable);
-            if (reachable < needed)
+            if (reachable < needed && !HasLocalQuorum(view.Members, layout))
                 return $"A default quorum needs {needed} reachable members; this node reaches {reachable}. {runtime.PeerProblems}";
         }
 

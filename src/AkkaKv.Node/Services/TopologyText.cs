@@ -28,6 +28,8 @@ internal static class TopologyText
         {
             TakenBack = configuration.IsTakenBack,
             NextN = configuration.NextReplicaCount,
+            Datacenters = configuration.Datacenters?.ToString(),
+            DatacenterRisk = DatacenterRules.RiskOf(configuration.Ring) is { IsNone: false } risk ? risk.Text : null,
             NoMajority = told.MissingVotes.IsNone ? null : told.MissingVotes.Text,
             Workers = [.. WorkersOf(configuration)],
             Formats = new FormatStatus(
@@ -70,6 +72,8 @@ internal static class TopologyText
     public static KvResult<StagedChange> Parse(ClusterChange change)
     {
         ChangeKind kind = change.Kind;
+        if (change.Datacenters is { } layout)
+            return ParseDatacenters(change, layout);
         if (kind == ChangeKind.Replicas || change.N is not null)
         {
             return change.N is { } n && change == ClusterChange.OfReplicas(n)
@@ -94,11 +98,21 @@ internal static class TopologyText
             Endpoint = member.Endpoint,
             Http = member.Http,
             StoreId = IdOf(member.StoreId),
+            Datacenter = member.Datacenter,
         };
         return new StagedChange(kind, new NodeId(change.Node), wanted, change.Dead && kind == ChangeKind.Replace);
     }
 
     public static string IdText(ulong id) => id == 0 ? "" : id.ToString("x16", CultureInfo.InvariantCulture);
+
+    private static KvResult<StagedChange> ParseDatacenters(ClusterChange change, string text)
+    {
+        if (DatacenterLayout.Of(text) is not { } layout)
+            return RequestErrors.ChangeRefused($"The datacenters must be {DatacenterLayout.Rule}; found \"{text}\". Correct them.");
+        return change with { N = null } == ClusterChange.OfDatacenters(text) && (change.N ?? layout.N) == layout.N
+            ? StagedChange.OfDatacenters(layout)
+            : RequestErrors.ChangeRefused("A change of the datacenters must have the kind replicas, and no node, member or other n.");
+    }
 
     private static string? ProblemOf(ChangeKind kind, string node, ClusterMember member)
     {
@@ -112,6 +126,8 @@ internal static class TopologyText
                 $"A weight must be from {RingMember.WeightMin} to {RingMember.WeightMax}; found {member.Weight}. Correct it.");
         if (member.Zone.Length > 64)
             return $"A zone must have at most 64 characters; found {member.Zone.Length}. Shorten it.";
+        if (member.Datacenter is { } datacenter && !DatacenterLayout.IsName(datacenter))
+            return $"A datacenter must be {DatacenterLayout.NameRule}; found \"{datacenter}\". Correct it.";
         bool hasEndpoint = kind is ChangeKind.Join or ChangeKind.Replace or ChangeKind.Move;
         if (hasEndpoint && PeerEndpoint.TryParse(new NodeId(member.Name), member.Endpoint) is null)
             return $"A member's endpoint must be host:port, where the other nodes reach it; found \"{member.Endpoint}\". Correct it.";
@@ -130,10 +146,17 @@ internal static class TopologyText
         ulong.TryParse(id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong number) ? number : 0;
 
     private static ClusterMember Of(RingMember member) =>
-        new(member.Node.Name, member.Endpoint, member.Http, member.Weight, member.Zone, IdText(member.StoreId));
+        new(member.Node.Name, member.Endpoint, member.Http, member.Weight, member.Zone, IdText(member.StoreId))
+        {
+            Datacenter = member.Datacenter,
+        };
 
     private static ClusterChange Of(StagedChange staged) =>
-        new(staged.Kind, staged.Node.Name, staged.Member is { } member ? Of(member) : null, staged.IsDead) { N = staged.ReplicaCount };
+        new(staged.Kind, staged.Node.Name, staged.Member is { } member ? Of(member) : null, staged.IsDead)
+        {
+            N = staged.ReplicaCount,
+            Datacenters = staged.Datacenters?.ToString(),
+        };
 
     private static LoadInfo Of(PlannedLoad load) => new(load.Node.Name, load.Zone, load.Weight, load.Replicas, load.Share);
 

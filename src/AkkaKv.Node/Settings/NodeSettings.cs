@@ -75,6 +75,9 @@ public sealed record ClusterOptions
 
     /// <summary>The highest format level to which this node lets the cluster rise; null for the newest.</summary>
     public int? FormatLevelMax { get; init; }
+
+    /// <summary>Divides N among the datacenters of a new cluster; null for none.</summary>
+    public DatacenterLayout? Datacenters { get; init; }
 }
 
 /// <summary>One member of the cluster.</summary>
@@ -90,6 +93,9 @@ public sealed record MemberOptions
 
     /// <summary>Its failure zone; empty when there are none.</summary>
     public string Zone { get; init; } = "";
+
+    /// <summary>Its datacenter; null for none.</summary>
+    public string? Datacenter { get; init; }
 
     /// <summary>Its share of the data relative to the others.</summary>
     public double Weight { get; init; } = 1;

@@ -42,7 +42,7 @@ internal sealed class OptionsBuilder
         };
         var options = new NodeSettings
         {
-            Cluster = cluster,
+            Cluster = DatacenterSettings.Apply(cluster, values),
             Node = Node(cluster.Members),
             Tls = TlsSettings.Of(values),
             Store = Store(),
@@ -61,6 +61,7 @@ internal sealed class OptionsBuilder
             LogLevel = Enum.Parse<LogLevel>(values["Log:Level"].Text, ignoreCase: true),
         };
         errors.AddRange(OptionsChecks.Of(options));
+        errors.AddRange(DatacenterSettings.Faults(options));
         errors.AddRange(TlsSettings.Faults(options, values, isEmbedded));
         errors.AddRange(IdSettings.Faults(options.Ids, values));
         errors.AddRange(SecuritySettings.Faults(options));
@@ -88,6 +89,7 @@ internal sealed class OptionsBuilder
                 Endpoint = endpoint.Text,
                 Http = parts.GetValueOrDefault("Http")?.Text,
                 Zone = parts.GetValueOrDefault("Zone")?.Text ?? "",
+                Datacenter = parts.GetValueOrDefault("Datacenter")?.Text,
                 Weight = double.Parse(parts.GetValueOrDefault("Weight")?.Text ?? "1", CultureInfo.InvariantCulture),
             });
         }
@@ -216,6 +218,7 @@ internal sealed class OptionsBuilder
             : Long("Hints:BytesMax"),
         HintLifetime = Seconds("Hints:LifetimeSeconds") is { Ticks: > 0 } lifetime ? lifetime : null,
         HintSpread = Millis("Hints:SpreadMillis"),
+        FarBytesPerSecondMax = Long(DatacenterSettings.RepairRateName),
         AntiEntropyInterval = Seconds("AntiEntropy:IntervalSeconds"),
         AntiEntropyWindow = Optional("AntiEntropy:Window") is { } window ? SettingRule.AsWindow(window) : null,
         TombstoneGrace = Seconds("Tombstones:GraceSeconds"),
@@ -256,7 +259,7 @@ internal sealed class OptionsBuilder
     }
 
     private static int? Part(Dictionary<string, SettingValue> parts, string name) =>
-        parts.TryGetValue(name, out var value) ? int.Parse(value.Text, CultureInfo.InvariantCulture) : null;
+        parts.TryGetValue(name, out var value) ? Quorums.Parse(value.Text) : null;
 
     private static (string Host, int Port)? HostPort(string? url) =>
         url is not null && SettingRule.AsUrl(url) is { } parsed ? (parsed.Host.Trim('[', ']'), parsed.Port) : null;

@@ -1,4 +1,5 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Node.Settings;
@@ -37,7 +38,7 @@ internal static class OrderWarnings
 
     private static string? OfQuorums(ClusterOptions cluster, BucketOptions bucket, string subject)
     {
-        (int r, int w) = (bucket.R ?? cluster.R, bucket.W ?? cluster.W);
+        (int r, int w) = (Quorum.CountOf(bucket.R ?? cluster.R, cluster.N), Quorum.CountOf(bucket.W ?? cluster.W, cluster.N));
         if (cluster.FormatLevelMax == (int)FormatLevel.OrderedWrites && r + w <= cluster.N)
             return $"{subject} has R + W <= N, so its writes are not ordered while Cluster:FormatLevelMax keeps level 2. {Consequence}";
         return w == 1 && cluster.N > 1 && (bucket.WithoutMajority ?? cluster.WithoutMajority) == WithoutMajority.Refuse

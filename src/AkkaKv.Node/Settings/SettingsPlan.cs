@@ -96,7 +96,10 @@ internal static class SettingsPlan
             Say($"Cluster:Partitions is {cluster.Partitions} in the settings and {known.Partitions} in the cluster, for its whole "
                 + "life: that counts.");
         (int r, int w) = actors.Gateway.Quorum.For(known.ReplicaCount);
-        if (known.ReplicaCount != cluster.N)
+        if (cluster.Datacenters is { } layout && layout != known.Datacenters)
+            Say($"Cluster:Datacenters is {layout} in the settings and {known.Datacenters?.ToString() ?? "none"} in the cluster: that "
+                + $"counts. To change it, run 'akkakv cluster replicas {layout}' and commit.");
+        else if (known.ReplicaCount != cluster.N && known.Datacenters is null)
             Say($"Cluster:N is {cluster.N} in the settings and {known.ReplicaCount} in the cluster: that counts, with R = {r} and "
                 + $"W = {w}. To change it, run 'akkakv cluster replicas {cluster.N}' and commit.");
         if (cluster.FormatLevelMax < (int)known.Formats.Required)
@@ -162,6 +165,7 @@ internal static class SettingsPlan
         {
             Endpoint = member.Endpoint,
             Http = member.Http ?? "",
+            Datacenter = member.Datacenter,
         })];
         var gateway = new GatewayOptions
         {
@@ -182,8 +186,8 @@ internal static class SettingsPlan
             CommandsNeedMajority = settings.Node.CommandsNeedMajority,
             WithoutMajority = cluster.WithoutMajority,
         };
-        var actors = new NodeOptions(
-            self, new RingTopology(1, cluster.Partitions, cluster.N, members), gateway, ReplicaOf(settings.Limits, settings.Node, loops))
+        var topology = new RingTopology(1, cluster.Partitions, cluster.N, members) { Datacenters = cluster.Datacenters };
+        var actors = new NodeOptions(self, topology, gateway, ReplicaOf(settings.Limits, settings.Node, loops))
         {
             ExpiryInterval = TimeSpan.FromSeconds(5),
             TopologyOptions = new TopologyOptions { FormatsMax = (FormatLevel?)cluster.FormatLevelMax ?? FormatLevels.Newest },

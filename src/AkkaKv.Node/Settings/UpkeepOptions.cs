@@ -22,6 +22,9 @@ public sealed record UpkeepOptions
     /// <summary>Each partition begins to deliver its hints at a random time up to this.</summary>
     public TimeSpan HintSpread { get; init; } = new HintOptions().SpreadMax;
 
+    /// <summary>Limits the comparisons with other datacenters, and the hints for them; 0 for no limit.</summary>
+    public long FarBytesPerSecondMax { get; init; }
+
     /// <summary>Each partition is compared with each of its other owners about once in this time.</summary>
     public required TimeSpan AntiEntropyInterval { get; init; }
 

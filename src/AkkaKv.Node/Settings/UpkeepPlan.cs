@@ -12,10 +12,17 @@ internal static class UpkeepPlan
     public static NodeOptions Apply(NodeOptions actors, UpkeepOptions upkeep) => actors with
     {
         Membership = MembershipOf(upkeep),
-        Hints = actors.Hints with { BytesMax = upkeep.HintBytesMax, Lifetime = upkeep.HintLifetime, SpreadMax = upkeep.HintSpread },
+        Hints = actors.Hints with
+        {
+            BytesMax = upkeep.HintBytesMax,
+            Lifetime = upkeep.HintLifetime,
+            SpreadMax = upkeep.HintSpread,
+            FarBytesPerSecondMax = upkeep.FarBytesPerSecondMax,
+        },
         AntiEntropy = actors.AntiEntropy with
         {
             Interval = upkeep.AntiEntropyInterval,
+            FarBytesPerSecondMax = upkeep.FarBytesPerSecondMax,
             Window = upkeep.AntiEntropyWindow is { } window ? new DailyWindow(window.From, window.To) : null,
         },
         Reaping = actors.Reaping with

@@ -44,7 +44,8 @@ internal static class ClusterPlan
     {
         TlsSettings? tls = configured.Options!.Tls;
         string[] certs = tls is null ? [] : [$"--certs={tls.Directory}"];
-        string[] members = [.. Enumerable.Range(0, line.Nodes).Select(index => MemberFlag(line, index, tls))];
+        string[] members = [.. Enumerable.Range(0, line.Nodes).Select(index => MemberFlag(line, index, tls)
+            + (configured.Options.Cluster.Datacenters is { } layout ? $",datacenter={layout.DatacenterAt(index)}" : ""))];
         var quorum = SmallQuorum(line.Nodes, configured);
         var loops = SharedCores(line.Nodes, configured);
         var memory = SharedMemory(line.Nodes, configured);
@@ -102,7 +103,7 @@ internal static class ClusterPlan
             errors.Add($"Members are configured ({names}), but this process has no name. Add --node NAME.");
         }
 
-        if (options.Cluster.N > line.Nodes && !IsDefault(configured, "Cluster:N"))
+        if (options.Cluster.N > line.Nodes && (options.Cluster.Datacenters is not null || !IsDefault(configured, "Cluster:N")))
             errors.Add(TooFewNodes("Cluster:N", options.Cluster.N, line.Nodes));
         foreach (var (bucket, quorum) in options.Buckets.Where(bucket => bucket.Value.N > line.Nodes))
             errors.Add(TooFewNodes($"Buckets:{bucket}:N", quorum.N, line.Nodes));

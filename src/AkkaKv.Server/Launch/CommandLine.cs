@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Help;
+using AkkaKv.Api;
 using AkkaKv.Arguments;
 using AkkaKv.Node.Settings;
 
@@ -50,7 +51,9 @@ public sealed class CommandLine
     public string? ConfigFile => Value(_command.Config, null);
 
     /// <summary>The number of nodes of the local cluster.</summary>
-    public int Nodes => (int)Value(_command.Nodes, 3);
+    public int Nodes => !_parse.IsGiven(_command.Nodes) && DatacenterLayout.Of(Value(_command.Datacenters, null)) is { } layout
+        ? layout.N
+        : (int)Value(_command.Nodes, 3);
 
     /// <summary>The HTTP port of the first node; the others follow.</summary>
     public int HttpPort => (int)Value(_command.HttpPort, 7001);
@@ -104,6 +107,8 @@ public sealed class CommandLine
         Read(_command.Bootstrap, "Node:Bootstrap");
         Read(_command.LeaveOnStop, "Node:LeaveOnStop");
         Read(_command.RepairDamaged, "Store:RepairDamaged");
+        if (Value(_command.Datacenters, null) is { } datacenters)
+            ReadSetting($"{DatacenterSettings.LayoutName}={datacenters}");
         string[] members = Value(_command.Member, null) ?? [];
         for (int i = 0; i < members.Length; i++)
             ReadMember(members[i], i);

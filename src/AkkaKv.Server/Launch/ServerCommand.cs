@@ -18,6 +18,9 @@ internal sealed class ServerCommand
 
     public Option<long> Nodes { get; } = CheckedOption.Whole("--nodes", "K", "Local cluster: the number of nodes, 1 to 9.", 1, 9, 3);
 
+    public Option<string?> Datacenters { get; } = CheckedOption.Text(
+        "--datacenters", "east=3,west=2", "Local cluster: datacenters with these replicas, and a node for each replica.");
+
     public Option<long> HttpPort { get; } =
         CheckedOption.Whole("--http-port", "PORT", "Local cluster: the HTTP port of the first node; the others follow.", 1, 65_527, 7001);
 
@@ -38,7 +41,7 @@ internal sealed class ServerCommand
     public Option<string[]?> Member { get; } = new("--member")
     {
         Description = "A member of the cluster; repeat it for each.",
-        HelpName = "name=…,endpoint=HOST:PORT,http=URL[,zone=…][,weight=…]",
+        HelpName = "name=…,endpoint=HOST:PORT,http=URL[,zone=…][,weight=…][,datacenter=…]",
     };
 
     public Option<string?> Data { get; } =
@@ -99,7 +102,7 @@ internal sealed class ServerCommand
     [
         Nodes, HttpPort, PeerPort, RedisPort, SentinelPort, MemcachedPort, Restart,
         Node, Member, Data, Bootstrap, Join, LeaveOnStop, RepairDamaged,
-        Certs, Insecure, Config, ExitWithParent, Set, Host,
+        Datacenters, Certs, Insecure, Config, ExitWithParent, Set, Host,
     ];
 
     private static Option<long> ClientPort(string name, string protocol) => CheckedOption.Whole(

@@ -17,6 +17,8 @@ internal sealed class LiveCheckers
         world.Observers.Add(new AcceptChecker(world));
         world.Observers.Add(new PageChecker(world));
         world.Observers.Add(new FullDiskChecker(world));
+        if (world.Shape is { Datacenters: not null, Changes: false })
+            world.Observers.Add(new DatacenterChecker(world));
         if (world.Shape.Lists)
             world.Observers.Add(new ListingChecker(world));
         world.Observers.Add(Reachability);

@@ -21,18 +21,26 @@ internal static class RingRules
         IReadOnlyList<RingMember> members = topology.Members;
         var ring = RingSnapshot.Of(topology with { SecondMembers = null });
         int expected = Math.Min(topology.ReplicaCount, members.Count);
-        Dictionary<NodeId, string> zoneOf = members.ToDictionary(static member => member.Node, static member => member.Zone);
+        HashSet<NodeId> names = [.. members.Select(static member => member.Node)];
         for (int partition = 0; partition < topology.Partitions; partition++)
         {
             NodeId[] owners = [.. ring.OwnersOf(partition)];
-            if (owners.Length != expected || owners.Distinct().Count() != expected || !owners.All(zoneOf.ContainsKey))
+            if (owners.Length != expected || owners.Distinct().Count() != expected || !owners.All(names.Contains))
                 return $"in epoch {topology.Epoch} partition {partition} is owned by [{string.Join(", ", owners)}]; {expected} " +
                     "different members should";
-            if (!IsSpread(owners, zoneOf))
+            if (!members.GroupBy(static member => member.Datacenter).All(datacenter => HasItsShare(topology, datacenter, owners)))
                 return $"in epoch {topology.Epoch} partition {partition} is owned by [{string.Join(", ", owners)}], all in too few zones";
         }
 
         return null;
+    }
+
+    private static bool HasItsShare(RingTopology topology, IGrouping<string?, RingMember> datacenter, NodeId[] owners)
+    {
+        Dictionary<NodeId, string> zoneOf = datacenter.ToDictionary(static member => member.Node, static member => member.Zone);
+        NodeId[] own = Array.FindAll(owners, zoneOf.ContainsKey);
+        int replicas = topology.Datacenters?.Entries.Single(one => one.Name == datacenter.Key).Replicas ?? topology.ReplicaCount;
+        return own.Length >= Math.Min(replicas, zoneOf.Count) && IsSpread(own, zoneOf);
     }
 
     // A zone that has two owners fewer than the fullest one has no member left.

@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Workload;
@@ -84,7 +85,9 @@ internal sealed class RunEvidence
     {
         if (!read.Strict || !write.Strict || !write.IsAcknowledgedWrite || write.CompletedAt >= read.InvokedAt)
             return false;
-        int overlap = read.R + write.W - Math.Max(read.N, write.N);
+        bool shareDatacenter = read.NamedW is not null && write.NamedW is { } w
+            && (w == Quorums.Each || _world.Nodes[read.Node].Member.Datacenter == _world.Nodes[write.Node].Member.Datacenter);
+        int overlap = shareDatacenter ? 1 : read.R + write.W - Math.Max(read.N, write.N);
 
         // A damaged record is healed from the owners by the cluster's own N, so only there do the quorums still overlap.
         int damaged = Math.Max(read.N, write.N) > _world.Shape.Replicas ? Damaged(write, read.CompletedAt) : 0;

@@ -80,12 +80,13 @@ internal sealed class FaultInjector(SimWorld world, SimNetwork network, Func<Sim
         SimNode node = world.Nodes[fault.Node];
         return fault.Kind switch
         {
-            FaultKind.Partition or FaultKind.OneWay or FaultKind.Clog or FaultKind.LongPartition => Cut(fault),
+            FaultKind.Partition or FaultKind.OneWay or FaultKind.Clog or FaultKind.LongPartition or FaultKind.DatacenterCut => Cut(fault),
             FaultKind.Reset or FaultKind.Loss or FaultKind.Duplicate or FaultKind.Reorder or FaultKind.SlowLink or FaultKind.Bandwidth =>
                 Disturb(fault),
             FaultKind.Kill => Stop(node, losesPower: false, fault.Duration),
             FaultKind.PowerCut => Stop(node, losesPower: true, fault.Duration),
             FaultKind.Blackout => Blackout(fault.Duration),
+            FaultKind.DatacenterOutage => StopDatacenter(fault),
             FaultKind.ClockBack => RestartInThePast(node, fault),
             FaultKind.LongAbsence => Stop(node, losesPower: (fault.Number & 1) != 0 && MayLose(node), fault.Duration),
             FaultKind.Wipe or FaultKind.LongWipe => Wipe(node, fault.Duration),
@@ -135,8 +136,19 @@ internal sealed class FaultInjector(SimWorld world, SimNetwork network, Func<Sim
         return world.Nodes.Length > 1;
     }
 
-    private static bool IsCut(SimLink link, PlannedFault fault) => fault.Kind switch
+    private bool IsInDatacenterOf(PlannedFault fault, int node) =>
+        world.Nodes[node].Member.Datacenter == world.Nodes[fault.Node].Member.Datacenter;
+
+    private bool StopDatacenter(PlannedFault fault)
     {
+        foreach (SimNode node in world.Nodes.Where(node => IsInDatacenterOf(fault, node.Index)))
+            Stop(node, losesPower: world.Shape.Durability == Durability.Always, fault.Duration);
+        return true;
+    }
+
+    private bool IsCut(SimLink link, PlannedFault fault) => fault.Kind switch
+    {
+        FaultKind.DatacenterCut => IsInDatacenterOf(fault, link.From) != IsInDatacenterOf(fault, link.To),
         FaultKind.OneWay => link.From == fault.Node && link.To == fault.Peer,
         FaultKind.Clog => link.From == fault.Node || link.To == fault.Node,
         FaultKind.LongPartition when fault.Number >> 63 != 0 => link.From == fault.Node || link.To == fault.Node,

@@ -92,4 +92,10 @@ public enum FaultKind
 
     /// <summary>A node receives a message from a peer that no correct node sends.</summary>
     ForgedMessage,
+
+    /// <summary>A datacenter is cut off from the others.</summary>
+    DatacenterCut,
+
+    /// <summary>All nodes of a datacenter lose power.</summary>
+    DatacenterOutage,
 }

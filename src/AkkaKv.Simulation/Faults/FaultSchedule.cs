@@ -17,6 +17,7 @@ internal static class FaultSchedule
 {
     private const int LongMax = 2;
     private const int ForgedIndex = 100;
+    private const int DatacenterIndex = 200;
 
     public static IReadOnlyList<PlannedFault> Draw(RandomSource random, WorldShape shape, long length, IReadOnlyCollection<FaultKind> kinds)
     {
@@ -51,6 +52,8 @@ internal static class FaultSchedule
         if (shape.Ids is not null && kinds.Contains(FaultKind.ClockJump))
             AddCorrections(random, shape, length, count + LongMax, faults);
         AddForged(random, shape, length, kinds, faults);
+        if (shape.Datacenters is not null)
+            faults.AddRange(OfDatacenters(random, shape, length).Where(fault => kinds.Contains(fault.Kind)));
         return faults;
     }
 
@@ -102,4 +105,14 @@ internal static class FaultSchedule
                 faults.Add(fault);
         }
     }
+
+    private static IEnumerable<PlannedFault> OfDatacenters(RandomSource random, WorldShape shape, long length) =>
+        Enumerable.Range(DatacenterIndex, random.Between(1, 3)).Select(index => new PlannedFault(
+            index,
+            random.Of(FaultKind.DatacenterCut, FaultKind.DatacenterCut, FaultKind.DatacenterOutage),
+            (long)(length * random.NextDouble()),
+            random.Next(shape.Machines),
+            Peer: 0,
+            (long)(length * 0.6 * random.NextDouble()),
+            Number: 0));
 }

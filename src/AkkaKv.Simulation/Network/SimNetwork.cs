@@ -207,6 +207,7 @@ internal sealed class SimNetwork : INodeNetwork
     {
         long delay = _world.Shape.Latency * link.Slowness;
         long due = _world.Now + delay + (long)(2 * delay * _random.NextDouble());
+        due += _world.Nodes[link.From].Member.Datacenter == _world.Nodes[link.To].Member.Datacenter ? 0 : _world.Shape.FarLatency;
         if (link.BytesPerMilli > 0)
         {
             // A host bounds the queue of a connection and drops messages beyond the limit.

@@ -92,6 +92,8 @@ internal sealed class ChangeDraw(SimWorld world, SimNetwork network, RandomSourc
         {
             int members = Math.Clamp(StagedChanges.Apply(seen.Members, seen.Staged).Members.Count, 1, 5);
             int n = random.Of(1, members, members, random.Between(1, members));
+            if (seen.Datacenters?.Entries.Count is { } count)
+                return n < count ? Join(seen) : StagedChange.OfDatacenters(WorldShape.DrawLayout(random, count, n));
             return n == seen.ReplicaCount ? Join(seen) : StagedChange.OfReplicas(n);
         }
 

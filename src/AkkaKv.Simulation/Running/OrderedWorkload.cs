@@ -141,7 +141,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
 
     private void CutOneLink()
     {
-        NodeId[] candidates = PrimaryOrder.Of(world.Ring.OwnersOf(world.Ring.PartitionOf(_log.Key)));
+        NodeId[] candidates = PrimaryOrder.Of(world.Ring, world.Ring.PartitionOf(_log.Key));
         SimNode[] owners = [.. candidates.Select(owner => world.Nodes[SimNode.IndexOf(owner)])];
 
         // With fewer members than N, the clients' quorum may be all of them.
@@ -178,7 +178,6 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
             if (isCut)
                 busy.Run("getex", () => world.After(Second / 4, KeepBusy));
         }
-
 
         SimLink Link(int sender, int receiver) => network.Link(sender, receiver);
     }

@@ -33,6 +33,8 @@ internal sealed record RunFlag(
             "Buckets are emptied while members are away."),
         new("--resize", 0.1, NeedsOrder: true, run => run.Resize, (run, on) => run with { Resize = on },
             "Operators change N as well as the members."),
+        new("--datacenters", 0.2, NeedsOrder: true, run => run.Datacenters, (run, on) => run with { Datacenters = on },
+            "The nodes are in distant datacenters that fail, and have the newest formats."),
         new("--encryption", 0.1, NeedsOrder: false, run => run.Encryption, (run, on) => run with { Encryption = on },
             "Nodes encrypt their values and rotate their keys."),
         new("--listings", 0.25, NeedsOrder: false, run => run.Listings, (run, on) => run with { Listings = on },

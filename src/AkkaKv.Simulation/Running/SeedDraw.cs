@@ -42,7 +42,7 @@ internal sealed record SeedDraw
         {
             Nodes = streams.Of("draw-nodes").Of(3, 3, 3, 4, 4, 5, 5, 5, 6, 7),
             Loops = Given.Loops ?? streams.Of("draw-loops").Between(1, 4),
-            Formats = Formats ?? FormatsOf(streams.Of("draw-formats").Next(100)),
+            Formats = Given.Datacenters ? FormatScenario.Newest : Formats ?? FormatsOf(streams.Of("draw-formats").Next(100)),
             Changes = Decided(Given.Changes, streams.Of("draw-changes").Chance(0.25)),
             Ids = Decided(Given.Ids, streams.Of("draw-ids").Chance(0.15)),
         };
@@ -54,6 +54,7 @@ internal sealed record SeedDraw
 
         return run with
         {
+            Datacenters = run.Datacenters && run.Formats == FormatScenario.Newest,
             Resize = Given.Resize || (run.Resize && Given.Changes != Occurrence.Never),
             Operations = run.Transfers || run.Ordered ? streams.Of("draw-operations").Of(20, 50, 150) : Given.Operations,
         };

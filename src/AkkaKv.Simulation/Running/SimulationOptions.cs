@@ -47,6 +47,9 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>Whether operators change N as well as the members.</summary>
     public bool Resize { get; init; }
 
+    /// <summary>Whether the nodes are in several datacenters, and clients also use local quorums.</summary>
+    public bool Datacenters { get; init; }
+
     /// <summary>Leaves out the watchers of a run with <see cref="Ordered"/>.</summary>
     public bool NoWatches { get; init; }
 

@@ -43,6 +43,7 @@ public sealed class SimulationRun
         _options = options;
         var streams = new SeedStreams(options.Seed);
         WorldShape drawn = ShapeOf(options, streams);
+        drawn = options.Datacenters ? drawn.WithDatacenters(streams.Of("datacenters")) : drawn;
         WorldShape shape = seams.Shape(options.Resize ? drawn.WithResizing() : drawn);
         _world = new SimWorld(streams, shape, seams);
         _network = new SimNetwork(_world);

@@ -19,7 +19,7 @@ internal sealed class SplitRaces(SimWorld world, SimNetwork network, Bank bank, 
         _end = world.Now + ticks;
         Account text = _random.Of<Account>([.. bank.Accounts.Where(static one => one.Kind == AccountKind.Text)]);
         Account other = _random.Of<Account>([.. bank.Accounts.Except([text])]);
-        SimNode[] owners = [.. PrimaryOrder.Of(world.Ring.OwnersOf(world.Ring.PartitionOf(text.Stored)))
+        SimNode[] owners = [.. PrimaryOrder.Of(world.Ring, world.Ring.PartitionOf(text.Stored))
             .Select(owner => world.Nodes[SimNode.IndexOf(owner)])];
         if (owners is not [var primary, var successor, _, ..] || bank.Excuse is not null || !_random.Chance(0.3))
             return;

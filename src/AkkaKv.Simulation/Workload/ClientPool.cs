@@ -72,6 +72,7 @@ internal sealed class ClientPool
             ReplacesOlder = operation.ReplacesOlder,
         };
         options = operation.HasDefaultQuorum ? options with { N = null, R = null, W = null } : options;
+        options = operation.NamedW is { } w ? options with { N = null, R = Quorums.Local, W = w } : options;
         return operation.Kind switch
         {
             OperationKind.Get => new GatewayGetRequest(operation.Key.Entry, options, replyTo),
@@ -174,6 +175,6 @@ internal sealed class ClientPool
         completed(operation);
     }
 
-    private static Dot ParseTag(string tag) => new(
+    public static Dot ParseTag(string tag) => new(
         ulong.Parse(tag.AsSpan(0, 16), System.Globalization.NumberStyles.AllowHexSpecifier), ulong.Parse(tag.AsSpan(17)));
 }

@@ -1,4 +1,6 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Ring;
 using AkkaKv.Simulation.World;
 using AkkaKv.Wire.Codec;
 
@@ -153,8 +155,9 @@ internal sealed class ClientSession
         bool quiet = false, Operation? source = null, bool isLoose = false)
     {
         int node = _nodeOfBatch ?? DrawNode();
-        bool isDefault = _world.Shape.Resizes && !quiet;
-        quorum = isDefault ? (1, 1, 1) : quorum;
+        int? namedW = quiet ? null : DrawNamedW(key, _world.Nodes[node]);
+        bool isDefault = _world.Shape.Resizes && !quiet && namedW is null;
+        quorum = namedW is not null ? (RingTopology.ReplicaCountMax, 1, 1) : isDefault ? (1, 1, 1) : quorum;
         return new Operation
         {
             Number = _history.NextNumber,
@@ -171,12 +174,20 @@ internal sealed class ClientSession
             IsQuiet = quiet,
             RingEpoch = _world.Line.EnteredBy(_world.Nodes[node])?.RingEpoch ?? 0,
             HasDefaultQuorum = isDefault,
+            NamedW = namedW,
             Source = kind == OperationKind.Get ? null : source,
             LastWriteWins = isLoose && _history.NextNumber % 2 == 0,
             ReplacesOlder = isLoose && _history.NextNumber % 2 == 1,
             ExpiresAtMillis = quiet || kind != OperationKind.Put ? 0 : DrawExpiry(node),
         };
     }
+
+    // Only a member knows its datacenter.
+    private int? DrawNamedW(WorkloadKey key, SimNode node) =>
+        _world.Shape.Datacenters is not null && key.Replicas == _world.Shape.Replicas && _random.Chance(0.6)
+        && _world.Ring.IsMember(node.Id) && _world.Line.EnteredBy(node)?.Ring.Members.Any(member => member.Node == node.Id) is true
+            ? _random.Of(Quorums.Local, Quorums.Local, Quorums.Each)
+            : null;
 
     // Clients do not know which nodes are declared dead: many keep asking them, otherwise such a world would show
     // little.

@@ -56,6 +56,9 @@ internal sealed class Operation
     /// <summary>The request names no N, R and W. Each is recorded as 1: the smallest quorums that overlap.</summary>
     public bool HasDefaultQuorum { get; init; }
 
+    /// <summary>A W of <see cref="Quorums"/>, which goes with a local R; else null. The recorded numbers then overlap with none.</summary>
+    public int? NamedW { get; init; }
+
     /// <summary>Its node had no older ring.</summary>
     public long RingEpoch { get; init; }
 
@@ -100,7 +103,7 @@ internal sealed class Operation
 
     public override string ToString() =>
         $"operation {Number} (session {Session}, {Kind} {Key.Entry.NameText} at node-{Node + 1}, N {N} R {R} W {W}"
-        + $"{(Strict ? " strict" : "")}, "
+        + $"{NamedW switch { null => "", Quorums.Local => " local", _ => " each" }}{(Strict ? " strict" : "")}, "
         + $"{InvokedAt / 10_000.0:0.000} to {(CompletedAt == long.MaxValue ? "never" : $"{CompletedAt / 10_000.0:0.000}")} ms: {Outcome}"
         + $"{(Source is null ? "" : $", context of {Source.Number}")}{(ExpiresAtMillis == 0 ? "" : $", expires at {ExpiresAtMillis}")}"
         + $"{(Kind == OperationKind.Get && Outcome == OperationOutcome.Ok ? $", showed [{string.Join(", ", Shown)}]" : "")})";

@@ -52,7 +52,8 @@ internal sealed class StrongCalls(SimWorld world, params byte[][] keys)
         var request = new StrongRequest(Bucket, [.. keys.Select(key => step with { Key = key })])
         {
             Id = id,
-            Timeout = TimeSpan.FromMilliseconds(random.Of(50, 300, 1500)),
+            // All tries have this limit, so it must allow for an offer, a read, a prepare and an accept between datacenters.
+            Timeout = TimeSpan.FromMilliseconds(random.Of(50, 300, 1500)) + new TimeSpan(10 * world.Shape.FarLatency),
         };
         var call = new StrongCall(request, world.Now) { IsCommand = operation is CommandOperation };
         History.Add(call);

@@ -104,7 +104,10 @@ internal sealed class ConfigurationHistory
         _entered.Clear();
         RingTopology founding = _world.Founding;
         RingMember[] members = [.. founding.Members.OrderBy(static member => member.Node)];
-        Newest = new ClusterConfiguration(1, 0, founding.Partitions, founding.ReplicaCount, members);
+        Newest = new ClusterConfiguration(1, 0, founding.Partitions, founding.ReplicaCount, members)
+        {
+            Datacenters = founding.Datacenters,
+        };
         Members = MembersOf(Newest);
         Ring = RingSnapshot.Of(Newest.Ring);
         Rings.Add(Ring);

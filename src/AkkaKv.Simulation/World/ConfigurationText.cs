@@ -11,6 +11,7 @@ internal static class ConfigurationText
     {
         string next = configuration.Next is null ? "" : $" -> [{Of(configuration.Next)}]";
         next += configuration.NextReplicaCount is { } n ? $" N {n}" : "";
+        next += configuration.Datacenters is { } layout ? $" in {layout} {configuration.NextDatacenters}" : "";
         string gone = configuration.Gone.Count == 0 ? "" : $" without {string.Join(", ", configuration.Gone)}";
         string staged = configuration.Staged.Count == 0 ? "" : $" staged ({string.Join("; ", configuration.Staged.Select(Of))})";
         string back = configuration.IsTakenBack ? " taken back" : "";
@@ -33,7 +34,7 @@ internal static class ConfigurationText
 
     private static string Of(StagedChange change) =>
         $"{change.Kind} {change.Node}{(change.IsDead ? " dead" : "")}{(change.Member is null ? "" : " as " + Of(change.Member))}"
-        + change.ReplicaCount;
+        + $"{change.ReplicaCount}{change.Datacenters}";
 
     private static string Of(IReadOnlyList<RingMember> members) => string.Join(", ", members.Select(Of));
 
@@ -41,6 +42,7 @@ internal static class ConfigurationText
     {
         string weight = member.Weight == 1 ? "" : " weighs " + member.Weight.ToString(CultureInfo.InvariantCulture);
         string places = member.Endpoint == "" && member.Http == "" ? "" : $" at {member.Endpoint} {member.Http}";
+        places += member.Datacenter is null ? "" : $" of {member.Datacenter}";
         return $"{member.Node}/{member.StoreId:x}{weight}{(member.Zone == "" ? "" : " in " + member.Zone)}{places}";
     }
 }

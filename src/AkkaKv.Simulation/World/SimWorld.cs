@@ -37,7 +37,10 @@ internal sealed class SimWorld
             Nodes[i] = new SimNode(i, ClockOf(clocks)) { Disk = Disks.Make(i, 1), Member = MemberOf(i), IsDeployed = i < shape.Nodes };
         foreach (SimNode node in Nodes)
             node.FormatsMax = shape.FirstFormats;
-        Founding = new RingTopology(1, shape.Partitions, shape.Replicas, [.. Nodes.Take(shape.Nodes).Select(node => node.Member)]);
+        Founding = new RingTopology(1, shape.Partitions, shape.Replicas, [.. Nodes.Take(shape.Nodes).Select(node => node.Member)])
+        {
+            Datacenters = shape.Datacenters,
+        };
         LivingDead = new LivingDead(this);
         Damaged = new DamagedRecords(this);
         Observers.Add(Damaged);
@@ -289,6 +292,7 @@ internal sealed class SimWorld
         {
             Endpoint = $"node-{machine + 1}:7000",
             Http = $"node-{machine + 1}:8000",
+            Datacenter = Shape.Datacenters?.DatacenterAt(machine),
         };
 
     private StoreOptions OptionsOf(SimNode node)

@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using AkkaKv.Storage;
@@ -28,6 +29,12 @@ internal sealed record WorldShape
 
     /// <summary>The number of zones of the machines; 1 for none.</summary>
     public int Zones { get; init; } = 1;
+
+    /// <summary>The layout at the start; null for none. Its N is <see cref="Replicas"/>.</summary>
+    public DatacenterLayout? Datacenters { get; init; }
+
+    /// <summary>What a message between datacenters takes beyond <see cref="Latency"/>, ticks.</summary>
+    public long FarLatency { get; init; }
 
     public required int Partitions { get; init; }
 
@@ -194,4 +201,29 @@ internal sealed record WorldShape
         DeclaresLiving = true,
         FarewellTime = random.Of(10, 20) * TimeSpan.TicksPerSecond,
     };
+
+    /// <summary>The same in two or three datacenters.</summary>
+    public WorldShape WithDatacenters(RandomSource random)
+    {
+        int count = random.Of(2, 2, 3);
+        int replicas = random.Between(count, Math.Clamp(Nodes, count, 6));
+        return this with
+        {
+            Nodes = Math.Max(Nodes, count),
+            Machines = Math.Max(Machines, count),
+            Replicas = replicas,
+            Datacenters = DrawLayout(random, count, replicas),
+            FarLatency = random.Micros(1_000, 40_000),
+            Formats = FormatScenario.Newest,
+        };
+    }
+
+    /// <summary>Each datacenter gets a replica, and any of them may come first.</summary>
+    public static DatacenterLayout DrawLayout(RandomSource random, int count, int replicas)
+    {
+        int first = random.Next(count);
+        int[] further = [.. Enumerable.Range(0, replicas - count).Select(_ => random.Next(count))];
+        return DatacenterLayout.Of(string.Join(
+            ',', Enumerable.Range(0, count).Select(at => $"site-{(first + at) % count}={1 + further.Count(one => one == at)}")))!;
+    }
 }

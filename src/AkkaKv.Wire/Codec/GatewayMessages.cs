@@ -76,7 +76,7 @@ internal static class GatewayMessages
             R = (uint)put.R,
             W = (uint)put.W,
             Strict = put.Strict,
-            Named = put.Named is { } named ? new V1.NamedQuorum { R = named.R, W = named.W } : null,
+            Named = put.Named is { } named ? new V1.NamedQuorum { R = (byte)named.R, W = (byte)named.W } : null,
 
             // A deadline that passed while the message waited here is no fault of the protocol's.
             TimeLeftMillis = (uint)Math.Clamp(put.TimeLeftMillis, 0, TimeLeftMillisMax),
@@ -106,9 +106,7 @@ internal static class GatewayMessages
             Fields.EpochOf(put.Epoch))
         {
             ReplacesOlder = put.ReplacesOlder,
-            Named = put.Named is null ? null : new NamedQuorum(
-                (byte)Fields.IntOf(put.Named.R, 0, ReplicasMax, "R is at most 15"),
-                (byte)Fields.IntOf(put.Named.W, 0, ReplicasMax, "W is at most 15")),
+            Named = put.Named is null ? null : new NamedQuorum(NamedOf(put.Named.R), NamedOf(put.Named.W)),
         };
     }
 
@@ -195,6 +193,11 @@ internal static class GatewayMessages
         Fields.Require(value.HasCalendarTimes, "times lie in the years 1 to 9999", (content.WrittenAtMillis, content.ExpiresAtMillis));
         return value;
     }
+
+    // From protocol 8, local and each travel as signed bytes.
+    private static sbyte NamedOf(uint named) => named <= byte.MaxValue && Quorums.IsByDatacenter((sbyte)named)
+        ? (sbyte)named
+        : (sbyte)Fields.IntOf(named, 0, ReplicasMax, "R and W are at most 15");
 
     private static V1.Quorum ToProto(QuorumReport quorum) => new()
     {

@@ -19,7 +19,7 @@ public sealed class ArgumentTests : IDisposable
     [InlineData("get k --r 1 --r 2", "--r is given more than once.")]
     [InlineData("put k v --lww --lww", "--lww is given more than once.")]
     [InlineData("put k v --replace=false", "--replace takes no value; found \"false\".")]
-    [InlineData("put k --content-type= v --w=", "--w must be a whole number in range; found \"\".")]
+    [InlineData("put k --content-type= v --w=", "--w must be a whole number, local or each; found \"\".")]
     [InlineData("get k -o xml", "--output must be one of json, table, wide; found \"xml\".")]
     [InlineData("get k --timeout 5", "--timeout must be a number with its unit, such as 500ms, 2s, 10m, 12h or 7d; found \"5\".")]
     [InlineData("put k v --ttl 3600", "--ttl must be a number with its unit")]

@@ -20,6 +20,24 @@ public sealed class TestStoreTests(ITestOutputHelper output)
     private static readonly EntryKey Key = EntryKey.FromText("b", "k");
 
     [Fact]
+    public async Task A_datacenter_that_is_cut_off_stays_ready_and_serves_its_local_buckets()
+    {
+        await using TestStore store = await TestStore.StartAsync(new() { Datacenters = "east=3,west=2" });
+        var local = new BucketSettings { R = Quorums.Local, W = Quorums.Local };
+        (await store.Client.Buckets.ConfigureAsync("b", local)).Error.ShouldBeNull();
+        TestNode west = store.Nodes[4];
+
+        await store.CutDatacenterAsync(west.Datacenter!);
+        (await west.Api.HealthAsync()).Value.Ready.ShouldBeTrue();
+        await west.Client.Bucket<int>("b").PutAsync("k", 1);
+        (await store.Client.PutAsync(Key, new PutRequest("2"u8.ToArray()))).Error.ShouldBeNull();
+        await store.HealAsync();
+
+        (await west.Client.GetAsync(Key)).Value.Siblings.Count.ShouldBe(2);
+        (await west.Client.Buckets.GetAsync("b")).Value.Settings.ShouldBe(local);
+    }
+
+    [Fact]
     public async Task Writes_on_both_sides_of_a_cut_reach_the_resolver_after_the_heal()
     {
         await using TestStore store = await TestStore.StartAsync();

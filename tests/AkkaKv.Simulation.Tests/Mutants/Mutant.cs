@@ -8,6 +8,7 @@ using AkkaKv.Core.Node;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Ring;
 using AkkaKv.Simulation.Checkers;
+using AkkaKv.Simulation.Faults;
 using AkkaKv.Simulation.Running;
 using AkkaKv.Simulation.World;
 using AkkaKv.Storage.Disk;
@@ -72,6 +73,10 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         new("reaps too early", Deleted, Reaping(options => options with { Grace = TimeSpan.Zero }, _ => new AgreesToEverything())),
         new("reaps keys that an absent node still holds", Deleted,
             Reaping(options => options with { Grace = TimeSpan.Zero }, members => new AsksNoOtherMember(members))),
+        InDatacenters(OfActor("counts a far node as local", DatacenterChecker.Copies, ActorRole.Gateway, () => new ChangesInput(
+            static (_, message) => message is GatewayPutRequest { Options.W: Quorums.Local } put ? put with { Options = put.Options with { W = 2 } } : message))),
+        InDatacenters(new("reaps a tombstone during a cut", DatacenterChecker.Tombstones,
+            Reaping(options => options with { Grace = TimeSpan.Zero }, members => new AsksNoOtherMember(members))), FaultKind.DatacenterCut),
         OfActor("overwrites with hints", Overlap, ActorRole.Replica, () => new OverwritesWithHints()),
         OfActor("forgets hints", "a hint that a node acknowledged is kept", ActorRole.Hints, () => new ForgetsHints()),
         OfActor("counts a fallback as an owner", Overlap, ActorRole.Gateway, () => new CountsFallbacksAsOwners()),
@@ -250,6 +255,13 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
 
     private static Mutant OfActor(string name, string promise, ActorRole role, Func<Mutation> make) =>
         new(name, promise, Changing(role, make));
+
+    private static Mutant InDatacenters(Mutant mutant, FaultKind fault = FaultKind.Partition) => mutant with
+    {
+        Name = $"datacenters: {mutant.Name}",
+        Changes = Occurrence.Never,
+        Scenario = run => run with { Datacenters = true, Faults = [fault], NoRestore = true, Ids = Occurrence.Never },
+    };
 
     private static Mutant OfStructure(string name, string promise, Func<Mutation> make) =>
         OfActor(name, promise, ActorRole.Replica, make) with { Structures = true };

@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using System.Net.Sockets;
+using System.Threading.Channels;
 
 namespace AkkaKv.Cluster.Tests.Faults.Networks;
 
@@ -14,7 +16,37 @@ internal sealed class CutPipe(Socket from, Socket to, Direction direction)
     private const int BufferBytes = 64 << 10;
     private const int TicksPerSecond = 10;
 
-    public async Task RunAsync(CancellationToken stop)
+    public Task RunAsync(CancellationToken stop) => direction.Delay is null ? PassAsync(stop) : DelayAsync(stop);
+
+    // It keeps reading, so that the delays of successive packets do not add up.
+    private async Task DelayAsync(CancellationToken stop)
+    {
+        var packets = Channel.CreateBounded<(byte[] Bytes, long ReadAt)>(1024);
+        await await Task.WhenAny(ReadAsync(), WriteAsync());
+
+        async Task ReadAsync()
+        {
+            byte[] buffer = new byte[BufferBytes];
+            while (await from.ReceiveAsync(buffer, stop) is > 0 and var count)
+                await packets.Writer.WriteAsync((buffer[..count], Stopwatch.GetTimestamp()), stop);
+            await direction.PassAsync(stop);
+            to.Shutdown(SocketShutdown.Send);
+        }
+
+        async Task WriteAsync()
+        {
+            using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(2));
+            await foreach ((byte[] bytes, long readAt) in packets.Reader.ReadAllAsync(stop))
+            {
+                while (Stopwatch.GetElapsedTime(readAt) < direction.Delay)
+                    await ticks.WaitForNextTickAsync(stop);
+                await direction.PassAsync(stop);
+                await to.SendAsync(bytes, stop);
+            }
+        }
+    }
+
+    private async Task PassAsync(CancellationToken stop)
     {
         byte[] buffer = new byte[BufferBytes];
         using var ticks = new PeriodicTimer(TimeSpan.FromSeconds(1) / TicksPerSecond);
@@ -46,6 +78,9 @@ internal sealed class Direction
 
     /// <summary>The rate of each connection; null for no limit.</summary>
     public int? BytesPerSecond { get; set; }
+
+    /// <summary>The time of each packet, if it is not null when the connection opens.</summary>
+    public TimeSpan? Delay { get; set; }
 
     /// <summary>Stops all traffic in this direction.</summary>
     public void Cut()

@@ -37,6 +37,14 @@ internal sealed class PeerMesh : IAsyncDisposable
     /// <summary>Limits the rate of each connection from one node to another.</summary>
     public void Throttle(NodeProcess from, NodeProcess to, int bytesPerSecond) => Of(from.Name, to.Name).BytesPerSecond = bytesPerSecond;
 
+    public void Delay(NodeProcess from, NodeProcess to, TimeSpan time) => Of(from.Name, to.Name).Delay = time;
+
+    public void ChangeDelays(TimeSpan time)
+    {
+        foreach (Direction direction in _directions.Values.Where(static one => one.Delay is not null))
+            direction.Delay = time;
+    }
+
     public void Heal()
     {
         foreach (var direction in _directions.Values)

@@ -27,6 +27,13 @@ export function membersView(overview) {
     card('Health and load', memberTable(overview, {
       Actions: ({ member, details }) => row(memberAction('Repair', member), memberAction(details?.draining ? 'Resume' : 'Drain', member)),
     })),
+    overview.datacenters && card('Datacenters', note(`Replicas: ${overview.changes.datacenters ?? 'changing'}. ${overview.changes.datacenterRisk ?? ''}`),
+      table(overview.datacenters, {
+        Datacenter: ({ name }) => name,
+        Reachable: one => badge(one.reachable < one.members ? 'error' : 'good', `${one.reachable} of ${one.members}`),
+        [`Round trip from ${node}`]: ({ roundTrip }) => duration(roundTrip),
+        'Behind by': ({ hints, behind }) => hints > 0 ? `${count(hints, 'write')}, ${duration(behind)}` : 'nothing',
+      }, { keyOf: ({ name }) => name })),
     columns(
       card('Suspicion (phi)', note(`Phi grows while a member is silent. At ${phiThreshold}, ${node} stops sending it requests.`),
         chart(peers.map(member => series('phi', member)), { limit: phiThreshold })),
@@ -53,7 +60,8 @@ export function memberTable({ members, at }, moreCells) {
     Disk: ({ details }) => pair(details?.disk, ({ keys, logBytes, freeBytes }) =>
       [count(keys, 'key'), freeBytes === undefined ? 'in memory' : `${bytes(logBytes)}, ${bytes(freeBytes)} free`]),
     Version: ({ details }) => pair(details, ({ version, startedAt }) => [version, `up ${between(startedAt, at)}`]),
-    Zone: ({ member }) => pair(member, ({ zone, weight }) => [zone || 'none', `weight ${weight}`]),
+    Zone: ({ member }) => pair(member, ({ datacenter, zone, weight }) =>
+      [[datacenter, zone].filter(Boolean).join('/') || 'none', `weight ${weight}`]),
     ...moreCells,
   }, { keyOf: ({ member }) => member.name });
 }
