@@ -1,4 +1,4 @@
-// Three servers with one sharded, persistent actor for each account. The events are in the servers' own AkkaKv nodes.
+// Servers with one sharded, persistent actor for each account. The events are in the servers' own AkkaKv nodes.
 using Accounts;
 using Akka.Actor;
 using Akka.Cluster.Hosting;
@@ -7,8 +7,11 @@ using Akka.Hosting;
 using Akka.Persistence.Query;
 using Akka.Remote.Hosting;
 using Akka.Streams.Dsl;
+using AkkaKv.Api;
+using AkkaKv.Api.Backups;
 using AkkaKv.Node.Hosting;
 using AkkaKv.Persistence;
+using MemberEventMode = AkkaKv.Node.Settings.MemberEventMode;
 
 var builder = WebApplication.CreateBuilder(args);
 var servers = (builder.Configuration["Servers"] ?? "127.0.0.1:4071,127.0.0.1:4072,127.0.0.1:4073").Split(',')
@@ -24,8 +27,17 @@ builder.Services.AddAkkaKv().AddAkka("bank", akka => akka
         node.DataDirectory = Path.Combine(builder.Configuration["Data"] ?? "data", self.Name);
         node.Partitions = 16;
         node.Settings["Security:Insecure"] = builder.Configuration["Insecure"] ?? "false";
+        if (builder.Configuration.GetValue("Grow", false))
+        {
+            // The first server begins alone, and each further one joins when it starts.
+            (node.N, node.R, node.W, node.Endpoint) = (1, 1, 1, EndpointOf(self.Address));
+            (node.Bootstrap, node.Join, node.MemberEvents) = (self == servers[0], self != servers[0], MemberEventMode.Commit);
+            node.Settings["Akka:RaiseNTo"] = "3";
+            return;
+        }
+
         foreach (var server in servers)
-            node.Members.Add(new AkkaKvMember(server.Name, $"{server.Address.Address}:{server.Address.Port + 100}"));
+            node.Members.Add(new AkkaKvMember(server.Name, EndpointOf(server.Address)));
     })
     .WithAkkaKvPersistence(options => options.Journal = journal => journal.AddWriteEventAdapter<Tagger>("tagger", [typeof(Booked)]))
     // By default, a cluster of three places no shard while one server is down.
@@ -64,4 +76,24 @@ app.MapGet("/accounts/{account:maxlength(40)}", (string account, ActorSystem sys
 app.MapGet("/totals", async (TotalsProjection projection, CancellationToken aborted) => (await projection.ReadAsync(aborted)).Totals);
 app.MapGet("/running", async (IRequiredActor<AccountActor> region) =>
     (await region.ActorRef.Ask<CurrentShardRegionState>(GetShardRegionState.Instance, timeout)).Shards.SelectMany(shard => shard.EntityIds));
+app.MapGet("/members", async (IAkkaKvNode node) =>
+{
+    ClusterStatus status = (await node.StatusAsync()).Value;
+    return new { status.Members.Count, status.N, IsSettled = status.Phase == TopologyPhase.Settled };
+});
+
+// A real program protects these routes.
+if (app.Configuration.GetValue("Admin", false))
+{
+    app.MapPost("/admin/backup", (IAkkaKvNode node) => node.BackupAsync("backups", new BackupOptions { RequireInstant = true }));
+    app.MapPost("/admin/restore", (IAkkaKvNode node) => node.RestoreAsync("backups", new RestoreOptions { DeleteOthers = true }));
+    app.MapPost("/admin/migrate", async (ActorSystem system) =>
+    {
+        await system.ReadJournalFor<AkkaKvReadJournal>(AkkaKvReadJournal.Identifier).MigrateAsync();
+        return Results.Ok("migrated");
+    });
+}
+
 await app.RunAsync();
+
+static string EndpointOf(System.Net.IPEndPoint remoting) => $"{remoting.Address}:{remoting.Port + 100}";

@@ -25,12 +25,14 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
         if (!backup.Instant)
             progress.Announce("the backup is not of one instant, so it may have parts of transactions");
         using var reader = new BackupReader(backup, without, KeyFile.ReadAll(options.KeyFiles), progress, cancellation);
-        IEnumerable<KeyValues> entries = Restores(BackupParts.Keys) ? reader.Entries(options.Bucket) : [];
+        var journals = new JournalFence(cluster.Store, progress);
+        IEnumerable<KeyValues> entries = Restores(BackupParts.Keys) ? reader.Entries(options.Bucket).Where(journals.Admits) : [];
         EntryCheck check = await EntryCheck.OfAsync(cluster, progress, cancellation);
         await check.RunAsync(entries, cancellation);
         string place = options.Bucket is null ? "" : $" in bucket '{options.Bucket}'";
         if (Restores(BackupParts.Keys) && (options.Bucket is not null || options.DeleteOthers) && check.Keys == 0)
             throw new BackupException($"the backup has no keys{place}, so nothing was changed");
+        await journals.FindAsync(options.DeleteOthers, cancellation);
 
         // Before the keys, so that no revoked credential reads them and no stale version matches them.
         var state = new StateRestore(cluster, reader.Copy, progress) { Preview = options.DryRun ? changes : null };
@@ -38,9 +40,11 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
 
         // Without the floors, an old token would shut out the new holders of a lock.
         entries = entries.Select(entry => Sequences.Advance(numbers ? entry : entry with { FencingToken = 0 }, gap));
+        await (options.DryRun ? Task.CompletedTask : journals.CloseAsync(cancellation));
         IEntrySink sink = await SinkAsync(check, cancellation);
         await sink.WriteAsync(entries, options.Resume, cancellation);
-        long deleted = options.DeleteOthers ? await DeleteOthersAsync(sink, reader, cancellation) : 0;
+        long deleted = options.DeleteOthers ? await DeleteOthersAsync(sink, reader, journals, cancellation) : 0;
+        await (options.DryRun ? Task.CompletedTask : journals.OpenAsync(cancellation));
 
         // After the keys, so that last-write-wins drops none of their siblings.
         if (Restores(BackupParts.Settings))
@@ -82,12 +86,13 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
             Present = check.Keys > ScanKeysMin ? await PresentKeys.ScanAsync(cluster.Scanner, options.Bucket, cancellation) : null,
         };
 
-    private async Task<long> DeleteOthersAsync(IEntrySink sink, BackupReader reader, CancellationToken cancellation)
+    private async Task<long> DeleteOthersAsync(IEntrySink sink, BackupReader reader, JournalFence journals, CancellationToken cancellation)
     {
         long deleted = 0;
         await foreach (KeyPage page in KeyPages.ReadAsync(cluster.Scanner, options.Bucket, first: 0, progress, cancellation))
         {
-            deleted += await sink.DeleteAsync(page.Keys.Where(key => !Sequences.Has(key) && reader.EntryOf(key).IsAbsent), cancellation);
+            var others = page.Keys.Where(key => !Sequences.Has(key) && !journals.Owns(key) && reader.EntryOf(key).IsAbsent);
+            deleted += await sink.DeleteAsync(others, cancellation);
             progress.Update($"found {Shown.Count(deleted)} other keys to delete");
         }
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka;
 using Akka.Actor;
 using Akka.Configuration;
@@ -5,24 +6,28 @@ using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using Akka.Streams;
 using Akka.Streams.Dsl;
+using AkkaKv.Persistence.Layouts;
 using AkkaKv.Persistence.Storage;
 
 namespace AkkaKv.Persistence;
 
 /// <summary>The queries of a journal. Each sees all events that were acknowledged before it began, and waits during an outage.</summary>
-/// <remarks>An offset is a <see cref="Sequence"/> that grows in the order of the commits, with gaps. A query resumes after it.</remarks>
+/// <remarks>An offset is a <see cref="Sequence"/> that grows, with gaps. A query resumes after it.</remarks>
 public sealed class AkkaKvReadJournal :
     IPersistenceIdsQuery,
     ICurrentPersistenceIdsQuery,
     IEventsByPersistenceIdQuery,
     ICurrentEventsByPersistenceIdQuery,
     IEventsByTagQuery,
-    ICurrentEventsByTagQuery
+    ICurrentEventsByTagQuery,
+    IAllEventsQuery,
+    ICurrentAllEventsQuery
 {
     /// <summary>The plugin id for the default <see cref="AkkaKvPersistenceOptions.Identifier"/>.</summary>
     public const string Identifier = "akka.persistence.query.journal.akkakv";
 
     private readonly PluginContext _plugin;
+    private readonly PluginContext _snapshots;
     private readonly EventAdapters _adapters;
     private readonly TimeSpan _refresh;
 
@@ -30,6 +35,10 @@ public sealed class AkkaKvReadJournal :
     {
         string journal = config.GetString("write-plugin");
         _plugin = PluginContext.Of(system, system.Settings.Config.GetConfig(journal));
+        string snapshots = journal.Replace(".journal.", ".snapshot-store.", StringComparison.Ordinal);
+        _snapshots = system.Settings.Config.HasPath($"{snapshots}.bucket")
+            ? PluginContext.Of(system, system.Settings.Config.GetConfig(snapshots))
+            : _plugin;
         _adapters = Akka.Persistence.Persistence.Instance.Apply(system).AdaptersFor(journal);
         _refresh = config.GetTimeSpan("refresh-interval");
     }
@@ -54,6 +63,42 @@ public sealed class AkkaKvReadJournal :
     /// <inheritdoc/>
     public Source<EventEnvelope, NotUsed> CurrentEventsByTag(string tag, Offset offset) => ByTag(tag, offset, refresh: null);
 
+    /// <inheritdoc/>
+    public Source<EventEnvelope, NotUsed> AllEvents(Offset offset) => ByOffset(StreamNames.All, offset, _refresh);
+
+    /// <inheritdoc/>
+    public Source<EventEnvelope, NotUsed> CurrentAllEvents(Offset offset) => ByOffset(StreamNames.All, offset, refresh: null);
+
+    /// <summary>Gives a journal of an earlier release the present layout, while its actors run. It may be repeated.</summary>
+    /// <remarks>It cannot be undone. Afterwards a process with an earlier package fails at each append and recovery.</remarks>
+    public Task MigrateAsync(CancellationToken cancellationToken = default) => _plugin.Events.MigrateAsync(cancellationToken);
+
+    /// <summary>Removes the events of entities, their tagged copies, their snapshots and their ids. Stop their actors first.</summary>
+    /// <remarks>It reads all tags from the oldest entity's first event on, so pass many ids at once. Repeat it after a failure.</remarks>
+    /// <exception cref="InvalidOperationException">The journal needs <see cref="MigrateAsync"/>.</exception>
+    public async Task EraseAsync(IEnumerable<string> persistenceIds, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(persistenceIds);
+        string[] ids = [.. persistenceIds.Distinct()];
+
+        // A snapshot store with its own bucket has its own list of ids.
+        foreach (PluginContext plugin in new[] { _snapshots, _plugin }.Distinct())
+        {
+            string[] streams = [.. ids.Select(plugin.StreamOf)];
+            MultiLogStore store = await plugin.Events.RequireMigratedAsync(cancellationToken);
+            await new Erasure(store, plugin.Snapshots, cancellationToken).RunAsync(streams).WaitAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>Frees the index of <see cref="AllEvents"/> up to an offset. The events stay with their actors and their tags.</summary>
+    /// <exception cref="InvalidOperationException">The journal needs <see cref="MigrateAsync"/>.</exception>
+    public async Task TrimAllEventsAsync(Offset toOffset, CancellationToken cancellationToken = default)
+    {
+        long to = PositionOf(toOffset);
+        MultiLogStore store = await _plugin.Events.RequireMigratedAsync(cancellationToken);
+        await Task.WhenAll(store.DeleteAsync(StreamNames.Earlier, to), store.DeleteAsync(StreamNames.All, to)).WaitAsync(cancellationToken);
+    }
+
     /// <summary>Deletes a tag's copies of events, up to and including an offset. An actor's own deletions leave them.</summary>
     public Task DeleteEventsByTagAsync(string tag, Offset toOffset, CancellationToken cancellationToken = default) =>
         _plugin.Events.DeleteAsync(_plugin.Bucket.KeyOf(StreamNames.Tags, tag), PositionOf(toOffset)).WaitAsync(cancellationToken);
@@ -69,13 +114,27 @@ public sealed class AkkaKvReadJournal :
         Query(StreamNames.Ids, 0, long.MaxValue, refresh, static stored => new[] { stored.PersistenceId });
 
     private Source<EventEnvelope, NotUsed> ByTag(string tag, Offset offset, TimeSpan? refresh) =>
-        Query(_plugin.Bucket.KeyOf(StreamNames.Tags, tag), PositionOf(offset) + 1, long.MaxValue, refresh, Envelopes);
+        ByOffset(_plugin.Bucket.KeyOf(StreamNames.Tags, tag), offset, refresh);
+
+    private Source<EventEnvelope, NotUsed> ByOffset(string stream, Offset offset, TimeSpan? refresh) => offset is FromEnd last
+        ? SourceOf(() => LastAsync(stream, last.Count, refresh, CancellationToken.None), Envelopes)
+        : Query(stream, PositionOf(offset) + 1, long.MaxValue, refresh, Envelopes);
+
+    private async IAsyncEnumerable<StoredEvent> LastAsync(
+        string stream, int count, TimeSpan? refresh, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        long from = await _plugin.Events.StartOfLastAsync(stream, count, cancellation);
+        IAsyncEnumerable<StoredEvent> events = _plugin.Events.QueryAsync(stream, from, long.MaxValue, refresh, cancellation);
+        await foreach (StoredEvent stored in (refresh is null ? events.Take(count) : events).WithCancellation(cancellation))
+            yield return stored;
+    }
+
+    private Source<T, NotUsed> Query<T>(string stream, long from, long to, TimeSpan? refresh, Func<StoredEvent, IEnumerable<T>> show) =>
+        SourceOf(() => _plugin.Events.QueryAsync(stream, from, to, refresh, CancellationToken.None), show);
 
     // The source notices its end only when it is asked for more. The buffer asks, so a query completes without further demand.
-    private Source<T, NotUsed> Query<T>(string stream, long from, long to, TimeSpan? refresh, Func<StoredEvent, IEnumerable<T>> show) =>
-        Source.From(() => _plugin.Events.QueryAsync(stream, from, to, refresh, CancellationToken.None))
-            .SelectMany(show)
-            .Buffer(1, OverflowStrategy.Backpressure);
+    private static Source<T, NotUsed> SourceOf<T>(Func<IAsyncEnumerable<StoredEvent>> events, Func<StoredEvent, IEnumerable<T>> show) =>
+        Source.From(events).SelectMany(show).Buffer(1, OverflowStrategy.Backpressure);
 
     // If an adapter splits an event, only the last part has its offset. So a reader that resumes between the parts skips none.
     private IEnumerable<EventEnvelope> Envelopes(StoredEvent stored)

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
+using AkkaKv.Persistence.Layouts;
 using AkkaKv.Persistence.Storage;
 using Google.Protobuf;
 
@@ -49,6 +50,9 @@ internal sealed class JournalActor(Config config) : AsyncWriteJournal
     // A rejected write uses up its sequence numbers too. Otherwise an old incarnation could skip past the events of a new one.
     private async Task AppendAsync(string persistenceId, EncodedWrite[] writes)
     {
+        int max = _plugin.Bucket.WriteBytesMax;
+        if (Array.Exists(writes, write => write.Bytes > max) && !await _plugin.Events.HasMigratedAsync(_plugin.Stopping))
+            Array.ForEach(writes, write => write.Limit(max, " until the journal has migrated"));
         for (int next = 0; next < writes.Length;)
         {
             var append = new Change { Stream = _plugin.StreamOf(persistenceId), Lowest = writes[next].Source.LowestSequenceNr };
@@ -59,7 +63,7 @@ internal sealed class JournalActor(Config config) : AsyncWriteJournal
                 append.Highest = writes[next].Source.HighestSequenceNr;
                 bytes += writes[next++].Bytes;
             }
-            while (next < writes.Length && bytes + writes[next].Bytes <= _plugin.Bucket.WriteBytesMax);
+            while (next < writes.Length && bytes + writes[next].Bytes <= max);
 
             if (!await _plugin.Events.AppendAsync(append))
                 throw new JournalConflictException(persistenceId, append.Lowest);
@@ -68,17 +72,16 @@ internal sealed class JournalActor(Config config) : AsyncWriteJournal
 
     private EncodedWrite Encode(AtomicWrite write)
     {
-        int max = _plugin.Bucket.WriteBytesMax;
         try
         {
             StoredEvent[] events = [.. ((IEnumerable<IPersistentRepresentation>)write.Payload).Select(EncodeEvent)];
-            long bytes = events.Sum(static stored => 1L + CodedOutputStream.ComputeMessageSize(stored));
-            return bytes <= max ? new EncodedWrite(write, events, bytes, Rejection: null) : throw new ArgumentException(
-                $"The events of one Persist or PersistAll must have at most {max} bytes; found {bytes}.");
+            var encoded = new EncodedWrite(write, events);
+            encoded.Limit(JournalStore.WriteBytesMax, "");
+            return encoded;
         }
         catch (Exception rejection) when (rejection is not OutOfMemoryException)
         {
-            return new EncodedWrite(write, [], 0, rejection);
+            return new EncodedWrite(write, []) { Rejection = rejection };
         }
     }
 
@@ -112,5 +115,22 @@ internal sealed class JournalActor(Config config) : AsyncWriteJournal
         writerGuid: stored.Writer,
         timestamp: stored.Ticks);
 
-    private sealed record EncodedWrite(AtomicWrite Source, StoredEvent[] Events, long Bytes, Exception? Rejection);
+    private sealed class EncodedWrite(AtomicWrite source, StoredEvent[] events)
+    {
+        public AtomicWrite Source => source;
+
+        public StoredEvent[] Events { get; private set; } = events;
+
+        public long Bytes { get; private set; } = events.Sum(static stored => 1L + CodedOutputStream.ComputeMessageSize(stored));
+
+        public Exception? Rejection { get; set; }
+
+        public void Limit(int max, string condition)
+        {
+            if (Bytes <= max)
+                return;
+            string text = $"The events of one Persist or PersistAll must have at most {max} bytes{condition}; found {Bytes}.";
+            (Events, Bytes, Rejection) = ([], 0, new ArgumentException(text));
+        }
+    }
 }

@@ -5,6 +5,8 @@ using Akka.DependencyInjection;
 using Akka.Event;
 using Akka.Serialization;
 using AkkaKv.Api;
+using AkkaKv.Persistence.Cells;
+using AkkaKv.Persistence.Layouts;
 using AkkaKv.Persistence.Storage;
 
 namespace AkkaKv.Persistence;
@@ -28,14 +30,18 @@ internal sealed class PluginContext
         _ = system.WhenTerminated.ContinueWith(_ => stopping.Cancel(), TaskScheduler.Default);
         (_system, _name, Stopping) = (system, bucket, stopping.Token);
         Bucket = new JournalBucket(StoreOf(system), bucket, TimeProvider.System, text => system.Log.Warning("{0}", text));
-        Events = new EventStore(Bucket, JournalLayout.Default, Stopping);
+        Events = new JournalStore(Bucket, JournalLayout.Default, new LayoutOptions(), Stopping);
         Snapshots = new SnapshotStorage(Bucket);
-        Health = new PluginHealth(Bucket, () => ReadAsync(cancellation => Events.HeadAsync(StreamNames.Ids, cancellation), Stopping));
+        Health = new PluginHealth(Bucket, async () =>
+        {
+            await CheckAsync();
+            await Events.ProbeAsync(Stopping);
+        });
     }
 
     public JournalBucket Bucket { get; }
 
-    public EventStore Events { get; }
+    public JournalStore Events { get; }
 
     public SnapshotStorage Snapshots { get; }
 

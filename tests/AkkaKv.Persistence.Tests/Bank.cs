@@ -4,11 +4,9 @@ using AkkaKv.Cluster.Tests.Processes;
 
 namespace AkkaKv.Persistence.Tests;
 
-/// <summary>Three processes of samples/Accounts. Each has its own network namespace, so its ports are free.</summary>
-internal sealed class Bank : IAsyncDisposable
+/// <summary>Processes of samples/Accounts. Each has its own network namespace, so its ports are free.</summary>
+internal sealed class Bank(int size = 3, bool grows = false) : IAsyncDisposable
 {
-    public static readonly int[] Servers = [0, 1, 2];
-
     private const string QuickFailover = """
         akka.remote { retry-gate-closed-for = 500ms, use-passive-connections = off }
         akka.cluster {
@@ -22,10 +20,15 @@ internal sealed class Bank : IAsyncDisposable
         """;
 
     private readonly TempDirectory _data = new();
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(20) };
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(60) };
     private readonly List<(int Server, ChildProcess Process)> _started = [];
 
-    public NamespaceNetwork Network { get; } = new(Servers.Length);
+    public NamespaceNetwork Network { get; } = new(size);
+
+    public int[] Servers { get; } = [.. Enumerable.Range(0, size)];
+
+    /// <summary>The program of the next starts; null for this build's.</summary>
+    public string? Program { get; set; }
 
     public string Logs => string.Join('\n', _started.Select(run => $"=== server {run.Server}\n{run.Process.Text}{run.Process.Ending}"));
 
@@ -39,9 +42,10 @@ internal sealed class Bank : IAsyncDisposable
         {
             string[] command =
             [
-                .. NamespaceNetwork.WrapperOf(server), "dotnet", Path.Combine(AppContext.BaseDirectory, "Accounts.dll"),
+                .. NamespaceNetwork.WrapperOf(server), "dotnet", Program ?? Path.Combine(AppContext.BaseDirectory, "Accounts.dll"),
                 $"--Server={server + 1}", $"--Servers={string.Join(',', Servers.Select(each => $"{NamespaceNetwork.HostOf(each)}:4071"))}",
                 $"--urls={UrlOf(server)}", "--Insecure=true", "--Logging:LogLevel:Default=Warning", $"--Hocon={QuickFailover}",
+                $"--Grow={grows}", "--Admin=true",
             ];
             _started.Add((server, ChildProcess.Start(command, _data.Path, new Dictionary<string, string> { ["DOTNET_TieredPGO"] = "0" })));
         }

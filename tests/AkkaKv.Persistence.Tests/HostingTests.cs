@@ -55,7 +55,7 @@ public sealed class HostingTests
         TaskCompletionSource sent = new(), healed = new();
         var link = new FakeStore.Link(step =>
         {
-            bool isLost = FakeStore.IsCommit(step) && !healed.Task.IsCompleted;
+            bool isLost = FakeStore.IsEntry(step) && !healed.Task.IsCompleted;
             if (isLost)
                 sent.TrySetResult();
             return Task.FromResult(isLost ? KvResult<StrongResult>.Failure(FakeStore.Unknown) : store.Run(step));

@@ -88,7 +88,7 @@ public abstract class PluginSpecs(IStrongStore store) : TestKit(SetupOf(store))
     public async Task An_invalid_atomic_write_is_rejected_whole_and_the_others_are_stored()
     {
         object[][] writes =
-            [["a"], ["b", new Note("unserializable")], [new byte[600_000]], [Tag("c", new string('t', 961))], [Tag("d", "\ud800")], ["e"]];
+            [["a"], ["b", new Note("unserializable")], [new byte[17 << 20]], [Tag("c", new string('t', 961))], [Tag("d", "\ud800")], ["e"]];
         int number = 0;
         AtomicWrite[] atomic = [.. writes.Select(events => new AtomicWrite(
             events.Select(payload => (IPersistentRepresentation)new Persistent(payload, ++number, Id)).ToImmutableList()))];
@@ -97,7 +97,7 @@ public abstract class PluginSpecs(IStrongStore store) : TestKit(SetupOf(store))
 
         WriteMessageRejected[] rejected = [.. (await ReceiveNAsync(8).ToListAsync()).OfType<WriteMessageRejected>()];
         rejected.Select(reply => reply.Persistent.SequenceNr).ShouldBe([2, 3, 4, 5, 6]);
-        rejected[2].Cause.Message.ShouldContain("at most 524288 bytes");
+        rejected[2].Cause.Message.ShouldContain("at most 16777216 bytes");
         rejected[3].Cause.Message.ShouldContain("1 to 960 characters");
         (await ReplayAsync()).ShouldBe("1=a 7=e highest 7");
     }
@@ -167,7 +167,70 @@ public abstract class PluginSpecs(IStrongStore store) : TestKit(SetupOf(store))
         await Queries.DeleteEventsByTagAsync("red", offset);
         (await TextAsync(Queries.CurrentEventsByTag("red", Offset.NoOffset()))).ShouldBe("c d");
         (await TextAsync(Queries.CurrentEventsByTag("blue", Offset.NoOffset()))).ShouldBe("a");
-        Should.Throw<ArgumentException>(() => Queries.EventsByTag("red", Offset.FromEnd(1)));
+        Should.Throw<ArgumentException>(() => Queries.EventsByTag("red", Offset.TimeBasedUuid(Guid.NewGuid())));
+    }
+
+    [Fact]
+    public async Task All_events_and_the_last_ones_are_found_now_and_later()
+    {
+        (await TextAsync(Queries.CurrentAllEvents(Offset.FromEnd(2)))).ShouldBe("");
+        (IActorRef first, IActorRef second) = (Start(Id), Start("second"));
+        await PersistAsync(first, Tag("a", "red"), "b");
+        await PersistAsync(second, Tag("c", "red"));
+        await PersistAsync(first, Tag("d", "red"), "e");
+
+        IImmutableList<EventEnvelope> all = await AllAsync(Queries.CurrentAllEvents(Offset.NoOffset()));
+        all.Select(envelope => envelope.Event).ShouldBe(["a", "b", "c", "d", "e"]);
+        (await TextAsync(Queries.CurrentAllEvents(all[0].Offset))).ShouldBe("b c d e");
+        (await TextAsync(Queries.CurrentEventsByTag("red", all[2].Offset))).ShouldBe("d");
+        (await TextAsync(Queries.CurrentEventsByTag("red", Offset.FromEnd(2)))).ShouldBe("c d");
+        (await TextAsync(Queries.CurrentEventsByTag("red", Offset.FromEnd(9)))).ShouldBe("a c d");
+        await DeleteAsync(3);
+        (await TextAsync(Queries.CurrentAllEvents(Offset.FromEnd(2)))).ShouldBe("c e");
+        TestProbe live = Follow(Queries.AllEvents(Offset.FromEnd(1))), red = Follow(Queries.EventsByTag("red", Offset.FromEnd(1)));
+        ((await live.ExpectMsgAsync<EventEnvelope>()).Event, (await red.ExpectMsgAsync<EventEnvelope>()).Event).ShouldBe(("e", "d"));
+        await PersistAsync(second, Tag("f", "red"));
+        ((await live.ExpectMsgAsync<EventEnvelope>()).Event, (await red.ExpectMsgAsync<EventEnvelope>()).Event).ShouldBe(("f", "f"));
+        await Queries.TrimAllEventsAsync(all[2].Offset);
+        (await TextAsync(Queries.CurrentAllEvents(Offset.NoOffset()))).ShouldBe("e f");
+    }
+
+    [Fact]
+    public async Task An_erased_entity_is_in_no_query_and_its_old_incarnation_cannot_continue()
+    {
+        IActorRef old = Start(Id);
+        await PersistAsync(old, Tag("a", "red"), Tag("b", "blue"));
+        await PersistAsync(Start("second"), Tag("c", "red"));
+        await SaveAsync(1, "state");
+        await DeleteAsync(1);
+
+        await Queries.EraseAsync([Id, "unknown"]);
+
+        (await ReplayAsync(), await LoadAsync(new(Max))).ShouldBe(("highest 0", null));
+        (await AllAsync(Queries.CurrentPersistenceIds())).ShouldBe(["second"]);
+        (await TextAsync(Queries.CurrentEventsByTag("red", Offset.NoOffset()))).ShouldBe("c");
+        (await TextAsync(Queries.CurrentEventsByTag("blue", Offset.NoOffset()))).ShouldBe("");
+        old.Tell(new object[] { "late" }, TestActor);
+        await ExpectMsgAsync<JournalConflictException>();
+        await PersistAsync(Start(Id), "again");
+        (await TextAsync(Queries.CurrentAllEvents(Offset.NoOffset()))).ShouldBe("c again");
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task An_atomic_write_of_15_MiB_comes_back_whole()
+    {
+        byte[] large = new byte[9 << 20];
+        new Random(1).NextBytes(large);
+        byte[][] events = [large, .. large.Chunk(64 << 10).Take(96)];
+        await PersistAsync(Start(Id), [.. events.Select(bytes => Tag(bytes, "large"))]);
+
+        // An erasure empties the logs, so the events then come from pages.
+        await PersistAsync(Start("other"), "x");
+        await Queries.EraseAsync(["other"]);
+
+        foreach (var query in new[] { Queries.CurrentAllEvents(Offset.NoOffset()), Queries.CurrentEventsByTag("large", Offset.NoOffset()) })
+            (await AllAsync(query)).Where((one, index) => events[index].AsSpan().SequenceEqual((byte[])one.Event)).Count().ShouldBe(97);
     }
 
     [Fact]
@@ -192,7 +255,7 @@ public abstract class PluginSpecs(IStrongStore store) : TestKit(SetupOf(store))
 
     [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public async Task The_largest_events_and_a_snapshot_of_several_values_come_back_whole()
+    public async Task Large_events_and_a_snapshot_of_several_values_come_back_whole()
     {
         byte[] large = new byte[3 << 20];
         new Random(1).NextBytes(large);
@@ -220,7 +283,7 @@ public abstract class PluginSpecs(IStrongStore store) : TestKit(SetupOf(store))
         .WithConfig(Settings.WithFallback(new AkkaKvPersistenceOptions { Bucket = $"strong:{Guid.NewGuid()}" }.ToConfig()))
         .And(new AkkaKvPersistenceSetup(_ => store));
 
-    private static Tagged Tag(string payload, params string[] tags) => new(payload, tags);
+    private static Tagged Tag(object payload, params string[] tags) => new(payload, tags);
 
     private static DateTime Day(int number) => DateTime.UnixEpoch.AddDays(number);
 

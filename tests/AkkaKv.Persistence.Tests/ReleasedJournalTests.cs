@@ -2,9 +2,11 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using Accounts;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Persistence;
 using Akka.Persistence.Query;
+using Akka.Streams.Dsl;
 using AkkaKv.Architecture.Tests;
 using AkkaKv.Cluster.Tests.Processes;
 using AkkaKv.Node.Hosting;
@@ -53,6 +55,15 @@ public sealed class ReleasedJournalTests
             .ShouldBe([.. amounts, 1000]);
         (await AmountsAsync(journal.CurrentEventsByTag(Tagger.Tag, Offset.NoOffset()).RunAsAsyncEnumerable(system)))
             .ShouldBe([.. amounts, 7, 1000]);
+
+        EventEnvelope stored = await journal.CurrentEventsByTag(Tagger.Tag, Offset.FromEnd(2)).RunAsAsyncEnumerable(system).FirstAsync();
+        (await Should.ThrowAsync<InvalidOperationException>(() => journal.EraseAsync([id]))).Message.ShouldContain("MigrateAsync");
+        await journal.MigrateAsync();
+        await system.ActorOf(Props.Create(() => new AccountActor("ada"))).Ask<BookResponse>(new BookRequest("ada", 2000));
+
+        (await AmountsAsync(journal.CurrentEventsByTag(Tagger.Tag, stored.Offset).RunAsAsyncEnumerable(system))).ShouldBe([1000, 2000]);
+        var all = journal.CurrentAllEvents(Offset.NoOffset()).Where(envelope => envelope.Event is Booked);
+        (await AmountsAsync(all.RunAsAsyncEnumerable(system))).ShouldBe([.. amounts, 1000, 7, 2000]);
     }
 
     private static ValueTask<int[]> AmountsAsync(IAsyncEnumerable<EventEnvelope> events) =>
@@ -63,6 +74,8 @@ public sealed class ReleasedJournalTests
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Services.AddAkkaKv().AddAkka("bank", akka => akka
             .AddHocon("akka.loglevel = ERROR", HoconAddMode.Prepend)
+            .AddHocon(Akka.Cluster.Sharding.ClusterSharding.DefaultConfig(), HoconAddMode.Append)
+            .AddHocon(ConfigurationFactory.FromResource<Akka.Remote.RemoteSettings>("Akka.Remote.Configuration.Remote.conf"), HoconAddMode.Append)
             .WithAkkaKv(node =>
             {
                 (node.NodeName, node.DataDirectory, node.Partitions) = (name, directory, 16);

@@ -31,6 +31,10 @@ internal static class SpaceRules
         if (RegisterCodec.Decode(RegisterState.Of(before).Value) is not { } old
             || RegisterCodec.Decode(RegisterState.Of(after).Value) is not { } next || next.Bytes > old.Bytes)
             return true;
+
+        // A client may have to record what it is about to delete, as a journal does.
+        if (next.Bytes < old.Bytes)
+            return false;
         long newest = old.Keys.Aggregate(0L, static (max, key) => Math.Max(max, key.Version));
         return next.Keys.Any(key =>
             key.Version > newest && !(old.KeyOf(key.Name) is { } earlier && Growth.DifferOnlyInExpiry(earlier.Value, key.Value)));

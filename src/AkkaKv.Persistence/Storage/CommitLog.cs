@@ -91,6 +91,36 @@ internal sealed class CommitLog(JournalBucket bucket, StreamStore streams, int s
         return succeeded;
     }
 
+    /// <summary>Ends the log, unless another process has done so, and makes its last checkpoint.</summary>
+    /// <param name="onlyIfEmpty">Returns null if the log has entries and no seal.</param>
+    public async Task<LogEntry?> SealAsync(bool onlyIfEmpty)
+    {
+        var turns = new WriterTurns(bucket, "turn", stopping);
+        try
+        {
+            await CatchUpAsync();
+            while (!onlyIfEmpty || View.Last == 0)
+            {
+                await PrepareAsync([]);
+                var seal = new LogEntry { Number = View.Last + 1, Ticks = bucket.Clock.GetUtcNow().UtcTicks, SealedBucket = bucket.Name };
+                await LearnAsync((await bucket.SwapAsync(KeyOf(seal.Number), _slots[seal.Number % slots].Version, seal, stopping)).Current);
+                await turns.LostAsync();
+                await CatchUpAsync();
+            }
+
+            return null;
+        }
+        catch (LogSealedException end) when (end.Seal is { } seal)
+        {
+            await CheckpointAsync(View);
+            return seal;
+        }
+    }
+
+    /// <summary>Removes the events from a sealed log. A deleted key would accept the swap of a paused writer.</summary>
+    public Task ClearAsync(LogEntry seal) => JournalBucket.ForEachAsync(
+        Enumerable.Range(1, (int)Math.Min(slots, seal.Number - 1)), number => bucket.PutAsync(KeyOf(number), seal, stopping));
+
     private string KeyOf(long number) => $"log/{number % slots}";
 
     // The largest share of a limit that the entries use.
@@ -106,6 +136,8 @@ internal sealed class CommitLog(JournalBucket bucket, StreamStore streams, int s
     private async Task<bool> LearnAsync(Versioned<LogEntry> slot)
     {
         long next = View.Last + 1, found = slot.Value.Number;
+        if (found == next && slot.Value.SealedBucket.Length > 0)
+            throw new LogSealedException(slot.Value);
         bool isEnd = found == Math.Max(0, next - slots);
         if (isEnd && View.Last > 0 && _slots[next % slots] != (found, slot.Version, true))
         {

@@ -2,8 +2,8 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Persistence.Storage;
 
-/// <summary>The streams of one journal, as one process uses them. Safe for concurrent use.</summary>
-internal sealed class EventStore
+/// <summary>The streams of a journal of layout 1, as one process uses them. Safe for concurrent use.</summary>
+internal sealed class EventStore : IEventStore
 {
     private readonly JournalBucket _bucket;
     private readonly StreamStore _streams;
@@ -14,27 +14,18 @@ internal sealed class EventStore
     {
         (_bucket, _stopping) = (bucket, stopping);
         _streams = new StreamStore(bucket, layout.PageBytes);
-        _commits = new GroupCommit(bucket, new CommitLog(bucket, _streams, layout.Slots, stopping), new WriterTurns(bucket, stopping));
+        var log = new CommitLog(bucket, _streams, layout.Slots, stopping);
+        _commits = new GroupCommit(bucket, log, new WriterTurns(bucket, "turn", stopping));
     }
 
     public static IOException UnknownOutcome(Change change, Exception cause) =>
         new($"A write to {change.Stream} has failed, and only a recovery shows whether it was stored. {cause.Message}", cause);
 
-    /// <summary>Stores all events or none. Returns false if the stream has reached the lowest sequence number before.</summary>
     public async Task<bool> AppendAsync(Change append)
     {
-        append.AppendId = JournalBucket.NewId();
-        StoredEvent? last = append.Events is [.., var final] ? final : null;
-        last?.AppendId = append.AppendId;
+        append.Identify();
         CommitOutcome outcome = await _commits.CommitAsync(append);
-        if (outcome != CommitOutcome.Overtaken || last is null)
-            return outcome == CommitOutcome.Committed;
-
-        await foreach (StoredEvent stored in QueryAsync(append.Stream, last.SequenceNr, last.SequenceNr, refresh: null, _stopping))
-            return stored.AppendId == append.AppendId;
-        if ((await HeadAsync(append.Stream, _stopping)).DeletedTo >= last.SequenceNr)
-            throw UnknownOutcome(append, new EventsDeletedException(append.Stream));
-        return false;
+        return outcome == CommitOutcome.Overtaken ? await this.HasStoredAsync(append, _stopping) : outcome == CommitOutcome.Committed;
     }
 
     /// <summary>Deletes the present events up to a position. Their pages go at the next checkpoint.</summary>
@@ -46,7 +37,6 @@ internal sealed class EventStore
             await _commits.CommitAsync(new Change { Stream = stream, DeletedTo = to });
     }
 
-    /// <summary>Adds an actor to the list of ids, even if it has no event.</summary>
     public async Task RegisterAsync(string stream, CancellationToken cancellation)
     {
         if ((await HeadAsync(stream, cancellation)).Applied == 0)
@@ -56,7 +46,6 @@ internal sealed class EventStore
     public async Task<StreamHead> HeadAsync(string stream, CancellationToken cancellation) =>
         await CheckedHeadAsync(stream, await _commits.ViewAsync().WaitAsync(cancellation), cancellation);
 
-    /// <summary>Fails if a deletion overtakes it, because an actor must not recover from events with a gap.</summary>
     public async Task ReplayAsync(string stream, long from, long to, long max, Action<StoredEvent> replay)
     {
         await foreach (StoredEvent stored in _streams.ReadAsync(stream, await HeadAsync(stream, _stopping), from, to, _stopping))
@@ -67,7 +56,6 @@ internal sealed class EventStore
         }
     }
 
-    /// <summary>The events between two positions, both included. With an interval it waits for those that are not written yet.</summary>
     public async IAsyncEnumerable<StoredEvent> QueryAsync(
         string stream, long from, long to, TimeSpan? refresh, [EnumeratorCancellation] CancellationToken cancellation)
     {
@@ -78,7 +66,7 @@ internal sealed class EventStore
             to = refresh is null ? Math.Min(to, head.Highest) : to;
             await using var events = _streams.ReadAsync(stream, head, from, to, cancellation).GetAsyncEnumerator(cancellation);
             bool? hasNext;
-            while ((hasNext = await MoveNextAsync(events)) == true)
+            while ((hasNext = await events.MoveNextUnlessAsync<EventsDeletedException>()) == true)
             {
                 from = events.Current.PositionIn(stream) + 1;
                 yield return events.Current;
@@ -89,19 +77,6 @@ internal sealed class EventStore
             if (refresh is not { } interval || head.Highest >= to)
                 yield break;
             await WaitForChangeAsync(stream, view, interval, cancellation);
-        }
-    }
-
-    // Null if a deletion has overtaken the reader.
-    private static async ValueTask<bool?> MoveNextAsync(IAsyncEnumerator<StoredEvent> events)
-    {
-        try
-        {
-            return await events.MoveNextAsync();
-        }
-        catch (EventsDeletedException)
-        {
-            return null;
         }
     }
 

@@ -101,7 +101,10 @@ internal sealed class GroupCommit(JournalBucket bucket, CommitLog log, WriterTur
     private void FailBatch(Exception cause)
     {
         foreach (Pending pending in _batch)
-            pending.TrySetException(pending.WasSent ? EventStore.UnknownOutcome(pending.Change, cause) : cause);
+        {
+            bool isUnknown = pending.WasSent && cause is not LogSealedException;
+            pending.TrySetException(isUnknown ? EventStore.UnknownOutcome(pending.Change, cause) : cause);
+        }
     }
 
     private async Task<bool> TryCommitAsync()

@@ -13,7 +13,8 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
     /// <summary>The requests that one operation sends at a time.</summary>
     public const int Parallelism = 16;
 
-    private const byte Format = 1;
+    private const byte FirstFormat = 1;
+    private const byte CellFormat = 2;
     private const int ValueBytesMin = 256 << 10;
     private const int WriteBytesCap = 512 << 10;
     private const int KeyOverheadBytes = 64;
@@ -26,6 +27,17 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
     private long _warnedAt;
 
     public TimeProvider Clock => clock;
+
+    public string Name => bucket;
+
+    public RestoreGuard Guard => LazyInitializer.EnsureInitialized(ref field, () => new RestoreGuard(this));
+
+    /// <summary>The partitions that fail while others respond.</summary>
+    public PartitionOutages Outages { get; } = new(store, bucket, clock);
+
+    /// <exception cref="NotSupportedException">The client lists no keys.</exception>
+    public IKeyLister Lister => store as IKeyLister
+        ?? throw new NotSupportedException($"An erasure must list the tags, but {store.GetType().Name} is no {nameof(IKeyLister)}.");
 
     /// <summary>The error of the latest request; null if it has succeeded.</summary>
     public KvError? LastError { get; private set; }
@@ -60,7 +72,7 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
     }
 
     public InvalidDataException Inconsistent(string key) => new(
-        $"{bucket}/{key} is missing or does not fit the journal's other keys. Restore a backup that was made while no actor persisted, "
+        $"{bucket}/{key} is missing or does not fit the journal's other keys. Restore a backup of one instant "
             + "with --delete-others, and restart all processes that use the journal.");
 
     public async Task<Versioned<T>> GetAsync<T>(string key, CancellationToken cancellation)
@@ -69,6 +81,10 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
     public Task PutAsync(string key, IMessage value, CancellationToken cancellation) => RunAsync(PutOf(key, value), cancellation);
 
     public Task DeleteAsync(string key, CancellationToken cancellation) => RunAsync(StepOf(StepKind.Delete, key), cancellation);
+
+    /// <summary>Returns whether the key is absent afterwards.</summary>
+    public async Task<bool> DeleteAsync(string key, long version, CancellationToken cancellation) =>
+        (await RunAsync(StepOf(StepKind.Delete, key) with { IfVersion = version }, cancellation)).Steps[0].Version == 0;
 
     /// <summary>Writes if the key has this version, and returns what it holds afterwards.</summary>
     /// <remarks>After a failure the write cannot take effect any more. But it may have done so, in an attempt without a reply.</remarks>
@@ -90,12 +106,12 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
         return current.Value;
     }
 
-    private static StrongStep StepOf(StepKind kind, string key) => new(kind, Encoding.ASCII.GetBytes(key));
+    public static StrongStep StepOf(StepKind kind, string key) => new(kind, Encoding.ASCII.GetBytes(key));
 
     private static StrongStep PutOf(string key, IMessage value)
     {
         byte[] bytes = new byte[1 + value.CalculateSize()];
-        bytes[0] = Format;
+        bytes[0] = value is Cell or LogEntry { SealedBucket.Length: > 0 } ? CellFormat : FirstFormat;
         value.WriteTo(bytes.AsSpan(1));
         return StepOf(StepKind.Put, key) with { Value = bytes };
     }
@@ -104,22 +120,40 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
         where T : IMessage, new()
     {
         var value = new T();
-        if (found.Value.Span is [Format, .. var body])
+        if (found.Version == 0)
+            return new Versioned<T>(value, 0);
+        if (found.Value.Span is not [(FirstFormat or CellFormat) and var format, .. var body])
+            throw new InvalidDataException($"{bucket}/{key} does not have format 1 or 2. A newer release or another program wrote it.");
+        if (format == FirstFormat && value is Cell cell)
+            (cell.Content, cell.Revision) = (UnsafeByteOperations.UnsafeWrap(found.Value[1..]), (ulong)found.Version);
+        else if (format == FirstFormat || value is Cell or LogEntry)
             value.MergeFrom(body);
-        else if (found.Version != 0)
-            throw new InvalidDataException($"{bucket}/{key} does not have format {Format}. A newer release or another program wrote it.");
+        else
+            throw new LogSealedException(seal: null);
         return new Versioned<T>(value, found.Version);
     }
 
     private async Task<StrongResult> RunAsync(StrongStep step, CancellationToken cancellation)
     {
+        StrongResult result = await SendAsync(step, Guard, cancellation);
+        await Guard.CheckAsync(cancellation);
+        return result;
+    }
+
+    /// <remarks>The guard is checked before each attempt. Its own requests pass none.</remarks>
+    public async Task<StrongResult> SendAsync(StrongStep step, RestoreGuard? guard, CancellationToken cancellation)
+    {
         var request = new StrongRequest(bucket, [step]);
+        long began = clock.GetTimestamp();
         bool mayAppear = false;
         for (long attempt = 0; ; attempt++)
         {
             cancellation.ThrowIfCancellationRequested();
+            if (guard is not null)
+                await guard.CheckAsync(cancellation);
             KvResult<StrongResult> result = await store.ExecuteAsync(request, cancellation);
             LastError = result.Error;
+            Outages.Observe(step, result.Error, began);
             if (result.Error is not { } error)
                 return result.Value;
 
@@ -128,7 +162,8 @@ internal sealed class JournalBucket(IStrongStore store, string bucket, TimeProvi
             {
                 throw new AkkaKvUnavailableException(error with
                 {
-                    Detail = $"{error.Detail} Deleting events needs space too, so free it outside {bucket}, then restart the actors.",
+                    Detail = $"{error.Detail} Delete events, then restart the actors. Until {bucket} has migrated, deleting events "
+                        + "needs space too, so free it outside that bucket.",
                 });
             }
 

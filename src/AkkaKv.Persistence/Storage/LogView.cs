@@ -21,7 +21,7 @@ internal sealed record LogView(long Checkpoint, ImmutableArray<CommittedEntry> E
 internal sealed class CommittedEntry
 {
     // The largest entry has 8 MiB, and an event has more than 8 bytes.
-    private const int IndexBits = 21;
+    public const int IndexBits = 21;
 
     // Leaves an offset between two events, for the first parts of an event that an adapter splits.
     private const int Step = 2;

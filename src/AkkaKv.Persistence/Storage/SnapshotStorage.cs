@@ -17,6 +17,7 @@ internal sealed class SnapshotStorage(JournalBucket bucket)
             throw new ArgumentException($"A snapshot must have at most {BytesMax} bytes; found {payload.Data.Length}.");
         string key = bucket.KeyOf(Prefix, persistenceId);
         int partBytes = bucket.WriteBytesMax / 2, parts = (payload.Data.Length / partBytes) + 1;
+        int range = Placement.RangeOf(bucket.Name, key);
         SnapshotInfo upload = (await bucket.UpdateAsync<SnapshotIndex>(key, Begin, cancellation)).Upload;
         await JournalBucket.ForEachAsync(
             Enumerable.Range(0, parts), part => bucket.PutAsync(KeyOf(key, upload, part), PartOf(payload, part, partBytes), cancellation));
@@ -35,6 +36,10 @@ internal sealed class SnapshotStorage(JournalBucket bucket)
             if (index.Upload is { } abandoned)
                 index.Garbage.Add(abandoned);
             index.Upload = new SnapshotInfo { SequenceNr = sequenceNr, Ticks = ticks, Parts = parts, UploadId = JournalBucket.NewId() };
+
+            // Most snapshots have one part, and then need only one partition.
+            while (Placement.RangeOf(bucket.Name, KeyOf(key, index.Upload, 0)) != range)
+                index.Upload.UploadId++;
             return true;
         }
     }
@@ -44,6 +49,7 @@ internal sealed class SnapshotStorage(JournalBucket bucket)
         string persistenceId, Func<SnapshotInfo, bool> matches, CancellationToken cancellation)
     {
         string key = bucket.KeyOf(Prefix, persistenceId);
+        bucket.Outages.ThrowIfDown(key);
         SnapshotInfo? incomplete = null;
         while ((await bucket.GetAsync<SnapshotIndex>(key, cancellation)).Value.Saved.LastOrDefault(matches) is { } info)
         {
@@ -67,6 +73,17 @@ internal sealed class SnapshotStorage(JournalBucket bucket)
         SnapshotIndex after =
             await bucket.UpdateAsync<SnapshotIndex>(key, index => Discard(index, [.. index.Saved.Where(matches)]), cancellation);
         await CollectAsync(key, after, cancellation);
+    }
+
+    /// <summary>Deletes all snapshots, an unfinished one too, and the key with the id.</summary>
+    public async Task EraseAsync(string persistenceId, CancellationToken cancellation)
+    {
+        string key = bucket.KeyOf(Prefix, persistenceId);
+        while (await bucket.GetAsync<SnapshotIndex>(key, cancellation) is ({ } index, > 0 and var version))
+        {
+            await RemoveAsync(key, index.Saved.Concat(index.Garbage).Append(index.Upload).OfType<SnapshotInfo>(), cancellation);
+            await bucket.DeleteAsync(key, version, cancellation);
+        }
     }
 
     private static string KeyOf(string index, SnapshotInfo info, int part) => $"{index}/{info.UploadId:x}/{part}";

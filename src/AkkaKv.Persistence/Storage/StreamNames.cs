@@ -1,11 +1,17 @@
 namespace AkkaKv.Persistence.Storage;
 
-/// <summary>The three kinds of streams. A stream's name is also the key of its head.</summary>
+/// <summary>The kinds of streams. A stream's name is also the key of its head.</summary>
 internal static class StreamNames
 {
     public const string Events = "events/";
     public const string Tags = "tags/";
     public const string Ids = "ids";
+
+    /// <summary>References to the events of layout 2.</summary>
+    public const string All = "all";
+
+    /// <summary>References to the events from before the migration.</summary>
+    public const string Earlier = "earlier";
 
     /// <summary>Encodes the name, because a slash would address a page, and braces would put all pages into one register.</summary>
     public static string Of(string prefix, string name) => prefix + Uri.EscapeDataString(name);

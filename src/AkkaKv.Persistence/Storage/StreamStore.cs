@@ -83,6 +83,22 @@ internal sealed class StreamStore(JournalBucket bucket, int pageBytes)
         }
     }
 
+    /// <summary>The first page that passes a test, or else the high one.</summary>
+    /// <remarks>It searches from the end in growing steps, because most readers want recent events.</remarks>
+    public static async Task<long> SearchAsync(long low, long high, Func<long, Task<bool>> reaches)
+    {
+        for (long step = 1; low < high; step = Math.Min(2 * step, high))
+        {
+            long probe = Math.Max(high - step, (low + high) / 2);
+            if (await reaches(probe))
+                high = probe;
+            else
+                low = probe + 1;
+        }
+
+        return low;
+    }
+
     private static string KeyOf(string stream, long page) => $"{stream}/{page}";
 
     private static void Advance(StreamHead head, long entry, Change change)
@@ -124,23 +140,12 @@ internal sealed class StreamStore(JournalBucket bucket, int pageBytes)
         return pages;
     }
 
-    // Finds the first page that reaches a position. It searches from the end in growing steps, because most readers want recent events.
-    private async Task<long> SeekAsync(string stream, StreamHead head, long position, CancellationToken cancellation)
-    {
-        if (position > head.PagedTo || head.FirstPage == head.Pages)
-            return head.Pages;
-        long low = head.FirstPage, high = head.Pages - 1;
-        for (long step = 1; low < high; step = Math.Min(2 * step, head.Pages))
-        {
-            long probe = Math.Max(high - step, (low + high) / 2);
-            if ((await PageAsync(stream, probe, cancellation)).Events[^1].PositionIn(stream) < position)
-                low = probe + 1;
-            else
-                high = probe;
-        }
-
-        return low;
-    }
+    // Finds the first page that reaches a position.
+    private async Task<long> SeekAsync(string stream, StreamHead head, long position, CancellationToken cancellation) =>
+        position > head.PagedTo ? head.Pages : await SearchAsync(
+            head.FirstPage,
+            head.Pages - 1,
+            async page => (await PageAsync(stream, page, cancellation)).Events[^1].PositionIn(stream) >= position);
 
     private async Task<Page> PageAsync(string stream, long number, CancellationToken cancellation)
     {

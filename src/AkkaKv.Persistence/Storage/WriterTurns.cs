@@ -1,9 +1,8 @@
 namespace AkkaKv.Persistence.Storage;
 
 /// <summary>Keeps a busy process near the store from winning every slot of the log. Safety does not depend on it.</summary>
-internal sealed class WriterTurns(JournalBucket bucket, CancellationToken stopping)
+internal sealed class WriterTurns(JournalBucket bucket, string key, CancellationToken stopping)
 {
-    private const string Key = "turn";
     private const int LossesPerRequest = 12;
     private const int WinsPerCheck = 32;
     private const int PollsMax = 50;
@@ -16,7 +15,7 @@ internal sealed class WriterTurns(JournalBucket bucket, CancellationToken stoppi
     public int Losses { get; private set; }
 
     /// <summary>Asks the others to pause after many losses.</summary>
-    public Task LostAsync() => ++Losses % LossesPerRequest == 0 ? bucket.PutAsync(Key, new LogPosition(), stopping) : Task.CompletedTask;
+    public Task LostAsync() => ++Losses % LossesPerRequest == 0 ? bucket.PutAsync(key, new LogPosition(), stopping) : Task.CompletedTask;
 
     /// <summary>Pauses once for each request, and for a limited time, because its process may be dead.</summary>
     public async Task WonAsync()
@@ -24,7 +23,7 @@ internal sealed class WriterTurns(JournalBucket bucket, CancellationToken stoppi
         bool hasAsked = Losses >= LossesPerRequest;
         Losses = 0;
         if (hasAsked)
-            await bucket.DeleteAsync(Key, stopping);
+            await bucket.DeleteAsync(key, stopping);
         if (++_wins % WinsPerCheck != 0)
             return;
 
@@ -38,5 +37,5 @@ internal sealed class WriterTurns(JournalBucket bucket, CancellationToken stoppi
         _served = request;
     }
 
-    private async Task<long> RequestAsync() => (await bucket.GetAsync<LogPosition>(Key, stopping)).Version;
+    private async Task<long> RequestAsync() => (await bucket.GetAsync<LogPosition>(key, stopping)).Version;
 }

@@ -172,7 +172,7 @@ public sealed class EventStoreTests
         (await ReadAsync(events, "ids")).ShouldBe(["a 0 "]);
         (await new SnapshotStorage(_store.Connect()).LoadAsync("a", info => info is { SequenceNr: 2, Ticks: 7 }, default))
             .ShouldNotBeNull().Payload.ShouldBe(PayloadOf("state"));
-        _store.Keys["ids"] = new StepResult(1) { Value = new byte[] { 2 } };
+        _store.Keys["ids"] = new StepResult(1) { Value = new byte[] { 3 } };
         (await Should.ThrowAsync<InvalidDataException>(() => ReadAsync(events, "ids"))).Message.ShouldContain("newer release");
     }
 

@@ -23,6 +23,9 @@ internal sealed class FakeStore
 
     public static bool IsCommit(StrongStep step) => step.Kind == StepKind.Put && step.Key.Span.StartsWith("log/"u8);
 
+    /// <summary>The same for layout 2.</summary>
+    public static bool IsEntry(StrongStep step) => step.Key.Span.StartsWith("logs/"u8) && step.Value.Span.IndexOf("events/"u8) >= 0;
+
     public static Change Append(string id, long lowest, int count, string text, params string[] tags) => new()
     {
         Stream = StreamNames.Events + id,
@@ -39,7 +42,7 @@ internal sealed class FakeStore
 
     public static string TextOf(StoredEvent stored) => $"{stored.PersistenceId} {stored.SequenceNr} {stored.Payload?.Data.ToStringUtf8()}";
 
-    public static async Task<string[]> ReadAsync(EventStore events, string stream, long from = 0, long to = long.MaxValue) =>
+    public static async Task<string[]> ReadAsync(IEventStore events, string stream, long from = 0, long to = long.MaxValue) =>
         await events.QueryAsync(stream, from, to, refresh: null, CancellationToken.None).Select(TextOf).ToArrayAsync();
 
     public KvResult<StrongResult> Run(StrongStep step)
@@ -54,19 +57,24 @@ internal sealed class FakeStore
                 Keys[KeyOf(step)] = new StepResult(Requests) { Value = step.Value };
             else
                 Keys.TryRemove(KeyOf(step), out _);
-            return new StrongResult(Succeeded: true, [new StepResult(Requests)]);
+            return new StrongResult(Succeeded: true, [new StepResult(step.Kind == StepKind.Put ? Requests : 0)]);
         }
     }
 
-    /// <summary>The bucket of one process, whose requests pass through a function.</summary>
+    /// <summary>The bucket of one process, whose requests, but for those of markers, pass through a function.</summary>
     public JournalBucket Connect(Func<StrongStep, Task<KvResult<StrongResult>>>? send = null) =>
-        new(new Link(send ?? (step => Task.FromResult(Run(step)))), "strong:test", new InstantTimers(), static _ => { });
+        new(new Link(step => send is null || step.Key.Span[0] == '.' ? Task.FromResult(Run(step)) : send(step)), "strong:test", new InstantTimers(), static _ => { });
 
     public EventStore Open(JournalLayout layout, Func<StrongStep, Task<KvResult<StrongResult>>>? send = null) =>
         new(Connect(send), layout, CancellationToken.None);
 
-    internal sealed class Link(Func<StrongStep, Task<KvResult<StrongResult>>> send) : IStrongStore
+    internal sealed class Link(Func<StrongStep, Task<KvResult<StrongResult>>> send) : IStrongStore, IKeyLister
     {
+        public FakeStore? Listed { get; init; }
+
+        public ValueTask<KvResult<KeyList>> ListKeysAsync(KeyQuery query, CancellationToken cancellationToken) => new(new KeyList(
+            [.. Listed!.Keys.Keys.Select(key => EntryKey.FromText(query.Bucket, key)).Where(key => query.Includes(key.Name.Span))], null));
+
         public ValueTask<KvResult<StrongResult>> ExecuteAsync(StrongRequest request, CancellationToken cancellationToken) =>
             new(send(request.Steps.Single()));
     }

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Persistence.Layouts;
 using AkkaKv.Persistence.Storage;
+using AkkaKv.Persistence.Tests.Layouts;
 using static AkkaKv.Persistence.Tests.Storage.FakeStore;
 
 namespace AkkaKv.Persistence.Tests.Storage;
@@ -11,12 +13,19 @@ public sealed class FaultTests
     private static readonly JournalLayout Small = new(Slots: 4, PageBytes: 120);
     private static readonly string[] Ids = ["a", "b", "deleting"];
 
-    [Fact]
-    public Task Racing_incarnations_keep_one_history_through_unknown_outcomes_and_crashes() => SweepAsync(1, 20, RaceAsync);
+    [Theory]
+    [InlineData("layout 1", 20)]
+    [InlineData("layout 2", 3)]
+    [InlineData("migrating", 3)]
+    public Task Racing_incarnations_keep_one_history_through_unknown_outcomes_and_crashes(string journal, int seeds) =>
+        SweepAsync(1, seeds, seed => RaceAsync(journal, seed));
 
-    [Fact]
+    [Theory]
+    [InlineData("layout 1", 180)]
+    [InlineData("layout 2", 100)]
+    [InlineData("migrating", 100)]
     [Trait(Tier.Name, Tier.Full)]
-    public Task The_history_holds_for_more_seeds() => SweepAsync(21, 180, RaceAsync);
+    public Task The_history_holds_for_more_seeds(string journal, int seeds) => SweepAsync(21, seeds, seed => RaceAsync(journal, seed));
 
     [Fact]
     public Task A_snapshot_is_whole_and_no_older_than_the_last_acknowledged_one() => SweepAsync(1, 10, async seed =>
@@ -43,33 +52,51 @@ public sealed class FaultTests
         }
     });
 
-    private static async Task SweepAsync(int first, int count, Func<int, Task> run)
-    {
-        foreach (int seed in Enumerable.Range(first, count))
-            (await Record.ExceptionAsync(() => Task.Run(() => run(seed)).WaitAsync(Wait.Long))).ShouldBeNull($"seed {seed}");
-    }
+    private static Task SweepAsync(int first, int count, Func<int, Task> run) => JournalBucket.ForEachAsync(
+        Enumerable.Range(first, count),
+        async seed => (await Record.ExceptionAsync(() => Task.Run(() => run(seed)).WaitAsync(Wait.Long))).ShouldBeNull($"seed {seed}"));
 
-    private static async Task RaceAsync(int seed)
+    private static async Task RaceAsync(string journal, int seed)
     {
-        var store = new FakeStore();
-        var network = new FaultyNetwork(store, seed);
+        using var rig = new JournalRig();
+        var network = new FaultyNetwork(rig.Store, seed);
         var history = new History();
+        if (journal == "migrating")
+            await rig.Store.Open(Small).AppendAsync(Append("a", 1, 1, "", "all"));
         Task writers = Task.WhenAll(Enumerable.Range(0, 3).Select(async _ =>
         {
             for (int life = 0; life < 4; life++)
             {
-                EventStore process = store.Open(Small, network.Link(network.Next(400)));
-                await Task.WhenAll(Ids.Select(id => ActAsync(process, id, network, history)));
+                IEventStore process = Open(network.Next(journal == "layout 1" ? 400 : 1200));
+                Task acting = Task.WhenAll(Ids.Select(id => ActAsync(process, id, network, history)));
+                if (journal == "migrating" && life > 0)
+                    (await Record.ExceptionAsync(() => ((JournalStore)Open(network.Next(90))).MigrateAsync(default)))?.ShouldBeOfType<EndOfStreamException>();
+                await acting;
             }
         }));
-        EventStore reader = store.Open(Small, network.Link(int.MaxValue));
-        Task<StoredEvent[]> live = reader.QueryAsync(Tag, 0, long.MaxValue, TimeSpan.FromSeconds(1), default)
+        IEventStore reader = Open(int.MaxValue);
+        Task<StoredEvent[]> live = reader.QueryAsync(Tag, 0, long.MaxValue, TimeSpan.FromMilliseconds(2), default)
             .TakeWhile(stored => stored.PersistenceId != "end").ToArrayAsync().AsTask();
         await writers;
-        EventStore last = store.Open(Small);
+        IEventStore last = Open(int.MaxValue);
+
+        // This gives the events of crashed processes their offsets, so the next one is the last.
+        await ReadAsync(last, StreamNames.Ids);
         await last.AppendAsync(Append("end", 1, 1, "", "all"));
 
-        StoredEvent[] all = await live;
+        await CheckAsync(await live, last, network, history);
+        if (last is not JournalStore migrated)
+            return;
+        await migrated.MigrateAsync(default);
+        string[] listed = await ReadAsync(last, StreamNames.All);
+        foreach (string id in Ids)
+            listed.Where(text => text.Split(' ')[0] == id).ShouldBe(await ReadAsync(last, StreamNames.Events + id));
+
+        IEventStore Open(int requests) => journal == "layout 1" ? rig.Store.Open(Small, network.Link(requests)) : rig.Open(network.Link(requests));
+    }
+
+    private static async Task CheckAsync(StoredEvent[] all, IEventStore last, FaultyNetwork network, History history)
+    {
         HashSet<string> texts = [.. all.Select(TextOf)];
         texts.ShouldNotBeEmpty();
         history.Replayed.ShouldBeSubsetOf(texts);
@@ -93,7 +120,7 @@ public sealed class FaultTests
     }
 
     // Recovers and appends, until its process crashes.
-    private static async Task ActAsync(EventStore process, string id, FaultyNetwork network, History history)
+    private static async Task ActAsync(IEventStore process, string id, FaultyNetwork network, History history)
     {
         string stream = StreamNames.Events + id;
         Change? open = null;

@@ -1,0 +1,105 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using AkkaKv.Persistence.Indexing;
+using AkkaKv.Persistence.Storage;
+
+namespace AkkaKv.Persistence.Layouts;
+
+/// <summary>The events of all actors, through the references in the streams "earlier" and "all".</summary>
+internal sealed class AllEventsIndex(MultiLogStore store)
+{
+    private const int WindowMax = 4096;
+
+    // What one actor's share of a window may keep in memory is this, divided by the actors.
+    private const int WindowBytesMax = 32 << 20;
+
+    /// <summary>Lists the events of layout 1, actor by actor. Every process computes the same references.</summary>
+    public async Task ListEarlierAsync(CancellationToken cancellation)
+    {
+        long offset = 0;
+        var ids = store.QueryAsync(StreamNames.Ids, 0, store.Indexer.FirstOffset, refresh: null, cancellation);
+        await foreach (StoredEvent[] some in ids.Select(static id => id.Clone()).Chunk(WindowMax).WithCancellation(cancellation))
+        {
+            await JournalBucket.ForEachAsync(some, async reference =>
+            {
+                StreamHead head = (await store.Cells.ReadAsync<StreamHead>(StreamOf(reference), cancellation)).Value;
+                reference.SequenceNr = reference.Count = head.Id == 0 ? head.Highest : head.OldHighest;
+            });
+            Array.ForEach(some, reference => reference.Offset = offset += (reference.Count + 1) * Indexer.Step);
+            if (offset > store.Indexer.FirstOffset)
+                throw new NotSupportedException("The sequence numbers from before the migration have too large gaps to list all events.");
+            await store.Writer.AppendAsync(StreamNames.Earlier, some);
+        }
+    }
+
+    public async IAsyncEnumerable<StoredEvent> QueryAsync(
+        long from, long to, TimeSpan? refresh, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        while (true)
+        {
+            long end = Math.Max(store.Indexer.FirstOffset, (await store.HeadAsync(StreamNames.All, cancellation)).Highest);
+            await using var references = store.QueryAsync(StreamNames.Earlier, from, store.Indexer.FirstOffset, null, cancellation)
+                .Concat(store.QueryAsync(StreamNames.All, from, end, null, cancellation)).GetAsyncEnumerator(cancellation);
+            for (int size = 16; await TakeAsync(references, size) is { Count: > 0 } window; size = Math.Min(4 * size, WindowMax))
+            {
+                await foreach (StoredEvent stored in ResolveAsync(window, from, cancellation))
+                {
+                    if (stored.Offset > to)
+                        yield break;
+                    yield return stored;
+                }
+            }
+
+            from = Math.Max(from, end + 1);
+            if (refresh is null || !await store.QueryAsync(StreamNames.All, from, to, refresh, cancellation).AnyAsync(cancellation))
+                yield break;
+        }
+    }
+
+    private static string StreamOf(StoredEvent reference) => StreamNames.Of(StreamNames.Events, reference.PersistenceId);
+
+    // The first sequence number of a reference whose offset is not below this one.
+    private static long FirstOf(StoredEvent reference, long from) =>
+        reference.SequenceNr - Math.Min(reference.Count - 1, (reference.Offset - Math.Max(from, 0)) / Indexer.Step);
+
+    private static async Task<List<StoredEvent>> TakeAsync(IAsyncEnumerator<StoredEvent> references, int count)
+    {
+        List<StoredEvent> taken = [];
+        while (taken.Count < count && await references.MoveNextAsync())
+            taken.Add(references.Current);
+        return taken;
+    }
+
+    // Reads each actor of the window once, unless its events exceed its share of the memory.
+    private async IAsyncEnumerable<StoredEvent> ResolveAsync(
+        List<StoredEvent> window, long from, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        ILookup<string, StoredEvent> actors = window.ToLookup(StreamOf);
+        var loaded = new ConcurrentDictionary<string, (Queue<StoredEvent> Events, long To)>();
+        await JournalBucket.ForEachAsync(actors, actor => LoadAsync(actor.Key, FirstOf(actor.First(), from)));
+        foreach (StoredEvent reference in window)
+        {
+            for (string stream = StreamOf(reference); ; await LoadAsync(stream, loaded[stream].To + 1))
+            {
+                (Queue<StoredEvent> events, long to) = loaded[stream];
+                while (events.TryPeek(out StoredEvent? next) && reference.SequenceNr - next.SequenceNr is >= 0 and var before)
+                    yield return new StoredEvent(events.Dequeue()) { Offset = reference.Offset - (before * Indexer.Step) };
+                if (to >= reference.SequenceNr)
+                    break;
+            }
+        }
+
+        async Task LoadAsync(string stream, long first)
+        {
+            (var events, long room) = (new Queue<StoredEvent>(), WindowBytesMax / actors.Count);
+            await foreach (StoredEvent stored in store.QueryAsync(stream, first, actors[stream].Last().SequenceNr, null, cancellation))
+            {
+                events.Enqueue(stored);
+                if ((room -= stored.CalculateSize()) < 0)
+                    break;
+            }
+
+            loaded[stream] = (events, room < 0 ? events.Last().SequenceNr : long.MaxValue);
+        }
+    }
+}

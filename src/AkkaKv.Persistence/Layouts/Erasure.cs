@@ -1,0 +1,76 @@
+using System.Collections.Concurrent;
+using System.Text;
+using AkkaKv.Api;
+using AkkaKv.Persistence.Cells;
+using AkkaKv.Persistence.Storage;
+using AkkaKv.Persistence.Streams;
+
+namespace AkkaKv.Persistence.Layouts;
+
+/// <summary>Removes entities from every key of a journal.</summary>
+/// <remarks>A head is marked first and deleted last, so an entity cannot continue in between, and a repeated call finishes.</remarks>
+internal sealed class Erasure(MultiLogStore store, SnapshotStorage snapshots, CancellationToken cancellation)
+{
+    private readonly IKeyLister _lister = store.Cells.Bucket.Lister;
+
+    // The id of each marked head, by persistence id.
+    private readonly ConcurrentDictionary<string, ulong> _marked = new();
+
+    public async Task RunAsync(IEnumerable<string> streams)
+    {
+        await JournalBucket.ForEachAsync(streams, MarkAsync);
+        if (_marked.IsEmpty)
+            return;
+        await JournalBucket.ForEachAsync(store.Logs, static log => log.EmptyAsync());
+        long to = await store.Indexer.LastOffsetAsync();
+
+        // An id has a lower offset than its events, and is removed after them.
+        var ids = store.QueryAsync(StreamNames.Ids, 0, to, refresh: null, cancellation);
+        if (await ids.FirstOrDefaultAsync(Matches, cancellation) is { Offset: var from })
+        {
+            await Parallel.ForEachAsync(
+                TagsAsync().Append(StreamNames.All),
+                new ParallelOptions { MaxDegreeOfParallelism = JournalBucket.Parallelism, CancellationToken = cancellation },
+                async (stream, _) => await store.Remover.EraseAsync(stream, from, Matches));
+            await store.Remover.EraseAsync(StreamNames.Earlier, from < store.Indexer.FirstOffset ? 0 : from, Matches);
+            await store.Remover.EraseAsync(StreamNames.Ids, from, Matches);
+        }
+
+        await JournalBucket.ForEachAsync(_marked, entity => DropAsync(StreamNames.Of(StreamNames.Events, entity.Key), entity.Value));
+
+        bool Matches(StoredEvent stored) => stored.Offset <= to && _marked.ContainsKey(stored.PersistenceId);
+    }
+
+    // The actor's own events do not name all its tags, because some may have been deleted.
+    private IAsyncEnumerable<string> TagsAsync() => _lister
+        .AllKeysAsync(new KeyQuery(store.Cells.Bucket.Name) { Prefix = Encoding.ASCII.GetBytes(StreamNames.Tags) }, cancellation)
+        .Where(static key => key.Name.Span.Count((byte)'/') == 1)
+        .Select(static key => Encoding.ASCII.GetString(key.Name.Span));
+
+    private async Task MarkAsync(string stream)
+    {
+        Stored<StreamHead> stored = await store.Cells.ReadAsync<StreamHead>(stream, cancellation);
+        while ((stored = await store.Actors.ReleaseAsync(stream, stored)) is { Exists: true, Value: { IsErasing: false } head })
+        {
+            if (head.Claim != 0)
+                continue;
+            PageWriter.Identify(head);
+            head.IsErasing = true;
+            (_, stored) = await store.Cells.SwapAsync(stored.Cell, head);
+        }
+
+        string id = StreamNames.PersistenceIdOf(stream);
+        await snapshots.EraseAsync(id, cancellation);
+        if (!stored.Exists)
+            return;
+        await store.Remover.DeleteAsync(stream, stored.Value.Id, stored.Value.Highest);
+        await store.Cells.SwapAsync(CellVersion.Absent(ActorStreams.ErasedKey(stream)), new LogPosition());
+        _marked[id] = stored.Value.Id;
+    }
+
+    private async Task DropAsync(string stream, ulong id)
+    {
+        while (await store.Cells.ReadAsync<StreamHead>(stream, cancellation) is var stored && stored.Value.Id == id)
+            await store.Remover.DropAsync(stored);
+    }
+}

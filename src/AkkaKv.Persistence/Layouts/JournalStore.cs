@@ -1,0 +1,163 @@
+using System.Runtime.CompilerServices;
+using AkkaKv.Api;
+using AkkaKv.Persistence.Cells;
+using AkkaKv.Persistence.Storage;
+
+namespace AkkaKv.Persistence.Layouts;
+
+/// <summary>A journal in its present layout. A call that meets the migration continues in the new one.</summary>
+internal sealed class JournalStore(JournalBucket bucket, JournalLayout first, LayoutOptions options, CancellationToken stopping)
+    : IEventStore
+{
+    /// <summary>Of one atomic write in layout 2. Each process that reads its log holds it in memory until the next checkpoint.</summary>
+    public const int WriteBytesMax = 16 << 20;
+
+    private readonly LayoutSwitch _layouts = new(bucket, first, options, stopping);
+
+    public Task<MultiLogStore> MigrateAsync(CancellationToken cancellation) => _layouts.MigrateAsync(cancellation);
+
+    /// <summary>Whether the journal has layout 2. An empty one gets it now.</summary>
+    public async Task<bool> HasMigratedAsync(CancellationToken cancellation)
+    {
+        if (await _layouts.ForWriteAsync(cancellation) is EventStore)
+            await HeadAsync(StreamNames.Ids, cancellation);
+        return await _layouts.ForReadAsync(cancellation) is MultiLogStore;
+    }
+
+    public async Task<bool> AppendAsync(Change append)
+    {
+        try
+        {
+            return await (await _layouts.ForWriteAsync(stopping)).AppendAsync(append);
+        }
+        catch (LogSealedException)
+        {
+            return await (await _layouts.SwitchAsync(stopping)).AppendAsync(append);
+        }
+    }
+
+    public Task DeleteAsync(string stream, long to) => RunAsync(
+        async store =>
+        {
+            await store.DeleteAsync(stream, to);
+            if (store is not MultiLogStore logs || StreamNames.IsOfActor(stream) || (await HeadAsync(stream, stopping)).Highest >= to)
+                return;
+
+            // Second, because a full store cannot index.
+            await logs.Indexer.All.NextAsync();
+            await store.DeleteAsync(stream, to);
+        },
+        stopping);
+
+    public async Task RegisterAsync(string stream, CancellationToken cancellation)
+    {
+        await _layouts.ForWriteAsync(cancellation);
+        await RunAsync(store => store.RegisterAsync(stream, cancellation), cancellation);
+    }
+
+    public async Task<StreamHead> HeadAsync(string stream, CancellationToken cancellation)
+    {
+        StreamHead? head = null;
+        await RunAsync(async store => head = await store.HeadAsync(stream, cancellation), cancellation);
+        return head!;
+    }
+
+    public Task ReplayAsync(string stream, long from, long to, long max, Action<StoredEvent> replay)
+    {
+        bool hasBegun = false;
+
+        // Within a replay, layout 1 meets a new head only when it looks for the cause of a missing page.
+        return RunAsync(
+            store => hasBegun ? throw new EventsDeletedException(stream) : store.ReplayAsync(stream, from, to, max, Replay), stopping);
+
+        void Replay(StoredEvent stored)
+        {
+            hasBegun = true;
+            replay(stored);
+        }
+    }
+
+    public async IAsyncEnumerable<StoredEvent> QueryAsync(
+        string stream, long from, long to, TimeSpan? refresh, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        if (refresh is null && !StreamNames.IsOfActor(stream))
+            await IndexAsync(cancellation);
+        await foreach (StoredEvent stored in ReadAsync(stream, from, to, refresh, cancellation))
+            yield return stored;
+    }
+
+    /// <summary>The offset from which a query has the last events of a stream.</summary>
+    public async Task<long> StartOfLastAsync(string stream, int count, CancellationToken cancellation)
+    {
+        long end = await IndexAsync(cancellation) is { } store
+            ? await store.Indexer.LastOffsetAsync()
+            : (await HeadAsync(stream, cancellation)).Highest;
+
+        // A binary search, because deleted and erased events leave no count. From the high offset on there are too few.
+        long low = 0;
+        for (long high = end + 1; low + 1 < high;)
+        {
+            long middle = low + ((high - low) / 2);
+            int found = await ReadAsync(stream, middle, end, refresh: null, cancellation).Take(count).CountAsync(cancellation);
+            (low, high) = found == count ? (middle, high) : (low, middle);
+        }
+
+        return low;
+    }
+
+    /// <summary>Completes when most actors could recover.</summary>
+    public Task ProbeAsync(CancellationToken cancellation) => RunAsync(
+        store => store is MultiLogStore logs ? logs.ProbeAsync(cancellation) : store.HeadAsync(StreamNames.Ids, cancellation),
+        cancellation);
+
+    /// <exception cref="InvalidOperationException">The journal has layout 1.</exception>
+    public async Task<MultiLogStore> RequireMigratedAsync(CancellationToken cancellation) => await HasMigratedAsync(cancellation)
+        ? await MigrateAsync(cancellation)
+        : throw new InvalidOperationException($"{bucket.Name} has the layout of an earlier release, which lacks this function. "
+            + "Upgrade all processes that use the journal, then call MigrateAsync of its read journal.");
+
+    /// <summary>Null in layout 1, whose events have their offsets at once.</summary>
+    /// <exception cref="AkkaKvException">The store is full.</exception>
+    private async Task<MultiLogStore?> IndexAsync(CancellationToken cancellation)
+    {
+        await RunAsync(
+            store => store is MultiLogStore logs
+                ? logs.Indexer.All.NextAsync().WaitAsync(cancellation)
+                : store.HeadAsync(StreamNames.Ids, cancellation),
+            cancellation);
+        return await _layouts.ForReadAsync(cancellation) as MultiLogStore;
+    }
+
+    private async IAsyncEnumerable<StoredEvent> ReadAsync(
+        string stream, long from, long to, TimeSpan? refresh, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        for (IEventStore store = await _layouts.ForReadAsync(cancellation); ; store = await _layouts.SwitchAsync(cancellation))
+        {
+            IAsyncEnumerable<StoredEvent> query = stream == StreamNames.All
+                ? new AllEventsIndex(await RequireMigratedAsync(cancellation)).QueryAsync(from, to, refresh, cancellation)
+                : store.QueryAsync(stream, from, to, refresh, cancellation);
+            await using var events = query.GetAsyncEnumerator(cancellation);
+            bool? hasNext;
+            while ((hasNext = await events.MoveNextUnlessAsync<LogSealedException>()) == true)
+            {
+                from = events.Current.PositionIn(stream) + 1;
+                yield return events.Current;
+            }
+
+            if (hasNext is not null)
+                yield break;
+        }
+    }
+
+    private async Task RunAsync(Func<IEventStore, Task> call, CancellationToken cancellation)
+    {
+        try
+        {
+            await call(await _layouts.ForReadAsync(cancellation));
+        }
+        catch (LogSealedException)
+        {
+            await call(await _layouts.SwitchAsync(cancellation));
+        }
+    }
+}

@@ -1,0 +1,115 @@
+using AkkaKv.Api.Backups;
+using AkkaKv.Persistence.Cells;
+using AkkaKv.Persistence.Storage;
+
+namespace AkkaKv.Persistence.Layouts;
+
+/// <summary>Finds a journal's layout, and migrates it. Any process may finish what another has begun. See ADR 115.</summary>
+internal sealed class LayoutSwitch
+{
+    private const string DoneKey = "layout/done";
+
+    private readonly JournalBucket _bucket;
+    private readonly JournalLayout _first;
+    private readonly LayoutOptions _options;
+    private readonly CancellationToken _stopping;
+    private readonly SharedJob _opening;
+    private readonly SharedJob _preparing;
+    private readonly SharedJob _sealing;
+    private readonly SharedJob _finishing;
+    private EventStore? _old;
+    private MultiLogStore? _new;
+    private bool _writesOld;
+    private bool _isDone;
+
+    public LayoutSwitch(JournalBucket bucket, JournalLayout first, LayoutOptions options, CancellationToken stopping)
+    {
+        (_bucket, _first, _options, _stopping) = (bucket, first, options, stopping);
+        (_opening, _finishing) = (new SharedJob(OpenAsync), new SharedJob(FinishAsync));
+        (_preparing, _sealing) = (new SharedJob(() => SealAsync(onlyIfEmpty: true)), new SharedJob(() => SealAsync(onlyIfEmpty: false)));
+    }
+
+    /// <summary>Layout 1 may have been sealed since, which its calls report.</summary>
+    public async ValueTask<IEventStore> ForReadAsync(CancellationToken cancellation)
+    {
+        if (_new is null && _old is null)
+            await _opening.JoinAsync().WaitAsync(cancellation);
+        return (IEventStore?)_new ?? _old!;
+    }
+
+    /// <summary>Gives an empty journal layout 2.</summary>
+    public async ValueTask<IEventStore> ForWriteAsync(CancellationToken cancellation)
+    {
+        if (await ForReadAsync(cancellation) is EventStore && !_writesOld)
+            await _preparing.JoinAsync().WaitAsync(cancellation);
+        return await ForReadAsync(cancellation);
+    }
+
+    /// <summary>Seals layout 1, or follows its seal.</summary>
+    public async Task<MultiLogStore> SwitchAsync(CancellationToken cancellation)
+    {
+        if (_new is null)
+            await _sealing.JoinAsync().WaitAsync(cancellation);
+        return _new!;
+    }
+
+    /// <summary>Also does the steps that appends and recoveries need not wait for.</summary>
+    public async Task<MultiLogStore> MigrateAsync(CancellationToken cancellation)
+    {
+        MultiLogStore store = await SwitchAsync(cancellation);
+        if (!_isDone)
+            await _finishing.JoinAsync().WaitAsync(cancellation);
+        return store;
+    }
+
+    private static string KeyOf(int copy) => $"layout/{copy}";
+
+    private CommitLog OldLog() => new(_bucket, new StreamStore(_bucket, _first.PageBytes), _first.Slots, _stopping);
+
+    private void Use(LogEntry seal) => Interlocked.CompareExchange(ref _new, new MultiLogStore(_bucket, seal, _options, _stopping), null);
+
+    private async Task OpenAsync()
+    {
+        Versioned<LogEntry> seal = await Waiting.AnyCopyAsync(
+            JournalMarker.Copies, (copy, cancellation) => _bucket.GetAsync<LogEntry>(KeyOf(copy), cancellation), _bucket.Clock, _stopping);
+        if (seal.Version > 0)
+            Use(seal.Value);
+        else
+            _old ??= new EventStore(_bucket, _first, _stopping);
+    }
+
+    private async Task SealAsync(bool onlyIfEmpty)
+    {
+        await _bucket.Guard.MarkAsync(_stopping);
+        LogEntry? seal;
+        try
+        {
+            seal = await OldLog().SealAsync(onlyIfEmpty);
+        }
+        catch (LogSealedException)
+        {
+            // Another process already writes streams, so the last checkpoint is complete now.
+            seal = await OldLog().SealAsync(onlyIfEmpty);
+        }
+
+        _writesOld = seal is null;
+        if (seal is null)
+            return;
+        await JournalBucket.ForEachAsync(
+            Enumerable.Range(0, JournalMarker.Copies), copy => _bucket.SwapAsync(KeyOf(copy), 0, seal, _stopping));
+        Use(seal);
+    }
+
+    private async Task FinishAsync()
+    {
+        MultiLogStore store = _new!;
+        if (store.Seal.Number > 1 && await store.Cells.GetAsync<LogPosition>(DoneKey) is { Exists: false } done)
+        {
+            await OldLog().ClearAsync(store.Seal);
+            await new AllEventsIndex(store).ListEarlierAsync(_stopping);
+            await store.Cells.SwapAsync(done.Cell, done.Value);
+        }
+
+        _isDone = true;
+    }
+}

@@ -1,0 +1,165 @@
+using System.Runtime.CompilerServices;
+using AkkaKv.Persistence.Cells;
+using AkkaKv.Persistence.Indexing;
+using AkkaKv.Persistence.Logs;
+using AkkaKv.Persistence.Storage;
+using AkkaKv.Persistence.Streams;
+
+namespace AkkaKv.Persistence.Layouts;
+
+/// <summary>The streams of a journal of layout 2, as one process uses them. See ADR 115.</summary>
+internal sealed class MultiLogStore : IEventStore
+{
+    private const int IndexPausesMax = 10;
+
+    private readonly LayoutOptions _options;
+    private readonly PageReader _reader;
+    private readonly SharedJob _polling;
+    private long _ticks;
+
+    public MultiLogStore(JournalBucket bucket, LogEntry seal, LayoutOptions options, CancellationToken stopping)
+    {
+        (_options, Seal, Cells) = (options, seal, new CellStore(bucket, seal.SealedBucket, stopping));
+        _reader = new PageReader(Cells);
+        Writer = new PageWriter(Cells, _reader, options);
+        Remover = new PageRemover(Cells, _reader, Writer);
+        AppendLog[] logs = [.. Enumerable.Range(0, options.Logs).Select(log => new AppendLog(Cells, log, options.Slots, NextTicks))];
+        Indexer = new Indexer(Cells, Writer, logs, seal, options);
+        Logs = [.. logs.Select(log => new Checkpointer(Cells, log, Writer, Indexer, options))];
+        var assignment = new LogAssignment(Cells, options);
+        Actors = new ActorStreams(Cells, Logs, assignment, options);
+        _polling = new SharedJob(() => AfterAsync(options.PollInterval, Indexer.All));
+        var indexing = new SharedJob(() => AfterAsync(options.IndexPause * Math.Min(assignment.Writers, IndexPausesMax), Indexer.Own));
+        foreach (Checkpointer one in Logs)
+        {
+            one.Log.Committed = () =>
+            {
+                _ = indexing.NextAsync();
+                one.OnCommitted();
+            };
+        }
+    }
+
+    public LogEntry Seal { get; }
+
+    public CellStore Cells { get; }
+
+    public PageWriter Writer { get; }
+
+    public PageRemover Remover { get; }
+
+    public Indexer Indexer { get; }
+
+    public Checkpointer[] Logs { get; }
+
+    public ActorStreams Actors { get; }
+
+    public async Task<bool> AppendAsync(Change append)
+    {
+        append.Identify();
+        CommitOutcome outcome = await Actors.CommitAsync(append);
+        return outcome == CommitOutcome.Overtaken ? await this.HasStoredAsync(append, Cells.Stopping) : outcome == CommitOutcome.Committed;
+    }
+
+    public async Task DeleteAsync(string stream, long to)
+    {
+        StreamHead head = (await Actors.ReadAsync(stream, outages: null, Cells.Stopping)).Head;
+        await Remover.DeleteAsync(stream, head.Id, Math.Min(to, head.Highest));
+        if (head.Claim != 0)
+            Logs[head.Log].Watch();
+    }
+
+    public Task RegisterAsync(string stream, CancellationToken cancellation) =>
+        Actors.CommitAsync(new Change { Stream = stream }).WaitAsync(cancellation);
+
+    public async Task<StreamHead> HeadAsync(string stream, CancellationToken cancellation) =>
+        (await Actors.ReadAsync(stream, StreamNames.IsOfActor(stream) ? Cells.Bucket.Outages : null, cancellation)).Head is
+            { IsErasing: false } head ? head : throw ActorStreams.Erasing(stream);
+
+    public async Task ReplayAsync(string stream, long from, long to, long max, Action<StoredEvent> replay)
+    {
+        StreamHead head = await HeadAsync(stream, Cells.Stopping);
+        for (from = Math.Max(from, head.DeletedTo + 1); ;)
+        {
+            try
+            {
+                await foreach (StoredEvent stored in _reader.ReadAsync(stream, head, from, to, Cells.Stopping))
+                {
+                    if (max-- <= 0)
+                        break;
+                    replay(stored);
+                    from = stored.SequenceNr + 1;
+                }
+
+                return;
+            }
+            catch (HeadOutdatedException)
+            {
+                StreamHead now = await NewerHeadAsync(stream, head, Cells.Stopping);
+                head = now.DeletedTo < from && now.Id == head.Id && now.Highest > 0 ? now : throw new EventsDeletedException(stream);
+            }
+        }
+    }
+
+    public async IAsyncEnumerable<StoredEvent> QueryAsync(
+        string stream, long from, long to, TimeSpan? refresh, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        (StreamHead? outdated, Task polling) = (null, Task.CompletedTask);
+        for (from = Math.Max(from, 1); from <= to;)
+        {
+            StreamHead head = await NewerHeadAsync(stream, outdated, cancellation);
+            to = refresh is null ? Math.Min(to, head.Highest) : to;
+            await using var events = _reader.ReadAsync(stream, head, from, to, cancellation).GetAsyncEnumerator(cancellation);
+            bool? hasNext;
+            while ((hasNext = await events.MoveNextUnlessAsync<HeadOutdatedException>()) == true)
+            {
+                from = events.Current.PositionIn(stream) + 1;
+                yield return WithOffset(events.Current);
+            }
+
+            if ((outdated = hasNext is null ? head : null) is not null)
+                continue;
+            if (refresh is not { } interval || head.Highest >= to)
+                yield break;
+            from = Math.Max(from, head.Highest + 1);
+
+            // Other failures, such as a full store, only delay the indexing.
+            if (polling.Exception?.InnerException is InvalidDataException)
+                await polling;
+            polling = StreamNames.IsOfActor(stream) ? polling : _polling.JoinAsync();
+            await Task.Delay(interval, Cells.Bucket.Clock, cancellation);
+        }
+    }
+
+    /// <summary>Completes when most logs respond.</summary>
+    public async Task ProbeAsync(CancellationToken cancellation)
+    {
+        using var others = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var reads = Logs.Take(_options.ActiveLogs).Select(one => Cells.ReadAsync<LogState>(one.Log.Keys.StateKey, others.Token));
+        Task[] first = await Task.WhenEach(reads).Take((_options.ActiveLogs / 2) + 1).Cast<Task>().ToArrayAsync(cancellation);
+        await others.CancelAsync();
+        await Task.WhenAll(first);
+    }
+
+    // An actor's stream does not wait for the index, so its offsets only count its own events.
+    private StoredEvent WithOffset(StoredEvent stored) =>
+        stored.Offset > 0 ? stored : new StoredEvent(stored) { Offset = Indexer.FirstOffset + (stored.SequenceNr * Indexer.Step) };
+
+    private async Task<StreamHead> NewerHeadAsync(string stream, StreamHead? outdated, CancellationToken cancellation) =>
+        (await Actors.ReadAsync(stream, outages: null, cancellation)).Head is var head && !head.Equals(outdated)
+            ? head
+            : throw Cells.Bucket.Inconsistent(stream);
+
+    private async Task AfterAsync(TimeSpan pause, SharedJob job)
+    {
+        await Task.Delay(pause, Cells.Bucket.Clock, Cells.Stopping);
+        await job.NextAsync();
+    }
+
+    private long NextTicks()
+    {
+        long last = Volatile.Read(ref _ticks);
+        Interlocked.CompareExchange(ref _ticks, Math.Max(last, Cells.Bucket.Clock.GetUtcNow().UtcTicks), last);
+        return Interlocked.Increment(ref _ticks);
+    }
+}

@@ -1,0 +1,68 @@
+using System.Text;
+using AkkaKv.Api;
+using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Persistence.Cells;
+using AkkaKv.Persistence.Layouts;
+using AkkaKv.Persistence.Storage;
+using AkkaKv.Persistence.Tests.Storage;
+
+namespace AkkaKv.Persistence.Tests.Layouts;
+
+/// <summary>Processes of one journal. Their background work ends with the rig, or at its deadline.</summary>
+internal sealed class JournalRig : IDisposable
+{
+    public const string Bucket = "strong:journal.akkakv";
+
+    public static readonly JournalLayout SmallFirst = new(Slots: 4, PageBytes: 120);
+
+    public static readonly LayoutOptions Small = new()
+    {
+        Logs = 4, ActiveLogs = 3, Slots = 8, TailBytes = 100, PageBytesMin = 300, PageBytesMax = 500, ChunksMax = 3, ChunkBytesMax = 450,
+        IndexPause = TimeSpan.FromMilliseconds(2), PollInterval = TimeSpan.FromMilliseconds(10),
+        Patience = TimeSpan.FromMilliseconds(10), IdleTime = TimeSpan.FromMilliseconds(20),
+    };
+
+    private readonly CancellationTokenSource _stopping = new(Wait.Long);
+
+    public FakeStore Store { get; } = new();
+
+    public static async Task FillAsync(IEventStore events, string id, int appends, string text = "x", params string[] tags)
+    {
+        long highest = (await events.HeadAsync(StreamNames.Events + id, default)).Highest;
+        for (int done = 0; done < appends; done++)
+            (await events.AppendAsync(FakeStore.Append(id, ++highest, 1, text, tags))).ShouldBeTrue();
+    }
+
+    /// <summary>Does all work that follows the appends so far.</summary>
+    public static async Task SettleAsync(JournalStore journal) =>
+        await Task.WhenAll((await journal.MigrateAsync(default)).Logs.Select(log => log.EmptyAsync()));
+
+    public static async Task EraseAsync(JournalStore journal, string id)
+    {
+        MultiLogStore store = await journal.MigrateAsync(default);
+        await new Erasure(store, new SnapshotStorage(store.Cells.Bucket), default).RunAsync([StreamNames.Events + id]);
+    }
+
+    public JournalStore Open(Func<StrongStep, Task<KvResult<StrongResult>>>? send = null, LayoutOptions? options = null) =>
+        Open(new FakeStore.Link(send ?? (step => Task.FromResult(Store.Run(step)))) { Listed = Store }, options ?? Small);
+
+    public JournalStore Open(IStrongStore store, LayoutOptions options) =>
+        new(new JournalBucket(store, Bucket, TimeProvider.System, static _ => { }), SmallFirst, options, _stopping.Token);
+
+    /// <summary>A process that dies at its first write after these.</summary>
+    public JournalStore OpenCrashing(int writes) => Open(step => (step.Kind == StepKind.Get ? writes : Interlocked.Decrement(ref writes)) < 0
+        ? throw new EndOfStreamException("The process has crashed.")
+        : Task.FromResult(Store.Run(step)));
+
+    /// <summary>The keys with a text in their name or value.</summary>
+    public string[] KeysWith(string text) => [.. Store.Keys
+        .Where(key => key.Key.Contains(text, StringComparison.Ordinal) || key.Value.Value.Span.IndexOf(Encoding.UTF8.GetBytes(text)) >= 0)
+        .Select(key => key.Key)];
+
+    public void Dispose()
+    {
+        if (!_stopping.IsCancellationRequested)
+            _stopping.Cancel();
+        _stopping.Dispose();
+    }
+}

@@ -1,0 +1,175 @@
+using System.Text.Json;
+using AkkaKv.Api;
+using AkkaKv.Cluster.Tests.Processes;
+using AkkaKv.Persistence.Cells;
+using AkkaKv.Persistence.Layouts;
+using AkkaKv.Persistence.Storage;
+using static AkkaKv.Persistence.Tests.Layouts.JournalRig;
+using static AkkaKv.Persistence.Tests.Storage.FakeStore;
+
+namespace AkkaKv.Persistence.Tests.Layouts;
+
+public sealed class LayoutTests : IDisposable
+{
+    private readonly JournalRig _rig = new();
+
+    [Fact]
+    public async Task An_erasure_that_crashed_at_any_step_is_finished_by_the_next_and_no_key_has_the_entity()
+    {
+        Exception? crash = null;
+        for (int writes = 0; writes == 0 || crash is not null; writes++)
+        {
+            using var rig = new JournalRig();
+            JournalStore journal = rig.Open();
+            await FillAsync(journal: rig.Store.Open(SmallFirst), "old");
+            await journal.DeleteAsync("events/secret", 6);
+            await journal.MigrateAsync(default);
+            await FillAsync(journal, "new");
+            await new SnapshotStorage(rig.Store.Connect()).SaveAsync("secret", 1, 0, PayloadOf("secret"), default);
+            await SettleAsync(journal);
+
+            crash = await Record.ExceptionAsync(() => EraseAsync(rig.OpenCrashing(writes), "secret"));
+            crash?.GetBaseException().ShouldBeOfType<EndOfStreamException>();
+            await EraseAsync(journal, "secret");
+
+            rig.KeysWith("secret").ShouldBeEmpty($"after {writes} writes");
+            (await ReadAsync(journal, "tags/t")).ShouldBe([.. Enumerable.Range(1, 12).Select(number => $"kept {number} x")]);
+        }
+
+        static Task FillAsync(IEventStore journal, string tag) =>
+            Task.WhenAll(JournalRig.FillAsync(journal, "secret", 6, "x", "t", tag), JournalRig.FillAsync(journal, "kept", 6, "x", "t"));
+    }
+
+    [Fact]
+    public async Task A_large_write_that_crashed_at_any_step_is_whole_or_absent_and_leaves_no_parts()
+    {
+        for ((int writes, bool isStored) = (0, false); !isStored; writes++)
+        {
+            using var rig = new JournalRig();
+            JournalStore journal = rig.Open();
+            await journal.MigrateAsync(default);
+
+            isStored = await Record.ExceptionAsync(() => rig.OpenCrashing(writes).AppendAsync(Append("a", 1, 2, new string('z', 600_000), "t"))) is null;
+
+            ((await ReadAsync(journal, "events/a")).Length, (await ReadAsync(journal, "tags/t")).Length).ShouldBe(isStored ? (2, 2) : (0, 0));
+            await EraseAsync(journal, "a");
+            await Wait.UntilAsync($"no part is left after {writes} writes", () => rig.KeysWith("zzzzzzzz").Length == 0);
+        }
+    }
+
+    [Fact]
+    public async Task Deleted_events_leave_an_idle_journal()
+    {
+        JournalStore journal = _rig.Open();
+        await FillAsync(journal, "a", 50, "payload");
+
+        await journal.DeleteAsync("events/a", long.MaxValue);
+
+        await Wait.UntilAsync("no key has an event", () => _rig.KeysWith("payload").Length == 0);
+        (await _rig.Open().HeadAsync("events/a", default)).Highest.ShouldBe(50);
+    }
+
+    [Theory]
+    [InlineData("index")]
+    [InlineData("tags/t")]
+    [InlineData("writers")]
+    [InlineData("events/stuck")]
+    public async Task Appends_continue_for_many_laps_of_a_log_without_this_key(string key)
+    {
+        Task outage = Task.CompletedTask;
+        JournalStore journal = _rig.Open(SendAsync, Small with { ActiveLogs = 1 });
+        await FillAsync(journal, "stuck", 1, "x", "t");
+        var healed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        outage = healed.Task;
+
+        Task<bool> open = journal.AppendAsync(Append("stuck", 2, 1, "x", "t"));
+        await FillAsync(journal, "a", 60, "x", "t").WaitAsync(Wait.Long);
+        (await ReadAsync(_rig.Open(SendAsync), "events/a")).Length.ShouldBe(60);
+        healed.SetResult();
+
+        (await open).ShouldBeTrue();
+        (await ReadAsync(_rig.Open(), "events/stuck")).ShouldBe(["stuck 1 x", "stuck 2 x"]);
+        (await ReadAsync(_rig.Open(), "tags/t")).Length.ShouldBe(62);
+        await Wait.UntilAsync("the archive is empty", () => _rig.KeysWith("/archive/").Length == 0);
+
+        async Task<KvResult<StrongResult>> SendAsync(StrongStep step)
+        {
+            await (KeyOf(step) == key ? outage : Task.CompletedTask);
+            return _rig.Store.Run(step);
+        }
+    }
+
+    [Fact]
+    public async Task An_idle_process_that_outlives_an_import_acknowledges_nothing_and_later_offsets_are_higher()
+    {
+        LayoutOptions options = Small with { IdleTime = Wait.Long, IndexPause = Wait.Long };
+        JournalStore outdated = _rig.Open(options: options);
+        await FillAsync(outdated, "a", 20, "x", "t");
+        await SettleAsync(outdated);
+        KeyValuePair<string, StepResult>[] export = _rig.Store.Keys.ToArray();
+        await FillAsync(outdated, "a", 2, "undone", "t");
+        long offset = (await outdated.QueryAsync("tags/t", 0, long.MaxValue, null, default).LastAsync()).Offset;
+        _rig.Store.Keys.Clear();
+        foreach ((string key, StepResult value) in export)
+            _rig.Store.Keys[key] = value with { Version = long.MaxValue };
+
+        (await Should.ThrowAsync<IOException>(() => outdated.AppendAsync(Append("a", 23, 1, "x")))).Message.ShouldContain("Restart the process");
+
+        await FillAsync(_rig.Open(), "a", 1, "new", "t");
+        (await ReadAsync(_rig.Open(), "tags/t", offset + 1)).ShouldBe(["a 21 new"]);
+    }
+
+    [Fact]
+    public async Task Layout_1_is_written_until_the_migration_and_its_writers_fail_afterwards()
+    {
+        (EventStore paused, EventStore old, JournalStore upgraded) = (_rig.Store.Open(SmallFirst), _rig.Store.Open(SmallFirst), _rig.Open());
+        await FillAsync(paused, "a", 1);
+        await FillAsync(upgraded, "b", 10);
+        await FillAsync(old, "c", 1);
+        _rig.Store.Keys.Where(key => key.Key[0] != '.').Select(key => key.Value.Value.Span[0]).Distinct().ShouldBe([(byte)1]);
+
+        await _rig.Open().MigrateAsync(default);
+
+        await Should.ThrowAsync<LogSealedException>(() => paused.AppendAsync(Append("a", 2, 1, "x")));
+        await Should.ThrowAsync<LogSealedException>(() => old.AppendAsync(Append("c", 2, 1, "x")));
+        (await upgraded.AppendAsync(Append("b", 11, 1, "x"))).ShouldBeTrue();
+    }
+
+    [Fact]
+    public async Task The_query_of_a_user_who_may_only_read_waits_until_a_writer_has_indexed()
+    {
+        JournalStore writer = _rig.Open(options: Small with { IndexPause = Wait.Long, IdleTime = Wait.Long });
+        await FillAsync(writer, "a", 1, "x", "t");
+        var denied = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        JournalStore reader = _rig.Open(step =>
+        {
+            if (step.Kind == StepKind.Get)
+                return Task.FromResult(_rig.Store.Run(step));
+            denied.TrySetResult();
+            throw new AkkaKvAccessException(Unknown);
+        });
+
+        Task<string[]> query = ReadAsync(reader, "tags/t");
+        await denied.Task.WaitAsync(Wait.Long);
+        await SettleAsync(writer);
+
+        (await query).ShouldBe(["a 1 x"]);
+    }
+
+    // A migrated journal with pages of both layouts, a chunk, and an entry that is neither copied nor indexed.
+    [Fact]
+    public async Task Format_2_is_read_and_continued()
+    {
+        string path = Path.Combine(AppContext.BaseDirectory, "Golden", "format-2.json");
+        foreach ((string key, byte[] value) in JsonSerializer.Deserialize<Dictionary<string, byte[]>>(await File.ReadAllTextAsync(path))!)
+            _rig.Store.Keys[key] = new StepResult(long.MaxValue) { Value = value };
+
+        await FillAsync(_rig.Open(), "a", 7, "x", "t");
+
+        (new LayoutOptions().Logs, new LayoutOptions().Slots).ShouldBe((64, 256));
+        foreach (string stream in (string[])["events/a", "tags/t", "all"])
+            (await ReadAsync(_rig.Open(), stream)).ShouldBe([.. Enumerable.Range(1, 40).Select(number => $"a {number} x")]);
+    }
+
+    public void Dispose() => _rig.Dispose();
+}
