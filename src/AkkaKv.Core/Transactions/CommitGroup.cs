@@ -94,7 +94,8 @@ internal sealed class CommitGroup
     {
         Invariant.Require(_stage == Stage.Running, "a member calls only before its commit", _stage);
         Invariant.Require(member == Current, "a member calls only in its turn", member.Attempt.Number);
-        call.Result = _drafts.TryRun(context, call.Steps, call.DropsReplies);
+        if (_drafts.TryRun(context, call.Steps, call.DropsReplies) is { } result)
+            call.Ran(result);
     }
 
     /// <summary>The changes of a member cannot be undone alone, so the earlier ones run again.</summary>

@@ -92,14 +92,12 @@ public sealed record TransactionRequest(
     public TimeSpan Waited { get; init; }
 }
 
-/// <summary>Runs steps on keys whose primaries are on the coordinator's event loop. The host calls the handler, and queues nothing.</summary>
+/// <summary>Runs steps on keys whose primaries are on the coordinator's event loop. The host calls the handler directly.</summary>
 /// <param name="Number">That of an attempt that has its turn, and no open request.</param>
 /// <param name="DropsReplies">As for deferred writes, an error among them fails the attempt later.</param>
-public sealed record DraftCall(ulong Number, IReadOnlyList<TransactionStep> Steps, bool DropsReplies) : Message
-{
-    /// <summary>The handler sets it. Null when no step has run. After an error the attempt cannot commit.</summary>
-    public KvResult<ReadOnlyMemory<byte>[]>? Result { get; set; }
-}
+/// <param name="Ran">Is called within the handler, unless no step has run. After an error the attempt cannot commit.</param>
+public sealed record DraftCall(
+    ulong Number, IReadOnlyList<TransactionStep> Steps, bool DropsReplies, Action<KvResult<ReadOnlyMemory<byte>[]>> Ran) : Message;
 
 /// <summary>Ends an attempt and its request, unless it commits already.</summary>
 public sealed record TransactionAborted(ulong Number) : Message;

@@ -102,8 +102,9 @@ internal sealed class NodeTransaction(
     {
         if (!_attempt.CallsDrafts || _workspace is null)
             return null;
-        var call = new DraftCall(_attempt.Number, steps, dropsReplies);
-        return runtime.TryCall(_coordinator!.Value, call) ? call.Result : null;
+        KvResult<ReadOnlyMemory<byte>[]>? result = null;
+        var call = new DraftCall(_attempt.Number, steps, dropsReplies, ran => result = ran);
+        return runtime.TryCall(_coordinator!.Value, call) ? result : null;
     }
 
     private TransactionRequest RequestOf(TransactionAction action, TransactionStep[] steps) =>
