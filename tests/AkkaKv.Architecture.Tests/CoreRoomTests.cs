@@ -29,7 +29,7 @@ public sealed class CoreRoomTests
         ["AntiEntropy"] = ["Replica", "Trees", "Versions", "Membership", "Ring"],
         ["Transfer"] = ["Topology", "AntiEntropy", "Reaping", "Hints", "Replica", "Versions", "Membership", "Ring"],
         ["Holds"] = ["Pages", "Operations", "Versions"],
-        ["Transactions"] = ["Runs", "Ordering", "Holds", "Gateway", "Coordination", "Registers", "Operations", "Ring"],
+        ["Transactions"] = ["Runs", "Ordering", "Holds", "Gateway", "Coordination", "Registers", "Operations", "Versions", "Ring"],
         ["Backups"] = ["Holds", "Coordination", "Operations", "Registers", "Replica", "Structures", "Versions", "Ring"],
         ["Legacy"] = [],
         ["Watching"] = ["Legacy", "Topology", "Membership", "Ring"],
