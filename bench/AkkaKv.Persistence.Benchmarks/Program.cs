@@ -101,7 +101,7 @@ async Task CompareWritesAsync(string name, int actors, int hosts, bool isTagged)
     });
 }
 
-bool IsChosen(string name) => args.Length <= 2 || args[2..].Contains(name);
+bool IsChosen(string name) => args.Length <= 2 || args.AsSpan(2).Contains(name);
 
 async Task<int> CountAsync(IActorRef[] writers, object request) =>
     (await Task.WhenAll(writers.Select(writer => writer.Ask<int>(request, patience)))).Sum();

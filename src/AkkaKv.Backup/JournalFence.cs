@@ -60,13 +60,17 @@ internal sealed class JournalFence(IStrongStore store, ProgressLine progress)
             await Task.Delay(JournalMarker.Lease + Pause, progress.Time, cancellation);
     }
 
-    /// <summary>Lets new processes use the journals. One that lacks a key reports that when it reads it.</summary>
-    public async Task OpenAsync(CancellationToken cancellation)
+    /// <summary>Lets new processes use the journals.</summary>
+    /// <param name="isWhole">False leaves them closed, because an actor whose head is missing would recover empty.</param>
+    public async Task OpenAsync(bool isWhole, CancellationToken cancellation)
     {
         foreach (string bucket in _journals.Keys)
         {
-            await MarkAsync(bucket, JournalMarker.Ready, cancellation);
-            progress.Announce($"restart the processes that have used the journal in {bucket}");
+            if (isWhole)
+                await MarkAsync(bucket, JournalMarker.Ready, cancellation);
+            progress.Announce(isWhole
+                ? $"restart the processes that have used the journal in {bucket}"
+                : $"the journal in {bucket} stays closed until a restore of it ends without failed keys");
         }
     }
 

@@ -44,7 +44,7 @@ internal sealed class RestoreRun(IBackupCluster cluster, RestoreOptions options,
         IEntrySink sink = await SinkAsync(check, cancellation);
         await sink.WriteAsync(entries, options.Resume, cancellation);
         long deleted = options.DeleteOthers ? await DeleteOthersAsync(sink, reader, journals, cancellation) : 0;
-        await (options.DryRun ? Task.CompletedTask : journals.OpenAsync(cancellation));
+        await (options.DryRun ? Task.CompletedTask : journals.OpenAsync(isWhole: sink.Failed == 0, cancellation));
 
         // After the keys, so that last-write-wins drops none of their siblings.
         if (Restores(BackupParts.Settings))

@@ -186,5 +186,12 @@ internal sealed class CellStore(JournalBucket bucket, string placedFor, Cancella
 
     private Task RemoveAsync(string key, Upload[] uploads) => uploads.Length == 0 ? Task.CompletedTask : JournalBucket.ForEachAsync(
         uploads.SelectMany(upload => Enumerable.Range(0, upload.Parts).Select(part => KeyOf(key, upload, part))),
-        part => bucket.DeleteAsync(part, stopping));
+        RemovePartAsync);
+
+    // By its version, so that a paused process cannot delete a part that a restore has brought back.
+    private async Task RemovePartAsync(string part)
+    {
+        if (await bucket.GetAsync<Cell>(part, stopping) is { Version: > 0 } found)
+            await bucket.DeleteAsync(part, found.Version, stopping);
+    }
 }

@@ -113,11 +113,11 @@ internal sealed class Indexer
 
     private async Task<Stored<IndexState>> TryPlanAsync(Stored<IndexState> stored, UnindexedEntries[] next, long[] targets)
     {
-        // The floor keeps the offsets after a restore above those that it has taken back.
-        long ageMicros = Math.Max(0, _cells.Bucket.Clock.GetUtcNow().UtcTicks - _seal.Ticks) / TimeSpan.TicksPerMicrosecond;
+        // The floor keeps the offsets after a restore above those that it has taken back, also after a second migration.
+        long micros = (_cells.Bucket.Clock.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
         var planned = new IndexState(stored.Value)
         {
-            Offset = Math.Max(stored.Value.Offset, FirstOffset + (ageMicros / Step * Step)),
+            Offset = Math.Max(stored.Value.Offset, Math.Max(FirstOffset, micros / Step * Step)),
             Plan = { UnindexedEntries.PlanOf(next, targets) },
         };
         if (planned.Plan.Count == 0)

@@ -131,7 +131,7 @@ internal sealed class JournalStore(JournalBucket bucket, JournalLayout first, La
     private async IAsyncEnumerable<StoredEvent> ReadAsync(
         string stream, long from, long to, TimeSpan? refresh, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        for (IEventStore store = await _layouts.ForReadAsync(cancellation); ; store = await _layouts.SwitchAsync(cancellation))
+        for (IEventStore store = await _layouts.ForReadAsync(cancellation); ; store = await _layouts.FollowAsync(cancellation))
         {
             IAsyncEnumerable<StoredEvent> query = stream == StreamNames.All
                 ? new AllEventsIndex(await RequireMigratedAsync(cancellation)).QueryAsync(from, to, refresh, cancellation)

@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Api.Backups;
 using AkkaKv.Persistence.Cells;
 using AkkaKv.Persistence.Storage;
@@ -51,6 +52,26 @@ internal sealed class LayoutSwitch
         if (_new is null)
             await _sealing.JoinAsync().WaitAsync(cancellation);
         return _new!;
+    }
+
+    /// <summary>Follows a seal that a read has met.</summary>
+    public async Task<MultiLogStore> FollowAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return await SwitchAsync(cancellation);
+        }
+        catch (AkkaKvAccessException)
+        {
+            // A user who may only read waits until a writer has copied the seal.
+            while (_new is null)
+            {
+                await Task.Delay(_options.IndexPause, _bucket.Clock, cancellation);
+                await _opening.NextAsync().WaitAsync(cancellation);
+            }
+
+            return _new;
+        }
     }
 
     /// <summary>Also does the steps that appends and recoveries need not wait for.</summary>
