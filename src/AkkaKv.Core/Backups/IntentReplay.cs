@@ -32,6 +32,8 @@ internal sealed class IntentReplay(StoreKey key, Intent intent, BucketCatalog bu
         if (Draft is not null)
             return Layers.AfterDraft(stored, Draft);
         SiblingSet set = stored.WithIntent(default), prepared = Layers.AtBasis(set, intent.Basis);
+        if (intent.HasLostString(prepared))
+            return set;
         SiblingSet after = intent.Commands.Aggregate(prepared, Run);
         return prepared == set ? after : Layers.WithUnorderedOf(after, set);
     }

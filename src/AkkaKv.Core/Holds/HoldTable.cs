@@ -27,7 +27,9 @@ internal sealed class HoldTable(int waitingMax, int valueBytesMax)
 
     /// <returns>Null unless the transaction holds the key, and may still run commands.</returns>
     public KeyDraft? DraftOf(IActorContext context, StoreKey key, TransactionId id) =>
-        _gates.TryGetValue(key, out KeyGate? gate) && gate.Renew(context, id) is { Stage: HoldStage.Open } hold ? hold.Draft : null;
+        _gates.TryGetValue(key, out KeyGate? gate) && gate.Renew(context, id) is { Stage: HoldStage.Open, Draft.Large: null } hold
+            ? hold.Draft
+            : null;
 
     /// <summary>Takes a step of a transaction, or a request for a key that the table <see cref="Has"/>.</summary>
     public void Add(IActorContext context, KeyRequest request)

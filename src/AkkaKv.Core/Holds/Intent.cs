@@ -23,6 +23,14 @@ public sealed record Intent(
     /// <summary>The encoded object of a <see cref="LargeDraft"/>; else empty. The commands then only name the changed keys.</summary>
     public ReadOnlyMemory<byte> Draft { get; init; }
 
+    /// <summary>Precedes commands that edit a stored string. No other intent has a read.</summary>
+    internal static CommandOperation NeedsString { get; } = new(["strlen"u8.ToArray(), []], IsResp3: false);
+
+    /// <summary>True when an unordered write has replaced the string of its edits. They precede that write, and leave nothing.</summary>
+    /// <param name="prepared">What is left of the object at its <see cref="Basis"/>.</param>
+    internal bool HasLostString(SiblingSet prepared) =>
+        Commands is [{ Request.Name: "strlen" }, ..] && !Array.Exists([.. prepared.Plain], static value => !value.Content.IsTombstone);
+
     public static bool NeedsSpace(ReadOnlyMemory<byte> encoded) => encoded.Span is [Format, GrowsFlag or (GrowsFlag | DraftFlag), ..];
 
     /// <summary>The digest of the paged entries of an encoded intent's <see cref="Draft"/>; 0 for none.</summary>

@@ -102,6 +102,8 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
     public override HeldValue Replay(IActorContext context, Intent intent)
     {
         SiblingSet prepared = Layers.AtBasis(Set, intent.Basis);
+        if (intent.HasLostString(prepared))
+            return this;
         var after = (OrderedValue)(this with { Set = prepared, NowMillis = intent.NowMillis })
             .Run(context, intent.Commands, [], isReplay: true).Value;
         return prepared == Set ? after : after with { Set = Layers.WithUnorderedOf(after.Set, Set) };
@@ -120,11 +122,11 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
         if (commands is [] or [{ Overwrites: true }] || StructuredValue.ExistsAt(Set, NowMillis))
             return commands;
         StoredValue? value = StoredValue.Of(ClientView.SiblingsOf(Set, NowMillis, withoutValues: false, forCommands: true));
-        if (value is not null && IsEditOfLongString(value))
+        if (value is not null && View.Ring.Formats >= FormatLevel.ParallelCommits && commands.All(IsEdit) && IsEditOfLongString(value))
         {
             return value.ExpiresAt is { } end
-                ? [.. commands, new(Request.Of("pexpireat", [], Request.Digits(end)).Parts, IsResp3: false)]
-                : commands;
+                ? [Holds.Intent.NeedsString, .. commands, new(Request.Of("pexpireat", [], Request.Digits(end)).Parts, IsResp3: false)]
+                : [Holds.Intent.NeedsString, .. commands];
         }
 
         Request write = value is null ? Request.Of("del", [[]]) : GenericCommands.StoreRequest([], value, replaces: true);
@@ -135,6 +137,9 @@ internal sealed record OrderedValue(PartitionView View, Election Election, Order
     }
 
     private static bool AsksForVersion(CommandOperation command) => command.Request.Name == TransactionSteps.VersionName;
+
+    private static bool IsEdit(CommandOperation command) =>
+        command.Request.Name is "append" or "setrange" or "setbit" or "bitfield" or "expire" or "pexpire" or "expireat" or "pexpireat";
 
     // The result ends no later than the value at the start, so a replay that finds nothing has no lasting effect.
     private bool IsEditOfLongString(StoredValue result) => AtStart is { HasPaths: false, Plain: [{ Content: var start }] }

@@ -173,6 +173,20 @@ public sealed class ParallelCommitTests
     }
 
     [Fact]
+    public void A_delete_that_overtakes_the_edit_of_a_long_string_leaves_no_fragment()
+    {
+        _programs.Run(Primary, $"set b {new string('v', 100_000)}");
+        _programs.Delays = (_, _, message) => VerbOf(message) == TransactionVerb.DecideCommit;
+        _programs.Run(Other, "incr k;append b x").ShouldBe("2,100001");
+
+        ulong delete = _world.Ask(Primary, to => new GatewayDeleteRequest(EntryKey.FromText("db0", "b"), null, RequestOptions.Default, to));
+        _world.Wait<PutResponse>(delete).Result.Error.ShouldBeNull();
+        Resume();
+
+        _programs.Run(Other, "get k;strlen b").ShouldBe("2,0");
+    }
+
+    [Fact]
     public void The_event_of_a_transaction_has_the_context_of_the_applied_value()
     {
         _programs.Run(Other, "set k new;set b new");
