@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Replica;
+using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Coordination;
 
@@ -61,6 +62,14 @@ public readonly record struct Quorum(int N, int R, int W, bool Strict, TimeSpan 
             W = Named.W == 0 ? w : CountOf(Math.Min(Named.W, n), n),
         };
     }
+
+    /// <summary>The fewest nodes that have an acknowledged write.</summary>
+    public int CopiesIn(RingSnapshot ring) => (int)Named.W switch
+    {
+        Quorums.Each => ring.DatacenterRanks.Sum(static site => (site.Count / 2) + 1),
+        Quorums.Local => ring.DatacenterRanks.Min(static site => (site.Count / 2) + 1),
+        _ => W,
+    };
 
     internal static int CountOf(int named, int n) => named switch { Quorums.Local => (n / 2) + 1, Quorums.Each => n, _ => named };
 }

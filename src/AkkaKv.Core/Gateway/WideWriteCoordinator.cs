@@ -26,12 +26,18 @@ internal sealed class WideWriteCoordinator(OrderedCall call, TimeSpan deadline) 
     private RequestPlan Plan => call.Plan;
 
     public static bool Serves(OrderedCall call) =>
-        call is { Operation: CommandOperation { IsRead: false } or WriteOperation, Plan: { Quorum.Strict: false } plan }
+        call is { Operation: CommandOperation { IsRead: false } or WriteOperation, Plan: var plan }
         && plan.ReachableOwners < plan.Quorum.W && plan.Targets.Majorities.IsReachedBy(plan.ReachableRanks())
-        && (plan.Quorum.Named.W == Quorums.Each ? ReachesEachDatacenter(plan) : plan.WriteShortage() is null);
+        && (plan.Quorum.Named.W == Quorums.Each ? ReachesEachDatacenter(plan) : !plan.Quorum.Strict && plan.WriteShortage() is null);
 
-    // Then the votes of all reachable owners are enough, and no fallback is needed.
-    private static bool ReachesEachDatacenter(RequestPlan plan) => DatacenterQuorum.Of(plan).IsReachedBy(plan.ReachableRanks());
+    /// <summary>True for a call that it does not serve, and that would succeed without its order although a majority is there.</summary>
+    public static bool Refuses(OrderedCall call) =>
+        call is { Operation: not CommandOperation { IsRead: true }, Plan: { Quorum.Named.W: Quorums.Each } plan }
+        && plan.Targets.Majorities.IsReachedBy(plan.ReachableRanks());
+
+    // The primary may reach other owners than this node. So any set of that many votes must have a majority of each datacenter.
+    private static bool ReachesEachDatacenter(RequestPlan plan) => plan.Ring.Topology.SecondReplicaCount is null
+        && plan.Ring.DatacenterRanks.All(site => 2 * (plan.Quorum.N - plan.ReachableOwners) < site.Count);
 
     public override void Start(IActorContext context)
     {

@@ -219,6 +219,7 @@ internal sealed class RunSender(RouteTable routes)
     // The primary raises them to a majority. They also stand for a write's read: with a larger R, unordered writes may be on fewer owners.
     private int VotesOf(IActorContext context, Quorum quorum, OrderedOperation operation, PrimaryRoute route) =>
         operation is CommandOperation { IsRead: true } ? quorum.R
+        : quorum.Named.W == Quorums.Each ? Math.Max(quorum.W, routes.Ring.Second?.ReplicaCount ?? 0)
         : quorum.R <= quorum.W ? quorum.W
         : Math.Clamp(routes.OwnersOf(context, route.Partition).Length, quorum.W, quorum.R);
 

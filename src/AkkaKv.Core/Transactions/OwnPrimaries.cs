@@ -76,7 +76,7 @@ internal sealed class OwnPrimaries(GatewayOptions gateway, LoopPartitions partit
             return _last.Quorum;
         Quorum asked = gateway.With(ring.Buckets).QuorumOf(bucket, options, ring.ReplicaCount);
         bool isUsual = asked.N == ring.ReplicaCount && Math.Max(asked.R, asked.W) <= (asked.N / 2) + 1
-            && QuorumRules.Check(options, asked, ring.MembersInOrder.Count) is null;
+            && asked.Named.W != Quorums.Each && QuorumRules.Check(options, asked, ring.MembersInOrder.Count) is null;
         return (_last = (ring, bucket, options, isUsual ? asked : null)).Quorum;
     }
 }

@@ -47,7 +47,7 @@ internal sealed class CommandService(
 
     public int CopiesOf(string bucket, RequestOptions options) => ring() is not { } known ? 1
         : StrongNames.IsStrong(bucket) ? (known.ReplicaCount / 2) + 1
-        : SettingsOf(known).QuorumOf(bucket, options, known.ReplicaCount).W;
+        : SettingsOf(known).QuorumOf(bucket, options, known.ReplicaCount).CopiesIn(known);
 
     private OrderPolicy PolicyOf(string bucket, RequestOptions options) => ring() is { } known && SettingsOf(known) is var now
         ? OrderPolicy.Of(now, known, bucket, now.QuorumOf(bucket, options, known.ReplicaCount))
