@@ -45,6 +45,9 @@ internal sealed class RedisException(string message) : Exception(message)
     public static RedisException CommandTooLarge(long bytesMax, int valueBytesMax) =>
         Refused($"a command must have at most {bytesMax} bytes, and a value {valueBytesMax} (Limits:ValueBytesMax)");
 
+    public static RedisException TooManyArguments(long partsMax) =>
+        TooMuchWork($"a write may have {partsMax} arguments, so nothing was changed. Send several.");
+
     public static RedisException ReplyTooLarge(long bytesMax) =>
         TooMuchWork($"the reply would exceed {bytesMax} bytes, so nothing was changed. Request less.");
 

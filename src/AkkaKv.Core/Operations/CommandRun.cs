@@ -78,7 +78,7 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
         {
             KeyCommand command = operation.Command ?? throw RedisException.OtherRelease;
             if (command.Writes && operation.Parts.Length > Work.PartsMax)
-                throw RedisException.TooMuchWork($"a write may have {Work.PartsMax} arguments, so nothing was changed. Send several.");
+                throw RedisException.TooManyArguments(Work.PartsMax);
             KeyState state = _state ??= Read();
             (StoredValue? before, bool wasChanged) = (state.Value, state.IsChanged);
             Merges &= !IsUnordered || Merging.Allows(operation.Request, before);

@@ -28,8 +28,10 @@ internal sealed class LoopPartitions(int partitions, int loop, int loops)
     /// <returns>Nulls for a key of another loop.</returns>
     public (Sequencer? Sequencer, OrderAcceptor? Acceptor) Of(StoreKey key) => _parts[PartitionOf(key)];
 
+    public Sequencer? SequencerOf(StoreKey key) => Of(key).Sequencer;
+
     /// <summary>True when this loop is the primary of the key in that term.</summary>
-    public bool Leads(StoreKey key, ulong term) => Of(key).Sequencer?.Leads(term) is true;
+    public bool Leads(StoreKey key, ulong term) => SequencerOf(key)?.Leads(term) is true;
 
     public bool IsReserved(StoreKey key) => Reserved.Count > 0 && Reserved.ContainsKey(key);
 

@@ -45,13 +45,13 @@ internal sealed class OwnPrimaries(GatewayOptions gateway, LoopPartitions partit
         PrimaryOf(key)?.Holds.DraftOf(context, routes.Ring.Buckets.Current(key), id);
 
     /// <inheritdoc cref="HoldTable.BytesMax"/>
-    public long BytesMaxOf(StoreKey key) => partitions.Of(key).Sequencer!.Holds.BytesMax;
+    public long BytesMaxOf(StoreKey key) => partitions.SequencerOf(key)!.Holds.BytesMax;
 
     public WriteReceipt ReceiptOf(StoreKey key, OperationResult result) =>
         OrderedCall.ReceiptOf(result, routes.Ring.Buckets.Current(key), _seal, report: null);
 
     private Sequencer? PrimaryOf(StoreKey key) =>
-        !key.IsStrong && routes.IsKnown && partitions.Of(key).Sequencer is { } own && own.Leads(own.Term) ? own : null;
+        !key.IsStrong && routes.IsKnown && partitions.SequencerOf(key) is { } own && own.Leads(own.Term) ? own : null;
 
     private Address OrderOf(IActorContext context, StoreKey key) =>
         new(context.Self.Node, ActorRole.Order, (ulong)partitions.PartitionOf(key));

@@ -3,9 +3,10 @@ using System.Collections.Immutable;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
+using AkkaKv.Persistence.Copying;
 using AkkaKv.Persistence.Storage;
 
-namespace AkkaKv.Persistence.Copying;
+namespace AkkaKv.Persistence;
 
 /// <summary>One call of a copy. Its only progress is the target's highest sequence number of each entity.</summary>
 internal sealed class Copier(PluginClient source, PluginClient target)
