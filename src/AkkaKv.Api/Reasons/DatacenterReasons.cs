@@ -16,7 +16,7 @@ internal static class DatacenterReasons
     public static Reason OldFormats() => new($"Datacenters need format level 3. Upgrade all members, and remove Cluster:FormatLevelMax.");
 
     public static Reason FewMembers(string datacenter, long replicas, long members) => new(
-        $"The datacenter {datacenter} has {members} members for {replicas} replicas. The other datacenters hold the rest where they can.");
+        $"The datacenter {datacenter} has {replicas} replicas but {members} members. The other datacenters hold the rest where they can.");
 
     public static Reason EvenSplit() => new(
         $"Each datacenter has half of the replicas, so a cut or the loss of either stops ordered and strong keys in both. "

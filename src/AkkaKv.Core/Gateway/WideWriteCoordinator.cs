@@ -35,9 +35,10 @@ internal sealed class WideWriteCoordinator(OrderedCall call, TimeSpan deadline) 
         call is { Operation: not CommandOperation { IsRead: true }, Plan: { Quorum.Named.W: Quorums.Each } plan }
         && plan.Targets.Majorities.IsReachedBy(plan.ReachableRanks());
 
-    // The primary may reach other owners than this node. So any set of that many votes must have a majority of each datacenter.
+    // The primary may reach other owners than this node. So any set of that many votes must also meet each local read.
     private static bool ReachesEachDatacenter(RequestPlan plan) => plan.Ring.Topology.SecondReplicaCount is null
-        && plan.Ring.DatacenterRanks.All(site => 2 * (plan.Quorum.N - plan.ReachableOwners) < site.Count);
+        && plan.Ring.DatacenterRanks.All(site => 2 * (plan.Quorum.N - plan.ReachableOwners) <= site.Count)
+        && DatacenterQuorum.Of(plan).IsReachedBy(plan.ReachableRanks());
 
     public override void Start(IActorContext context)
     {

@@ -29,7 +29,7 @@ public sealed class DatacenterRulesTests
     [Theory]
     [InlineData("east=3,west=2", "The loss of the datacenter east stops")]
     [InlineData("east=3,west=3", "Each datacenter has half")]
-    [InlineData("east=3,west=4", "west has 3 members for 4 replicas")]
+    [InlineData("east=3,west=4", "west has 4 replicas but 3 members")]
     [InlineData("east=3,wset=2", "x is in the datacenter west, which has no replicas")]
     public void The_plan_names_what_is_wrong_with_a_layout(string layout, string text)
     {
