@@ -3,7 +3,6 @@ using System.Collections.Immutable;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
-using AkkaKv.Persistence.Copying;
 using AkkaKv.Persistence.Storage;
 
 namespace AkkaKv.Persistence;

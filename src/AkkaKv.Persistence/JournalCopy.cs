@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Persistence.Query;
-using AkkaKv.Persistence.Copying;
 
 namespace AkkaKv.Persistence;
 

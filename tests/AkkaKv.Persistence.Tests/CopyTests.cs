@@ -4,7 +4,6 @@ using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using Akka.Persistence.Sql;
-using AkkaKv.Persistence.Copying;
 using AkkaKv.Persistence.Sql.Tests.Support;
 using AkkaKv.Testing;
 

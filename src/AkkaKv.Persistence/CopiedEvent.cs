@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence;
 
-namespace AkkaKv.Persistence.Copying;
+namespace AkkaKv.Persistence;
 
 /// <summary>An event that keeps its timestamp on its way into a journal. Akka's own type drops it there.</summary>
 internal sealed record CopiedEvent(object Payload, string PersistenceId, long SequenceNr, long Timestamp) : IPersistentRepresentation

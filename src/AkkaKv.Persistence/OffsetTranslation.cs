@@ -1,6 +1,6 @@
 using Akka.Persistence.Query;
 
-namespace AkkaKv.Persistence.Copying;
+namespace AkkaKv.Persistence;
 
 /// <summary>Finds the target's offset before the first event that a projection has not handled.</summary>
 internal static class OffsetTranslation

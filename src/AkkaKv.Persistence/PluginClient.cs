@@ -4,7 +4,7 @@ using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Persistence.Query;
 
-namespace AkkaKv.Persistence.Copying;
+namespace AkkaKv.Persistence;
 
 /// <summary>Uses any journal and snapshot store by the messages that a persistent actor would send.</summary>
 internal sealed class PluginClient
