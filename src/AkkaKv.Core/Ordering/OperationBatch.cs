@@ -67,7 +67,6 @@ internal sealed class OperationBatch
             first.Overwrites ? null : ClientView.SiblingsOf(set, now, withoutValues: false, forCommands: true, withTags: false), now);
         (run.MissesOwner, run.DefaultExpiryMillis) = (view.Unreachable != 0, view.Ring.Buckets.DefaultExpiryOf(key, now));
         run.Work = view.Replica.Work;
-        run.Work = view.Replica.Work;
         return run;
     }
 
